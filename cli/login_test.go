@@ -34,7 +34,7 @@ func TestLoginSavesATokenThatCommandsUse(t *testing.T) {
 	s.want(0, words("get a -o json"), `"modifiedBy": "nacos"`)
 	s.want(0, []string{"ls", "--server", closed.URL}, "a")
 	s.want(2, words("export --everything"), "set --user and the password in NACRE_PASSWORD")
-	if err := closed.Users().AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password, "guests"); err != nil {
+	if err := closed.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password, "guests"); err != nil {
 		t.Fatal(err)
 	}
 	guest := &shell{t: t, env: []string{"HOME=" + t.TempDir(), "NACRE_SERVER=" + closed.URL, "NACRE_PASSWORD=" + password}}

@@ -29,7 +29,7 @@ const withLogin = "with user and password"
 // loggedIn returns the replay of what those said, whose tokens are all the administrator's.
 func (r *replay) loggedIn() *replay {
 	in := askingForLogins(r.t, r.tally)
-	token, err := in.users.Token(in.users.User("nacos"))
+	token, err := in.users.AccessTokens.Issue(in.users.User("nacos"))
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -24,10 +24,10 @@ func TestWhatClientsThatLogInSaidToNacosIsAnsweredTheSame(t *testing.T) {
 			}
 			s := servertest.Start(t, servertest.InDir(dir), servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
 			ctx, by, users := t.Context(), auth.Actor{User: "nacos"}, s.Users()
-			if err := users.AddUser(ctx, by, "reader", password, "readers"); err != nil {
+			if err := users.Accounts.AddUser(ctx, by, "reader", password, "readers"); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := users.Permit(ctx, by, false, auth.Permission{Role: "readers", Resource: "public:*:*", Action: auth.Read}); err != nil {
+			if _, err := users.Accounts.Permit(ctx, by, false, auth.Permission{Role: "readers", Resource: "public:*:*", Action: auth.Read}); err != nil {
 				t.Fatal(err)
 			}
 			r := newReplay(t, name, s.GRPC)
@@ -39,7 +39,7 @@ func TestWhatClientsThatLogInSaidToNacosIsAnsweredTheSame(t *testing.T) {
 
 func token(t *testing.T, s *servertest.Server, name string) string {
 	t.Helper()
-	text, err := s.Users().Token(s.Users().User(name))
+	text, err := s.Users().AccessTokens.Issue(s.Users().User(name))
 	if err != nil {
 		t.Fatal(err)
 	}

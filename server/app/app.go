@@ -337,7 +337,7 @@ func (s *Server) Run(ctx context.Context) error {
 		return s.whileLeading(runCtx, func(ctx context.Context) error { return s.drafts.Run(ctx, s.logUpkeep("drafts")) })
 	})
 	run.Go(func() error {
-		return s.whileLeading(runCtx, func(ctx context.Context) error { return s.users.RunDirectory(ctx, s.logUpkeep("LDAP users")) })
+		return s.whileLeading(runCtx, func(ctx context.Context) error { return s.users.Directory.Run(ctx, s.logUpkeep("LDAP users")) })
 	})
 	run.Go(func() error { return s.logDirectoryProblems(runCtx) })
 	run.Go(func() error {

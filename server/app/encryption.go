@@ -257,7 +257,7 @@ func (e *encryption) sealStored(ctx context.Context) error {
 		err = e.server.drafts.SealStored(ctx)
 	}
 	if err == nil {
-		err = cmp.Or(e.server.requests.SealStored(ctx), e.server.users.SealFactors(ctx))
+		err = cmp.Or(e.server.requests.SealStored(ctx), e.server.users.TwoFactor.SealStored(ctx))
 	}
 	if err != nil || root.History > 0 && upTo < root.History+historyStep {
 		return err

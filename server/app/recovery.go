@@ -17,10 +17,10 @@ import (
 
 // ResetPassword sets the password of a user and returns a sentence about the result. With MySQL storage, the
 // password is valid at once, otherwise from the next start. No process may use the data folder. For name, admin
-// and password, see auth.Service.PlanRecovery. removeTwoFactor turns the user's two-factor login off.
+// and password, see auth.Accounts.PlanRecovery. removeTwoFactor turns the user's two-factor login off.
 func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger, name string, admin, removeTwoFactor bool, password func(name string) (string, error)) (done string, err error) {
 	reset := func(s *Server, apply func(auth.Recovery) error) error {
-		r, created, err := s.users.PlanRecovery(ctx, name, admin, password)
+		r, created, err := s.users.Accounts.PlanRecovery(ctx, name, admin, password)
 		if err != nil {
 			return err
 		}
@@ -31,7 +31,7 @@ func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger,
 		switch r.RemoveTwoFactor = removeTwoFactor; {
 		case removeTwoFactor:
 			done += " Two-factor login is off."
-		case s.users.UsesTwoFactor(r.Name):
+		case s.users.TwoFactor.Enabled(r.Name):
 			done += " Two-factor login stays on; if the device is lost, run the command again with --remove-two-factor."
 		}
 		return apply(r)
@@ -82,7 +82,7 @@ func resetOnMySQL(ctx context.Context, set settings.Settings, log *slog.Logger, 
 	j := s.audit.Around(directJournal{s.backend})
 	s.users.Use(j)
 	s.drafts.Use(j, s.backend)
-	return reset(s, func(r auth.Recovery) error { return s.users.Recover(journal.WithSource(ctx, journal.ByCommand), r) })
+	return reset(s, func(r auth.Recovery) error { return s.users.Accounts.Recover(journal.WithSource(ctx, journal.ByCommand), r) })
 }
 
 // directJournal commits each command on its own, for a process that serves no clients.

@@ -3,6 +3,7 @@ package auth
 import (
 	"slices"
 
+	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/resource"
 )
@@ -16,8 +17,8 @@ type Access struct {
 	masked  bool
 }
 
-// Masked returns the same access for interfaces that hide secrets from the user. There, the action View is enough for
-// everything that needs Read elsewhere.
+// Masked returns the same access for interfaces that hide secrets from the user. There, the action View is
+// enough for everything that needs Read elsewhere.
 func (a Access) Masked() Access {
 	a.masked = true
 	return a
@@ -50,11 +51,11 @@ func (a Access) currentUser() *User {
 	return a.service.Current(a.user)
 }
 
-// Current returns u with its current roles. It returns nil if u was deleted or disabled, even if a newer user has the
-// same name.
+// Current returns u with its current roles. It returns nil if u was deleted or disabled, even if a newer user
+// has the same name.
 func (s *Service) Current(u *User) *User {
 	if u.Token != nil {
-		return s.currentHolder(u)
+		return s.APITokens.currentUser(u)
 	}
 	if now := s.state.User(u.Name); now != nil && now.CreatedMs == u.CreatedMs && !now.Disabled() {
 		return now
@@ -89,7 +90,8 @@ func (a Access) ReadsAll() bool { return a.May(Read, All(Configs)) && a.May(Read
 
 // ReadableConfigs returns a function that reports whether the user may read a configuration. It returns nil
 // if the user may read all configurations of the namespace or, for "", of all namespaces. The returned
-// function doesn't notice later changes of permissions. It is fast enough to filter hundreds of thousands of names.
+// function doesn't notice later changes of permissions. It is fast enough to filter hundreds of thousands of
+// names.
 func (a Access) ReadableConfigs(namespace string) func(resource.ConfigKey) bool {
 	if a.May(Read, Resource{Namespace: namespace, Kind: Configs}) {
 		return nil
@@ -107,8 +109,8 @@ func (a Access) ReadableServices(namespace string) func(resource.ServiceKey) boo
 	return func(k resource.ServiceKey) bool { return covers(k.Namespace) && OfService(k).matchesAny(patterns) }
 }
 
-// readablePatterns returns the resource patterns of the user's permissions for an action on a kind, and a function that
-// reports whether the user's API token covers a namespace.
+// readablePatterns returns the resource patterns of the user's permissions for an action on a kind, and a
+// function that reports whether the user's API token covers a namespace.
 func (a Access) readablePatterns(action string, kind Kind) (covers func(namespace string) bool, patterns []string) {
 	u := a.currentUser()
 	if u == nil {
@@ -228,9 +230,33 @@ func (s *Service) GrantingPermissions(u *User, action string, r Resource) []Perm
 	return s.state.matchingPermissions(u.Roles, action, r)
 }
 
-// MaySee reports whether u may read all configurations and services.
-func (s *Service) MaySee(u *User) bool {
-	return s.May(u, Read, All(Configs)) && s.May(u, Read, All(Services))
+// RequireAdmin returns nil if u is an administrator, otherwise a Denied fault with code CodeMayNot.
+func (s *Service) RequireAdmin(u *User) error {
+	if u.HasRole(RoleAdmin) {
+		return nil
+	}
+	if u.administers() {
+		return fault.New(fault.Denied, "permission denied: the API token %q of user %q does not permit administration; its scope is %s", u.Token.Name, u.Name, scopeText(u.Token)).WithCode(CodeMayNot)
+	}
+	return adminRequired(u.Name)
+}
+
+// RequireWriteScope returns a Denied fault if the request was sent with an API token that only permits
+// reading. It is for changes that require no other permission.
+func (s *Service) RequireWriteScope(u *User) error {
+	if u.Token == nil || u.Token.Writes() {
+		return nil
+	}
+	return fault.New(fault.Denied, "permission denied: the API token %q of user %q only permits reading", u.Token.Name, u.Name).WithCode(CodeMayNot)
+}
+
+// RequireLogin returns nil if u may manage its own account: with a login, or with an API token for
+// administration.
+func (s *Service) RequireLogin(u *User) error {
+	if u.Token == nil || u.Token.Access == apitoken.AccessAdmin {
+		return nil
+	}
+	return fault.New(fault.Denied, "permission denied: the API token %q can't change passwords or other tokens; log in instead", u.Token.Name).WithCode(CodeMayNot)
 }
 
 // hasPermissionFor reports whether the roles have a permission for the action on everything that r covers. If

@@ -2,11 +2,13 @@ package auth
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
@@ -20,16 +22,24 @@ const (
 	maxRoles = 100
 )
 
-// The following methods change accounts on behalf of the user by. If by isn't an administrator when the
-// change is applied, they return a Denied fault with code CodeMayNot.
+// Accounts manages users, their roles and the permissions of roles. Methods that take an Actor return a Denied
+// fault with code CodeMayNot if the actor isn't an administrator when the change is applied.
+type Accounts struct {
+	*store
+	log          *SecurityLog
+	hasher       *passwords.Hasher
+	apiTokens    *APITokens
+	twoFactor    *TwoFactor
+	deleteDrafts func(ctx context.Context, user string) error // see Options.DropDrafts
+}
 
 // AddUser creates a user. It returns an Invalid fault if the name, the password or a role is invalid, and a
 // Conflict fault with code CodeExists if the user already exists.
-func (a Accounts) AddUser(ctx context.Context, by Actor, name, password string, roles ...string) error {
+func (a *Accounts) AddUser(ctx context.Context, by Actor, name, password string, roles ...string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	if err := CheckPassword(name, password); err != nil {
+	if err := passwords.Check(name, password); err != nil {
 		return err
 	}
 	if len(roles) > maxRoles {
@@ -40,19 +50,22 @@ func (a Accounts) AddUser(ctx context.Context, by Actor, name, password string, 
 			return err
 		}
 	}
-	if !a.s.isAdmin(by) { // check this before the slow password hash
-		return a.s.denyNonAdmin(ctx, by, "user.create", name)
+	if !a.isAdmin(by) { // check this before the slow password hash
+		return a.log.denyNonAdmin(ctx, by, "user.create", name)
 	}
-	hash, err := a.s.hashing.hash(ctx, password)
+	hash, err := a.hasher.Hash(ctx, password)
 	if err != nil {
 		return err
 	}
-	if err := a.s.dropLeftovers(ctx, name); err != nil {
+	if err := a.dropLeftovers(ctx, name); err != nil {
 		return err
 	}
-	_, err = a.s.submit(ctx, KindAddUser, &authpb.AddUser{Name: name, Hash: hash, Roles: slices.Compact(slices.Sorted(slices.Values(roles))), AtMs: a.s.state.creationMs(name, clock.Millis(a.s.clock)), Actor: actorPB(by)})
+	_, err = a.submit(ctx, KindAddUser, &authpb.AddUser{
+		Name: name, Hash: hash, Roles: slices.Compact(slices.Sorted(slices.Values(roles))),
+		AtMs: a.state.creationMs(name, clock.Millis(a.clock)), Actor: actorPB(by),
+	})
 	if err == nil {
-		a.s.logChange(by, "user created", "user", name, "roles", roles)
+		a.log.logChange(by, "user created", "user", name, "roles", roles)
 	}
 	return err
 }
@@ -60,40 +73,48 @@ func (a Accounts) AddUser(ctx context.Context, by Actor, name, password string, 
 // dropLeftovers deletes data of a deleted user before a new user gets the same name. This data can be drafts,
 // and also sessions if another program deleted the user from a shared database. It does nothing while the
 // user exists.
-func (a Accounts) dropLeftovers(ctx context.Context, name string) error {
-	if a.s.state.User(name) != nil {
+func (a *Accounts) dropLeftovers(ctx context.Context, name string) error {
+	if a.state.User(name) != nil {
 		return nil
 	}
-	if len(a.s.state.Sessions(name)) > 0 {
-		if _, err := a.s.submit(ctx, KindEndAll, &authpb.EndAll{User: name}); err != nil {
+	if len(a.state.Sessions(name)) > 0 {
+		if _, err := a.submit(ctx, KindEndAll, &authpb.EndAll{User: name}); err != nil {
 			return err
 		}
 	}
-	if err := a.s.dropCredentials(ctx, name); err != nil {
+	if err := a.dropCredentials(ctx, name); err != nil {
 		return err
 	}
-	return a.s.dropDrafts(ctx, name)
+	return a.dropDrafts(ctx, name)
 }
 
-func (a Accounts) dropDrafts(ctx context.Context, name string) error {
-	if a.s.opts.DropDrafts == nil {
+// dropCredentials deletes the API tokens and the second factor of a deleted user.
+func (a *Accounts) dropCredentials(ctx context.Context, user string) error {
+	if err := a.apiTokens.revokeAll(ctx, user); err != nil {
+		return err
+	}
+	return a.twoFactor.disable(ctx, Actor{}, user)
+}
+
+func (a *Accounts) dropDrafts(ctx context.Context, name string) error {
+	if a.deleteDrafts == nil {
 		return nil
 	}
-	return a.s.opts.DropDrafts(ctx, name)
+	return a.deleteDrafts(ctx, name)
 }
 
 // RemoveUser deletes a user with its sessions and drafts. It returns a NotFound fault for an unknown user. It
 // returns a Conflict fault with code CodeAdmin for an administrator, whose administrator role must be removed
 // first.
-func (a Accounts) RemoveUser(ctx context.Context, by Actor, name string) error {
-	_, err := a.s.submit(ctx, KindRemoveUser, &authpb.RemoveUser{Name: strings.ToValidUTF8(name, ""), Actor: actorPB(by)})
+func (a *Accounts) RemoveUser(ctx context.Context, by Actor, name string) error {
+	_, err := a.submit(ctx, KindRemoveUser, &authpb.RemoveUser{Name: strings.ToValidUTF8(name, ""), Actor: actorPB(by)})
 	if err == nil {
-		a.s.logChange(by, "user deleted", "user", name)
-		if err := a.s.dropCredentials(ctx, name); err != nil { // they no longer work, and AddUser retries this
-			a.s.opts.Log.Warn("delete API tokens of removed user failed", "user", name, "error", err)
+		a.log.logChange(by, "user deleted", "user", name)
+		if err := a.dropCredentials(ctx, name); err != nil { // they no longer work, and AddUser retries this
+			a.log.logger.Warn("delete API tokens of removed user failed", "user", name, "error", err)
 		}
-		if err := a.s.dropDrafts(ctx, name); err != nil { // AddUser retries this for a new user of that name
-			a.s.opts.Log.Warn("delete drafts of removed user failed", "user", name, "error", err)
+		if err := a.dropDrafts(ctx, name); err != nil { // AddUser retries this for a new user of that name
+			a.log.logger.Warn("delete drafts of removed user failed", "user", name, "error", err)
 		}
 	}
 	return err
@@ -103,31 +124,43 @@ func (a Accounts) RemoveUser(ctx context.Context, by Actor, name string) error {
 // Users may also reset their own password. It returns an Invalid fault with code CodePassword for an
 // unacceptable password, and a NotFound fault for an unknown user. It returns a Conflict fault if the
 // password was changed concurrently (CodeChanged) or the user signs in through single sign-on (CodeForeign).
-func (a Accounts) ResetPassword(ctx context.Context, by Actor, name, password string) error {
-	if by.User != name && !a.s.isAdmin(by) {
-		return a.s.denyNonAdmin(ctx, by, "user.password", name)
+func (a *Accounts) ResetPassword(ctx context.Context, by Actor, name, password string) error {
+	if by.User != name && !a.isAdmin(by) {
+		return a.log.denyNonAdmin(ctx, by, "user.password", name)
 	}
-	u := a.s.state.User(name)
+	u := a.state.User(name)
 	if u == nil {
 		return unknownUser(name)
 	}
 	if u.Foreign() {
 		return hasNoPassword(name)
 	}
-	if err := CheckPassword(name, password); err != nil {
+	if err := passwords.Check(name, password); err != nil {
 		return err
 	}
-	err := a.s.setPassword(ctx, by, u, password)
+	err := a.setPassword(ctx, by, u, password)
 	if err == nil {
-		a.s.logChange(by, "password changed", "user", name)
+		a.log.logChange(by, "password changed", "user", name)
 	}
+	return err
+}
+
+// setPassword stores a validated password and ends the user's sessions except by.Session.
+func (a *Accounts) setPassword(ctx context.Context, by Actor, u *User, new string) error {
+	hash, err := a.hasher.Hash(ctx, new)
+	if err != nil {
+		return err
+	}
+	_, err = a.submit(ctx, KindSetPassword, &authpb.SetPassword{
+		Name: u.Name, Hash: hash, IfHash: u.Hash, Keep: strings.ToValidUTF8(by.Session, ""), AtMs: clock.Millis(a.clock), Actor: actorPB(by),
+	})
 	return err
 }
 
 // SetRole assigns a role to users, or removes the role if revoke is set. It returns how many users changed.
 // It returns an Invalid fault for an invalid role name, and a NotFound fault for an unknown user. It returns
 // a Conflict fault with code CodeAdmin if administrators try to remove their own administrator role.
-func (a Accounts) SetRole(ctx context.Context, by Actor, role string, revoke bool, users ...string) (changed int, err error) {
+func (a *Accounts) SetRole(ctx context.Context, by Actor, role string, revoke bool, users ...string) (changed int, err error) {
 	if !revoke {
 		if err := checkRole(role); err != nil {
 			return 0, err
@@ -137,9 +170,9 @@ func (a Accounts) SetRole(ctx context.Context, by Actor, role string, revoke boo
 	for i, name := range users {
 		names[i] = strings.ToValidUTF8(name, "")
 	}
-	out, err := a.s.submit(ctx, KindSetRole, &authpb.SetRole{Role: strings.ToValidUTF8(role, ""), Users: names, Take: revoke, AtMs: clock.Millis(a.s.clock), Actor: actorPB(by)})
+	out, err := a.submit(ctx, KindSetRole, &authpb.SetRole{Role: strings.ToValidUTF8(role, ""), Users: names, Take: revoke, AtMs: clock.Millis(a.clock), Actor: actorPB(by)})
 	if err == nil && out.Changed > 0 {
-		a.s.logChange(by, "roles changed", "role", role, "users", users, "taken", revoke)
+		a.log.logChange(by, "roles changed", "role", role, "users", users, "taken", revoke)
 	}
 	return out.Changed, err
 }
@@ -147,27 +180,27 @@ func (a Accounts) SetRole(ctx context.Context, by Actor, role string, revoke boo
 // Permit adds permissions, or removes them if revoke is set. It returns how many permissions changed. It
 // returns an Invalid fault for an invalid permission, and a NotFound fault with code CodeRole for an unknown
 // role.
-func (a Accounts) Permit(ctx context.Context, by Actor, revoke bool, permissions ...Permission) (changed int, err error) {
+func (a *Accounts) Permit(ctx context.Context, by Actor, revoke bool, permissions ...Permission) (changed int, err error) {
 	m := &authpb.Permit{Take: revoke, Actor: actorPB(by)}
 	for _, p := range permissions {
 		if letters, err := Actions(p.Action); err == nil && !(revoke && a.HasPermission(p)) {
 			p.Action = letters
 		}
 		if !revoke {
-			if err := a.s.checkPermission(p); err != nil {
+			if err := a.checkPermission(p); err != nil {
 				return 0, err
 			}
 		}
 		m.Permissions = append(m.Permissions, p.pb())
 	}
-	out, err := a.s.submit(ctx, KindPermit, m)
+	out, err := a.submit(ctx, KindPermit, m)
 	if err == nil && out.Changed > 0 {
-		a.s.logChange(by, "permissions changed", "permissions", permissions, "taken", revoke)
+		a.log.logChange(by, "permissions changed", "permissions", permissions, "taken", revoke)
 	}
 	return out.Changed, err
 }
 
-func (a Accounts) checkPermission(p Permission) error {
+func (a *Accounts) checkPermission(p Permission) error {
 	if err := checkRole(p.Role); err != nil {
 		return err
 	}
@@ -181,8 +214,17 @@ func (a Accounts) checkPermission(p Permission) error {
 		return fault.New(fault.Invalid, "a resource must have 1 to %d characters, such as dev:*:* for all of the namespace dev, or dev:shop:config/app-*", maxResource)
 	case strings.Count(p.Resource, ":") < 2 && !strings.Contains(p.Resource, "*"):
 		return fault.New(fault.Invalid, "invalid resource %q, must be namespace:group:config/dataId, namespace:group:naming/service or *:*:lock/key, with * as a wildcard", p.Resource)
-	case !slices.Contains(a.s.Roles(), p.Role):
+	case !slices.Contains(a.Roles(), p.Role):
 		return fault.New(fault.NotFound, "no user has the role %q; assign it to a user first", p.Role).WithCode(CodeRole)
+	}
+	return nil
+}
+
+var namePattern = regexp.MustCompile(`^[\pL\pN][\pL\pN._@-]{0,49}$`)
+
+func checkName(name string) error {
+	if !namePattern.MatchString(name) {
+		return fault.New(fault.Invalid, "a user name must have 1 to 50 letters, digits, dots, dashes, underscores or @, and start with a letter or digit").WithCode(CodeName)
 	}
 	return nil
 }
@@ -194,30 +236,19 @@ func checkRole(role string) error {
 	return nil
 }
 
-// RequireAdmin returns nil if u is an administrator, otherwise a Denied fault with code CodeMayNot.
-func (a Accounts) RequireAdmin(u *User) error {
-	if u.HasRole(RoleAdmin) {
-		return nil
-	}
-	if u.administers() {
-		return fault.New(fault.Denied, "permission denied: the API token %q of user %q does not permit administration; its scope is %s", u.Token.Name, u.Name, scopeText(u.Token)).WithCode(CodeMayNot)
-	}
-	return adminRequired(u.Name)
-}
-
 // Users returns all users, sorted by name.
-func (a Accounts) Users() []*User { return a.s.state.Users() }
+func (a *Accounts) Users() []*User { return a.state.Users() }
 
 // Permissions returns all permissions, sorted by role, resource and action.
-func (a Accounts) Permissions() []Permission { return a.s.state.Permissions() }
+func (a *Accounts) Permissions() []Permission { return a.state.Permissions() }
 
 // HasPermission reports whether exactly this permission exists.
-func (a Accounts) HasPermission(p Permission) bool { return a.s.state.HasPermission(p) }
+func (a *Accounts) HasPermission(p Permission) bool { return a.state.HasPermission(p) }
 
 // Roles returns the names of all roles that are assigned to a user or have permissions.
-func (a Accounts) Roles() []string {
-	all := a.s.state.rolesWithPermissions()
-	for _, u := range a.s.state.Users() {
+func (a *Accounts) Roles() []string {
+	all := a.state.rolesWithPermissions()
+	for _, u := range a.state.Users() {
 		all = append(all, u.Roles...)
 	}
 	slices.Sort(all)
@@ -229,14 +260,6 @@ func adminRequired(user string) *fault.Error {
 		return fault.New(fault.Denied, "permission denied: log in as an administrator").WithCode(CodeMayNot)
 	}
 	return fault.New(fault.Denied, "permission denied for user %q: the role %s is required", user, RoleAdmin).WithCode(CodeMayNot)
-}
-
-// denyNonAdmin records in the audit log that a user who isn't an administrator tried to change an account. It
-// returns a Denied fault.
-func (a Accounts) denyNonAdmin(ctx context.Context, by Actor, request, user string) error {
-	err := adminRequired(by.User)
-	a.s.RecordDenial(ctx, Attempt{Name: by.User, IP: by.IP, Request: request, Resource: Resource{Name: user}}, err)
-	return err
 }
 
 func unknownUser(name string) *fault.Error {
@@ -278,7 +301,7 @@ func (s *State) removeUser(m *authpb.RemoveUser) (Outcome, []journal.Change) {
 		return Outcome{Fault: fault.New(fault.Conflict, "%q is an administrator; remove the role %s first", m.Name, RoleAdmin).WithCode(CodeAdmin)}, nil
 	}
 	s.remove(before)
-	out, ended, _ := s.endIf(0, func(n *Session) bool { return n.User == m.Name })
+	out, ended := s.endIf(0, func(n *Session) bool { return n.User == m.Name })
 	out.Changed = 1
 	return out, append([]journal.Change{UserChange{Before: before}}, ended...)
 }

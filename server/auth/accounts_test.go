@@ -29,29 +29,29 @@ func TestAdministratorsSayWhoMayDoWhat(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	ok(s.AddUser(ctx, by, "shop", right, "reader"))
-	want(fault.Conflict, CodeExists, s.AddUser(ctx, by, "shop", right))
-	want(fault.Invalid, CodePassword, s.AddUser(ctx, by, "other", "short"))
-	want(fault.Invalid, CodeName, s.AddUser(ctx, by, "a b", right))
-	want(fault.Denied, CodeMayNot, s.AddUser(ctx, Actor{User: "shop"}, "other", right))
-	want(fault.Denied, CodeMayNot, s.AddUser(ctx, Actor{}, "other", right))
+	ok(s.Accounts.AddUser(ctx, by, "shop", right, "reader"))
+	want(fault.Conflict, CodeExists, s.Accounts.AddUser(ctx, by, "shop", right))
+	want(fault.Invalid, CodePassword, s.Accounts.AddUser(ctx, by, "other", "short"))
+	want(fault.Invalid, CodeName, s.Accounts.AddUser(ctx, by, "a b", right))
+	want(fault.Denied, CodeMayNot, s.Accounts.AddUser(ctx, Actor{User: "shop"}, "other", right))
+	want(fault.Denied, CodeMayNot, s.Accounts.AddUser(ctx, Actor{}, "other", right))
 
-	_, err := s.Permit(ctx, by, false, Permission{"reader", "dev:*:*", Read})
+	_, err := s.Accounts.Permit(ctx, by, false, Permission{"reader", "dev:*:*", Read})
 	ok(err)
-	_, err = s.Permit(ctx, by, false, Permission{"nobody", "dev:*:*", Read})
+	_, err = s.Accounts.Permit(ctx, by, false, Permission{"nobody", "dev:*:*", Read})
 	want(fault.NotFound, CodeRole, err)
-	_, err = s.Permit(ctx, by, false, Permission{"reader", "dev:*:*", "x"})
+	_, err = s.Accounts.Permit(ctx, by, false, Permission{"reader", "dev:*:*", "x"})
 	want(fault.Invalid, "", err)
-	_, err = s.Permit(ctx, by, false, Permission{"reader", "dev", Read})
+	_, err = s.Accounts.Permit(ctx, by, false, Permission{"reader", "dev", Read})
 	want(fault.Invalid, "", err)
-	_, err = s.Permit(ctx, Actor{User: "shop"}, false, Permission{"reader", "*:*:*", Write})
+	_, err = s.Accounts.Permit(ctx, Actor{User: "shop"}, false, Permission{"reader", "*:*:*", Write})
 	want(fault.Denied, CodeMayNot, err)
 
 	app := Resource{"dev", "g", Configs, "a"}
-	if shop := s.User("shop"); !s.May(shop, Read, app) || s.May(shop, Write, app) || s.May(shop, Read, Resource{"prod", "g", Configs, "a"}) || s.MaySee(shop) || s.May(nil, Read, app) {
+	if shop := s.User("shop"); !s.May(shop, Read, app) || s.May(shop, Write, app) || s.May(shop, Read, Resource{"prod", "g", Configs, "a"}) || s.AccessOf(shop).ReadsAll() || s.May(nil, Read, app) {
 		t.Error("rights are not what was given")
 	}
-	_, err = s.Permit(ctx, by, false, Permission{"reader", "*:*:config/a*", ReadWrite}, Permission{"reader", "*:*:config/b", ReadWrite})
+	_, err = s.Accounts.Permit(ctx, by, false, Permission{"reader", "*:*:config/a*", ReadWrite}, Permission{"reader", "*:*:config/b", ReadWrite})
 	ok(err)
 	if why := s.GrantingPermissions(s.User("shop"), Read, app); !slices.Equal(why, []Permission{{"reader", "*:*:config/a*", ReadWrite}, {"reader", "dev:*:*", Read}}) {
 		t.Errorf("shop may by %v", why)
@@ -59,47 +59,47 @@ func TestAdministratorsSayWhoMayDoWhat(t *testing.T) {
 	if why := s.GrantingPermissions(s.User("admin"), Write, app); !slices.Equal(why, []Permission{{RoleAdmin, "*:*:*", EmergencyWrite}}) {
 		t.Errorf("an administrator may by %v", why)
 	}
-	if !s.May(s.User("admin"), Write, app) || !s.MaySee(s.User("admin")) {
+	if !s.May(s.User("admin"), Write, app) || !s.AccessOf(s.User("admin")).ReadsAll() {
 		t.Error("an administrator may not do everything")
 	}
 
-	want(fault.Conflict, CodeAdmin, s.RemoveUser(ctx, by, "admin"))
-	_, err = s.SetRole(ctx, by, RoleAdmin, true, "admin")
+	want(fault.Conflict, CodeAdmin, s.Accounts.RemoveUser(ctx, by, "admin"))
+	_, err = s.Accounts.SetRole(ctx, by, RoleAdmin, true, "admin")
 	want(fault.Conflict, CodeAdmin, err)
-	_, err = s.SetRole(ctx, by, "x", false, "nobody")
+	_, err = s.Accounts.SetRole(ctx, by, "x", false, "nobody")
 	want(fault.NotFound, "", err)
-	if _, err := s.SetRole(ctx, by, "writer", false, "shop"); err != nil || !slices.Equal(s.Roles(), []string{RoleAdmin, "reader", "writer"}) {
-		t.Errorf("%v; roles are %v", err, s.Roles())
+	if _, err := s.Accounts.SetRole(ctx, by, "writer", false, "shop"); err != nil || !slices.Equal(s.Accounts.Roles(), []string{RoleAdmin, "reader", "writer"}) {
+		t.Errorf("%v; roles are %v", err, s.Accounts.Roles())
 	}
-	ok(s.ResetPassword(ctx, by, "shop", other))
-	if _, err := s.CheckClient(ctx, "shop", other, "10.0.0.1"); err != nil {
+	ok(s.Accounts.ResetPassword(ctx, by, "shop", other))
+	if _, err := s.Clients.Check(ctx, "shop", other, "10.0.0.1"); err != nil {
 		t.Error(err)
 	}
-	token, err := s.Login(ctx, "shop", other, "10.0.0.1", "")
+	token, err := s.Logins.WithPassword(ctx, "shop", other, "10.0.0.1", "")
 	ok(err)
-	ok(s.RemoveUser(ctx, by, "shop"))
-	if _, _, in := s.UseSession(token); in {
+	ok(s.Accounts.RemoveUser(ctx, by, "shop"))
+	if _, _, in := s.Sessions.Use(token); in {
 		t.Error("a user who is gone is still signed in")
 	}
 }
 
 func TestATokenIsGoodForAWhileAndOnNodesWithTheSameKey(t *testing.T) {
 	s, j, now := withAdmin(t)
-	s.opts.TokenKeys = func() [][]byte { return [][]byte{[]byte("the same key")} }
+	s.AccessTokens.keys = func() [][]byte { return [][]byte{[]byte("the same key")} }
 	peer, _ := New(now, Options{TokenKeys: func() [][]byte { return [][]byte{[]byte("another one, too"), []byte("the same key")} }})
 	peer.state = j.state
 	stranger, _ := New(now, Options{})
 	stranger.state = j.state
-	token, err := s.Token(s.User("admin"))
+	token, err := s.AccessTokens.Issue(s.User("admin"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range []*Service{s, s, peer} {
-		if u, err := n.Holder(token); err != nil || u.Name != "admin" {
+		if u, err := n.AccessTokens.Verify(token); err != nil || u.Name != "admin" {
 			t.Errorf("the holder is %v, %v", u, err)
 		}
 	}
-	if _, err := stranger.Holder(token); fault.CodeOf(err) != CodeForged {
+	if _, err := stranger.AccessTokens.Verify(token); fault.CodeOf(err) != CodeForged {
 		t.Errorf("a server with another key: %v", err)
 	}
 	body, signature := token[:strings.LastIndexByte(token, '.')], token[strings.LastIndexByte(token, '.'):]
@@ -107,16 +107,16 @@ func TestATokenIsGoodForAWhileAndOnNodesWithTheSameKey(t *testing.T) {
 		"changed": strings.Replace(body, ".", ".x", 1) + signature, "signed otherwise": body + ".x" + signature[2:], "without a signature": body + ".", "nothing": "",
 		"one that says it needs no signature": "eyJhbGciOiJub25lIn0.eyJzdWIiOiJhZG1pbiIsImV4cCI6OTk5OTk5OTk5OX0.",
 	} {
-		if _, err := s.Holder(bad); fault.CodeOf(err) != CodeForged {
+		if _, err := s.AccessTokens.Verify(bad); fault.CodeOf(err) != CodeForged {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	now.Add(TokenLife + tokenGrace - time.Second)
-	if _, err := s.Holder(token); err != nil {
+	if _, err := s.AccessTokens.Verify(token); err != nil {
 		t.Error(err)
 	}
 	now.Add(2 * time.Second)
-	if _, err := s.Holder(token); fault.CodeOf(err) != CodeExpired {
+	if _, err := s.AccessTokens.Verify(token); fault.CodeOf(err) != CodeExpired {
 		t.Errorf("a token is good for ever: %v", err)
 	}
 }
@@ -126,36 +126,36 @@ func TestATokenEndsWithItsUser(t *testing.T) {
 	by := Actor{User: "admin"}
 	add := func() {
 		t.Helper()
-		if err := s.AddUser(t.Context(), by, "shop", right); err != nil {
+		if err := s.Accounts.AddUser(t.Context(), by, "shop", right); err != nil {
 			t.Fatal(err)
 		}
 	}
 	add()
 	first := s.User("shop")
 	access := s.AccessOf(first)
-	token, err := s.Token(first)
+	token, err := s.AccessTokens.Issue(first)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if access.currentUser() != first {
 		t.Error("an open connection is not its user's")
 	}
-	if err := s.RemoveUser(t.Context(), by, "shop"); err != nil {
+	if err := s.Accounts.RemoveUser(t.Context(), by, "shop"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Holder(token); fault.CodeOf(err) != CodeExpired {
+	if _, err := s.AccessTokens.Verify(token); fault.CodeOf(err) != CodeExpired {
 		t.Errorf("of a user who is gone: %v", err)
 	}
 	for _, later := range []time.Duration{0, 0, maxClockSkew / 2, -time.Hour, 2 * time.Hour} {
 		now.Add(later)
 		add()
-		if _, err := s.Holder(token); fault.CodeOf(err) != CodeExpired {
+		if _, err := s.AccessTokens.Verify(token); fault.CodeOf(err) != CodeExpired {
 			t.Errorf("of another user of that name, %s later: %v", later, err)
 		}
 		if access.currentUser() != nil {
 			t.Errorf("an open connection of the removed user is now that of another, %s later", later)
 		}
-		if err := s.RemoveUser(t.Context(), by, "shop"); err != nil {
+		if err := s.Accounts.RemoveUser(t.Context(), by, "shop"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -164,15 +164,15 @@ func TestATokenEndsWithItsUser(t *testing.T) {
 func TestTokenOfUserCreatedWhileClockWasAhead(t *testing.T) {
 	s, _, now := withAdmin(t)
 	now.Add(31 * 24 * time.Hour)
-	if err := s.AddUser(t.Context(), Actor{User: "admin"}, "shop", right); err != nil {
+	if err := s.Accounts.AddUser(t.Context(), Actor{User: "admin"}, "shop", right); err != nil {
 		t.Fatal(err)
 	}
 	now.Add(-31 * 24 * time.Hour)
-	token, err := s.Token(s.User("shop"))
+	token, err := s.AccessTokens.Issue(s.User("shop"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if u, err := s.Holder(token); err != nil || u.Name != "shop" {
+	if u, err := s.AccessTokens.Verify(token); err != nil || u.Name != "shop" {
 		t.Errorf("after the clock was corrected: %v, %v", u, err)
 	}
 }
@@ -182,7 +182,7 @@ func TestTokenOfUserCreatedWhileClockWasAhead(t *testing.T) {
 func TestTokensOfEarlierVersions(t *testing.T) {
 	s, j, now := withAdmin(t)
 	key := []byte("the same key")
-	s.opts.TokenKeys = func() [][]byte { return [][]byte{key} }
+	s.AccessTokens.keys = func() [][]byte { return [][]byte{key} }
 	created := clock.Millis(now)
 	j.state.LoadUser(&User{Name: "shop", Hash: "h", CreatedMs: created})
 	for _, tt := range []struct {
@@ -198,11 +198,11 @@ func TestTokensOfEarlierVersions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Holder(token); (err == nil) != tt.valid {
+		if _, err := s.AccessTokens.Verify(token); (err == nil) != tt.valid {
 			t.Errorf("%s: %v", tt.name, err)
 		}
 	}
-	token, err := s.Token(s.User("shop"))
+	token, err := s.AccessTokens.Issue(s.User("shop"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,12 +217,12 @@ func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
 	ctx, nat := t.Context(), "10.0.0.1"
 	check := func(name, password, ip string, want fault.Code) {
 		t.Helper()
-		if _, err := s.CheckClient(ctx, name, password, ip); fault.CodeOf(err) != want {
+		if _, err := s.Clients.Check(ctx, name, password, ip); fault.CodeOf(err) != want {
 			t.Errorf("%s with %s from %s: %v, not %q", name, password, ip, err, want)
 		}
 	}
 	for _, name := range []string{"b", "c"} {
-		if err := s.AddUser(ctx, Actor{User: "admin"}, name, right); err != nil {
+		if err := s.Accounts.AddUser(ctx, Actor{User: "admin"}, name, right); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -233,7 +233,7 @@ func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
 	check("b", right, nat, "")
 	check("nobody", right, "10.0.0.3", CodeLogin)
 	for i := range maxGuesses {
-		_, _ = s.CheckClient(ctx, "admin", fmt.Sprint("guess ", i), nat)
+		_, _ = s.Clients.Check(ctx, "admin", fmt.Sprint("guess ", i), nat)
 	}
 	check("admin", right, nat, CodeLocked) // else a lock would hold up nobody who guesses
 	check("c", right, nat, CodeLocked)     // who was never there before
@@ -243,7 +243,7 @@ func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
 		check("b", fmt.Sprint("guess ", i), nat, CodeLocked)
 	}
 	check("b", right, nat, CodeLocked)
-	now.Add(initialLock)
+	now.Add(time.Minute)
 	check("admin", right, nat, "")
 	check("b", right, nat, "")
 	check("c", right, nat, "")
@@ -252,14 +252,14 @@ func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
 func TestManyUsersLogInAtOnce(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	for i := range 100 {
-		if err := s.AddUser(t.Context(), Actor{User: "admin"}, fmt.Sprint("app", i), right); err != nil {
+		if err := s.Accounts.AddUser(t.Context(), Actor{User: "admin"}, fmt.Sprint("app", i), right); err != nil {
 			t.Fatal(err)
 		}
 	}
 	var all sync.WaitGroup
 	for i := range 100 {
 		all.Go(func() {
-			if _, err := s.CheckClient(t.Context(), fmt.Sprint("app", i), right, "10.0.0.1"); err != nil {
+			if _, err := s.Clients.Check(t.Context(), fmt.Sprint("app", i), right, "10.0.0.1"); err != nil {
 				t.Error(err)
 			}
 		})
@@ -272,7 +272,7 @@ func TestAThousandApplicationsLogInAtOnce(t *testing.T) {
 	var all sync.WaitGroup
 	for range 1000 {
 		all.Go(func() {
-			if _, err := s.CheckClient(t.Context(), "admin", right, "10.0.0.1"); err != nil {
+			if _, err := s.Clients.Check(t.Context(), "admin", right, "10.0.0.1"); err != nil {
 				t.Error(err)
 			}
 		})
@@ -284,18 +284,18 @@ func TestAThousandApplicationsLogInAtOnce(t *testing.T) {
 func TestSessionsThatOutlivedTheirUserEndBeforeTheNextOne(t *testing.T) {
 	s, j, _ := withAdmin(t)
 	by := Actor{User: "admin"}
-	if err := s.AddUser(t.Context(), by, "anna", right); err != nil {
+	if err := s.Accounts.AddUser(t.Context(), by, "anna", right); err != nil {
 		t.Fatal(err)
 	}
-	session, err := s.Login(t.Context(), "anna", right, "", "")
+	session, err := s.Logins.WithPassword(t.Context(), "anna", right, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	j.state.ApplyExternal(UserChange{Before: s.User("anna")})
-	if err := s.AddUser(t.Context(), by, "anna", other); err != nil {
+	if err := s.Accounts.AddUser(t.Context(), by, "anna", other); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, ok := s.UseSession(session); ok {
+	if _, _, ok := s.Sessions.Use(session); ok {
 		t.Error("the session opens the account of the new user")
 	}
 }
@@ -303,10 +303,10 @@ func TestSessionsThatOutlivedTheirUserEndBeforeTheNextOne(t *testing.T) {
 func TestPermissionForGroupIsForNoOtherGroup(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	by := Actor{User: "admin"}
-	if err := s.AddUser(t.Context(), by, "shopper", right, "shop"); err != nil {
+	if err := s.Accounts.AddUser(t.Context(), by, "shopper", right, "shop"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Permit(t.Context(), by, false, Permission{Role: "shop", Resource: Resource{Group: "shop"}.String(), Action: Read}); err != nil {
+	if _, err := s.Accounts.Permit(t.Context(), by, false, Permission{Role: "shop", Resource: Resource{Group: "shop"}.String(), Action: Read}); err != nil {
 		t.Fatal(err)
 	}
 	u := s.User("shopper")

@@ -26,11 +26,11 @@ func TestActionsAllow(t *testing.T) {
 	for granted, want := range map[string]string{ // what the actions r, v, w and e are allowed to do with a configuration and a service
 		"r": "rv rv", "w": "w w", "wr": "rvw rvw", "v": "v rv", "vw": "vw rvw", "e": "e e", "rwe": "rvwe rvwe",
 	} {
-		if err := s.AddUser(ctx, by, granted, other, granted+"-role"); err != nil {
+		if err := s.Accounts.AddUser(ctx, by, granted, other, granted+"-role"); err != nil {
 			t.Fatal(err)
 		}
 		p := Permission{granted + "-role", "dev:*:*", granted}
-		if _, err := s.Permit(ctx, by, false, p); err != nil {
+		if _, err := s.Accounts.Permit(ctx, by, false, p); err != nil {
 			t.Fatal(err)
 		}
 		allowed := func(on Resource) (letters string) {
@@ -44,11 +44,11 @@ func TestActionsAllow(t *testing.T) {
 		if got := allowed(config) + " " + allowed(service); got != want {
 			t.Errorf("%s allows %s, want %s", granted, got, want)
 		}
-		if changed, err := s.Permit(ctx, by, true, p); changed != 1 || err != nil {
+		if changed, err := s.Accounts.Permit(ctx, by, true, p); changed != 1 || err != nil {
 			t.Errorf("revoking %s: %d, %v", granted, changed, err)
 		}
 	}
-	if err := s.SetNamespaceAccess(ctx, by, "v", "dev", View); err != nil {
+	if err := s.Accounts.SetNamespaceAccess(ctx, by, "v", "dev", View); err != nil {
 		t.Fatal(err)
 	}
 	viewer := s.AccessOf(s.User("v"))

@@ -18,25 +18,36 @@ import (
 )
 
 const (
-	// MaxTokens is the maximum number of API tokens per user. Expired ones count only towards maxStoredTokens, because they
-	// stay in the list for a while.
+	// MaxTokens is the maximum number of API tokens per user. Expired ones count only towards
+	// maxStoredTokens, because they stay in the list for a while.
 	MaxTokens       = 100
 	maxStoredTokens = 10 * MaxTokens
 	// maxTokenNamespaces is the maximum number of namespaces in the scope of a token.
 	maxTokenNamespaces = 200
-	// expiredTokenRetention is how long expired API tokens stay in the list, and expiredTokenRuntime how long the server must
-	// have run in this time: if the clock is ahead, tokens seem to have expired.
+	// expiredTokenRetention is how long expired API tokens stay in the list, and expiredTokenRuntime how long
+	// the server must have run in this time: if the clock is ahead, tokens seem to have expired.
 	expiredTokenRetention = 30 * 24 * time.Hour
 	expiredTokenRuntime   = 7 * 24 * time.Hour
 	// recordUseInterval is the minimum time between two writes of a token's last use.
 	recordUseInterval = 10 * time.Minute
 )
 
+// APITokens manages the long-lived tokens that users create for scripts and applications.
+type APITokens struct {
+	*store
+	log     *SecurityLog
+	tokens  *apitoken.State
+	expired clock.Durations[string] // how long each token has been expired; only maintain uses it
+
+	mu      sync.RWMutex
+	holders map[string]tokenHolder // by token id, so that requests don't allocate a new User
+}
+
 // administers reports whether the account is an administrator, regardless of the scope of an API token.
 func (u *User) administers() bool { return slices.Contains(u.Roles, RoleAdmin) }
 
-// tokenCovers reports whether the request's API token, if there is one, permits an action in a namespace. "" means all
-// namespaces.
+// tokenCovers reports whether the request's API token, if there is one, permits an action in a namespace. ""
+// means all namespaces.
 func (u *User) tokenCovers(action, namespace string) bool {
 	t := u.Token
 	switch {
@@ -46,23 +57,6 @@ func (u *User) tokenCovers(action, namespace string) bool {
 		return false
 	}
 	return t.Covers(namespace) && (t.Writes() || !strings.Contains(action, Write))
-}
-
-// RequireWriteScope returns a Denied fault if the request was sent with an API token that only permits reading. It is for changes
-// that require no other permission.
-func (s *Service) RequireWriteScope(u *User) error {
-	if u.Token == nil || u.Token.Writes() {
-		return nil
-	}
-	return fault.New(fault.Denied, "permission denied: the API token %q of user %q only permits reading", u.Token.Name, u.Name).WithCode(CodeMayNot)
-}
-
-// RequireLogin returns nil if u may manage its own account: with a login, or with an API token for administration.
-func (s *Service) RequireLogin(u *User) error {
-	if u.Token == nil || u.Token.Access == apitoken.AccessAdmin {
-		return nil
-	}
-	return fault.New(fault.Denied, "permission denied: the API token %q can't change passwords or other tokens; log in instead", u.Token.Name).WithCode(CodeMayNot)
 }
 
 // scopeText describes what a token permits.
@@ -78,72 +72,66 @@ func scopeText(t *apitoken.Token) string {
 	return t.Access + " in " + strings.Join(t.Namespaces, ", ")
 }
 
-// tokenHolders caches the users of API tokens, so that requests don't allocate a new User.
-type tokenHolders struct {
-	mu   sync.RWMutex
-	byID map[string]tokenHolder
-}
-
 type tokenHolder struct {
 	owner *User // as the state has it
 	user  *User // the same with the token
 }
 
-// tokenHolder returns the user of an API token. It returns a Denied fault if the token is unknown (CodeForged), or if it
-// has expired or its owner was deleted (CodeExpired).
-func (s *Service) tokenHolder(secret string) (*User, error) {
-	now := clock.Millis(s.clock)
-	t := s.opts.Tokens.Use(secret, now)
+// verify returns the user of an API token. It returns a Denied fault if the token is unknown (CodeForged), or
+// if it has expired or its owner was deleted (CodeExpired).
+func (a *APITokens) verify(secret string) (*User, error) {
+	now := clock.Millis(a.clock)
+	t := a.tokens.Use(secret, now)
 	if t == nil {
 		return nil, fault.New(fault.Denied, "invalid API token; it may have been revoked").WithCode(CodeForged)
 	}
 	if t.Expired(now) {
 		return nil, fault.New(fault.Denied, "the API token %q expired at %s; create a new one", t.Name, time.UnixMilli(t.ExpiresMs).UTC().Format(time.RFC3339)).WithCode(CodeExpired)
 	}
-	if u := s.userOf(t); u != nil {
+	if u := a.userOf(t); u != nil {
 		return u, nil
 	}
 	return nil, fault.New(fault.Denied, "the owner of the API token no longer exists").WithCode(CodeExpired)
 }
 
-// userOf returns the owner of a token, limited to the token's scope. It returns nil if the owner was deleted or disabled.
-func (s *Service) userOf(t *apitoken.Token) *User {
-	owner := s.state.User(t.Owner)
+// userOf returns the owner of a token, limited to the token's scope. It returns nil if the owner was deleted
+// or disabled.
+func (a *APITokens) userOf(t *apitoken.Token) *User {
+	owner := a.state.User(t.Owner)
 	if owner == nil || owner.CreatedMs != t.OwnerMs || owner.Disabled() {
 		return nil
 	}
-	h := &s.holders
-	h.mu.RLock()
-	cached := h.byID[t.ID]
-	h.mu.RUnlock()
+	a.mu.RLock()
+	cached := a.holders[t.ID]
+	a.mu.RUnlock()
 	if cached.owner == owner && cached.user.Token == t {
 		return cached.user
 	}
 	u := *owner
 	u.Token = t
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.byID == nil || len(h.byID) >= maxTokens {
-		h.byID = make(map[string]tokenHolder)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.holders == nil || len(a.holders) >= maxTokens {
+		a.holders = make(map[string]tokenHolder)
 	}
-	h.byID[t.ID] = tokenHolder{owner, &u}
+	a.holders[t.ID] = tokenHolder{owner, &u}
 	return &u
 }
 
-// currentHolder returns the user of an API token with its current roles and scope, or nil if the token has ended.
-func (s *Service) currentHolder(u *User) *User {
-	t := s.opts.Tokens.Get(u.Token.ID)
-	if t == nil || t.Expired(clock.Millis(s.clock)) {
+// currentUser returns the user of an API token with its current roles and scope, or nil if the token has ended.
+func (a *APITokens) currentUser(u *User) *User {
+	t := a.tokens.Get(u.Token.ID)
+	if t == nil || t.Expired(clock.Millis(a.clock)) {
 		return nil
 	}
-	return s.userOf(t)
+	return a.userOf(t)
 }
 
 // TokenRequest describes a new API token.
 type TokenRequest struct {
 	Owner, Name string
-	// Access is one of the access levels of package apitoken. Namespaces are ids or apitoken.AllNamespaces; without any,
-	// the token gives no access to configurations and services.
+	// Access is one of the access levels of package apitoken. Namespaces are ids or apitoken.AllNamespaces;
+	// without any, the token gives no access to configurations and services.
 	Access     string
 	Namespaces []string
 	// ExpiresMs is the expiry time, 0 for never.
@@ -172,17 +160,18 @@ func (r *TokenRequest) check(nowMs int64) error {
 	return nil
 }
 
-// CreateToken creates an API token and returns it with its secret text, which is not stored. Users can create tokens for
-// themselves, administrators also for others. It returns a Conflict fault if the owner has a token with this name.
-func (a Accounts) CreateToken(ctx context.Context, by Actor, r TokenRequest) (secret string, _ *apitoken.Token, err error) {
-	if by.User != r.Owner && !a.s.isAdmin(by) {
-		return "", nil, a.s.denyNonAdmin(ctx, by, "token.create", r.Owner)
+// Create creates an API token and returns it with its secret text, which is not stored. Users can create
+// tokens for themselves, administrators also for others. It returns a Conflict fault if the owner has a token
+// with this name.
+func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secret string, _ *apitoken.Token, err error) {
+	if by.User != r.Owner && !a.isAdmin(by) {
+		return "", nil, a.log.denyNonAdmin(ctx, by, "token.create", r.Owner)
 	}
-	now := clock.Millis(a.s.clock)
+	now := clock.Millis(a.clock)
 	if err := r.check(now); err != nil {
 		return "", nil, err
 	}
-	owner, own, valid := a.s.state.User(r.Owner), a.Tokens(r.Owner), 0
+	owner, own, valid := a.state.User(r.Owner), a.List(r.Owner), 0
 	for _, t := range own {
 		if !t.Expired(now) {
 			valid++
@@ -202,93 +191,110 @@ func (a Accounts) CreateToken(ctx context.Context, by Actor, r TokenRequest) (se
 		r.Namespaces = []string{apitoken.AllNamespaces}
 	}
 	id, secret, hash := apitoken.NewSecret()
-	_, err = a.s.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
+	_, err = a.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
 		Id: id, Hash: hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: r.Name, Access: r.Access,
 		Namespaces: slices.Compact(slices.Sorted(slices.Values(r.Namespaces))), AtMs: now, ExpiresMs: r.ExpiresMs, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP},
 	})
 	if err != nil {
 		return "", nil, err
 	}
-	a.s.logChange(by, "API token created", "user", r.Owner, "token", r.Name)
-	return secret, a.s.opts.Tokens.Get(id), nil
+	a.log.logChange(by, "API token created", "user", r.Owner, "token", r.Name)
+	return secret, a.tokens.Get(id), nil
 }
 
-// RevokeToken revokes an API token. It takes effect on all nodes as soon as they have applied it. Administrators can
+// Revoke revokes an API token. It takes effect on all nodes as soon as they have applied it. Administrators can
 // revoke any token, other users only their own. It returns false if the token is unknown or by may not revoke it.
-func (a Accounts) RevokeToken(ctx context.Context, by Actor, id string) (bool, error) {
-	t := a.s.opts.Tokens.Get(id)
-	if t == nil || by.User != t.Owner && !a.s.isAdmin(by) {
+func (a *APITokens) Revoke(ctx context.Context, by Actor, id string) (bool, error) {
+	t := a.tokens.Get(id)
+	if t == nil || by.User != t.Owner && !a.isAdmin(by) {
 		return false, nil
 	}
-	out, err := a.s.revoke(ctx, by, false, t)
+	out, err := a.revoke(ctx, by, false, t)
 	if err == nil {
-		a.s.logChange(by, "API token revoked", "user", t.Owner, "token", t.Name)
+		a.log.logChange(by, "API token revoked", "user", t.Owner, "token", t.Name)
 	}
 	return out.Changed > 0, err
 }
 
-// Tokens returns the API tokens of a user, or of all users if user is "", by owner and name.
-func (a Accounts) Tokens(user string) []*apitoken.Token { return a.s.opts.Tokens.All(user) }
+// List returns the API tokens of a user, or of all users if user is "", by owner and name.
+func (a *APITokens) List(user string) []*apitoken.Token { return a.tokens.All(user) }
 
-// TokenLastUse returns when an API token was last used, in Unix milliseconds, or 0 for never. Uses on other nodes are
+// LastUse returns when an API token was last used, in Unix milliseconds, or 0 for never. Uses on other nodes are
 // known after a few minutes.
-func (a Accounts) TokenLastUse(id string) int64 { return a.s.opts.Tokens.LastUse(id) }
+func (a *APITokens) LastUse(id string) int64 { return a.tokens.LastUse(id) }
 
-func (s *Service) revoke(ctx context.Context, by Actor, sweep bool, tokens ...*apitoken.Token) (apitoken.Outcome, error) {
+func (a *APITokens) revoke(ctx context.Context, by Actor, sweep bool, tokens ...*apitoken.Token) (apitoken.Outcome, error) {
 	m := &apitokenpb.Revoke{Sweep: sweep, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP}}
 	for _, t := range tokens {
 		m.Tokens = append(m.Tokens, &apitokenpb.Revoke_Token{Id: t.ID, Owner: t.Owner, Name: t.Name})
 	}
-	return s.submitToken(ctx, apitoken.KindRevoke, m)
+	return a.submitToken(ctx, apitoken.KindRevoke, m)
 }
 
 // revokeAll revokes all API tokens of a user.
-func (s *Service) revokeAll(ctx context.Context, user string) error {
-	own := s.opts.Tokens.All(user)
+func (a *APITokens) revokeAll(ctx context.Context, user string) error {
+	own := a.tokens.All(user)
 	if len(own) == 0 {
 		return nil
 	}
-	_, err := s.revoke(ctx, Actor{}, false, own...)
+	_, err := a.revoke(ctx, Actor{}, false, own...)
 	return err
 }
 
-// dropCredentials deletes the API tokens and the second factor of a deleted user.
-func (s *Service) dropCredentials(ctx context.Context, user string) error {
-	if err := s.revokeAll(ctx, user); err != nil {
-		return err
+// Get returns the API token with this id, or nil if there is none.
+func (a *APITokens) Get(id string) *apitoken.Token { return a.tokens.Get(id) }
+
+// CheckToken returns a fault if an API token of another server can't be imported.
+func CheckToken(t *apitoken.Token) error {
+	r := TokenRequest{Owner: t.Owner, Name: t.Name, Access: t.Access, Namespaces: t.Namespaces}
+	if len(t.ID) != 10 || len(t.Hash) != 64 || t.Owner == "" {
+		return fault.New(fault.Invalid, "an API token needs an id, a hash and an owner")
 	}
-	return s.disableTwoFactor(ctx, Actor{}, user)
+	return r.check(0)
 }
 
-// maintainTokens stores when API tokens were last used, and deletes tokens that expired long ago.
-func (s *Service) maintainTokens(ctx context.Context) error {
-	now := clock.Millis(s.clock)
+// Import creates an API token of another server, so that scripts can continue to use it. Its owner must exist.
+func (a *APITokens) Import(ctx context.Context, by Actor, t *apitoken.Token) error {
+	owner := a.state.User(t.Owner)
+	if owner == nil {
+		return unknownUser(t.Owner)
+	}
+	_, err := a.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
+		Id: t.ID, Hash: t.Hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: t.Name, Access: t.Access,
+		Namespaces: slices.Clone(t.Namespaces), AtMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP},
+	})
+	return err
+}
+
+// maintain stores when API tokens were last used, and deletes tokens that expired long ago.
+func (a *APITokens) maintain(ctx context.Context) error {
+	now := clock.Millis(a.clock)
 	var uses []*apitokenpb.RecordUse_Use
 	var expired []string
-	all := s.opts.Tokens.All("")
+	all := a.tokens.All("")
 	for _, t := range all {
 		if t.Expired(now - (expiredTokenRetention - expiredTokenRuntime).Milliseconds()) {
 			expired = append(expired, t.ID)
 			continue
 		}
-		used := s.opts.Tokens.LastUse(t.ID)
+		used := a.tokens.LastUse(t.ID)
 		if used > 0 && (t.UsedMs == 0 || used-t.UsedMs >= recordUseInterval.Milliseconds()) && len(uses) < maxBatch {
 			uses = append(uses, &apitokenpb.RecordUse_Use{Id: t.ID, AtMs: used})
 		}
 	}
-	if expired = s.expired.AtLeast(expiredTokenRuntime, expired); len(expired) > 0 {
+	if expired = a.expired.AtLeast(expiredTokenRuntime, expired); len(expired) > 0 {
 		old := slices.DeleteFunc(all, func(t *apitoken.Token) bool { return !slices.Contains(expired, t.ID) })
-		if _, err := s.revoke(ctx, Actor{}, true, old[:min(len(old), maxBatch)]...); err != nil {
+		if _, err := a.revoke(ctx, Actor{}, true, old[:min(len(old), maxBatch)]...); err != nil {
 			return err
 		}
 	}
 	if len(uses) > 0 {
-		_, err := s.submitToken(ctx, apitoken.KindRecordUse, &apitokenpb.RecordUse{Uses: uses})
+		_, err := a.submitToken(ctx, apitoken.KindRecordUse, &apitokenpb.RecordUse{Uses: uses})
 		return err
 	}
 	return nil
 }
 
-func (s *Service) submitToken(ctx context.Context, kind journal.Kind, m proto.Message) (apitoken.Outcome, error) {
-	return journal.SubmitMessage[apitoken.Outcome](ctx, s.journal, s.opts.SubmitTimeout, kind, m)
+func (a *APITokens) submitToken(ctx context.Context, kind journal.Kind, m proto.Message) (apitoken.Outcome, error) {
+	return journal.SubmitMessage[apitoken.Outcome](ctx, a.journal, a.submitTimeout, kind, m)
 }

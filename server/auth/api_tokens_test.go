@@ -17,29 +17,29 @@ import (
 func TestTokensPermitTheirScopeOfWhatTheOwnerMay(t *testing.T) {
 	s, _, now := withAdmin(t)
 	ctx, by := t.Context(), Actor{User: "admin"}
-	if err := s.AddUser(ctx, by, "anna", right, "devs"); err != nil {
+	if err := s.Accounts.AddUser(ctx, by, "anna", right, "devs"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Permit(ctx, by, false, Permission{"devs", "dev:*:*", ReadWrite}, Permission{"devs", "test:*:config/*", Read}); err != nil {
+	if _, err := s.Accounts.Permit(ctx, by, false, Permission{"devs", "dev:*:*", ReadWrite}, Permission{"devs", "test:*:config/*", Read}); err != nil {
 		t.Fatal(err)
 	}
 	holder := func(owner, access string, namespaces ...string) *User {
 		t.Helper()
-		secret, made, err := s.CreateToken(ctx, by, TokenRequest{Owner: owner, Name: access + strings.ReplaceAll(strings.Join(namespaces, "-"), "*", "all"), Access: access, Namespaces: namespaces})
+		secret, made, err := s.APITokens.Create(ctx, by, TokenRequest{Owner: owner, Name: access + strings.ReplaceAll(strings.Join(namespaces, "-"), "*", "all"), Access: access, Namespaces: namespaces})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if !regexp.MustCompile(`^nacre_[a-z0-9]{43}$`).MatchString(secret) || !apitoken.IsSecret(secret) || apitoken.IsSecret(secret[:48]+"!") || strings.Contains(made.Hash, secret) {
 			t.Errorf("the token is %q", secret)
 		}
-		u, err := s.Holder(secret)
+		u, err := s.AccessTokens.Verify(secret)
 		if err != nil || u.Name != owner || u.Token.ID != made.ID {
 			t.Fatal(u, err)
 		}
-		if again, err := s.Holder(secret); again != u || err != nil {
+		if again, err := s.AccessTokens.Verify(secret); again != u || err != nil {
 			t.Error("each request makes a new user", err)
 		}
-		if u, err := s.CheckClient(ctx, owner, secret, "10.0.0.1"); err != nil || u.Token == nil {
+		if u, err := s.Clients.Check(ctx, owner, secret, "10.0.0.1"); err != nil || u.Token == nil {
 			t.Error("an application can't use the token as the password", err)
 		}
 		return u
@@ -83,8 +83,8 @@ func TestTokensPermitTheirScopeOfWhatTheOwnerMay(t *testing.T) {
 			t.Errorf("%s: administration is %v", tt.name, !tt.admin)
 		}
 	}
-	reader := s.Tokens("admin")[1]
-	if err := s.Allow(s.userOf(reader), Read, config("prod")); err == nil || !strings.Contains(err.Error(), reader.Name) {
+	reader := s.APITokens.List("admin")[1]
+	if err := s.Allow(s.APITokens.userOf(reader), Read, config("prod")); err == nil || !strings.Contains(err.Error(), reader.Name) {
 		t.Error("the message doesn't name the token:", err)
 	}
 
@@ -92,40 +92,40 @@ func TestTokensPermitTheirScopeOfWhatTheOwnerMay(t *testing.T) {
 		{Owner: "admin", Name: "a b", Access: "read"}, {Owner: "admin", Name: "a", Access: ""}, {Owner: "admin", Name: "a", Access: "read", Namespaces: []string{"d e"}},
 		{Owner: "admin", Name: "a", Access: "read", ExpiresMs: 1}, {Owner: "anna", Name: "a", Access: "admin"},
 	} {
-		if _, _, err := s.CreateToken(ctx, by, r); fault.KindOf(err) != fault.Invalid {
+		if _, _, err := s.APITokens.Create(ctx, by, r); fault.KindOf(err) != fault.Invalid {
 			t.Errorf("%+v: %v", r, err)
 		}
 	}
-	if _, _, err := s.CreateToken(ctx, Actor{User: "anna"}, TokenRequest{Owner: "admin", Name: "a", Access: "read"}); fault.CodeOf(err) != CodeMayNot {
+	if _, _, err := s.APITokens.Create(ctx, Actor{User: "anna"}, TokenRequest{Owner: "admin", Name: "a", Access: "read"}); fault.CodeOf(err) != CodeMayNot {
 		t.Error("users create tokens for others:", err)
 	}
 
-	secret, made, err := s.CreateToken(ctx, Actor{User: "anna"}, TokenRequest{Owner: "anna", Name: "ci", Access: "read", Namespaces: []string{"dev"}, ExpiresMs: now.Now().Add(time.Hour).UnixMilli()})
+	secret, made, err := s.APITokens.Create(ctx, Actor{User: "anna"}, TokenRequest{Owner: "anna", Name: "ci", Access: "read", Namespaces: []string{"dev"}, ExpiresMs: now.Now().Add(time.Hour).UnixMilli()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	connected, err := s.Holder(secret)
-	if err != nil || s.maintainTokens(ctx) != nil || s.Tokens("anna")[0].UsedMs == 0 {
+	connected, err := s.AccessTokens.Verify(secret)
+	if err != nil || s.APITokens.maintain(ctx) != nil || s.APITokens.List("anna")[0].UsedMs == 0 {
 		t.Fatal("the last use isn't stored", err)
 	}
-	if gone, err := s.RevokeToken(ctx, Actor{User: "other"}, made.ID); gone || err != nil {
+	if gone, err := s.APITokens.Revoke(ctx, Actor{User: "other"}, made.ID); gone || err != nil {
 		t.Error("others revoke it", err)
 	}
 	now.Add(time.Hour)
-	if _, err := s.Holder(secret); fault.CodeOf(err) != CodeExpired || s.Current(connected) != nil {
+	if _, err := s.AccessTokens.Verify(secret); fault.CodeOf(err) != CodeExpired || s.Current(connected) != nil {
 		t.Error("it works after its end:", err)
 	}
 	now.Add(-time.Minute)
-	if _, err := s.Holder(secret); err != nil || s.Current(connected) == nil {
+	if _, err := s.AccessTokens.Verify(secret); err != nil || s.Current(connected) == nil {
 		t.Error(err)
 	}
-	if gone, err := s.RevokeToken(ctx, Actor{User: "anna"}, made.ID); !gone || err != nil {
+	if gone, err := s.APITokens.Revoke(ctx, Actor{User: "anna"}, made.ID); !gone || err != nil {
 		t.Error(gone, err)
 	}
-	if _, err := s.Holder(secret); fault.CodeOf(err) != CodeForged || s.Current(connected) != nil || s.AccessOf(connected).May(Read, config("dev")) {
+	if _, err := s.AccessTokens.Verify(secret); fault.CodeOf(err) != CodeForged || s.Current(connected) != nil || s.AccessOf(connected).May(Read, config("dev")) {
 		t.Error("it works after it was revoked:", err)
 	}
-	if err := s.RemoveUser(ctx, by, "anna"); err != nil || len(s.Tokens("anna")) != 0 {
+	if err := s.Accounts.RemoveUser(ctx, by, "anna"); err != nil || len(s.APITokens.List("anna")) != 0 {
 		t.Error("tokens outlive their owner", err)
 	}
 }
@@ -133,7 +133,7 @@ func TestTokensPermitTheirScopeOfWhatTheOwnerMay(t *testing.T) {
 func TestExpiredTokensLeaveRoomForNewOnes(t *testing.T) {
 	s, _, now := withAdmin(t)
 	create := func(name string) error {
-		_, _, err := s.CreateToken(t.Context(), Actor{User: "admin"}, TokenRequest{Owner: "admin", Name: name, Access: "read", ExpiresMs: now.Now().Add(time.Hour).UnixMilli()})
+		_, _, err := s.APITokens.Create(t.Context(), Actor{User: "admin"}, TokenRequest{Owner: "admin", Name: name, Access: "read", ExpiresMs: now.Now().Add(time.Hour).UnixMilli()})
 		return err
 	}
 	for i := range MaxTokens {
@@ -153,7 +153,7 @@ func TestExpiredTokensLeaveRoomForNewOnes(t *testing.T) {
 func TestClockChangesDeleteNoTokens(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _, now := withAdmin(t)
-		if _, _, err := s.CreateToken(t.Context(), Actor{User: "admin"}, TokenRequest{Owner: "admin", Name: "ci", Access: "read", ExpiresMs: now.Now().Add(time.Hour).UnixMilli()}); err != nil {
+		if _, _, err := s.APITokens.Create(t.Context(), Actor{User: "admin"}, TokenRequest{Owner: "admin", Name: "ci", Access: "read", ExpiresMs: now.Now().Add(time.Hour).UnixMilli()}); err != nil {
 			t.Fatal(err)
 		}
 		for _, after := range []struct {
@@ -171,7 +171,7 @@ func TestClockChangesDeleteNoTokens(t *testing.T) {
 				t.Error(err)
 			}
 			cancel()
-			if n := len(s.Tokens("admin")); n != after.left {
+			if n := len(s.APITokens.List("admin")); n != after.left {
 				t.Errorf("after %s, %d tokens are left, want %d", after.name, n, after.left)
 			}
 		}

@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken"
+	"github.com/nacre-server/nacre/server/auth/lockout"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 )
@@ -36,11 +38,19 @@ type User struct {
 	Token *apitoken.Token
 }
 
-// HasRole reports whether u has the role. With an API token, administrators have RoleAdmin only if the token permits
-// administration.
+// HasRole reports whether u has the role. With an API token, administrators have RoleAdmin only if the token
+// permits administration.
 func (u *User) HasRole(role string) bool {
 	return slices.Contains(u.Roles, role) && (role != RoleAdmin || u.Token == nil || u.Token.Access == apitoken.AccessAdmin)
 }
+
+// ForeignMark is the prefix of User.Hash for users of an identity provider, who have no password here. The
+// text after the prefix identifies the account at the provider. No password hash starts with this prefix.
+const ForeignMark = "{oidc}"
+
+// Foreign reports whether the user signs in through an identity provider or the LDAP directory, and has no
+// password here.
+func (u *User) Foreign() bool { return strings.HasPrefix(u.Hash, ForeignMark) || u.InDirectory() }
 
 // Session is a login session of the console. It is immutable.
 type Session struct {
@@ -266,22 +276,22 @@ func (s *State) empty() bool {
 
 // Fault codes that callers distinguish, each with the kind of its fault.
 const (
-	CodeSetUp     fault.Code = "setUpDone"      // Conflict: a user already exists; the setup link has been used
-	CodeToken     fault.Code = "setUpToken"     // Denied: wrong setup link
-	CodeLogin     fault.Code = "login"          // Denied: unknown user or wrong password
-	CodeLocked    fault.Code = "loginLocked"    // Limited: too many failed logins; see RetryAfter
-	CodeDirectory fault.Code = "loginDirectory" // Unavailable: the LDAP directory doesn't respond
-	CodeBusy      fault.Code = "loginBusy"      // Limited: too many concurrent logins
-	CodePassword  fault.Code = "passwordBad"    // Invalid: the new password isn't acceptable
-	CodeName      fault.Code = "userNameBad"    // Invalid: the user name isn't acceptable
-	CodeChanged   fault.Code = "passwordStale"  // Conflict: the password was changed meanwhile
-	CodeExists    fault.Code = "userExists"     // Conflict: a user with this name already exists
-	CodeAdmin     fault.Code = "userIsAdmin"    // Conflict: administrators can't be deleted or remove their own role
-	CodeForeign   fault.Code = "userForeign"    // Conflict: the user signs in through single sign-on and has no password
-	CodeRole      fault.Code = "roleUnknown"    // NotFound: unknown role
-	CodeExpired   fault.Code = "tokenExpired"   // Denied: the client must log in again
-	CodeForged    fault.Code = "tokenForged"    // Denied: the token wasn't issued by this server
-	CodeMayNot    fault.Code = "mayNot"         // Denied: the user is authenticated but lacks the permission
+	CodeSetUp     fault.Code = "setUpDone"        // Conflict: a user already exists; the setup link has been used
+	CodeToken     fault.Code = "setUpToken"       // Denied: wrong setup link
+	CodeLogin     fault.Code = "login"            // Denied: unknown user or wrong password
+	CodeLocked    fault.Code = lockout.CodeLocked // Limited: too many failed logins; see lockout.RetryAfter
+	CodeDirectory fault.Code = "loginDirectory"   // Unavailable: the LDAP directory doesn't respond
+	CodeBusy      fault.Code = passwords.CodeBusy // Limited: too many concurrent logins
+	CodePassword  fault.Code = passwords.CodeWeak // Invalid: the new password isn't acceptable
+	CodeName      fault.Code = "userNameBad"      // Invalid: the user name isn't acceptable
+	CodeChanged   fault.Code = "passwordStale"    // Conflict: the password was changed meanwhile
+	CodeExists    fault.Code = "userExists"       // Conflict: a user with this name already exists
+	CodeAdmin     fault.Code = "userIsAdmin"      // Conflict: administrators can't be deleted or remove their own role
+	CodeForeign   fault.Code = "userForeign"      // Conflict: the user signs in through single sign-on and has no password
+	CodeRole      fault.Code = "roleUnknown"      // NotFound: unknown role
+	CodeExpired   fault.Code = "tokenExpired"     // Denied: the client must log in again
+	CodeForged    fault.Code = "tokenForged"      // Denied: the token wasn't issued by this server
+	CodeMayNot    fault.Code = "mayNot"           // Denied: the user is authenticated but lacks the permission
 
 	CodeNeedsCode fault.Code = "loginNeedsCode" // Denied: the password is correct, but the user also needs a code; see ChallengeOf
 	CodeCode      fault.Code = "loginCode"      // Denied: wrong or used code of an authenticator app

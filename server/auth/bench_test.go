@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/clock"
 )
 
@@ -16,7 +17,7 @@ func BenchmarkEnter(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, _, ok := s.UseSession("\x01"); !ok {
+		if _, _, ok := s.Sessions.Use("\x01"); !ok {
 			b.Fatal("not found")
 		}
 	}
@@ -25,7 +26,7 @@ func BenchmarkEnter(b *testing.B) {
 // BenchmarkCheckPassword is what a new password costs beside its hash.
 func BenchmarkCheckPassword(b *testing.B) {
 	for b.Loop() {
-		if err := CheckPassword("admin", right); err != nil {
+		if err := passwords.Check("admin", right); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -2,6 +2,7 @@ package auth
 
 import (
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -60,50 +61,44 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	out, changes := s.decide(m)
+	return out, changes, nil
+}
+
+func (s *State) decide(m proto.Message) (Outcome, []journal.Change) {
 	switch m := m.(type) {
 	case *authpb.AddFirst:
-		out, changes := s.addFirst(m)
-		return out, changes, nil
+		return s.addFirst(m)
 	case *authpb.SetPassword:
-		out, changes := s.setPassword(m)
-		return out, changes, nil
+		return s.setPassword(m)
 	case *authpb.Open:
-		out, changes := s.open(m)
-		return out, changes, nil
+		return s.open(m)
 	case *authpb.Extend:
-		return Outcome{}, s.extend(m), nil
+		return Outcome{}, s.extend(m)
 	case *authpb.End:
 		return s.endIf(1, func(n *Session) bool { return n.ID == m.Id })
 	case *authpb.EndAll:
 		return s.endIf(0, func(n *Session) bool { return n.User == m.User && n.ID != m.Except })
 	case *authpb.Adopt:
-		out, changes := s.importUsers(m)
-		return out, changes, nil
+		return s.importUsers(m)
 	case *authpb.AddUser:
-		out, changes := s.addUser(m)
-		return out, changes, nil
+		return s.addUser(m)
 	case *authpb.RemoveUser:
-		out, changes := s.removeUser(m)
-		return out, changes, nil
+		return s.removeUser(m)
 	case *authpb.SetRole:
-		out, changes := s.setRole(m)
-		return out, changes, nil
+		return s.setRole(m)
 	case *authpb.Permit:
-		out, changes := s.permit(m)
-		return out, changes, nil
+		return s.permit(m)
 	case *authpb.AdoptPermissions:
-		out, changes := s.importPermissions(m)
-		return out, changes, nil
+		return s.importPermissions(m)
 	case *authpb.Admit:
-		out, changes := s.loginExternal(m)
-		return out, changes, nil
+		return s.loginExternal(m)
 	case *authpb.SyncUser:
-		out, changes := s.syncUser(m)
-		return out, changes, nil
+		return s.syncUser(m)
 	case *authpb.Sweep:
 		return s.endIf(int(m.Limit), func(n *Session) bool { return n.ExpiresMs <= m.AtMs })
 	}
-	return Outcome{}, nil, nil
+	return Outcome{}, nil
 }
 
 func (s *State) addFirst(m *authpb.AddFirst) (Outcome, []journal.Change) {
@@ -135,7 +130,7 @@ func (s *State) setPassword(m *authpb.SetPassword) (Outcome, []journal.Change) {
 	after := *before
 	after.Hash, after.ModifiedMs = m.Hash, m.AtMs
 	s.users[m.Name] = &after
-	out, ended, _ := s.endIf(0, func(n *Session) bool { return n.User == m.Name && n.ID != m.Keep })
+	out, ended := s.endIf(0, func(n *Session) bool { return n.User == m.Name && n.ID != m.Keep })
 	return out, append([]journal.Change{UserChange{Before: before, After: &after}}, ended...)
 }
 
@@ -160,6 +155,30 @@ func (s *State) open(m *authpb.Open) (Outcome, []journal.Change) {
 	drop(n.User, m.MaxUser)
 	drop("", m.MaxAll)
 	return out, append(changes, s.change(n))
+}
+
+func (s *State) loginExternal(m *authpb.Admit) (Outcome, []journal.Change) {
+	name := m.GetSession().GetUser()
+	before := s.users[name]
+	switch {
+	case before == nil:
+	case !before.Foreign():
+		return Outcome{Fault: fault.New(fault.Conflict, "user %q already exists with a local password; an administrator must delete it first", name).WithCode(CodeExists)}, nil
+	case before.Hash != m.Hash:
+		return Outcome{Fault: fault.New(fault.Conflict, "user %q belongs to another account of the identity provider; an administrator must delete it first", name).WithCode(CodeExists)}, nil
+	}
+	after := &User{Name: name, Hash: m.Hash, CreatedMs: m.AtMs, ModifiedMs: m.AtMs}
+	if before != nil {
+		after.CreatedMs, after.Roles = before.CreatedMs, before.Roles
+	}
+	after.Roles = mergeRoles(after.Roles, m.Managed, m.Roles)
+	var changes []journal.Change
+	if before == nil || !slices.Equal(before.Roles, after.Roles) {
+		s.users[name] = after
+		changes = append(changes, UserChange{Before: before, After: after})
+	}
+	out, opened := s.open(&authpb.Open{Session: m.Session, IfHash: m.Hash, MaxUser: m.MaxUser, MaxAll: m.MaxAll})
+	return out, append(changes, opened...)
 }
 
 func (s *State) extend(m *authpb.Extend) (changes []journal.Change) {
@@ -187,7 +206,7 @@ func (s *State) change(after *Session) SessionChange {
 
 // endIf ends up to limit sessions for which matches returns true, the oldest first. If limit is 0, it ends
 // all of them.
-func (s *State) endIf(limit int, matches func(*Session) bool) (out Outcome, changes []journal.Change, _ error) {
+func (s *State) endIf(limit int, matches func(*Session) bool) (out Outcome, changes []journal.Change) {
 	for _, n := range s.sessionsOf("") {
 		if !matches(n) {
 			continue
@@ -199,7 +218,7 @@ func (s *State) endIf(limit int, matches func(*Session) bool) (out Outcome, chan
 			break
 		}
 	}
-	return out, changes, nil
+	return out, changes
 }
 
 func sessionOf(m *authpb.Session) *Session {

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
@@ -19,23 +20,34 @@ import (
 )
 
 const (
-	// ldapMark is the prefix of User.Hash of users who log in through the LDAP directory, and ldapDisabled that of users
-	// whose directory account was disabled or removed. It is followed by a digest of each role that comes from a group.
+	// ldapMark is the prefix of User.Hash of users who log in through the LDAP directory, and ldapDisabled
+	// that of users whose directory account was disabled or removed. It is followed by a digest of each role
+	// that comes from a group.
 	ldapMark     = "{ldap}"
 	ldapDisabled = ldapMark + "-"
-	// roleDigest is the length of such a digest. maxGroupRoles is the maximum number of these roles; the column has 500
-	// characters.
+	// roleDigest is the length of such a digest. maxGroupRoles is the maximum number of these roles; the
+	// column has 500 characters.
 	roleDigest, maxGroupRoles = 8, 60
 	// maxUserName is the maximum number of characters in a user name.
 	maxUserName = 50
-	// directoryInterval is how often the users of the directory are checked, and how long the result of a login is
-	// cached. During an outage of the directory, applications can log in for directoryOutage after their last login.
+	// directoryInterval is how often the users of the directory are checked, and how long the result of a
+	// login is cached. During an outage of the directory, applications can log in for directoryOutage after
+	// their last login.
 	directoryInterval = 5 * time.Minute
 	directoryOutage   = 12 * time.Hour
-	// maxMissing is the number of users who may leave the directory at once. If there are more, and they are more than
-	// half of all, it's probably a wrong setting or an incomplete directory.
+	// maxMissing is the number of users who may leave the directory at once. If there are more, and they are
+	// more than half of all, it's probably a wrong setting or an incomplete directory.
 	maxMissing = 3
 )
+
+// Directory authenticates users against the LDAP directory and keeps their accounts in sync with it.
+type Directory struct {
+	*store
+	log      *SecurityLog
+	hasher   *passwords.Hasher
+	accounts *Accounts
+	ldap     *ldap.Directory // nil if none is configured
+}
 
 // InDirectory reports whether the user logs in through the LDAP directory.
 func (u *User) InDirectory() bool { return strings.HasPrefix(u.Hash, ldapMark) }
@@ -85,26 +97,27 @@ func (u *User) ShortName() string {
 	return u.Name
 }
 
-// DirectoryProblem returns why the LDAP directory couldn't be used when it was last needed, or nil.
-func (s *Service) DirectoryProblem() error {
-	if s.opts.Directory == nil {
+// Problem returns why the LDAP directory couldn't be used when it was last needed, or nil.
+func (d *Directory) Problem() error {
+	if d.ldap == nil {
 		return nil
 	}
-	return s.opts.Directory.Problem()
+	return d.ldap.Problem()
 }
 
-// CheckDirectory connects to the LDAP directory and returns the result of each step, none if there is no directory.
-func (s *Service) CheckDirectory(ctx context.Context) []ldap.Finding {
-	if s.opts.Directory == nil {
+// Check connects to the LDAP directory and returns the result of each step, none if there is no directory.
+func (d *Directory) Check(ctx context.Context) []ldap.Finding {
+	if d.ldap == nil {
 		return nil
 	}
-	return s.opts.Directory.Check(ctx, "", "")
+	return d.ldap.Check(ctx, "", "")
 }
 
-// HasDirectory reports whether users can log in through an LDAP directory.
-func (s *Service) HasDirectory() bool { return s.opts.Directory != nil }
+// Configured reports whether users can log in through an LDAP directory.
+func (d *Directory) Configured() bool { return d.ldap != nil }
 
-// foldName returns the key under which failed logins with a name are counted. A directory ignores upper and lower case.
+// foldName returns the key under which failed logins with a name are counted. A directory ignores upper and
+// lower case.
 func foldName(name string) string {
 	if isLDAPUser(name) {
 		name = name[len(ldapPrefix):]
@@ -112,33 +125,33 @@ func foldName(name string) string {
 	return strings.ToLower(strings.ToUpper(name))
 }
 
-// loginToDirectory checks a password in the LDAP directory and returns the user, whom it creates or updates. It returns
-// a Denied fault with code CodeLogin if the password is wrong or there is no directory, and an Unavailable fault with
-// code CodeDirectory if the directory doesn't respond.
-func (s *Service) loginToDirectory(ctx context.Context, name, password string) (*User, error) {
-	if s.opts.Directory == nil {
+// login checks a password in the LDAP directory and returns the user, whom it creates or updates. It returns
+// a Denied fault with code CodeLogin if the password is wrong or there is no directory, and an Unavailable
+// fault with code CodeDirectory if the directory doesn't respond.
+func (d *Directory) login(ctx context.Context, name, password string) (*User, error) {
+	if d.ldap == nil {
 		return nil, invalidCredentials()
 	}
 	if isLDAPUser(name) { // the console shows names with this prefix
 		name = name[len(ldapPrefix):]
 	}
-	a, err := s.opts.Directory.Authenticate(ctx, name, password)
+	a, err := d.ldap.Authenticate(ctx, name, password)
 	switch {
 	case errors.Is(err, ldap.ErrDenied):
-		s.opts.Log.Debug("LDAP login rejected", "user", name, "why", truncateForLog(err.Error()))
+		d.log.logger.Debug("LDAP login rejected", "user", name, "why", truncateForLog(err.Error()))
 		return nil, invalidCredentials()
 	case err != nil:
-		if s.logLimit.due("directory\x00"+err.Error(), s.clock.Now()) {
-			s.opts.Log.Warn("LDAP directory unavailable", "error", err)
+		if d.log.logLimit.due("directory\x00"+err.Error(), d.clock.Now()) {
+			d.log.logger.Warn("LDAP directory unavailable", "error", err)
 		}
 		return nil, fault.Wrap(fault.Unavailable, err, "the LDAP directory is unavailable, so only local users can log in").WithCode(CodeDirectory)
 	}
-	return s.syncUser(ctx, s.state.directoryName(name, a.Names), a)
+	return d.syncUser(ctx, d.state.directoryName(name, a.Names), a)
 }
 
-// directoryName returns the name of the user who logged in to the directory as typed, and who has the given names there.
-// It is the same for all of them, because a person with two users could approve the own requests. Users that exist
-// already keep their spelling: Nacos creates a user for each one that was typed.
+// directoryName returns the name of the user who logged in to the directory as typed, and who has the given
+// names there. It is the same for all of them, because a person with two users could approve the own
+// requests. Users that exist already keep their spelling: Nacos creates a user for each one that was typed.
 func (s *State) directoryName(typed string, names []string) string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -162,8 +175,8 @@ func (s *State) directoryName(typed string, names []string) string {
 	return ldapPrefix + names[0]
 }
 
-// checkDirectoryName returns an Invalid fault if a user of the directory can't have this name, which is a key in the
-// tables of Nacos.
+// checkDirectoryName returns an Invalid fault if a user of the directory can't have this name, which is a key
+// in the tables of Nacos.
 func checkDirectoryName(name string) error {
 	if utf8.ValidString(name) && utf8.RuneCountInString(name) <= maxUserName && !strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 		return nil
@@ -173,56 +186,56 @@ func checkDirectoryName(name string) error {
 
 // syncUser creates or updates the user of an account in the directory and returns it. It writes only if something
 // changes. Users to whom an administrator gave a password stay as they are.
-func (s *Service) syncUser(ctx context.Context, name string, a ldap.Account) (*User, error) {
+func (d *Directory) syncUser(ctx context.Context, name string, a ldap.Account) (*User, error) {
 	if err := checkDirectoryName(name); err != nil {
 		return nil, err
 	}
-	before := s.state.User(name)
+	before := d.state.User(name)
 	switch {
 	case before == nil:
-		if err := s.dropLeftovers(ctx, name); err != nil {
+		if err := d.accounts.dropLeftovers(ctx, name); err != nil {
 			return nil, err
 		}
 		before = &User{Name: name}
 	case !before.InDirectory():
-		if placeholder, err := s.hasPlaceholderHash(ctx, before); err != nil || !placeholder {
+		if placeholder, err := d.hasPlaceholderHash(ctx, before); err != nil || !placeholder {
 			return before, err
 		}
 	}
 	if len(a.Roles) > maxGroupRoles {
 		a.GroupsMissing = fmt.Sprintf("%d roles, more than %d", len(a.Roles), maxGroupRoles)
 	}
-	m := &authpb.SyncUser{Name: name, IfHash: before.Hash, Roles: a.Roles, Removed: before.groupRoles(), AtMs: s.state.creationMs(name, clock.Millis(s.clock))}
+	m := &authpb.SyncUser{Name: name, IfHash: before.Hash, Roles: a.Roles, Removed: before.groupRoles(), AtMs: d.state.creationMs(name, clock.Millis(d.clock))}
 	if a.Disabled != "" || a.GroupsMissing != "" {
 		m.Roles, m.RolesKept = m.Removed, strings.ToValidUTF8(a.GroupsMissing, "")
 	}
-	if a.GroupsMissing != "" && s.logLimit.due("LDAP groups\x00"+a.GroupsMissing, s.clock.Now()) {
-		s.opts.Log.Warn("read LDAP groups failed, roles unchanged", "user", name, "error", a.GroupsMissing)
+	if a.GroupsMissing != "" && d.log.logLimit.due("LDAP groups\x00"+a.GroupsMissing, d.clock.Now()) {
+		d.log.logger.Warn("read LDAP groups failed, roles unchanged", "user", name, "error", a.GroupsMissing)
 	}
 	given := mergeRoles(before.Roles, m.Removed, nil)
 	m.Hash = directoryHash(a.Disabled != "", slices.DeleteFunc(slices.Clone(m.Roles), func(r string) bool { return slices.Contains(given, r) }))
 	if m.Hash == before.Hash && slices.Equal(before.Roles, mergeRoles(before.Roles, m.Removed, m.Roles)) {
 		return before, nil
 	}
-	if _, err := s.submit(ctx, KindSyncUser, m); err != nil {
+	if _, err := d.submit(ctx, KindSyncUser, m); err != nil {
 		return nil, err
 	}
-	if u := s.state.User(name); u != nil {
+	if u := d.state.User(name); u != nil {
 		return u, nil
 	}
 	return nil, unknownUser(name) // deleted meanwhile
 }
 
 // hasPlaceholderHash reports whether Nacos set the password of an LDAP user, which nobody uses.
-func (s *Service) hasPlaceholderHash(ctx context.Context, u *User) (bool, error) {
-	same, err := s.hashing.matches(ctx, u.Hash, defaultPassword)
-	return same || err == nil && s.state.hasPlaceholder(u, ""), err
+func (d *Directory) hasPlaceholderHash(ctx context.Context, u *User) (bool, error) {
+	same, err := d.hasher.Matches(ctx, u.Hash, defaultPassword)
+	return same || err == nil && d.state.hasPlaceholder(u, ""), err
 }
 
-// RunDirectory checks the users of the LDAP directory regularly until ctx ends, and calls failed with errors. Only one
+// Run checks the users of the LDAP directory regularly until ctx ends, and calls failed with errors. Only one
 // node needs to run it.
-func (s *Service) RunDirectory(ctx context.Context, failed func(error)) error {
-	if s.opts.Directory == nil {
+func (d *Directory) Run(ctx context.Context, failed func(error)) error {
+	if d.ldap == nil {
 		<-ctx.Done()
 		return nil
 	}
@@ -234,19 +247,19 @@ func (s *Service) RunDirectory(ctx context.Context, failed func(error)) error {
 			return nil
 		case <-t.C:
 		}
-		if err := s.CheckDirectoryUsers(ctx); err != nil && ctx.Err() == nil {
+		if err := d.SyncUsers(ctx); err != nil && ctx.Err() == nil {
 			failed(err)
 		}
 	}
 }
 
-// CheckDirectoryUsers looks up all users who log in through the LDAP directory. It updates their roles, ends the access
-// of those who were removed or disabled there, and restores that of those who are back. If most of them seem to be
-// removed, it changes nothing for them and returns an error.
-func (s *Service) CheckDirectoryUsers(ctx context.Context) error {
+// SyncUsers looks up all users who log in through the LDAP directory. It updates their roles, ends the access
+// of those who were removed or disabled there, and restores that of those who are back. If most of them seem
+// to be removed, it changes nothing for them and returns an error.
+func (d *Directory) SyncUsers(ctx context.Context) error {
 	var names []string
 	active := 0
-	for _, u := range s.state.Users() {
+	for _, u := range d.state.Users() {
 		if u.InDirectory() {
 			names = append(names, u.Name[len(ldapPrefix):])
 			if !u.Disabled() {
@@ -259,12 +272,12 @@ func (s *Service) CheckDirectoryUsers(ctx context.Context) error {
 	}
 	var errs []error
 	var missing []string
-	err := s.opts.Directory.Each(ctx, names, func(name string, a ldap.Account, found bool) {
-		u := s.state.User(ldapPrefix + name)
+	err := d.ldap.Each(ctx, names, func(name string, a ldap.Account, found bool) {
+		u := d.state.User(ldapPrefix + name)
 		switch {
 		case u == nil: // deleted meanwhile
 		case found && a.Disabled == "":
-			_, err := s.syncUser(ctx, u.Name, a)
+			_, err := d.syncUser(ctx, u.Name, a)
 			errs = append(errs, err)
 		case !u.Disabled():
 			missing = append(missing, u.Name)
@@ -277,17 +290,17 @@ func (s *Service) CheckDirectoryUsers(ctx context.Context) error {
 		return errors.Join(append(errs, fault.New(fault.Internal, "%d of %d LDAP users not found, so their access was not changed; check ldap-base-dn and ldap-user-filter, or delete the users in the console", len(missing), active))...)
 	}
 	for _, name := range missing {
-		if _, err := s.syncUser(ctx, name, ldap.Account{Disabled: "removed or disabled"}); err != nil {
+		if _, err := d.syncUser(ctx, name, ldap.Account{Disabled: "removed or disabled"}); err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		s.opts.Log.Info("access ended: LDAP user removed or disabled in the directory", "user", name)
+		d.log.logger.Info("access ended: LDAP user removed or disabled in the directory", "user", name)
 	}
 	return errors.Join(errs...)
 }
 
-// mergeRoles returns the roles of a user after a login: those that the provider assigns, and those of the former roles
-// that aren't managed by it.
+// mergeRoles returns the roles of a user after a login: those that the provider assigns, and those of the
+// former roles that aren't managed by it.
 func mergeRoles(before, managed, assigned []string) []string {
 	after := slices.Clone(assigned)
 	for _, role := range before {
@@ -312,7 +325,7 @@ func (s *State) syncUser(m *authpb.SyncUser) (out Outcome, changes []journal.Cha
 	after.Roles = mergeRoles(after.Roles, m.Removed, m.Roles)
 	s.users[m.Name] = after
 	if after.Disabled() {
-		out, changes, _ = s.endIf(0, func(n *Session) bool { return n.User == m.Name })
+		out, changes = s.endIf(0, func(n *Session) bool { return n.User == m.Name })
 	}
 	out.Changed = 1
 	return out, append([]journal.Change{UserChange{Before: before, After: after}}, changes...)

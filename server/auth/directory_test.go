@@ -17,13 +17,13 @@ import (
 func TestDirectoryLoginNeedsTheSecondFactor(t *testing.T) {
 	d := ldaptest.Start(t)
 	s, _, now := withAdmin(t)
-	s.opts.Directory = ldap.New(ldap.Config{
+	s.Directory.ldap = ldap.New(ldap.Config{
 		URLs: []string{d.URL}, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base, UserFilter: "(uid={name})", Timeout: 5 * time.Second,
 	}, clock.System{})
-	if err := s.AddUser(t.Context(), Actor{User: "admin"}, "LDAP_anna", other); err != nil {
+	if err := s.Accounts.AddUser(t.Context(), Actor{User: "admin"}, "LDAP_anna", other); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Login(t.Context(), "anna", ldaptest.Password, "10.0.0.1", ""); err != nil {
+	if _, err := s.Logins.WithPassword(t.Context(), "anna", ldaptest.Password, "10.0.0.1", ""); err != nil {
 		t.Fatal(err)
 	}
 	secret := NewFactorSecret()
@@ -31,11 +31,11 @@ func TestDirectoryLoginNeedsTheSecondFactor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.EnableTwoFactor(t.Context(), Actor{User: "LDAP_anna"}, other, secret, code); err != nil {
+	if _, err := s.Logins.EnableTwoFactor(t.Context(), Actor{User: "LDAP_anna"}, other, secret, code); err != nil {
 		t.Fatal(err)
 	}
 	for name, password := range map[string]string{"anna": ldaptest.Password, "LDAP_anna": other} {
-		if _, err := s.Login(t.Context(), name, password, "10.0.0.1", ""); fault.CodeOf(err) != CodeNeedsCode {
+		if _, err := s.Logins.WithPassword(t.Context(), name, password, "10.0.0.1", ""); fault.CodeOf(err) != CodeNeedsCode {
 			t.Errorf("%s logs in without a code: %v", name, err)
 		}
 	}
@@ -63,16 +63,16 @@ sAMAccountName: finn
 userPassword: ` + ldaptest.Password + `
 `)
 	s, _, _ := withAdmin(t)
-	s.opts.Directory = ldap.New(ldap.Config{
+	s.Directory.ldap = ldap.New(ldap.Config{
 		URLs: []string{d.URL}, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base,
 		UserFilter: "(|(uid={name})(sAMAccountName={name}))", Timeout: 5 * time.Second,
 	}, clock.System{})
 	for _, c := range [][2]string{{"e.berg", "LDAP_eva"}, {"eva", "LDAP_eva"}, {"E.Berg", "LDAP_eva"}, {"finn", "LDAP_finn"}} {
-		token, err := s.Login(t.Context(), c[0], ldaptest.Password, "10.0.0.1", "")
+		token, err := s.Logins.WithPassword(t.Context(), c[0], ldaptest.Password, "10.0.0.1", "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if u, _, ok := s.FindSession(token); !ok || u.Name != c[1] {
+		if u, _, ok := s.Sessions.Find(token); !ok || u.Name != c[1] {
 			t.Errorf("%s logs in as %+v, want %s", c[0], u, c[1])
 		}
 	}

@@ -15,8 +15,9 @@ type Credentials struct {
 }
 
 // Identify authenticates an application and returns its user. It accepts a valid token or, without one, a
-// correct password. If both fail, it returns the fault of Holder for the token. If there is no token, it
-// returns the fault of CheckClient. Without any credentials, it returns a Denied fault with code CodeLogin.
+// correct password. If both fail, it returns the fault of AccessTokens.Verify for the token. If there is no
+// token, it returns the fault of Clients.Check. Without any credentials, it returns a Denied fault with code
+// CodeLogin.
 func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 	u, err := s.identify(ctx, c)
 	if err != nil {
@@ -28,18 +29,29 @@ func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 func (s *Service) identify(ctx context.Context, c Credentials) (*User, error) {
 	hasPassword := c.Name != "" && c.Password != ""
 	if c.Token != "" {
-		u, err := s.Holder(c.Token)
+		u, err := s.AccessTokens.Verify(c.Token)
 		if err != nil && hasPassword {
-			if u, wrong := s.CheckClient(ctx, c.Name, c.Password, c.IP); wrong == nil {
+			if u, wrong := s.Clients.Check(ctx, c.Name, c.Password, c.IP); wrong == nil {
 				return u, nil
 			}
 		}
 		return u, err
 	}
 	if hasPassword {
-		return s.CheckClient(ctx, c.Name, c.Password, c.IP)
+		return s.Clients.Check(ctx, c.Name, c.Password, c.IP)
 	}
 	return nil, fault.New(fault.Denied, "login required: send a user name and password, or an access token").WithCode(CodeLogin)
+}
+
+// RecordRejection counts a rejected client and writes the rejection to the log and the audit log. Identical
+// rejections are logged at most once in ten minutes. It returns err.
+func (s *Service) RecordRejection(ctx context.Context, a Attempt, err error) error {
+	if s.onRejected != nil {
+		s.onRejected(fault.CodeOf(err))
+	}
+	s.Log.logRejection("application request denied", a.Name, a.IP, err)
+	s.Log.RecordDenial(ctx, a, err)
+	return err
 }
 
 // NotAuthorized is the message of Nacos for a user who lacks a permission.
@@ -64,4 +76,18 @@ func Refusal(err error) string {
 		return "Code: 401, Message: " + fault.TextOf(err) + "!."
 	}
 	return ""
+}
+
+// userKey is the context key of a request's user.
+type userKey struct{}
+
+// WithUser returns a context for requests of the authenticated user u.
+func WithUser(ctx context.Context, u *User) context.Context {
+	return context.WithValue(ctx, userKey{}, u)
+}
+
+// UserOf returns the authenticated user of the request of ctx, nil if there is none.
+func UserOf(ctx context.Context) *User {
+	u, _ := ctx.Value(userKey{}).(*User)
+	return u
 }

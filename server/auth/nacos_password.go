@@ -1,6 +1,10 @@
 package auth
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/nacre-server/nacre/server/auth/passwords"
+)
 
 const (
 	// defaultPassword is the password that Nacos sets for its first user, who is also called nacos, and for
@@ -11,10 +15,10 @@ const (
 	ldapPrefix = "LDAP_"
 )
 
-// isTooLong reports whether the password can't be correct because it exceeds maxPassword bytes. Only users
-// created by Nacos can have longer passwords, of which the first maxPassword bytes count.
+// isTooLong reports whether the password can't be correct because it exceeds passwords.MaxBytes bytes. Only users
+// created by Nacos can have longer passwords, of which the first passwords.MaxBytes bytes count.
 func (u *User) isTooLong(password string) bool {
-	return len(password) > maxPassword && u.CreatedMs != 0
+	return len(password) > passwords.MaxBytes && u.CreatedMs != 0
 }
 
 // hasPlaceholder reports whether password, which matches the user's hash, is a placeholder that Nacos set for
@@ -36,20 +40,4 @@ func (s *State) hasPlaceholder(u *User, password string) bool {
 
 func isLDAPUser(name string) bool {
 	return len(name) >= len(ldapPrefix) && strings.EqualFold(name[:len(ldapPrefix)], ldapPrefix)
-}
-
-// logPlaceholder logs why an account can't log in, at most once in ten minutes. The client receives the same
-// response as for a wrong password.
-func (s *Service) logPlaceholder(name, ip string) {
-	if s.logLimit.due("placeholder\x00"+name+"\x00"+network(ip), s.clock.Now()) {
-		s.opts.Log.Warn("login refused: the account has a placeholder password from Nacos; set a new password to enable it", "user", name, "address", ip)
-	}
-}
-
-// logDefaultPassword logs a warning about a login with the default password of Nacos, at most once in ten
-// minutes.
-func (s *Service) logDefaultPassword(name, password string) {
-	if password == defaultPassword && s.logLimit.due("default password", s.clock.Now()) {
-		s.opts.Log.Warn("user logs in with the default password of Nacos; change it", "user", name)
-	}
 }

@@ -23,7 +23,7 @@ func hashOf(t *testing.T, password string) string {
 func TestPlaceholderPasswordsDoNotLogIn(t *testing.T) {
 	s, j, _ := start(t)
 	var log bytes.Buffer
-	s.opts.Log = slog.New(slog.NewTextHandler(&log, nil))
+	s.Log.logger = slog.New(slog.NewTextHandler(&log, nil))
 	shared, copied := hashOf(t, "set by ldap.default.password"), hashOf(t, right)
 	for _, u := range []*User{
 		{Name: "nacos", Hash: hashOf(t, "nacos"), Roles: []string{RoleAdmin}},
@@ -54,25 +54,25 @@ func TestPlaceholderPasswordsDoNotLogIn(t *testing.T) {
 	} {
 		for range 2 { // the second answer is remembered
 			log.Reset()
-			u, err := s.CheckClient(t.Context(), tt.name, tt.password, "10.0.0.1")
+			u, err := s.Clients.Check(t.Context(), tt.name, tt.password, "10.0.0.1")
 			if (err == nil) != tt.ok || !tt.ok && fault.CodeOf(err) != CodeLogin {
 				t.Errorf("client %s with %q: %v, %v", tt.name, tt.password, u, err)
 			}
 			if got := strings.Contains(log.String(), "placeholder password") && strings.Contains(log.String(), "user="+tt.name); got != tt.logged {
 				t.Errorf("client %s with %q: logged %q", tt.name, tt.password, log.String())
 			}
-			clear(s.logLimit.lastLogged)
+			clear(s.Log.logLimit.lastLogged)
 		}
 		log.Reset()
-		if _, err := s.Login(t.Context(), tt.name, tt.password, "10.0.0.2", ""); (err == nil) != tt.ok || !tt.ok && fault.CodeOf(err) != CodeLogin {
+		if _, err := s.Logins.WithPassword(t.Context(), tt.name, tt.password, "10.0.0.2", ""); (err == nil) != tt.ok || !tt.ok && fault.CodeOf(err) != CodeLogin {
 			t.Errorf("console login of %s with %q: %v", tt.name, tt.password, err)
 		}
 		if strings.Contains(log.String(), "placeholder password") != tt.logged {
 			t.Errorf("console login of %s with %q: logged %q", tt.name, tt.password, log.String())
 		}
-		clear(s.logLimit.lastLogged)
+		clear(s.Log.logLimit.lastLogged)
 	}
-	if _, err := s.CheckClient(t.Context(), "nacos", "nacos", "10.0.0.1"); err != nil || !strings.Contains(log.String(), "default password of Nacos") {
+	if _, err := s.Clients.Check(t.Context(), "nacos", "nacos", "10.0.0.1"); err != nil || !strings.Contains(log.String(), "default password of Nacos") {
 		t.Errorf("the default password is accepted without a warning: %v\n%s", err, log.String())
 	}
 }
@@ -85,13 +85,13 @@ func TestLongPasswordsOfNacosUsers(t *testing.T) {
 		"within a character": "xy" + strings.Repeat("珠", 30), "two kilobytes": strings.Repeat("p", 2000),
 	} {
 		j.state.LoadUser(&User{Name: name, Hash: hashOf(t, password[:72])})
-		if _, err := s.CheckClient(t.Context(), name, password, "10.0.0.1"); err != nil {
+		if _, err := s.Clients.Check(t.Context(), name, password, "10.0.0.1"); err != nil {
 			t.Errorf("client %s: %v", name, err)
 		}
-		if _, err := s.Login(t.Context(), name, password, "10.0.0.1", ""); err != nil {
+		if _, err := s.Logins.WithPassword(t.Context(), name, password, "10.0.0.1", ""); err != nil {
 			t.Errorf("console login of %s: %v", name, err)
 		}
-		if _, err := s.CheckClient(t.Context(), name, "x"+password, "10.0.0.1"); err == nil {
+		if _, err := s.Clients.Check(t.Context(), name, "x"+password, "10.0.0.1"); err == nil {
 			t.Errorf("%s logs in with another password", name)
 		}
 	}

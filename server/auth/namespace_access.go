@@ -22,8 +22,8 @@ type NamespaceRole struct {
 }
 
 // NamespaceRoles returns those roles of a user whose only permission covers a whole namespace.
-func (a Accounts) NamespaceRoles(u *User) (list []NamespaceRole) {
-	s := a.s.state
+func (a *Accounts) NamespaceRoles(u *User) (list []NamespaceRole) {
+	s := a.state
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	for _, role := range u.Roles {
@@ -50,8 +50,8 @@ func (s *State) onlyPermission(role string) (Permission, bool) {
 // The action "" removes the access. It assigns a role such as ID-reader or ID-editor, which it creates if needed,
 // and removes the user's other roles whose only permission covers this namespace. Roles with more permissions
 // stay. It returns the faults of SetRole and Permit.
-func (a Accounts) SetNamespaceAccess(ctx context.Context, by Actor, user, namespace, action string) error {
-	u := a.s.state.User(user)
+func (a *Accounts) SetNamespaceAccess(ctx context.Context, by Actor, user, namespace, action string) error {
+	u := a.state.User(user)
 	if u == nil {
 		return unknownUser(user)
 	}
@@ -74,7 +74,7 @@ func (a Accounts) SetNamespaceAccess(ctx context.Context, by Actor, user, namesp
 	}
 	if action != "" && keep == "" {
 		p := Permission{Resource: Resource{Namespace: namespace}.String(), Action: action}
-		p.Role = a.s.state.namespaceRole(namespace, p, user)
+		p.Role = a.state.namespaceRole(namespace, p, user)
 		if err := a.checkPermission(p); err != nil && fault.CodeOf(err) != CodeRole {
 			return err
 		}

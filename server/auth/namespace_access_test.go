@@ -12,13 +12,13 @@ func TestNamespaceAccess(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	by := Actor{User: "admin"}
 	for _, name := range []string{"anna", "ben"} {
-		if err := s.AddUser(t.Context(), by, name, other); err != nil {
+		if err := s.Accounts.AddUser(t.Context(), by, name, other); err != nil {
 			t.Fatal(err)
 		}
 	}
 	set := func(user, namespace, action string, roles ...string) {
 		t.Helper()
-		if err := s.SetNamespaceAccess(t.Context(), by, user, namespace, action); err != nil {
+		if err := s.Accounts.SetNamespaceAccess(t.Context(), by, user, namespace, action); err != nil {
 			t.Fatal(err)
 		}
 		if got := s.User(user).Roles; !slices.Equal(got, roles) {
@@ -49,13 +49,13 @@ func TestNamespaceAccess(t *testing.T) {
 	set("anna", "public", "")
 
 	t.Run("roles with other permissions", func(t *testing.T) {
-		if _, err := s.SetRole(t.Context(), by, "test-reader", false, "ben"); err != nil { // of no use yet
+		if _, err := s.Accounts.SetRole(t.Context(), by, "test-reader", false, "ben"); err != nil { // of no use yet
 			t.Fatal(err)
 		}
-		if _, err := s.SetRole(t.Context(), by, "shop", false, "anna"); err != nil {
+		if _, err := s.Accounts.SetRole(t.Context(), by, "shop", false, "anna"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Permit(t.Context(), by, false, Permission{"shop", "test:*:*", Read}, Permission{"shop", "dev:shop:*", Read}); err != nil {
+		if _, err := s.Accounts.Permit(t.Context(), by, false, Permission{"shop", "test:*:*", Read}, Permission{"shop", "dev:shop:*", Read}); err != nil {
 			t.Fatal(err)
 		}
 		set("anna", "test", Read, "shop", "test-reader-2")
@@ -68,13 +68,13 @@ func TestNamespaceAccess(t *testing.T) {
 		may("ben", Read, "_x", true)
 	})
 	t.Run("refused", func(t *testing.T) {
-		if err := s.SetNamespaceAccess(t.Context(), by, "nobody", "dev", Read); fault.KindOf(err) != fault.NotFound {
+		if err := s.Accounts.SetNamespaceAccess(t.Context(), by, "nobody", "dev", Read); fault.KindOf(err) != fault.NotFound {
 			t.Errorf("for an unknown user: %v", err)
 		}
-		if err := s.SetNamespaceAccess(t.Context(), Actor{User: "ben"}, "ben", "prod", Read); fault.KindOf(err) != fault.Denied {
+		if err := s.Accounts.SetNamespaceAccess(t.Context(), Actor{User: "ben"}, "ben", "prod", Read); fault.KindOf(err) != fault.Denied {
 			t.Errorf("by a user without the right: %v", err)
 		}
-		if err := s.SetNamespaceAccess(t.Context(), by, "ben", strings.Repeat("x", 128), Read); fault.KindOf(err) != fault.Invalid {
+		if err := s.Accounts.SetNamespaceAccess(t.Context(), by, "ben", strings.Repeat("x", 128), Read); fault.KindOf(err) != fault.Invalid {
 			t.Errorf("with a resource that is too long: %v", err)
 		}
 		if got := s.User("ben").Roles; len(got) != 3 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/fault"
 )
@@ -24,13 +25,13 @@ type Recovery struct {
 // firstAdmin is the name of an administrator that is created without a given name, as in Nacos.
 const firstAdmin = "nacos"
 
-// PlanRecovery checks a password reset and returns it for Recover. created reports whether the user is new. An empty
-// name means the only administrator, or a new one if there is none. Without any administrator, the user becomes one.
-// password must return the new password for the given user. It is called only after all other checks have passed,
-// because it may ask a person to type the password.
-func (s *Service) PlanRecovery(ctx context.Context, name string, admin bool, password func(name string) (string, error)) (r Recovery, created bool, err error) {
+// PlanRecovery checks a password reset and returns it for Recover. created reports whether the user is new.
+// An empty name means the only administrator, or a new one if there is none. Without any administrator, the
+// user becomes one. password must return the new password for the given user. It is called only after all
+// other checks have passed, because it may ask a person to type the password.
+func (a *Accounts) PlanRecovery(ctx context.Context, name string, admin bool, password func(name string) (string, error)) (r Recovery, created bool, err error) {
 	var admins []string
-	for _, u := range s.state.Users() {
+	for _, u := range a.state.Users() {
 		if u.HasRole(RoleAdmin) {
 			admins = append(admins, u.Name)
 		}
@@ -45,7 +46,7 @@ func (s *Service) PlanRecovery(ctx context.Context, name string, admin bool, pas
 	default:
 		name = firstAdmin
 	}
-	u := s.state.User(name)
+	u := a.state.User(name)
 	switch {
 	case u == nil && !admin:
 		return r, false, fault.New(fault.NotFound, "user %q not found; the administrators are: %s. Add --admin to create a new one", name, strings.Join(admins, ", "))
@@ -61,25 +62,25 @@ func (s *Service) PlanRecovery(ctx context.Context, name string, admin bool, pas
 	if err != nil {
 		return r, false, err
 	}
-	if err := CheckPassword(name, text); err != nil {
+	if err := passwords.Check(name, text); err != nil {
 		return r, false, err
 	}
-	hash, err := s.hashing.hash(ctx, text)
+	hash, err := a.hasher.Hash(ctx, text)
 	return Recovery{Name: name, Hash: hash, Admin: admin}, u == nil, err
 }
 
 // Recover sets the password, ends all sessions of the user and invalidates the user's access tokens. It can be
 // repeated. It returns a NotFound fault if the user doesn't exist and r.Admin is not set.
-func (s *Service) Recover(ctx context.Context, r Recovery) error {
-	now := s.state.creationMs(r.Name, clock.Millis(s.clock))
+func (a *Accounts) Recover(ctx context.Context, r Recovery) error {
+	now := a.state.creationMs(r.Name, clock.Millis(a.clock))
 	after := &authpb.Adopt_User{Name: r.Name, Hash: r.Hash, CreatedMs: now, ModifiedMs: now} // the new CreatedMs invalidates the user's access tokens
-	switch u := s.state.User(r.Name); {
+	switch u := a.state.User(r.Name); {
 	case u != nil:
 		after.Roles = slices.Clone(u.Roles)
 	case !r.Admin:
 		return unknownUser(r.Name)
 	default:
-		if err := s.dropLeftovers(ctx, r.Name); err != nil {
+		if err := a.dropLeftovers(ctx, r.Name); err != nil {
 			return err
 		}
 	}
@@ -87,25 +88,25 @@ func (s *Service) Recover(ctx context.Context, r Recovery) error {
 		after.Roles = append(after.Roles, RoleAdmin)
 		slices.Sort(after.Roles)
 	}
-	if _, err := s.submit(ctx, KindAdopt, &authpb.Adopt{Users: []*authpb.Adopt_User{after}, Replace: true, Recovery: true}); err != nil {
+	if _, err := a.submit(ctx, KindAdopt, &authpb.Adopt{Users: []*authpb.Adopt_User{after}, Replace: true, Recovery: true}); err != nil {
 		return err
 	}
-	if _, err := s.submit(ctx, KindEndAll, &authpb.EndAll{User: r.Name}); err != nil {
+	if _, err := a.submit(ctx, KindEndAll, &authpb.EndAll{User: r.Name}); err != nil {
 		return err
 	}
-	if err := s.revokeAll(ctx, r.Name); err != nil || !r.RemoveTwoFactor {
+	if err := a.apiTokens.revokeAll(ctx, r.Name); err != nil || !r.RemoveTwoFactor {
 		return err
 	}
-	return s.disableTwoFactor(ctx, Actor{}, r.Name)
+	return a.twoFactor.disable(ctx, Actor{}, r.Name)
 }
 
-// HasPassword reports whether a user exists and has this password. A wrong password doesn't count as a failed login, so
-// use it only for the server's own settings, not for passwords from clients.
-func (s *Service) HasPassword(ctx context.Context, name, password string) bool {
-	u := s.state.User(name)
+// HasPassword reports whether a user exists and has this password. A wrong password doesn't count as a failed
+// login, so use it only for the server's own settings, not for passwords from clients.
+func (a *Accounts) HasPassword(ctx context.Context, name, password string) bool {
+	u := a.state.User(name)
 	if u == nil || u.Foreign() {
 		return false
 	}
-	same, err := s.hashing.matches(ctx, u.Hash, password)
+	same, err := a.hasher.Matches(ctx, u.Hash, password)
 	return err == nil && same
 }

@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/nacre-server/nacre/server/auth/lockout"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
@@ -45,8 +47,8 @@ func start(t *testing.T) (*Service, *direct, *clock.Fixed) {
 	t.Helper()
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s, state := New(now, Options{})
-	s.hashing.cost = bcrypt.MinCost // the race detector makes bcrypt slow
-	j := &direct{state: state, others: journal.Domains{s.opts.Tokens, s.opts.Factors}}
+	s.Accounts.hasher.Cost = bcrypt.MinCost // the race detector makes bcrypt slow
+	j := &direct{state: state, others: journal.Domains{s.APITokens.tokens, s.TwoFactor.factors}}
 	s.Use(j)
 	return s, j, now
 }
@@ -54,7 +56,7 @@ func start(t *testing.T) (*Service, *direct, *clock.Fixed) {
 func withAdmin(t *testing.T) (*Service, *direct, *clock.Fixed) {
 	t.Helper()
 	s, j, now := start(t)
-	if created, err := s.AddFirst(t.Context(), "admin", right); !created || err != nil {
+	if created, err := s.Setup.AddFirst(t.Context(), "admin", right); !created || err != nil {
 		t.Fatal(created, err)
 	}
 	return s, j, now
@@ -62,7 +64,7 @@ func withAdmin(t *testing.T) (*Service, *direct, *clock.Fixed) {
 
 func login(t *testing.T, s *Service) string {
 	t.Helper()
-	token, err := s.Login(t.Context(), "admin", right, "10.0.0.1", "browser")
+	token, err := s.Logins.WithPassword(t.Context(), "admin", right, "10.0.0.1", "browser")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,8 +73,8 @@ func login(t *testing.T, s *Service) string {
 
 func TestTheLinkOfTheSetUpWorksOnce(t *testing.T) {
 	s, _, _ := start(t)
-	link := s.SetUpToken()
-	if len(link) < 26 || !s.NeedsSetUp() {
+	link := s.Setup.Token()
+	if len(link) < 26 || !s.Setup.Needed() {
 		t.Fatalf("link %q", link)
 	}
 	for _, tt := range []struct {
@@ -87,22 +89,22 @@ func TestTheLinkOfTheSetUpWorksOnce(t *testing.T) {
 		{"the link again", link, "eve", other, CodeSetUp},
 		{"a wrong link afterwards", "x", "eve", other, CodeSetUp},
 	} {
-		token, err := s.SetUp(t.Context(), tt.token, tt.user, tt.password, "10.0.0.1", "browser")
+		token, err := s.Setup.Complete(t.Context(), tt.token, tt.user, tt.password, "10.0.0.1", "browser")
 		if fault.CodeOf(err) != tt.code || (err == nil) != (token != "") {
 			t.Errorf("%s: %q %v", tt.name, token, err)
 		}
 		if err != nil {
 			continue
 		}
-		u, n, ok := s.UseSession(token)
+		u, n, ok := s.Sessions.Use(token)
 		if !ok || u.Name != "admin" || !u.HasRole(RoleAdmin) || n.User != "admin" || n.IP != "10.0.0.1" || n.Agent != "browser" {
 			t.Errorf("%s: entered as %+v %+v", tt.name, u, n)
 		}
 	}
-	if s.NeedsSetUp() || s.SetUpToken() != "" {
+	if s.Setup.Needed() || s.Setup.Token() != "" {
 		t.Error("the server still asks for its set-up")
 	}
-	if created, err := s.AddFirst(t.Context(), "eve", other); created || err != nil {
+	if created, err := s.Setup.AddFirst(t.Context(), "eve", other); created || err != nil {
 		t.Error(created, err)
 	}
 }
@@ -112,24 +114,24 @@ func TestSetupLinkWorksOnAllNodesWithTheSameKey(t *testing.T) {
 		s, _ := New(clock.System{}, Options{SetUpKey: func() []byte { return []byte(key) }})
 		return s
 	}
-	link := node("one").SetUpToken()
-	if err := node("one").CheckSetUp(link); err != nil || len(link) < 26 {
+	link := node("one").Setup.Token()
+	if err := node("one").Setup.CheckToken(link); err != nil || len(link) < 26 {
 		t.Errorf("another node of the cluster refuses the link %q: %v", link, err)
 	}
-	if err := node("two").CheckSetUp(link); fault.CodeOf(err) != CodeToken {
+	if err := node("two").Setup.CheckToken(link); fault.CodeOf(err) != CodeToken {
 		t.Errorf("a node of another cluster accepts the link: %v", err)
 	}
 }
 
 func TestOnlyOneOfManyAtOnceBecomesTheAdministrator(t *testing.T) {
 	s, _, _ := start(t)
-	link := s.SetUpToken()
+	link := s.Setup.Token()
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	made := 0
 	for range 4 {
 		wg.Go(func() {
-			_, err := s.SetUp(t.Context(), link, "admin", right, "", "")
+			_, err := s.Setup.Complete(t.Context(), link, "admin", right, "", "")
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
@@ -140,15 +142,15 @@ func TestOnlyOneOfManyAtOnceBecomesTheAdministrator(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if made != 1 || len(s.Sessions("admin")) != 1 {
-		t.Errorf("%d were made, with %d sessions", made, len(s.Sessions("admin")))
+	if made != 1 || len(s.Sessions.List("admin")) != 1 {
+		t.Errorf("%d were made, with %d sessions", made, len(s.Sessions.List("admin")))
 	}
 }
 
 func TestNoCommandHoldsASecret(t *testing.T) {
 	s, j, _ := withAdmin(t)
 	token := login(t, s)
-	if err := s.ChangePassword(t.Context(), Actor{User: "admin"}, "admin", right, other); err != nil {
+	if err := s.Logins.ChangePassword(t.Context(), Actor{User: "admin"}, "admin", right, other); err != nil {
 		t.Fatal(err)
 	}
 	for _, cmd := range j.commands {
@@ -161,12 +163,12 @@ func TestNoCommandHoldsASecret(t *testing.T) {
 }
 
 func TestPasswordsAreHashedAsNacosDoes(t *testing.T) {
-	g := newHashLimiter(maxHashing, maxHashWaiting)
-	hash, err := g.hash(t.Context(), right)
+	g := passwords.NewHasher(maxHashing, maxHashWaiting)
+	hash, err := g.Hash(t.Context(), right)
 	if err != nil || !strings.HasPrefix(hash, "$2a$10$") {
 		t.Fatal(hash, err)
 	}
-	if cost, err := bcrypt.Cost([]byte(dummyHash)); cost != hashCost || err != nil {
+	if cost, err := bcrypt.Cost([]byte(passwords.DummyHash)); cost != bcrypt.DefaultCost || err != nil {
 		t.Error("what stands for unknown users takes another time:", cost, err)
 	}
 }
@@ -178,7 +180,7 @@ func TestHashesOfNacosStayValid(t *testing.T) {
 		t.Fatal(err)
 	}
 	j.state.LoadUser(&User{Name: "nacos", Hash: string(hash), Roles: []string{RoleAdmin}})
-	if _, err := s.Login(t.Context(), "nacos", "nacos", "", ""); err != nil {
+	if _, err := s.Logins.WithPassword(t.Context(), "nacos", "nacos", "", ""); err != nil {
 		t.Error(err)
 	}
 }
@@ -188,7 +190,7 @@ func TestWrongLoginsAreToldApartByNothing(t *testing.T) {
 	text := map[string][]string{}
 	for _, name := range []string{"admin", "nobody", "a\xff"} {
 		for _, password := range []string{"wrong", "", strings.Repeat("w", 5000), "\xff", "wrong", "wrong"} {
-			token, err := s.Login(t.Context(), name, password, "", "")
+			token, err := s.Logins.WithPassword(t.Context(), name, password, "", "")
 			if token != "" || err == nil {
 				t.Fatalf("%q entered", name)
 			}
@@ -211,10 +213,10 @@ func TestAPasswordThatBcryptWouldCutOffIsWrong(t *testing.T) {
 		t.Fatal(err)
 	}
 	j.state.LoadUser(&User{Name: "u", Hash: string(hash), CreatedMs: 1})
-	if _, err := s.Login(t.Context(), "u", strings.Repeat("p", 73), "", ""); fault.CodeOf(err) != CodeLogin {
+	if _, err := s.Logins.WithPassword(t.Context(), "u", strings.Repeat("p", 73), "", ""); fault.CodeOf(err) != CodeLogin {
 		t.Error(err)
 	}
-	if _, err := s.Login(t.Context(), "u", strings.Repeat("p", 72), "", ""); err != nil {
+	if _, err := s.Logins.WithPassword(t.Context(), "u", strings.Repeat("p", 72), "", ""); err != nil {
 		t.Error(err)
 	}
 }
@@ -222,15 +224,15 @@ func TestAPasswordThatBcryptWouldCutOffIsWrong(t *testing.T) {
 func TestALockedNameIsLockedWithTheRightPasswordToo(t *testing.T) {
 	s, _, now := withAdmin(t)
 	for range 5 {
-		if _, err := s.Login(t.Context(), "admin", "wrong", "10.0.0.1", ""); fault.CodeOf(err) != CodeLogin {
+		if _, err := s.Logins.WithPassword(t.Context(), "admin", "wrong", "10.0.0.1", ""); fault.CodeOf(err) != CodeLogin {
 			t.Fatal(err)
 		}
 	}
-	_, err := s.Login(t.Context(), "admin", right, "10.0.0.2", "")
-	if fault.KindOf(err) != fault.Limited || fault.CodeOf(err) != CodeLocked || RetryAfter(err) != time.Minute {
-		t.Fatal(err, RetryAfter(err))
+	_, err := s.Logins.WithPassword(t.Context(), "admin", right, "10.0.0.2", "")
+	if fault.KindOf(err) != fault.Limited || fault.CodeOf(err) != CodeLocked || lockout.RetryAfter(err) != time.Minute {
+		t.Fatal(err, lockout.RetryAfter(err))
 	}
-	if err := s.ChangePassword(t.Context(), Actor{User: "admin"}, "admin", right, other); fault.CodeOf(err) != CodeLocked {
+	if err := s.Logins.ChangePassword(t.Context(), Actor{User: "admin"}, "admin", right, other); fault.CodeOf(err) != CodeLocked {
 		t.Error(err)
 	}
 	now.Add(time.Minute)
@@ -243,7 +245,7 @@ func TestSessionsEnd(t *testing.T) {
 	a, b, c := login(t, s), login(t, s), login(t, s)
 	entered := func() (got string) {
 		for i, token := range []string{a, b, c} {
-			if _, _, ok := s.UseSession(token); ok {
+			if _, _, ok := s.Sessions.Use(token); ok {
 				got += string(rune('a' + i))
 			}
 		}
@@ -255,49 +257,49 @@ func TestSessionsEnd(t *testing.T) {
 			t.Errorf("%s: %q enter, not %q", what, got, want)
 		}
 	}
-	if _, _, ok := s.UseSession(SessionID(a)); ok {
+	if _, _, ok := s.Sessions.Use(SessionID(a)); ok {
 		t.Error("the id of a session opens it")
 	}
-	if err := s.Logout(t.Context(), a); err != nil {
+	if err := s.Sessions.Logout(t.Context(), a); err != nil {
 		t.Fatal(err)
 	}
 	check("logged out", "bc")
-	if err := s.Logout(t.Context(), a); err != nil {
+	if err := s.Sessions.Logout(t.Context(), a); err != nil {
 		t.Error("a second logout:", err)
 	}
-	if ended, err := s.EndSession(t.Context(), Actor{User: "eve"}, SessionID(b)); ended || err != nil {
+	if ended, err := s.Sessions.End(t.Context(), Actor{User: "eve"}, SessionID(b)); ended || err != nil {
 		t.Error(ended, err)
 	}
 	check("a stranger ends one", "bc")
-	if _, err := s.EndSessions(t.Context(), Actor{User: "eve"}, "admin", ""); fault.KindOf(err) != fault.Denied {
+	if _, err := s.Sessions.EndAll(t.Context(), Actor{User: "eve"}, "admin", ""); fault.KindOf(err) != fault.Denied {
 		t.Error(err)
 	}
-	if ended, err := s.EndSession(t.Context(), me, SessionID(b)); !ended || err != nil {
+	if ended, err := s.Sessions.End(t.Context(), me, SessionID(b)); !ended || err != nil {
 		t.Error(ended, err)
 	}
 	check("one is ended", "c")
 	a, b = login(t, s), login(t, s)
-	if n, err := s.EndSessions(t.Context(), me, "admin", SessionID(c)); n != 2 || err != nil {
+	if n, err := s.Sessions.EndAll(t.Context(), me, "admin", SessionID(c)); n != 2 || err != nil {
 		t.Error(n, err)
 	}
 	check("the others are ended", "c")
 	a = login(t, s)
-	if err := s.ChangePassword(t.Context(), Actor{User: "admin", Session: SessionID(a)}, "admin", right, other); err != nil {
+	if err := s.Logins.ChangePassword(t.Context(), Actor{User: "admin", Session: SessionID(a)}, "admin", right, other); err != nil {
 		t.Fatal(err)
 	}
 	check("the password was changed", "a")
-	if _, err := s.Login(t.Context(), "admin", right, "", ""); fault.CodeOf(err) != CodeLogin {
+	if _, err := s.Logins.WithPassword(t.Context(), "admin", right, "", ""); fault.CodeOf(err) != CodeLogin {
 		t.Error("the old password:", err)
 	}
-	if _, err := s.Login(t.Context(), "admin", other, "", ""); err != nil {
+	if _, err := s.Logins.WithPassword(t.Context(), "admin", other, "", ""); err != nil {
 		t.Error("the new password:", err)
 	}
 	now.Add(12 * time.Hour)
 	check("nobody was there for 12 h", "")
-	if len(s.Sessions("admin")) != 0 || len(j.state.Sessions("")) != 2 {
-		t.Error(s.Sessions("admin"), len(j.state.Sessions("")))
+	if len(s.Sessions.List("admin")) != 0 || len(j.state.Sessions("")) != 2 {
+		t.Error(s.Sessions.List("admin"), len(j.state.Sessions("")))
 	}
-	if err := s.maintainSessions(t.Context()); err != nil {
+	if err := s.Sessions.maintain(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if left := j.state.Sessions(""); len(left) != 0 {
@@ -317,7 +319,7 @@ func TestPasswordsAreChangedByTheirUserAlone(t *testing.T) {
 		{"to the same", "admin", right, right, CodePassword, fault.Invalid},
 		{"to a bad one", "admin", right, "password1234", CodePassword, fault.Invalid},
 	} {
-		err := s.ChangePassword(t.Context(), Actor{User: tt.by}, "admin", tt.old, tt.new)
+		err := s.Logins.ChangePassword(t.Context(), Actor{User: tt.by}, "admin", tt.old, tt.new)
 		if fault.CodeOf(err) != tt.code || fault.KindOf(err) != tt.kind {
 			t.Errorf("%s: %v", tt.name, err)
 		}
@@ -329,8 +331,8 @@ func TestUseMakesASessionLiveLongerAtMostEachTenMinutesAndSevenDays(t *testing.T
 	s, j, now := withAdmin(t)
 	token := login(t, s)
 	begun, wrote := now.Now(), len(j.commands)
-	for _, _, ok := s.UseSession(token); ok; _, _, ok = s.UseSession(token) {
-		if err := s.maintainSessions(t.Context()); err != nil {
+	for _, _, ok := s.Sessions.Use(token); ok; _, _, ok = s.Sessions.Use(token) {
+		if err := s.Sessions.maintain(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		now.Add(time.Minute)
@@ -356,15 +358,15 @@ func TestTheOldestSessionsEndWhenThereAreTooMany(t *testing.T) {
 	u := s.User("admin")
 	for range maxSessionsPerUser {
 		now.Add(time.Millisecond)
-		_, n := s.newSession("admin", "", strings.Repeat("é", 1000))
+		_, n := s.Sessions.prepare("admin", "", strings.Repeat("é", 1000))
 		if _, err := s.submit(t.Context(), KindOpen, openOf(n, u)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, _, ok := s.UseSession(first); ok || len(s.Sessions("admin")) != maxSessionsPerUser {
-		t.Errorf("the first enters: %v, of %d", ok, len(s.Sessions("admin")))
+	if _, _, ok := s.Sessions.Use(first); ok || len(s.Sessions.List("admin")) != maxSessionsPerUser {
+		t.Errorf("the first enters: %v, of %d", ok, len(s.Sessions.List("admin")))
 	}
-	if agent := s.Sessions("admin")[0].Agent; len(agent) != maxAgent {
+	if agent := s.Sessions.List("admin")[0].Agent; len(agent) != maxAgent {
 		t.Errorf("%d bytes of a browser's name are kept", len(agent))
 	}
 }
@@ -402,14 +404,14 @@ func TestEnteringAllocatesNothing(t *testing.T) {
 	j.state.LoadUser(&User{Name: "u"})
 	j.state.LoadSession(&Session{ID: SessionID("token"), User: "u", ExpiresMs: 1 << 60})
 	if n := testing.AllocsPerRun(100, func() {
-		if _, _, ok := s.UseSession("token"); !ok {
+		if _, _, ok := s.Sessions.Use("token"); !ok {
 			t.Fatal("not found")
 		}
 	}); n > 1 {
 		t.Errorf("%f allocations", n)
 	}
-	if s.LastSeen(SessionID("token")) != 1_800_000_000_000 || s.LastSeen("x") != 0 {
-		t.Error(s.LastSeen(SessionID("token")))
+	if s.Sessions.LastSeen(SessionID("token")) != 1_800_000_000_000 || s.Sessions.LastSeen("x") != 0 {
+		t.Error(s.Sessions.LastSeen(SessionID("token")))
 	}
 }
 
@@ -419,7 +421,7 @@ func TestManyLoginsAtOnceAreFewGuesses(t *testing.T) {
 	var wg sync.WaitGroup
 	for range cap(codes) {
 		wg.Go(func() {
-			_, err := s.Login(t.Context(), "admin", "wrong", "10.0.0.1", "")
+			_, err := s.Logins.WithPassword(t.Context(), "admin", "wrong", "10.0.0.1", "")
 			codes <- fault.CodeOf(err)
 		})
 	}
@@ -432,7 +434,7 @@ func TestManyLoginsAtOnceAreFewGuesses(t *testing.T) {
 	if count[CodeLogin] > 5 || count[CodeLogin]+count[CodeLocked] != cap(codes) {
 		t.Errorf("they were answered %v", count)
 	}
-	if _, err := s.Login(t.Context(), "admin", right, "10.0.0.2", ""); fault.CodeOf(err) != CodeLocked {
+	if _, err := s.Logins.WithPassword(t.Context(), "admin", right, "10.0.0.2", ""); fault.CodeOf(err) != CodeLocked {
 		t.Error(err)
 	}
 }

@@ -15,7 +15,7 @@ import (
 func TestCodeForgetsWrongPasswords(t *testing.T) {
 	s, _, now := withAdmin(t)
 	ctx, anna := t.Context(), Actor{User: "Anna", IP: "10.0.0.1"}
-	if err := s.AddUser(ctx, Actor{User: "admin"}, anna.User, right); err != nil {
+	if err := s.Accounts.AddUser(ctx, Actor{User: "admin"}, anna.User, right); err != nil {
 		t.Fatal(err)
 	}
 	secret := NewFactorSecret()
@@ -23,16 +23,16 @@ func TestCodeForgetsWrongPasswords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	recovery, err := s.EnableTwoFactor(ctx, anna, right, secret, code)
+	recovery, err := s.Logins.EnableTwoFactor(ctx, anna, right, secret, code)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i := range 6 { // one more than lock a name
-		if _, err := s.Login(ctx, anna.User, other, anna.IP, ""); fault.CodeOf(err) != CodeLogin {
+		if _, err := s.Logins.WithPassword(ctx, anna.User, other, anna.IP, ""); fault.CodeOf(err) != CodeLogin {
 			t.Fatalf("wrong password %d: %v", i+1, err)
 		}
-		_, err := s.Login(ctx, anna.User, right, anna.IP, "")
-		if _, err := s.LoginWithCode(ctx, ChallengeOf(err), recovery[i], anna.IP, ""); err != nil {
+		_, err := s.Logins.WithPassword(ctx, anna.User, right, anna.IP, "")
+		if _, err := s.Logins.WithCode(ctx, ChallengeOf(err), recovery[i], anna.IP, ""); err != nil {
 			t.Fatalf("login %d: %v", i+1, err)
 		}
 	}
@@ -40,21 +40,21 @@ func TestCodeForgetsWrongPasswords(t *testing.T) {
 
 func TestTwoFactorPolicyToleratesDifferentClocks(t *testing.T) {
 	s, j, now := withAdmin(t)
-	behind, _ := New(clock.NewFixed(now.Now().Add(-time.Minute)), Options{Tokens: s.opts.Tokens, Factors: s.opts.Factors})
+	behind, _ := New(clock.NewFixed(now.Now().Add(-time.Minute)), Options{Tokens: s.APITokens.tokens, Factors: s.TwoFactor.factors})
 	behind.state = s.state
 	behind.Use(j)
 	needs := func(token string) bool {
-		u, session, ok := s.FindSession(token)
+		u, session, ok := s.Sessions.Find(token)
 		if !ok {
 			t.Fatal("the session has ended")
 		}
-		return s.NeedsTwoFactor(u, session)
+		return s.TwoFactor.SetupRequired(u, session)
 	}
 	before := login(t, s)
-	if err := behind.RequireTwoFactor(t.Context(), Actor{User: "admin"}, TwoFactorForAll); err != nil || needs(before) {
+	if err := behind.TwoFactor.SetPolicy(t.Context(), Actor{User: "admin"}, TwoFactorForAll); err != nil || needs(before) {
 		t.Error("a session from before the selection doesn't continue", err)
 	}
-	if err := s.RequireTwoFactor(t.Context(), Actor{User: "admin"}, TwoFactorForAdmins); err != nil || !needs(login(t, behind)) {
+	if err := s.TwoFactor.SetPolicy(t.Context(), Actor{User: "admin"}, TwoFactorForAdmins); err != nil || !needs(login(t, behind)) {
 		t.Error("a later session needs no second factor", err)
 	}
 }
@@ -70,15 +70,15 @@ func TestCodesAreAcceptedOnceAndCountAsLogins(t *testing.T) {
 		}
 		return c
 	}
-	if _, err := s.EnableTwoFactor(ctx, by, right, secret, "000000"); fault.CodeOf(err) != CodeCode {
+	if _, err := s.Logins.EnableTwoFactor(ctx, by, right, secret, "000000"); fault.CodeOf(err) != CodeCode {
 		t.Error("a wrong code confirms the secret:", err)
 	}
-	if _, err := s.EnableTwoFactor(ctx, by, other, secret, code(0)); fault.CodeOf(err) != CodeLogin {
+	if _, err := s.Logins.EnableTwoFactor(ctx, by, other, secret, code(0)); fault.CodeOf(err) != CodeLogin {
 		t.Error("a wrong password turns it on:", err)
 	}
 	first := code(0)
-	recovery, err := s.EnableTwoFactor(ctx, by, right, secret, first)
-	if err != nil || len(recovery) != 10 || s.RecoveryCodesLeft("admin") != 10 {
+	recovery, err := s.Logins.EnableTwoFactor(ctx, by, right, secret, first)
+	if err != nil || len(recovery) != 10 || s.TwoFactor.RecoveryCodesLeft("admin") != 10 {
 		t.Fatal(recovery, err)
 	}
 	for _, cmd := range j.commands {
@@ -88,20 +88,20 @@ func TestCodesAreAcceptedOnceAndCountAsLogins(t *testing.T) {
 	}
 
 	// A second node of the same cluster accepts the code for a password that the first one has checked.
-	peer, _ := New(now, Options{Tokens: s.opts.Tokens, Factors: s.opts.Factors})
+	peer, _ := New(now, Options{Tokens: s.APITokens.tokens, Factors: s.TwoFactor.factors})
 	peer.state = s.state
 	peer.Use(j)
 	challenge := func() string {
 		t.Helper()
-		token, err := s.Login(ctx, "admin", right, "10.0.0.1", "")
+		token, err := s.Logins.WithPassword(ctx, "admin", right, "10.0.0.1", "")
 		if fault.CodeOf(err) != CodeNeedsCode || token != "" || ChallengeOf(err) == "" {
 			t.Fatal(token, err)
 		}
 		return ChallengeOf(err)
 	}
 	enter := func(challenge, code string) fault.Code {
-		token, err := peer.LoginWithCode(ctx, challenge, code, "10.0.0.2", "")
-		if _, _, open := s.UseSession(token); open != (err == nil) {
+		token, err := peer.Logins.WithCode(ctx, challenge, code, "10.0.0.2", "")
+		if _, _, open := s.Sessions.Use(token); open != (err == nil) {
 			t.Error("a session is", open, err)
 		}
 		return fault.CodeOf(err)
@@ -133,60 +133,60 @@ func TestCodesAreAcceptedOnceAndCountAsLogins(t *testing.T) {
 	c = challenge()
 	var got []fault.Code
 	for range 6 {
-		_, _ = peer.Login(ctx, "admin", right, "10.0.0.1", "")
+		_, _ = peer.Logins.WithPassword(ctx, "admin", right, "10.0.0.1", "")
 		got = append(got, enter(c, "123"))
 	}
 	if got[3] != CodeCode || got[5] != CodeLocked {
 		t.Errorf("wrong codes are answered with %v", got)
 	}
 
-	if _, err := s.CheckClient(ctx, "admin", right, "10.0.0.1"); fault.CodeOf(err) != CodeNeedsCode || !strings.Contains(Refusal(err), "API token") {
+	if _, err := s.Clients.Check(ctx, "admin", right, "10.0.0.1"); fault.CodeOf(err) != CodeNeedsCode || !strings.Contains(Refusal(err), "API token") {
 		t.Error("applications get in without a code:", err)
 	}
-	if _, err := s.Check(ctx, "admin", right, "10.0.0.1"); fault.CodeOf(err) != CodeNeedsCode || !strings.Contains(fault.TextOf(err), "API token") {
+	if _, err := s.Logins.Check(ctx, "admin", right, "10.0.0.1"); fault.CodeOf(err) != CodeNeedsCode || !strings.Contains(fault.TextOf(err), "API token") {
 		t.Error("a full export needs no second factor:", err)
 	}
-	token, _, err := s.CreateToken(ctx, by, TokenRequest{Owner: "admin", Name: "export", Access: apitoken.AccessAdmin})
+	token, _, err := s.APITokens.Create(ctx, by, TokenRequest{Owner: "admin", Name: "export", Access: apitoken.AccessAdmin})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if u, err := s.Check(ctx, "admin", token, "10.0.0.1"); err != nil || !u.HasRole(RoleAdmin) {
+	if u, err := s.Logins.Check(ctx, "admin", token, "10.0.0.1"); err != nil || !u.HasRole(RoleAdmin) {
 		t.Error("a full export is impossible with a second factor:", err)
 	}
-	if u, err := s.LoginClient(ctx, "admin", right, code(0), "10.0.0.1"); err != nil || u.Name != "admin" {
+	if u, err := s.Clients.CheckWithCode(ctx, "admin", right, code(0), "10.0.0.1"); err != nil || u.Name != "admin" {
 		t.Error("the command line can't log in:", err)
 	}
-	if err := s.ChangePassword(ctx, by, "admin", right, other); err != nil {
+	if err := s.Logins.ChangePassword(ctx, by, "admin", right, other); err != nil {
 		t.Error("the password can't be changed:", err)
 	}
-	if err := s.DisableTwoFactor(ctx, by, "admin", code(0)); fault.CodeOf(err) != CodeCode {
+	if err := s.TwoFactor.Disable(ctx, by, "admin", code(0)); fault.CodeOf(err) != CodeCode {
 		t.Error("a used code turns it off:", err)
 	}
-	if err := s.DisableTwoFactor(ctx, by, "admin", recovery[0]); err != nil || s.UsesTwoFactor("admin") {
+	if err := s.TwoFactor.Disable(ctx, by, "admin", recovery[0]); err != nil || s.TwoFactor.Enabled("admin") {
 		t.Error(err)
 	}
-	if _, err := s.Login(ctx, "admin", other, "10.0.0.1", ""); err != nil {
+	if _, err := s.Logins.WithPassword(ctx, "admin", other, "10.0.0.1", ""); err != nil {
 		t.Error(err)
 	}
 
 	// Administrators and recovery remove the factor of others.
-	if err := s.AddUser(ctx, by, "anna", right); err != nil {
+	if err := s.Accounts.AddUser(ctx, by, "anna", right); err != nil {
 		t.Fatal(err)
 	}
 	for _, remove := range []func() error{
-		func() error { return s.DisableTwoFactor(ctx, by, "anna", "") },
+		func() error { return s.TwoFactor.Disable(ctx, by, "anna", "") },
 		func() error {
-			return s.Recover(ctx, Recovery{Name: "anna", Hash: s.User("anna").Hash, RemoveTwoFactor: true})
+			return s.Accounts.Recover(ctx, Recovery{Name: "anna", Hash: s.User("anna").Hash, RemoveTwoFactor: true})
 		},
-		func() error { return s.RemoveUser(ctx, by, "anna") },
+		func() error { return s.Accounts.RemoveUser(ctx, by, "anna") },
 	} {
-		if _, err := s.EnableTwoFactor(ctx, Actor{User: "anna"}, right, secret, code(0)); err != nil {
+		if _, err := s.Logins.EnableTwoFactor(ctx, Actor{User: "anna"}, right, secret, code(0)); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.DisableTwoFactor(ctx, Actor{User: "other"}, "anna", ""); fault.CodeOf(err) != CodeMayNot {
+		if err := s.TwoFactor.Disable(ctx, Actor{User: "other"}, "anna", ""); fault.CodeOf(err) != CodeMayNot {
 			t.Error("others remove it:", err)
 		}
-		if err := remove(); err != nil || s.UsesTwoFactor("anna") {
+		if err := remove(); err != nil || s.TwoFactor.Enabled("anna") {
 			t.Error("it remains:", err)
 		}
 	}

@@ -85,12 +85,12 @@ func (s *Service) ID() string { return s.cfg.ID() }
 // if there are too many tickets, or the fault of a failed login.
 func (s *Service) Open(ctx context.Context, name, password, setUp, ip string) (string, error) {
 	if setUp != "" {
-		if err := s.cfg.Users.CheckSetUp(setUp); err != nil {
+		if err := s.cfg.Users.Setup.CheckToken(setUp); err != nil {
 			return "", err
 		}
 		return s.issue("set-up", nil)
 	}
-	u, err := s.cfg.Users.Check(ctx, name, password, ip)
+	u, err := s.cfg.Users.Logins.Check(ctx, name, password, ip)
 	if err != nil {
 		return "", err
 	}

@@ -178,7 +178,7 @@ func (r TokenRow) name() string              { return r.After.Owner + " " + r.Af
 func (r TokenRow) owner() (name, sum string) { return r.After.Owner, r.OwnerSum }
 func (r TokenRow) check(*importRun) error    { return auth.CheckToken(r.After) }
 func (r TokenRow) existing(t *importRun) journal.Change {
-	if now := t.cfg.Users.APIToken(r.After.ID); now != nil {
+	if now := t.cfg.Users.APITokens.Get(r.After.ID); now != nil {
 		return TokenRow{After: now, OwnerSum: r.OwnerSum}
 	}
 	return nil
@@ -188,7 +188,7 @@ func (r TokenRow) adopt(t *importRun) error {
 	if err := t.checkOwner(r); err != nil {
 		return err
 	}
-	return t.cfg.Users.ImportToken(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.After)
+	return t.cfg.Users.APITokens.Import(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.After)
 }
 
 // FactorRow is the second factor of a user. Its secret is encrypted if the server has a master key.
@@ -211,9 +211,9 @@ func (r FactorRow) row() (Kind, any) {
 }
 func (r FactorRow) name() string              { return r.After.User }
 func (r FactorRow) owner() (name, sum string) { return r.After.User, r.OwnerSum }
-func (r FactorRow) check(t *importRun) error  { return t.cfg.Users.CheckFactor(r.After) }
+func (r FactorRow) check(t *importRun) error  { return t.cfg.Users.TwoFactor.CheckFactor(r.After) }
 func (r FactorRow) existing(t *importRun) journal.Change {
-	if now := t.cfg.Users.Factor(r.After.User); now != nil {
+	if now := t.cfg.Users.TwoFactor.Factor(r.After.User); now != nil {
 		return FactorRow{After: now, OwnerSum: r.OwnerSum}
 	}
 	return nil
@@ -223,7 +223,7 @@ func (r FactorRow) adopt(t *importRun) error {
 	if err := t.checkOwner(r); err != nil {
 		return err
 	}
-	return t.cfg.Users.ImportFactor(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.After)
+	return t.cfg.Users.TwoFactor.ImportFactor(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.After)
 }
 
 // FactorPolicyRow says which users must have a second factor.
@@ -239,14 +239,14 @@ func (r FactorPolicyRow) name() string           { return r.Required }
 func (r FactorPolicyRow) check(*importRun) error { return auth.CheckTwoFactorPolicy(r.Required) }
 
 func (r FactorPolicyRow) existing(t *importRun) journal.Change {
-	if now := t.cfg.Users.RequiredTwoFactor(); now != "" {
+	if now := t.cfg.Users.TwoFactor.SelectedPolicy(); now != "" {
 		return FactorPolicyRow{Required: now}
 	}
 	return nil
 }
 
 func (r FactorPolicyRow) adopt(t *importRun) error {
-	return t.cfg.Users.ImportTwoFactorPolicy(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.Required)
+	return t.cfg.Users.TwoFactor.ImportPolicy(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.Required)
 }
 
 // comparableRow returns the part of a setting's row that digests cover, or nil for other rows. The rest is encrypted, changes

@@ -118,9 +118,9 @@ func (t *importRun) check(c journal.Change) error {
 	case schema.Change:
 		return c.After.Check()
 	case UserRow:
-		return t.cfg.Users.CheckRow(c.After)
+		return t.cfg.Users.Accounts.CheckUserRow(c.After)
 	case PermissionRow:
-		return t.cfg.Users.CheckPermissionRow(c.Permission)
+		return t.cfg.Users.Accounts.CheckPermissionRow(c.Permission)
 	}
 	return t.cfg.Naming.CheckRow(c)
 }
@@ -163,7 +163,7 @@ func (t *importRun) existing(c journal.Change) journal.Change {
 		}
 		return nil
 	case PermissionRow:
-		if t.cfg.Users.HasPermission(c.Permission) {
+		if t.cfg.Users.Accounts.HasPermission(c.Permission) {
 			return c
 		}
 		return nil
@@ -304,13 +304,13 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 		for i, c := range rows {
 			all[i] = c.(UserRow).After
 		}
-		results, err = t.cfg.Users.ImportUsers(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all, o.Replace)
+		results, err = t.cfg.Users.Accounts.ImportUsers(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all, o.Replace)
 	case 4:
 		all := make([]auth.Permission, len(rows))
 		for i, c := range rows {
 			all[i] = c.(PermissionRow).Permission
 		}
-		results, err = t.cfg.Users.ImportPermissions(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all)
+		results, err = t.cfg.Users.Accounts.ImportPermissions(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all)
 	case 5:
 		for _, c := range rows {
 			a, err := t.cfg.Rules.Adopt(t.ctx, schema.Actor{User: o.User, IP: o.IP}, *c.(schema.Change).After, o.Replace)

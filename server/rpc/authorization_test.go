@@ -23,10 +23,10 @@ const password = "correct horse battery staple"
 func startAuthServer(t *testing.T) *servertest.Server {
 	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
 	by := auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(t.Context(), by, "shop", password, "shops"); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), by, "shop", password, "shops"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(t.Context(), by, false, auth.Permission{Role: "shops", Resource: "public:*:*", Action: auth.ReadWrite}); err != nil {
+	if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "shops", Resource: "public:*:*", Action: auth.ReadWrite}); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -51,10 +51,10 @@ func TestGuessesCountWhereTheyComeFromNotWhereTheySayTo(t *testing.T) {
 			t.Fatal(m)
 		}
 	}
-	if _, err := s.Users().CheckClient(t.Context(), "shop", password, "10.0.0.7"); err != nil {
+	if _, err := s.Users().Clients.Check(t.Context(), "shop", password, "10.0.0.7"); err != nil {
 		t.Errorf("who was named is locked out: %v", err)
 	}
-	if _, err := s.Users().CheckClient(t.Context(), "shop", password, "127.0.0.1"); fault.CodeOf(err) != auth.CodeLocked {
+	if _, err := s.Users().Clients.Check(t.Context(), "shop", password, "127.0.0.1"); fault.CodeOf(err) != auth.CodeLocked {
 		t.Errorf("who guessed may go on: %v", err)
 	}
 }
@@ -90,7 +90,7 @@ func TestWhoseUserIsRemovedIsDisconnected(t *testing.T) {
 	if m := callAs(t, c, "shop", password, "InstanceRequest", body); m.Int("resultCode") != 200 {
 		t.Fatal(m)
 	}
-	if err := s.Users().RemoveUser(t.Context(), auth.Actor{User: "nacos"}, "shop"); err != nil {
+	if err := s.Users().Accounts.RemoveUser(t.Context(), auth.Actor{User: "nacos"}, "shop"); err != nil {
 		t.Fatal(err)
 	}
 	select {
@@ -108,7 +108,7 @@ func TestWhoseUserIsRemovedIsDisconnected(t *testing.T) {
 // permit gives the role shops a permission to read and write, or takes it away.
 func permit(t *testing.T, s *servertest.Server, take bool, resource string) {
 	t.Helper()
-	n, err := s.Users().Permit(t.Context(), auth.Actor{User: "nacos"}, take, auth.Permission{Role: "shops", Resource: resource, Action: auth.ReadWrite})
+	n, err := s.Users().Accounts.Permit(t.Context(), auth.Actor{User: "nacos"}, take, auth.Permission{Role: "shops", Resource: resource, Action: auth.ReadWrite})
 	if err != nil || n != 1 {
 		t.Fatal(n, err)
 	}

@@ -89,7 +89,7 @@ func TestLocksOfNacosSDK(t *testing.T) {
 func TestLocksAreReleasedByTheirUser(t *testing.T) {
 	s := startAuthServer(t)
 	by := auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(t.Context(), by, "stock", password, "stocks"); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), by, "stock", password, "stocks"); err != nil {
 		t.Fatal(err)
 	}
 	clients := map[string]*rpctest.Client{}
@@ -111,7 +111,7 @@ func TestLocksAreReleasedByTheirUser(t *testing.T) {
 		{"stock", "RELEASE", true, 0, "true", false},
 	} {
 		if tt.permitted {
-			if _, err := s.Users().Permit(t.Context(), by, false, auth.Permission{Role: "stocks", Resource: "*:*:lock/a", Action: auth.Write}); err != nil {
+			if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "stocks", Resource: "*:*:lock/a", Action: auth.Write}); err != nil {
 				t.Fatal(err)
 			}
 		}

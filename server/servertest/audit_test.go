@@ -13,7 +13,7 @@ func TestTheAuditLogsOfAClusterAreOne(t *testing.T) {
 	const password = "correct horse battery staple"
 	c := Cluster(t, 3)
 	eventually(t, func() error {
-		_, err := c.Nodes[c.Leader()].Users().AddFirst(t.Context(), "nacos", password)
+		_, err := c.Nodes[c.Leader()].Users().Setup.AddFirst(t.Context(), "nacos", password)
 		return err
 	})
 	for i, s := range c.Nodes {

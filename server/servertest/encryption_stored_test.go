@@ -57,7 +57,7 @@ func storeSecrets(t *testing.T, s *Server) storedSecrets {
 		t.Fatal(err)
 	}
 	secret := auth.NewFactorSecret()
-	if _, err := s.Users().EnableTwoFactor(ctx, by, loginPassword, secret, codeOf(t, secret, time.Now())); err != nil {
+	if _, err := s.Users().Logins.EnableTwoFactor(ctx, by, loginPassword, secret, codeOf(t, secret, time.Now())); err != nil {
 		t.Fatal(err)
 	}
 	target := notify.Target{Name: "chat", Kind: notify.Slack, Disabled: true, Language: "en", Events: []notify.Type{notify.ConfigChanged}}
@@ -74,8 +74,8 @@ func checkSecrets(t *testing.T, s *Server, x storedSecrets) {
 	if items, err := s.Requests().Items(t.Context(), r); err != nil || len(items) != 1 || string(items[0].Publish.Content) != "proposed: "+marked {
 		t.Errorf("the request has %+v, %v", items, err)
 	}
-	_, err := s.Users().Login(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")
-	if _, err := s.Users().LoginWithCode(t.Context(), auth.ChallengeOf(err), codeOf(t, x.factor, time.Now().Add(30*time.Second)), "127.0.0.1", "test"); err != nil {
+	_, err := s.Users().Logins.WithPassword(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")
+	if _, err := s.Users().Logins.WithCode(t.Context(), auth.ChallengeOf(err), codeOf(t, x.factor, time.Now().Add(30*time.Second)), "127.0.0.1", "test"); err != nil {
 		t.Errorf("a login with the next code: %v", err)
 	}
 	if got, err := s.Notify().Secrets(s.Notify().Target("chat")); err != nil || got.URL != "http://127.0.0.1:9/"+marked {

@@ -21,22 +21,22 @@ type access struct{ token, factor string }
 func furnishAccess(t *testing.T, s *Server) (a access) {
 	t.Helper()
 	ctx, root, anna := t.Context(), auth.Actor{User: "nacos"}, auth.Actor{User: "anna"}
-	if err := s.Users().AddUser(ctx, root, anna.User, loginPassword, "dev"); err != nil {
+	if err := s.Users().Accounts.AddUser(ctx, root, anna.User, loginPassword, "dev"); err != nil {
 		t.Fatal(err)
 	}
 	var err error
-	if a.token, _, err = s.Users().CreateToken(ctx, anna, auth.TokenRequest{Owner: anna.User, Name: "ci", Access: apitoken.AccessRead, Namespaces: []string{"dev"}}); err != nil {
+	if a.token, _, err = s.Users().APITokens.Create(ctx, anna, auth.TokenRequest{Owner: anna.User, Name: "ci", Access: apitoken.AccessRead, Namespaces: []string{"dev"}}); err != nil {
 		t.Fatal(err)
 	}
 	a.factor = auth.NewFactorSecret()
-	if _, err := s.Users().EnableTwoFactor(ctx, anna, loginPassword, a.factor, codeOf(t, a.factor, time.Now())); err != nil {
+	if _, err := s.Users().Logins.EnableTwoFactor(ctx, anna, loginPassword, a.factor, codeOf(t, a.factor, time.Now())); err != nil {
 		t.Fatal(err)
 	}
 	target := notify.Target{Name: "chat", Kind: notify.DingTalk, Disabled: true, Language: "en", Events: []notify.Type{notify.ConfigChanged}}
 	if _, err := s.Notify().Save(ctx, notify.Actor{User: "nacos"}, target, notify.Secrets{URL: "http://127.0.0.1:9/" + marked, Key: "k"}, true); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Users().RequireTwoFactor(ctx, root, auth.TwoFactorForAdmins); err != nil {
+	if err := s.Users().TwoFactor.SetPolicy(ctx, root, auth.TwoFactorForAdmins); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
@@ -82,17 +82,17 @@ func TestAccessMovesToAnotherServer(t *testing.T) {
 	if out, code := nacre(t, to, secret, "restore", "--yes", path); code != 0 {
 		t.Fatalf("restore: %d\n%s", code, out)
 	}
-	if u, err := to.Users().Check(t.Context(), "anna", a.token, "127.0.0.1"); err != nil || u.Token == nil || u.Token.Name != "ci" || u.Token.Covers("prod") || !u.Token.Covers("dev") {
+	if u, err := to.Users().Logins.Check(t.Context(), "anna", a.token, "127.0.0.1"); err != nil || u.Token == nil || u.Token.Name != "ci" || u.Token.Covers("prod") || !u.Token.Covers("dev") {
 		t.Errorf("a login with the token: %+v, %v", u, err)
 	}
-	_, err := to.Users().Login(t.Context(), "anna", loginPassword, "127.0.0.1", "test")
-	if _, err := to.Users().LoginWithCode(t.Context(), auth.ChallengeOf(err), codeOf(t, a.factor, time.Now().Add(30*time.Second)), "127.0.0.1", "test"); err != nil {
+	_, err := to.Users().Logins.WithPassword(t.Context(), "anna", loginPassword, "127.0.0.1", "test")
+	if _, err := to.Users().Logins.WithCode(t.Context(), auth.ChallengeOf(err), codeOf(t, a.factor, time.Now().Add(30*time.Second)), "127.0.0.1", "test"); err != nil {
 		t.Errorf("a login with the next code: %v", err)
 	}
 	if x, err := to.Notify().Secrets(to.Notify().Target("chat")); err != nil || x.URL != "http://127.0.0.1:9/"+marked || x.Key != "k" {
 		t.Errorf("the notification target has %+v, %v", x, err)
 	}
-	if who, _ := to.Users().TwoFactorPolicy(); who != auth.TwoFactorForAdmins {
+	if who, _ := to.Users().TwoFactor.Policy(); who != auth.TwoFactorForAdmins {
 		t.Errorf("two-factor login is required for %s", who)
 	}
 	if !to.Requests().Requires("prod") || to.Requests().Requires("public") {
@@ -115,13 +115,13 @@ func TestAccessMovesToAnotherServer(t *testing.T) {
 
 	// The credentials of another anna are not hers.
 	other := Start(t, withMaster(masterA), AdminPassword(loginPassword))
-	if err := other.Users().AddUser(t.Context(), auth.Actor{User: "nacos"}, "anna", "an entirely different one", "dev"); err != nil {
+	if err := other.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "anna", "an entirely different one", "dev"); err != nil {
 		t.Fatal(err)
 	}
 	if out, code := nacre(t, other, password, "import", "--everything", "--policy", "skip", path); code != 1 || !strings.Contains(out, "anna ci") {
 		t.Errorf("import with another anna: %d\n%s", code, out)
 	}
-	if other.Users().UsesTwoFactor("anna") || len(other.Users().Tokens("anna")) > 0 {
+	if other.Users().TwoFactor.Enabled("anna") || len(other.Users().APITokens.List("anna")) > 0 {
 		t.Error("anna got the credentials of another user")
 	}
 }

@@ -129,10 +129,10 @@ func furnished(t *testing.T) *Server {
 		t.Fatalf("a validation rule: %d %s", status, body)
 	}
 	root := auth.Actor{User: "nacos"}
-	if _, err := s.Users().SetRole(t.Context(), root, "dev", false, "nacos"); err != nil {
+	if _, err := s.Users().Accounts.SetRole(t.Context(), root, "dev", false, "nacos"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(t.Context(), root, false, auth.Permission{Role: "dev", Resource: "dev:*:*", Action: auth.Read}); err != nil {
+	if _, err := s.Users().Accounts.Permit(t.Context(), root, false, auth.Permission{Role: "dev", Resource: "dev:*:*", Action: auth.Read}); err != nil {
 		t.Fatal(err)
 	}
 	furnishAccess(t, s)

@@ -75,10 +75,10 @@ func TestFollowCopiesEverythingElse(t *testing.T) {
 			post("ns/service", url.Values{"serviceName": {"db"}, "groupName": {"g"}, "protectThreshold": {"0.5"}, "metadata": {"k=v"}})
 			post("ns/instance", url.Values{"serviceName": {"db"}, "groupName": {"g"}, "ip": {"127.0.0.9"}, "port": {"3306"}, "ephemeral": {"false"}, "weight": {"3"}})
 			root := auth.Actor{User: "nacos"}
-			if err := from.Users().AddUser(t.Context(), root, "anna", "another password 42", "readers"); err != nil {
+			if err := from.Users().Accounts.AddUser(t.Context(), root, "anna", "another password 42", "readers"); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := from.Users().Permit(t.Context(), root, false, auth.Permission{Role: "readers", Resource: "public:*:*", Action: "r"}); err != nil {
+			if _, err := from.Users().Accounts.Permit(t.Context(), root, false, auth.Permission{Role: "readers", Resource: "public:*:*", Action: "r"}); err != nil {
 				t.Fatal(err)
 			}
 

@@ -60,8 +60,8 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		}
 	}
 	// A role needs a user before it gets permissions.
-	must(users.AddUser(t.Context(), root, "ben", "another long password", "readers"))
-	_, err := users.Permit(t.Context(), root, false, auth.Permission{Role: "readers", Resource: "*:*:*", Action: auth.Read})
+	must(users.Accounts.AddUser(t.Context(), root, "ben", "another long password", "readers"))
+	_, err := users.Accounts.Permit(t.Context(), root, false, auth.Permission{Role: "readers", Resource: "*:*:*", Action: auth.Read})
 	must(err)
 
 	for _, path := range []string{"/nacos/v1/auth/login", "/nacos/v1/auth/users/login", "/nacos/v3/auth/user/login"} {
@@ -84,32 +84,32 @@ func TestLDAPUsersLogIn(t *testing.T) {
 
 	// Local users come first, also those with the name of an LDAP user, who is another one.
 	for password, want := range map[string]string{"another long password": "ben", ldapPassword: "LDAP_ben"} {
-		token, err := users.Login(t.Context(), "ben", password, "10.0.0.1", "")
+		token, err := users.Logins.WithPassword(t.Context(), "ben", password, "10.0.0.1", "")
 		must(err)
-		if u, _, ok := users.UseSession(token); !ok || u.Name != want {
+		if u, _, ok := users.Sessions.Use(token); !ok || u.Name != want {
 			t.Errorf("ben with the password of %s is %+v", want, u)
 		}
 	}
-	if err := users.ChangePassword(t.Context(), auth.Actor{User: "ben"}, "ben", ldapPassword, "a new long password"); fault.CodeOf(err) != auth.CodeLogin {
+	if err := users.Logins.ChangePassword(t.Context(), auth.Actor{User: "ben"}, "ben", ldapPassword, "a new long password"); fault.CodeOf(err) != auth.CodeLogin {
 		t.Errorf("ben changed the local password with the one of LDAP: %v", err)
 	}
-	if err := users.ResetPassword(t.Context(), root, "LDAP_anna", "a new long password"); fault.CodeOf(err) != auth.CodeForeign {
+	if err := users.Accounts.ResetPassword(t.Context(), root, "LDAP_anna", "a new long password"); fault.CodeOf(err) != auth.CodeForeign {
 		t.Errorf("anna has a password here: %v", err)
 	}
 
 	rolesOf := func(name string) string { return strings.Join(users.User(name).Roles, " ") }
 	check := func(want error) {
 		t.Helper()
-		if err := users.CheckDirectoryUsers(t.Context()); (err == nil) != (want == nil) {
+		if err := users.Directory.SyncUsers(t.Context()); (err == nil) != (want == nil) {
 			t.Fatal(err)
 		}
 	}
 	// Roles follow the groups, and those assigned here stay, even if they are those of a group.
-	_, err = users.SetRole(t.Context(), root, "by-hand", false, "LDAP_anna")
+	_, err = users.Accounts.SetRole(t.Context(), root, "by-hand", false, "LDAP_anna")
 	must(err)
-	_, err = users.SetRole(t.Context(), root, "readers", false, "LDAP_ben")
+	_, err = users.Accounts.SetRole(t.Context(), root, "readers", false, "LDAP_ben")
 	must(err)
-	session, err := users.Login(t.Context(), "Anna", ldapPassword, "10.0.0.1", "")
+	session, err := users.Logins.WithPassword(t.Context(), "Anna", ldapPassword, "10.0.0.1", "")
 	must(err)
 	_, _, token := s.loginAs(t, "/nacos/v1/auth/login", "anna", ldapPassword)
 	if got := rolesOf("LDAP_anna"); got != "by-hand readers" {
@@ -128,10 +128,10 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	anna := "dn: uid=anna,ou=people,dc=example,dc=com\n"
 	d.Modify(anna + "changetype: delete\n")
 	check(nil)
-	if _, _, ok := users.UseSession(session); ok {
+	if _, _, ok := users.Sessions.Use(session); ok {
 		t.Error("the session of a removed user is still valid")
 	}
-	if _, err := users.Holder(token); fault.CodeOf(err) != auth.CodeExpired {
+	if _, err := users.AccessTokens.Verify(token); fault.CodeOf(err) != auth.CodeExpired {
 		t.Errorf("the token of a removed user: %v", err)
 	}
 	if status, _, _ := s.loginAs(t, "/nacos/v1/auth/login", "anna", ldapPassword); status == 200 { // the result of the last login is cached
@@ -139,7 +139,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	}
 	d.Modify(anna + "objectClass: inetOrgPerson\nuid: anna\ncn: A\nsn: A\nuserPassword: " + ldapPassword + "\n")
 	check(nil)
-	if _, err := users.Holder(token); err != nil || rolesOf("LDAP_anna") != "by-hand" {
+	if _, err := users.AccessTokens.Verify(token); err != nil || rolesOf("LDAP_anna") != "by-hand" {
 		t.Errorf("anna is back: %v, %s", err, rolesOf("LDAP_anna"))
 	}
 
@@ -154,7 +154,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Errorf("an application that did not: %d %s", status, body)
 	}
 	s.login(t, loginForm)
-	if _, err := users.Login(t.Context(), "carl", ldapPassword, "10.0.0.1", ""); fault.CodeOf(err) != auth.CodeDirectory || users.DirectoryProblem() == nil {
+	if _, err := users.Logins.WithPassword(t.Context(), "carl", ldapPassword, "10.0.0.1", ""); fault.CodeOf(err) != auth.CodeDirectory || users.Directory.Problem() == nil {
 		t.Errorf("login without the directory: %v", err)
 	}
 	check(fault.New(fault.Unavailable, ""))
@@ -167,7 +167,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	}
 	d.Restart()
 	eventually(t, func() error {
-		_, err := users.Login(t.Context(), "carl", ldapPassword, "10.0.0.1", "")
+		_, err := users.Logins.WithPassword(t.Context(), "carl", ldapPassword, "10.0.0.1", "")
 		return err
 	})
 	if !users.User("LDAP_carl").HasRole(auth.RoleAdmin) {
@@ -176,9 +176,9 @@ func TestLDAPUsersLogIn(t *testing.T) {
 
 	// Guesses lock the name, however it is written.
 	for _, name := range []string{"carl", "Carl", "CARL", "LDAP_carl", "caRL"} {
-		_, _ = users.Login(t.Context(), name, "a guess", "10.0.0.2", "")
+		_, _ = users.Logins.WithPassword(t.Context(), name, "a guess", "10.0.0.2", "")
 	}
-	if _, err := users.Login(t.Context(), "carl", ldapPassword, "10.0.0.3", ""); fault.CodeOf(err) != auth.CodeLocked {
+	if _, err := users.Logins.WithPassword(t.Context(), "carl", ldapPassword, "10.0.0.3", ""); fault.CodeOf(err) != auth.CodeLocked {
 		t.Errorf("after five guesses: %v", err)
 	}
 }
@@ -243,7 +243,7 @@ func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 	serves(embedded)
 	// An application's user that was created again by hand keeps its token, too, unless it was deleted here.
 	root := auth.Actor{User: "nacos"}
-	if err := embedded.Users().AddUser(t.Context(), root, "shop", "another long password", auth.RoleAdmin); err != nil {
+	if err := embedded.Users().Accounts.AddUser(t.Context(), root, "shop", "another long password", auth.RoleAdmin); err != nil {
 		t.Fatal(err)
 	}
 	if got := embedded.lists(t, signed("shop"), "public"); got != 200 {
@@ -262,7 +262,7 @@ func TestLDAPUsersLogInAtEachNode(t *testing.T) {
 		}
 		for _, other := range c.Nodes {
 			eventually(t, func() error {
-				_, err := other.Users().Holder(token)
+				_, err := other.Users().AccessTokens.Verify(token)
 				return err
 			})
 		}

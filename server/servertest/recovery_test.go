@@ -33,10 +33,10 @@ func resetPassword(t *testing.T, s *Server, name string, admin bool) (string, er
 // mayLogIn checks which of the two passwords of a user is accepted.
 func mayLogIn(t *testing.T, s *Server, name, accepted, rejected string) {
 	t.Helper()
-	if _, err := s.Users().Login(t.Context(), name, accepted, "127.0.0.1", "test"); err != nil {
+	if _, err := s.Users().Logins.WithPassword(t.Context(), name, accepted, "127.0.0.1", "test"); err != nil {
 		t.Errorf("the new password is rejected: %v", err)
 	}
-	if _, err := s.Users().Login(t.Context(), name, rejected, "127.0.0.1", "test"); err == nil {
+	if _, err := s.Users().Logins.WithPassword(t.Context(), name, rejected, "127.0.0.1", "test"); err == nil {
 		t.Error("the old password is still accepted")
 	}
 }
@@ -44,7 +44,7 @@ func mayLogIn(t *testing.T, s *Server, name, accepted, rejected string) {
 func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
 	s := Start(t, AdminPassword(loginPassword), asking(true))
 	token := s.login(t, loginForm).Token
-	session, err := s.Users().Login(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")
+	session, err := s.Users().Logins.WithPassword(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
 	}
 	s = Start(t, InDir(s.Dir), asking(true))
 	mayLogIn(t, s, "nacos", newPassword, loginPassword)
-	if _, _, ok := s.Users().UseSession(session); ok {
+	if _, _, ok := s.Users().Sessions.Use(session); ok {
 		t.Error("a session of before is still valid")
 	}
 	if status, _ := ask(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusForbidden {
@@ -71,7 +71,7 @@ func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
 	}
 
 	// The reset is applied only once: the next restart keeps a newer password.
-	if err := s.Users().ResetPassword(t.Context(), auth.Actor{User: "nacos"}, "nacos", loginPassword); err != nil {
+	if err := s.Users().Accounts.ResetPassword(t.Context(), auth.Actor{User: "nacos"}, "nacos", loginPassword); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Stop(); err != nil {
@@ -92,10 +92,10 @@ func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
 	s.waitAdmin(t)
 	mayLogIn(t, s, "nacos", newPassword, loginPassword)
 	root := auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(t.Context(), root, "ann", loginPassword, "dev-reader", auth.RoleAdmin); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), root, "ann", loginPassword, "dev-reader", auth.RoleAdmin); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().SetRole(t.Context(), auth.Actor{User: "ann"}, auth.RoleAdmin, true, "nacos"); err != nil {
+	if _, err := s.Users().Accounts.SetRole(t.Context(), auth.Actor{User: "ann"}, auth.RoleAdmin, true, "nacos"); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Stop(); err != nil {
@@ -173,7 +173,7 @@ func TestResetPasswordOnMySQLReachesRunningNodes(t *testing.T) {
 		t.Fatal(done, err)
 	}
 	eventually(t, func() error {
-		if !s.Users().HasPassword(t.Context(), "nacos", newPassword) {
+		if !s.Users().Accounts.HasPassword(t.Context(), "nacos", newPassword) {
 			return errors.New("the server has the old password")
 		}
 		return nil

@@ -21,7 +21,7 @@ func TestScheduledRequestsArePublishedOnceWhoeverLeads(t *testing.T) {
 	leader := c.Leader()
 	s, k := c.Nodes[leader], config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	ctx, by := t.Context(), config.Actor{User: "alice"}
-	if _, err := s.Users().AddFirst(ctx, by.User, loginPassword); err != nil {
+	if _, err := s.Users().Setup.AddFirst(ctx, by.User, loginPassword); err != nil {
 		t.Fatal(err)
 	}
 	ask := func(title, dataID string, after time.Duration) *review.Request {
@@ -101,14 +101,14 @@ func TestOutdatedCanariesAreNotPublished(t *testing.T) {
 func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
 	s, k := Start(t), config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
-	if _, err := s.Users().AddFirst(ctx, admin.User, loginPassword); err != nil {
+	if _, err := s.Users().Setup.AddFirst(ctx, admin.User, loginPassword); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Users().AddUser(ctx, admin, "alice", loginPassword, "devs"); err != nil {
+	if err := s.Users().Accounts.AddUser(ctx, admin, "alice", loginPassword, "devs"); err != nil {
 		t.Fatal(err)
 	}
 	permit := func(revoke bool) error {
-		_, err := s.Users().Permit(ctx, admin, revoke, auth.Permission{Role: "devs", Resource: "dev:*:*", Action: auth.ReadWrite})
+		_, err := s.Users().Accounts.Permit(ctx, admin, revoke, auth.Permission{Role: "devs", Resource: "dev:*:*", Action: auth.ReadWrite})
 		return err
 	}
 	schedule := func() (*review.Request, error) {
@@ -122,7 +122,7 @@ func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
 	}
 	for _, end := range []func() error{
 		func() error { return permit(true) },
-		func() error { return s.Users().RemoveUser(ctx, admin, "alice") },
+		func() error { return s.Users().Accounts.RemoveUser(ctx, admin, "alice") },
 	} {
 		if err := permit(false); err != nil {
 			t.Fatal(err)

@@ -120,7 +120,7 @@ func Start(t testing.TB, opts ...Option) *Server {
 // waitAdmin waits until the first administrator exists. Another node may create it.
 func (s *Server) waitAdmin(t testing.TB) {
 	t.Helper()
-	for end := time.NewTimer(30 * time.Second); s.srv.Users().NeedsSetUp(); time.Sleep(time.Millisecond) {
+	for end := time.NewTimer(30 * time.Second); s.srv.Users().Setup.Needed(); time.Sleep(time.Millisecond) {
 		select {
 		case <-end.C:
 			t.Fatal("the administrator was not made")

@@ -18,11 +18,11 @@ import (
 func TestRevokedTokensEndOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3, With(func(s *settings.Settings) { s.Auth = true }))
 	users, ctx := c.Nodes[0].Users(), t.Context()
-	if _, err := users.AddFirst(ctx, "nacos", "correct horse battery staple"); err != nil {
+	if _, err := users.Setup.AddFirst(ctx, "nacos", "correct horse battery staple"); err != nil {
 		t.Fatal(err)
 	}
 	by := auth.Actor{User: "nacos"}
-	secret, token, err := users.CreateToken(ctx, by, auth.TokenRequest{Owner: "nacos", Name: "ci", Access: apitoken.AccessRead, Namespaces: []string{"dev"}})
+	secret, token, err := users.APITokens.Create(ctx, by, auth.TokenRequest{Owner: "nacos", Name: "ci", Access: apitoken.AccessRead, Namespaces: []string{"dev"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestRevokedTokensEndOnAllNodes(t *testing.T) {
 		}
 		clients = append(clients, client)
 	}
-	if revoked, err := c.Nodes[2].Users().RevokeToken(ctx, by, token.ID); !revoked || err != nil {
+	if revoked, err := c.Nodes[2].Users().APITokens.Revoke(ctx, by, token.ID); !revoked || err != nil {
 		t.Fatal(revoked, err)
 	}
 	limit := time.After(time.Second)

@@ -23,10 +23,10 @@ func TestChangesInAProtectedNamespaceNeedAnotherUser(t *testing.T) {
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
 	k := config.Key{Namespace: "prod", Group: "g", DataID: "a"}
 	for user, action := range map[string]string{"alice": auth.ReadWrite, "bob": auth.ReadWrite, "carol": auth.EmergencyWrite, "eve": auth.Read} {
-		if err := s.Users().AddUser(ctx, admin, user, password, user+"s"); err != nil {
+		if err := s.Users().Accounts.AddUser(ctx, admin, user, password, user+"s"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Users().Permit(ctx, admin, false, auth.Permission{Role: user + "s", Resource: "prod:*:*", Action: action}); err != nil {
+		if _, err := s.Users().Accounts.Permit(ctx, admin, false, auth.Permission{Role: user + "s", Resource: "prod:*:*", Action: action}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -44,7 +44,7 @@ var failed = regexp.MustCompile(`"code":([1-9]\d{2,5}),|"updated":\[\]`)
 func TestEachChangeIsOneLineOfTheAuditLog(t *testing.T) {
 	s, _, _ := fenced(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(ctx, by, "guest", password); err != nil {
+	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {
 		t.Fatal(err)
 	}
 	admin, guest := "Basic "+base64.StdEncoding.EncodeToString([]byte("nacos:"+password)), "Basic "+base64.StdEncoding.EncodeToString([]byte("guest:"+password))
@@ -53,7 +53,7 @@ func TestEachChangeIsOneLineOfTheAuditLog(t *testing.T) {
 		_, _ = s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: config1, Content: []byte("x")})
 		_ = s.Naming().RegisterPersistent(ctx, naming.Actor{}, service, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true})
 		if s.Users().User("dev") == nil {
-			_ = s.Users().AddUser(ctx, by, "dev", password, "devs")
+			_ = s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs")
 		}
 		_, _ = askAs(t, s, admin, http.MethodPost, "/nacos/v1/console/namespaces", map[string][]string{"customNamespaceId": {"dev"}, "namespaceName": {"x"}})
 	}
@@ -71,7 +71,7 @@ func TestEachChangeIsOneLineOfTheAuditLog(t *testing.T) {
 		if method != http.MethodPost || !strings.Contains(path, "/auth/user") {
 			there()
 		} else if u := s.Users().User("dev"); u != nil {
-			_ = s.Users().RemoveUser(ctx, by, "dev")
+			_ = s.Users().Accounts.RemoveUser(ctx, by, "dev")
 		}
 		_, last := linesSince(t, s, 0)
 		status, body := askAs(t, s, admin, method, path, said)

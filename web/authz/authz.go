@@ -146,7 +146,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (u *auth.User, withPassw
 		if token == "" {
 			continue
 		}
-		if u, err := g.Users.Holder(token); err == nil {
+		if u, err := g.Users.AccessTokens.Verify(token); err == nil {
 			return u, g.sentPassword(c, u, said), nil
 		}
 	}
@@ -165,7 +165,7 @@ func (g *Guard) sentPassword(c *fiber.Ctx, u *auth.User, said auth.Credentials) 
 	if said.Name != u.Name && said.Name != u.ShortName() || reads(c) {
 		return false
 	}
-	u, err := g.Users.CheckClient(c.UserContext(), said.Name, said.Password, said.IP)
+	u, err := g.Users.Clients.Check(c.UserContext(), said.Name, said.Password, said.IP)
 	return err == nil && u.Token == nil
 }
 

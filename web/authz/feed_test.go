@@ -94,7 +94,7 @@ func TestTheFeedShowsWhatItsReaderMayRead(t *testing.T) {
 			t.Errorf("shows only %v of %v", seen, sees)
 		}
 	}
-	if err := s.Users().AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
 		t.Fatal(err)
 	}
 	if status, body := send(t, s, loginOf("guest"), http.MethodGet, "/nacre/v1/feed", ""); status != http.StatusForbidden {
@@ -117,10 +117,10 @@ func TestTheFeedEndsWithItsUser(t *testing.T) {
 	}
 	defer res.Body.Close()
 	by := auth.Actor{User: "nacos"}
-	if err := s.Users().RemoveUser(ctx, by, "dev"); err != nil {
+	if err := s.Users().Accounts.RemoveUser(ctx, by, "dev"); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Users().AddUser(ctx, by, "dev", password, "devs"); err != nil { // another one
+	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil { // another one
 		t.Fatal(err)
 	}
 	if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: prod, Content: []byte("x")}); err != nil { // wakes the reader

@@ -11,7 +11,7 @@ import (
 
 func TestLocksBelongToTheUserThatAcquiredThem(t *testing.T) {
 	s, _, _ := fenced(t)
-	if err := s.Users().AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
 		t.Fatal(err)
 	}
 	if status, body := send(t, s, devLogin, http.MethodPost, "/nacre/v1/locks", `{"key":"night","owner":"w1"}`); status != http.StatusOK {

@@ -15,14 +15,14 @@ import (
 func TestCredentialsBesideThoseOfAProxy(t *testing.T) {
 	s := start(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(ctx, by, "guest", password); err != nil {
+	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {
 		t.Fatal(err)
 	}
-	token, err := s.Users().Token(s.Users().User("nacos"))
+	token, err := s.Users().AccessTokens.Issue(s.Users().User("nacos"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	session, err := s.Users().Login(ctx, "nacos", password, "127.0.0.1", "browser")
+	session, err := s.Users().Logins.WithPassword(ctx, "nacos", password, "127.0.0.1", "browser")
 	if err != nil {
 		t.Fatal(err)
 	}

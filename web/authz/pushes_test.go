@@ -27,10 +27,10 @@ func loginOf(user string) string {
 func revoke(t *testing.T, s *servertest.Server) {
 	t.Helper()
 	by := auth.Actor{User: "nacos"}
-	if _, err := s.Users().Permit(t.Context(), by, false, auth.Permission{Role: "devs", Resource: "dev:open:*", Action: auth.ReadWrite}); err != nil {
+	if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "devs", Resource: "dev:open:*", Action: auth.ReadWrite}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(t.Context(), by, true, auth.Permission{Role: "devs", Resource: "dev:*:*", Action: auth.ReadWrite}); err != nil {
+	if _, err := s.Users().Accounts.Permit(t.Context(), by, true, auth.Permission{Role: "devs", Resource: "dev:*:*", Action: auth.ReadWrite}); err != nil {
 		t.Fatal(err)
 	}
 }

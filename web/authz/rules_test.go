@@ -22,10 +22,10 @@ const secret = "nobody of dev may see this"
 func fenced(t *testing.T) (s *servertest.Server, prod config.Key, service naming.Key) {
 	s = start(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(ctx, by, "dev", password, "devs"); err != nil {
+	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(ctx, by, false, auth.Permission{Role: "devs", Resource: "dev:*:*", Action: auth.ReadWrite}); err != nil {
+	if _, err := s.Users().Accounts.Permit(ctx, by, false, auth.Permission{Role: "devs", Resource: "dev:*:*", Action: auth.ReadWrite}); err != nil {
 		t.Fatal(err)
 	}
 	prod = config.Key{Namespace: "prod", Group: "g", DataID: "a"}
@@ -105,8 +105,8 @@ func TestWhoMayDoEverythingInOneNamespaceReachesNoOther(t *testing.T) {
 			t.Errorf("%s was changed: %+v", k, v.Hosts)
 		}
 	}
-	if u := s.Users().User("dev"); len(u.Roles) != 1 || len(s.Users().Permissions()) != 1 {
-		t.Errorf("it gave itself rights: %v %v", u.Roles, s.Users().Permissions())
+	if u := s.Users().User("dev"); len(u.Roles) != 1 || len(s.Users().Accounts.Permissions()) != 1 {
+		t.Errorf("it gave itself rights: %v %v", u.Roles, s.Users().Accounts.Permissions())
 	}
 }
 
@@ -116,10 +116,10 @@ var anyMethodReads = regexp.MustCompile(`/ns/(service/names|catalog/instances|in
 func TestWhoMayReadEverythingChangesNothing(t *testing.T) {
 	s, prod, service := fenced(t)
 	by := auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(t.Context(), by, "viewer", password, "viewers"); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), by, "viewer", password, "viewers"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(t.Context(), by, false, auth.Permission{Role: "viewers", Resource: "*:*:*", Action: auth.Read}); err != nil {
+	if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "viewers", Resource: "*:*:*", Action: auth.Read}); err != nil {
 		t.Fatal(err)
 	}
 	before := s.Configs().Revision()

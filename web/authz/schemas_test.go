@@ -39,10 +39,10 @@ func TestRulesFollowPermissions(t *testing.T) {
 	}
 	// A schema with a pattern would tell a user who may not see a password how it starts.
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(ctx, by, "viewer", password, "viewers"); err != nil {
+	if err := s.Users().Accounts.AddUser(ctx, by, "viewer", password, "viewers"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(ctx, by, false, auth.Permission{Role: "viewers", Resource: "dev:*:*", Action: auth.ViewWrite}); err != nil {
+	if _, err := s.Users().Accounts.Permit(ctx, by, false, auth.Permission{Role: "viewers", Resource: "dev:*:*", Action: auth.ViewWrite}); err != nil {
 		t.Fatal(err)
 	}
 	for _, request := range []string{"POST /nacre/v1/schemas", "PUT /nacre/v1/schemas/x"} {

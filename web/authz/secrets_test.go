@@ -21,10 +21,10 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	marked(t, s)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	for user, action := range map[string]string{"viewer": auth.ViewWrite, "deployer": auth.Write} {
-		if err := s.Users().AddUser(ctx, by, user, password, user+"s"); err != nil {
+		if err := s.Users().Accounts.AddUser(ctx, by, user, password, user+"s"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Users().Permit(ctx, by, false, auth.Permission{Role: user + "s", Resource: "dev:*:*", Action: action}); err != nil {
+		if _, err := s.Users().Accounts.Permit(ctx, by, false, auth.Permission{Role: user + "s", Resource: "dev:*:*", Action: action}); err != nil {
 			t.Fatal(err)
 		}
 	}

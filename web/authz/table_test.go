@@ -130,11 +130,11 @@ func TestUsersOfOneNamespaceSeeAndChangeItAlone(t *testing.T) {
 	ids := marked(t, s)
 	by := auth.Actor{User: "nacos"}
 	for user, action := range map[string]string{"reader": auth.Read, "writer": auth.Write, "stranger": ""} {
-		if err := s.Users().AddUser(t.Context(), by, user, password, user+"s"); err != nil {
+		if err := s.Users().Accounts.AddUser(t.Context(), by, user, password, user+"s"); err != nil {
 			t.Fatal(err)
 		}
 		if action != "" {
-			if _, err := s.Users().Permit(t.Context(), by, false, auth.Permission{Role: user + "s", Resource: "dev:*:*", Action: action}); err != nil {
+			if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: user + "s", Resource: "dev:*:*", Action: action}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -208,10 +208,10 @@ func TestNamespacesAreShownToTheirUsers(t *testing.T) {
 		}
 	}
 	by := auth.Actor{User: "nacos"}
-	if err := s.Users().AddUser(t.Context(), by, "guest", password, "guests"); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), by, "guest", password, "guests"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Users().Permit(t.Context(), by, false, auth.Permission{Role: "guests", Resource: "*:*:lock/*", Action: auth.ReadWrite}); err != nil { // locks don't belong to a namespace, so this user can see none
+	if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "guests", Resource: "*:*:lock/*", Action: auth.ReadWrite}); err != nil { // locks don't belong to a namespace, so this user can see none
 		t.Fatal(err)
 	}
 	for _, path := range []string{"/nacos/v1/console/namespaces", "/nacos/v2/console/namespace/list", "/nacos/v3/admin/core/namespace/list", "/nacos/v3/console/core/namespace/list", "/nacre/v1/namespaces"} {

@@ -15,7 +15,7 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 	s, _, _ := fenced(t)
 	ids := marked(t, s)
 	login := func(access string, namespaces ...string) string {
-		secret, _, err := s.Users().CreateToken(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: access + strings.Join(namespaces, "-"), Access: access, Namespaces: namespaces})
+		secret, _, err := s.Users().APITokens.Create(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: access + strings.Join(namespaces, "-"), Access: access, Namespaces: namespaces})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -101,8 +101,8 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 		if (res.StatusCode == http.StatusOK) != valid {
 			t.Errorf("an export with a valid token (%v) is answered with %d", valid, res.StatusCode)
 		}
-		for _, own := range s.Users().Tokens("nacos") {
-			if _, err := s.Users().RevokeToken(t.Context(), auth.Actor{User: "nacos"}, own.ID); err != nil {
+		for _, own := range s.Users().APITokens.List("nacos") {
+			if _, err := s.Users().APITokens.Revoke(t.Context(), auth.Actor{User: "nacos"}, own.ID); err != nil {
 				t.Fatal(err)
 			}
 		}

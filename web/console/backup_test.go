@@ -72,7 +72,7 @@ func TestABackupHasEverything(t *testing.T) {
 func (s *site) reader(t *testing.T) string {
 	t.Helper()
 	u := auth.User{Name: "reader", Hash: s.Users().User(admin).Hash, Roles: []string{"readers"}, CreatedMs: 1, ModifiedMs: 1}
-	if _, err := s.Users().ImportUsers(t.Context(), auth.Actor{User: admin}, []*auth.User{&u}, false); err != nil {
+	if _, err := s.Users().Accounts.ImportUsers(t.Context(), auth.Actor{User: admin}, []*auth.User{&u}, false); err != nil {
 		t.Fatal(err)
 	}
 	return u.Name
@@ -191,7 +191,7 @@ func TestAPageThatIsOnlyOpenKeepsNoSessionAlive(t *testing.T) {
 func (s *site) awaitSession(end time.Time) {
 	s.t.Helper()
 	lasts := func(n auth.Session) bool { return n.ExpiresMs == end.UnixMilli() }
-	for limit := time.Now().Add(20 * time.Second); !slices.ContainsFunc(s.Users().Sessions(admin), lasts); time.Sleep(10 * time.Millisecond) {
+	for limit := time.Now().Add(20 * time.Second); !slices.ContainsFunc(s.Users().Sessions.List(admin), lasts); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(limit) {
 			s.t.Fatal("the session that is used is not extended")
 		}

@@ -26,7 +26,7 @@ func TestDirectoryUsersSignIn(t *testing.T) {
 	s.get("/console/users/user?user=LDAP_anna").is(200, "signs in with a directory account (LDAP)")
 
 	d.Modify("dn: uid=anna,ou=people,dc=example,dc=com\nchangetype: delete\n")
-	if err := s.Users().CheckDirectoryUsers(t.Context()); err != nil {
+	if err := s.Users().Directory.SyncUsers(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	s.get("/console/users/user?user=LDAP_anna").is(200, "Removed or disabled in the directory (LDAP)")

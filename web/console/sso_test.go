@@ -142,7 +142,7 @@ func TestPeopleSignInAtTheProviderAndHaveTheRolesOfTheirGroups(t *testing.T) {
 	}
 
 	// Who is no longer in a group loses its role with the next login, and keeps what was given here.
-	if _, err := s.Users().SetRole(t.Context(), auth.Actor{User: admin}, "given-here", false, "ann@example.com"); err != nil {
+	if _, err := s.Users().Accounts.SetRole(t.Context(), auth.Actor{User: admin}, "given-here", false, "ann@example.com"); err != nil {
 		t.Fatal(err)
 	}
 	p.claims["groups"] = []string{"shop"}
@@ -215,7 +215,7 @@ func TestAPersonOfTheProviderHasNoPasswordToSetAndCanBeSignedOut(t *testing.T) {
 	ann.through(t, p, "/console/login/sso").is(200)
 	s.login()
 	s.get("/console/users/user?user=ann").is(200, "signs in through single sign-on", "Sign out everywhere").hides("Set the password")
-	if err := s.Users().ResetPassword(t.Context(), auth.Actor{User: admin}, "ann", password); fault.CodeOf(err) != auth.CodeForeign {
+	if err := s.Users().Accounts.ResetPassword(t.Context(), auth.Actor{User: admin}, "ann", password); fault.CodeOf(err) != auth.CodeForeign {
 		t.Errorf("a password is set: %v", err)
 	}
 	s.follow(s.post("/console/users/end", url.Values{"user": {"ann"}}).is(303)).is(200)
@@ -228,7 +228,7 @@ func TestAFormIsKeptWhileItsWriterSignsInElsewhere(t *testing.T) {
 	s := siteWith(t, p)
 	s.further(s.through(t, p, "/console/login/sso"))
 	s.csrf = first(csrfField, s.get("/console/account").is(200).body)
-	if _, err := s.Users().EndSessions(t.Context(), auth.Actor{User: admin}, "ann", ""); err != nil {
+	if _, err := s.Users().Sessions.EndAll(t.Context(), auth.Actor{User: admin}, "ann", ""); err != nil {
 		t.Fatal(err)
 	}
 	page := s.post("/console/namespaces", url.Values{"name": {"what was typed"}}, "Origin", s.URL).is(401, "Continue")

@@ -103,7 +103,7 @@ func TestRolesAreGivenAndTaken(t *testing.T) {
 	}
 	s.post("/console/users/permit", fields("role", "reader", "resource", "dev:*:*", "action", "r")).is(303)
 	s.follow(s.post("/console/users/role/remove", fields("role", "reader"))).is(200).hides("reader", "dev:*:*")
-	if len(s.Users().Permissions()) != 0 || s.Users().User("shop").HasRole("reader") {
+	if len(s.Users().Accounts.Permissions()) != 0 || s.Users().User("shop").HasRole("reader") {
 		t.Error("something of the role is left")
 	}
 	s.post("/console/users/role/remove", fields("role", auth.RoleAdmin)).is(409)
@@ -129,16 +129,16 @@ func TestPermissionsAreMadeOfPatterns(t *testing.T) {
 	} {
 		s.follow(permit(tc.form...)).is(200, tc.says)
 		var made []string
-		for _, p := range s.Users().Permissions() {
+		for _, p := range s.Users().Accounts.Permissions() {
 			made = append(made, p.Resource)
 			a := s.follow(s.post("/console/users/permit", fields("role", "reader", "resource", p.Resource, "action", p.Action, "take", "true"))).is(200)
-			if s.undoes(a); !slices.Contains(s.Users().Permissions(), p) {
+			if s.undoes(a); !slices.Contains(s.Users().Accounts.Permissions(), p) {
 				t.Errorf("%v is not back", p)
 			}
 			s.post("/console/users/permit", fields("role", "reader", "resource", p.Resource, "action", p.Action, "take", "true")).is(303)
 		}
-		if !slices.Equal(made, tc.want) || len(s.Users().Permissions()) != 0 {
-			t.Errorf("%v makes %v, want %v; left are %v", tc.form, made, tc.want, s.Users().Permissions())
+		if !slices.Equal(made, tc.want) || len(s.Users().Accounts.Permissions()) != 0 {
+			t.Errorf("%v makes %v, want %v; left are %v", tc.form, made, tc.want, s.Users().Accounts.Permissions())
 		}
 	}
 	if a := permit("action", "r", "resource", "nonsense").is(400, "three parts separated by colons"); !strings.Contains(a.body, `value="nonsense"`) {
@@ -173,7 +173,7 @@ func TestManyUsersAndRolesAreListedByPages(t *testing.T) {
 		roles[i] = fmt.Sprintf("role-%03d", i)
 	}
 	for i := range 2 {
-		if err := s.Users().AddUser(t.Context(), auth.Actor{User: admin}, fmt.Sprint("user", i), password, roles...); err != nil {
+		if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: admin}, fmt.Sprint("user", i), password, roles...); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/atomicfile"
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/settings"
@@ -49,15 +50,15 @@ var ErrNoAdministrator = fault.New(fault.Unavailable, "the administrator's passw
 
 // Pending reports whether the administrator's password doesn't work yet.
 func (a *Setup) Pending() bool {
-	return !a.attempted.Load() && (a.resetting || a.Password != "" && a.Users.NeedsSetUp())
+	return !a.attempted.Load() && (a.resetting || a.Password != "" && a.Users.Setup.Needed())
 }
 
 // CheckPassword rejects a first start with an invalid administrator password.
 func (a *Setup) CheckPassword() error {
-	if a.Password == "" || !a.Users.NeedsSetUp() {
+	if a.Password == "" || !a.Users.Setup.Needed() {
 		return nil
 	}
-	if err := auth.CheckPassword(firstUser, a.Password); err != nil {
+	if err := passwords.Check(firstUser, a.Password); err != nil {
 		return &settings.Error{Setting: "NACRE_ADMIN_PASSWORD", Value: "***", Want: fault.TextOf(err)}
 	}
 	return nil
@@ -69,7 +70,7 @@ func (a *Setup) Run(ctx context.Context, password string) {
 	defer a.attempted.Store(true)
 	a.applyReset(ctx)
 	if password != "" {
-		switch created, err := a.Users.AddFirst(ctx, firstUser, password); {
+		switch created, err := a.Users.Setup.AddFirst(ctx, firstUser, password); {
 		case err != nil:
 			a.Log.Error("create administrator failed", "user", firstUser, "error", err)
 		case created:
@@ -78,7 +79,7 @@ func (a *Setup) Run(ctx context.Context, password string) {
 			a.logIgnoredPassword(ctx, password)
 		}
 	}
-	if token := a.Users.SetUpToken(); token != "" {
+	if token := a.Users.Setup.Token(); token != "" {
 		// This is a warning because the link appears only in the log, and nobody can log in without it.
 		a.Log.Warn("no administrator yet, open this one-time link to set a password",
 			"url", a.URL(token))
@@ -89,7 +90,7 @@ func (a *Setup) Run(ctx context.Context, password string) {
 // password differs from the administrator's, because then someone probably expects it to work.
 func (a *Setup) logIgnoredPassword(ctx context.Context, password string) {
 	const message = "NACRE_ADMIN_PASSWORD ignored, because users already exist"
-	if a.Users.HasPassword(ctx, firstUser, password) {
+	if a.Users.Accounts.HasPassword(ctx, firstUser, password) {
 		a.Log.Info(message, "user", firstUser)
 		return
 	}
@@ -140,7 +141,7 @@ func (a *Setup) applyReset(ctx context.Context) {
 		return
 	}
 	for attempt := 1; ; attempt++ {
-		err = a.Users.Recover(journal.WithSource(ctx, journal.ByCommand), r)
+		err = a.Users.Accounts.Recover(journal.WithSource(ctx, journal.ByCommand), r)
 		if kind := fault.KindOf(err); err == nil || kind != fault.Unavailable && kind != fault.Limited {
 			break
 		}

@@ -277,16 +277,16 @@ func TestSessionsAndDraftsOutliveAProcess(t *testing.T) {
 	const password = "correct horse battery staple"
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	users, drafts, end := begin()
-	link := users.SetUpToken()
-	token, err := users.SetUp(t.Context(), link, "admin", password, "10.0.0.1", "browser")
+	link := users.Setup.Token()
+	token, err := users.Setup.Complete(t.Context(), link, "admin", password, "10.0.0.1", "browser")
 	if err != nil {
 		t.Fatal(err)
 	}
-	gone, err := users.Login(t.Context(), "admin", password, "", "")
+	gone, err := users.Logins.WithPassword(t.Context(), "admin", password, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := users.Logout(t.Context(), gone); err != nil {
+	if err := users.Sessions.Logout(t.Context(), gone); err != nil {
 		t.Fatal(err)
 	}
 	version, err := drafts.Save(t.Context(), draft.Draft{User: "admin", Key: key, Content: []byte("not yet")}, 0)
@@ -296,16 +296,16 @@ func TestSessionsAndDraftsOutliveAProcess(t *testing.T) {
 	end()
 	users, drafts, end = begin()
 	defer end()
-	if u, n, ok := users.UseSession(token); !ok || u.Name != "admin" || n.IP != "10.0.0.1" {
+	if u, n, ok := users.Sessions.Use(token); !ok || u.Name != "admin" || n.IP != "10.0.0.1" {
 		t.Error("the restart logged out")
 	}
-	if _, _, ok := users.UseSession(gone); ok {
+	if _, _, ok := users.Sessions.Use(gone); ok {
 		t.Error("a session that ended is back")
 	}
-	if _, err := users.SetUp(t.Context(), link, "eve", password, "", ""); fault.CodeOf(err) != auth.CodeSetUp {
+	if _, err := users.Setup.Complete(t.Context(), link, "eve", password, "", ""); fault.CodeOf(err) != auth.CodeSetUp {
 		t.Error("the used link:", err)
 	}
-	if _, err := users.Login(t.Context(), "admin", password, "", ""); err != nil {
+	if _, err := users.Logins.WithPassword(t.Context(), "admin", password, "", ""); err != nil {
 		t.Error(err)
 	}
 	if d, err := drafts.Get(t.Context(), "admin", key); err != nil || d == nil || string(d.Content) != "not yet" || d.Version != version {

@@ -148,7 +148,7 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 		ttl = idleTTL
 	}
 	code, _ := p.Get("code")
-	u, err := a.Users.LoginClient(c.UserContext(), values[0], values[1], code, a.ClientIP(c))
+	u, err := a.Users.Clients.CheckWithCode(c.UserContext(), values[0], values[1], code, a.ClientIP(c))
 	if fault.CodeOf(err) == auth.CodeNeedsCode {
 		c.Set("Nacre-Login", "code") // the command line then asks for the code
 	}
@@ -156,12 +156,12 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 	case err != nil && a.Info.AuthEnabled:
 		return a.Users.RecordRejection(c.UserContext(), auth.Attempt{Name: values[0], IP: a.ClientIP(c)}, err)
 	case err != nil:
-		a.Users.LogAllowed(values[0], a.ClientIP(c), err)
+		a.Users.Log.LogAllowed(values[0], a.ClientIP(c), err)
 		return send(c, granted{Token: noToken, TTL: ttl, Person: values[0]})
 	}
 	token := values[1] // an API token instead of a password is already an access token
 	if u.Token == nil {
-		if token, err = a.Users.Token(u); err != nil {
+		if token, err = a.Users.AccessTokens.Issue(u); err != nil {
 			return err
 		}
 	}
@@ -172,7 +172,7 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 // rejectFirstAdmin rejects Nacos' request to create the first administrator, because anyone could send it. The setup
 // link in the server log replaces it.
 func (a *api) rejectFirstAdmin(c *fiber.Ctx, _ *nacos.Params) error {
-	if a.Users.NeedsSetUp() {
+	if a.Users.Setup.Needed() {
 		return fault.New(fault.Denied, "create the first administrator with the link in the server's log, or set NACRE_ADMIN_PASSWORD and restart")
 	}
 	const taken = "have admin user cannot use it"
@@ -187,7 +187,7 @@ func (a *api) addUser(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Users.AddUser(c.UserContext(), a.by(c), values[0], values[1]); err != nil {
+	if err := a.Users.Accounts.AddUser(c.UserContext(), a.by(c), values[0], values[1]); err != nil {
 		return err
 	}
 	return send(c, a.envelope("create user ok!"))
@@ -202,7 +202,7 @@ func (a *api) setPassword(c *fiber.Ctx, p *nacos.Params) error {
 	if u := nacos.UserOf(c); values[0] == u.Name && !nacos.SentPassword(c) {
 		return fault.New(fault.Denied, "to change your own password, send the present one along: as curl -u does, or as the parameters username and password")
 	}
-	if err := a.Users.ResetPassword(c.UserContext(), a.by(c), values[0], values[1]); err != nil {
+	if err := a.Users.Accounts.ResetPassword(c.UserContext(), a.by(c), values[0], values[1]); err != nil {
 		return err
 	}
 	return send(c, a.envelope("update user ok!"))
@@ -213,7 +213,7 @@ func (a *api) removeUser(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Users.RemoveUser(c.UserContext(), a.by(c), values[0]); err != nil && fault.KindOf(err) != fault.NotFound {
+	if err := a.Users.Accounts.RemoveUser(c.UserContext(), a.by(c), values[0]); err != nil && fault.KindOf(err) != fault.NotFound {
 		return err
 	}
 	return send(c, a.envelope("delete user ok!"))
@@ -226,7 +226,7 @@ type user struct {
 
 func (a *api) users(c *fiber.Ctx, p *nacos.Params) error {
 	var all []user
-	for _, u := range a.Users.Users() {
+	for _, u := range a.Users.Accounts.Users() {
 		if matches(p, "username", u.Name) {
 			all = append(all, user{Name: u.Name})
 		}
@@ -236,7 +236,7 @@ func (a *api) users(c *fiber.Ctx, p *nacos.Params) error {
 
 func (a *api) findUsers(c *fiber.Ctx, p *nacos.Params) error {
 	var names []string
-	for _, u := range a.Users.Users() {
+	for _, u := range a.Users.Accounts.Users() {
 		names = append(names, u.Name)
 	}
 	return a.sendFound(c, p, "username", names)
@@ -250,7 +250,7 @@ func (a *api) addRole(c *fiber.Ctx, p *nacos.Params) error {
 	if values[0] == auth.RoleAdmin {
 		return fault.New(fault.Invalid, "role '%s' is not permitted to create; an administrator gives it in the console", values[0])
 	}
-	switch changed, err := a.Users.SetRole(c.UserContext(), a.by(c), values[0], false, values[1]); {
+	switch changed, err := a.Users.Accounts.SetRole(c.UserContext(), a.by(c), values[0], false, values[1]); {
 	case err != nil:
 		return err
 	case changed == 0:
@@ -269,13 +269,13 @@ func (a *api) removeRole(c *fiber.Ctx, p *nacos.Params) error {
 	from := []string{name}
 	if nacos.Blank(name) {
 		from = nil
-		for _, u := range a.Users.Users() {
+		for _, u := range a.Users.Accounts.Users() {
 			if u.HasRole(values[0]) {
 				from = append(from, u.Name)
 			}
 		}
 	}
-	if _, err := a.Users.SetRole(c.UserContext(), a.by(c), values[0], true, from...); err != nil {
+	if _, err := a.Users.Accounts.SetRole(c.UserContext(), a.by(c), values[0], true, from...); err != nil {
 		return err
 	}
 	return send(c, a.envelope("delete role of user "+name+" ok!"))
@@ -288,7 +288,7 @@ type binding struct {
 
 func (a *api) roles(c *fiber.Ctx, p *nacos.Params) error {
 	var all []binding
-	for _, u := range a.Users.Users() {
+	for _, u := range a.Users.Accounts.Users() {
 		for _, role := range u.Roles {
 			if matches(p, "username", u.Name) && matches(p, "role", role) {
 				all = append(all, binding{role, u.Name})
@@ -302,7 +302,7 @@ func (a *api) roles(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *api) findRoles(c *fiber.Ctx, p *nacos.Params) error {
-	return a.sendFound(c, p, "role", a.Users.Roles())
+	return a.sendFound(c, p, "role", a.Users.Accounts.Roles())
 }
 
 // permit returns a handler that grants a permission or, if revoke is true, revokes it.
@@ -316,7 +316,7 @@ func (a *api) permit(revoke bool) handler {
 		if err != nil {
 			return err
 		}
-		if _, err := a.Users.Permit(c.UserContext(), a.by(c), revoke, perm); err != nil {
+		if _, err := a.Users.Accounts.Permit(c.UserContext(), a.by(c), revoke, perm); err != nil {
 			return err
 		}
 		return send(c, a.envelope(done))
@@ -338,7 +338,7 @@ func (a *api) permitted(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	granted := slices.ContainsFunc(a.Users.Permissions(), func(one auth.Permission) bool {
+	granted := slices.ContainsFunc(a.Users.Accounts.Permissions(), func(one auth.Permission) bool {
 		return one.Role == perm.Role && one.Resource == perm.Resource && one.Allows(perm.Action, "")
 	})
 	return send(c, result(granted))
@@ -352,7 +352,7 @@ type permission struct {
 
 func (a *api) permissions(c *fiber.Ctx, p *nacos.Params) error {
 	var all []permission
-	for _, one := range a.Users.Permissions() {
+	for _, one := range a.Users.Accounts.Permissions() {
 		if matches(p, "role", one.Role) {
 			all = append(all, permission(one))
 		}

@@ -18,7 +18,7 @@ const auditPassword = "correct horse battery staple"
 
 func TestTheAuditLogIsReadByAdministrators(t *testing.T) {
 	s := servertest.Start(t, servertest.AdminPassword(auditPassword)) // which asks nobody else to log in
-	if err := s.Users().AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", auditPassword); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", auditPassword); err != nil {
 		t.Fatal(err)
 	}
 	get := func(user, query string) (int, string, http.Header) {

@@ -23,8 +23,8 @@ type ldapStep struct {
 
 // checkLDAP connects to the LDAP directory like a login, but without a user.
 func (a *api) checkLDAP(c *fiber.Ctx, _ *ldapIn) (*ldapAnswer, error) {
-	out := &ldapAnswer{Configured: a.Users.HasDirectory(), Checks: []ldapStep{}}
-	for _, f := range a.Users.CheckDirectory(c.UserContext()) {
+	out := &ldapAnswer{Configured: a.Users.Directory.Configured(), Checks: []ldapStep{}}
+	for _, f := range a.Users.Directory.Check(c.UserContext()) {
 		out.Checks = append(out.Checks, ldapStep{f.Step, f.OK, f.Text})
 	}
 	return out, nil

@@ -371,7 +371,7 @@ func TestEveryMethodIsDocumented(t *testing.T) {
 func TestAnswersFitTheDocument(t *testing.T) {
 	s, c := servertest.Start(t), servertest.Cluster(t, 2)
 	const inCluster, asAdmin = "in a cluster: ", "as an administrator: "
-	if _, err := s.Users().AddFirst(t.Context(), "nacos", auditPassword); err != nil {
+	if _, err := s.Users().Setup.AddFirst(t.Context(), "nacos", auditPassword); err != nil {
 		t.Fatal(err)
 	}
 	doc := servedDocument(t, s.URL)
@@ -387,7 +387,7 @@ func TestAnswersFitTheDocument(t *testing.T) {
 		t.Fatal(err)
 	}
 	token := fmt.Sprint(existing.Token)
-	_, apiToken, err := s.Users().CreateToken(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: "old", Access: apitoken.AccessRead})
+	_, apiToken, err := s.Users().APITokens.Create(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: "old", Access: apitoken.AccessRead})
 	if err != nil {
 		t.Fatal(err)
 	}

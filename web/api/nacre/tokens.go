@@ -41,7 +41,7 @@ func (a tokensAPI) body(c *fiber.Ctx, t *apitoken.Token) tokenBody {
 	by := nacos.UserOf(c).Token
 	return tokenBody{
 		ID: t.ID, Name: t.Name, Owner: t.Owner, Access: t.Access, Namespaces: append([]string{}, t.Namespaces...), CreatedBy: t.CreatedBy,
-		CreatedMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, UsedMs: a.Users.TokenLastUse(t.ID), Current: by != nil && by.ID == t.ID,
+		CreatedMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, UsedMs: a.Users.APITokens.LastUse(t.ID), Current: by != nil && by.ID == t.ID,
 	}
 }
 
@@ -59,7 +59,7 @@ type tokenPage struct {
 
 func (a tokensAPI) tokens(c *fiber.Ctx, in *tokensIn) (*tokenPage, error) {
 	by := nacos.UserOf(c)
-	found := slices.DeleteFunc(a.Users.Tokens(in.User), func(t *apitoken.Token) bool {
+	found := slices.DeleteFunc(a.Users.APITokens.List(in.User), func(t *apitoken.Token) bool {
 		if a.Users.RequireLogin(by) != nil {
 			return t.ID != by.Token.ID
 		}
@@ -107,7 +107,7 @@ func (a tokensAPI) createToken(c *fiber.Ctx, in *createTokenIn) (*createdToken, 
 		}
 		r.Namespaces = append(r.Namespaces, id)
 	}
-	secret, t, err := a.Users.CreateToken(c.UserContext(), by, r)
+	secret, t, err := a.Users.APITokens.Create(c.UserContext(), by, r)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ type revokedToken struct {
 }
 
 func (a tokensAPI) revokeToken(c *fiber.Ctx, in *tokenIn) (*revokedToken, error) {
-	revoked, err := a.Users.RevokeToken(c.UserContext(), a.tokenActor(c), in.ID)
+	revoked, err := a.Users.APITokens.Revoke(c.UserContext(), a.tokenActor(c), in.ID)
 	if err == nil && !revoked {
 		return nil, fault.New(fault.NotFound, "API token %.40s not found", in.ID)
 	}

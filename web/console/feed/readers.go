@@ -26,7 +26,7 @@ func Readers(d page.Deps) func(*fiber.Ctx) (feed.Reader, error) {
 		} else if u := nacos.UserOf(c); u != nil { // an application that is logged in
 			user = func() *auth.User { return d.Auth.Current(u) }
 		} else if token := nacos.AccessToken(c); token != "" { // a program that opens the WebSocket
-			u, err := d.Auth.Holder(token)
+			u, err := d.Auth.AccessTokens.Verify(token)
 			if err != nil {
 				return feed.Reader{}, err
 			}

@@ -77,7 +77,7 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 }
 
 // NeedsTwoFactor reports whether the user must set up a second factor before using the console.
-func (r *Request) NeedsTwoFactor() bool { return r.Auth.NeedsTwoFactor(r.User, r.Session) }
+func (r *Request) NeedsTwoFactor() bool { return r.Auth.TwoFactor.SetupRequired(r.User, r.Session) }
 
 // Permits reports whether a user can view pages with this access (auth.View), submit their forms (auth.Write), or reveal
 // the secrets on them (auth.Read). x is the
@@ -196,5 +196,5 @@ func (r *Request) require(action string, x auth.Resource) error {
 
 // ReportDenied records a denied request in the audit log.
 func (r *Request) ReportDenied(err error) {
-	r.Auth.RecordDenial(r.Ctx.UserContext(), auth.Attempt{Name: r.User.Name, IP: r.ClientIP(r.Ctx), Request: r.Ctx.Method() + " " + r.Ctx.Path()}, err)
+	r.Auth.Log.RecordDenial(r.Ctx.UserContext(), auth.Attempt{Name: r.User.Name, IP: r.ClientIP(r.Ctx), Request: r.Ctx.Method() + " " + r.Ctx.Path()}, err)
 }

@@ -47,9 +47,9 @@ func (s *Server) newRequest(c *fiber.Ctx) *Request {
 	}
 	r.Words = i18n.For(language, c.Get(fiber.HeaderAcceptLanguage))
 	if token := cookie.Session(c); token != "" {
-		enter := s.Auth.UseSession
+		enter := s.Auth.Sessions.Use
 		if c.Get(components.HeaderAutoRefresh) != "" { // automatic refreshes must not extend the session
-			enter = s.Auth.FindSession
+			enter = s.Auth.Sessions.Find
 		}
 		if user, session, ok := enter(token); ok {
 			r.SetSession(user, session, token)
@@ -113,8 +113,8 @@ func UserOfSession(users *auth.Service, token string) *auth.User {
 	if token == "" {
 		return nil
 	}
-	u, n, _ := users.FindSession(token)
-	if users.NeedsTwoFactor(u, n) {
+	u, n, _ := users.Sessions.Find(token)
+	if users.TwoFactor.SetupRequired(u, n) {
 		return nil
 	}
 	return u

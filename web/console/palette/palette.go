@@ -138,7 +138,7 @@ func clientEntry(c views.ClientInfo) entry {
 
 // users returns the users whose name contains text.
 func (v *view) users(text string) (list []entry) {
-	for _, u := range v.Auth.Users() {
+	for _, u := range v.Auth.Accounts.Users() {
 		if len(list) < maxEntries && strings.Contains(strings.ToLower(u.Name), strings.ToLower(text)) {
 			list = append(list, entry{Text: u.Name, Where: strings.Join(u.Roles, " "), Href: page.UserURL(u.Name)})
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/auth/lockout"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
@@ -57,8 +58,8 @@ func (v *view) askLogin(status int, problem, said string) error {
 		elsewhere = pathSSO + "?" + url.Values{"back": {cmp.Or(v.back, page.LocalPath(v.Value("back")))}}.Encode()
 	}
 	return v.Render(login.LoginPage(login.Login{
-		SSOURL: elsewhere, Directory: v.Auth.HasDirectory(),
-		Page: v.Frame(w.Title, ""), Texts: w, NoUsers: v.Auth.NeedsSetUp(), Example: v.Origin() + SetUpPath("…"),
+		SSOURL: elsewhere, Directory: v.Auth.Directory.Configured(),
+		Page: v.Frame(w.Title, ""), Texts: w, NoUsers: v.Auth.Setup.Needed(), Example: v.Origin() + SetUpPath("…"),
 		Problem: problem, Notice: said, Back: cmp.Or(v.back, page.LocalPath(v.Value("back"))), EntryToken: v.entryToken(),
 		User: textview.Short(v.Ctx.FormValue("username")), KeptFields: v.kept.encode(),
 	}))
@@ -73,7 +74,7 @@ func (v *view) login() error {
 	if !v.hasEntryToken() {
 		return v.askLogin(fiber.StatusForbidden, v.Words.Faults.Forged, "")
 	}
-	token, err := v.Auth.Login(v.Ctx.UserContext(), v.Ctx.FormValue("username"), v.Ctx.FormValue("password"),
+	token, err := v.Auth.Logins.WithPassword(v.Ctx.UserContext(), v.Ctx.FormValue("username"), v.Ctx.FormValue("password"),
 		v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	switch fault.CodeOf(err) {
 	case auth.CodeNeedsCode:
@@ -100,7 +101,7 @@ func (v *view) limitError(err error) string {
 	if fault.CodeOf(err) == auth.CodeBusy {
 		return login.TextsIn(v.Words).Busy
 	}
-	wait := auth.RetryAfter(err)
+	wait := lockout.RetryAfter(err)
 	v.Ctx.Set(fiber.HeaderRetryAfter, strconv.Itoa(int(wait/time.Second)))
 	return i18n.Fill(login.TextsIn(v.Words).Locked, v.Words.Time.For(wait))
 }
@@ -115,7 +116,7 @@ func (v *view) startSessionAt(token, to string) error {
 // is overwritten.
 func (v *view) startSession(token string) {
 	if v.User != nil {
-		if err := v.Auth.Logout(v.Ctx.UserContext(), v.Token); err != nil {
+		if err := v.Auth.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
 			v.Log.Warn("end previous session failed", "user", v.User.Name, "error", err)
 		}
 	}
@@ -124,7 +125,7 @@ func (v *view) startSession(token string) {
 }
 
 func (v *view) logout() error {
-	if err := v.Auth.Logout(v.Ctx.UserContext(), v.Token); err != nil {
+	if err := v.Auth.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
 		return err
 	}
 	cookie.SetSession(v.Ctx, "")

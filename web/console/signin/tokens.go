@@ -64,7 +64,7 @@ func (v *view) tokens(created []components.Fact) error {
 			m.NewHref += "?" + url.Values{"owner": {whose}}.Encode()
 		}
 	}
-	all := v.Auth.Tokens(strings.TrimSuffix(whose, everyone))
+	all := v.Auth.APITokens.List(strings.TrimSuffix(whose, everyone))
 	pageNo := paging.Number(v.Ctx, "page")
 	for _, t := range paging.Rows(all, pageNo) {
 		m.Rows = append(m.Rows, v.tokenRow(t))
@@ -76,7 +76,7 @@ func (v *view) tokens(created []components.Fact) error {
 func (v *view) tokenRow(t *apitoken.Token) login.TokenRow {
 	w := login.AccountTextsIn(v.Words)
 	r := login.TokenRow{
-		ID: t.ID, Name: t.Name, Owner: t.Owner, Namespaces: v.namespacesOf(t), Expires: w.Never, Used: v.Moment(v.Auth.TokenLastUse(t.ID)), Created: v.Moment(t.CreatedMs),
+		ID: t.ID, Name: t.Name, Owner: t.Owner, Namespaces: v.namespacesOf(t), Expires: w.Never, Used: v.Moment(v.Auth.APITokens.LastUse(t.ID)), Created: v.Moment(t.CreatedMs),
 		Access: map[string]string{apitoken.AccessRead: w.Read, apitoken.AccessWrite: w.Write, apitoken.AccessAdmin: w.Admin}[t.Access],
 		Revoke: components.Confirm{
 			ID: "revoke-" + t.ID, Title: i18n.Fill(w.RevokeTitle, t.Name), Text: w.RevokeText, Unaffected: w.RevokeStays, Action: page.PathTokens + "/revoke", Button: w.Revoke,
@@ -132,7 +132,7 @@ func (v *view) showNewToken(status int, m login.NewToken, access, days string, n
 			owner = v.User.Name
 		}
 		m.Owner = &components.Field{Name: "owner", Label: w.Owner, Value: owner, Required: true, Autocomplete: "off"}
-		for _, u := range v.Auth.Users() {
+		for _, u := range v.Auth.Accounts.Users() {
 			m.Owner.Suggestions = append(m.Owner.Suggestions, u.Name)
 		}
 	}
@@ -165,7 +165,7 @@ func (v *view) createToken() error {
 	if len(r.Namespaces) == 0 && r.Access != apitoken.AccessAdmin {
 		return v.showNewToken(fiber.StatusBadRequest, login.NewToken{NamespacesProblem: w.ChooseNamespace}, r.Access, days, nil)
 	}
-	secret, t, err := v.Auth.CreateToken(v.Ctx.UserContext(), v.AuthActor(), r)
+	secret, t, err := v.Auth.APITokens.Create(v.Ctx.UserContext(), v.AuthActor(), r)
 	if err != nil {
 		var m login.NewToken
 		switch {
@@ -193,12 +193,12 @@ func (v *view) createToken() error {
 func (v *view) revokeToken() error {
 	id := v.Ctx.FormValue("id")
 	name := id
-	for _, t := range v.Auth.Tokens("") {
+	for _, t := range v.Auth.APITokens.List("") {
 		if t.ID == id && (t.Owner == v.User.Name || v.IsAdmin()) {
 			name = t.Name
 		}
 	}
-	revoked, err := v.Auth.RevokeToken(v.Ctx.UserContext(), v.AuthActor(), id)
+	revoked, err := v.Auth.APITokens.Revoke(v.Ctx.UserContext(), v.AuthActor(), id)
 	if err != nil {
 		return err
 	}

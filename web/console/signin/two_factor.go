@@ -55,7 +55,7 @@ func (v *view) enterCode() error {
 		return v.askLogin(fiber.StatusForbidden, v.Words.Faults.Forged, "")
 	}
 	challenge := v.Ctx.FormValue("challenge")
-	token, err := v.Auth.LoginWithCode(v.Ctx.UserContext(), challenge, v.Ctx.FormValue("code"), v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
+	token, err := v.Auth.Logins.WithCode(v.Ctx.UserContext(), challenge, v.Ctx.FormValue("code"), v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	switch fault.CodeOf(err) {
 	case auth.CodeCode:
 		return v.askCode(fiber.StatusUnauthorized, challenge, login.AccountTextsIn(v.Words).WrongCode)
@@ -76,16 +76,16 @@ func (v *view) enterCode() error {
 func (v *view) showTwoFactor(status int, m login.TwoFactor) error {
 	w := login.AccountTextsIn(v.Words)
 	m.Page, m.Texts, m.Tabs = v.Frame(w.TwoFactor, ""), w, v.accountTabs(page.PathTwoFactor)
-	if m.Required = v.Auth.NeedsTwoFactor(v.User, v.Session); m.Required {
+	if m.Required = v.Auth.TwoFactor.SetupRequired(v.User, v.Session); m.Required {
 		m.Tabs = nil // the other pages need a second factor
 	}
-	m.SSO, m.On = v.User.Foreign(), v.Auth.UsesTwoFactor(v.User.Name)
+	m.SSO, m.On = v.User.Foreign(), v.Auth.TwoFactor.Enabled(v.User.Name)
 	m.Code = components.Field{Name: "code", Label: w.Code, Hint: w.CodeHint, Required: true, Autocomplete: "one-time-code", MaxLength: "40", Error: m.Code.Error}
 	m.Password = components.Field{Name: "password", Label: w.Password, Type: "password", Required: true, Autocomplete: "current-password", Error: m.Password.Error}
 	switch {
 	case m.On:
 		m.Code.Hint = w.TurnOffText
-		m.RecoveryLeft = i18n.Fill(w.RecoveryLeft, v.Count(v.Auth.RecoveryCodesLeft(v.User.Name)))
+		m.RecoveryLeft = i18n.Fill(w.RecoveryLeft, v.Count(v.Auth.TwoFactor.RecoveryCodesLeft(v.User.Name)))
 	case !m.SSO:
 		if len(m.Secret) != len(auth.NewFactorSecret()) || strings.Trim(m.Secret, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") != "" {
 			m.Secret = auth.NewFactorSecret()
@@ -123,7 +123,7 @@ func qrPath(text string) (path, size string, err error) {
 func (v *view) enableTwoFactor() error {
 	w := login.AccountTextsIn(v.Words)
 	m := login.TwoFactor{Secret: v.Ctx.FormValue("secret")}
-	codes, err := v.Auth.EnableTwoFactor(v.Ctx.UserContext(), v.AuthActor(), v.Ctx.FormValue("password"), m.Secret, v.Ctx.FormValue("code"))
+	codes, err := v.Auth.Logins.EnableTwoFactor(v.Ctx.UserContext(), v.AuthActor(), v.Ctx.FormValue("password"), m.Secret, v.Ctx.FormValue("code"))
 	switch fault.CodeOf(err) {
 	case auth.CodeCode:
 		m.Code.Error = w.WrongCode
@@ -143,7 +143,7 @@ func (v *view) enableTwoFactor() error {
 
 func (v *view) disableTwoFactor() error {
 	w := login.AccountTextsIn(v.Words)
-	err := v.Auth.DisableTwoFactor(v.Ctx.UserContext(), v.AuthActor(), v.User.Name, v.Ctx.FormValue("code"))
+	err := v.Auth.TwoFactor.Disable(v.Ctx.UserContext(), v.AuthActor(), v.User.Name, v.Ctx.FormValue("code"))
 	switch fault.CodeOf(err) {
 	case auth.CodeCode:
 		return v.showTwoFactor(fiber.StatusBadRequest, login.TwoFactor{Code: components.Field{Error: w.WrongCode}})

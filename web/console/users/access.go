@@ -30,7 +30,7 @@ const (
 // stands for all namespaces.
 func (v *view) accessTo(u *auth.User) map[string]string {
 	access := map[string]string{}
-	for _, r := range v.Auth.NamespaceRoles(u) {
+	for _, r := range v.Auth.Accounts.NamespaceRoles(u) {
 		if letters, err := auth.Actions(access[r.Namespace] + r.Action); err == nil {
 			r.Action = letters
 		}
@@ -85,10 +85,10 @@ func (v *view) otherPermissions(u *auth.User) []auth.Permission {
 		return nil
 	}
 	var whole []string
-	for _, r := range v.Auth.NamespaceRoles(u) {
+	for _, r := range v.Auth.Accounts.NamespaceRoles(u) {
 		whole = append(whole, r.Role)
 	}
-	return slices.DeleteFunc(v.Auth.Permissions(), func(p auth.Permission) bool { return !u.HasRole(p.Role) || slices.Contains(whole, p.Role) })
+	return slices.DeleteFunc(v.Auth.Accounts.Permissions(), func(p auth.Permission) bool { return !u.HasRole(p.Role) || slices.Contains(whole, p.Role) })
 }
 
 // readAccess reads the selected access from the form, by namespace ID. The ID "" stands for all namespaces.
@@ -133,7 +133,7 @@ func (v *view) saveAccess(name string, chosen map[string]string) (undo []layout.
 		if before[id] == action {
 			continue
 		}
-		if err := v.Auth.SetNamespaceAccess(v.Ctx.UserContext(), v.AuthActor(), name, id, action); err != nil {
+		if err := v.Auth.Accounts.SetNamespaceAccess(v.Ctx.UserContext(), v.AuthActor(), name, id, action); err != nil {
 			return undo, err
 		}
 		undo = append(undo, layout.Field{Name: accessField + cmp.Or(id, allNamespaces), Value: before[id]})
@@ -201,7 +201,7 @@ func (v *view) addUser() error {
 	if f.Role.Value != "" {
 		roles = append(roles, f.Role.Value)
 	}
-	err := v.Auth.AddUser(v.Ctx.UserContext(), v.AuthActor(), name, password, roles...)
+	err := v.Auth.Accounts.AddUser(v.Ctx.UserContext(), v.AuthActor(), name, password, roles...)
 	if err == nil {
 		_, err = v.saveAccess(name, access)
 		switch {

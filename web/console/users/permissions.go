@@ -25,7 +25,7 @@ const (
 
 // directoryNotice returns a warning if the LDAP directory can't be used, otherwise "".
 func (v *view) directoryNotice() string {
-	err := v.Auth.DirectoryProblem()
+	err := v.Auth.Directory.Problem()
 	if err == nil {
 		return ""
 	}
@@ -45,7 +45,7 @@ func (v *view) authNotice() string {
 // shows the given text instead.
 func (v *view) permissions(none string, keep func(auth.Permission) bool) views.Permissions {
 	m := views.Permissions{Texts: views.TextsIn(v.Words), None: none}
-	for _, p := range v.Auth.Permissions() {
+	for _, p := range v.Auth.Accounts.Permissions() {
 		if keep(p) {
 			m.Rows = append(m.Rows, v.permission(p))
 		}
@@ -144,7 +144,7 @@ func (v *view) check() error {
 		Name:       components.Field{Name: "name", Label: w.Name, Value: on.Name, Hint: w.Any, Autocomplete: "off"},
 	}
 	m.Notice = v.authNotice()
-	users := v.Auth.Users()
+	users := v.Auth.Accounts.Users()
 	if name != "" {
 		users = []*auth.User{v.Auth.User(name)}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/auth/passwords"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -101,10 +102,10 @@ func (v *view) showUsers() error {
 	m.Notice, m.New, m.NewHref = v.directoryNotice(), w.New, pathNew
 	m.TwoFactor = v.twoFactorPolicy()
 	permissions := map[string][]auth.Permission{}
-	for _, p := range v.Auth.Permissions() {
+	for _, p := range v.Auth.Accounts.Permissions() {
 		permissions[p.Role] = append(permissions[p.Role], p)
 	}
-	found := slices.DeleteFunc(v.Auth.Users(), func(u *auth.User) bool {
+	found := slices.DeleteFunc(v.Auth.Accounts.Users(), func(u *auth.User) bool {
 		return !strings.Contains(strings.ToLower(u.Name+" "+strings.Join(u.Roles, " ")), text)
 	})
 	m.Pager = paging.ShortLinks(v.Request, page.PathUsers, url.Values{"q": {m.Filter}}, pageNo, len(found))
@@ -119,12 +120,12 @@ func (v *view) showUsers() error {
 // sessions describes how many sessions a user has, "" for none. seen is the time when the user was last
 // active.
 func (v *view) sessions(user string) (open string, seen components.Moment) {
-	sessions, last := v.Auth.Sessions(user), int64(0)
+	sessions, last := v.Auth.Sessions.List(user), int64(0)
 	if len(sessions) == 0 {
 		return "", seen
 	}
 	for _, s := range sessions {
-		last = max(last, v.Auth.LastSeen(s.ID))
+		last = max(last, v.Auth.Sessions.LastSeen(s.ID))
 	}
 	return i18n.Fill(views.TextsIn(v.Words).ActiveSessions, v.Count(len(sessions))), v.Moment(last)
 }
@@ -138,7 +139,7 @@ func (v *view) userForm(f views.Form) views.Form {
 	f.Name.Autofocus = true
 	f.Password = v.otherPassword(f.Password.Error)
 	f.Role.Name, f.Role.Label, f.Role.Hint, f.Role.Autocomplete = "role", w.RoleOther, w.RoleHint, "off"
-	all := v.Auth.Roles()
+	all := v.Auth.Accounts.Roles()
 	if len(all) > maxRoleChoices {
 		f.Role.Suggestions = suggestions(all)
 	}
@@ -162,7 +163,7 @@ func (v *view) readPassword(user string) (password string, made *views.Secret) {
 	if password = v.Ctx.FormValue("password"); password != "" || v.Ctx.FormValue(page.PasswordTyped) != "" {
 		return password, nil
 	}
-	password = auth.GeneratePassword()
+	password = passwords.Generate()
 	w := login.TextsIn(v.Words)
 	return password, &views.Secret{Title: i18n.Fill(views.TextsIn(v.Words).SecretTitle, user), Facts: []components.Fact{
 		{Name: w.User, Value: user, Mono: true, CopyText: user}, {Name: w.Password, Value: password, Mono: true, CopyText: password},
@@ -216,7 +217,7 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 		}
 		m.Roles.Rows = append(m.Roles.Rows, h)
 	}
-	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint, m.Roles.Field.Suggestions = "role", w.Role, w.RoleHint, suggestions(v.Auth.Roles())
+	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint, m.Roles.Field.Suggestions = "role", w.Role, w.RoleHint, suggestions(v.Auth.Accounts.Roles())
 	return v.Render(views.UserPage(m))
 }
 
@@ -237,7 +238,7 @@ func (v *view) changeRoles(u *auth.User) error {
 // the given page, where the user can undo a revocation. Otherwise it returns the problem to show to the user.
 func (v *view) setRole(user, role, back, to string) (problem string, err error) {
 	w, take := views.TextsIn(v.Words), v.Ctx.FormValue("take") != ""
-	_, err = v.Auth.SetRole(v.Ctx.UserContext(), v.AuthActor(), role, take, user)
+	_, err = v.Auth.Accounts.SetRole(v.Ctx.UserContext(), v.AuthActor(), role, take, user)
 	switch {
 	case err == nil && take:
 		return "", v.Done(back, i18n.Fill(w.RoleRevoked, user, role), to, layout.Field{Name: "user", Value: user}, layout.Field{Name: "role", Value: role})
@@ -259,7 +260,7 @@ func (v *view) setRole(user, role, back, to string) (problem string, err error) 
 }
 
 func (v *view) signOut(u *auth.User) error {
-	n, err := v.Auth.EndSessions(v.Ctx.UserContext(), v.AuthActor(), u.Name, "")
+	n, err := v.Auth.Sessions.EndAll(v.Ctx.UserContext(), v.AuthActor(), u.Name, "")
 	if err != nil {
 		return err
 	}
@@ -271,7 +272,7 @@ func (v *view) resetPassword(u *auth.User) error {
 		return v.Redirect(page.PathAccount)
 	}
 	password, made := v.readPassword(u.Name)
-	err := v.Auth.ResetPassword(v.Ctx.UserContext(), v.AuthActor(), u.Name, password)
+	err := v.Auth.Accounts.ResetPassword(v.Ctx.UserContext(), v.AuthActor(), u.Name, password)
 	switch {
 	case err == nil && made != nil:
 		return v.showUser(u, "", views.User{Secret: made})
@@ -286,7 +287,7 @@ func (v *view) resetPassword(u *auth.User) error {
 
 func (v *view) removeUser(u *auth.User) error {
 	w := views.TextsIn(v.Words)
-	err := v.Auth.RemoveUser(v.Ctx.UserContext(), v.AuthActor(), u.Name)
+	err := v.Auth.Accounts.RemoveUser(v.Ctx.UserContext(), v.AuthActor(), u.Name)
 	if fault.CodeOf(err) == auth.CodeAdmin {
 		v.Ctx.Status(fiber.StatusConflict)
 		return v.showUser(u, i18n.Fill(w.AdminNotRemovable, auth.RoleAdmin), views.User{})

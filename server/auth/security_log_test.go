@@ -14,7 +14,7 @@ func TestTheLogSaysWhoIsRefusedOnceInAWhile(t *testing.T) {
 	s, _, now := withAdmin(t)
 	var log bytes.Buffer
 	counted := map[fault.Code]int{}
-	s.opts.Log, s.opts.Refused = slog.New(slog.NewTextHandler(&log, nil)), func(why fault.Code) { counted[why]++ }
+	s.Log.logger, s.onRejected = slog.New(slog.NewTextHandler(&log, nil)), func(why fault.Code) { counted[why]++ }
 	for range 100 {
 		for _, c := range []Credentials{{IP: "10.0.0.1"}, {Name: "shop", Password: "an old one of it", IP: "10.0.0.1"}, {Token: "x", IP: "10.0.0.1"}} {
 			if _, err := s.Identify(t.Context(), c); err == nil {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/auth/authpb"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
@@ -14,20 +13,20 @@ import (
 // ImportUsers imports users of another server unchanged, with their password hashes. It overwrites existing
 // users only if replace is true, and doesn't end their sessions. Call CheckRow for each user first. The
 // results are in the order of users.
-func (s *Service) ImportUsers(ctx context.Context, by Actor, users []*User, replace bool) ([]journal.Adopted, error) {
+func (a *Accounts) ImportUsers(ctx context.Context, by Actor, users []*User, replace bool) ([]journal.Adopted, error) {
 	m := &authpb.Adopt{Replace: replace, Actor: actorPB(by)}
 	for _, u := range users {
-		if err := s.dropLeftovers(ctx, u.Name); err != nil {
+		if err := a.dropLeftovers(ctx, u.Name); err != nil {
 			return nil, err
 		}
 		m.Users = append(m.Users, &authpb.Adopt_User{Name: u.Name, Hash: u.Hash, Roles: u.Roles, CreatedMs: u.CreatedMs, ModifiedMs: u.ModifiedMs})
 	}
-	out, err := s.submit(ctx, KindAdopt, m)
+	out, err := a.submit(ctx, KindAdopt, m)
 	return out.Adopted, err
 }
 
-// CheckRow returns a fault if a user of another server can't be imported.
-func (s *Service) CheckRow(u *User) error {
+// CheckUserRow returns a fault if a user of another server can't be imported.
+func (a *Accounts) CheckUserRow(u *User) error {
 	switch {
 	case u.Name == "" || u.Hash == "":
 		return fault.New(fault.Invalid, "a user needs a name and a password hash")
@@ -42,17 +41,17 @@ func (s *Service) CheckRow(u *User) error {
 
 // ImportPermissions imports permissions of another server unchanged, even for roles without users. Call
 // CheckPermissionRow for each permission first. The results are in the order of permissions.
-func (s *Service) ImportPermissions(ctx context.Context, by Actor, permissions []Permission) ([]journal.Adopted, error) {
+func (a *Accounts) ImportPermissions(ctx context.Context, by Actor, permissions []Permission) ([]journal.Adopted, error) {
 	m := &authpb.AdoptPermissions{Actor: actorPB(by)}
 	for _, p := range permissions {
 		m.Permissions = append(m.Permissions, p.pb())
 	}
-	out, err := s.submit(ctx, KindAdoptPermissions, m)
+	out, err := a.submit(ctx, KindAdoptPermissions, m)
 	return out.Adopted, err
 }
 
 // CheckPermissionRow returns a fault if a permission of another server can't be imported.
-func (s *Service) CheckPermissionRow(p Permission) error {
+func (a *Accounts) CheckPermissionRow(p Permission) error {
 	switch {
 	case p.Role == "" || p.Resource == "" || p.Action == "":
 		return fault.New(fault.Invalid, "a permission needs a role, a resource and an action")
@@ -60,19 +59,6 @@ func (s *Service) CheckPermissionRow(p Permission) error {
 		return fault.New(fault.Invalid, "the role, resource or action of the permission is too long or contains a zero byte")
 	}
 	return nil
-}
-
-// Check verifies a name and password like Login, but returns the user instead of opening a session. Like CheckClient, it
-// also accepts an API token as the password, and from users with a second factor only that.
-func (s *Service) Check(ctx context.Context, name, password, ip string) (*User, error) {
-	if apitoken.IsSecret(password) {
-		return s.CheckClient(ctx, name, password, ip)
-	}
-	u, err := s.verify(ctx, name, password, ip)
-	if fault.CodeOf(err) == CodeNeedsCode {
-		return nil, applicationNeedsToken(u.Name)
-	}
-	return u, err
 }
 
 func (s *State) importUsers(m *authpb.Adopt) (out Outcome, changes []journal.Change) {

@@ -25,10 +25,15 @@ const (
 	maxTokens = 50_000
 )
 
-// tokens caches the claims of verified tokens, because clients send their token with each request.
-type tokens struct {
+// AccessTokens issues and verifies the signed tokens that applications receive when they log in.
+type AccessTokens struct {
+	*store
+	apiTokens *APITokens
+	keys      func() [][]byte // see Options.TokenKeys
+	nacosKey  []byte
+
 	mu     sync.RWMutex
-	claims map[string]claim
+	claims map[string]claim // of verified tokens, because clients send their token with each request
 }
 
 type claim struct {
@@ -57,30 +62,30 @@ func (c claim) issuedTo(u *User, replaced bool) bool {
 // startup.
 var errNoKey = fault.New(fault.Unavailable, "logins are unavailable: the server is waiting for its database")
 
-// Token returns an access token for u that is valid for TokenLife. It has the format of Nacos' tokens. It
+// Issue returns an access token for u that is valid for TokenLife. It has the format of Nacos' tokens. It
 // returns an Unavailable fault while the signing key isn't loaded.
-func (s *Service) Token(u *User) (string, error) {
-	keys := s.opts.TokenKeys()
+func (at *AccessTokens) Issue(u *User) (string, error) {
+	keys := at.keys()
 	if len(keys) == 0 {
 		return "", errNoKey
 	}
-	t := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": u.Name, "exp": s.clock.Now().Add(TokenLife).Unix(), "created": u.CreatedMs})
+	t := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": u.Name, "exp": at.clock.Now().Add(TokenLife).Unix(), "created": u.CreatedMs})
 	delete(t.Header, "typ")
 	return t.SignedString(keys[0])
 }
 
-// Holder returns the user of an access token or an API token. It returns a Denied fault if the token wasn't issued by this
-// server (CodeForged), or if it has expired or its user was deleted (CodeExpired). It returns an Unavailable
-// fault while the signing key isn't loaded.
-func (s *Service) Holder(token string) (*User, error) {
+// Verify returns the user of an access token or an API token. It returns a Denied fault if the token wasn't
+// issued by this server (CodeForged), or if it has expired or its user was deleted (CodeExpired). It returns
+// an Unavailable fault while the signing key isn't loaded.
+func (at *AccessTokens) Verify(token string) (*User, error) {
 	if strings.HasPrefix(token, apitoken.Prefix) {
-		return s.tokenHolder(token)
+		return at.apiTokens.verify(token)
 	}
-	s.tokens.mu.RLock()
-	c, ok := s.tokens.claims[token]
-	s.tokens.mu.RUnlock()
+	at.mu.RLock()
+	c, ok := at.claims[token]
+	at.mu.RUnlock()
 	if !ok {
-		keys := s.opts.TokenKeys()
+		keys := at.keys()
 		if len(keys) == 0 {
 			return nil, errNoKey
 		}
@@ -88,17 +93,17 @@ func (s *Service) Holder(token string) (*User, error) {
 		if c, err = parseToken(token, keys); err != nil {
 			return nil, fault.Wrap(fault.Denied, err, "invalid access token; log in again").WithCode(CodeForged)
 		}
-		if c.created == nil && s.opts.NacosKey != nil {
-			_, err := parseToken(token, [][]byte{s.opts.NacosKey})
+		if c.created == nil && at.nacosKey != nil {
+			_, err := parseToken(token, [][]byte{at.nacosKey})
 			c.byNacos = err == nil
 		}
-		s.tokens.remember(token, c)
+		at.remember(token, c)
 	}
-	if s.clock.Now().After(c.expires.Add(tokenGrace)) {
+	if at.clock.Now().After(c.expires.Add(tokenGrace)) {
 		return nil, fault.New(fault.Denied, "the access token has expired; log in again").WithCode(CodeExpired)
 	}
-	u := s.state.User(c.user)
-	if u == nil || !c.issuedTo(u, s.state.wasRemoved(c.user)) {
+	u := at.state.User(c.user)
+	if u == nil || !c.issuedTo(u, at.state.wasRemoved(c.user)) {
 		return nil, fault.New(fault.Denied, "the user of the access token no longer exists").WithCode(CodeExpired)
 	}
 	if u.Disabled() {
@@ -107,8 +112,8 @@ func (s *Service) Holder(token string) (*User, error) {
 	return u, nil
 }
 
-// signingMethods are the accepted signing methods. Nacos chooses one of them by the size of its key. New tokens are
-// signed with the first.
+// signingMethods are the accepted signing methods. Nacos chooses one of them by the size of its key. New
+// tokens are signed with the first.
 var signingMethods = []string{jwt.SigningMethodHS256.Name, jwt.SigningMethodHS384.Name, jwt.SigningMethodHS512.Name}
 
 func parseToken(token string, keys [][]byte) (claim, error) {
@@ -130,11 +135,11 @@ func parseToken(token string, keys [][]byte) (claim, error) {
 	return claim{user: claims.Subject, expires: claims.ExpiresAt.Time, created: claims.Created}, nil
 }
 
-func (t *tokens) remember(token string, c claim) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.claims == nil || len(t.claims) >= maxTokens {
-		t.claims = make(map[string]claim)
+func (at *AccessTokens) remember(token string, c claim) {
+	at.mu.Lock()
+	defer at.mu.Unlock()
+	if at.claims == nil || len(at.claims) >= maxTokens {
+		at.claims = make(map[string]claim)
 	}
-	t.claims[strings.Clone(token)] = c // clone it, because the token is part of a larger buffer
+	at.claims[strings.Clone(token)] = c // clone it, because the token is part of a larger buffer
 }

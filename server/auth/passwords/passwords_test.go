@@ -1,4 +1,4 @@
-package auth
+package passwords
 
 import (
 	"strings"
@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestNewPasswordsAreLongAndNotTriedFirst(t *testing.T) {
+func TestCheckRejectsShortAndGuessablePasswords(t *testing.T) {
 	for _, tt := range []struct {
 		name, user, password string
 		ok                   bool
@@ -40,17 +40,17 @@ func TestNewPasswordsAreLongAndNotTriedFirst(t *testing.T) {
 		{"no UTF-8", "admin", "ktl9w!Zqe4xp\xff", false},
 		{"a zero byte", "admin", "ktl9w!Z\x00qe4xp", false},
 	} {
-		err := CheckPassword(tt.user, tt.password)
-		if (err == nil) != tt.ok || err != nil && (fault.KindOf(err) != fault.Invalid || fault.CodeOf(err) != CodePassword) {
+		err := Check(tt.user, tt.password)
+		if (err == nil) != tt.ok || err != nil && (fault.KindOf(err) != fault.Invalid || fault.CodeOf(err) != CodeWeak) {
 			t.Errorf("%s: %q: %v", tt.name, tt.password, err)
 		}
 	}
 }
 
-func TestEveryCommonPasswordIsRefused(t *testing.T) {
+func TestCheckRejectsAllCommonPasswords(t *testing.T) {
 	for p := range commonPasswords() {
-		if CheckPassword("admin", p) == nil {
-			t.Errorf("%q is taken", p)
+		if Check("admin", p) == nil {
+			t.Errorf("%q was accepted", p)
 		}
 	}
 	if n := len(commonPasswords()); n < 9_000 {
@@ -58,17 +58,17 @@ func TestEveryCommonPasswordIsRefused(t *testing.T) {
 	}
 }
 
-func TestMadeUpPasswordsAreTaken(t *testing.T) {
-	one, other := GeneratePassword(), GeneratePassword()
-	if err := CheckPassword("admin", one); err != nil || one == other || len(one) < 20 {
+func TestGeneratedPasswordsPassCheck(t *testing.T) {
+	one, other := Generate(), Generate()
+	if err := Check("admin", one); err != nil || one == other || len(one) < 20 {
 		t.Errorf("%s, %s: %v", one, other, err)
 	}
 }
 
-func FuzzPasswordsAreCheckedInTime(f *testing.F) {
+func FuzzCheck(f *testing.F) {
 	f.Add("admin", "correct horse battery staple")
 	f.Fuzz(func(t *testing.T, name, password string) {
-		if err := CheckPassword(name, password); err != nil && fault.KindOf(err) != fault.Invalid {
+		if err := Check(name, password); err != nil && fault.KindOf(err) != fault.Invalid {
 			t.Fatal(err)
 		}
 	})
