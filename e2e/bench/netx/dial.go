@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	// portsPerSource is the maximum number of connections per source address. Linux has 28232 ephemeral ports.
-	portsPerSource = 20000
+	// portsPerSource is the maximum number of connections per source address. Linux has 28232 ephemeral
+	// ports, and becomes slow at finding a free one when half of them are in use.
+	portsPerSource = 10000
 	// ipBindAddressNoPort is the socket option IP_BIND_ADDRESS_NO_PORT. The kernel then chooses the local port when
 	// connecting, not when binding, so that connections from different addresses can use the same port.
 	ipBindAddressNoPort = 24

@@ -8,19 +8,15 @@ import (
 // spareFiles is the number of files that the process needs besides connections.
 const spareFiles = 256
 
-// RaiseFileLimit raises the limit of open files so that the process can open this number of connections.
-func RaiseFileLimit(connections int) error {
-	need := uint64(connections + spareFiles)
+// CheckFileLimit returns an error if the process can't open this number of connections. The Go runtime has
+// already raised the limit of open files to the hard limit.
+func CheckFileLimit(connections int) error {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return err
 	}
-	if limit.Cur >= need {
-		return nil
-	}
-	raised := syscall.Rlimit{Cur: need, Max: max(need, limit.Max)}
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &raised); err != nil {
-		return fmt.Errorf("%d connections need %d open files, the limit is %d: %w", connections, need, limit.Cur, err)
+	if need := uint64(connections + spareFiles); limit.Cur < need {
+		return fmt.Errorf("%d connections need %d open files, the limit is %d", connections, need, limit.Cur)
 	}
 	return nil
 }

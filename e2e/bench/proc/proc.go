@@ -1,17 +1,15 @@
-// Package proc reads the CPU time and memory of a process from /proc.
+// Package proc reads the CPU time and memory of a process on Linux.
 package proc
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"strconv"
 	"strings"
 	"time"
-)
 
-// tick is the unit of CPU time in /proc/PID/stat.
-const tick = 10 * time.Millisecond
+	"golang.org/x/sys/unix"
+)
 
 // Usage is the resource usage of a process.
 type Usage struct {
@@ -21,7 +19,7 @@ type Usage struct {
 
 // Read returns the current usage of a process.
 func Read(pid int) (Usage, error) {
-	cpu, err := readCPU(pid)
+	cpu, err := CPU(pid)
 	if err != nil {
 		return Usage{}, err
 	}
@@ -43,22 +41,14 @@ func LoadAverage() float64 {
 	return load
 }
 
-func readCPU(pid int) (time.Duration, error) {
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, err
+// CPU returns the CPU time of a process. Unlike /proc/PID/stat, its clock is finer than 10 ms.
+func CPU(pid int) (time.Duration, error) {
+	const schedulerClock = 2
+	var t unix.Timespec
+	if err := unix.ClockGettime(int32(^pid<<3|schedulerClock), &t); err != nil { // see clock_getcpuclockid(3)
+		return 0, fmt.Errorf("read CPU time of process %d: %w", pid, err)
 	}
-	// The command name can contain spaces and parentheses. Field 3 follows the last parenthesis.
-	fields := strings.Fields(string(raw[bytes.LastIndexByte(raw, ')')+1:]))
-	if len(fields) < 13 {
-		return 0, fmt.Errorf("/proc/%d/stat is too short", pid)
-	}
-	user, errUser := strconv.ParseInt(fields[11], 10, 64)
-	system, errSystem := strconv.ParseInt(fields[12], 10, 64)
-	if errUser != nil || errSystem != nil {
-		return 0, fmt.Errorf("/proc/%d/stat has no CPU times", pid)
-	}
-	return time.Duration(user+system) * tick, nil
+	return time.Duration(t.Nano()), nil
 }
 
 func readRSS(pid int) (uint64, error) {

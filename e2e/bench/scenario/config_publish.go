@@ -32,14 +32,14 @@ func publishLoad(e *Env, res *report.Result, s store) error {
 	workers := e.opts.Concurrency
 	perWorker := max(e.opts.Configs/workers, 1)
 	last := make([]string, workers*perWorker)
-	id := func(i int) string { return e.name("publish", i) }
+	ids := e.names("publish", len(last))
 
 	e.closedLoop(res, func(w int) load.Worker {
 		return func(n int) error {
 			i := w*perWorker + n%perWorker
-			text := payload.Of(id(i), n, e.opts.Size)
+			text := payload.Of(ids[i], n, e.opts.Size)
 			last[i] = ""
-			if err := s.publish(w, id(i), text); err != nil {
+			if err := s.publish(w, ids[i], text); err != nil {
 				return err
 			}
 			last[i] = text
@@ -47,8 +47,8 @@ func publishLoad(e *Env, res *report.Result, s store) error {
 		}
 	})
 
-	e.verifyPublished(res, s, id, last)
-	e.cleanup(len(last), func(i int) error { return s.remove(i, id(i)) })
+	e.verifyPublished(res, s, func(i int) string { return ids[i] }, last)
+	e.cleanup(len(last), func(i int) error { return s.remove(i, ids[i]) })
 	return nil
 }
 

@@ -8,23 +8,27 @@ import (
 )
 
 // pushHandler is called for each push that a connection receives.
-type pushHandler func(conn int, kind string, body []byte, at time.Time)
+type pushHandler func(conn int, kind string, push *wire.Push, at time.Time)
 
 // dialGRPC opens n connections for a module, "config" or "naming". onPush can be nil.
 func (e *Env) dialGRPC(n int, module string, onPush pushHandler) ([]*wire.Conn, error) {
 	conns := make([]*wire.Conn, n)
 	err := e.setup(n, func(i int) (err error) {
-		opts := wire.Options{Module: module, Token: e.http.Token(), Dial: e.http.Dialer().Dial}
-		if onPush != nil {
-			opts.OnPush = func(kind string, body []byte, at time.Time) { onPush(i, kind, body, at) }
-		}
-		conns[i], err = wire.Dial(e.ctx, e.target.GRPCAddr, opts)
+		conns[i], err = e.dialOne(i, module, onPush)
 		return err
 	})
 	if err != nil {
 		closeAll(conns)
 	}
 	return conns, err
+}
+
+// dialOne opens the ith connection.
+func (e *Env) dialOne(i int, module string, onPush pushHandler) (*wire.Conn, error) {
+	if onPush == nil {
+		return e.grpc.Dial(e.ctx, module, nil)
+	}
+	return e.grpc.Dial(e.ctx, module, func(kind string, push *wire.Push, at time.Time) { onPush(i, kind, push, at) })
 }
 
 func closeAll(conns []*wire.Conn) {

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/proc"
 	"github.com/nacre-server/nacre/e2e/bench/report"
+	"github.com/nacre-server/nacre/e2e/bench/wire"
 )
 
 const (
@@ -28,6 +29,7 @@ type Env struct {
 	target Target
 	opts   Options
 	http   *openapi.Client
+	grpc   *wire.Client
 	watch  *proc.Watch // nil if the process ID is unknown
 	runID  string      // part of all names, so that runs do not conflict
 }
@@ -43,7 +45,7 @@ func Run(ctx context.Context, spec Spec, target Target) report.Result {
 		Concurrency: spec.Options.Concurrency,
 		LoadAverage: proc.LoadAverage(),
 	}
-	env, err := newEnv(ctx, spec.Options, target, started)
+	env, err := newEnv(ctx, spec, target, started)
 	if err == nil {
 		defer env.close()
 		err = spec.Scenario.run(env, &res)
@@ -58,8 +60,9 @@ func Run(ctx context.Context, spec Spec, target Target) report.Result {
 	return res
 }
 
-func newEnv(ctx context.Context, opts Options, target Target, started time.Time) (*Env, error) {
-	if err := netx.RaiseFileLimit(2*opts.Concurrency + spareConns); err != nil {
+func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*Env, error) {
+	opts := spec.Options
+	if err := netx.CheckFileLimit(spec.Scenario.sockets*opts.Concurrency + spareConns); err != nil {
 		return nil, err
 	}
 	env := &Env{
@@ -74,6 +77,9 @@ func newEnv(ctx context.Context, opts Options, target Target, started time.Time)
 			return nil, err
 		}
 	}
+	env.grpc = wire.NewClient(wire.Options{
+		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial, Ping: opts.Ping,
+	})
 	if target.PID != 0 {
 		var err error
 		if env.watch, err = proc.NewWatch(target.PID); err != nil {
@@ -93,6 +99,15 @@ func (e *Env) close() {
 // name returns the name of the ith configuration or service of a kind.
 func (e *Env) name(kind string, i int) string {
 	return "bench-" + kind + "-" + e.runID + "-" + strconv.Itoa(i)
+}
+
+// names returns the first n names of a kind.
+func (e *Env) names(kind string, n int) []string {
+	names := make([]string, n)
+	for i := range names {
+		names[i] = e.name(kind, i)
+	}
+	return names
 }
 
 // setup calls do concurrently for each i below n, up to three times if it fails.

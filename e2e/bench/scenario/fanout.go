@@ -10,6 +10,9 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
+// ackPause is the time in which the server handles the last acknowledgements of a round.
+const ackPause = 100 * time.Millisecond
+
 // fanout measures how long it takes to notify n listeners of a change, several times.
 type fanout struct {
 	env     *Env
@@ -18,7 +21,7 @@ type fanout struct {
 
 	spreads   []load.Spread
 	changes   []time.Duration // response times of the changes
-	cpu       time.Duration
+	cpu       cpuTimes
 	delivered int64
 	seconds   float64
 }
@@ -40,7 +43,10 @@ func (f *fanout) round(res *report.Result, change func() error) error {
 	}
 	f.changes = append(f.changes, time.Since(begin))
 	round.Wait(f.env.opts.Timeout)
-	f.cpu += f.env.usage(res).CPU - before.CPU
+	time.Sleep(min(f.env.opts.Settle, ackPause))
+	used := f.env.usage(res).since(before)
+	f.cpu.server += used.server
+	f.cpu.load += used.load
 
 	spread := round.Spread()
 	f.spreads = append(f.spreads, spread)
@@ -78,7 +84,7 @@ func (f *fanout) report(res *report.Result, before usage) {
 	}
 	res.Add("worst_ms", millis(worst), report.Lower)
 	res.Add("change_ms", millis(medianOf(f.changes)), report.Lower)
-	f.env.addCPU(res, f.cpu, f.delivered)
+	f.env.addCPU(res, "op", f.cpu, f.delivered)
 	f.env.addMemory(res, before)
 }
 

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"encoding/json"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/payload"
@@ -26,9 +25,8 @@ func grpcFanout(e *Env, res *report.Result) error {
 
 	before := e.usage(res)
 	fan := newFanout(e, e.opts.Concurrency)
-	conns, err := e.dialGRPC(e.opts.Concurrency, "config", func(i int, kind string, body []byte, at time.Time) {
-		var push wire.ConfigPush
-		if kind == wire.KindConfigChanged && json.Unmarshal(body, &push) == nil && push.DataID == id {
+	conns, err := e.dialGRPC(e.opts.Concurrency, "config", func(i int, kind string, push *wire.Push, at time.Time) {
+		if kind == wire.KindConfigChanged && push.DataID == id {
 			fan.current.Load().Notified(i, at)
 		}
 	})
@@ -57,11 +55,11 @@ func grpcFanout(e *Env, res *report.Result) error {
 func (e *Env) spotCheck(res *report.Result, conns []*wire.Conn, id, want string) {
 	for i := range min(spotChecks, len(conns)) {
 		err := e.eventually(func() error {
-			var out wire.ConfigQueryResponse
-			if err := conns[i].Call(e.ctx, wire.KindConfigQuery, configRequest(id), &out); err != nil {
+			got, err := conns[i].Query(id)
+			if err != nil {
 				return err
 			}
-			return payload.Same(id, out.Content, want)
+			return payload.Same(id, got, want)
 		})
 		if err != nil {
 			res.Fail(err)

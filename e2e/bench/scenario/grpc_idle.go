@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/payload"
@@ -36,15 +35,13 @@ func grpcIdle(e *Env, res *report.Result) error {
 	}
 	connected := time.Since(begin)
 
-	var errs failures
-	var beating sync.WaitGroup
-	stop := make(chan struct{})
-	beating.Go(func() { e.heartbeats(conns, &errs, stop) })
+	beats := e.startHeartbeats(len(conns))
+	for i, conn := range conns {
+		beats.add(i, conn)
+	}
 	time.Sleep(e.opts.Settle)
-	e.hold(res, before, connected)
-	close(stop)
-	beating.Wait()
-	errs.into(res)
+	beats.measure(res, func() { e.hold(res, before, connected) })
+	beats.stop(res)
 	reportLost(res, conns)
 	return nil
 }

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"math"
+	"os"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -27,7 +28,7 @@ func (e *Env) closedLoop(res *report.Result, newWorker func(id int) load.Worker)
 		OnEnd:       func() { after = e.usage(res) },
 	})
 	addOutcome(res, outcome)
-	e.addCPU(res, after.CPU-before.CPU, res.Ops)
+	e.addCPU(res, "op", after.since(before), res.Ops)
 	e.addMemory(res, first)
 }
 
@@ -49,8 +50,11 @@ func addLatency(res *report.Result, h *hdrhistogram.Histogram) {
 	res.Add("max_ms", float64(h.Max())/1000, report.Lower)
 }
 
-// usage is the resource usage of the server, zero if its process ID is unknown.
-type usage struct{ proc.Usage }
+// usage is the resource usage of the server, zero if its process ID is unknown, and of the load generator.
+type usage struct {
+	proc.Usage
+	loadCPU time.Duration
+}
 
 func (e *Env) usage(res *report.Result) usage {
 	if e.watch == nil {
@@ -60,7 +64,18 @@ func (e *Env) usage(res *report.Result) usage {
 	if err != nil {
 		res.Fail(fmt.Errorf("server process: %w", err))
 	}
-	return usage{now}
+	own, err := proc.CPU(os.Getpid())
+	if err != nil {
+		res.Fail(err)
+	}
+	return usage{now, own}
+}
+
+// cpuTimes are the CPU times of the server and the load generator.
+type cpuTimes struct{ server, load time.Duration }
+
+func (u usage) since(before usage) cpuTimes {
+	return cpuTimes{u.CPU - before.CPU, u.loadCPU - before.loadCPU}
 }
 
 const (
@@ -89,11 +104,13 @@ func (e *Env) steadyUsage(res *report.Result) usage {
 
 func (u usage) rssMiB() float64 { return float64(u.RSS) / mib }
 
-func (e *Env) addCPU(res *report.Result, cpu time.Duration, ops int64) {
+// addCPU adds the CPU times per operation. unit is the name of the operation.
+func (e *Env) addCPU(res *report.Result, unit string, cpu cpuTimes, ops int64) {
 	if e.watch == nil || ops == 0 {
 		return
 	}
-	res.Add("cpu_s_per_1000_ops", cpu.Seconds()*1000/float64(ops), report.Lower)
+	res.Add("cpu_us_per_"+unit, cpu.server.Seconds()*1e6/float64(ops), report.Lower)
+	res.Add("load_cpu_us_per_"+unit, cpu.load.Seconds()*1e6/float64(ops), report.Neutral)
 }
 
 func (e *Env) addMemory(res *report.Result, before usage) {

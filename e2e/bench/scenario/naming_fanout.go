@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"encoding/json"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -19,9 +19,9 @@ func namingFanout(e *Env, res *report.Result) error {
 
 	before := e.usage(res)
 	fan := newFanout(e, e.opts.Concurrency)
-	var round atomic.Int64 // number of the instance that the push must contain
-	conns, err := e.dialGRPC(e.opts.Concurrency, "naming", func(i int, kind string, body []byte, at time.Time) {
-		if kind == wire.KindNotifySubscriber && pushShows(body, instance(service, int(round.Load())).Port) {
+	var port atomic.Int64 // of the instance that the push must contain
+	conns, err := e.dialGRPC(e.opts.Concurrency, "naming", func(i int, kind string, push *wire.Push, at time.Time) {
+		if kind == wire.KindNotifySubscriber && hasPort(push.Service.Hosts, int(port.Load())) {
 			fan.current.Load().Notified(i, at)
 		}
 	})
@@ -29,25 +29,19 @@ func namingFanout(e *Env, res *report.Result) error {
 		return err
 	}
 	defer closeAll(conns)
-	err = e.setup(len(conns), func(i int) error {
-		in := wire.SubscribeService{ServiceRequest: serviceRequest(service), Subscribe: true}
-		return conns[i].Call(e.ctx, wire.KindSubscribeService, in, &wire.ServiceResponse{})
-	})
-	if err != nil {
+	if err := e.setup(len(conns), func(i int) error { return conns[i].Subscribe(service) }); err != nil {
 		return err
 	}
 
-	change := func(kind string) error {
-		in := instanceChange(kind, service, int(round.Load()), "fanout")
-		return provider[0].Call(e.ctx, wire.KindInstance, in, &wire.Status{})
-	}
 	for r := range e.opts.Repeats {
 		time.Sleep(e.opts.Settle)
-		round.Store(int64(r))
-		if err := fan.round(res, func() error { return change(wire.Register) }); err != nil {
+		in := instance(service, r)
+		in.Tag = "fanout"
+		port.Store(int64(in.Port))
+		if err := fan.round(res, func() error { return provider[0].Register(in) }); err != nil {
 			return err
 		}
-		if err := change(wire.Deregister); err != nil {
+		if err := provider[0].Deregister(in); err != nil {
 			return err
 		}
 	}
@@ -56,16 +50,7 @@ func namingFanout(e *Env, res *report.Result) error {
 	return nil
 }
 
-// pushShows reports whether the pushed service has an instance with this port.
-func pushShows(body []byte, port int) bool {
-	var push wire.ServicePush
-	if json.Unmarshal(body, &push) != nil {
-		return false
-	}
-	for _, host := range push.Service.Hosts {
-		if host.Port == port {
-			return true
-		}
-	}
-	return false
+// hasPort reports whether one of the instances has this port.
+func hasPort(hosts []wire.Instance, port int) bool {
+	return slices.ContainsFunc(hosts, func(host wire.Instance) bool { return host.Port == port })
 }

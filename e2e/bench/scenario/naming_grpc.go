@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"github.com/nacre-server/nacre/e2e/bench/load"
-	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
 )
@@ -27,14 +26,16 @@ func registerGRPC(e *Env, res *report.Result) error {
 	defer closeAll(conns)
 	workers := e.opts.Concurrency
 	perWorker := max(e.opts.Services/workers, 1)
-	service := func(w, n int) string { return e.name("service", w*perWorker+n%perWorker) }
+	services := e.names("service", workers*perWorker)
+	service := func(w, n int) string { return services[w*perWorker+n%perWorker] }
 	last := make([]int, workers) // last successful operation of each worker, -1 for none
 
 	e.closedLoop(res, func(w int) load.Worker {
 		last[w] = -1
+		in := instance("", w)
 		return func(n int) error {
-			in := instanceChange(wire.Register, service(w, n), w, strconv.Itoa(n))
-			if err := conns[w%len(conns)].Call(e.ctx, wire.KindInstance, in, &wire.Status{}); err != nil {
+			in.Service, in.Tag = service(w, n), strconv.Itoa(n)
+			if err := conns[w%len(conns)].Register(in); err != nil {
 				return err
 			}
 			last[w] = n
@@ -63,32 +64,14 @@ func registerGRPC(e *Env, res *report.Result) error {
 	return nil
 }
 
-func instanceChange(kind, service string, n int, tag string) wire.InstanceChange {
-	in := instance(service, n)
-	return wire.InstanceChange{
-		ServiceRequest: serviceRequest(service),
-		Type:           kind,
-		Instance: wire.Instance{
-			IP: in.IP, Port: in.Port, Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
-			ClusterName: "DEFAULT", ServiceName: service, Metadata: map[string]string{"tag": tag},
-		},
-	}
-}
-
-func serviceRequest(service string) wire.ServiceRequest {
-	return wire.ServiceRequest{Module: "naming", Namespace: "public", ServiceName: service, GroupName: openapi.Group}
-}
-
 // verifyRegistered queries the service until the nth instance is its only one and has the tag.
 func (e *Env) verifyRegistered(conn *wire.Conn, service string, n int, tag string) error {
 	want := instance(service, n)
 	return e.eventually(func() error {
-		var out wire.ServiceResponse
-		in := wire.ServiceQuery{ServiceRequest: serviceRequest(service)}
-		if err := conn.Call(e.ctx, wire.KindServiceQuery, in, &out); err != nil {
+		hosts, err := conn.Instances(service)
+		if err != nil {
 			return err
 		}
-		hosts := out.Service.Hosts
 		if len(hosts) != 1 || hosts[0].IP != want.IP || hosts[0].Port != want.Port {
 			return fmt.Errorf("%s has %d instances instead of %s:%d alone: %v", service, len(hosts), want.IP, want.Port, hosts)
 		}

@@ -24,6 +24,7 @@ type Options struct {
 	Timeout     time.Duration
 	Visible     time.Duration
 	Keep        bool
+	Ping        bool
 }
 
 // DefaultOptions returns the default values of the flags.
@@ -64,5 +65,6 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.DurationVar(&o.Heartbeat, "heartbeat", o.Heartbeat, "heartbeat interval of a connection in grpc-idle; 0 for none")
 	fs.DurationVar(&o.Timeout, "timeout", o.Timeout, "timeout for notifying a listener")
 	fs.DurationVar(&o.Visible, "visible", o.Visible, "timeout for reads to return a write")
+	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-java does")
 	fs.BoolVar(&o.Keep, "keep", o.Keep, "keep the data on the server")
 }

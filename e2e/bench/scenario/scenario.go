@@ -11,28 +11,29 @@ import (
 type Scenario struct {
 	Name    string
 	Summary string
+	sockets int // maximum number of connections per worker
 	run     func(*Env, *report.Result) error
 }
 
 // Scenarios returns all scenarios.
 func Scenarios() []Scenario {
 	return []Scenario{
-		{"config-publish-http", "publish configurations over HTTP, with new content each time", publishHTTP},
-		{"config-publish-grpc", "the same over gRPC", publishGRPC},
-		{"config-get-http", "read configurations over HTTP", getHTTP},
-		{"config-get-http-v3", "the same with the v3 API", getHTTPv3},
-		{"config-query-grpc", "the same over gRPC", queryGRPC},
-		{"instance-register-http", "register ephemeral instances over HTTP, with new metadata each time", registerHTTP},
-		{"instance-beat-http", "send heartbeats of registered instances", beatHTTP},
-		{"instance-list-http", "list the instances of a service (-instances)", listHTTP},
-		{"instance-register-grpc", "register ephemeral instances over gRPC", registerGRPC},
-		{"mixed", "80% reads, 10% publishes, 10% reconnecting listeners", mixed},
-		{"longpoll-idle", "idle long polls: memory and CPU", longPollIdle},
-		{"longpoll-fanout", "notify all long polls of a change", longPollFanout},
-		{"grpc-idle", "idle gRPC connections with listeners: memory and CPU", grpcIdle},
-		{"grpc-fanout", "notify all gRPC listeners of a change", grpcFanout},
-		{"naming-fanout-grpc", "notify all gRPC subscribers of a new instance", namingFanout},
-		{"scale-load", "publish -total configurations: rate, memory per configuration, search", scaleLoad},
+		{"config-publish-http", "publish configurations over HTTP, with new content each time", 1, publishHTTP},
+		{"config-publish-grpc", "the same over gRPC", 1, publishGRPC},
+		{"config-get-http", "read configurations over HTTP", 1, getHTTP},
+		{"config-get-http-v3", "the same with the v3 API", 1, getHTTPv3},
+		{"config-query-grpc", "the same over gRPC", 1, queryGRPC},
+		{"instance-register-http", "register ephemeral instances over HTTP, with new metadata each time", 1, registerHTTP},
+		{"instance-beat-http", "send heartbeats of registered instances", 1, beatHTTP},
+		{"instance-list-http", "list the instances of a service (-instances)", 1, listHTTP},
+		{"instance-register-grpc", "register ephemeral instances over gRPC", 1, registerGRPC},
+		{"mixed", "80% reads, 10% publishes, 10% reconnecting listeners", 2, mixed},
+		{"longpoll-idle", "idle long polls: memory and CPU", 2, longPollIdle},
+		{"longpoll-fanout", "notify all long polls of a change", 2, longPollFanout},
+		{"grpc-idle", "idle gRPC connections with listeners: memory and CPU", 1, grpcIdle},
+		{"grpc-fanout", "notify all gRPC listeners of a change", 1, grpcFanout},
+		{"naming-fanout-grpc", "notify all gRPC subscribers of a new instance", 1, namingFanout},
+		{"scale-load", "publish -total configurations: rate, memory per configuration, search", 1, scaleLoad},
 	}
 }
 

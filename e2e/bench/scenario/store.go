@@ -40,38 +40,24 @@ func (s *httpStore) remove(_ int, id string) error        { return s.client.Remo
 func (s *httpStore) close()                               {}
 
 // grpcStore uses gRPC connections, which the workers share.
-type grpcStore struct {
-	env   *Env
-	conns []*wire.Conn
-}
+type grpcStore struct{ conns []*wire.Conn }
 
 func newGRPCStore(e *Env) (store, error) {
 	conns, err := e.dialGRPC(e.opts.Connections, "config", nil)
 	if err != nil {
 		return nil, err
 	}
-	return &grpcStore{env: e, conns: conns}, nil
+	return &grpcStore{conns: conns}, nil
 }
 
 func (s *grpcStore) publish(worker int, id, content string) error {
-	in := wire.ConfigPublish{ConfigRequest: configRequest(id), Content: content, AdditionMap: map[string]string{}}
-	return s.conn(worker).Call(s.env.ctx, wire.KindConfigPublish, in, &wire.Status{})
+	return s.conn(worker).Publish(id, content)
 }
 
-func (s *grpcStore) get(worker int, id string) (string, error) {
-	var out wire.ConfigQueryResponse
-	err := s.conn(worker).Call(s.env.ctx, wire.KindConfigQuery, configRequest(id), &out)
-	return out.Content, err
-}
+func (s *grpcStore) get(worker int, id string) (string, error) { return s.conn(worker).Query(id) }
 
-func (s *grpcStore) remove(worker int, id string) error {
-	return s.conn(worker).Call(s.env.ctx, wire.KindConfigRemove, configRequest(id), &wire.Status{})
-}
+func (s *grpcStore) remove(worker int, id string) error { return s.conn(worker).Remove(id) }
 
 func (s *grpcStore) close() { closeAll(s.conns) }
 
 func (s *grpcStore) conn(worker int) *wire.Conn { return s.conns[worker%len(s.conns)] }
-
-func configRequest(id string) wire.ConfigRequest {
-	return wire.ConfigRequest{Module: "config", DataID: id, Group: openapi.Group}
-}

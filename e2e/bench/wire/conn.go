@@ -3,118 +3,164 @@ package wire
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/e2e/bench/h2"
+	"github.com/nacre-server/nacre/e2e/bench/jsoncache"
+	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
 const (
-	resultOK     = 200
 	callTimeout  = 20 * time.Second
 	setupTimeout = 30 * time.Second
 )
 
-// Options configure a connection.
+// Options configure the connections to a server.
 type Options struct {
-	Module string // config or naming
-	Token  string // access token, "" without a login
-	Dial   func(ctx context.Context, addr string) (net.Conn, error)
-	// OnPush receives each push with the time of its arrival, before it is acknowledged. Nil ignores them.
-	OnPush func(kind string, body []byte, at time.Time)
+	Addr  string
+	Token string // access token, "" without a login
+	Dial  func(ctx context.Context, addr string) (net.Conn, error)
+	Ping  bool // see h2.Config
 }
 
-// Conn is the connection of one client.
+// Client opens connections to one server, and holds what they share.
+type Client struct {
+	opts      Options
+	transport h2.Config
+	calls     sync.Pool
+	responses jsoncache.Cache[Response]
+	pushes    jsoncache.Cache[Push]
+}
+
+// NewClient returns a client without connections.
+func NewClient(opts Options) *Client {
+	c := &Client{opts: opts, transport: h2.Config{
+		Authority: opts.Addr, UserAgent: "grpc-nacre-bench/1.0", CallPath: "/Request/request",
+		Timeout: callTimeout, Ping: opts.Ping,
+	}}
+	c.calls.New = func() any { return &call{client: c, ended: make(chan struct{}, 1)} }
+	return c
+}
+
+// PushHandler receives a push with the time of its arrival, before it is acknowledged. It must not block or
+// modify the push.
+type PushHandler func(kind string, push *Push, at time.Time)
+
+// Conn is the connection of one SDK client. It is safe for concurrent use.
 type Conn struct {
-	client  *rpctest.Client
-	headers map[string]string
+	client    *Client
+	transport *h2.Conn
+	pushes    pushStream
+	release   func() bool // detaches the connection from the context of Dial
 }
 
-// Dial connects to a server and waits until it has registered the client.
-func Dial(ctx context.Context, addr string, opts Options) (*Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
-	defer cancel()
-	c := &Conn{}
-	if opts.Token != "" {
-		c.headers = map[string]string{"accessToken": opts.Token}
-	}
-	var err error
-	c.client, err = rpctest.Dial(ctx, addr, rpctest.Options{
-		Dial: opts.Dial,
-		Setup: map[string]any{
-			"module": "internal", "clientVersion": "Nacos-Bench:v2.3.0", "tenant": "",
-			"labels": map[string]string{"source": "sdk", "module": opts.Module, "AppName": "nacre-bench"},
-		},
-		Push: func(m rpctest.Message) bool {
-			if opts.OnPush != nil {
-				opts.OnPush(m.Type, m.Body, time.Now())
-			}
-			return true
-		},
-	})
-	if err == nil {
-		err = c.waitRegistered(ctx)
-	}
+// Dial connects to the server and waits until it has registered the client. module is "config" or "naming",
+// and onPush can be nil. The connection is closed when ctx ends.
+func (c *Client) Dial(ctx context.Context, module string, onPush PushHandler) (*Conn, error) {
+	nc, err := c.opts.Dial(ctx, c.opts.Addr)
 	if err != nil {
-		c.Close()
-		return nil, fmt.Errorf("gRPC connect %s: %w", addr, err)
+		return nil, fmt.Errorf("gRPC connect %s: %w", c.opts.Addr, err)
 	}
-	return c, nil
-}
-
-// waitRegistered waits until the server accepts health checks. rpctest waits for that, too, but not long enough for some
-// other servers.
-func (c *Conn) waitRegistered(ctx context.Context) error {
-	for {
-		err := c.HealthCheck(ctx)
-		if err == nil {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("client not registered: %w", err)
-		case <-time.After(10 * time.Millisecond):
-		}
+	conn := &Conn{client: c, transport: h2.NewConn(nc, &c.transport)}
+	conn.pushes.client, conn.pushes.onPush = c, onPush
+	conn.release = context.AfterFunc(ctx, conn.transport.Close)
+	if err := conn.setUp(module); err != nil {
+		conn.Close()
+		return nil, fmt.Errorf("gRPC connect %s: %w", c.opts.Addr, err)
 	}
+	return conn, nil
 }
 
-// HealthCheck sends the heartbeat of a client.
-func (c *Conn) HealthCheck(ctx context.Context) error {
-	return c.Call(ctx, KindHealthCheck, Internal{Module: "internal"}, &Status{})
-}
-
-// Call sends a request and decodes the response into out. It returns an error if the request failed.
-func (c *Conn) Call(ctx context.Context, kind string, in any, out response) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	m, err := c.client.CallWith(ctx, kind, c.headers, in)
+func (c *Conn) setUp(module string) error {
+	res, err := c.do(c.client.newCall("ServerCheckRequest", "internal"))
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(m.Body, out); err != nil {
-		return fmt.Errorf("%s: invalid response %s: %w", kind, m.Type, err)
+	if res.ConnectionID == "" {
+		return errors.New("server check returned no connection ID")
 	}
-	if s := out.status(); s.ResultCode != resultOK {
-		return fmt.Errorf("%s: %s resultCode=%d errorCode=%d %s", kind, m.Type, s.ResultCode, s.ErrorCode, s.Message)
+	if err := c.transport.Open(&c.pushes.stream, "/BiRequestStream/requestBiStream", &c.pushes); err != nil {
+		return err
+	}
+	setup := c.client.newCall("ConnectionSetupRequest", "internal")
+	setup.raw(`,"clientVersion":"Nacos-Bench:v2.3.0","tenant":"","labels":{"source":"sdk"`)
+	setup.text("module", module).raw(`,"AppName":"nacre-bench"}`)
+	c.pushes.stream.Send(setup.encode(""))
+	c.client.calls.Put(setup)
+
+	// The server doesn't acknowledge the setup, but rejects health checks until it is complete.
+	deadline := time.Now().Add(setupTimeout)
+	for {
+		err := c.HealthCheck()
+		if err == nil {
+			return nil
+		}
+		if err := c.Lost(); err != nil {
+			return err
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("client not registered: %w", err)
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+}
+
+// Lost returns an error if the server has closed the connection, or sent an invalid push.
+func (c *Conn) Lost() error {
+	if err := c.pushes.err.Load(); err != nil {
+		return *err
 	}
 	return nil
 }
 
-// Lost returns an error if the server has closed the connection.
-func (c *Conn) Lost() error {
-	select {
-	case <-c.client.Ended():
-		return fmt.Errorf("connection closed by the server: %w", c.client.Err())
-	default:
-		return nil
-	}
-}
-
 // Close closes the connection.
 func (c *Conn) Close() {
-	if c.client != nil {
-		c.client.Close()
-	}
+	c.release()
+	c.transport.Close()
 }
+
+// pushStream receives and acknowledges the requests of the server.
+type pushStream struct {
+	client *Client
+	stream h2.Stream
+	onPush PushHandler
+	err    atomic.Pointer[error] // the first failure
+}
+
+// Message implements h2.Receiver.
+func (p *pushStream) Message(message []byte, at time.Time) {
+	m, err := payload.Decode(message)
+	var push *Push
+	if err == nil {
+		push, err = p.client.pushes.Decode(m.Body)
+	}
+	if err != nil {
+		p.fail(fmt.Errorf("invalid push %s: %w", m.Type, err))
+		return
+	}
+	kind := string(m.Type)
+	if p.onPush != nil {
+		p.onPush(kind, push, at)
+	}
+	ack := p.client.calls.Get().(*call)
+	ack.kind = strings.TrimSuffix(kind, "Request") + "Response"
+	ack.body = append(ack.body[:0], `{"resultCode":200,"errorCode":0,"success":true,"requestId":`...)
+	p.stream.Send(ack.quoted(push.RequestID).encode(""))
+	p.client.calls.Put(ack)
+}
+
+// End implements h2.Receiver.
+func (p *pushStream) End(err error) {
+	if err == nil {
+		err = errors.New("stream ended")
+	}
+	p.fail(fmt.Errorf("connection closed by the server: %w", err))
+}
+
+func (p *pushStream) fail(err error) { p.err.CompareAndSwap(nil, &err) }

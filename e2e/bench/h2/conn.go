@@ -1,0 +1,316 @@
+// Package h2 is a gRPC client over unencrypted HTTP/2 that needs little CPU and memory, because the load
+// generator shares its cores with the server. Messages are bytes.
+//
+// A connection has one goroutine, which reads. Callers write themselves, and concurrent calls share a write.
+package h2
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"net"
+	"runtime"
+	"strconv"
+	"sync"
+	"time"
+
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
+)
+
+const (
+	frameHeaderSize = 9
+	prefixSize      = 5 // compression flag and length of a gRPC message
+	maxStreamID     = 1<<31 - 1
+
+	// Defaults of HTTP/2.
+	defaultWindow = 65535
+	maxFrameSize  = 16 << 10
+	tableSize     = 4096
+
+	// receiveWindow is the flow-control window of the connection and of each stream, as in grpc-java.
+	receiveWindow = 1 << 20
+)
+
+// Config configures a connection.
+type Config struct {
+	Authority string
+	UserAgent string
+	// CallPath is the method of all unary calls.
+	CallPath string
+	// Timeout is the deadline of a unary call.
+	Timeout time.Duration
+	// Ping sends a PING when data arrives, as gRPC libraries do that estimate the bandwidth.
+	Ping bool
+}
+
+// Receiver receives the messages and the end of a stream. Its methods run on the goroutine that reads the
+// connection. They must not block, and may call only Stream.Send.
+type Receiver interface {
+	// Message receives a message, which is valid until the method returns, and the time of its arrival.
+	Message(message []byte, at time.Time)
+	// End is called once. err is nil if the stream ended with gRPC status 0.
+	End(err error)
+}
+
+// Conn is a connection. It is safe for concurrent use.
+type Conn struct {
+	cfg    *Config
+	nc     net.Conn
+	reader reader
+	done   chan struct{} // closed when the reader has stopped
+
+	mu       sync.Mutex
+	slotFree sync.Cond // signals that a stream has ended, or that more streams are allowed
+	err      error     // why no streams can be opened
+	streams  map[uint32]*Stream
+	nextID   uint32
+	blocked  []*Stream // streams with data that waits for a window
+	watching bool      // whether a read deadline is set to check for expired calls
+	shared   bool      // whether calls have overlapped
+
+	// Limits set by the server.
+	maxStreams   uint32
+	streamWindow int
+	window       int
+
+	encoder     *hpack.Encoder
+	block       bytes.Buffer // the last encoded header block
+	blockRepeat bool         // whether block is valid for further unary calls
+
+	out, spare []byte // frames to write, and the buffer of the previous write
+	writing    bool   // whether a goroutine is responsible for writing out
+}
+
+// Stream is the state of a call. It can be reused after its Receiver's End was called.
+type Stream struct {
+	conn     *Conn
+	receiver Receiver
+	id       uint32
+	deadline time.Time // zero unless the call is unary
+
+	// Guarded by conn.mu.
+	window int
+	unsent []byte
+
+	// Used only by the reader.
+	partial    []byte // start of a message
+	consumed   int    // bytes received since the last WINDOW_UPDATE
+	messages   int
+	hasHeaders bool
+}
+
+func (s *Stream) unary() bool { return !s.deadline.IsZero() }
+
+// NewConn starts HTTP/2 on nc. The caller must call Close.
+func NewConn(nc net.Conn, cfg *Config) *Conn {
+	c := &Conn{
+		cfg: cfg, nc: nc, done: make(chan struct{}), streams: make(map[uint32]*Stream), nextID: 1,
+		maxStreams: maxStreamID, streamWindow: defaultWindow, window: defaultWindow,
+	}
+	c.slotFree.L = &c.mu
+	c.encoder = hpack.NewEncoder(&c.block)
+	c.out = append(c.out, http2.ClientPreface...)
+	settings := appendSetting(nil, http2.SettingEnablePush, 0)
+	settings = appendSetting(settings, http2.SettingInitialWindowSize, receiveWindow)
+	c.frameLocked(http2.FrameSettings, 0, 0, settings)
+	c.numberFrameLocked(http2.FrameWindowUpdate, 0, receiveWindow-defaultWindow)
+	go c.read()
+	return c
+}
+
+func appendSetting(b []byte, id http2.SettingID, value uint32) []byte {
+	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(b, uint16(id)), value)
+}
+
+// Close closes the connection, and returns when all streams have ended.
+func (c *Conn) Close() {
+	c.fail(net.ErrClosed)
+	<-c.done
+}
+
+// fail closes the connection. The reader then ends the streams.
+func (c *Conn) fail(err error) {
+	c.mu.Lock()
+	c.refuseStreamsLocked(err)
+	c.mu.Unlock()
+	_ = c.nc.Close()
+}
+
+func (c *Conn) refuseStreamsLocked(err error) {
+	if c.err == nil {
+		c.err = err
+	}
+	c.slotFree.Broadcast()
+}
+
+// Call starts a unary call on s. It waits only if the server allows no more streams. The message must be the
+// result of appending to NewMessage, and can be reused when Call returns. Unless Call returns an error, r
+// receives the result.
+func (c *Conn) Call(s *Stream, message []byte, r Receiver) error {
+	deadline := time.Now().Add(c.cfg.Timeout)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.addLocked(s, r, deadline); err != nil {
+		return err
+	}
+	if !c.watching {
+		c.watching = true
+		_ = c.nc.SetReadDeadline(deadline)
+	}
+	if !c.blockRepeat {
+		c.encodeHeadersLocked(c.cfg.CallPath, true)
+	}
+	c.frameLocked(http2.FrameHeaders, http2.FlagHeadersEndHeaders, s.id, c.block.Bytes())
+	c.sendLocked(s, message)
+	c.flushLocked(c.shared)
+	return nil
+}
+
+// Open opens a bidirectional stream.
+func (c *Conn) Open(s *Stream, path string, r Receiver) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.addLocked(s, r, time.Time{}); err != nil {
+		return err
+	}
+	c.encodeHeadersLocked(path, false)
+	c.frameLocked(http2.FrameHeaders, http2.FlagHeadersEndHeaders, s.id, c.block.Bytes())
+	c.flushLocked(false)
+	return nil
+}
+
+// Send sends a message on a bidirectional stream, unless it has ended. See Conn.Call for the message.
+func (s *Stream) Send(message []byte) {
+	c := s.conn
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.streams[s.id] == s {
+		c.sendLocked(s, message)
+		c.flushLocked(false)
+	}
+}
+
+// NewMessage empties b and reserves the space that precedes a message.
+func NewMessage(b []byte) []byte { return append(b[:0], make([]byte, prefixSize)...) }
+
+func (c *Conn) addLocked(s *Stream, r Receiver, deadline time.Time) error {
+	for c.err == nil && uint32(len(c.streams)) >= c.maxStreams {
+		c.slotFree.Wait()
+	}
+	if c.nextID > maxStreamID {
+		c.refuseStreamsLocked(errors.New("no stream IDs left"))
+	}
+	if c.err != nil {
+		return c.err
+	}
+	*s = Stream{
+		conn: c, receiver: r, id: c.nextID, deadline: deadline, window: c.streamWindow, partial: s.partial[:0],
+	}
+	c.nextID += 2
+	c.streams[s.id] = s
+	c.shared = c.shared || len(c.streams) > 2 // more than one bidirectional stream and one call
+	return nil
+}
+
+// encodeHeadersLocked encodes the request headers into c.block.
+func (c *Conn) encodeHeadersLocked(path string, unary bool) {
+	fields := []hpack.HeaderField{
+		{Name: ":method", Value: "POST"},
+		{Name: ":scheme", Value: "http"},
+		{Name: ":path", Value: path},
+		{Name: ":authority", Value: c.cfg.Authority},
+		{Name: "content-type", Value: "application/grpc"},
+		{Name: "user-agent", Value: c.cfg.UserAgent},
+		{Name: "te", Value: "trailers"},
+	}
+	if unary {
+		timeout := strconv.FormatInt(c.cfg.Timeout.Milliseconds(), 10) + "m"
+		fields = append(fields, hpack.HeaderField{Name: "grpc-timeout", Value: timeout})
+	}
+	c.block.Reset()
+	for _, field := range fields {
+		_ = c.encoder.WriteField(field) // a bytes.Buffer doesn't fail
+	}
+	// With one byte per field, the block only refers to the tables and doesn't change them.
+	c.blockRepeat = unary && c.block.Len() == len(fields)
+}
+
+// sendLocked queues a message. What exceeds the windows is copied and sent later.
+func (c *Conn) sendLocked(s *Stream, message []byte) {
+	binary.BigEndian.PutUint32(message[1:], uint32(len(message)-prefixSize))
+	if len(s.unsent) == 0 {
+		if message = c.dataLocked(s, message); len(message) == 0 {
+			return
+		}
+		c.blocked = append(c.blocked, s)
+	}
+	s.unsent = append(s.unsent, message...)
+}
+
+// dataLocked queues as much data as the windows allow, and returns the rest.
+func (c *Conn) dataLocked(s *Stream, data []byte) []byte {
+	for {
+		n := min(len(data), maxFrameSize, s.window, c.window)
+		if n <= 0 {
+			return data
+		}
+		var flags http2.Flags
+		if n == len(data) && s.unary() {
+			flags = http2.FlagDataEndStream
+		}
+		c.frameLocked(http2.FrameData, flags, s.id, data[:n])
+		s.window -= n
+		c.window -= n
+		data = data[n:]
+	}
+}
+
+// unblockLocked queues the data that waited for a larger window.
+func (c *Conn) unblockLocked() {
+	still := c.blocked[:0]
+	for _, s := range c.blocked {
+		if s.unsent = c.dataLocked(s, s.unsent); len(s.unsent) > 0 {
+			still = append(still, s)
+		}
+	}
+	c.blocked = still
+}
+
+func (c *Conn) frameLocked(kind http2.FrameType, flags http2.Flags, id uint32, payload []byte) {
+	n := len(payload)
+	c.out = append(c.out, byte(n>>16), byte(n>>8), byte(n), byte(kind), byte(flags))
+	c.out = append(binary.BigEndian.AppendUint32(c.out, id), payload...)
+}
+
+// numberFrameLocked queues a frame whose payload is one number.
+func (c *Conn) numberFrameLocked(kind http2.FrameType, id, number uint32) {
+	var payload [4]byte
+	binary.BigEndian.PutUint32(payload[:], number)
+	c.frameLocked(kind, 0, id, payload[:])
+}
+
+// flushLocked writes the queued frames, unless another goroutine already does. It unlocks c.mu meanwhile.
+// With yield, other callers that are ready to run can add their frames first.
+func (c *Conn) flushLocked(yield bool) {
+	if c.writing {
+		return
+	}
+	c.writing = true
+	if yield {
+		c.mu.Unlock()
+		runtime.Gosched()
+		c.mu.Lock()
+	}
+	for len(c.out) > 0 {
+		frames := c.out
+		c.out = c.spare[:0]
+		c.mu.Unlock()
+		if _, err := c.nc.Write(frames); err != nil {
+			c.fail(err)
+		}
+		c.mu.Lock()
+		c.spare = frames
+	}
+	c.writing = false
+}
