@@ -50,7 +50,8 @@ func Start(ctx context.Context, name, binary string) (*Server, error) {
 }
 
 func startNacre(_ context.Context, binary, dir string) (*Server, error) {
-	p, err := process.Try(process.Config{Binary: binary, Dir: dir})
+	unlimited := []string{"--grpc-max-connections", "10000000"}
+	p, err := process.Try(process.Config{Binary: binary, Dir: dir, Args: unlimited})
 	if err != nil {
 		return nil, err
 	}

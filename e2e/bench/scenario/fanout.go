@@ -64,28 +64,46 @@ func (f *fanout) round(res *report.Result, change func() error) error {
 // report adds the medians of all rounds and the maximum to the result.
 func (f *fanout) report(res *report.Result, before usage) {
 	res.Ops, res.Seconds = f.delivered, f.seconds
-	pick := func(get func(load.Spread) time.Duration) float64 {
-		var values []time.Duration
-		for _, s := range f.spreads {
-			values = append(values, get(s))
-		}
-		return millis(medianOf(values))
-	}
 	if f.seconds > 0 {
 		res.Add("deliveries_per_s", float64(f.delivered)/f.seconds, report.Higher)
 	}
-	res.Add("first_ms", pick(func(s load.Spread) time.Duration { return s.First }), report.Lower)
-	res.Add("p50_ms", pick(func(s load.Spread) time.Duration { return s.P50 }), report.Lower)
-	res.Add("p99_ms", pick(func(s load.Spread) time.Duration { return s.P99 }), report.Lower)
-	res.Add("last_ms", pick(func(s load.Spread) time.Duration { return s.Last }), report.Lower)
+	res.Add("first_ms", f.median(func(s load.Spread) time.Duration { return s.First }), report.Lower)
+	res.Add("p50_ms", f.median(func(s load.Spread) time.Duration { return s.P50 }), report.Lower)
+	res.Add("p99_ms", f.median(func(s load.Spread) time.Duration { return s.P99 }), report.Lower)
+	res.Add("last_ms", f.median(func(s load.Spread) time.Duration { return s.Last }), report.Lower)
+	res.Add("worst_ms", f.worst(), report.Lower)
+	res.Add("change_ms", millis(medianOf(f.changes)), report.Lower)
+	f.env.addCPU(res, "op", f.cpu, f.delivered)
+	f.env.addMemory(res, before)
+}
+
+// summarize adds the main figures to the result, for scenarios with several kinds of changes.
+func (f *fanout) summarize(res *report.Result, kind string) {
+	if len(f.spreads) == 0 {
+		return
+	}
+	res.Add(kind+"_p50_ms", f.median(func(s load.Spread) time.Duration { return s.P50 }), report.Lower)
+	res.Add(kind+"_last_ms", f.median(func(s load.Spread) time.Duration { return s.Last }), report.Lower)
+	res.Add(kind+"_worst_ms", f.worst(), report.Lower)
+	f.env.addCPU(res, kind+"_push", f.cpu, f.delivered)
+}
+
+// median returns the median of a time over all rounds, in milliseconds.
+func (f *fanout) median(get func(load.Spread) time.Duration) float64 {
+	var values []time.Duration
+	for _, s := range f.spreads {
+		values = append(values, get(s))
+	}
+	return millis(medianOf(values))
+}
+
+// worst returns the longest time until a listener was notified, in milliseconds.
+func (f *fanout) worst() float64 {
 	var worst time.Duration
 	for _, s := range f.spreads {
 		worst = max(worst, s.Last)
 	}
-	res.Add("worst_ms", millis(worst), report.Lower)
-	res.Add("change_ms", millis(medianOf(f.changes)), report.Lower)
-	f.env.addCPU(res, "op", f.cpu, f.delivered)
-	f.env.addMemory(res, before)
+	return millis(worst)
 }
 
 func medianOf(values []time.Duration) time.Duration {

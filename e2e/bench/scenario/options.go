@@ -18,7 +18,10 @@ type Options struct {
 	Services    int
 	Instances   int
 	Connections int
+	Subscribers int
 	Repeats     int
+	StartAt     int64
+	Step        time.Duration
 	Settle      time.Duration
 	Heartbeat   time.Duration
 	Timeout     time.Duration
@@ -40,7 +43,9 @@ func DefaultOptions() Options {
 		Services:    100,
 		Instances:   10,
 		Connections: 4,
+		Subscribers: 1000,
 		Repeats:     5,
+		Step:        5 * time.Second,
 		Settle:      time.Second,
 		Heartbeat:   5 * time.Second,
 		Timeout:     20 * time.Second,
@@ -61,8 +66,12 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.IntVar(&o.Instances, "instances", o.Instances, "number of instances per service in instance-list-http")
 	fs.IntVar(&o.Connections, "connections", o.Connections, "number of gRPC connections that the workers share")
 	fs.IntVar(&o.Repeats, "repeats", o.Repeats, "number of changes in fan-out scenarios")
+	fs.IntVar(&o.Subscribers, "subscribers", o.Subscribers, "number of subscribers in grpc-clients")
+	fs.Int64Var(&o.StartAt, "start-at", o.StartAt,
+		"Unix time in seconds at which grpc-clients starts to measure, to synchronize several processes")
+	fs.DurationVar(&o.Step, "step", o.Step, "with -start-at, time for each of the three steps of a round")
 	fs.DurationVar(&o.Settle, "settle", o.Settle, "pause before a measurement")
-	fs.DurationVar(&o.Heartbeat, "heartbeat", o.Heartbeat, "heartbeat interval of a connection in grpc-idle; 0 for none")
+	fs.DurationVar(&o.Heartbeat, "heartbeat", o.Heartbeat, "heartbeat interval of a connection in grpc-idle and grpc-clients; 0 for none")
 	fs.DurationVar(&o.Timeout, "timeout", o.Timeout, "timeout for notifying a listener")
 	fs.DurationVar(&o.Visible, "visible", o.Visible, "timeout for reads to return a write")
 	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-java does")

@@ -33,6 +33,7 @@ func Scenarios() []Scenario {
 		{"grpc-idle", "idle gRPC connections with listeners: memory and CPU", 1, grpcIdle},
 		{"grpc-fanout", "notify all gRPC listeners of a change", 1, grpcFanout},
 		{"naming-fanout-grpc", "notify all gRPC subscribers of a new instance", 1, namingFanout},
+		{"grpc-clients", "gRPC clients with instances and heartbeats: memory, CPU, notifications", 1, grpcClients},
 		{"scale-load", "publish -total configurations: rate, memory per configuration, search", 1, scaleLoad},
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/report"
+	"github.com/nacre-server/nacre/e2e/bench/wire"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/server/settings"
 )
@@ -97,6 +98,38 @@ func TestMissedNotificationIsAnError(t *testing.T) {
 	})
 	if err != nil || res.Errors != 1 || f.delivered != 3 {
 		t.Errorf("%v, %d errors and %d deliveries, want one of four missed: %v", err, res.Errors, f.delivered, res.ErrorSamples)
+	}
+}
+
+func TestOnlyTheCurrentInstancesCountAsNotification(t *testing.T) {
+	c := &clients{conns: make([]*wire.Conn, 2)}
+	for _, test := range []struct {
+		hasExtra bool
+		ports    []int
+		want     bool
+	}{
+		{true, []int{1, 2, extraPort}, true},
+		{true, []int{1, 2}, false},
+		{true, []int{1, extraPort}, false},
+		{false, []int{1, 2}, true},
+		{false, []int{1, extraPort}, false},
+		{false, nil, false},
+	} {
+		var hosts []wire.Instance
+		for _, port := range test.ports {
+			hosts = append(hosts, wire.Instance{Port: port})
+		}
+		if c.hasExtra.Store(test.hasExtra); c.isCurrent(hosts) != test.want {
+			t.Errorf("%+v", test)
+		}
+	}
+}
+
+func TestLateStepIsAnError(t *testing.T) {
+	steps := newSchedule(&Env{ctx: t.Context(), opts: Options{StartAt: 1}})
+	var res report.Result
+	if steps.wait(&res, time.Second); res.Errors != 1 {
+		t.Errorf("%d errors, want 1", res.Errors)
 	}
 }
 

@@ -37,6 +37,7 @@ var baseline = []string{
 	"longpoll-idle?concurrency=5000",
 	"grpc-idle?concurrency=1000",
 	"grpc-idle?concurrency=5000",
+	"grpc-clients?concurrency=5000",
 	"scale-load?total=10000",
 }
 
