@@ -118,7 +118,7 @@ const maxMissed = 1000
 func (s notifications) changes(ctx context.Context, revision uint64, sinceMs int64) (found []feed.Event, err error) {
 	var f config.ChangeFilter
 	for len(found) < maxMissed {
-		list, next, err := s.configs.RecentChanges(ctx, f, nil, 100)
+		list, next, err := s.configs.Versions.Recent(ctx, f, nil, 100)
 		if err != nil {
 			return nil, err
 		}

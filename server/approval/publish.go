@@ -166,7 +166,7 @@ func (s *Service) end(ctx context.Context, by review.Actor, r *review.Request, r
 // publishedAs reports whether the history has the changes of a request, and the ID of their set. That is the case if a
 // node published the request and stopped before it could record that.
 func (s *Service) publishedAs(ctx context.Context, r *review.Request) (set string, done bool, err error) {
-	list, err := s.cfg.Configs.Versions(ctx, r.Key(&r.Items[0]), 0, searched)
+	list, err := s.cfg.Configs.Versions.List(ctx, r.Key(&r.Items[0]), 0, searched)
 	if err != nil {
 		return "", false, err
 	}

@@ -374,7 +374,7 @@ func (t *importRun) history() (pastRows, error) {
 	if from > until {
 		return p, nil
 	}
-	err := t.cfg.Configs.HistoryBetween(t.ctx, from, until, func(h *config.History) {
+	err := t.cfg.Configs.Queries.HistoryBetween(t.ctx, from, until, func(h *config.History) {
 		p[DigestOf(config.HistoryAdded{Row: h}, Seconds)]++
 	})
 	return p, err

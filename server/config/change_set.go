@@ -42,7 +42,7 @@ func (i *SetItem) Key() Key {
 // item. If items are refused, it returns the first fault, and the outcomes contain a fault for every item;
 // those with CodeSet would have been accepted alone. Keys must be distinct.
 //
-// All changes get a common ID, which is in their notes and in Outcome.Set. SetChanges finds them with it.
+// All changes get a common ID, which is in their notes and in Outcome.Set. Versions.OfSet finds them with it.
 func (s *Service) ChangeSet(ctx context.Context, by Actor, items []SetItem) ([]Outcome, error) {
 	m := &configpb.ChangeSet{Items: make([]*configpb.ChangeSet_Item, 0, len(items))}
 	seen := make(map[Key]bool, len(items))
@@ -204,10 +204,10 @@ func newSetID(nowMs int64) (id string, atMs int64) {
 // setTimeRounding is how much the database may round the time of a change. Nacos' MySQL tables store full seconds.
 const setTimeRounding = 1000
 
-// SetChanges returns the changes of a change set in their order, without contents. The result is empty if the ID is
-// unknown or the history has expired. If the database can't be read, SetChanges returns an Unavailable fault.
-func (s *Service) SetChanges(ctx context.Context, id string) ([]Version, error) {
-	rows, err := s.setRows(ctx, id)
+// OfSet returns the changes of a change set in their order, without contents. The result is empty if the ID is
+// unknown or the history has expired. If the database can't be read, OfSet returns an Unavailable fault.
+func (vs *Versions) OfSet(ctx context.Context, id string) ([]Version, error) {
+	rows, err := vs.setRows(ctx, id)
 	list := make([]Version, len(rows))
 	for i, h := range rows {
 		list[i] = h.version()
@@ -215,13 +215,13 @@ func (s *Service) SetChanges(ctx context.Context, id string) ([]Version, error) 
 	return list, err
 }
 
-func (s *Service) setRows(ctx context.Context, id string) (rows []*History, err error) {
+func (vs *Versions) setRows(ctx context.Context, id string) (rows []*History, err error) {
 	text, _, _ := strings.Cut(id, "-")
 	atMs, err := strconv.ParseInt(text, 36, 64)
 	if err != nil || atMs <= 0 {
 		return nil, nil
 	}
-	err = s.HistoryBetween(ctx, atMs-setTimeRounding, atMs+setTimeRounding, func(h *History) {
+	err = vs.queries.HistoryBetween(ctx, atMs-setTimeRounding, atMs+setTimeRounding, func(h *History) {
 		if strings.Contains(h.ExtInfo, id) && h.Note().Set == id {
 			rows = append(rows, h)
 		}
@@ -244,7 +244,7 @@ func (s *Service) RevertSet(ctx context.Context, by Actor, id, comment string) (
 
 // RevertItems returns the items of the change set that RevertSet would publish, or the fault that it would return.
 func (s *Service) RevertItems(ctx context.Context, id, comment string) ([]SetItem, error) {
-	rows, err := s.setRows(ctx, id)
+	rows, err := s.Versions.setRows(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -263,14 +263,14 @@ func (s *Service) RevertItems(ctx context.Context, id, comment string) ([]SetIte
 			items = append(items, SetItem{Remove: row.Key, IfRevision: row.Revision, Note: note})
 			continue
 		}
-		full, err := s.HistoryRow(ctx, row.NID)
+		full, err := s.Queries.HistoryRow(ctx, row.NID)
 		if err != nil {
 			return nil, err
 		}
 		if full == nil {
 			return nil, revisionNotFound(row.Key, row.Revision)
 		}
-		request := s.bodyOf(full).request(row.Key, "", note)
+		request := s.Versions.bodyOf(full).request(row.Key, "", note)
 		if row.Op == OpUpdate {
 			request.IfRevision = row.Revision
 		}

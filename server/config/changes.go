@@ -22,18 +22,18 @@ type Changes struct {
 	Next ChangePosition
 }
 
-// unreadablePages is the maximum number of pages that one call of RecentChanges reads. Without a limit, it
+// unreadablePages is the maximum number of pages that one call of Versions.Recent reads. Without a limit, it
 // would read the whole history for a user who may read only a few configurations.
 const unreadablePages = 20
 
-// RecentChanges returns a page of the changes of all configurations, newest first and without contents. If
+// Recent returns a page of the changes of all configurations, newest first and without contents. If
 // readable is not nil, only changes of configurations for which it returns true are included. The parameter
 // most limits the length of the page. Each call reads only a part of the history, so a page can be shorter
 // although there are older changes. For the next page, set f.Before to next, which is zero at the end of the
-// history. If the database can't be read, RecentChanges returns an Unavailable fault.
-func (s *Service) RecentChanges(ctx context.Context, f ChangeFilter, readable func(Key) bool, most int) (list []Version, next ChangePosition, err error) {
+// history. If the database can't be read, Recent returns an Unavailable fault.
+func (vs *Versions) Recent(ctx context.Context, f ChangeFilter, readable func(Key) bool, most int) (list []Version, next ChangePosition, err error) {
 	for range unreadablePages {
-		found, err := s.Changes(ctx, f, most)
+		found, err := vs.queries.Changes(ctx, f, most)
 		if err != nil {
 			return nil, next, err
 		}
@@ -54,17 +54,17 @@ func (s *Service) RecentChanges(ctx context.Context, f ChangeFilter, readable fu
 	return list, f.Before, nil
 }
 
-// DeletedWhere is like Deleted, but returns only configurations for which keep returns true. If keep is nil,
+// Deleted is like Queries.Deleted, but returns only configurations for which keep returns true. If keep is nil,
 // it returns all.
-func (s *Service) DeletedWhere(ctx context.Context, f DeletedFilter, keep func(Key) bool, pageNo, pageSize int) (Page[*History], error) {
+func (vs *Versions) Deleted(ctx context.Context, f DeletedFilter, keep func(Key) bool, pageNo, pageSize int) (Page[*History], error) {
 	if keep == nil {
-		return s.Deleted(ctx, f, pageNo, pageSize)
+		return vs.queries.Deleted(ctx, f, pageNo, pageSize)
 	}
 	const atOnce = 500
 	out := Page[*History]{Number: pageNo, Size: pageSize}
 	from := (max(pageNo, 1) - 1) * pageSize
 	for no := 1; ; no++ {
-		p, err := s.Deleted(ctx, f, no, atOnce)
+		p, err := vs.queries.Deleted(ctx, f, no, atOnce)
 		if err != nil {
 			return p, err
 		}

@@ -72,7 +72,7 @@ func successors(links []HistoryLink, served uint64) map[int64]int {
 }
 
 // resolveSharedRevisions corrects Next of each row that shares its revision with another change.
-func (s *Service) resolveSharedRevisions(ctx context.Context, held *Item, rows []Revision) error {
+func (vs *Versions) resolveSharedRevisions(ctx context.Context, held *Item, rows []Revision) error {
 	type line struct {
 		links []HistoryLink
 		next  map[int64]int
@@ -85,7 +85,7 @@ func (s *Service) resolveSharedRevisions(ctx context.Context, held *Item, rows [
 		}
 		l, known := lines[r.GrayName]
 		if !known {
-			links, err := s.HistoryLinks(ctx, r.Key, r.GrayName)
+			links, err := vs.queries.HistoryLinks(ctx, r.Key, r.GrayName)
 			if err != nil {
 				return err
 			}
@@ -102,14 +102,14 @@ func (s *Service) resolveSharedRevisions(ctx context.Context, held *Item, rows [
 
 // successor returns the history row that follows row and stores the content that row's change created. It
 // returns nil if that row is unknown.
-func (s *Service) successor(ctx context.Context, row *History) (*History, error) {
-	links, err := s.HistoryLinks(ctx, row.Key, row.GrayName)
+func (vs *Versions) successor(ctx context.Context, row *History) (*History, error) {
+	links, err := vs.queries.HistoryLinks(ctx, row.Key, row.GrayName)
 	if err != nil {
 		return nil, err
 	}
-	at, known := successors(links, s.state.Get(row.Key).revisionOf(row.GrayName))[row.NID]
+	at, known := successors(links, vs.state.Get(row.Key).revisionOf(row.GrayName))[row.NID]
 	if !known {
 		return nil, nil
 	}
-	return s.HistoryRow(ctx, links[at].NID)
+	return vs.queries.HistoryRow(ctx, links[at].NID)
 }

@@ -23,7 +23,7 @@ func (b *Body) request(key Key, grayName string, note Note) PublishRequest {
 // the current revision. An empty note.Kind becomes NoteRestore, and note.From is set to revision.
 // Restore returns a NotFound fault if the content is no longer stored, and the errors of Publish.
 func (s *Service) Restore(ctx context.Context, by Actor, key Key, grayName string, revision, ifRevision uint64, note Note) (Outcome, error) {
-	v, err := s.VersionAt(ctx, key, grayName, revision)
+	v, err := s.Versions.At(ctx, key, grayName, revision)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -31,7 +31,7 @@ func (s *Service) Restore(ctx context.Context, by Actor, key Key, grayName strin
 	switch {
 	case v == nil || !v.Known:
 	case v.Op == OpDelete:
-		was, err := s.Replaced(ctx, key, grayName, revision)
+		was, err := s.Versions.Replaced(ctx, key, grayName, revision)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -63,7 +63,7 @@ func (s *Service) Restore(ctx context.Context, by Actor, key Key, grayName strin
 // RestoreDeleted returns a NotFound fault if history has no such removal of formal content, a Conflict fault
 // with CodeCAS if the configuration exists again, and the errors of Publish.
 func (s *Service) RestoreDeleted(ctx context.Context, by Actor, key Key, revision uint64, variants bool, note Note) (Outcome, error) {
-	rows, err := s.HistoryOf(ctx, key, revision)
+	rows, err := s.Queries.HistoryOf(ctx, key, revision)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -75,9 +75,9 @@ func (s *Service) RestoreDeleted(ctx context.Context, by Actor, key Key, revisio
 		case h.Op != OpDelete:
 			return Outcome{}, revisionNotFound(key, revision)
 		case h.GrayName == "":
-			formal = append(formal, s.bodyOf(h).request(key, "", note))
+			formal = append(formal, s.Versions.bodyOf(h).request(key, "", note))
 		case variants:
-			d := s.bodyOf(h).request(key, h.GrayName, note)
+			d := s.Versions.bodyOf(h).request(key, h.GrayName, note)
 			d.CASMD5 = absentMD5
 			if err := cmp.Or(s.check(&d), s.validate(ctx, &d)); err != nil {
 				left = append(left, NotRestored{h.GrayName, fault.TextOf(err)})

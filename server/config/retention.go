@@ -77,7 +77,7 @@ func (r *Retention) Trim(ctx context.Context, ran time.Duration) (t TrimResult, 
 	}
 	before := s.clock.Now().Add(-s.opts.Retention).UnixMilli()
 	for {
-		found, err := s.HistoryExpired(ctx, before, r.age.Expired())
+		found, err := s.Queries.HistoryExpired(ctx, before, r.age.Expired())
 		t.Kept = found.Kept
 		if err != nil || found.Rows == 0 {
 			return t, err
@@ -95,7 +95,7 @@ const MaxTrim = 1000
 // recordAge reads the age of the history and records a new one when enough running time has passed.
 func (r *Retention) recordAge(ctx context.Context, ran time.Duration) error {
 	s := r.service
-	age, newest, err := s.HistoryAge(ctx)
+	age, newest, err := s.Queries.HistoryAge(ctx)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (r *Retention) recordAge(ctx context.Context, ran time.Duration) error {
 		return nil
 	case age == nil:
 		age, err = clock.Estimate(s.clock.Now(), s.opts.Retention, func(ms int64) (nid, modifiedMs int64, err error) {
-			return s.HistoryUntil(ctx, ms)
+			return s.Queries.HistoryUntil(ctx, ms)
 		})
 		if err != nil {
 			return err

@@ -41,7 +41,7 @@ func (s *Secrets) HidesVersions(ctx context.Context, k Key) (bool, error) {
 	if s.service.state.Get(k).hasFormal() {
 		return s.IsSecret(k), nil
 	}
-	ends, err := s.service.HistoryEnds(ctx, k)
+	ends, err := s.service.Queries.HistoryEnds(ctx, k)
 	return slices.ContainsFunc(ends, func(e HistoryEnds) bool { return e.Newest.GrayName == "" && e.Newest.body().IsSecret() }), err
 }
 
@@ -75,7 +75,7 @@ func (s *Secrets) HideVersion(ctx context.Context, k Key, b *Body) ([]byte, erro
 
 // HideHistory is like HideVersion for a row of the history.
 func (s *Secrets) HideHistory(ctx context.Context, h *History) ([]byte, error) {
-	return s.HideVersion(ctx, h.Key, s.service.bodyOf(h))
+	return s.HideVersion(ctx, h.Key, s.service.Versions.bodyOf(h))
 }
 
 // HidePair is like Hide for two versions that are compared. Secrets that differ have different placeholders. typ is ""
@@ -265,7 +265,7 @@ func (s *Secrets) CheckReader(ctx context.Context, d *PublishRequest) error {
 	if it := s.service.state.Get(d.Key); it.hasFormal() {
 		before = it.Formal.Attributes
 	} else {
-		ends, err := s.service.HistoryEnds(ctx, d.Key)
+		ends, err := s.service.Queries.HistoryEnds(ctx, d.Key)
 		if err != nil || len(ends) == 0 {
 			return err
 		}

@@ -122,8 +122,10 @@ type Quota struct {
 
 // Service reads and changes configurations on behalf of the API handlers. It is safe for concurrent use.
 type Service struct {
-	Queries
-	// Secrets hides secrets in contents. Whatever shows contents to people uses it.
+	// Queries reads rows from the database and decrypts them. Versions interprets the history rows.
+	Queries  Queries
+	Versions Versions
+	// Secrets hides secrets in contents. All code that shows contents to users must use it.
 	Secrets Secrets
 
 	state   *State
@@ -131,7 +133,7 @@ type Service struct {
 	clock   clock.Clock
 	opts    Options
 	quota   *configpb.Quota
-	stored  Queries // returns rows as they are stored; the embedded Queries decrypts them
+	stored  Queries // returns rows as they are stored, without decrypting them
 
 	published, removed, refused, failed atomic.Uint64
 }
@@ -162,12 +164,14 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 		}
 	})
 	s.state.onEvent, s.state.stored, s.state.keys = o.OnEvent, o.Stored, o.Keyring
+	s.Versions.state = s.state
 	return s, s.state
 }
 
 // Use sets the journal that receives commands and the source of queries. Call it once, before serving.
 func (s *Service) Use(j journal.Journal, q Queries) {
 	s.journal, s.Queries, s.stored = j, &openQueries{q, s.state}, q
+	s.Versions.queries = s.Queries
 }
 
 // MaxContent returns the maximum content size in bytes.
@@ -175,6 +179,11 @@ func (s *Service) MaxContent() int { return s.opts.MaxContent }
 
 // Item returns the item of a key, nil if there is none.
 func (s *Service) Item(k Key) *Item { return s.state.Get(k) }
+
+// List returns a page of the stored configurations that match f, ordered by ID.
+func (s *Service) List(ctx context.Context, f Filter) (Page[*Entry], error) {
+	return s.Queries.List(ctx, f)
+}
 
 // Each calls f for every item, in no particular order, until f returns false.
 func (s *Service) Each(f func(Key, *Item) bool) { s.state.Each(f) }

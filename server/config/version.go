@@ -74,13 +74,13 @@ type Version struct {
 	// Known is false if the content after the change is no longer stored. The fields below are zero in this
 	// case and after a removal.
 	Known bool
-	// Live reports whether this version is the current one. Only Versions sets it reliably.
+	// Live reports whether this version is the current one. Only Versions.List sets it reliably.
 	Live bool
 	// MD5 and Size describe the content after the change.
 	MD5  string
 	Size int64
 	// After is the content after the change, with its attributes. It is nil after a removal and in results of
-	// Versions.
+	// Versions.List.
 	After *Body
 }
 
@@ -99,22 +99,29 @@ func (g *Gray) attributes() Attributes {
 	return Attributes{Type: TypeText, AppName: g.AppName, EncryptedDataKey: g.EncryptedDataKey}
 }
 
-// Versions returns the changes of a configuration and its canaries, newest first and without contents. For
+// Versions reads past versions of configurations. A history row has the content before its change, so each
+// version is put together from neighbouring rows and the current content. It is safe for concurrent use.
+type Versions struct {
+	state   *State
+	queries Queries
+}
+
+// List returns the changes of a configuration and its canaries, newest first and without contents. For
 // the first page, before is 0; for each further page, it is the last Revision of the previous one. most
 // limits the length of a page, but the changes of one command are never split between pages.
 //
 // The list includes versions without a history row, which are known only from the current content or from the
-// change that replaced them. If the database can't be read, Versions returns an Unavailable fault.
-func (s *Service) Versions(ctx context.Context, key Key, before uint64, most int) ([]Version, error) {
-	earlier := s.state.Get(key)
+// change that replaced them. If the database can't be read, List returns an Unavailable fault.
+func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) ([]Version, error) {
+	earlier := vs.state.Get(key)
 	nid, replaced := HistoryRowID(before)
 	if before != 0 && nid == 0 {
-		known, err := s.HistoryHas(ctx, key, before)
+		known, err := vs.queries.HistoryHas(ctx, key, before)
 		if err != nil {
 			return nil, err
 		}
 		if !known { // before may be a version without a history row
-			_, older, err := s.unrecordedVersions(ctx, key, earlier)
+			_, older, err := vs.unrecorded(ctx, key, earlier)
 			if err != nil {
 				return nil, err
 			}
@@ -126,12 +133,12 @@ func (s *Service) Versions(ctx context.Context, key Key, before uint64, most int
 	var rows []Revision
 	if !replaced {
 		var err error
-		if rows, err = s.Revisions(ctx, key, before, most); err != nil {
+		if rows, err = vs.queries.Revisions(ctx, key, before, most); err != nil {
 			return nil, err
 		}
 	}
-	held := s.state.Get(key)
-	if err := s.resolveSharedRevisions(ctx, held, rows); err != nil {
+	held := vs.state.Get(key)
+	if err := vs.resolveSharedRevisions(ctx, held, rows); err != nil {
 		return nil, err
 	}
 	list := make([]Version, len(rows), len(rows)+1)
@@ -141,7 +148,7 @@ func (s *Service) Versions(ctx context.Context, key Key, before uint64, most int
 	if before != 0 && len(rows) >= most {
 		return list, nil
 	}
-	newer, older, err := s.unrecordedVersions(ctx, key, earlier)
+	newer, older, err := vs.unrecorded(ctx, key, earlier)
 	if err != nil {
 		return nil, err
 	}
@@ -200,13 +207,13 @@ func (i *Item) createdBy(row *History, newest bool) *Body {
 	return nil
 }
 
-// unrecordedVersions returns the versions that have no history row of their own. The result newer belongs
+// unrecorded returns the versions that have no history row of their own. The result newer belongs
 // above all history rows in the list. It contains current contents that another program wrote, or that were
 // imported after the newest row. The result older belongs below all history rows, and is sorted from new to
 // old. It contains the contents that the oldest known changes replaced, and current contents without any
 // history rows.
-func (s *Service) unrecordedVersions(ctx context.Context, key Key, held *Item) (newer, older []Version, err error) {
-	ends, err := s.HistoryEnds(ctx, key)
+func (vs *Versions) unrecorded(ctx context.Context, key Key, held *Item) (newer, older []Version, err error) {
+	ends, err := vs.queries.HistoryEnds(ctx, key)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -219,7 +226,7 @@ func (s *Service) unrecordedVersions(ctx context.Context, key Key, held *Item) (
 		if i >= 0 && (ends[i].Newest.Revision == 0 || ends[i].Newest.Revision >= v.Revision) {
 			continue
 		}
-		known, err := s.HistoryHas(ctx, key, v.Revision)
+		known, err := vs.queries.HistoryHas(ctx, key, v.Revision)
 		switch {
 		case err != nil:
 			return nil, nil, err
@@ -239,7 +246,7 @@ func (s *Service) unrecordedVersions(ctx context.Context, key Key, held *Item) (
 		}
 		v := r.replaced()
 		if was := r.Was(); was != 0 {
-			known, err := s.HistoryHas(ctx, key, was)
+			known, err := vs.queries.HistoryHas(ctx, key, was)
 			if err != nil {
 				return nil, nil, err
 			}
@@ -297,35 +304,35 @@ func (i *Item) versions() []Version {
 	return list
 }
 
-// VersionAt returns the version that the change with this revision created, with content and attributes.
+// At returns the version that the change with this revision created, with content and attributes.
 // grayName is the name of the canary, "" for the formal content. The result is nil if the change is unknown,
 // and has Known false if its content is no longer stored. A change without a history row can still be found
 // if its content is the current one or was replaced by a change in history.
 //
-// VersionAt returns an Unavailable fault if the database can't be read or if the configuration changes too
+// At returns an Unavailable fault if the database can't be read or if the configuration changes too
 // often.
-func (s *Service) VersionAt(ctx context.Context, key Key, grayName string, revision uint64) (*Version, error) {
+func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision uint64) (*Version, error) {
 	if nid, replaced := HistoryRowID(revision); replaced {
-		return s.Replaced(ctx, key, grayName, createdByRow+uint64(nid))
+		return vs.Replaced(ctx, key, grayName, createdByRow+uint64(nid))
 	}
 	// The content may change between reading the row and reading the current content. In this case, the next
 	// attempt finds the row of the new change, unless the current content has no history row.
 	seen := uint64(math.MaxUint64)
 	for range 5 {
-		row, next, err := s.rowAt(ctx, key, grayName, revision)
+		row, next, err := vs.rowAt(ctx, key, grayName, revision)
 		if err != nil {
 			return nil, err
 		}
 		if row == nil {
-			if held := s.state.Get(key).version(grayName, revision); held != nil || next == nil || next.Was() != revision {
+			if held := vs.state.Get(key).version(grayName, revision); held != nil || next == nil || next.Was() != revision {
 				return held, nil
 			}
 			v := next.replaced()
-			v.setBody(s.bodyOf(next))
+			v.setBody(vs.bodyOf(next))
 			return &v, nil
 		}
 		if nid, _ := HistoryRowID(revision); nid == 0 && row.Shared {
-			if held := s.state.Get(key); held.createdBy(row, false) == nil {
+			if held := vs.state.Get(key); held.createdBy(row, false) == nil {
 				if v := held.version(grayName, revision); v != nil {
 					return v, nil
 				}
@@ -337,17 +344,17 @@ func (s *Service) VersionAt(ctx context.Context, key Key, grayName string, revis
 			v.Known = true
 			return &v, nil
 		case row.Op == OpInsert:
-			v.setBody(s.bodyOf(row))
+			v.setBody(vs.bodyOf(row))
 			return &v, nil
 		}
-		held := s.state.Get(key)
+		held := vs.state.Get(key)
 		if b := held.createdBy(row, next == nil); b != nil {
 			v.setBody(b)
 			return &v, nil
 		}
 		if next != nil {
 			if next.Op != OpInsert && row.precedes(next.Was()) {
-				v.setBody(s.bodyOf(next))
+				v.setBody(vs.bodyOf(next))
 			}
 			return &v, nil
 		}
@@ -363,23 +370,23 @@ func (s *Service) VersionAt(ctx context.Context, key Key, grayName string, revis
 // Replaced returns the version that the change with this revision replaced, with content and attributes.
 // grayName is the name of the canary, "" for the formal content. The result is nil if the change replaced
 // nothing or is not in history. If the database can't be read, Replaced returns an Unavailable fault.
-func (s *Service) Replaced(ctx context.Context, key Key, grayName string, revision uint64) (*Version, error) {
-	row, _, err := s.rowAt(ctx, key, grayName, revision)
+func (vs *Versions) Replaced(ctx context.Context, key Key, grayName string, revision uint64) (*Version, error) {
+	row, _, err := vs.rowAt(ctx, key, grayName, revision)
 	if err != nil || row == nil || row.Op == OpInsert {
 		return nil, err
 	}
 	v := row.replaced()
-	v.setBody(s.bodyOf(row))
+	v.setBody(vs.bodyOf(row))
 	return &v, nil
 }
 
 // NextRevision returns the revision that replaced the given one, 0 if it is the current one or was deleted.
-func (s *Service) NextRevision(ctx context.Context, key Key, grayName string, revision uint64) (uint64, error) {
+func (vs *Versions) NextRevision(ctx context.Context, key Key, grayName string, revision uint64) (uint64, error) {
 	if nid, replaced := HistoryRowID(revision); replaced {
 		return createdByRow + uint64(nid), nil
 	}
-	_, next, err := s.rowAt(ctx, key, grayName, revision)
-	switch now := s.state.Get(key).revisionOf(grayName); {
+	_, next, err := vs.rowAt(ctx, key, grayName, revision)
+	switch now := vs.state.Get(key).revisionOf(grayName); {
 	case err != nil:
 		return 0, err
 	case next == nil && now > revision: // the current content has no history row
@@ -391,23 +398,23 @@ func (s *Service) NextRevision(ctx context.Context, key Key, grayName string, re
 }
 
 // rowAt is like HistoryAt but also accepts numbers derived from a row's NID (see HistoryRowID).
-func (s *Service) rowAt(ctx context.Context, key Key, grayName string, revision uint64) (row, next *History, err error) {
+func (vs *Versions) rowAt(ctx context.Context, key Key, grayName string, revision uint64) (row, next *History, err error) {
 	nid, _ := HistoryRowID(revision)
 	if nid == 0 {
-		row, next, err = s.HistoryAt(ctx, key, grayName, revision)
+		row, next, err = vs.queries.HistoryAt(ctx, key, grayName, revision)
 		if row != nil && row.Shared {
-			next, err = s.successor(ctx, row)
+			next, err = vs.successor(ctx, row)
 		}
 		return row, next, err
 	}
-	row, err = s.HistoryRow(ctx, nid)
+	row, err = vs.queries.HistoryRow(ctx, nid)
 	if err != nil || row == nil || row.Key != key || row.GrayName != grayName {
 		return nil, nil, err
 	}
 	if row.Shared {
-		next, err = s.successor(ctx, row)
+		next, err = vs.successor(ctx, row)
 	} else {
-		next, err = s.HistoryNext(ctx, row)
+		next, err = vs.queries.HistoryNext(ctx, row)
 	}
 	return row, next, err
 }
@@ -459,12 +466,12 @@ func (i *Item) bodyAt(grayName string, revision uint64) *Body {
 
 // bodyOf returns the row's content with its attributes. Nacos before 2.5 did not store attributes in history.
 // For such a row, bodyOf uses the current attributes, or the detected type if the configuration is deleted.
-func (s *Service) bodyOf(h *History) *Body {
+func (vs *Versions) bodyOf(h *History) *Body {
 	b := h.body()
 	if h.ExtInfo != "" || h.GrayName != "" {
 		return b
 	}
-	if it := s.state.Get(h.Key); it.hasFormal() {
+	if it := vs.state.Get(h.Key); it.hasFormal() {
 		b.Copy(^(FieldAppName | FieldDataKey), &it.Formal.Attributes) // stored in the row itself
 	} else {
 		b.Type = string(format.Detect(h.Key.DataID, h.Content))

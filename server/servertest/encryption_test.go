@@ -107,11 +107,11 @@ func checkMarked(t *testing.T, s *Server) {
 			t.Errorf("the draft is %+v, %v", d, err)
 		}
 	}
-	versions, err := s.Configs().Versions(t.Context(), k, 0, 10)
+	versions, err := s.Configs().Versions.List(t.Context(), k, 0, 10)
 	if err != nil || len(versions) != 3 {
 		t.Fatalf("%d versions, %v", len(versions), err)
 	}
-	first, err := s.Configs().VersionAt(t.Context(), k, "", versions[2].Revision)
+	first, err := s.Configs().Versions.At(t.Context(), k, "", versions[2].Revision)
 	if err != nil || first == nil || first.After == nil || string(first.After.Content) != "first: "+marked || versions[2].Size != int64(len("first: "+marked)) {
 		t.Errorf("the first version is %+v, of %d bytes, %v", first, versions[2].Size, err)
 	}
@@ -237,7 +237,7 @@ func TestContentsForThePluginAES(t *testing.T) {
 	check("edited with the old key", "edited: 1")
 	put(key, text)
 	check("published by the plugin", content)
-	versions, err := s.Configs().Versions(t.Context(), k, 0, 10)
+	versions, err := s.Configs().Versions.List(t.Context(), k, 0, 10)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,7 @@ func TestScheduledRequestsArePublishedOnceWhoeverLeads(t *testing.T) {
 	})
 	for _, dataID := range []string{"a", "b"} {
 		k.DataID = dataID
-		list, err := survivor.Configs().Versions(ctx, k, 0, 9)
+		list, err := survivor.Configs().Versions.List(ctx, k, 0, 9)
 		if err != nil || len(list) != 1 || list[0].Request == 0 {
 			t.Errorf("%v: %s was published as %+v", err, dataID, list)
 		}

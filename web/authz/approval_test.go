@@ -135,7 +135,7 @@ func TestChangesInAProtectedNamespaceNeedAnotherUser(t *testing.T) {
 	if got := string(s.Configs().Item(k).Formal.Content); got != "after" {
 		t.Errorf("published was %q", got)
 	}
-	list, err := s.Configs().Versions(ctx, k, 0, 1)
+	list, err := s.Configs().Versions.List(ctx, k, 0, 1)
 	if err != nil || list[0].Request != first || list[0].User != "alice" || list[0].Set == "" || list[0].Emergency {
 		t.Errorf("%v: the history has %+v", err, list)
 	}

@@ -38,7 +38,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 		}
 		digests = append(digests, config.MD5(d.Content))
 	}
-	rows, err := s.Configs().History(ctx, k, "", 1, 9)
+	rows, err := s.Configs().Queries.History(ctx, k, "", 1, 9)
 	if err != nil || len(rows.Items) == 0 {
 		t.Fatal(rows, err)
 	}
@@ -196,7 +196,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	if _, err := s.Configs().Remove(ctx, config.Actor{}, whole, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
-	gone, err := s.Configs().History(ctx, whole, "", 1, 9)
+	gone, err := s.Configs().Queries.History(ctx, whole, "", 1, 9)
 	if err != nil || len(gone.Items) < 4 {
 		t.Fatal(gone, err)
 	}

@@ -140,7 +140,7 @@ func TestUsersOfOneNamespaceSeeAndChangeItAlone(t *testing.T) {
 		}
 	}
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
-	rows, err := s.Configs().History(t.Context(), k, "", 1, 9)
+	rows, err := s.Configs().Queries.History(t.Context(), k, "", 1, 9)
 	if err != nil || len(rows.Items) == 0 {
 		t.Fatal(rows, err)
 	}

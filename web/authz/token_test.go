@@ -22,7 +22,7 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 		return "Bearer " + secret
 	}
 	logins := map[string]string{"of prod": login(apitoken.AccessWrite, "prod"), "reader": login(apitoken.AccessRead, "dev"), "writer": login(apitoken.AccessWrite, "dev")}
-	rows, err := s.Configs().History(t.Context(), config.Key{Namespace: "dev", Group: "g", DataID: "a"}, "", 1, 9)
+	rows, err := s.Configs().Queries.History(t.Context(), config.Key{Namespace: "dev", Group: "g", DataID: "a"}, "", 1, 9)
 	if err != nil || len(rows.Items) == 0 {
 		t.Fatal(rows, err)
 	}
@@ -78,7 +78,7 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 	if status, body := send(t, s, "", http.MethodGet, "/nacos/v1/cs/configs?dataId=a&group=g&tenant=prod&accessToken="+strings.TrimPrefix(logins["of prod"], "Bearer "), ""); status != http.StatusOK || body != secret {
 		t.Error(status, body)
 	}
-	h, err := s.Configs().History(t.Context(), config.Key{Namespace: "dev", Group: "g", DataID: "new"}, "", 1, 9)
+	h, err := s.Configs().Queries.History(t.Context(), config.Key{Namespace: "dev", Group: "g", DataID: "new"}, "", 1, 9)
 	if err != nil || len(h.Items) == 0 || h.Items[0].SrcUser != "nacos" || h.Items[0].Note().Token != "writedev" {
 		t.Errorf("the history doesn't show the token: %+v %v", h, err)
 	}

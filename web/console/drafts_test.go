@@ -38,7 +38,7 @@ func TestDraftsArePublishedTogether(t *testing.T) {
 	}
 	var sets [2]string
 	for i, k := range []config.Key{edited, added} {
-		list, err := s.Configs().Versions(t.Context(), k, 0, 1)
+		list, err := s.Configs().Versions.List(t.Context(), k, 0, 1)
 		if err != nil || len(list) != 1 {
 			t.Fatal(list, err)
 		}

@@ -128,7 +128,7 @@ func TestAConfigurationIsWrittenReviewedAndPublishedWithoutScript(t *testing.T) 
 	if string(e.Content) != "x: 1\ny: é\n" || e.Type != "yaml" || *e.Desc != "what for" || e.AppName != "shop" || !slices.Equal(e.Tags, []string{"one", "two", "three"}) || e.SrcUser != admin {
 		t.Errorf("published %+v %q", e, e.Content)
 	}
-	list, err := s.Configs().Versions(t.Context(), e.Key, 0, 10)
+	list, err := s.Configs().Versions.List(t.Context(), e.Key, 0, 10)
 	if err != nil || len(list) != 1 || list[0].Comment != "the first" {
 		t.Errorf("history is %+v, %v", list, err)
 	}

@@ -472,7 +472,7 @@ func TestOfTwoSubmitsOneCounts(t *testing.T) {
 		all.Go(func() { s.post("/console/namespaces", url.Values{"id": {"twice"}, "name": {"twice"}}) })
 	}
 	all.Wait()
-	versions, err := s.Configs().Versions(t.Context(), k, 0, 10)
+	versions, err := s.Configs().Versions.List(t.Context(), k, 0, 10)
 	if err != nil || len(versions) != 2 {
 		t.Errorf("%d changes, %v", len(versions), err)
 	}

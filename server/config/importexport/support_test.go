@@ -34,8 +34,19 @@ func newDomain() *domain { return newDomainWith(config.Quota{}) }
 func newDomainWith(q config.Quota) *domain {
 	d := &domain{}
 	d.Service, d.state = config.New(clock.NewFixed(time.UnixMilli(1_700_000_000_000)), config.Options{MaxContent: 1 << 20, Quota: q})
-	d.Use(d, d)
+	d.Use(d, listQueries{domain: d})
 	return d
+}
+
+// listQueries is a config.Queries that supports only List.
+type listQueries struct {
+	config.Queries
+	domain *domain
+}
+
+// List implements config.Queries.
+func (q listQueries) List(ctx context.Context, f config.Filter) (config.Page[*config.Entry], error) {
+	return q.domain.List(ctx, f)
 }
 
 // Submit implements journal.Journal.

@@ -12,12 +12,12 @@ import (
 // exported returns what an export of everything has of a configuration: its content, and its history.
 func exported(t *testing.T, n *node, k config.Key) (content, past []journal.Change) {
 	t.Helper()
-	page, err := n.History(t.Context(), k, "", 1, 100)
+	page, err := n.Queries.History(t.Context(), k, "", 1, 100)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, row := range slices.Backward(page.Items) {
-		h, err := n.HistoryRow(t.Context(), row.NID)
+		h, err := n.Queries.HistoryRow(t.Context(), row.NID)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,7 +70,7 @@ func TestImportedHistoryIsNotMistakenForOurs(t *testing.T) {
 				var got []string
 				var all []config.Version
 				for before := uint64(0); len(all) < 50; before = all[len(all)-1].Revision {
-					page, err := b.Versions(t.Context(), k, before, size)
+					page, err := b.Versions.List(t.Context(), k, before, size)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -80,7 +80,7 @@ func TestImportedHistoryIsNotMistakenForOurs(t *testing.T) {
 					all = append(all, page...)
 				}
 				for _, v := range all {
-					at, err := b.VersionAt(t.Context(), k, "", v.Revision)
+					at, err := b.Versions.At(t.Context(), k, "", v.Revision)
 					if err != nil || at == nil || at.Known != v.Known || at.MD5 != v.MD5 {
 						t.Fatalf("version %+v is %+v, %v", v, at, err)
 					}
@@ -97,7 +97,7 @@ func TestImportedHistoryIsNotMistakenForOurs(t *testing.T) {
 					t.Errorf("pages of %d: %q, want %q", size, got, tt.want)
 				}
 			}
-			list, err := b.Versions(t.Context(), k, 0, 100)
+			list, err := b.Versions.List(t.Context(), k, 0, 100)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -127,7 +127,7 @@ func TestPagesOfVersionsEnd(t *testing.T) {
 		for _, size := range []int{1, 2, 3, 10} {
 			seen := 0
 			for before := uint64(0); ; {
-				list, err := n.Versions(t.Context(), k, before, size)
+				list, err := n.Versions.List(t.Context(), k, before, size)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -115,21 +115,21 @@ func TestWhatAnImportMadeIsToldFromWhatItBrought(t *testing.T) {
 			bad := n.publish(t, config.PublishRequest{Key: k, Content: []byte("bad")})
 			n.publish(t, config.PublishRequest{Key: k, Content: []byte("worse")})
 			for revision, want := range map[uint64]string{imported: "5", bad: "bad"} {
-				if v, err := n.VersionAt(t.Context(), k, "", revision); err != nil || v == nil || !v.Known || string(v.After.Content) != want {
+				if v, err := n.Versions.At(t.Context(), k, "", revision); err != nil || v == nil || !v.Known || string(v.After.Content) != want {
 					t.Errorf("%s: revision %d is %+v, %v, not %s", name, revision, v, err, want)
 				}
 			}
 			for most := 1; most < 9; most++ {
 				var list []config.Version
 				for before := uint64(0); ; {
-					page, err := n.Versions(t.Context(), k, before, most)
+					page, err := n.Versions.List(t.Context(), k, before, most)
 					if err != nil {
 						t.Fatal(err)
 					}
 					if list = append(list, page...); len(page) < most {
 						break
 					}
-					rows, err := n.Revisions(t.Context(), k, before, most)
+					rows, err := n.Queries.Revisions(t.Context(), k, before, most)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -167,7 +167,7 @@ func TestWhatAnImportLeftIsToldFromWhatItBrought(t *testing.T) {
 				t.Fatal(err)
 			}
 			n.publish(t, config.PublishRequest{Key: k, Content: []byte("bad")})
-			if v, err := n.VersionAt(t.Context(), k, "", ours); err != nil || v == nil || !v.Known || string(v.After.Content) != "ours" {
+			if v, err := n.Versions.At(t.Context(), k, "", ours); err != nil || v == nil || !v.Known || string(v.After.Content) != "ours" {
 				t.Errorf("%s: what was here is %+v, %v", name, v, err)
 			}
 		}
@@ -192,7 +192,7 @@ func TestASecondImportIsToldFromWhatItBrought(t *testing.T) {
 		past := pastThere(k, first, true)
 		imported := take("1", first+1, past[:1])
 		take("3", first+3, past[1:3])
-		if v, err := n.VersionAt(t.Context(), k, "", imported); err != nil || v == nil || !v.Known || string(v.After.Content) != "1" {
+		if v, err := n.Versions.At(t.Context(), k, "", imported); err != nil || v == nil || !v.Known || string(v.After.Content) != "1" {
 			t.Errorf("the first import is %+v, %v", v, err)
 		}
 		if _, err := n.Restore(t.Context(), alice, k, "", imported, 0, config.Note{}); err != nil || string(n.Item(k).Formal.Content) != "1" {

@@ -137,7 +137,7 @@ func TestAVersionIsWhatItsChangeMade(t *testing.T) {
 		gone := n.remove(t, k)
 		again := n.publish(t, config.PublishRequest{Key: k, Content: []byte("again")})
 
-		list, err := n.Versions(t.Context(), k, 0, 100)
+		list, err := n.Versions.List(t.Context(), k, 0, 100)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -168,7 +168,7 @@ func TestAVersionIsWhatItsChangeMade(t *testing.T) {
 			{"a removal", gone, "", nil},
 			{"what is held", again, "", &config.Body{Content: []byte("again"), MD5: digest("again"), Attributes: config.Attributes{Type: "text"}}},
 		} {
-			v, err := n.VersionAt(t.Context(), k, tt.gray, tt.revision)
+			v, err := n.Versions.At(t.Context(), k, tt.gray, tt.revision)
 			if err != nil || v == nil || !v.Known {
 				t.Fatalf("%s: %+v, %v", tt.name, v, err)
 			}
@@ -177,7 +177,7 @@ func TestAVersionIsWhatItsChangeMade(t *testing.T) {
 			}
 		}
 		for _, revision := range []uint64{0, gray, 1 << 40, 1<<64 - 1} {
-			if v, err := n.VersionAt(t.Context(), k, "", revision); v != nil || err != nil {
+			if v, err := n.Versions.At(t.Context(), k, "", revision); v != nil || err != nil {
 				t.Errorf("the formal content has a version at %d: %+v, %v", revision, v, err)
 			}
 		}
@@ -271,7 +271,7 @@ func checkPast(rt *rapid.T, n *node) {
 		case 3:
 			if out, err = n.Restore(ctx, alice, k, gray, past, 0, config.Note{}); err == nil {
 				if want := all[k][madeKey(past, gray)]; want != nil {
-					v, err := n.VersionAt(ctx, k, gray, out.Revision)
+					v, err := n.Versions.At(ctx, k, gray, out.Revision)
 					must(err)
 					if diff := cmp.Diff(want, v.After, cmpopts.EquateEmpty()); diff != "" {
 						rt.Fatalf("restored of %d was %s", past, diff)
@@ -303,7 +303,7 @@ func checkVersions(rt *rapid.T, n *node, k config.Key, want made) {
 	got := made{}
 	size := rapid.IntRange(1, 4).Draw(rt, "page")
 	for before := uint64(0); ; {
-		list, err := n.Versions(ctx, k, before, size)
+		list, err := n.Versions.List(ctx, k, before, size)
 		if err != nil {
 			rt.Fatal(err)
 		}
@@ -314,7 +314,7 @@ func checkVersions(rt *rapid.T, n *node, k config.Key, want made) {
 			if before > 0 && v.Revision >= before {
 				rt.Fatalf("the page below %d has %d", before, v.Revision)
 			}
-			at, err := n.VersionAt(ctx, k, v.GrayName, v.Revision)
+			at, err := n.Versions.At(ctx, k, v.GrayName, v.Revision)
 			if err != nil || at == nil || !at.Known || !v.Known {
 				rt.Fatalf("version %+v is %+v, %v", v, at, err)
 			}
@@ -332,7 +332,7 @@ func checkVersions(rt *rapid.T, n *node, k config.Key, want made) {
 
 func checkDeleted(rt *rapid.T, n *node, keys []config.Key) {
 	ctx := context.Background()
-	page, err := n.Deleted(ctx, config.DeletedFilter{}, 1, 10)
+	page, err := n.Queries.Deleted(ctx, config.DeletedFilter{}, 1, 10)
 	if err != nil {
 		rt.Fatal(err)
 	}
@@ -350,7 +350,7 @@ func checkDeleted(rt *rapid.T, n *node, keys []config.Key) {
 		rt.Fatalf("%d deleted, %d told of %d keys", page.Total, len(page.Items), len(told))
 	}
 	for _, k := range keys {
-		rows, err := n.Versions(ctx, k, 0, 1000)
+		rows, err := n.Versions.List(ctx, k, 0, 1000)
 		if err != nil {
 			rt.Fatal(err)
 		}
@@ -414,7 +414,7 @@ func TestWhatWasRemovedIsListedAndComesBack(t *testing.T) {
 			{"text of a group", config.DeletedFilter{Text: "shop"}, 1, "B.yaml of 1"},
 			{"text is no pattern", config.DeletedFilter{Text: "%"}, 1, " of 0"},
 		} {
-			page, err := n.Deleted(t.Context(), tt.f, tt.page, 2)
+			page, err := n.Queries.Deleted(t.Context(), tt.f, tt.page, 2)
 			if err != nil {
 				t.Fatal(tt.name, err)
 			}
@@ -466,7 +466,7 @@ func TestWhatWasRemovedIsListedAndComesBack(t *testing.T) {
 			it.Gray(canary.GrayBeta).Rule != canary.BetaRule("10.0.0.1") {
 			t.Errorf("came back as %+v", it)
 		}
-		v, err := n.VersionAt(t.Context(), public("a"), "", out.Revision)
+		v, err := n.Versions.At(t.Context(), public("a"), "", out.Revision)
 		if err != nil || v.Note != (config.Note{Comment: "was needed", Kind: config.NoteUndo, From: removed}) {
 			t.Errorf("history says %+v, %v", v, err)
 		}
@@ -490,12 +490,12 @@ func TestWhatIsHeldIsAVersionWhenItsHistoryIsTrimmed(t *testing.T) {
 		gray := n.publish(t, config.PublishRequest{Key: k, Content: []byte("gray"), Gray: beta("10.0.0.1")})
 		n.trimLater(t, 2*time.Hour)
 		newest := n.publish(t, config.PublishRequest{Key: k, Content: []byte("gray 2"), Gray: beta("10.0.0.1")})
-		list, err := n.Versions(t.Context(), k, 0, 10)
+		list, err := n.Versions.List(t.Context(), k, 0, 10)
 		if err != nil || len(list) != 3 || list[0].Revision != newest || list[1].Revision != gray || list[1].MD5 != digest("gray") ||
 			list[2].Revision != second || list[2].MD5 != digest("two") || list[2].User != "alice" {
 			t.Errorf("versions %+v, %v", list, err)
 		}
-		v, err := n.VersionAt(t.Context(), k, "", second)
+		v, err := n.Versions.At(t.Context(), k, "", second)
 		if err != nil || v == nil || string(v.After.Content) != "two" || v.After.Type != "yaml" {
 			t.Errorf("version %+v, %v", v, err)
 		}

@@ -23,7 +23,7 @@ func TestWhatTheOldestKeptChangeReplacedIsAVersion(t *testing.T) {
 		n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("x")})
 		n.trimLater(t, 2*time.Hour)
 		mistake := n.publish(t, config.PublishRequest{Key: k, Content: []byte("mistake")})
-		list, err := n.Versions(t.Context(), k, 0, 10)
+		list, err := n.Versions.List(t.Context(), k, 0, 10)
 		if err != nil || len(list) != 2 || list[0].Revision != mistake || !list[1].Known || list[1].MD5 != digest("stable") {
 			t.Errorf("versions %+v, %v", list, err)
 		}
@@ -78,7 +78,7 @@ func TestTheHistoryOfAnotherNacosIsReadAndRestored(t *testing.T) {
 	check(15, append([]string{"beside", "ours"}, old...)...)
 	n.publish(t, config.PublishRequest{Key: k, Content: []byte("ours again"), Attributes: config.Attributes{Type: "yaml"}, Keep: config.FieldTags})
 	check(1, append([]string{"ours again", "beside", "ours"}, old...)...)
-	list, err := n.Versions(t.Context(), k, 0, 10)
+	list, err := n.Versions.List(t.Context(), k, 0, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +88,7 @@ func TestTheHistoryOfAnotherNacosIsReadAndRestored(t *testing.T) {
 	if e := n.Item(k).Formal; e.MD5 != list[5].MD5 || e.Type != "yaml" || !slices.Equal(e.Tags, []string{"t"}) {
 		t.Errorf("restored is %+v", e)
 	}
-	if at, err := n.VersionAt(t.Context(), k, "", ours); err != nil || at == nil || string(at.After.Content) != "ours" {
+	if at, err := n.Versions.At(t.Context(), k, "", ours); err != nil || at == nil || string(at.After.Content) != "ours" {
 		t.Errorf("what was ours is %+v, %v", at, err)
 	}
 
@@ -97,10 +97,10 @@ func TestTheHistoryOfAnotherNacosIsReadAndRestored(t *testing.T) {
 	mustExec(t, db, "UPDATE config_info SET content = 'by hand' WHERE data_id = 'a'")
 	reconcile(t, m, have, 1)
 	n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("z")})
-	if v, err := n.VersionAt(t.Context(), k, "", last); err != nil || v == nil || v.Known {
+	if v, err := n.Versions.At(t.Context(), k, "", last); err != nil || v == nil || v.Known {
 		t.Errorf("what a hand replaced without a word is %+v, %v", v, err)
 	}
-	if list, err = n.Versions(t.Context(), k, 0, 3); err != nil || !list[0].Live || list[0].MD5 != digest("by hand") || list[1].Revision != last || list[1].Live {
+	if list, err = n.Versions.List(t.Context(), k, 0, 3); err != nil || !list[0].Live || list[0].MD5 != digest("by hand") || list[1].Revision != last || list[1].Live {
 		t.Errorf("versions %+v, %v", list, err)
 	}
 }
@@ -119,7 +119,7 @@ func TestWhatIsServedIsAVersionBesideAnothersHistory(t *testing.T) {
 		if _, err := n.Adopt(t.Context(), alice, []journal.Change{past(90, config.OpInsert, "there"), past(95, config.OpUpdate, "there")}, false); err != nil {
 			t.Fatal(err)
 		}
-		list, err := n.Versions(t.Context(), k, 0, 10)
+		list, err := n.Versions.List(t.Context(), k, 0, 10)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -132,7 +132,7 @@ func TestWhatIsServedIsAVersionBesideAnothersHistory(t *testing.T) {
 		if !slices.Equal(live, []uint64{served}) {
 			t.Errorf("live are %v of %+v", live, list)
 		}
-		if v, err := n.VersionAt(t.Context(), k, "", served); err != nil || v == nil || v.After == nil || string(v.After.Content) != "2" {
+		if v, err := n.Versions.At(t.Context(), k, "", served); err != nil || v == nil || v.After == nil || string(v.After.Content) != "2" {
 			t.Errorf("what is served is %+v, %v", v, err)
 		}
 	})
@@ -142,7 +142,7 @@ func TestWhatIsServedIsAVersionBesideAnothersHistory(t *testing.T) {
 func everyVersion(t *testing.T, n *node, k config.Key, size int) (texts []string) {
 	t.Helper()
 	for before := uint64(0); ; {
-		list, err := n.Versions(t.Context(), k, before, size)
+		list, err := n.Versions.List(t.Context(), k, before, size)
 		if err != nil || len(texts) > 1000 {
 			t.Fatalf("%d versions: %v", len(texts), err)
 		}
@@ -150,7 +150,7 @@ func everyVersion(t *testing.T, n *node, k config.Key, size int) (texts []string
 			return texts
 		}
 		for _, v := range list {
-			at, err := n.VersionAt(t.Context(), k, v.GrayName, v.Revision)
+			at, err := n.Versions.At(t.Context(), k, v.GrayName, v.Revision)
 			if err != nil || at == nil || at.After == nil || at.After.MD5 != v.MD5 {
 				t.Fatalf("version %+v is %+v, %v", v, at, err)
 			}
@@ -171,10 +171,10 @@ func TestAVersionThatHistoryDoesNotHaveIsNotAnother(t *testing.T) {
 		second := n.publish(t, config.PublishRequest{Key: k, Content: []byte("B")})
 		n.trimLater(t, 2*time.Hour)
 		n.publish(t, config.PublishRequest{Key: k, Content: []byte("C")})
-		if v, err := n.VersionAt(t.Context(), k, "", first); v != nil || err != nil {
+		if v, err := n.Versions.At(t.Context(), k, "", first); v != nil || err != nil {
 			t.Errorf("the first is %+v, %v", v, err)
 		}
-		if v, err := n.VersionAt(t.Context(), k, "", second); err != nil || v == nil || string(v.After.Content) != "B" {
+		if v, err := n.Versions.At(t.Context(), k, "", second); err != nil || v == nil || string(v.After.Content) != "B" {
 			t.Errorf("the second is %+v, %v", v, err)
 		}
 		for _, size := range []int{1, 2, 3} {

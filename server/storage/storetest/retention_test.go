@@ -31,7 +31,7 @@ func (n *node) run(t *testing.T, r *config.Retention, ran time.Duration) config.
 // rows counts the history of a configuration.
 func (n *node) rows(t *testing.T, k config.Key) int {
 	t.Helper()
-	page, err := n.History(t.Context(), k, "", 1, 1)
+	page, err := n.Queries.History(t.Context(), k, "", 1, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -106,7 +106,7 @@ type setChange struct {
 }
 
 func (a *api) changesOf(c *fiber.Ctx, in *setIn) (*setAnswer, error) {
-	list, err := a.Configs.SetChanges(c.UserContext(), in.Set)
+	list, err := a.Configs.Versions.OfSet(c.UserContext(), in.Set)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ type revertIn struct {
 
 // revertChanges undoes changes that were made together.
 func (a *api) revertChanges(c *fiber.Ctx, in *revertIn) (*changesAnswer, error) {
-	list, err := a.Configs.SetChanges(c.UserContext(), in.Set)
+	list, err := a.Configs.Versions.OfSet(c.UserContext(), in.Set)
 	if err != nil {
 		return nil, err
 	}

@@ -44,7 +44,7 @@ type historyPage struct {
 }
 
 func (a *api) history(c *fiber.Ctx, in *historyIn) (*historyPage, error) {
-	p, err := a.Configs.History(c.UserContext(), in.key(), "", in.Page, in.Size)
+	p, err := a.Configs.Queries.History(c.UserContext(), in.key(), "", in.Page, in.Size)
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ type historyDetail struct {
 }
 
 func (a *api) historyRow(c *fiber.Ctx, in *historyRowIn) (*historyDetail, error) {
-	h, err := a.Configs.HistoryRow(c.UserContext(), in.NID)
+	h, err := a.Configs.Queries.HistoryRow(c.UserContext(), in.NID)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ type versionPage struct {
 }
 
 func (a *api) versions(c *fiber.Ctx, in *versionsIn) (*versionPage, error) {
-	list, err := a.Configs.Versions(c.UserContext(), in.key(), in.Before, in.Size)
+	list, err := a.Configs.Versions.List(c.UserContext(), in.key(), in.Before, in.Size)
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +170,7 @@ type versionDetail struct {
 }
 
 func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
-	v, err := a.Configs.VersionAt(c.UserContext(), in.key(), in.Gray, in.Revision)
+	v, err := a.Configs.Versions.At(c.UserContext(), in.key(), in.Gray, in.Revision)
 	if err != nil {
 		return nil, err
 	}
@@ -203,7 +203,7 @@ func (a *api) deleted(c *fiber.Ctx, in *deletedIn) (*historyPage, error) {
 	if in.Namespace != "*" {
 		f.Namespace = nacos.Namespace(in.Namespace)
 	}
-	p, err := a.Configs.DeletedWhere(c.UserContext(), f, a.ReadableConfigs(c, f.Namespace), in.Page, in.Size)
+	p, err := a.Configs.Versions.Deleted(c.UserContext(), f, a.ReadableConfigs(c, f.Namespace), in.Page, in.Size)
 	if err != nil {
 		return nil, err
 	}

@@ -141,7 +141,7 @@ func TestChangesAreMadeTogetherOrNotAtAll(t *testing.T) {
 		{Name: "with their reason in the history", Method: "GET", Path: "/nacre/v1/versions?namespace=dev&group=g&dataId=held", Has: []string{`"comment":"together"`, `"operator":"alice"`}},
 	})
 	held := config.Key{Namespace: "dev", Group: "g", DataID: "held"}
-	list, err := s.Configs().Versions(t.Context(), held, 0, 9)
+	list, err := s.Configs().Versions.List(t.Context(), held, 0, 9)
 	if err != nil || list[0].Set == "" || list[1].Set != "" {
 		t.Fatalf("%v: the versions are %+v", err, list)
 	}

@@ -39,7 +39,7 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 	if pageNo < 1 || pageSize < 1 {
 		return caused(fiber.StatusBadRequest, "pageNo and pageSize must be greater than zero")
 	}
-	page, err := a.Configs.History(nacos.Context(c), k, p.Text("appName"), pageNo, min(pageSize, maxHistoryPage))
+	page, err := a.Configs.Queries.History(nacos.Context(c), k, p.Text("appName"), pageNo, min(pageSize, maxHistoryPage))
 	if err != nil {
 		return err
 	}
@@ -48,12 +48,12 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 
 // historyRow responds with a history row and its content.
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	return a.oneRow(c, p, "nid", func(nid int64) (*config.History, error) { return a.Configs.HistoryRow(nacos.Context(c), nid) })
+	return a.oneRow(c, p, "nid", func(nid int64) (*config.History, error) { return a.Configs.Queries.HistoryRow(nacos.Context(c), nid) })
 }
 
 // historyPrevious responds with the newest history row of the configuration with the given row ID.
 func (a *api) historyPrevious(c *fiber.Ctx, p *nacos.Params) error {
-	return a.oneRow(c, p, "id", func(id int64) (*config.History, error) { return a.Configs.HistoryPrevious(nacos.Context(c), id) })
+	return a.oneRow(c, p, "id", func(id int64) (*config.History, error) { return a.Configs.Queries.HistoryPrevious(nacos.Context(c), id) })
 }
 
 func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, find func(int64) (*config.History, error)) error {

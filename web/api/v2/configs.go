@@ -134,7 +134,7 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	rows, err := a.Configs.History(nacos.Context(c), k, p.Text("appName"), no, min(size, maxHistoryPage))
+	rows, err := a.Configs.Queries.History(nacos.Context(c), k, p.Text("appName"), no, min(size, maxHistoryPage))
 	if err != nil {
 		return err
 	}
@@ -161,13 +161,13 @@ func (a *api) row(p *nacos.Params, name string, find func(int64) (*config.Histor
 
 // historyRow responds with a history row and its content, or with null if it doesn't exist.
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(p, "nid", func(nid int64) (*config.History, error) { return a.Configs.HistoryRow(nacos.Context(c), nid) })
+	row, err := a.row(p, "nid", func(nid int64) (*config.History, error) { return a.Configs.Queries.HistoryRow(nacos.Context(c), nid) })
 	return sendRow(c, row, err)
 }
 
 // historyPrevious responds with the newest history row of the configuration with the given row ID.
 func (a *api) historyPrevious(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(p, "id", func(id int64) (*config.History, error) { return a.Configs.HistoryPrevious(nacos.Context(c), id) })
+	row, err := a.row(p, "id", func(id int64) (*config.History, error) { return a.Configs.Queries.HistoryPrevious(nacos.Context(c), id) })
 	return sendRow(c, row, err)
 }
 
@@ -216,7 +216,7 @@ func versionOf(md5 string, content []byte, dataKey, extInfo string) version {
 
 // historyDetail responds with a configuration before and after the change in a history row.
 func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(p, "nid", func(nid int64) (*config.History, error) { return a.Configs.HistoryRow(nacos.Context(c), nid) })
+	row, err := a.row(p, "nid", func(nid int64) (*config.History, error) { return a.Configs.Queries.HistoryRow(nacos.Context(c), nid) })
 	switch {
 	case err != nil:
 		return err
@@ -249,7 +249,7 @@ func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
 // after returns the configuration as it was after the update in row. This is the version that the next
 // change replaced or, if there was none, the current one.
 func (a *api) after(c *fiber.Ctx, row *config.History) (version, error) {
-	next, err := a.Configs.HistoryNext(nacos.Context(c), row)
+	next, err := a.Configs.Queries.HistoryNext(nacos.Context(c), row)
 	if err != nil {
 		return version{}, err
 	}

@@ -49,7 +49,7 @@ func (a *api) listHistory(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	found, err := a.Configs.History(c.UserContext(), k, "", no, min(size, maxHistoryPage))
+	found, err := a.Configs.Queries.History(c.UserContext(), k, "", no, min(size, maxHistoryPage))
 	if err != nil {
 		return err
 	}
@@ -61,11 +61,11 @@ func (a *api) listHistory(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	return sendRow(c, p, "nid", "certain config history for nid = %d not exist", a.Configs.HistoryRow)
+	return sendRow(c, p, "nid", "certain config history for nid = %d not exist", a.Configs.Queries.HistoryRow)
 }
 
 func (a *api) previousHistory(c *fiber.Ctx, p *nacos.Params) error {
-	return sendRow(c, p, "id", "previous config history for id = %d not exist", a.Configs.HistoryPrevious)
+	return sendRow(c, p, "id", "previous config history for id = %d not exist", a.Configs.Queries.HistoryPrevious)
 }
 
 // sendRow responds with a history row. The function find returns the row for the ID in the parameter name,

@@ -43,7 +43,7 @@ func (v *view) setSizes(list []config.Version) (map[string]int, error) {
 
 // readableSet returns the changes of formal contents in a change set that the user may read, and the number of the others.
 func (v *view) readableSet(id string) (list []config.Version, hidden int, err error) {
-	all, err := v.Configs.SetChanges(v.Ctx.UserContext(), id)
+	all, err := v.Configs.Versions.OfSet(v.Ctx.UserContext(), id)
 	all = slices.DeleteFunc(all, func(x config.Version) bool { return x.GrayName != "" })
 	list = slices.DeleteFunc(slices.Clone(all), func(x config.Version) bool { return !v.CanRead(auth.OfConfig(x.Key)) })
 	return list, len(all) - len(list), err
@@ -139,14 +139,14 @@ func (v *view) setItem(x *config.Version, number int, left *int) (item history.S
 	}
 	w, ctx := history.TextsIn(v.Words), v.Ctx.UserContext()
 	before, after := textview.Side{Name: w.Nothing}, textview.Side{Name: w.Nothing}
-	old, err := v.Configs.Replaced(ctx, x.Key, "", x.Revision)
+	old, err := v.Configs.Versions.Replaced(ctx, x.Key, "", x.Revision)
 	if err != nil {
 		return item, err
 	}
 	if old != nil && old.After != nil {
 		before = textview.Side{Name: v.versionName(old.Revision, ""), Content: old.After.Content}
 	}
-	now, err := v.Configs.VersionAt(ctx, x.Key, "", x.Revision)
+	now, err := v.Configs.Versions.At(ctx, x.Key, "", x.Revision)
 	if err != nil {
 		return item, err
 	}

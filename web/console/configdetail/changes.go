@@ -43,7 +43,7 @@ func (v *view) changes() error {
 	} else if all := (auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}); !v.Access().MaySome(auth.Read, all) {
 		return v.RequireRead(all)
 	}
-	list, next, err := v.Configs.RecentChanges(v.Ctx.UserContext(), f, v.Access().ReadableConfigs(f.Namespace), paging.PerPage)
+	list, next, err := v.Configs.Versions.Recent(v.Ctx.UserContext(), f, v.Access().ReadableConfigs(f.Namespace), paging.PerPage)
 	if err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (v *view) history() error {
 	before := v.Revision("before")
 	// Load one version more than the page shows, so that the last version can be compared with its
 	// predecessor.
-	list, err := v.Configs.Versions(v.Ctx.UserContext(), k, before, historySize+1)
+	list, err := v.Configs.Versions.List(v.Ctx.UserContext(), k, before, historySize+1)
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (v *view) lineCounts(k config.Key, list []config.Version) ([]string, error)
 		if !list[i].Known || list[i].Size > maxDelta {
 			continue
 		}
-		at, err := v.Configs.VersionAt(v.Ctx.UserContext(), k, list[i].GrayName, list[i].Revision)
+		at, err := v.Configs.Versions.At(v.Ctx.UserContext(), k, list[i].GrayName, list[i].Revision)
 		if err != nil {
 			return nil, err
 		}
@@ -210,7 +210,7 @@ func (v *view) changeKind(x *config.Version) (icon, text string) {
 // stored.
 func (v *view) versionFor(k config.Key, id string) (*config.Version, error) {
 	revision, gray := parseVersionID(id)
-	x, err := v.Configs.VersionAt(v.Ctx.UserContext(), k, gray, revision)
+	x, err := v.Configs.Versions.At(v.Ctx.UserContext(), k, gray, revision)
 	if err != nil {
 		return nil, err
 	}
@@ -268,7 +268,7 @@ func (v *view) version() error {
 	left := textview.Side{Name: w.Nothing}
 	var older *config.Version
 	if x.Op != config.OpInsert {
-		if older, err = v.Configs.Replaced(v.Ctx.UserContext(), k, x.GrayName, x.Revision); err != nil {
+		if older, err = v.Configs.Versions.Replaced(v.Ctx.UserContext(), k, x.GrayName, x.Revision); err != nil {
 			return err
 		}
 		if older != nil {
@@ -293,7 +293,7 @@ func (v *view) addVersionLinks(m *history.Comparison, x, older *config.Version) 
 	at := func(path string, revision uint64) string {
 		return path + page.KeyQuery(v.key, "v", page.VersionID(revision, x.GrayName))
 	}
-	newer, err := v.Configs.NextRevision(v.Ctx.UserContext(), v.key, x.GrayName, x.Revision)
+	newer, err := v.Configs.Versions.NextRevision(v.Ctx.UserContext(), v.key, x.GrayName, x.Revision)
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ func (v *view) deleted() error {
 	if !access.SeesNamespace(v.Namespace) {
 		return v.RequireRead(auth.Resource{Namespace: v.Namespace, Kind: auth.Configs})
 	}
-	list, err := v.Configs.DeletedWhere(v.Ctx.UserContext(), config.DeletedFilter{Namespace: v.Namespace, Text: text}, access.ReadableConfigs(v.Namespace), number, paging.PerPage)
+	list, err := v.Configs.Versions.Deleted(v.Ctx.UserContext(), config.DeletedFilter{Namespace: v.Namespace, Text: text}, access.ReadableConfigs(v.Namespace), number, paging.PerPage)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (v *view) restore(kind, said string) error {
 		return err
 	}
 	if confirm.AsksApproval(v.Request, k.Namespace) {
-		was, err := v.Configs.Replaced(v.Ctx.UserContext(), k, "", v.Revision("revision"))
+		was, err := v.Configs.Versions.Replaced(v.Ctx.UserContext(), k, "", v.Revision("revision"))
 		if err != nil {
 			return err
 		}

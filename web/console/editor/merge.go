@@ -76,7 +76,7 @@ func (v *view) baseVersion(ctx context.Context, wk *form) *config.Body {
 		return nil
 	}
 	// If the history can't be read, the merge works without a base version and reports more conflicts.
-	at, err := v.Configs.VersionAt(ctx, wk.key, wk.gray, wk.base)
+	at, err := v.Configs.Versions.At(ctx, wk.key, wk.gray, wk.base)
 	if err != nil || at == nil {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (v *view) baseVersion(ctx context.Context, wk *form) *config.Body {
 // deletedBy returns who deleted the configuration or canary, and the Unix time of the deletion in ms. The
 // time is 0 if it is unknown.
 func (v *view) deletedBy(ctx context.Context, wk *form) (by string, ms int64) {
-	list, err := v.Configs.Versions(ctx, wk.key, 0, 20)
+	list, err := v.Configs.Versions.List(ctx, wk.key, 0, 20)
 	if err != nil {
 		return v.Subject("", ""), 0
 	}

@@ -189,7 +189,7 @@ func (v *view) item(r *review.Request, i int, change *config.SetItem, from int) 
 	before, after, typ := textview.Side{Name: w.Nothing}, textview.Side{Name: w.Nothing}, config.TypeText
 	var old *config.Version
 	if base := r.Items[i].Base; base != 0 {
-		if old, err = v.Configs.VersionAt(v.Ctx.UserContext(), k, "", base); err != nil {
+		if old, err = v.Configs.Versions.At(v.Ctx.UserContext(), k, "", base); err != nil {
 			return item, 0, err
 		}
 		if old != nil && old.After != nil {
