@@ -137,6 +137,20 @@ func TestLayersImportOnlyWhatIsBelowThem(t *testing.T) {
 	}
 }
 
+// TestCommandFamiliesAreIndependent forbids that a package below cli imports a family of commands.
+func TestCommandFamiliesAreIndependent(t *testing.T) {
+	for _, p := range packages(t) {
+		if p.ImportPath == module+"/cli" || in(p.ImportPath, "cli/internal/clitest") {
+			continue
+		}
+		for _, imported := range p.Imports {
+			if in(p.ImportPath, "cli") && in(imported, "cli") && !in(imported, "cli/internal") {
+				t.Errorf("%s imports %s; move what both need below cli/internal", p.ImportPath, imported)
+			}
+		}
+	}
+}
+
 // TestConsoleSectionsAreIndependent forbids that a section of the console imports another one.
 func TestConsoleSectionsAreIndependent(t *testing.T) {
 	const console, shared = module + "/web/console/", module + "/web/console/page"

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,9 +47,9 @@ func normalize(args []string) []string {
 	return args
 }
 
-// flagsFirst returns advice if args have flags in front of the command, otherwise "". kong takes such flags for those of
+// flagOrderHint returns advice if args have flags in front of the command, otherwise "". kong takes such flags for those of
 // serve, the default command.
-func flagsFirst(commands *kong.Node, args []string) string {
+func flagOrderHint(commands *kong.Node, args []string) string {
 	for i, arg := range args {
 		if childOf(commands, arg) != nil && i > 0 && strings.HasPrefix(args[0], "-") {
 			return fmt.Sprintf("\nFlags follow the command: nacre %s %s", arg, strings.Join(args[:i], " "))
@@ -57,9 +58,9 @@ func flagsFirst(commands *kong.Node, args []string) string {
 	return ""
 }
 
-// subcommand returns advice if the second argument is almost the name of a subcommand, otherwise "". kong takes it for an
+// subcommandHint returns advice if the second argument is almost the name of a subcommand, otherwise "". kong takes it for an
 // argument of the default subcommand.
-func subcommand(commands *kong.Node, args []string) string {
+func subcommandHint(commands *kong.Node, args []string) string {
 	if len(args) < 2 || strings.HasPrefix(args[1], "-") {
 		return ""
 	}
@@ -71,14 +72,14 @@ func subcommand(commands *kong.Node, args []string) string {
 	for _, c := range parent.Children {
 		names = append(names, c.Name)
 	}
-	if meant := suggest.Nearest(args[1], slices.Values(names)); meant != "" {
-		return fmt.Sprintf(", did you mean %q?", "nacre "+args[0]+" "+meant)
+	if suggestion := suggest.Nearest(args[1], slices.Values(names)); suggestion != "" {
+		return fmt.Sprintf(", did you mean %q?", "nacre "+args[0]+" "+suggestion)
 	}
 	return ""
 }
 
-// plainly replaces messages of kong that users don't understand.
-func plainly(err error) error {
+// clarifyError replaces messages of kong that users don't understand.
+func clarifyError(err error) error {
 	text := err.Error()
 	if flag, ok := strings.CutSuffix(text, `: expected string value but got "EOL" (<EOL>)`); ok {
 		return fmt.Errorf("%s needs a value", flag)
@@ -121,8 +122,8 @@ func checkCommand(commands *kong.Node, args []string) error {
 		names = append(names, c.Name)
 	}
 	text := fmt.Sprintf("unknown command %q", args[0])
-	if meant := suggest.Nearest(args[0], slices.Values(names)); meant != "" {
-		text += fmt.Sprintf(", did you mean %q?", meant)
+	if suggestion := suggest.Nearest(args[0], slices.Values(names)); suggestion != "" {
+		text += fmt.Sprintf(", did you mean %q?", suggestion)
 	}
-	return fmt.Errorf("%s", text)
+	return errors.New(text)
 }

@@ -14,6 +14,9 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/resource"
 )
 
@@ -35,7 +38,7 @@ func (*CompletionCmd) Help() string {
 }
 
 // Run implements the command.
-func (c *CompletionCmd) Run(env *Env) error {
+func (c *CompletionCmd) Run(env *command.Env) error {
 	script, err := completionScripts.ReadFile("completion/nacre." + c.Shell)
 	if err == nil {
 		_, err = env.Stdout.Write(script)
@@ -60,30 +63,30 @@ const completionTimeout = time.Second
 
 // completion finds the candidates for the last word of a command line.
 type completion struct {
-	env *Env
+	env *command.Env
 	// flags are the values of flags in front of the last word.
 	flags map[string]string
 	out   []string
 }
 
 // complete prints the candidates for the last of the words. After an error, it prints none.
-func (e *Env) complete(commands *kong.Node, words []string) {
+func complete(env *command.Env, commands *kong.Node, words []string) {
 	if len(words) == 0 {
 		words = []string{""}
 	}
 	last := len(words) - 1
-	quiet := *e
+	quiet := *env
 	quiet.Stderr = io.Discard
 	c := &completion{env: &quiet, flags: make(map[string]string)}
 	c.find(commands, normalize(words[:last]), words[last])
 	for _, line := range c.out {
-		fmt.Fprintln(e.Stdout, line)
+		fmt.Fprintln(env.Stdout, line)
 	}
 }
 
 func (c *completion) add(word, current, help string) {
 	if strings.HasPrefix(word, current) {
-		help, _, _ = strings.Cut(printable(help), ". ")
+		help, _, _ = strings.Cut(output.Printable(help), ". ")
 		c.out = append(c.out, strings.TrimRight(word+"\t"+strings.TrimSuffix(help, "."), "\t"))
 	}
 }
@@ -205,34 +208,33 @@ func (c *completion) value(v *kong.Value, placeholder, prefix, current string) {
 // names returns the existing names of a kind, such as context or group. After an error, it returns none.
 func (c *completion) names(kind, current string) []string {
 	if kind == "context" {
-		all, err := c.env.readContexts()
+		all, err := client.ReadContexts(c.env)
 		if err != nil {
 			return nil
 		}
-		return all.names()
+		return all.Names()
 	}
-	flags := serverFlags{Server: c.flags["server"], User: cmp.Or(c.flags["user"], defaultUser), CACert: c.flags["ca-cert"]}
-	server, err := flags.client(c.env)
+	flags := client.ServerFlags{Server: c.flags["server"], User: cmp.Or(c.flags["user"], client.DefaultUser), CACert: c.flags["ca-cert"]}
+	server, err := flags.ProvideClient(c.env)
 	if err != nil {
 		return nil
 	}
-	defer server.close()
 	ctx, cancel := context.WithTimeout(c.env.Context(), completionTimeout)
 	defer cancel()
-	namespace := cmp.Or(c.flags["namespace"], server.namespace)
+	namespace := cmp.Or(c.flags["namespace"], server.Namespace)
 	switch kind {
 	case "namespace":
-		all, _ := server.namespaces(ctx)
-		return namesOf(all, func(n *namespaceRow) string { return n.ID })
+		all, _ := server.Namespaces(ctx)
+		return namesOf(all, func(n *client.NamespaceRow) string { return n.ID })
 	case "group":
-		return server.groups(ctx, namespace, current)
+		return groupNames(ctx, server, namespace, current)
 	case "service":
 		type service struct{ Service string }
-		query := url.Values{"namespace": {namespace}, "group": {c.flags["group"]}, "size": {strconv.Itoa(maxPage)}}
-		all, _, _ := onePage[service](ctx, server, "/naming/services", query, "services")
+		query := url.Values{"namespace": {namespace}, "group": {c.flags["group"]}, "size": {strconv.Itoa(client.MaxPageSize)}}
+		all, _, _ := client.OnePage[service](ctx, server, "/naming/services", query, "services")
 		return namesOf(all, func(s *service) string { return s.Service })
 	}
-	return server.configNames(ctx, namespace, c.flags["group"], current)
+	return configNames(ctx, server, namespace, c.flags["group"], current)
 }
 
 func namesOf[T any](rows []T, name func(*T) string) []string {
@@ -244,16 +246,16 @@ func namesOf[T any](rows []T, name func(*T) string) []string {
 	return slices.Compact(all)
 }
 
-// groups returns the groups with a prefix.
-func (c *client) groups(ctx context.Context, namespace, prefix string) []string {
-	query := url.Values{"namespace": {namespace}, "group": {prefix + "*"}, "size": {strconv.Itoa(maxPage)}}
-	all, _, _ := onePage[listed](ctx, c, "/configs", query, "configs")
-	return namesOf(all, func(l *listed) string { return l.Group })
+// groupNames returns the groups with a prefix.
+func groupNames(ctx context.Context, c *client.Client, namespace, prefix string) []string {
+	query := url.Values{"namespace": {namespace}, "group": {prefix + "*"}, "size": {strconv.Itoa(client.MaxPageSize)}}
+	all, _, _ := client.OnePage[client.ConfigRow](ctx, c, "/configs", query, "configs")
+	return namesOf(all, func(l *client.ConfigRow) string { return l.Group })
 }
 
 // configNames returns the names of configurations that start with current. Without a group, these are the data IDs of
 // the default group, and the other groups as GROUP/. If current contains GROUP/, they are the data IDs of that group.
-func (c *client) configNames(ctx context.Context, namespace, group, current string) []string {
+func configNames(ctx context.Context, c *client.Client, namespace, group, current string) []string {
 	prefix := ""
 	if i := strings.LastIndexByte(current, '/'); i >= 0 {
 		prefix, current = current[:i+1], current[i+1:]
@@ -262,11 +264,11 @@ func (c *client) configNames(ctx context.Context, namespace, group, current stri
 			namespace = parts[0]
 		}
 	}
-	query := url.Values{"namespace": {namespace}, "group": {cmp.Or(group, resource.DefaultGroup)}, "dataId": {current + "*"}, "size": {strconv.Itoa(maxPage)}}
-	all, _, err := onePage[listed](ctx, c, "/configs", query, "configs")
-	names := namesOf(all, func(l *listed) string { return prefix + l.DataID })
+	query := url.Values{"namespace": {namespace}, "group": {cmp.Or(group, resource.DefaultGroup)}, "dataId": {current + "*"}, "size": {strconv.Itoa(client.MaxPageSize)}}
+	all, _, err := client.OnePage[client.ConfigRow](ctx, c, "/configs", query, "configs")
+	names := namesOf(all, func(l *client.ConfigRow) string { return prefix + l.DataID })
 	if group == "" && err == nil {
-		for _, g := range c.groups(ctx, namespace, current) {
+		for _, g := range groupNames(ctx, c, namespace, current) {
 			if g != resource.DefaultGroup {
 				names = append(names, g+"/")
 			}

@@ -1,25 +1,23 @@
 package cli_test
 
 import (
-	"context"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestCompletion(t *testing.T) {
 	server := servertest.Start(t)
-	s := newShell(t, server)
+	s := clitest.NewShell(t, server.URL)
 	for _, name := range []string{"app.yaml", "api.yaml", "orders/app:eu.yaml", "other/x"} {
-		s.want(0, []string{"put", name, "--content", "x"})
+		s.Want(0, []string{"put", name, "--content", "x"})
 	}
-	s.want(0, []string{"login", server.URL, "--name", "prod"})
+	s.Want(0, []string{"login", server.URL, "--name", "prod"})
 	for line, want := range map[string]string{
 		"hist":                       "history",
 		"cluster re":                 "remove recover",
@@ -49,7 +47,7 @@ func TestCompletion(t *testing.T) {
 		"completion ":                "bash zsh fish",
 		"nothing like this ":         "",
 	} {
-		code, out, stderr := s.run(append([]string{"__complete"}, strings.Split(line, " ")...)...)
+		code, out, stderr := s.Run(append([]string{"__complete"}, strings.Split(line, " ")...)...)
 		var got []string
 		for line := range strings.Lines(out) {
 			word, _, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
@@ -63,11 +61,11 @@ func TestCompletion(t *testing.T) {
 
 // TestCompletionScripts completes words in the shells that are installed.
 func TestCompletionScripts(t *testing.T) {
-	s := newShell(t, servertest.Start(t))
-	s.want(0, words("put orders/app:eu.yaml --content x"))
+	s := clitest.NewShell(t, servertest.Start(t).URL)
+	s.Want(0, clitest.Words("put orders/app:eu.yaml --content x"))
 	bin := t.TempDir()
-	// With asNacre set, the test binary runs nacre; see TestMain.
-	if err := os.Symlink(self(t), filepath.Join(bin, "nacre")); err != nil {
+	// With AsNacre set, the test binary runs nacre; see TestMain.
+	if err := os.Symlink(clitest.Executable(t), filepath.Join(bin, "nacre")); err != nil {
 		t.Fatal(err)
 	}
 	for shell, script := range map[string]string{
@@ -88,7 +86,7 @@ complete_line nacre histo; complete_line nacre get orders/; complete_line nacre 
 				t.Skip(err)
 			}
 			cmd := exec.CommandContext(t.Context(), path, "-c", script)
-			cmd.Env = append(append(os.Environ(), s.env...), "PATH="+bin+":"+os.Getenv("PATH"), asNacre+"=1")
+			cmd.Env = append(append(os.Environ(), s.Environ...), "PATH="+bin+":"+os.Getenv("PATH"), clitest.AsNacre+"=1")
 			out, err := cmd.CombinedOutput()
 			if err != nil {
 				t.Errorf("%v\n%s", err, out)
@@ -111,23 +109,4 @@ complete_line nacre histo; complete_line nacre get orders/; complete_line nacre 
 	}
 }
 
-// asNacre is an environment variable that makes the test binary behave like nacre.
-const asNacre = "NACRE_TEST_AS_NACRE"
-
-func TestMain(m *testing.M) {
-	if os.Getenv(asNacre) != "" {
-		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-		context.AfterFunc(ctx, stop)
-		os.Exit(cli.Main(ctx, os.Args[1:], cli.Env{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ()}))
-	}
-	os.Exit(m.Run())
-}
-
-func self(t *testing.T) string {
-	t.Helper()
-	path, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
+func TestMain(m *testing.M) { clitest.Main(m) }

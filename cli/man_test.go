@@ -1,20 +1,20 @@
-package cli
+package cli_test
 
 import (
-	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/version"
 )
 
 func TestManPages(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
-	if code, _, stderr := run(t, nil, nil, "man", dir); code != ExitOK {
+	if code, _, stderr := clitest.Run(t, nil, "man", dir); code != command.ExitOK {
 		t.Fatal(stderr)
 	}
 	for file, want := range map[string]string{
@@ -34,35 +34,16 @@ func TestManPages(t *testing.T) {
 	}
 }
 
-func TestRoffEscapesText(t *testing.T) {
-	if got, want := roff(".a-b\n'c \\d"), "\\&.a\\-b\n\\&'c \\ed"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 func TestVersionHasThreeForms(t *testing.T) {
 	want := "nacre " + version.String() + "\n"
 	for _, arg := range []string{"version", "--version"} {
-		if code, stdout, stderr := run(t, nil, nil, arg); code != ExitOK || !strings.HasPrefix(stdout, want) {
+		if code, stdout, stderr := clitest.Run(t, nil, arg); code != command.ExitOK || !strings.HasPrefix(stdout, want) {
 			t.Errorf("%s: exit %d, %s%s", arg, code, stdout, stderr)
 		}
 	}
-	_, stdout, _ := run(t, nil, nil, "version", "-o", "json")
+	_, stdout, _ := clitest.Run(t, nil, "version", "-o", "json")
 	var got struct{ Version, Go string }
 	if err := json.Unmarshal([]byte(stdout), &got); err != nil || got.Version != version.String() || got.Go == "" {
 		t.Errorf("%v: %s", err, stdout)
-	}
-}
-
-func TestFirstLogLineHasAbsoluteDataFolder(t *testing.T) {
-	here, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	serve := func(context.Context, settings.Settings) error { return nil }
-	_, _, stderr := run(t, serve, []string{"NACRE_LOG_LEVELS=x"}, "serve", "--insecure", "--http-addr=:5")
-	first, _, _ := strings.Cut(stderr, "\n")
-	if want := "data-dir=" + filepath.Join(here, "data") + " "; !strings.Contains(first, want) {
-		t.Errorf("the log begins with %q, want %s", first, want)
 	}
 }

@@ -7,12 +7,14 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/version"
 )
 
 // VersionCmd prints the version.
 type VersionCmd struct {
-	outputFlags
+	output.Flags
 }
 
 // versionResult is the result of VersionCmd for scripts. Unknown values are "".
@@ -27,9 +29,9 @@ type versionResult struct {
 }
 
 // Run implements the command.
-func (c *VersionCmd) Run(env *Env) error {
+func (c *VersionCmd) Run(env *command.Env) error {
 	i := version.Get()
-	return c.print(env.Stdout, versionResult(i), func() error { return printVersion(env.Stdout) })
+	return c.Print(env.Stdout, versionResult(i), func() error { return printVersion(env.Stdout) })
 }
 
 // versionFlag is the flag --version, which does the same as the command.
@@ -40,7 +42,7 @@ func (versionFlag) BeforeReset(app *kong.Kong) error {
 	if err := printVersion(app.Stdout); err != nil {
 		return err
 	}
-	app.Exit(ExitOK)
+	app.Exit(command.ExitOK)
 	return nil
 }
 

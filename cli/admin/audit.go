@@ -1,0 +1,48 @@
+package admin
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/audit"
+)
+
+// AuditCmd holds the commands for the audit log.
+type AuditCmd struct {
+	Verify VerifyCmd `cmd:"" help:"Verify the integrity of a node's audit log."`
+}
+
+// VerifyCmd verifies the hash chain of an audit log.
+type VerifyCmd struct {
+	DataDir string   `name:"data-dir" env:"NACRE_DATA_DIR" default:"./data" placeholder:"DIR" help:"Data folder of the node. The node may be running."`
+	Files   []string `arg:"" optional:"" name:"file" type:"path" help:"Consecutive audit log files to verify instead of those in the data folder."`
+}
+
+// Help implements kong.HelpProvider.
+func (*VerifyCmd) Help() string {
+	return "Each line contains a hash of itself and of the previous line. The command names the first line that was changed, removed, added or moved, and exits with 1. " +
+		"Someone with write access to the files could rewrite the whole log. To detect this, store the printed hash of the last line elsewhere and compare it later."
+}
+
+// Run implements the command.
+func (c *VerifyCmd) Run(env *command.Env) error {
+	var found audit.Report
+	var err error
+	if len(c.Files) > 0 {
+		found, err = audit.VerifyFiles(c.Files...)
+	} else {
+		found, err = audit.VerifyDir(filepath.Join(c.DataDir, audit.Folder))
+	}
+	switch {
+	case err != nil:
+		return err
+	case found.Wrong != nil:
+		return errors.New(found.Wrong.String())
+	case found.Lines == 0:
+		return fmt.Errorf("no audit log in %s", c.DataDir)
+	}
+	_, err = fmt.Fprintf(env.Stdout, "Verified %d lines in %d files, sequence %d to %d.\nHash of the last line: %s\n", found.Lines, found.Files, found.First, found.Last, found.Chain)
+	return err
+}

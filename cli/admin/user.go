@@ -1,0 +1,111 @@
+package admin
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"slices"
+	"syscall"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/settings"
+)
+
+// UserCmd holds the commands for users.
+type UserCmd struct {
+	ResetPassword ResetPasswordCmd `cmd:"" name:"reset-password" help:"Set a new password for an administrator or another user, without logging in."`
+	LDAPTest      LDAPTestCmd      `cmd:"" name:"ldap-test" help:"Check the LDAP settings and the login of a user."`
+}
+
+// ResetPasswordCmd sets the password of a user without a running server.
+type ResetPasswordCmd struct {
+	Name            string `arg:"" optional:"" help:"User name (default: the only administrator)."`
+	Admin           bool   `help:"Make the user an administrator, and create the user if it does not exist."`
+	RemoveTwoFactor bool   `name:"remove-two-factor" help:"Also turn off two-factor login, for a lost authenticator app."`
+	storageFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*ResetPasswordCmd) Help() string {
+	return `Asks for the new password, or reads it from standard input. All sessions, access tokens and API tokens of the user end.
+
+Stop the server first, and start it afterwards: the password is set at the start. In a cluster, this is necessary on one node only, and the others keep serving. With MySQL storage, the password is set immediately, and nodes with other data folders may keep running.
+
+If there is no administrator any more, the user becomes one.`
+}
+
+// Run implements the command.
+func (c *ResetPasswordCmd) Run(env *command.Env) error {
+	set, err := c.load(env)
+	if err != nil {
+		return err
+	}
+	if err := actAsOwner(set.DataDir); err != nil {
+		return err
+	}
+	log := command.NewLogger(settings.LogText, slog.LevelWarn, env.Stderr)
+	done, err := env.ResetPassword(env.Context(), set, log, c.Name, c.Admin, c.RemoveTwoFactor, func(name string) (string, error) {
+		return env.ReadPassword(fmt.Sprintf("New password for %s (at least 12 characters)", name), true)
+	})
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(env.Stdout, done)
+	return err
+}
+
+// storageFlags select the data of a server, for commands that open it without a running server.
+type storageFlags struct {
+	Config   string `placeholder:"FILE" help:"Settings file of the server ($$NACRE_CONFIG)."`
+	DataDir  string `name:"data-dir" placeholder:"DIR" help:"Data folder of the stopped server. Default ./data. ($$NACRE_DATA_DIR)"`
+	MySQLDSN string `name:"mysql-dsn" placeholder:"DSN" help:"Database of a server with MySQL storage: user:password@tcp(host:3306)/database. ($$NACRE_MYSQL_DSN)"`
+}
+
+// load returns the settings with which the server finds its data. Other settings may be invalid, for example
+// because they depend on the environment of the server.
+func (f *storageFlags) load(env *command.Env) (settings.Settings, error) {
+	flags := map[string]string{"config": f.Config, "data-dir": f.DataDir, "mysql-dsn": f.MySQLDSN}
+	if f.MySQLDSN != "" {
+		flags["storage"] = settings.StorageMySQL
+	}
+	return loadSettings(env, flags, func(name string) bool {
+		return slices.Contains([]string{"config", "data-dir", "storage", "mysql-dsn"}, name)
+	})
+}
+
+// loadSettings loads the settings of the server, ignoring empty flags. It returns an error only if a required
+// setting is invalid.
+func loadSettings(env *command.Env, flags map[string]string, required func(string) bool) (settings.Settings, error) {
+	maps.DeleteFunc(flags, func(_, value string) bool { return value == "" })
+	set, _, err := settings.Load(settings.Input{Flags: flags, Environ: env.Environ})
+	all := []error{err}
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		all = joined.Unwrap()
+	}
+	for _, err := range all {
+		if invalid, ok := errors.AsType[*settings.Error](err); ok && required(invalid.Setting) {
+			return set, err
+		}
+	}
+	return set, nil
+}
+
+// actAsOwner switches a process that runs as root to the owner of a data folder. Otherwise it would create files
+// there that the server can't open.
+func actAsOwner(dir string) error {
+	info, err := os.Stat(dir)
+	if os.Geteuid() != 0 || err != nil {
+		return nil // if the folder can't be read, the command reports it
+	}
+	owner, ok := info.Sys().(*syscall.Stat_t)
+	if !ok || owner.Uid == 0 {
+		return nil
+	}
+	gid := int(owner.Gid)
+	if err := errors.Join(syscall.Setgroups([]int{gid}), syscall.Setgid(gid), syscall.Setuid(int(owner.Uid))); err != nil {
+		return fmt.Errorf("continue as the owner of %s: %w", dir, err)
+	}
+	return nil
+}

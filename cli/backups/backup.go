@@ -1,0 +1,144 @@
+// Package backups has the commands backup and restore.
+package backups
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/archive"
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/clock"
+)
+
+// backupTime is the time format in backup file names, in UTC, so that names sort by time.
+const backupTime = "20060102T150405Z"
+
+// BackupCmd backs up all data of a server to a file.
+type BackupCmd struct {
+	File string `arg:"" optional:"" help:"File to write (default: nacre_backup_<server>_<time>.gz)."`
+	Dir  string `placeholder:"DIR" help:"Folder for an automatically named file (default: current folder)."`
+	Keep int    `placeholder:"N" help:"Keep the last N backups of this server in the folder and delete older ones. Only files with automatic names are deleted."`
+	client.ServerFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*BackupCmd) Help() string {
+	return `The file contains all persistent data at one revision, taken while the server runs. Its format is that of nacre export --everything; nacre restore reads it. It gets its final name only after it has been read back and verified. It contains password hashes, so only its owner can read it.
+
+Requires an administrator: set --user, and the password in NACRE_PASSWORD. To back up every night with cron:
+
+  0 3 * * *  NACRE_PASSWORD="$(cat /etc/nacre/password)" nacre backup --dir /var/backups/nacre --keep 14
+
+Exit codes: 0 done, 1 failed (older backups are kept), 2 wrong usage.`
+}
+
+// Run implements the command.
+func (c *BackupCmd) Run(env *command.Env) error {
+	switch {
+	case c.File != "" && (c.Dir != "" || c.Keep != 0):
+		return command.Usage("--dir and --keep require an automatically named file; omit %s or these flags", c.File)
+	case c.Keep < 0:
+		return command.Usage("--keep is %d, must be at least 1", c.Keep)
+	}
+	server, err := c.ProvideClient(env)
+	if err != nil {
+		return err
+	}
+	dir := cmp.Or(c.Dir, ".")
+	if c.File != "" {
+		dir = filepath.Dir(c.File)
+	}
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return command.Usage("folder %s not found; create it first", dir)
+	}
+	if _, err := os.Lstat(c.File); c.File != "" && !errors.Is(err, fs.ErrNotExist) {
+		return command.Usage("%s", existsMessage(c.File))
+	}
+	if err := server.OpenTicket(env); err != nil {
+		return err
+	}
+	defer server.CloseTicket()
+	prefix := backupPrefix(server)
+	out := cmp.Or(c.File, nextBackupName(dir, prefix))
+	summary, size, err := archive.Save(env, server, out, moveWithoutOverwrite)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(env.Stdout, "%s: %s, %s of %s at revision %d\n", out, output.Bytes(size), output.Plural(int(summary.Counts.Total()), "row", "rows"), server.URL, summary.Revision)
+	if c.Keep == 0 {
+		return nil
+	}
+	return removeOlder(env, out, prefix, c.Keep)
+}
+
+func existsMessage(path string) string { return path + " exists; backups never overwrite files" }
+
+// moveWithoutOverwrite moves a file to a new name without overwriting an existing file. The old name may remain as a
+// second hard link, which the caller removes.
+func moveWithoutOverwrite(from, to string) error {
+	err := os.Link(from, to)
+	if err == nil {
+		return nil
+	}
+	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
+		return errors.New(existsMessage(to))
+	}
+	return os.Rename(from, to) // some file systems don't support hard links
+}
+
+var notInNames = regexp.MustCompile(`[^A-Za-z0-9.]+`)
+
+// backupPrefix returns the file name prefix of a server's backups, so that several servers can share a
+// folder. It includes the server's id, because most servers are backed up through the same address 127.0.0.1.
+func backupPrefix(server *client.Client) string {
+	host := server.URL
+	if u, err := url.Parse(server.URL); err == nil {
+		host = u.Host + u.Path
+	}
+	return "nacre_backup_" + notInNames.ReplaceAllString(fmt.Sprintf("%s-%.12s", host, server.ServerID), "-") + "_"
+}
+
+// nextBackupName returns a name for a new backup that contains the current time. If there is already a backup of
+// the same second, it waits for the next one.
+func nextBackupName(dir, prefix string) string {
+	for {
+		now := clock.System{}.Now().UTC()
+		path := filepath.Join(dir, prefix+now.Format(backupTime)+".gz")
+		if _, err := os.Lstat(path); err != nil {
+			return path
+		}
+		time.Sleep(now.Truncate(time.Second).Add(time.Second).Sub(now))
+	}
+}
+
+// removeOlder deletes old backups whose file names start with prefix. The parameter keep is the number of
+// backups that remain. The newest backup always remains, even if the clock was set back.
+func removeOlder(env *command.Env, created, prefix string, keep int) error {
+	dir := filepath.Dir(created)
+	named := regexp.MustCompile(`^` + regexp.QuoteMeta(prefix) + `\d{8}T\d{6}Z\.gz$`)
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return fmt.Errorf("list older backups: %w", err)
+	}
+	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
+		return !e.Type().IsRegular() || !named.MatchString(e.Name()) || e.Name() == filepath.Base(created)
+	})
+	for _, e := range entries[:max(len(entries)-(keep-1), 0)] { // sorted by name and thus by time
+		path := filepath.Join(dir, e.Name())
+		if err := os.Remove(path); err != nil {
+			return fmt.Errorf("delete older backup: %w", err)
+		}
+		fmt.Fprintf(env.Stdout, "deleted %s\n", path)
+	}
+	return nil
+}

@@ -1,0 +1,282 @@
+package configs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/config/diff"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// DiffCmd compares configurations.
+type DiffCmd struct {
+	Name     string `arg:"" optional:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. Without it, --with compares all configurations of two namespaces."`
+	File     string `arg:"" optional:"" help:"Compare with this file; - for standard input."`
+	With     string `placeholder:"ID" help:"Compare with the same configuration in another namespace."`
+	Revision uint64 `placeholder:"N" help:"Compare this revision with the current content."`
+	To       uint64 `placeholder:"N" help:"Compare --revision with this revision instead."`
+	output.Flags
+	client.ConfigFlags
+	differences []difference // for JSON and YAML
+}
+
+// difference is the difference between two contents as JSON. Diff is a unified diff.
+type difference struct {
+	From string `json:"from"`
+	To   string `json:"to"`
+	Diff string `json:"diff"`
+}
+
+// Help implements kong.HelpProvider.
+func (*DiffCmd) Help() string {
+	return `Prints a unified diff, which patch can apply. -o json prints one object per configuration that differs.
+
+  nacre diff app.yaml                      what the last change did
+  nacre diff app.yaml app.yaml             the server and a local file: what nacre put would change
+  nacre diff app.yaml --revision 40        revision 40 and the current content
+  nacre diff app.yaml -n test --with prod  two namespaces
+  nacre diff -n test --with prod           all configurations of two namespaces
+
+Exit codes: 0 no differences, 4 differences, 3 not found, 1 failed, 2 invalid usage.`
+}
+
+// diffSide is one of two contents to compare.
+type diffSide struct{ name, content string }
+
+// Run implements the command.
+func (c *DiffCmd) Run(env *command.Env, server *client.Client) error {
+	c.differences = []difference{}
+	if err := c.compare(env, server); err != nil {
+		return err
+	}
+	err := c.PrintData(env.Stdout, c.differences)
+	if len(c.differences) > 0 {
+		return errors.Join(err, command.Exit(command.ExitDiffers, nil))
+	}
+	return err
+}
+
+// compare shows the differences that the arguments select.
+func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
+	modes := 0
+	for _, set := range []bool{c.File != "", c.With != "", c.Revision > 0} {
+		if set {
+			modes++
+		}
+	}
+	switch {
+	case modes > 1:
+		return command.Usage("use only one of FILE, --with and --revision")
+	case c.To > 0 && c.Revision == 0:
+		return command.Usage("--to requires --revision")
+	case c.Name == "" && c.With == "":
+		return command.Usage("name a configuration, or another namespace with --with")
+	case c.Name == "":
+		return c.namespaces(env, server)
+	}
+	k, err := c.Key(server, c.Name)
+	if err != nil {
+		return err
+	}
+	var a, b diffSide
+	switch {
+	case c.File != "":
+		a, b, err = c.withFile(env, server, k)
+	case c.With != "":
+		other := k
+		other.Namespace = c.With
+		if a, err = currentSide(env.Context(), server, k); err == nil {
+			b, err = currentSide(env.Context(), server, other)
+		}
+	default:
+		a, b, err = c.revisions(env.Context(), server, k)
+	}
+	if err != nil {
+		return err
+	}
+	return c.show(env, a, b)
+}
+
+// show prints the differences of two contents or, for JSON and YAML, only adds them to the result.
+func (c *DiffCmd) show(env *command.Env, a, b diffSide) error {
+	text := unified(a, b)
+	if text == "" {
+		return nil
+	}
+	c.differences = append(c.differences, difference{a.name, b.name, text})
+	if !c.IsText() {
+		return nil
+	}
+	return writeDiff(env, env.Stdout, text)
+}
+
+// unified returns the unified diff of two contents, or "" if they are equal.
+func unified(a, b diffSide) string {
+	return diff.Unified([]byte(a.content), []byte(b.content), a.name, b.name)
+}
+
+// currentSide returns the current content of a configuration.
+func currentSide(ctx context.Context, server *client.Client, k resource.ConfigKey) (diffSide, error) {
+	s, err := server.ExistingConfig(ctx, k)
+	if err != nil {
+		return diffSide{}, err
+	}
+	return diffSide{k.String(), s.Content}, nil
+}
+
+func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.ConfigKey) (a, b diffSide, err error) {
+	var text []byte
+	if c.File == "-" {
+		text, err = io.ReadAll(env.Stdin)
+	} else if text, err = os.ReadFile(c.File); err != nil {
+		err = command.Usage("cannot read %s: %v", c.File, command.Cause(err))
+	}
+	if err != nil {
+		return a, b, err
+	}
+	a, err = currentSide(env.Context(), server, k)
+	return a, diffSide{c.File, string(text)}, err
+}
+
+// revisions returns the contents of --revision and --to or, without them, of the last two versions.
+func (c *DiffCmd) revisions(ctx context.Context, server *client.Client, k resource.ConfigKey) (a, b diffSide, err error) {
+	from, to := c.Revision, c.To
+	if from == 0 {
+		list, err := server.Versions(ctx, k, 0, client.MaxPageSize)
+		if err != nil {
+			return a, b, err
+		}
+		for _, v := range list {
+			switch {
+			case v.GrayName != "" || from != 0:
+			case to == 0:
+				to = v.Revision
+			default:
+				from = v.Revision
+			}
+		}
+		if to == 0 {
+			return a, b, server.NotFoundError(ctx, k)
+		}
+	}
+	at := func(revision uint64) (diffSide, error) {
+		var v struct {
+			client.VersionRow
+			Content string
+		}
+		s := diffSide{name: fmt.Sprintf("%s@%d", k, revision)}
+		if revision == 0 { // before the configuration was created
+			return diffSide{name: "/dev/null"}, nil
+		}
+		err := server.Version(ctx, k, revision, &v)
+		if err == nil && v.Op != "D" {
+			err = v.CheckContent(k)
+		}
+		s.content = v.Content
+		return s, err
+	}
+	if a, err = at(from); err != nil {
+		return a, b, err
+	}
+	if to == 0 {
+		b, err = currentSide(ctx, server, k)
+	} else {
+		b, err = at(to)
+	}
+	return a, b, err
+}
+
+// namespaces compares all configurations of two namespaces.
+func (c *DiffCmd) namespaces(env *command.Env, server *client.Client) error {
+	from := cmp.Or(c.Namespace, server.Namespace)
+	if from == c.With {
+		return command.Usage("--with is %s, the namespace itself", from)
+	}
+	type pair struct{ a, b *client.ConfigRow }
+	pairs := make(map[resource.ConfigKey]*pair)
+	var order []resource.ConfigKey
+	for i, namespace := range []string{from, c.With} {
+		exists, err := server.NamespaceExists(env.Context(), namespace)
+		if err == nil && !exists {
+			err = command.Exit(command.ExitNotFound, fmt.Errorf("namespace %s not found", namespace))
+		}
+		if err != nil {
+			return err
+		}
+		query := url.Values{"namespace": {namespace}}
+		if c.Group != "" {
+			query.Set("group", c.Group)
+		}
+		all, err := server.ListConfigs(env.Context(), query)
+		if err != nil {
+			return err
+		}
+		for j := range all {
+			k := all[j].Key()
+			k.Namespace = ""
+			if pairs[k] == nil {
+				pairs[k], order = &pair{}, append(order, k)
+			}
+			if i == 0 {
+				pairs[k].a = &all[j]
+			} else {
+				pairs[k].b = &all[j]
+			}
+		}
+	}
+
+	for _, k := range order {
+		p := pairs[k]
+		if p.a != nil && p.b != nil && p.a.MD5 == p.b.MD5 {
+			continue
+		}
+		a, b := diffSide{name: "/dev/null"}, diffSide{name: "/dev/null"}
+		for _, one := range []struct {
+			row *client.ConfigRow
+			to  *diffSide
+		}{{p.a, &a}, {p.b, &b}} {
+			if one.row == nil {
+				continue
+			}
+			var err error
+			if *one.to, err = currentSide(env.Context(), server, one.row.Key()); err != nil {
+				return err
+			}
+		}
+		if err := c.show(env, a, b); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeDiff writes a unified diff, in colors if out is a terminal. NO_COLOR turns them off.
+func writeDiff(env *command.Env, out io.Writer, text string) error {
+	if text == "" {
+		return nil
+	}
+	if !output.IsTerminal(out) || env.Getenv("NO_COLOR") != "" || env.Getenv("TERM") == "dumb" {
+		return output.WriteContent(out, text)
+	}
+	var b strings.Builder
+	names := 2 // the two header lines, which have no color
+	for line := range strings.Lines(output.EscapeControl(text)) {
+		color := map[byte]string{'+': "32", '-': "31", '@': "36"}[line[0]]
+		if names--; names >= 0 || color == "" {
+			b.WriteString(line)
+			continue
+		}
+		fmt.Fprintf(&b, "\x1b[%sm%s\x1b[m\n", color, strings.TrimRight(line, "\r\n"))
+	}
+	_, err := io.WriteString(out, b.String())
+	return err
+}

@@ -1,0 +1,250 @@
+package configs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/config/diff"
+	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// EditCmd edits a configuration in the user's editor.
+type EditCmd struct {
+	Name string `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. It is created if it does not exist."`
+	Yes  bool   `short:"y" help:"Publish without confirmation."`
+	changeFlags
+	client.ConfigFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*EditCmd) Help() string {
+	return `Opens VISUAL, EDITOR or vi. Then it validates the text, shows the changes and asks before it publishes them. If someone else changed the configuration in the meantime, both changes are merged. Whenever your text is not published, it is kept in a file, whose name is printed.
+
+To cancel, leave the text unchanged or empty.
+
+Exit codes: 0 published or unchanged, 5 someone else changed the same lines, 1 failed or not confirmed, 2 invalid usage.`
+}
+
+// editSession is the state of one run of nacre edit.
+type editSession struct {
+	*EditCmd
+	env    *command.Env
+	server *client.Client
+	key    resource.ConfigKey
+	// before is the configuration that text is based on, nil for a new one.
+	before *client.Config
+	// path is the temporary file that the editor opens.
+	path string
+	// published means that the server has the text, even if the command fails afterwards.
+	published bool
+}
+
+// Run implements the command.
+func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
+	e := &editSession{EditCmd: c, env: env, server: server}
+	var err error
+	if e.key, err = c.Key(server, c.Name); err != nil {
+		return err
+	}
+	if e.before, err = server.Config(env.Context(), e.key); err != nil {
+		return err
+	}
+	if e.before != nil && e.before.EncryptedDataKey != "" {
+		return fmt.Errorf("%s is encrypted by its clients and cannot be edited as text", e.key)
+	}
+	// The extension lets editors recognize the type. File names have at most 255 bytes.
+	name := e.key.DataID
+	f, err := os.CreateTemp("", "nacre-*-"+name[max(0, len(name)-100):])
+	if err != nil {
+		return err
+	}
+	e.path = f.Name()
+	_, err = f.WriteString(e.base())
+	if err = errors.Join(err, f.Close()); err != nil {
+		return errors.Join(err, os.Remove(e.path))
+	}
+	kept, err := e.run()
+	if !kept {
+		return errors.Join(err, os.Remove(e.path))
+	}
+	return fmt.Errorf("%w\nYour text is in %s. To publish it: nacre put %s %s", err, e.path, e.key, e.path)
+}
+
+// base returns the content that the text is based on.
+func (e *editSession) base() string {
+	if e.before == nil {
+		return ""
+	}
+	return e.before.Content
+}
+
+// run opens the editor until the text is published or the user gives up. kept reports whether the file must be kept,
+// because it contains unpublished text; err is then not nil.
+func (e *editSession) run() (kept bool, err error) {
+	for {
+		failed := e.openEditor()
+		text, err := e.text()
+		switch {
+		case err != nil:
+			return true, err
+		case failed != nil:
+			return text != "" && text != e.base(), fmt.Errorf("%w; nothing was published", failed)
+		case text == e.base() || importexport.CheckText([]byte(text)) == importexport.BlankText:
+			fmt.Fprintln(e.env.Stderr, "Nothing was changed.")
+			return false, nil
+		}
+		if again, err := e.finish(text); !again {
+			return err != nil && !e.published, err
+		}
+	}
+}
+
+// text returns the edited text. Editors such as vi end the last line with a newline; it is removed if there was
+// none before.
+func (e *editSession) text() (string, error) {
+	b, err := os.ReadFile(e.path)
+	if err != nil {
+		return "", err
+	}
+	text := string(b)
+	if base := e.base(); base != "" && !strings.HasSuffix(base, "\n") {
+		text = strings.TrimSuffix(text, "\n")
+	}
+	return text, nil
+}
+
+// finish validates and publishes a text. again reports that the user wants to continue editing.
+func (e *editSession) finish(text string) (again bool, err error) {
+	for {
+		p := &publication{key: e.key, content: text, before: e.before, attributes: map[string]any{}, changeFlags: e.changeFlags}
+		if e.before == nil {
+			p.attributes["type"], p.create = importexport.TypeOf(e.key.DataID), true
+		} else {
+			p.ifRevision = e.before.Revision
+		}
+		if err := e.check(p); err != nil {
+			return e.editAgain(err)
+		}
+		if again, err := e.confirm(text); again || err != nil {
+			return again, err
+		}
+		done, err := p.publish(e.env, e.server)
+		if err == nil || command.ExitCode(err) != command.ExitConflict {
+			if err == nil {
+				e.published = true
+				err = cmp.Or(done.writeText(e.env.Stdout), done.syncError())
+			}
+			return false, err
+		}
+		if text, again, err = e.merge(text, err); again || err != nil {
+			return again, err
+		}
+	}
+}
+
+// check returns an error if the text can't be published.
+func (e *editSession) check(p *publication) error {
+	if reason := importexport.CheckText([]byte(p.content)); reason != "" {
+		return errors.New(reason)
+	}
+	if strings.Contains("\n"+p.content, "\n"+diff.MarkMine+"\n") {
+		return fmt.Errorf("the text has a conflict: choose one of the versions below %s, and remove the markers", diff.MarkMine)
+	}
+	return p.validate(e.env.Stderr)
+}
+
+// confirm shows the changes and asks whether to publish them.
+func (e *editSession) confirm(text string) (again bool, err error) {
+	if e.Yes || !e.env.IsInteractive() {
+		return false, nil
+	}
+	changes := diff.Unified([]byte(e.base()), []byte(text), e.key.String(), "your text")
+	if err := writeDiff(e.env, e.env.Stderr, changes); err != nil {
+		return false, err
+	}
+	resp, err := e.env.Prompt(fmt.Sprintf("\nPublish %s? [y]es, [n]o, [e]dit again: ", e.key))
+	switch resp = strings.ToLower(resp); {
+	case err == nil && (resp == "y" || resp == "yes"):
+		return false, nil
+	case err == nil && strings.HasPrefix(resp, "e"):
+		return true, nil
+	}
+	return false, cmp.Or(err, errors.New("nothing was published"))
+}
+
+// merge combines text with the version that someone else published in the meantime, which becomes the new base. If
+// both changed the same lines, again reports that the user wants to choose between them in the editor.
+func (e *editSession) merge(text string, conflict error) (merged string, again bool, err error) {
+	theirs, err := e.server.Config(e.env.Context(), e.key)
+	if err != nil {
+		return text, false, errors.Join(conflict, err)
+	}
+	base := e.base()
+	e.before = theirs
+	if theirs == nil {
+		if !e.env.IsInteractive() {
+			return text, false, conflict
+		}
+		fmt.Fprintf(e.env.Stderr, "%s was deleted in the meantime. Publishing creates it again.\n", e.key)
+		return text, false, nil
+	}
+	result := diff.Merge([]byte(base), []byte(text), []byte(theirs.Content))
+	if len(result.Conflicts) == 0 {
+		fmt.Fprintf(e.env.Stderr, "%s was changed in the meantime. Your changes were merged with the new version.\n", e.key)
+		// The file is the text that the user continues with, or keeps.
+		return string(result.Text), false, os.WriteFile(e.path, result.Text, 0o600)
+	}
+	conflict = command.Exit(command.ExitConflict, fmt.Errorf("someone else changed the same lines of %s; nothing was published", e.key))
+	if again, err = e.editAgain(conflict); again {
+		err = os.WriteFile(e.path, result.Text, 0o600) // contains all versions of these lines, between markers
+	}
+	return text, again, err
+}
+
+// editAgain reports a problem and asks whether to open the editor again. If not, it returns the error that ends the
+// command.
+func (e *editSession) editAgain(problem error) (again bool, err error) {
+	if !e.env.IsInteractive() {
+		return false, problem
+	}
+	fmt.Fprintln(e.env.Stderr, problem)
+	resp, err := e.env.Prompt("\nEdit again? [Y/n] ")
+	if err == nil && !strings.HasPrefix(strings.ToLower(resp), "n") {
+		return true, nil
+	}
+	return false, command.Exit(command.ExitCode(problem), errors.New("nothing was published"))
+}
+
+// openEditor runs the editor and waits until it ends.
+func (e *editSession) openEditor() error {
+	editor := cmp.Or(e.env.Getenv("VISUAL"), e.env.Getenv("EDITOR"), "vi")
+	// The variables may contain arguments, so a shell runs them. The trap keeps Ctrl+C in the editor from ending the shell.
+	cmd := exec.Command("sh", "-c", "trap : INT; "+editor+` "$@"`, "sh", e.path)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.Stdout, e.env.Stderr, e.env.Environ
+	interrupts := make(chan os.Signal, 1)
+	signal.Notify(interrupts, os.Interrupt)
+	defer signal.Stop(interrupts)
+	err := cmd.Run()
+	select {
+	case <-interrupts:
+		// The terminal sends Ctrl+C to this process, too, which ended its context. Continue with a new one.
+		e.env.IgnoreInterrupt()
+	default:
+	}
+	var exit *exec.ExitError
+	if errors.As(err, &exit) && exit.ExitCode() == 127 {
+		return fmt.Errorf("editor %q not found; set EDITOR", editor)
+	}
+	if err != nil {
+		return fmt.Errorf("editor %q failed: %w", editor, err)
+	}
+	return nil
+}

@@ -1,0 +1,66 @@
+package configs
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// HistoryCmd lists the changes of a configuration.
+type HistoryCmd struct {
+	Name  string `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. It may be deleted."`
+	Limit int    `default:"20" placeholder:"N" help:"Maximum number of changes, up to 500."`
+	output.Flags
+	client.ConfigFlags
+}
+
+// Run implements the command.
+func (c *HistoryCmd) Run(env *command.Env) error {
+	if c.Limit < 1 || c.Limit > client.MaxPageSize {
+		return command.Usage("--limit is %d, must be 1 to %d", c.Limit, client.MaxPageSize)
+	}
+	server, err := c.ProvideClient(env)
+	if err != nil {
+		return err
+	}
+	k, err := c.Key(server, c.Name)
+	if err != nil {
+		return err
+	}
+	list, err := server.Versions(env.Context(), k, 0, c.Limit)
+	if err != nil {
+		return err
+	}
+	if len(list) == 0 {
+		return server.NotFoundError(env.Context(), k)
+	}
+	return c.Print(env.Stdout, list, func() error {
+		t := output.NewColumns(env.Stdout, "REVISION", "TIME", "BY", "CHANGE", "SIZE", "COMMENT")
+		for _, v := range list {
+			size := "-"
+			if v.Op != "D" && v.Known {
+				size = output.Bytes(v.Size)
+			}
+			t.Row(v.Revision, output.LocalTime(v.AtMs), output.OrDash(cmp.Or(v.Operator, v.From)), describeChange(&v), size, v.Comment)
+		}
+		return t.Flush()
+	})
+}
+
+// describeChange describes a change, such as "created" or "updated (restore of 41)".
+func describeChange(v *client.VersionRow) string {
+	text := map[string]string{"I": "created", "U": "updated", "D": "deleted"}[v.Op]
+	switch {
+	case v.Kind != "" && v.FromRevision > 0:
+		text += fmt.Sprintf(" (%s of %d)", v.Kind, v.FromRevision)
+	case v.Kind != "":
+		text += " (" + v.Kind + ")"
+	}
+	if v.GrayName != "" {
+		text += ", canary " + v.GrayName
+	}
+	return text
+}

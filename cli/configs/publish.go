@@ -1,0 +1,260 @@
+package configs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/config/diff"
+	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// changeFlags are the flags of commands that change configurations.
+type changeFlags struct {
+	Comment string        `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Wait    time.Duration `placeholder:"DURATION" help:"Wait up to 60s until all subscribed clients have the change; fail if some don't."`
+}
+
+// publication is a configuration to publish.
+type publication struct {
+	key        resource.ConfigKey
+	content    string
+	before     *client.Config // nil if the configuration doesn't exist
+	attributes map[string]any // attributes to set, by their names in the API; the others don't change
+	// The conditions; zero values mean none.
+	ifRevision uint64
+	ifMD5      string
+	create     bool
+	changeFlags
+}
+
+// contentType returns the type of the configuration after the change.
+func (p *publication) contentType() format.Type {
+	if t, ok := p.attributes["type"].(string); ok {
+		return format.Type(t)
+	}
+	if p.before != nil {
+		return format.Type(p.before.Type)
+	}
+	return format.Text
+}
+
+// tags returns the tags of the configuration after the change.
+func (p *publication) tags() []string {
+	if tags, ok := p.attributes["tags"].([]string); ok || p.before == nil {
+		return tags
+	}
+	return p.before.Tags
+}
+
+// validate returns an error that lists the syntax errors of the content. Warnings are printed to w.
+func (p *publication) validate(w io.Writer) error {
+	if importexport.IsEncrypted(p.key.DataID) || p.before != nil && p.before.Content == p.content {
+		return nil
+	}
+	var wrong []string
+	for _, problem := range format.Check(p.contentType(), []byte(p.content)) {
+		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
+		if problem.Severity == format.Error {
+			wrong = append(wrong, line)
+		} else {
+			fmt.Fprintf(w, "nacre: warning: %s: %s\n", p.key, output.Printable(line))
+		}
+	}
+	if len(wrong) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s is not valid %s\n%s", p.key, p.contentType(), printableLines(wrong))
+}
+
+func printableLines(lines []string) string {
+	for i := range lines {
+		lines[i] = output.Printable(lines[i])
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Results of a change.
+const (
+	resultCreated   = "created"
+	resultUpdated   = "updated"
+	resultUnchanged = "unchanged"
+	resultDeleted   = "deleted"
+)
+
+// changeResult is the result of a change.
+type changeResult struct {
+	Result    string `json:"result"`
+	Namespace string `json:"namespace"`
+	Group     string `json:"group"`
+	DataID    string `json:"dataId"`
+	MD5       string `json:"md5"`
+	Revision  uint64 `json:"revision"`
+	// Changes summarizes what changed.
+	Changes []string `json:"changes"`
+	// InSync counts the subscribed clients that have the change, and Listeners all of them. Both are nil without --wait.
+	InSync    *int `json:"inSync,omitempty"`
+	Listeners *int `json:"listeners,omitempty"`
+}
+
+func (c *changeResult) key() resource.ConfigKey {
+	return resource.ConfigKey{Namespace: c.Namespace, Group: c.Group, DataID: c.DataID}
+}
+
+// publish publishes the configuration unless it is unchanged.
+func (p *publication) publish(env *command.Env, server *client.Client) (*changeResult, error) {
+	done := &changeResult{Namespace: p.key.Namespace, Group: p.key.Group, DataID: p.key.DataID, Changes: p.changes()}
+	if p.before != nil && len(done.Changes) == 0 && !p.create && (p.ifMD5 == "" || strings.EqualFold(p.ifMD5, p.before.MD5)) && (p.ifRevision == 0 || p.ifRevision == p.before.Revision) {
+		done.Result, done.MD5, done.Revision = resultUnchanged, p.before.MD5, p.before.Revision
+		return done, nil
+	}
+	query, conditions := p.query(p.key, env), http.Header{}
+	if p.ifRevision > 0 {
+		query.Set("ifRevision", strconv.FormatUint(p.ifRevision, 10))
+	}
+	if p.ifMD5 != "" {
+		conditions.Set("If-Match", `"`+p.ifMD5+`"`)
+	}
+	if p.create {
+		conditions.Set("If-None-Match", "*")
+	}
+	body := maps.Clone(p.attributes)
+	body["content"] = p.content
+	var resp struct {
+		Created           bool
+		MD5               string
+		Revision          uint64
+		InSync, Listeners *int
+	}
+	var err error
+	if len(conditions) == 0 && p.ifRevision == 0 {
+		err = server.Call(env.Context(), http.MethodPut, "/config", query, body, &resp)
+	} else {
+		err = server.CallOnce(env.Context(), conditions, http.MethodPut, "/config", query, body, &resp)
+	}
+	if err != nil {
+		return nil, client.AsConflict(err)
+	}
+	if done.Result = resultUpdated; resp.Created {
+		done.Result = resultCreated
+	}
+	done.MD5, done.Revision, done.InSync, done.Listeners = resp.MD5, resp.Revision, resp.InSync, resp.Listeners
+	return done, nil
+}
+
+// query returns the parameters that all changes of a configuration have in common.
+func (f *changeFlags) query(k resource.ConfigKey, env *command.Env) url.Values {
+	query := client.KeyQuery(k)
+	query.Set("operator", env.Getenv("USER"))
+	if f.Comment != "" {
+		query.Set("comment", f.Comment)
+	}
+	if f.Wait > 0 {
+		query.Set("wait", "sync")
+		query.Set("timeout", f.Wait.String())
+	}
+	return query
+}
+
+// changes summarizes how the configuration differs from the one on the server. It contains no values, which may
+// be secret.
+func (p *publication) changes() []string {
+	all := []string{}
+	before := cmp.Or(p.before, &client.Config{})
+	if before.Content != p.content {
+		all = append(all, summarize(p.contentType(), before.Content, p.content))
+	}
+	for _, a := range []struct {
+		field, name string
+		old         any
+	}{
+		{"type", "type", before.Type}, {"desc", "description", before.Desc}, {"owner", "owner", before.Owner},
+		{"appName", "application", before.AppName}, {"tags", "tags", before.Tags}, {"encryptedDataKey", "data key", before.EncryptedDataKey},
+		{"use", "use", before.Use}, {"effect", "effect", before.Effect}, {"schema", "schema", before.Schema},
+	} {
+		if value, given := p.attributes[a.field]; given && p.before != nil && fmt.Sprint(a.old) != fmt.Sprint(value) {
+			all = append(all, a.name+" changed")
+		}
+	}
+	return all
+}
+
+// summarize lists the added, changed and removed keys or, if the contents have no keys, counts the changed lines.
+func summarize(t format.Type, before, after string) string {
+	if keys, err := diff.Keys(t, []byte(before), []byte(after)); err == nil && !keys.Empty() && before != "" {
+		var parts []string
+		for _, one := range []struct {
+			name string
+			keys []diff.KeyChange
+		}{{"added", keys.Added}, {"changed", keys.Changed}, {"removed", keys.Removed}} {
+			const most = 5
+			var names []string
+			for _, k := range one.keys[:min(most, len(one.keys))] {
+				names = append(names, k.Key)
+			}
+			if more := len(one.keys) - most; more > 0 {
+				names = append(names, fmt.Sprintf("%d more", more))
+			}
+			if len(names) > 0 {
+				parts = append(parts, one.name+" "+strings.Join(names, ", "))
+			}
+		}
+		return strings.Join(parts, "; ")
+	}
+	added, removed := 0, 0
+	for _, l := range diff.Lines([]byte(before), []byte(after), diff.Options{}).Lines {
+		switch l.Op {
+		case '+':
+			added++
+		case '-':
+			removed++
+		}
+	}
+	if before == "" {
+		return output.Plural(added, "line", "lines")
+	}
+	return fmt.Sprintf("%s added, %d removed", output.Plural(added, "line", "lines"), removed)
+}
+
+// report prints the result, and returns an error if clients are not in sync yet.
+func (c *changeResult) report(env *command.Env, format *output.Flags) error {
+	return cmp.Or(format.Print(env.Stdout, c, func() error { return c.writeText(env.Stdout) }), c.syncError())
+}
+
+// writeText prints the result for people.
+func (c *changeResult) writeText(w io.Writer) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s%s %s", strings.ToUpper(c.Result[:1]), c.Result[1:], c.key())
+	if c.Result != resultUnchanged {
+		fmt.Fprintf(&b, ", revision %d", c.Revision)
+	}
+	if len(c.Changes) > 0 {
+		fmt.Fprintf(&b, ": %s", output.Printable(strings.Join(c.Changes, "; ")))
+	}
+	b.WriteByte('\n')
+	if c.Listeners != nil {
+		fmt.Fprintf(&b, "%d of %s in sync\n", *c.InSync, output.Plural(*c.Listeners, "subscribed client", "subscribed clients"))
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// syncError returns an error if --wait ended before all clients were in sync.
+func (c *changeResult) syncError() error {
+	if c.Listeners != nil && *c.InSync < *c.Listeners {
+		return errors.New("not all subscribed clients have the change yet; it is published")
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package configs
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// PutCmd publishes a configuration.
+type PutCmd struct {
+	Name       string   `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	Path       string   `arg:"" optional:"" name:"file" help:"File with the content; - or nothing for standard input."`
+	File       string   `short:"f" hidden:""` // as in nacos-cli
+	Content    *string  `placeholder:"TEXT" help:"Content, instead of a file."`
+	Type       *string  `placeholder:"TYPE" help:"text, yaml, properties, json, toml, xml or html (default for a new configuration: from the extension)."`
+	Desc       *string  `aliases:"description" placeholder:"TEXT" help:"Description."`
+	Owner      *string  `placeholder:"TEAM" help:"Responsible team."`
+	App        *string  `placeholder:"NAME" help:"Application."`
+	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones."`
+	DataKey    string   `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
+	IfMD5      string   `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5."`
+	IfRevision uint64   `placeholder:"N" help:"Publish only if the configuration has this revision."`
+	Create     bool     `help:"Publish only if the configuration does not exist."`
+	NoValidate bool     `help:"Also publish content with syntax errors."`
+	changeFlags
+	output.Flags
+	client.ConfigFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*PutCmd) Help() string {
+	return `Publishes the exact bytes of the file. Attributes that you don't set keep their values. If nothing would change, nothing is written, not even to the history.
+
+` + client.NameHelp + `
+
+Exit codes: 0 published or unchanged, 5 a condition (--if-md5, --if-revision, --create) failed, 1 failed or invalid content, 2 invalid usage.`
+}
+
+// Run implements the command.
+func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
+	k, err := c.Key(server, c.Name)
+	if err != nil {
+		return err
+	}
+	content, err := c.read(env)
+	if err != nil {
+		return err
+	}
+	before, err := server.Config(env.Context(), k)
+	if err != nil {
+		return err
+	}
+	p := &publication{key: k, content: content, before: before, attributes: c.attributes(k, before), ifRevision: c.IfRevision, ifMD5: c.IfMD5, create: c.Create, changeFlags: c.changeFlags}
+	if before != nil && before.EncryptedDataKey != "" && c.DataKey == "" {
+		if before.Content != content {
+			return fmt.Errorf("%s is encrypted: applications cannot decrypt new content without its key; set --data-key", k)
+		}
+		p.attributes["encryptedDataKey"] = before.EncryptedDataKey
+	}
+	if !c.NoValidate {
+		if err := p.validate(env.Stderr); err != nil {
+			return fmt.Errorf("%w\nNothing was published. --no-validate publishes it anyway.", err)
+		}
+	}
+	done, err := p.publish(env, server)
+	if err != nil {
+		return err
+	}
+	return done.report(env, &c.Flags)
+}
+
+// read returns the content to publish.
+func (c *PutCmd) read(env *command.Env) (string, error) {
+	var b []byte
+	var err error
+	if c.Path != "" && c.File != "" {
+		return "", command.Usage("name one file, not %s and %s", c.Path, c.File)
+	}
+	c.File = cmp.Or(c.Path, c.File)
+	switch {
+	case c.Content != nil && c.File != "":
+		return "", command.Usage("--content cannot be combined with a file")
+	case c.Content != nil:
+		b = []byte(*c.Content)
+	case c.File != "" && c.File != "-":
+		if b, err = os.ReadFile(c.File); err != nil {
+			return "", command.Usage("cannot read %s: %v\nTo publish a text, use --content or standard input.", c.File, command.Cause(err))
+		}
+	case env.Stdin == nil || output.IsTerminal(env.Stdin):
+		if info, err := os.Stat(c.Name); err == nil && info.Mode().IsRegular() {
+			return "", command.Usage("no content: to publish the file %s, run `nacre put %[1]s %[1]s`", c.Name)
+		}
+		return "", command.Usage("no content: pass a file, --content or standard input")
+	default:
+		if b, err = io.ReadAll(env.Stdin); err != nil {
+			return "", fmt.Errorf("read standard input: %w", err)
+		}
+	}
+	if bytes.HasPrefix(b, []byte{0xff, 0xfe}) || bytes.HasPrefix(b, []byte{0xfe, 0xff}) {
+		return "", fmt.Errorf("%s is UTF-16; save it as UTF-8", cmp.Or(strings.Trim(c.File, "-"), "the content"))
+	}
+	if reason := importexport.CheckText(b); reason != "" {
+		return "", fmt.Errorf("%s: %s", cmp.Or(strings.Trim(c.File, "-"), "the content"), reason)
+	}
+	return string(b), nil
+}
+
+// attributes returns the attributes to publish, with the names of the API.
+func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) map[string]any {
+	given := make(map[string]any)
+	for name, value := range map[string]*string{"type": c.Type, "desc": c.Desc, "owner": c.Owner, "appName": c.App} {
+		if value != nil {
+			given[name] = *value
+		}
+	}
+	if t, ok := given["type"].(string); ok {
+		if known := importexport.TypeOf("." + t); known != string(format.Text) {
+			given["type"] = known // for example yml
+		}
+	}
+	if c.DataKey != "" {
+		given["encryptedDataKey"] = c.DataKey
+	}
+	if c.Tag != nil {
+		given["tags"] = c.Tag
+	}
+	if before == nil && c.Type == nil {
+		given["type"] = typeOf(k.DataID, c.File)
+	}
+	return given
+}
+
+// typeOf returns the type that belongs to the extension of the data ID or, if it has none, of the file.
+func typeOf(dataID, file string) string {
+	if t := importexport.TypeOf(dataID); t != string(format.Text) {
+		return t
+	}
+	return importexport.TypeOf(file)
+}

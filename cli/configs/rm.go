@@ -1,0 +1,86 @@
+package configs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// RmCmd deletes configurations.
+type RmCmd struct {
+	Names  []string `arg:"" name:"name" complete:"config" help:"Configurations: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	Canary string   `placeholder:"NAME" help:"Delete only this canary release."`
+	Force  bool     `short:"f" help:"Ignore missing configurations, and delete without confirmation."`
+	Yes    bool     `short:"y" help:"Delete without confirmation."`
+	changeFlags
+	output.Flags
+	client.ConfigFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*RmCmd) Help() string {
+	return `Deletes configurations with their canary releases. nacre rollback restores them.
+
+Exit codes: 0 deleted, 3 a configuration does not exist (the others are deleted), 1 failed, 2 invalid usage.`
+}
+
+// Run implements the command.
+func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
+	var err error
+	keys := make([]resource.ConfigKey, len(c.Names))
+	for i, name := range c.Names {
+		if keys[i], err = c.Key(server, name); err != nil {
+			return err
+		}
+	}
+	what := keys[0].String()
+	if len(keys) > 1 {
+		what = fmt.Sprintf("%d configurations", len(keys))
+	}
+	if !c.Yes && !c.Force && !env.Confirm(fmt.Sprintf("Delete %s?", what)) {
+		return errors.New("nothing was deleted")
+	}
+	all, missing := []*changeResult{}, []error{}
+	var late error
+	for _, k := range keys {
+		query := c.query(k, env)
+		if c.Canary != "" {
+			query.Set("gray", c.Canary)
+		}
+		var resp struct {
+			Existed           bool
+			Revision          uint64
+			InSync, Listeners *int
+		}
+		if err := server.Call(env.Context(), http.MethodDelete, "/config", query, nil, &resp); err != nil {
+			return errors.Join(append(missing, fmt.Errorf("delete %s: %w", k, err))...)
+		}
+		if !resp.Existed {
+			missing = append(missing, fmt.Errorf("configuration %s not found", k))
+			continue
+		}
+		done := &changeResult{
+			Result: resultDeleted, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: resp.Revision,
+			Changes: []string{}, InSync: resp.InSync, Listeners: resp.Listeners,
+		}
+		all, late = append(all, done), cmp.Or(late, done.syncError())
+		if c.IsText() {
+			if err := done.writeText(env.Stdout); err != nil {
+				return err
+			}
+		}
+	}
+	if err := c.PrintData(env.Stdout, all); err != nil {
+		return err
+	}
+	if len(missing) > 0 && !c.Force {
+		return command.Exit(command.ExitNotFound, errors.Join(missing...))
+	}
+	return late
+}

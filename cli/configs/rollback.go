@@ -1,0 +1,77 @@
+package configs
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// RollbackCmd restores an earlier version of a configuration.
+type RollbackCmd struct {
+	Name string `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	To   uint64 `placeholder:"REVISION" help:"Revision to restore, as listed by nacre history (default: undo the last change)."`
+	Yes  bool   `short:"y" help:"Restore without confirmation."`
+	changeFlags
+	output.Flags
+	client.ConfigFlags
+}
+
+// Run implements the command.
+func (c *RollbackCmd) Run(env *command.Env, server *client.Client) error {
+	k, err := c.Key(server, c.Name)
+	if err != nil {
+		return err
+	}
+	list, err := server.Versions(env.Context(), k, 0, client.MaxPageSize)
+	if err != nil {
+		return err
+	}
+	query := c.query(k, env)
+	list = slices.DeleteFunc(list, func(v client.VersionRow) bool { return v.GrayName != "" })
+	if len(list) == 0 {
+		return server.NotFoundError(env.Context(), k)
+	}
+	target, current := c.To, list[0]
+	switch {
+	case target == current.Revision:
+		return command.Usage("%s already has revision %d", k, target)
+	case current.Op == "D" && target == 0:
+		target = current.Revision
+		query.Set("deleted", "true")
+	case target == 0 && (len(list) == 1 || list[1].Op == "D"):
+		return fmt.Errorf("%s did not exist before its last change; delete it with nacre rm", k)
+	case target == 0:
+		target = list[1].Revision
+		fallthrough
+	case current.Op != "D":
+		query.Set("ifRevision", strconv.FormatUint(current.Revision, 10))
+	}
+	query.Set("revision", strconv.FormatUint(target, 10))
+	question := fmt.Sprintf("Restore revision %d of %s?", target, k)
+	if query.Has("deleted") {
+		question = fmt.Sprintf("Restore the deleted configuration %s?", k)
+	}
+	if !c.Yes && !env.Confirm(question) {
+		return errors.New("nothing was changed")
+	}
+	done := &changeResult{Result: resultUpdated, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Changes: []string{fmt.Sprintf("restored from revision %d", target)}}
+	if query.Has("deleted") {
+		done.Result, done.Changes = resultCreated, []string{"restored"}
+	}
+	var resp struct {
+		MD5               string
+		Revision          uint64
+		InSync, Listeners *int
+	}
+	if err := server.CallOnce(env.Context(), nil, http.MethodPost, "/restore", query, nil, &resp); err != nil {
+		return client.AsConflict(err)
+	}
+	done.MD5, done.Revision, done.InSync, done.Listeners = resp.MD5, resp.Revision, resp.InSync, resp.Listeners
+	return done.report(env, &c.Flags)
+}

@@ -1,0 +1,338 @@
+// Package doctor has the command that checks a server and its cluster.
+package doctor
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/fault"
+)
+
+// Results of a check.
+const (
+	stateOK      = "ok"
+	stateWarning = "warning"
+	stateError   = "error"
+)
+
+const (
+	// requestTimeout is the timeout of one request to a server.
+	requestTimeout = 5 * time.Second
+	// maxClockSkew is the clock difference from which a warning is printed.
+	maxClockSkew = 2 * time.Second
+	// minOpenFiles is the limit on open files below which a warning is printed.
+	minOpenFiles = 4096
+	// If less than lowDisk bytes of disk space are free, the command reports a warning. If less than
+	// criticalDisk bytes are free, it reports an error.
+	lowDisk, criticalDisk = 1 << 30, 100 << 20
+)
+
+// Cmd checks a server and its cluster for problems.
+type Cmd struct {
+	DataDir string `name:"data-dir" placeholder:"DIR" help:"Also check this local data folder. The command only reads it, and a server may be running."`
+	output.Flags
+	client.ServerFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*Cmd) Help() string {
+	return `Prints one line per check: ok, warning or error, with a suggested fix. It changes nothing. In a cluster it checks every node at its advertised address, as SDKs do, so run it where your applications run.
+
+If the server requires a login, set --user and the password in NACRE_PASSWORD. The user needs read access to everything.
+
+Exit codes: 0 no errors, 1 errors found, 2 invalid usage.`
+}
+
+// Run implements the command.
+func (c *Cmd) Run(env *command.Env, server *client.Client) error {
+	// The nodes are contacted at their own addresses, but their certificates may contain only this server's
+	// name. So verify all certificates against this name.
+	if strings.HasPrefix(server.URL, "https:") {
+		server.Transport.TLSClientConfig.ServerName = hostOf(server.URL)
+	}
+	e := &checker{ctx: env.Context(), server: server}
+	if c.DataDir != "" {
+		e.folder(c.DataDir)
+	}
+	e.checkAll()
+	wrong := 0
+	for _, f := range e.findings {
+		if f.State == stateError {
+			wrong++
+		}
+	}
+	err := c.Print(env.Stdout, doctorReport{wrong == 0, e.findings}, func() error {
+		t := output.NewTable(env.Stdout)
+		for _, f := range e.findings {
+			t.Row(f.State, f.Check, output.Printable(f.Text))
+		}
+		t.Flush()
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if env.Context().Err() != nil {
+		return errors.New("interrupted")
+	}
+	if wrong > 0 {
+		return fmt.Errorf("%s found", output.Plural(wrong, "error", "errors"))
+	}
+	return nil
+}
+
+// doctorReport is the result of nacre doctor as JSON.
+type doctorReport struct {
+	OK     bool      `json:"ok"` // no errors; there may be warnings
+	Checks []finding `json:"checks"`
+}
+
+// finding is the result of a check. State is ok, warning or error.
+type finding struct {
+	State string `json:"state"`
+	Check string `json:"check"`
+	Text  string `json:"text"`
+}
+
+// checker is one run of the checks.
+type checker struct {
+	ctx      context.Context
+	server   *client.Client
+	findings []finding
+}
+
+func (e *checker) add(state, check, format string, args ...any) {
+	e.findings = append(e.findings, finding{state, check, fmt.Sprintf(format, args...)})
+}
+
+// addResult adds one finding with all errors and warnings of a check. If there are none, the finding has the
+// state ok and the given success text.
+func (e *checker) addResult(check string, failures, warnings []string, success string) {
+	switch {
+	case len(failures) > 0:
+		e.add(stateError, check, "%s", strings.Join(append(failures, warnings...), "; "))
+	case len(warnings) > 0:
+		e.add(stateWarning, check, "%s", strings.Join(warnings, "; "))
+	default:
+		e.add(stateOK, check, "%s", success)
+	}
+}
+
+// nodeStatus is a server's status response.
+type nodeStatus struct {
+	Version string
+	NowMs   int64
+	Node    struct {
+		Name      string
+		StartedMs int64
+	}
+}
+
+func (e *checker) checkAll() {
+	if !e.reachable() || e.rejectsRequests() {
+		return
+	}
+	e.gRPC(hostOf(e.server.URL), portOf(e.server.URL))
+	if !e.login() {
+		return
+	}
+	e.openAccess()
+	nodes := []node{{name: hostOf(e.server.URL), client: e.server}}
+	ctx, cancel := context.WithTimeout(e.ctx, requestTimeout)
+	defer cancel()
+	var s client.ClusterState
+	switch err := e.server.Get(ctx, "/cluster", nil, &s); {
+	case client.HasKind(err, fault.Conflict):
+		e.add(stateOK, "cluster", "standalone server")
+	case err != nil:
+		e.add(stateError, "cluster", "%s", firstLine(err))
+	default:
+		e.quorum(&s)
+		nodes = e.members(&s)
+	}
+	e.checkNodes(nodes)
+}
+
+// reachable checks whether the server responds and is ready. It returns false if the other checks can't
+// succeed.
+func (e *checker) reachable() bool {
+	begin := clock.Mono()
+	if _, _, err := e.get(e.server, "/livez"); err != nil {
+		e.add(stateError, "reachable", "%s", firstLine(e.server.ConnectionError(e.ctx, err)))
+		return false
+	}
+	e.add(stateOK, "reachable", "%s responded within %d ms", e.server.URL, clock.Mono().Sub(begin).Milliseconds()+1)
+	status, text, err := e.get(e.server, "/readyz")
+	switch {
+	case err != nil:
+		e.add(stateError, "ready", "/readyz did not respond: %v", err)
+		return false
+	case status == http.StatusOK:
+		e.add(stateOK, "ready", "accepting requests")
+		return true
+	case status != http.StatusServiceUnavailable:
+		e.add(stateError, "ready", "the server is not Nacre: /readyz returned status %d", status)
+		return false
+	}
+	var reasons []string
+	for line := range strings.Lines(text) {
+		if reason, ok := strings.CutPrefix(strings.TrimSpace(line), "- "); ok {
+			reasons = append(reasons, reason)
+		}
+	}
+	e.add(stateError, "ready", "not accepting requests: %s", strings.Join(reasons, "; "))
+	return true
+}
+
+// rejectsRequests reports whether the server rejects API requests before it handles them, for example because it
+// requires TLS. If so, it adds a finding.
+func (e *checker) rejectsRequests() bool {
+	ctx, cancel := context.WithTimeout(e.ctx, requestTimeout)
+	defer cancel()
+	body, err := e.server.Anonymous().Open(ctx, "/status", nil)
+	if err == nil {
+		body.Close()
+	}
+	if client.StatusCode(err) != http.StatusBadRequest {
+		return false
+	}
+	e.add(stateError, "requests", "%s rejected the request: %v", e.server.URL, err)
+	return true
+}
+
+// get requests a path relative to the root of a server, with the client's login if it has one.
+func (e *checker) get(c *client.Client, path string) (status int, text string, err error) {
+	ctx, cancel := context.WithTimeout(e.ctx, requestTimeout)
+	defer cancel()
+	return c.Probe(ctx, path)
+}
+
+// login checks whether the server requires a login and, if so, whether the user can log in and read
+// everything. It returns false if the remaining checks are impossible.
+func (e *checker) login() bool {
+	anonymous := e.server.Anonymous()
+	status, _, err := e.get(anonymous, "/nacre/v1/status")
+	switch open := err == nil && status == http.StatusOK; {
+	case open && e.server.Password != "":
+		e.add(stateOK, "login", "not required; the password in NACRE_PASSWORD was not checked")
+		return true
+	case open:
+		e.add(stateOK, "login", "not required")
+		return true
+	case e.server.Token != "":
+		return e.canReadAll()
+	case e.server.Password == "":
+		e.add(stateError, "login", "login required: set --user and the password in NACRE_PASSWORD; the remaining checks were skipped")
+		return false
+	}
+	ctx, cancel := context.WithTimeout(e.ctx, requestTimeout)
+	defer cancel()
+	resp, err := e.server.SendLogin(ctx, e.server.User, e.server.Password, "")
+	if err != nil {
+		e.add(stateError, "login", "%s", firstLine(e.server.ConnectionError(e.ctx, err)))
+		return false
+	}
+	resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		e.add(stateError, "login", "login of %s failed (status %d): check NACRE_PASSWORD; repeated failures lock the user for some minutes", e.server.User, resp.StatusCode)
+		return false
+	}
+	return e.canReadAll()
+}
+
+// canReadAll checks whether the login is valid and allows the remaining checks.
+func (e *checker) canReadAll() bool {
+	status, _, err := e.get(e.server, "/nacre/v1/status")
+	if err == nil && status == http.StatusUnauthorized {
+		e.add(stateError, "login", "login expired: run nacre login again; the remaining checks were skipped")
+		return false
+	}
+	if err != nil || status != http.StatusOK {
+		e.add(stateError, "login", "%s lacks read access to everything; the remaining checks were skipped. Use an administrator or a role with the permission *:*:*", e.server.User)
+		return false
+	}
+	e.add(stateOK, "login", "logged in as %s", e.server.User)
+	return true
+}
+
+// openAccess checks whether other machines can access a server that requires no login.
+func (e *checker) openAccess() {
+	anonymous := e.server.Anonymous()
+	var own, other nodeStatus
+	if !e.status(anonymous, &own) {
+		e.add(stateOK, "open access", "no: applications must log in")
+		return
+	}
+	u, err := url.Parse(e.server.URL)
+	if err != nil {
+		return
+	}
+	var at []string
+	if ip := net.ParseIP(u.Hostname()); u.Hostname() != "localhost" && (ip == nil || !ip.IsLoopback()) {
+		at = append(at, u.Host)
+	} else if addrs, err := net.InterfaceAddrs(); err == nil {
+		for _, a := range addrs {
+			n, ok := a.(*net.IPNet)
+			if !ok || n.IP.IsLoopback() || n.IP.IsLinkLocalUnicast() {
+				continue
+			}
+			host := net.JoinHostPort(n.IP.String(), strconv.Itoa(portOf(e.server.URL)))
+			anonymous.URL = u.Scheme + "://" + host
+			if e.status(anonymous, &other) && other.Node == own.Node {
+				at = append(at, host)
+			}
+		}
+	}
+	if len(at) > 0 {
+		e.add(stateWarning, "open access", "anyone who can reach %s can read and change everything without a login. Create a user for your applications and start the server with --auth on, or bind --http-addr to a loopback address", strings.Join(at, ", "))
+		return
+	}
+	e.add(stateOK, "open access", "no: reachable only from this machine")
+}
+
+// status requests a server's status and reports whether that succeeded.
+func (e *checker) status(c *client.Client, out *nodeStatus) bool {
+	status, text, err := e.get(c, "/nacre/v1/status")
+	return err == nil && status == http.StatusOK && json.Unmarshal([]byte(text), out) == nil
+}
+
+// firstLine returns the first line of an error message, without the advice in the following lines.
+func firstLine(err error) string {
+	text, _, _ := strings.Cut(err.Error(), "\n")
+	return text
+}
+
+func hostOf(base string) string {
+	u, err := url.Parse(base)
+	if err != nil {
+		return base
+	}
+	return u.Hostname()
+}
+
+// portOf returns the port of a URL, or the default port of its scheme.
+func portOf(base string) int {
+	u, err := url.Parse(base)
+	if err != nil {
+		return 0
+	}
+	if n, err := strconv.Atoi(u.Port()); err == nil {
+		return n
+	}
+	if u.Scheme == "https" {
+		return 443
+	}
+	return 80
+}

@@ -1,0 +1,190 @@
+package doctor_test
+
+import (
+	"cmp"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/settings"
+)
+
+// fakeServer answers as a server does that has some ailments.
+type fakeServer struct {
+	ahead                time.Duration
+	disk, files, differs int
+	cluster              string // what it says of its cluster
+	notReady             string
+	ldap                 string // result of its LDAP check, or denied
+}
+
+func (p *fakeServer) start(t *testing.T) *httptest.Server {
+	srv := httptest.NewServer(p)
+	t.Cleanup(srv.Close)
+	return srv
+}
+
+// startSecure has it speak TLS alone, with HTTP/2 where SDKs look for gRPC.
+func (p *fakeServer) startSecure(t *testing.T, host string) *httptest.Server {
+	t.Helper()
+	for range 100 {
+		srv, grpc := httptest.NewUnstartedServer(p), httptest.NewUnstartedServer(p)
+		listen := func(s *httptest.Server, port int) bool {
+			ln, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port)))
+			if err == nil {
+				s.Listener.Close()
+				s.Listener = ln
+			}
+			return err == nil
+		}
+		if !listen(srv, 0) || !listen(grpc, srv.Listener.Addr().(*net.TCPAddr).Port+settings.GRPCOffset) {
+			srv.Listener.Close()
+			grpc.Listener.Close()
+			continue
+		}
+		grpc.EnableHTTP2 = true
+		for _, s := range []*httptest.Server{srv, grpc} {
+			s.StartTLS()
+			t.Cleanup(s.Close)
+		}
+		return srv
+	}
+	t.Fatal("no two ports are free")
+	return nil
+}
+
+func (p *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	switch r.URL.Path {
+	case "/livez":
+	case "/readyz":
+		if p.notReady != "" {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			fmt.Fprintf(w, "not ready\n- %s\n", p.notReady)
+		}
+	case "/nacre/v1/status":
+		fmt.Fprintf(w, `{"nowMs":%d}`, clock.System{}.Now().Add(p.ahead).UnixMilli())
+	case "/nacre/v1/series":
+		fmt.Fprintf(w, `{"series":[{"values":[9e18,%d,null]}]}`, p.disk)
+	case "/metrics":
+		fmt.Fprintf(w, "# HELP x\nprocess_open_fds 900\nprocess_max_fds %d\nnacre_cluster_nodes_differing %d\n", p.files, p.differs)
+	case "/nacre/v1/ldap":
+		if p.ldap == "denied" {
+			w.WriteHeader(http.StatusForbidden)
+			fmt.Fprint(w, `{"error":{"kind":"denied","message":"permission denied"}}`)
+			return
+		}
+		fmt.Fprint(w, cmp.Or(p.ldap, `{"configured":false,"checks":[]}`))
+	case "/nacre/v1/cluster":
+		fmt.Fprint(w, p.cluster)
+	default:
+		w.WriteHeader(http.StatusNotFound)
+	}
+}
+
+func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
+	second := &fakeServer{ahead: time.Minute, disk: 5 << 20, files: 1000,
+		ldap: `{"configured":true,"checks":[{"step":"connection","ok":true,"text":"ldap://10.0.0.9"},{"step":"search account","ok":false,"text":"invalid credentials"}]}`}
+	name := strings.TrimPrefix(second.start(t).URL, "http://")
+	first := &fakeServer{disk: 500 << 20, files: 2000, differs: 1, notReady: "it loads", ldap: "denied", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
+		{"id":"a","address":"10.0.0.1:8848","state":"UP","version":"1.0"},{"id":"b","address":"` + name + `","state":"UP","version":"1.1"},
+		{"id":"c","address":"10.0.0.3:8848","state":"DOWN","why":"it does not answer","version":"1.1"}]}`}
+	code, out, stderr := clitest.Run(t, nil, "doctor", "--server", first.start(t).URL)
+	if code != command.ExitFail || !strings.Contains(stderr, "errors found") {
+		t.Errorf("exit %d: %s", code, stderr)
+	}
+	var lines []string
+	for line := range strings.Lines(out) {
+		lines = append(lines, strings.Join(strings.Fields(line), " "))
+	}
+	for _, want := range []string{
+		"error ready not accepting requests: it loads",
+		"warning cluster 10.0.0.3:8848 is DOWN (it does not answer). Of 3 voters, 2 are up",
+		"warning versions different versions: 1.0 and 1.1",
+		"warning clocks the clock of " + name + " is 1m0s ahead of",
+		"error disk " + name + " has only 5.0 MiB free and stops when the disk is full; 10.0.0.1:8848 has 500.0 MiB free",
+		"error file descriptors " + name + " uses 900 of 1000 file descriptors",
+		"error LDAP " + name + ": search account invalid credentials; 10.0.0.1:8848: not checked: permission denied",
+		"error consistency 10.0.0.1:8848 reports a node with different configurations",
+	} {
+		found := false
+		for _, line := range lines {
+			found = found || strings.HasPrefix(line, want)
+		}
+		if !found {
+			t.Errorf("no line begins with %q:\n%s", want, out)
+		}
+	}
+	anonymous := httptest.NewServer(http.NotFoundHandler())
+	defer anonymous.Close()
+	code, out, _ = clitest.Run(t, nil, "doctor", "--server", anonymous.URL)
+	if code != command.ExitFail || !strings.Contains(out, "is not Nacre") {
+		t.Errorf("exit %d:\n%s", code, out)
+	}
+	rude := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" {
+			panic(http.ErrAbortHandler) // it hangs up
+		}
+	}))
+	defer rude.Close()
+	code, out, _ = clitest.Run(t, nil, "doctor", "--server", rude.URL)
+	if code != command.ExitFail || !strings.Contains(out, "/readyz did not respond: ") || !strings.Contains(out, "EOF") {
+		t.Errorf("exit %d:\n%s", code, out)
+	}
+}
+
+func TestDoctorUsesTLSForAllNodes(t *testing.T) {
+	second := (&fakeServer{disk: 5 << 30, files: 5000}).startSecure(t, "127.0.0.2") // of which the certificate says nothing
+	first := &fakeServer{disk: 5 << 30, files: 5000}
+	at := first.startSecure(t, "127.0.0.1")
+	first.cluster = `{"self":"a","leader":"a","voters":2,"reached":2,"needed":2,"members":[{"id":"a","address":"10.0.0.1:8848","state":"UP"},{"id":"b","address":"` +
+		second.Listener.Addr().String() + `","state":"UP"}]}`
+	roots := filepath.Join(t.TempDir(), "roots.pem")
+	if err := os.WriteFile(roots, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: at.Certificate().Raw}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("SSL_CERT_FILE", roots)
+	code, out, stderr := clitest.Run(t, nil, "doctor", "--server", at.URL)
+	if code != command.ExitOK || strings.Count(out, "reachable at ") != 2 || strings.Contains(out, "cannot connect") {
+		t.Errorf("exit %d:\n%s%s", code, out, stderr)
+	}
+}
+
+func TestDoctorDoesNotReportUnreadableFilesAsMissing(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"node", "nacre.db"} {
+		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink("raft.db", filepath.Join(dir, "raft.db")); err != nil { // to itself
+		t.Fatal(err)
+	}
+	looked := func() string {
+		_, out, _ := clitest.Run(t, nil, "doctor", "--server", "http://127.0.0.1:1", "--data-dir", dir)
+		return out
+	}
+	if out := looked(); !strings.Contains(out, "too many levels of symbolic links") || strings.Contains(out, "restore a backup") {
+		t.Error(out)
+	}
+	if os.Geteuid() == 0 {
+		return // who may look everywhere
+	}
+	if err := os.Chmod(dir, 0); err != nil {
+		t.Fatal(err)
+	}
+	defer os.Chmod(dir, 0o700)
+	if out := looked(); !strings.Contains(out, "permission denied: run this command as the user of the server") {
+		t.Error(out)
+	}
+}

@@ -1,0 +1,85 @@
+package doctor
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// networkFileSystems maps the magic numbers of network file systems to their names.
+var networkFileSystems = map[int64]string{0x6969: "NFS", 0xff534d42: "CIFS", 0xfe534d42: "SMB", 0x517b: "SMB"}
+
+// folder checks a data folder without opening its databases.
+func (e *checker) folder(dir string) {
+	const check = "data folder"
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		e.add(stateError, check, "cannot read folder %s: %v", dir, err)
+		return
+	}
+	names := make(map[string]bool)
+	for _, name := range []string{"node", "database", "raft.db", "nacre.db"} {
+		_, err := os.Stat(filepath.Join(dir, name))
+		switch names[name] = err == nil; {
+		case errors.Is(err, fs.ErrPermission):
+			e.add(stateError, check, "%v: run this command as the user of the server", err)
+			return
+		case err != nil && !errors.Is(err, fs.ErrNotExist):
+			e.add(stateError, check, "%v", err)
+			return
+		}
+	}
+	if !names["node"] {
+		e.add(stateError, check, "%s is not a data folder of Nacre, or its files are missing", dir)
+		return
+	}
+	var missing []string
+	for _, name := range []string{"raft.db", "nacre.db"} {
+		if !names[name] && !names["database"] { // with MySQL storage these files don't exist
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) > 0 {
+		e.add(stateError, check, "%s has no %s: restore a backup of the whole folder, not of single files", dir, strings.Join(missing, " and "))
+		return
+	}
+	use := "in use by a server"
+	if !locked(filepath.Join(dir, "nacre.lock")) {
+		use = "not in use"
+	}
+	var st syscall.Statfs_t
+	if err := syscall.Statfs(dir, &st); err != nil {
+		e.add(stateError, check, "%s: %v", dir, err)
+		return
+	}
+	free := int64(st.Bavail) * int64(st.Bsize)
+	text := fmt.Sprintf("%s: %s, %s free", dir, use, output.Bytes(free))
+	fsName, isRemote := networkFileSystems[int64(uint32(st.Type))]
+	switch {
+	case free < criticalDisk:
+		e.add(stateError, check, "%s: free up disk space; the node stops when the disk is full", text)
+	case isRemote:
+		e.add(stateWarning, check, "%s, on %s: use a local disk, because network file systems do not guarantee fsync", text, fsName)
+	case free < lowDisk:
+		e.add(stateWarning, check, "%s: disk space is running low", text)
+	default:
+		e.add(stateOK, check, "%s", text)
+	}
+}
+
+// locked reports whether a process has locked a file. It doesn't try to lock the file, because that could
+// prevent a server from starting.
+func locked(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil {
+		return false
+	}
+	st, ok := info.Sys().(*syscall.Stat_t)
+	locks, err := os.ReadFile("/proc/locks")
+	return ok && err == nil && strings.Contains(string(locks), fmt.Sprintf(":%d 0 EOF", st.Ino))
+}

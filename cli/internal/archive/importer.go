@@ -1,0 +1,214 @@
+package archive
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/backup"
+	"github.com/nacre-server/nacre/server/journal"
+)
+
+// Importer sends the rows of an archive to a server and counts the results.
+type Importer struct {
+	Env *command.Env
+	// Server must have a ticket.
+	Server *client.Client
+	// File is the archive that SendAll reads.
+	File *os.File
+	// Overwrite replaces rows that differ. Verbose reports all problems instead of the first ones.
+	Overwrite, Verbose bool
+
+	rows     int64
+	states   map[backup.Kind]map[string]int64
+	existing backup.Counts
+	problems []Problem    // the first rows that are in conflict or refused
+	shown    []KindCounts // the table that Show printed last
+}
+
+// WriteAndCompare writes the planned changes and compares the server with the archive.
+func (m *Importer) WriteAndCompare(all *Summary) error {
+	if _, err := m.SendAll("writing", false); err != nil {
+		return fmt.Errorf("%w\n%d of %d rows were imported. Run the command again to continue.", err, m.rows, all.Counts.Total())
+	}
+	fmt.Fprintln(m.Env.Stdout, "\nwritten:")
+	m.Show()
+	if _, err := m.SendAll("comparing", true); err != nil {
+		return fmt.Errorf("all rows were written, but the comparison failed: %w\nRun the command again to compare.", err)
+	}
+	return m.compare(all)
+}
+
+// NewBatch discards the results so far and returns a batch for new rows. With dry, the server only plans them.
+func (m *Importer) NewBatch(dry bool) *Batch {
+	m.states, m.existing, m.problems, m.rows = make(map[backup.Kind]map[string]int64), backup.Counts{}, nil, 0
+	return &Batch{m: m, dry: dry}
+}
+
+// SendAll sends all rows of the archive to the server, which writes them or, if dry is set, only plans the
+// changes. It stops when the context of env ends.
+func (m *Importer) SendAll(label string, dry bool) (*Summary, error) {
+	progress := output.NewProgressBar(m.Env.Stderr, label, m.total())
+	batch := m.NewBatch(dry)
+	batch.sent = progress.Add
+	all, err := Read(m.File, func(l backup.Line, c journal.Change) error {
+		second := int64(0)
+		if l.Kind == backup.History {
+			second = backup.SecondOf(c)
+		}
+		l.Row = append([]byte(nil), l.Row...)
+		return batch.Add(l, second)
+	})
+	if err == nil {
+		err = batch.Flush()
+	}
+	progress.End()
+	return all, err
+}
+
+// total returns the number of rows that the last call of SendAll sent, or 0 before the first call.
+func (m *Importer) total() int {
+	n := 0
+	for _, states := range m.states {
+		for _, k := range states {
+			n += int(k)
+		}
+	}
+	return n
+}
+
+func (m *Importer) send(lines []backup.Line, dry bool) error {
+	query := url.Values{"policy": {"skip"}}
+	if m.Overwrite {
+		query.Set("policy", "overwrite")
+	}
+	if dry {
+		query.Set("dryRun", "true")
+	}
+	var resp struct {
+		Rows []backup.Row
+		Held []struct {
+			Kind   backup.Kind
+			Rows   int64
+			Digest backup.Digest
+		}
+	}
+	if err := m.Server.Call(m.Env.Context(), http.MethodPost, "/archive/rows", query, map[string]any{"rows": lines}, &resp); err != nil {
+		return err
+	}
+	if len(resp.Rows) != len(lines) {
+		return fmt.Errorf("%s returned results for %d of %d rows", m.Server.URL, len(resp.Rows), len(lines))
+	}
+	for _, r := range resp.Rows {
+		m.record(lines[0].Kind, r, m.Verbose || len(m.problems) < output.MaxShown)
+	}
+	for _, h := range resp.Held {
+		n := m.existing[h.Kind]
+		m.existing[h.Kind] = backup.Count{Rows: n.Rows + h.Rows, Digest: n.Digest.Add(h.Digest)}
+	}
+	m.rows += int64(len(lines))
+	return nil
+}
+
+// record counts the result of a row. If report is set, a conflict or refusal is added to the problems.
+func (m *Importer) record(kind backup.Kind, r backup.Row, report bool) {
+	if m.states[kind] == nil {
+		m.states[kind] = make(map[string]int64)
+	}
+	m.states[kind][r.State]++
+	if report && (r.State == backup.StateConflict || r.State == backup.StateRefused) {
+		m.problems = append(m.problems, Problem{string(kind), r.Name, r.State, r.Reason})
+	}
+}
+
+// Refuse records a row that can't be sent.
+func (m *Importer) Refuse(kind backup.Kind, name, reason string) {
+	m.record(kind, backup.Row{State: backup.StateRefused, Name: name, Reason: reason}, true)
+}
+
+// Problems returns the rows that are in conflict or were refused.
+func (m *Importer) Problems() []Problem { return m.problems }
+
+// Shown returns the table that Show printed last, or nil.
+func (m *Importer) Shown() []KindCounts { return m.shown }
+
+// Count returns the number of rows in a state.
+func (m *Importer) Count(state string) (n int64) {
+	for _, states := range m.states {
+		n += states[state]
+	}
+	return n
+}
+
+// Show prints the results of the last call of SendAll.
+func (m *Importer) Show() {
+	m.shown = m.Kinds()
+	t := output.NewTable(m.Env.Stdout)
+	t.Row("kind", "new", "same", "replaced", "conflict", "refused")
+	for _, k := range m.shown {
+		t.Row(k.Kind, k.New, k.Same, k.Replaced, k.Conflict, k.Refused)
+	}
+	t.Flush()
+	for i, o := range m.problems {
+		if i == 0 {
+			fmt.Fprintln(m.Env.Stdout)
+		}
+		t.Row(o.State, o.Kind, output.Printable(o.Name), o.Reason)
+	}
+	t.Flush()
+}
+
+// compare prints the checksums of the archive and the server, and returns an error if they differ.
+func (m *Importer) compare(all *Summary) error {
+	fmt.Fprintln(m.Env.Stdout, "\ncompared, contents by MD5:")
+	t := output.NewTable(m.Env.Stdout)
+	t.Row("kind", "archive", "server", "archive checksum", "server checksum", "")
+	differ := 0
+	for _, k := range backup.Kinds {
+		want, got := all.Counts[k], m.existing[k]
+		word := "same"
+		if want != got {
+			word = "DIFFERS"
+			differ++
+		}
+		t.Row(k, want.Rows, got.Rows, want.Digest, got.Digest, word)
+	}
+	t.Flush()
+	if differ > 0 {
+		return fmt.Errorf("the server differs from the archive in %s", output.Plural(differ, "kind", "kinds"))
+	}
+	return nil
+}
+
+// KindCounts has the number of rows of one kind in each state.
+type KindCounts struct {
+	Kind     string `json:"kind"`
+	New      int64  `json:"new"`
+	Same     int64  `json:"same"`
+	Replaced int64  `json:"replaced"`
+	Conflict int64  `json:"conflict"`
+	Refused  int64  `json:"refused"`
+}
+
+// Problem is a row that is in conflict or was refused.
+type Problem struct {
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	State  string `json:"state"`
+	Reason string `json:"reason"`
+}
+
+// Kinds returns the results of the last call of SendAll.
+func (m *Importer) Kinds() []KindCounts {
+	list := []KindCounts{}
+	for _, k := range backup.Kinds {
+		if s := m.states[k]; s != nil {
+			list = append(list, KindCounts{string(k), s[backup.StateNew], s[backup.StateSame], s[backup.StateReplaced], s[backup.StateConflict], s[backup.StateRefused]})
+		}
+	}
+	return list
+}

@@ -1,0 +1,184 @@
+// Package client calls the API of a server, with the address and credentials of flags or a saved context.
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// Client calls the API of one server under /nacre/v1.
+type Client struct {
+	// URL is the address of the server, without a trailing slash.
+	URL       string
+	Transport *http.Transport
+	// User and Password are sent with every request, unless Password is empty.
+	User, Password string
+	// Token is an access token, which is sent if Password is empty.
+	Token string
+	// Namespace is the default of --namespace.
+	Namespace string
+	// ServerID is the ID that all members of a cluster share. OpenTicket sets it.
+	ServerID string
+
+	// context is the name of the saved context that Token comes from, or "" if it comes from NACRE_TOKEN.
+	context string
+	// ticket authorizes exporting and importing all data. It is empty until OpenTicket requests one.
+	ticket string
+	// warnings receives warnings for the user.
+	warnings io.Writer
+}
+
+// Anonymous returns a copy of c without credentials.
+func (c *Client) Anonymous() *Client {
+	other := *c
+	other.Password, other.Token = "", ""
+	return &other
+}
+
+func (c *Client) do(req *http.Request) (*http.Response, error) {
+	return (&http.Client{Transport: c.Transport}).Do(req)
+}
+
+// authorize adds the credentials to a request.
+func (c *Client) authorize(req *http.Request) {
+	switch {
+	case c.Password != "":
+		req.SetBasicAuth(c.User, c.Password)
+	case c.Token != "":
+		req.Header.Set("Authorization", "Bearer "+c.Token)
+	}
+}
+
+// Call sends a request and decodes the JSON response into out. It retries up to three times when the server
+// is temporarily unavailable, so every request must be safe to repeat.
+func (c *Client) Call(ctx context.Context, method, path string, query url.Values, in, out any) error {
+	for try := 1; ; try++ {
+		err := c.CallOnce(ctx, nil, method, path, query, in, out)
+		if try > 3 || StatusCode(err) != http.StatusServiceUnavailable {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(time.Duration(try) * 500 * time.Millisecond):
+		}
+	}
+}
+
+// Get is Call for a GET request.
+func (c *Client) Get(ctx context.Context, path string, query url.Values, out any) error {
+	return c.Call(ctx, http.MethodGet, path, query, nil, out)
+}
+
+// CallOnce is like Call, but never repeats the request. Use it for conditional changes: if the server made a change but
+// returned an error, a second attempt would fail, because its condition is no longer met. header has additional headers,
+// and may be nil.
+func (c *Client) CallOnce(ctx context.Context, header http.Header, method, path string, query url.Values, in, out any) error {
+	var body []byte
+	if in != nil {
+		var b bytes.Buffer
+		enc := json.NewEncoder(&b)
+		enc.SetEscapeHTML(false)
+		if err := enc.Encode(in); err != nil {
+			return err
+		}
+		body = b.Bytes()
+	}
+	resp, err := c.send(ctx, header, method, path, query, body)
+	if err != nil {
+		return err
+	}
+	defer resp.Close()
+	if err := json.NewDecoder(resp).Decode(out); err != nil {
+		return fmt.Errorf("unexpected response from %s to %s %s: %w", c.URL, method, path, err)
+	}
+	return nil
+}
+
+// Open sends a GET request and returns the body of the response, which the caller must close.
+func (c *Client) Open(ctx context.Context, path string, query url.Values) (io.ReadCloser, error) {
+	return c.send(ctx, nil, http.MethodGet, path, query, nil)
+}
+
+// Download writes the response to a GET request to w.
+func (c *Client) Download(ctx context.Context, path string, query url.Values, w io.Writer) error {
+	body, err := c.Open(ctx, path, query)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	if _, err := io.Copy(w, body); err != nil {
+		return fmt.Errorf("export from %s interrupted: %w", c.URL, err)
+	}
+	return nil
+}
+
+// Probe requests a path outside the API, such as /readyz, and returns the status and the body.
+func (c *Client) Probe(ctx context.Context, path string) (status int, text string, err error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.URL+path, nil)
+	if err != nil {
+		return 0, "", err
+	}
+	c.authorize(req)
+	resp, err := c.do(req)
+	if err != nil {
+		return 0, "", err
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(io.LimitReader(resp.Body, 4<<20))
+	return resp.StatusCode, string(b), err
+}
+
+// send sends a request and returns the body of the response. Any status other than 200 is an error.
+func (c *Client) send(
+	ctx context.Context, header http.Header, method, path string, query url.Values, body []byte,
+) (io.ReadCloser, error) {
+	address := c.URL + "/nacre/v1" + path
+	if len(query) > 0 {
+		address += "?" + query.Encode()
+	}
+	req, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(req.Header, header)
+	if body != nil {
+		req.Header.Set("Content-Type", "application/json")
+	}
+	c.authorize(req)
+	if c.ticket != "" {
+		req.Header.Set("Nacre-Ticket", c.ticket)
+	}
+	resp, err := c.do(req)
+	if err != nil {
+		return nil, c.ConnectionError(ctx, err)
+	}
+	if resp.StatusCode == http.StatusOK {
+		return resp.Body, nil
+	}
+	defer resp.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
+	if err != nil {
+		return nil, c.ConnectionError(ctx, err)
+	}
+	var apiErr struct {
+		Error struct{ Kind, Message string }
+	}
+	if json.Unmarshal(text, &apiErr) != nil || apiErr.Error.Message == "" {
+		// A request that is rejected before it reaches the API, for example because TLS is required, gets an
+		// error in this format.
+		var early struct{ Message string }
+		if json.Unmarshal(text, &early) == nil && early.Message != "" {
+			return nil, &apiError{Status: resp.StatusCode, Message: early.Message}
+		}
+		return nil, fmt.Errorf("the server at %s is not Nacre: %s %s returned status %d", c.URL, method, path, resp.StatusCode)
+	}
+	return nil, &apiError{resp.StatusCode, apiErr.Error.Kind, apiErr.Error.Message + c.loginHint(resp.StatusCode)}
+}

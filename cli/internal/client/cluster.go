@@ -1,0 +1,56 @@
+package client
+
+import (
+	"fmt"
+)
+
+// ClusterState is the server's view of its cluster, and the JSON output of nacre cluster members. Leader and Self are
+// node IDs. Waiting is the reason why the server is not ready.
+type ClusterState struct {
+	ID      string          `json:"id"`
+	Self    string          `json:"self"`
+	Leader  string          `json:"leader"`
+	Waiting string          `json:"waiting,omitempty"`
+	Voters  int             `json:"voters"`
+	Reached int             `json:"reached"`
+	Needed  int             `json:"needed"`
+	Members []ClusterMember `json:"members"`
+}
+
+// ClusterMember is a node of a cluster. Why is the reason for a state other than UP.
+type ClusterMember struct {
+	ID      string `json:"id"`
+	Address string `json:"address"`
+	Version string `json:"version"`
+	State   string `json:"state"`
+	Role    string `json:"role"`
+	Lag     uint64 `json:"lag"`
+	Why     string `json:"why,omitempty"`
+}
+
+// QuorumText describes how many failures the cluster tolerates. It returns "" if the queried node doesn't know.
+func (s *ClusterState) QuorumText() string {
+	for _, m := range s.Members {
+		// A removed node gets no more updates, so its state is stale.
+		if s.Self != "" && m.ID == s.Self && m.Role == "none" {
+			return ""
+		}
+	}
+	switch {
+	case s.Voters == 0:
+		return ""
+	case s.Reached < s.Needed:
+		return fmt.Sprintf("No quorum: of %d voters, %d are up and %d are required. The cluster refuses writes.\n", s.Voters, s.Reached, s.Needed)
+	}
+	return fmt.Sprintf("Of %d voters, %d are up and %d are required; tolerates %d more failures.\n", s.Voters, s.Reached, s.Needed, s.Reached-s.Needed)
+}
+
+// LeaderAddress returns the address of the leader, or "" if there is none.
+func (s *ClusterState) LeaderAddress() string {
+	for _, m := range s.Members {
+		if m.ID != "" && m.ID == s.Leader {
+			return m.Address
+		}
+	}
+	return ""
+}

@@ -1,0 +1,147 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/suggest"
+)
+
+// KeyQuery returns the API's parameters for a key.
+func KeyQuery(k resource.ConfigKey) url.Values {
+	return url.Values{"namespace": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}}
+}
+
+// Config is a configuration on the server.
+type Config struct {
+	Published bool
+	Content   string
+	MD5       string
+	Type      string
+	AppName   string
+	Tags      []string
+	Desc      string
+	Owner     string
+	Use       string
+	Effect    string
+	Schema    string
+	Revision  uint64
+	// EncryptedDataKey is the encrypted key of content that clients encrypted, or "". The server can't decrypt it.
+	EncryptedDataKey string
+	// Raw is the whole response of the server.
+	Raw json.RawMessage `json:"-"`
+}
+
+// readLatest requests the latest state, as confirmed by the leader of the cluster. If there is no leader, it prints a
+// warning and returns the state of the node, which may be older.
+func (c *Client) readLatest(ctx context.Context, path string, query url.Values, out any) error {
+	query.Set("consistency", "strong")
+	err := c.CallOnce(ctx, nil, http.MethodGet, path, query, nil, out)
+	if StatusCode(err) != http.StatusServiceUnavailable {
+		return err
+	}
+	query.Del("consistency")
+	if err = c.Get(ctx, path, query, out); err == nil {
+		fmt.Fprintln(c.warnings, "nacre: warning: the cluster cannot confirm that this is the latest state")
+	}
+	return err
+}
+
+// Config returns a configuration, or nil if it doesn't exist.
+func (c *Client) Config(ctx context.Context, k resource.ConfigKey) (*Config, error) {
+	s := &Config{}
+	err := c.readLatest(ctx, "/config", KeyQuery(k), &s.Raw)
+	if HasKind(err, fault.NotFound) {
+		return nil, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(s.Raw, s)
+	}
+	if err != nil || !s.Published { // only canary releases exist
+		return nil, err
+	}
+	return s, nil
+}
+
+// ExistingConfig is like Config, but returns an error with ExitNotFound if the configuration doesn't exist.
+func (c *Client) ExistingConfig(ctx context.Context, k resource.ConfigKey) (*Config, error) {
+	s, err := c.Config(ctx, k)
+	if err == nil && s == nil {
+		err = c.NotFoundError(ctx, k)
+	}
+	return s, err
+}
+
+// NotFoundError returns the error for a configuration that doesn't exist. It suggests configurations with the same data
+// ID elsewhere, or else a similar data ID.
+func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error {
+	text := fmt.Sprintf("configuration %s not found", k)
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	elsewhere, _, err := OnePage[ConfigRow](ctx, c, "/configs", url.Values{"namespace": {"*"}, "dataId": {k.DataID}, "size": {"5"}}, "configs")
+	if err != nil {
+		return command.Exit(command.ExitNotFound, errors.New(text))
+	}
+	var names []string
+	for _, r := range elsewhere {
+		names = append(names, r.Key().String())
+	}
+	if len(names) == 0 {
+		query := url.Values{"namespace": {k.Namespace}, "group": {k.Group}, "size": {strconv.Itoa(MaxPageSize)}}
+		near, _, _ := OnePage[ConfigRow](ctx, c, "/configs", query, "configs") // after an error, there is no suggestion
+		var ids []string
+		for _, r := range near {
+			ids = append(ids, r.DataID)
+		}
+		if suggestion := suggest.Nearest(k.DataID, slices.Values(ids)); suggestion != "" {
+			names = append(names, suggestion)
+		}
+	}
+	if len(names) > 0 {
+		text += ", did you mean " + strings.Join(names, " or ") + "?"
+	}
+	return command.Exit(command.ExitNotFound, errors.New(text))
+}
+
+// ConfigRow is a configuration in a list.
+type ConfigRow struct {
+	Namespace  string   `json:"namespace"`
+	Group      string   `json:"group"`
+	DataID     string   `json:"dataId"`
+	Type       string   `json:"type"`
+	MD5        string   `json:"md5"`
+	AppName    string   `json:"appName"`
+	Tags       []string `json:"tags"`
+	Desc       string   `json:"desc"`
+	Revision   uint64   `json:"revision"`
+	ModifiedMs int64    `json:"modifiedMs"`
+	ModifiedBy string   `json:"modifiedBy"`
+}
+
+// Key returns the key of the configuration.
+func (l *ConfigRow) Key() resource.ConfigKey {
+	return resource.ConfigKey{Namespace: l.Namespace, Group: l.Group, DataID: l.DataID}
+}
+
+// ListConfigs returns all configurations that query selects, sorted by name.
+func (c *Client) ListConfigs(ctx context.Context, query url.Values) ([]ConfigRow, error) {
+	all, err := AllPages[ConfigRow](ctx, c, "/configs", query, "configs")
+	slices.SortFunc(all, func(a, b ConfigRow) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Group, b.Group),
+			cmp.Compare(a.DataID, b.DataID))
+	})
+	// A change between two requests can shift a row to the next page, so that it appears twice.
+	return slices.CompactFunc(all, func(a, b ConfigRow) bool { return a.Key() == b.Key() }), err
+}

@@ -1,0 +1,160 @@
+package client
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/atomicfile"
+)
+
+// Context is a server that the user logged in to. Commands use it by name.
+type Context struct {
+	URL  string `yaml:"url"`
+	User string `yaml:"user,omitempty"`
+	// Token is an access token, which the server issued for the password. It is empty if the server requires no
+	// login.
+	Token string `yaml:"token,omitempty"`
+	// ExpiresMs is the time at which the token expires, or 0 if unknown.
+	ExpiresMs int64  `yaml:"expires-ms,omitempty"`
+	CACert    string `yaml:"ca-cert,omitempty"`
+	// Namespace is the default of --namespace.
+	Namespace string `yaml:"namespace,omitempty"`
+}
+
+// Contexts is the file with all contexts of a user.
+type Contexts struct {
+	// Current is the name of the context for commands without --server.
+	Current string             `yaml:"current,omitempty"`
+	Servers map[string]Context `yaml:"contexts"`
+}
+
+// Names returns the sorted names of the contexts.
+func (all *Contexts) Names() []string {
+	return slices.Sorted(maps.Keys(all.Servers))
+}
+
+// FindURL returns the name of the context with an address, preferably the current one, or "" for none.
+func (all *Contexts) FindURL(url string) string {
+	for _, name := range append([]string{all.Current}, all.Names()...) {
+		if c, ok := all.Servers[name]; ok && c.URL == strings.TrimRight(url, "/") {
+			return name
+		}
+	}
+	return ""
+}
+
+// contextsPath returns the path of the file with the contexts, or "" if the user has no home folder.
+func contextsPath(env *command.Env) string {
+	if dir := env.Getenv("XDG_CONFIG_HOME"); filepath.IsAbs(dir) { // relative paths are invalid and ignored
+		return filepath.Join(dir, "nacre", "contexts.yml")
+	}
+	if home := env.Getenv("HOME"); home != "" {
+		return filepath.Join(home, ".config", "nacre", "contexts.yml")
+	}
+	return ""
+}
+
+// ReadContexts returns the contexts of the user. Without a file, there are none.
+func ReadContexts(env *command.Env) (*Contexts, error) {
+	all := &Contexts{}
+	path := contextsPath(env)
+	if path == "" {
+		return all, nil
+	}
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return all, nil
+	}
+	if err == nil {
+		err = yaml.Unmarshal(text, all)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read contexts from %s: %w\nFix or delete this file.", path, command.Cause(err))
+	}
+	return all, nil
+}
+
+// UpdateContexts changes the file with the contexts, which only its owner can read. Concurrent changes wait for
+// each other.
+func UpdateContexts(env *command.Env, change func(*Contexts) error) error {
+	path := contextsPath(env)
+	if path == "" {
+		return errors.New("no folder for contexts: set HOME or XDG_CONFIG_HOME")
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	defer dir.Close() // also releases the lock
+	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
+		return fmt.Errorf("lock %s: %w", dir.Name(), err)
+	}
+	all, err := ReadContexts(env)
+	if err != nil {
+		return err
+	}
+	if all.Servers == nil {
+		all.Servers = make(map[string]Context)
+	}
+	if err := change(all); err != nil {
+		return err
+	}
+	text, err := yaml.Dump(all)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(path, text)
+}
+
+// findContext returns the context for the value of --server or NACRE_SERVER, which is an address, the name of a
+// context, or empty for the current context. name is "" if no context matches; c then has only the address.
+func findContext(env *command.Env, from, server string) (name string, c Context, err error) {
+	all, err := ReadContexts(env)
+	isAddress := strings.Contains(server, "://")
+	switch {
+	case err != nil && isAddress:
+		return "", Context{URL: server}, nil // the file isn't needed
+	case err != nil:
+		return "", Context{}, err
+	case server == "":
+		if c, ok := all.Servers[all.Current]; ok {
+			return all.Current, c, nil
+		}
+		server = DefaultServer
+	case !isAddress:
+		if c, ok := all.Servers[server]; ok {
+			return server, c, nil
+		}
+		return "", Context{}, command.Usage("%s is %q, must be a server address such as %s, or the name of a context%s", from, server, DefaultServer, all.NamesHint())
+	}
+	if name := all.FindURL(server); name != "" {
+		return name, all.Servers[name], nil
+	}
+	return "", Context{URL: server}, nil
+}
+
+// NamesHint lists the names of the contexts, as a suffix for error messages.
+func (all *Contexts) NamesHint() string {
+	if len(all.Servers) == 0 {
+		return ""
+	}
+	return "; your contexts are " + strings.Join(all.Names(), ", ")
+}
+
+// NotFoundError returns the error for an unknown name.
+func (all *Contexts) NotFoundError(name string) error {
+	return command.Usage("context %q not found%s", name, all.NamesHint())
+}

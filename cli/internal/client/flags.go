@@ -1,0 +1,135 @@
+package client
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// ServerFlags select the server that a command connects to.
+type ServerFlags struct {
+	Server string `placeholder:"URL" help:"Server address or context; also set by NACRE_SERVER (default: the current context, or http://127.0.0.1:8848)."`
+	User   string `default:"nacos" placeholder:"NAME" help:"User name, if you are not logged in; set the password in NACRE_PASSWORD."`
+	CACert string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust."`
+}
+
+// DefaultUser is the default of --user, the name of the first administrator.
+const DefaultUser = "nacos"
+
+// DefaultServer is the address of a server on this machine with default settings.
+const DefaultServer = "http://127.0.0.1:8848"
+
+// ProvideClient returns a client for the server, with the credentials of the flags, the environment or the saved
+// context. kong calls it for commands whose Run method has a *Client parameter.
+func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
+	from, server := "--server", f.Server
+	if server == "" {
+		from, server = "NACRE_SERVER", env.Getenv("NACRE_SERVER")
+	}
+	name, found, err := findContext(env, from, server)
+	if err != nil {
+		return nil, err
+	}
+	if f.CACert == "" {
+		f.CACert = found.CACert
+	}
+	c, err := f.Connect(env, from, found.URL)
+	if err != nil {
+		return nil, err
+	}
+	c.warnings = env.Stderr
+	c.Namespace = cmp.Or(found.Namespace, resource.DefaultNamespace)
+	c.User, c.Password = f.User, env.Getenv("NACRE_PASSWORD")
+	switch {
+	case c.Password != "":
+	case env.Getenv("NACRE_TOKEN") != "":
+		c.Token = env.Getenv("NACRE_TOKEN")
+	case name != "" && (f.User == DefaultUser || f.User == found.User):
+		c.context, c.User, c.Token = name, found.User, found.Token
+	}
+	return c, nil
+}
+
+// Connect returns a client without credentials. from is the name of the flag or variable that contains the
+// address.
+func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, error) {
+	u, err := url.Parse(server)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+		return nil, command.Usage("%s is %q, must be a server address such as %s", from, server, DefaultServer)
+	}
+	u.Path, u.RawQuery, u.Fragment = strings.TrimRight(u.Path, "/"), "", ""
+	trusted, err := f.rootCAs()
+	if err != nil {
+		return nil, err
+	}
+	t := &http.Transport{
+		Proxy:                 http.ProxyFromEnvironment,
+		TLSClientConfig:       &tls.Config{RootCAs: trusted},
+		DialContext:           (&net.Dialer{Timeout: 5 * time.Second}).DialContext,
+		TLSHandshakeTimeout:   10 * time.Second,
+		ResponseHeaderTimeout: 2 * time.Minute,
+		MaxIdleConnsPerHost:   4,
+	}
+	env.OnClose(t.CloseIdleConnections)
+	return &Client{URL: u.String(), Transport: t}, nil
+}
+
+// rootCAs returns the CA certificates to trust. nil means the certificates of the system.
+func (f *ServerFlags) rootCAs() (*x509.CertPool, error) {
+	if f.CACert == "" {
+		return nil, nil
+	}
+	pem, err := os.ReadFile(f.CACert)
+	if err != nil {
+		return nil, command.Usage("cannot read --ca-cert %s: %v", f.CACert, command.Cause(err))
+	}
+	pool, err := x509.SystemCertPool()
+	if err != nil {
+		pool = x509.NewCertPool()
+	}
+	if !pool.AppendCertsFromPEM(pem) {
+		return nil, command.Usage("--ca-cert %s contains no PEM certificate (-----BEGIN CERTIFICATE-----)", f.CACert)
+	}
+	return pool, nil
+}
+
+// ConfigFlags select a server, and the namespace and group of a configuration.
+type ConfigFlags struct {
+	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID (default: that of the context, or public)."`
+	Group     string `short:"g" placeholder:"GROUP" help:"Group (default: DEFAULT_GROUP)."`
+	ServerFlags
+}
+
+// NameHelp is the help text about the names that ConfigFlags.Key accepts.
+const NameHelp = `NAME is a data ID, with --namespace and --group if needed, or the long form GROUP/DATAID or NAMESPACE/GROUP/DATAID, as other commands print it.`
+
+// Key returns the key of a configuration: a data ID, group/dataId or namespace/group/dataId.
+func (f *ConfigFlags) Key(c *Client, name string) (resource.ConfigKey, error) {
+	k := resource.ConfigKey{Namespace: f.Namespace, Group: f.Group}
+	parts := strings.Split(name, "/")
+	if len(parts) > 3 {
+		return k, command.Usage("%q is not the name of a configuration: use DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID", name)
+	}
+	k.DataID = parts[len(parts)-1]
+	for i, to := range []*string{&k.Group, &k.Namespace}[:len(parts)-1] {
+		part, flag := parts[len(parts)-2-i], []string{"--group", "--namespace"}[i]
+		if *to != "" && *to != part {
+			return k, command.Usage("%q contradicts %s=%s", name, flag, *to)
+		}
+		*to = part
+	}
+	k.Namespace, k.Group = cmp.Or(k.Namespace, c.Namespace), cmp.Or(k.Group, resource.DefaultGroup)
+	if err := resource.CheckKey(k); err != nil {
+		return k, command.Usage("%v", err)
+	}
+	return k, nil
+}

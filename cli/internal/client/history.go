@@ -1,0 +1,56 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// VersionRow is a change of a configuration.
+type VersionRow struct {
+	Revision     uint64 `json:"revision"`
+	GrayName     string `json:"grayName"`
+	Op           string `json:"op"`
+	Kind         string `json:"kind"`
+	FromRevision uint64 `json:"fromRevision"`
+	Comment      string `json:"comment"`
+	Operator     string `json:"operator"`
+	From         string `json:"from"`
+	AtMs         int64  `json:"atMs"`
+	Known        bool   `json:"known"`
+	MD5          string `json:"md5"`
+	Size         int64  `json:"size"`
+}
+
+// Versions returns the changes of a configuration and its canaries before a revision, newest first.
+func (c *Client) Versions(ctx context.Context, k resource.ConfigKey, before uint64, limit int) ([]VersionRow, error) {
+	query := KeyQuery(k)
+	query.Set("size", strconv.Itoa(limit))
+	if before > 0 {
+		query.Set("before", strconv.FormatUint(before, 10))
+	}
+	page := struct{ Versions []VersionRow }{}
+	err := c.readLatest(ctx, "/versions", query, &page)
+	return page.Versions, err
+}
+
+// Version reads the content of a revision.
+func (c *Client) Version(ctx context.Context, k resource.ConfigKey, revision uint64, out any) error {
+	query := KeyQuery(k)
+	query.Set("revision", strconv.FormatUint(revision, 10))
+	return AsNotFound(c.readLatest(ctx, "/version", query, out))
+}
+
+// CheckContent returns an error with ExitNotFound if the server has no content for the revision, otherwise nil.
+func (v *VersionRow) CheckContent(k resource.ConfigKey) error {
+	switch {
+	case v.Op == "D":
+		return command.Exit(command.ExitNotFound, fmt.Errorf("%s was deleted in revision %d", k, v.Revision))
+	case !v.Known:
+		return command.Exit(command.ExitNotFound, fmt.Errorf("the content of revision %d of %s is no longer stored", v.Revision, k))
+	}
+	return nil
+}

@@ -1,0 +1,93 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// IsOpen reports whether the server requires no login.
+func (c *Client) IsOpen(ctx context.Context) (bool, error) {
+	var status struct{ Version string }
+	err := c.Get(ctx, "/status", nil, &status)
+	if code := StatusCode(err); code == http.StatusUnauthorized || code == http.StatusForbidden {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// ErrNeedsCode means that the user also needs a code of an authenticator app.
+var ErrNeedsCode = errors.New("enter a code of your authenticator app")
+
+// SendLogin sends a login request and returns the response with any status. code may be empty.
+func (c *Client) SendLogin(ctx context.Context, user, password, code string) (*http.Response, error) {
+	form := url.Values{"username": {user}, "password": {password}}
+	if code != "" {
+		form.Set("code", code)
+	}
+	body := strings.NewReader(form.Encode())
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.URL+"/nacos/v3/auth/user/login", body)
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	return c.do(req)
+}
+
+// LogIn exchanges a password for an access token and its lifetime. It returns ErrNeedsCode if the user also needs a code.
+func (c *Client) LogIn(ctx context.Context, user, password, code string) (token string, ttl time.Duration, err error) {
+	resp, err := c.SendLogin(ctx, user, password, code)
+	if err != nil {
+		return "", 0, c.ConnectionError(ctx, err)
+	}
+	defer resp.Body.Close()
+	var out struct {
+		AccessToken string
+		TokenTTL    int64 `json:"tokenTtl"` // seconds
+		Message     string
+	}
+	err = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&out)
+	switch {
+	case resp.StatusCode == http.StatusOK && err == nil && out.AccessToken != "":
+		return out.AccessToken, time.Duration(out.TokenTTL) * time.Second, nil
+	case code == "" && resp.Header.Get("Nacre-Login") == "code":
+		return "", 0, ErrNeedsCode
+	case resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden:
+		return "", 0, fmt.Errorf("login of %s failed: %s", user, cmp.Or(out.Message, "incorrect user name or password"))
+	}
+	return "", 0, fmt.Errorf("login of %s failed: %s returned status %d %s", user, c.URL, resp.StatusCode, output.Printable(out.Message))
+}
+
+// OpenTicket requests a ticket for exporting and importing all data.
+func (c *Client) OpenTicket(env *command.Env) error {
+	in := map[string]string{"user": c.User, "password": c.Password}
+	if token := env.Getenv("NACRE_SETUP_TOKEN"); token != "" {
+		in = map[string]string{"setUp": token}
+	} else if in["password"] == "" {
+		return command.Usage("this requires an administrator: set --user and the password in NACRE_PASSWORD, also after nacre login. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in the server log")
+	}
+	var resp struct{ Ticket, Server string }
+	if err := c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, in, &resp); err != nil {
+		return err
+	}
+	c.ticket, c.ServerID = resp.Ticket, resp.Server
+	return nil
+}
+
+// CloseTicket deletes the ticket. If that fails, the ticket expires on its own.
+func (c *Client) CloseTicket() {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	var resp struct{ Existed bool }
+	_ = c.Call(ctx, http.MethodDelete, "/archive/tickets", nil, nil, &resp)
+}

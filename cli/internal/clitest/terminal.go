@@ -1,0 +1,95 @@
+package clitest
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/creack/pty"
+
+	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/clock"
+)
+
+// terminal is a command that runs in a terminal.
+type terminal struct {
+	t    *testing.T
+	keys *os.File
+	Mu   sync.Mutex
+	out  bytes.Buffer // not yet awaited
+	All  bytes.Buffer
+	Done chan int
+}
+
+// InTerminal starts a command in a new pseudo-terminal.
+func (s *Shell) InTerminal(args ...string) *terminal {
+	s.T.Helper()
+	keys, tty, err := pty.Open()
+	if err != nil {
+		s.T.Skipf("open a terminal: %v", err)
+	}
+	x := s.Attach(keys)
+	go func() {
+		x.Done <- cli.Main(s.T.Context(), args, cli.Env{Stdin: tty, Stdout: tty, Stderr: tty, Environ: s.Environ})
+	}()
+	s.T.Cleanup(func() { tty.Close(); keys.Close() })
+	return x
+}
+
+// Attach collects what a command prints to a terminal.
+func (s *Shell) Attach(keys *os.File) *terminal {
+	x := &terminal{t: s.T, keys: keys, Done: make(chan int, 1)}
+	go func() {
+		for b := make([]byte, 4096); ; {
+			n, err := keys.Read(b)
+			x.Mu.Lock()
+			x.out.Write(b[:n])
+			x.All.Write(b[:n])
+			x.Mu.Unlock()
+			if err != nil {
+				return
+			}
+		}
+	}()
+	return x
+}
+
+// Await waits until the command prints text, after the texts of earlier calls. It then types answer, unless it is "".
+func (x *terminal) Await(text, resp string) {
+	x.t.Helper()
+	for end := clock.Mono().Add(30 * time.Second); ; time.Sleep(2 * time.Millisecond) {
+		x.Mu.Lock()
+		seen := x.out.String()
+		if i := strings.Index(seen, text); i >= 0 {
+			x.out.Next(i + len(text))
+			x.Mu.Unlock()
+			break
+		}
+		x.Mu.Unlock()
+		if clock.Mono().After(end) {
+			x.t.Fatalf("the command did not print %q, but:\n%s", text, seen)
+		}
+	}
+	if resp != "" {
+		if _, err := x.keys.WriteString(resp + "\n"); err != nil {
+			x.t.Fatal(err)
+		}
+	}
+}
+
+func (x *terminal) Exit(code int) {
+	x.t.Helper()
+	select {
+	case got := <-x.Done:
+		if got != code {
+			x.Mu.Lock()
+			defer x.Mu.Unlock()
+			x.t.Errorf("exit %d, want %d\n%s", got, code, x.out.String())
+		}
+	case <-time.After(30 * time.Second):
+		x.t.Fatal("the command did not exit")
+	}
+}

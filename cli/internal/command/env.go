@@ -1,0 +1,104 @@
+// Package command is what all commands share: their environment, questions to the user, and exit codes.
+package command
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/settings"
+)
+
+// Env holds what commands need besides their arguments.
+type Env struct {
+	Stdout, Stderr io.Writer
+	// Stdin is used for confirmations if it is a terminal; nil turns them off.
+	Stdin io.Reader
+	// Environ is the environment in the format of os.Environ.
+	Environ []string
+	// Serve runs a server until ctx ends and the server has stopped. level is the log level of log; Serve may
+	// change it.
+	Serve func(ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar) error
+
+	// LastEntry returns the term and the index of the last log entry of the node in a data folder.
+	LastEntry func(ctx context.Context, s settings.Settings, log *slog.Logger) (term, index uint64, err error)
+
+	// Recover makes the node of a data folder the only member of a new cluster, and returns the cluster's id.
+	Recover func(ctx context.Context, s settings.Settings, log *slog.Logger) (string, error)
+
+	// Plan returns the SQL statements that the server would execute at startup to update the tables of the
+	// MySQL database.
+	Plan func(ctx context.Context, s settings.Settings) ([]string, error)
+
+	// ResetPassword sets the password of a user without a running server and returns a message for the user of
+	// the command. An empty name means the only administrator. admin makes the user an administrator, and creates
+	// the user if necessary. removeTwoFactor turns the user's two-factor login off. password must return the
+	// new password for the given user; it is called after all other checks have passed.
+	ResetPassword func(ctx context.Context, s settings.Settings, log *slog.Logger, name string,
+		admin, removeTwoFactor bool, password func(name string) (string, error)) (string, error)
+
+	ctx context.Context
+	// cleanups are the functions for Close. Copies of an Env share them.
+	cleanups *[]func()
+	// LogJSON is set when the process logs JSON. An error that ends the process is then logged as JSON, too.
+	LogJSON bool
+}
+
+// Start prepares e for a command that runs until ctx ends. Call Close after the command.
+func (e *Env) Start(ctx context.Context) { e.ctx, e.cleanups = ctx, new([]func()) }
+
+// OnClose registers a function for Close.
+func (e *Env) OnClose(f func()) { *e.cleanups = append(*e.cleanups, f) }
+
+// Close releases the resources of the command, such as its connections.
+func (e *Env) Close() {
+	for _, f := range *e.cleanups {
+		f()
+	}
+}
+
+// IgnoreInterrupt replaces the context after a Ctrl+C that was meant for a child process. The next signal ends
+// the new context.
+func (e *Env) IgnoreInterrupt() {
+	ctx, stop := signal.NotifyContext(context.WithoutCancel(e.ctx), os.Interrupt, syscall.SIGTERM)
+	e.ctx = ctx
+	e.OnClose(stop)
+}
+
+// Context returns a context that ends when the process receives a stop signal.
+func (e *Env) Context() context.Context { return e.ctx }
+
+// Getenv returns an environment variable, or "" when it is not set.
+func (e *Env) Getenv(name string) string {
+	for _, pair := range e.Environ {
+		if n, value, _ := strings.Cut(pair, "="); n == name {
+			return value
+		}
+	}
+	return ""
+}
+
+// Progress returns the Env for the text that a command prints while it runs. It discards standard output if the
+// result is printed as JSON or YAML at the end.
+func (e *Env) Progress(format output.Flags) *Env {
+	if format.IsText() {
+		return e
+	}
+	quiet := *e
+	quiet.Stdout = io.Discard
+	return &quiet
+}
+
+// NewLogger returns a logger for a value of the setting log-format.
+func NewLogger(format string, level slog.Leveler, w io.Writer) *slog.Logger {
+	opts := &slog.HandlerOptions{Level: level}
+	if format == settings.LogJSON {
+		return slog.New(slog.NewJSONHandler(w, opts))
+	}
+	return slog.New(slog.NewTextHandler(w, opts))
+}

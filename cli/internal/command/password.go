@@ -1,0 +1,83 @@
+package command
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// ReadPassword asks for a password without echoing it. Without a terminal, it reads the first line of standard
+// input. confirm makes users type a new password twice.
+func (e *Env) ReadPassword(prompt string, confirm bool) (string, error) {
+	if !output.IsTerminal(e.Stdin) {
+		return passwordLine(e.Stdin)
+	}
+	password, err := e.typedPassword(prompt)
+	switch {
+	case err != nil:
+		return "", err
+	case password == "":
+		return "", errors.New("no password entered")
+	case !confirm:
+		return password, nil
+	}
+	again, err := e.typedPassword("Repeat the password")
+	if err == nil && again != password {
+		err = errors.New("the passwords do not match")
+	}
+	return password, err
+}
+
+// passwordLine returns the first line of in without its line ending, and without the byte order mark that some
+// editors write.
+func passwordLine(in io.Reader) (string, error) {
+	if in == nil {
+		return "", Usage("no password: type it in a terminal, or pass it on standard input")
+	}
+	line, err := bufio.NewReader(io.LimitReader(in, 64<<10)).ReadString('\n')
+	if err != nil && err != io.EOF {
+		return "", fmt.Errorf("read password from standard input: %w", err)
+	}
+	line = strings.TrimPrefix(strings.TrimRight(line, "\r\n"), "\ufeff")
+	if line == "" {
+		return "", Usage("no password: type it in a terminal, or pass it on standard input")
+	}
+	return line, nil
+}
+
+// typedPassword prompts for a password on the terminal. If the command is interrupted, it restores the terminal,
+// which otherwise wouldn't show typed text any more.
+func (e *Env) typedPassword(prompt string) (string, error) {
+	fd := int(e.Stdin.(*os.File).Fd())
+	before, err := term.GetState(fd)
+	if err != nil {
+		return "", fmt.Errorf("read password: %w", err)
+	}
+	fmt.Fprintf(e.Stderr, "%s: ", prompt)
+	defer fmt.Fprintln(e.Stderr)
+	type result struct {
+		text []byte
+		err  error
+	}
+	read := make(chan result, 1)
+	go func() { // after an interrupt, it stays blocked until the process exits
+		text, err := term.ReadPassword(fd)
+		read <- result{text, err}
+	}()
+	select {
+	case r := <-read:
+		if r.err == io.EOF {
+			r.err = errors.New("no password entered")
+		}
+		return string(r.text), r.err
+	case <-e.ctx.Done():
+		return "", errors.Join(errors.New("interrupted"), term.Restore(fd, before))
+	}
+}

@@ -1,0 +1,26 @@
+package command
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestPasswordIsTheFirstLineOfStandardInput(t *testing.T) {
+	for in, want := range map[string]string{
+		"correct horse":               "correct horse",
+		"correct horse\n":             "correct horse",
+		"\ufeffcorrect horse\r\nmore": "correct horse", // saved by an editor on Windows
+		" spaces count \n":            " spaces count ",
+	} {
+		env := &Env{Stdin: strings.NewReader(in)}
+		if got, err := env.ReadPassword("Password", true); got != want || err != nil {
+			t.Errorf("%q: got %q, %v; want %q", in, got, err, want)
+		}
+	}
+	for _, in := range []string{"", "\n", "\r\n"} {
+		env := &Env{Stdin: strings.NewReader(in)}
+		if got, err := env.ReadPassword("Password", true); err == nil || !strings.Contains(err.Error(), "no password") {
+			t.Errorf("%q: got %q, %v; want an error", in, got, err)
+		}
+	}
+}

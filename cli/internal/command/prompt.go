@@ -1,0 +1,60 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// IsInteractive reports whether the command can ask questions.
+func (e *Env) IsInteractive() bool { return output.IsTerminal(e.Stdin) && output.IsTerminal(e.Stderr) }
+
+// Confirm prints a yes/no question and reports whether the user confirmed it. It returns true without a terminal,
+// because the command's flags then count as confirmation.
+func (e *Env) Confirm(question string) bool {
+	if !e.IsInteractive() {
+		return true
+	}
+	resp, err := e.Prompt("\n" + question + " [y/N] ")
+	return err == nil && (strings.EqualFold(resp, "y") || strings.EqualFold(resp, "yes"))
+}
+
+// Prompt prints a question and returns the line that the user types, without surrounding blanks.
+func (e *Env) Prompt(question string) (string, error) {
+	fmt.Fprint(e.Stderr, question)
+	type result struct {
+		line string
+		err  error
+	}
+	read := make(chan result, 1)
+	go func() { // after an interrupt, it stays blocked until the process exits
+		line, err := readLine(e.Stdin)
+		read <- result{strings.TrimSpace(line), err}
+	}()
+	select {
+	case r := <-read:
+		return r.line, r.err
+	case <-e.ctx.Done():
+		fmt.Fprintln(e.Stderr)
+		return "", errors.New("interrupted")
+	}
+}
+
+// readLine reads one line and leaves the following ones to the next reader.
+func readLine(in io.Reader) (string, error) {
+	var line []byte
+	for b := make([]byte, 1); ; {
+		n, err := in.Read(b)
+		switch {
+		case n > 0 && b[0] == '\n':
+			return string(line), nil
+		case n > 0:
+			line = append(line, b[0])
+		case err != nil:
+			return string(line), err
+		}
+	}
+}

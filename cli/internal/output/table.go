@@ -1,0 +1,68 @@
+package output
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+)
+
+// OrDash returns text, or "-" for an empty table cell.
+func OrDash(text string) string { return cmp.Or(text, "-") }
+
+// LocalTime formats a time for tables.
+func LocalTime(ms int64) string {
+	if ms == 0 {
+		return "-"
+	}
+	return time.UnixMilli(ms).Format("2006-01-02 15:04")
+}
+
+// MaxShown is the maximum number of entries listed per state without --verbose.
+const MaxShown = 20
+
+// Table writes rows with aligned columns, indented by two.
+type Table struct{ w *tabwriter.Writer }
+
+// NewTable returns an empty table.
+func NewTable(out io.Writer) *Table { return &Table{tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)} }
+
+// Row adds a row without its trailing empty cells.
+func (t *Table) Row(cells ...any) {
+	for len(cells) > 0 && cells[len(cells)-1] == "" {
+		cells = cells[:len(cells)-1]
+	}
+	fmt.Fprintf(t.w, strings.Repeat("\t%v", len(cells))+"\n", cells...)
+}
+
+// Flush writes the rows. Later rows are aligned separately.
+func (t *Table) Flush() { t.w.Flush() }
+
+// Columns is a table with a header line.
+type Columns struct{ w *tabwriter.Writer }
+
+// NewColumns returns a table with these headers.
+func NewColumns(out io.Writer, headers ...any) *Columns {
+	c := &Columns{tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)}
+	c.Row(headers...)
+	return c
+}
+
+// Row adds a row without its trailing empty cells. Control characters in its texts are replaced.
+func (c *Columns) Row(cells ...any) {
+	for len(cells) > 1 && cells[len(cells)-1] == "" {
+		cells = cells[:len(cells)-1]
+	}
+	for i, cell := range cells {
+		if i > 0 {
+			fmt.Fprint(c.w, "\t")
+		}
+		fmt.Fprint(c.w, Printable(fmt.Sprint(cell)))
+	}
+	fmt.Fprintln(c.w)
+}
+
+// Flush writes the rows.
+func (c *Columns) Flush() error { return c.w.Flush() }

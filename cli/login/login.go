@@ -1,0 +1,250 @@
+// Package login has the commands login, logout, context and token.
+package login
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// Cmd logs in to a server and saves it as a context.
+type Cmd struct {
+	Server    string `arg:"" optional:"" complete:"context" help:"Server address, or the name of a context to log in to again (default: the current context)."`
+	Name      string `placeholder:"NAME" help:"Name of the context (default: host and port)."`
+	User      string `short:"u" placeholder:"NAME" help:"User name; asked for in a terminal."`
+	Namespace string `short:"n" placeholder:"ID" help:"Default namespace of the context."`
+	CACert    string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust. Must stay in place."`
+	Token     bool   `help:"Log in with an API token, which is read from NACRE_TOKEN or asked for, instead of a password."`
+}
+
+// Help implements kong.HelpProvider.
+func (*Cmd) Help() string {
+	return `Asks for the password, or reads it from NACRE_PASSWORD or the first line of standard input. Only the access token that the server returns is stored, in ~/.config/nacre/contexts.yml, which only you can read.
+
+All commands then use this server. Use another one with --server NAME, NACRE_SERVER or nacre context use NAME.`
+}
+
+// Run implements the command.
+func (c *Cmd) Run(env *command.Env) error {
+	all, err := client.ReadContexts(env)
+	if err != nil {
+		return err
+	}
+	name, saved, err := c.target(all)
+	if err != nil {
+		return err
+	}
+	flags := client.ServerFlags{CACert: saved.CACert}
+	server, err := flags.Connect(env, "the server", saved.URL)
+	if err != nil {
+		return err
+	}
+	saved.URL = server.URL
+	open, err := server.IsOpen(env.Context())
+	if err != nil {
+		return err
+	}
+	if open {
+		saved.User, saved.Token, saved.ExpiresMs = "", "", 0
+	} else {
+		logIn := c.authenticate
+		if c.Token {
+			logIn = c.logInWithToken
+		}
+		if err := logIn(env, server, &saved); err != nil {
+			return err
+		}
+	}
+	err = client.UpdateContexts(env, func(all *client.Contexts) error {
+		all.Servers[name], all.Current = saved, name
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return c.report(env, name, &saved)
+}
+
+// target returns the name and the settings of the context to log in to.
+func (c *Cmd) target(all *client.Contexts) (name string, saved client.Context, err error) {
+	server := c.Server
+	known, isName := all.Servers[cmp.Or(server, all.Current)]
+	switch {
+	case isName:
+		name, saved = cmp.Or(server, all.Current), known
+	case server == "":
+		server = client.DefaultServer
+	case !strings.Contains(server, "://"):
+		if strings.Trim(server, "0123456789.:[]") != "" && !strings.ContainsAny(server, ".:") && server != "localhost" {
+			return "", saved, command.Usage("%q is not a server address such as %s%s", server, client.DefaultServer, all.NamesHint())
+		}
+		server = "http://" + server // as in server-addr of Nacos' clients
+	}
+	if !isName {
+		if name = all.FindURL(server); name != "" {
+			saved = all.Servers[name]
+		}
+		saved.URL = strings.TrimRight(server, "/")
+		u, err := url.Parse(server)
+		if err == nil && u.User != nil { // the context would contain the password
+			return "", saved, command.Usage("the server address must not contain a user or password: set --user, and type the password or set NACRE_PASSWORD")
+		}
+		if name == "" && err == nil {
+			name = u.Host
+		}
+	}
+	if c.Name != "" {
+		name = c.Name
+	}
+	if strings.Contains(name, "://") {
+		return "", saved, command.Usage("--name is %q, must not be an address", name)
+	}
+	if c.Namespace != "" {
+		if err := resource.CheckNamespace(c.Namespace); err != nil {
+			return "", saved, command.Usage("--namespace: %v", err)
+		}
+		saved.Namespace = c.Namespace
+	}
+	if c.CACert != "" {
+		if saved.CACert, err = filepath.Abs(c.CACert); err != nil {
+			return "", saved, err
+		}
+	}
+	return name, saved, nil
+}
+
+// authenticate asks for the user and the password, and exchanges them for an access token.
+func (c *Cmd) authenticate(env *command.Env, server *client.Client, saved *client.Context) error {
+	if u, err := url.Parse(server.URL); err == nil && u.Scheme == "http" && !isLoopback(u.Hostname()) {
+		fmt.Fprintf(env.Stderr, "nacre: warning: the connection to %s is not encrypted; others on the network can read the password\n", server.URL)
+	}
+	user, password := cmp.Or(c.User, saved.User, client.DefaultUser), env.Getenv("NACRE_PASSWORD")
+	if password == "" {
+		if c.User == "" && output.IsTerminal(env.Stdin) {
+			line, err := env.Prompt(fmt.Sprintf("User [%s]: ", user))
+			if err != nil {
+				return err
+			}
+			user = cmp.Or(line, user)
+		}
+		var err error
+		if password, err = env.ReadPassword(fmt.Sprintf("Password of %s", user), false); err != nil {
+			return err
+		}
+	}
+	token, ttl, err := server.LogIn(env.Context(), user, password, "")
+	if errors.Is(err, client.ErrNeedsCode) {
+		var code string
+		if code, err = secondFactor(env, user); err == nil {
+			token, ttl, err = server.LogIn(env.Context(), user, password, code)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	saved.User, saved.Token, saved.ExpiresMs = user, token, clock.Millis(clock.System{})+ttl.Milliseconds()
+	return nil
+}
+
+func isLoopback(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "localhost" || ip != nil && ip.IsLoopback()
+}
+
+func (c *Cmd) report(env *command.Env, name string, saved *client.Context) error {
+	text := fmt.Sprintf("Logged in to %s as %s%s.\n", saved.URL, saved.User, loginEnd(saved))
+	if saved.Token == "" {
+		text = fmt.Sprintf("Connected to %s, which requires no login.\n", saved.URL)
+	}
+	_, err := fmt.Fprintf(env.Stdout, "%sContext %s is now the current one.\n", text, name)
+	return err
+}
+
+// LogoutCmd removes a context.
+type LogoutCmd struct {
+	Name string `arg:"" optional:"" complete:"context" help:"Name of the context (default: the current one)."`
+	All  bool   `help:"Remove all contexts."`
+}
+
+// Run implements the command.
+func (c *LogoutCmd) Run(env *command.Env) error {
+	var done []string
+	err := client.UpdateContexts(env, func(all *client.Contexts) error {
+		name := cmp.Or(c.Name, all.Current)
+		_, known := all.Servers[name]
+		switch {
+		case c.All:
+			done = all.Names()
+			clear(all.Servers)
+		case known:
+			done = []string{name}
+			delete(all.Servers, name)
+		case name == "":
+			return errors.New("you are not logged in")
+		default:
+			return all.NotFoundError(name)
+		}
+		if _, ok := all.Servers[all.Current]; !ok {
+			all.Current = ""
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(env.Stdout, "Removed %s.\n", strings.Join(done, ", "))
+	return err
+}
+
+// logInWithToken stores an API token in a context after checking it with the server.
+func (c *Cmd) logInWithToken(env *command.Env, server *client.Client, saved *client.Context) error {
+	server.Token = env.Getenv("NACRE_TOKEN")
+	if server.Token == "" {
+		var err error
+		if server.Token, err = env.ReadPassword("API token", false); err != nil {
+			return err
+		}
+	}
+	all, err := listTokens(env, server, "")
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(all, func(t apiToken) bool { return t.Current })
+	if i < 0 {
+		return command.Usage("this is not an API token; create one with `nacre token create`, or in the console under your account")
+	}
+	saved.User, saved.Token, saved.ExpiresMs = all[i].Owner, server.Token, all[i].ExpiresMs
+	return nil
+}
+
+// secondFactor returns the code of the user's authenticator app after the server has asked for it.
+func secondFactor(env *command.Env, user string) (string, error) {
+	if !output.IsTerminal(env.Stdin) {
+		return "", fmt.Errorf("%s logs in with a second factor: scripts need an API token in NACRE_TOKEN, which you create in the console under your account", user)
+	}
+	return env.Prompt("Code of your authenticator app: ")
+}
+
+// loginEnd describes how long a login is valid.
+func loginEnd(saved *client.Context) string {
+	switch at := time.UnixMilli(saved.ExpiresMs); {
+	case saved.ExpiresMs == 0:
+		return ""
+	case saved.ExpiresMs-clock.Millis(clock.System{}) > (24 * time.Hour).Milliseconds():
+		return " until " + at.Format(time.DateOnly)
+	default:
+		return " until " + at.Format("15:04")
+	}
+}

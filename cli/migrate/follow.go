@@ -1,0 +1,478 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/nacre-server/nacre/cli/internal/archive"
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/cli/internal/source"
+	"github.com/nacre-server/nacre/server/backup"
+	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+const (
+	// followWorkers is how many configurations are copied concurrently.
+	followWorkers = 8
+	// settleTime is how long after a change a configuration is read again. Nacos stores times in seconds, so a
+	// second change within the same second would otherwise be missed.
+	settleTime = 2 * time.Second
+	// maxFollowBackoff is the maximum pause after a failure.
+	maxFollowBackoff = time.Minute
+)
+
+// FollowCmd copies the configurations of a running Nacos server.
+type FollowCmd struct {
+	Source     string        `arg:"" help:"Address of the Nacos server, such as http://nacos.example.com:8848."`
+	SourceUser string        `name:"source-user" default:"nacos" placeholder:"NAME" help:"User at Nacos, if it requires a login; set the password in NACOS_PASSWORD."`
+	Once       bool          `help:"Copy once, compare all contents and attributes, and exit with 4 if differences remain. Run this at the switch."`
+	Everything bool          `help:"With --once or --dry-run: also copy canary releases, history, users with passwords, permissions, persistent instances and service settings."`
+	DryRun     bool          `help:"List the differences without changing anything; exits with 4 if there are any."`
+	Overwrite  bool          `help:"Also replace configurations that were changed on this server."`
+	Interval   time.Duration `default:"5s" placeholder:"DURATION" help:"Time between two checks for changes."`
+	Verbose    bool          `short:"v" help:"List all changes and differences."`
+	output.Flags
+	client.ServerFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*FollowCmd) Help() string {
+	return `Copies namespaces and configurations with their attributes to the server of --server, and then keeps copying changes until you stop it. It can be stopped and started again at any time. Nacos is never changed.
+
+Configurations that were changed on this server are not overwritten but listed as differences. A configuration that is deleted at Nacos is deleted here only if this command copied it and nobody changed it since.
+
+--everything adds what Nacos' API returns of the rest. It requires administrators of both servers: set --user and the password in NACRE_PASSWORD. What exists on this server is kept; --overwrite replaces it. It reads each version of each configuration, so run it once, at the switch.
+
+Never copied: the history of deleted configurations, quotas, and ephemeral instances: applications register them again when they connect to the new server.
+
+Each check costs Nacos one request per namespace. Only changed configurations are read.`
+}
+
+// Run implements the command.
+func (c *FollowCmd) Run(env *command.Env) error {
+	if c.Interval < 100*time.Millisecond {
+		return command.Usage("--interval is %s, must be at least 100ms", c.Interval)
+	}
+	if c.Everything && !c.Once && !c.DryRun {
+		return command.Usage("--everything requires --once or --dry-run")
+	}
+	server, err := c.ProvideClient(env)
+	if err != nil {
+		return err
+	}
+	archives := *server
+	if c.Everything {
+		if err := archives.OpenTicket(env); err != nil {
+			return err
+		}
+		defer archives.CloseTicket()
+	}
+	source, err := openNacos(env.Context(), c.Source, c.SourceUser, env.Getenv("NACOS_PASSWORD"), server.Transport)
+	if err != nil {
+		return err
+	}
+	if source.base == server.URL+"/nacos" {
+		return command.Usage("%s is also the target; set the address of Nacre with --server", c.Source)
+	}
+	f := &follower{
+		FollowCmd: c, env: env, source: source, server: server, resumed: make(map[string]bool),
+		compared: make(map[resource.ConfigKey]comparison), foreign: make(map[resource.ConfigKey]uint64),
+	}
+	if c.Once || c.DryRun {
+		if c.Everything { // the history first, so that it is older than the copies
+			if f.extras, err = f.copyHistory(env.Context(), &archives); err != nil {
+				return err
+			}
+		}
+		report, err := f.pass(env.Context())
+		if err == nil && c.Everything {
+			err = f.extras.copyOthers(env.Context())
+		}
+		if err != nil {
+			return err
+		}
+		if f.extras != nil {
+			report.Kinds, report.Problems = f.extras.Kinds(), f.extras.Problems()
+		}
+		return errors.Join(f.show(env.Stdout, report), f.remaining(report))
+	}
+	return f.run()
+}
+
+// followReport is the result of a pass.
+type followReport struct {
+	Source      string             `json:"source"`
+	Server      string             `json:"server"`
+	DryRun      bool               `json:"dryRun"`
+	Configs     int                `json:"configs"`    // configurations at the source
+	Namespaces  int                `json:"namespaces"` // namespaces at the source
+	Changes     []followChange     `json:"changes"`
+	Differences []followDifference `json:"differences"`
+	// Kinds and Problems are the results of --everything.
+	Kinds    []archive.KindCounts `json:"kinds,omitempty"`
+	Problems []archive.Problem    `json:"problems,omitempty"`
+}
+
+// followChange is a change on this server. Result is created, updated or deleted.
+type followChange struct {
+	Result    string `json:"result"`
+	Namespace string `json:"namespace"`
+	Group     string `json:"group"`
+	DataID    string `json:"dataId"`
+}
+
+// followDifference is a configuration that differs from the source and was not copied.
+type followDifference struct {
+	Namespace string `json:"namespace"`
+	Group     string `json:"group"`
+	DataID    string `json:"dataId"`
+	Reason    string `json:"reason"`
+}
+
+// comparison is the last comparison of a configuration with the source. It is valid until one of the sides changes.
+type comparison struct {
+	stamp    sourceStamp
+	revision uint64 // on this server, 0 if the configuration doesn't exist here
+	reason   string // why the configuration differs, or "" if it is in sync
+	// first is when the configuration was first read with this stamp, as clock.Mono. settled reports whether the
+	// next change at the source is certain to get another stamp. Until then, the configuration is read in each pass.
+	first   time.Time
+	settled bool
+}
+
+// follower copies changes from a source to a server. It recognizes its own copies by their comment in the server's
+// history, so it can be restarted without saved state.
+type follower struct {
+	*FollowCmd
+	env    *command.Env
+	source *nacosSource
+	server *client.Client
+	extras *extraCopier // nil without --everything
+
+	mu       sync.Mutex
+	compared map[resource.ConfigKey]comparison
+	// foreign has the revisions of configurations that exist only here and are kept.
+	foreign map[resource.ConfigKey]uint64
+	report  *followReport
+	shown   []followDifference // differences that were last printed
+	// resumed has the namespaces that were compared since the start. started means that both servers have answered.
+	resumed map[string]bool
+	started bool
+}
+
+// comment marks copied configurations in the history.
+func (f *follower) comment() string { return "copied from " + f.source.base }
+
+// run copies changes until the command is interrupted. It returns an error if a server doesn't answer at the start, and
+// retries after later errors.
+func (f *follower) run() error {
+	ctx, backoff := f.env.Context(), f.Interval
+	for first := true; ctx.Err() == nil; {
+		wait := f.Interval
+		report, err := f.pass(ctx)
+		switch {
+		case ctx.Err() != nil:
+		case err != nil && !f.started:
+			return err
+		case err != nil:
+			fmt.Fprintf(f.env.Stderr, "nacre: %s, retrying\n", strings.ReplaceAll(err.Error(), "\n", " "))
+			backoff = min(2*backoff, maxFollowBackoff)
+			wait = backoff
+		case first || len(report.Changes) > 0 || !slices.Equal(report.Differences, f.shown):
+			if err := f.show(f.env.Stdout, report); err != nil {
+				return err
+			}
+			f.shown, first = report.Differences, false
+			fallthrough
+		default:
+			backoff = f.Interval
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(wait):
+		}
+	}
+	if f.IsText() {
+		fmt.Fprintln(f.env.Stdout, "Stopped. Run the same command to continue, with --once for a last comparison.")
+	}
+	return nil
+}
+
+// show prints the result of a pass.
+func (f *follower) show(out io.Writer, report *followReport) error {
+	return f.Print(out, report, func() error {
+		would := ""
+		if f.DryRun {
+			would = "would be "
+		}
+		var lines []string
+		for _, d := range report.Differences {
+			lines = append(lines, fmt.Sprintf("differs  %s/%s/%s: %s", d.Namespace, d.Group, d.DataID, d.Reason))
+		}
+		for _, c := range report.Changes {
+			lines = append(lines, fmt.Sprintf("%s%s  %s/%s/%s", would, c.Result, c.Namespace, c.Group, c.DataID))
+		}
+		for i, line := range lines {
+			if i == output.MaxShown && !f.Verbose {
+				fmt.Fprintf(out, "… and %d more; use --verbose to list all\n", len(lines)-i)
+				break
+			}
+			fmt.Fprintln(out, output.Printable(line))
+		}
+		state := "in sync with Nacos"
+		if n := len(report.Differences); n > 0 {
+			state = output.Plural(n, "difference remains", "differences remain")
+		} else if f.DryRun && len(report.Changes) > 0 {
+			state = "nothing was changed"
+		}
+		_, err := fmt.Fprintf(out, "%s %s in %s: %s\n", clock.System{}.Now().Format(time.TimeOnly),
+			output.Plural(report.Configs, "configuration", "configurations"), output.Plural(report.Namespaces, "namespace", "namespaces"), state)
+		if f.extras != nil {
+			f.extras.showResult(out)
+		} else if f.Once {
+			fmt.Fprintln(out, "Not copied: canary releases, history, users, permissions and services; --everything adds them.")
+		}
+		return err
+	})
+}
+
+// remaining returns an error with ExitDiffers if the server differs from the source after the pass.
+func (f *follower) remaining(report *followReport) error {
+	if n := len(report.Differences); n > 0 {
+		return command.Exit(command.ExitDiffers, fmt.Errorf("%s", output.Plural(n, "configuration differs from Nacos", "configurations differ from Nacos")))
+	}
+	if f.extras != nil {
+		if n := int(f.extras.Count(backup.StateRefused)); n > 0 {
+			return command.Exit(command.ExitDiffers, fmt.Errorf("%s not copied, see above", output.Plural(n, "row was", "rows were")))
+		}
+	}
+	if f.DryRun && len(report.Changes) > 0 {
+		return command.Exit(command.ExitDiffers, nil)
+	}
+	return nil
+}
+
+// pass compares all namespaces once and copies what has changed.
+func (f *follower) pass(ctx context.Context) (*followReport, error) {
+	f.report = &followReport{Source: f.source.base, Server: f.server.URL, DryRun: f.DryRun, Changes: []followChange{}, Differences: []followDifference{}}
+	namespaces, err := f.source.namespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	f.report.Namespaces = len(namespaces)
+	here, err := f.createNamespaces(ctx, namespaces)
+	if err != nil {
+		return nil, err
+	}
+	f.started = true
+	for _, id := range here {
+		exists := slices.ContainsFunc(namespaces, func(n sourceNamespace) bool { return n.ID == id })
+		if err := f.followNamespace(ctx, id, exists); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(f.report.Changes, func(a, b followChange) int {
+		return strings.Compare(a.Namespace+"/"+a.Group+"/"+a.DataID, b.Namespace+"/"+b.Group+"/"+b.DataID)
+	})
+	slices.SortFunc(f.report.Differences, func(a, b followDifference) int {
+		return strings.Compare(a.Namespace+"/"+a.Group+"/"+a.DataID, b.Namespace+"/"+b.Group+"/"+b.DataID)
+	})
+	return f.report, nil
+}
+
+// createNamespaces creates the namespaces that this server lacks, and returns the IDs of all its namespaces.
+func (f *follower) createNamespaces(ctx context.Context, namespaces []sourceNamespace) ([]string, error) {
+	own, err := f.server.Namespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ids := make(map[string]bool)
+	for _, n := range own {
+		ids[n.ID] = true
+	}
+	for _, n := range namespaces {
+		if !ids[n.ID] && !f.DryRun {
+			if err := f.server.CreateNamespace(ctx, n.ID, cmp.Or(n.Name, n.ID), n.Desc); err != nil {
+				return nil, fmt.Errorf("create namespace %s: %w", n.ID, err)
+			}
+		}
+		ids[n.ID] = true
+	}
+	return slices.Sorted(maps.Keys(ids)), nil
+}
+
+// followNamespace copies the changes of one namespace. If the source doesn't have the namespace, only copied
+// configurations are deleted.
+func (f *follower) followNamespace(ctx context.Context, namespace string, exists bool) error {
+	there := map[resource.ConfigKey]sourceStamp{}
+	if exists {
+		var err error
+		if there, err = f.source.list(ctx, namespace); err != nil {
+			return err
+		}
+	}
+	f.report.Configs += len(there)
+	list, err := f.server.ListConfigs(ctx, url.Values{"namespace": {namespace}})
+	if err != nil {
+		return err
+	}
+	here, newest := make(map[resource.ConfigKey]*client.ConfigRow, len(list)), int64(0)
+	for i := range list {
+		here[list[i].Key()] = &list[i]
+	}
+	for _, stamp := range there {
+		newest = max(newest, stamp.ModifiedMs)
+	}
+	// A configuration is settled if its last change is settleTime older than the newest one at the source: its
+	// next change then gets another time.
+	isSettled := func(s sourceStamp) bool {
+		return s.ModifiedMs+settleTime.Milliseconds() <= newest || s.ModifiedMs == 0
+	}
+	if !f.Once && !f.DryRun && !f.resumed[namespace] && len(here) > 0 && len(there) > 0 {
+		if err := f.resume(ctx, namespace, there, here, isSettled); err != nil {
+			return err
+		}
+	}
+	f.resumed[namespace] = true
+	work, ctx := errgroup.WithContext(ctx)
+	work.SetLimit(followWorkers)
+	for k, stamp := range there {
+		if !f.isCurrent(k, stamp, here[k]) {
+			work.Go(func() error { return f.copy(ctx, k, stamp, isSettled(stamp), here[k]) })
+		}
+	}
+	for k, own := range here {
+		if _, exists := there[k]; !exists {
+			work.Go(func() error { return f.remove(ctx, k, own) })
+		}
+	}
+	return work.Wait()
+}
+
+// resume finds the configurations that are already in sync when the command starts, without reading each of them.
+func (f *follower) resume(ctx context.Context, namespace string, there map[resource.ConfigKey]sourceStamp, here map[resource.ConfigKey]*client.ConfigRow, isSettled func(sourceStamp) bool) error {
+	digests, err := f.source.digests(ctx, namespace)
+	if err != nil {
+		return err
+	}
+	for k, from := range digests {
+		own, stamp := here[k], there[k]
+		if own != nil && stamp != (sourceStamp{}) && strings.EqualFold(from.MD5, own.MD5) && (from.Type == "" || from.Type == own.Type) && from.AppName == own.AppName {
+			f.compared[k] = comparison{stamp: stamp, revision: own.Revision, settled: isSettled(stamp), first: clock.Mono()}
+		}
+	}
+	return nil
+}
+
+// isCurrent reports whether the last comparison of a configuration still holds, so that the source need not be
+// read again.
+func (f *follower) isCurrent(k resource.ConfigKey, stamp sourceStamp, own *client.ConfigRow) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	revision := uint64(0)
+	if own != nil {
+		revision = own.Revision
+	}
+	c, ok := f.compared[k]
+	if !ok || c.stamp != stamp || c.revision != revision || !c.settled {
+		return false
+	}
+	if c.reason != "" {
+		f.report.Differences = append(f.report.Differences, followDifference{k.Namespace, k.Group, k.DataID, c.reason})
+	}
+	return true
+}
+
+// copy reads a configuration from the source and publishes it on this server if it differs. own is the configuration on
+// this server, or nil. For settled, see comparison.
+func (f *follower) copy(ctx context.Context, k resource.ConfigKey, stamp sourceStamp, settled bool, own *client.ConfigRow) error {
+	read := clock.Mono()
+	from, err := f.source.config(ctx, k)
+	if err != nil || from == nil { // deleted since it was listed: the next pass notices
+		return err
+	}
+	var to *client.Config
+	if own != nil {
+		if to, err = f.server.Config(ctx, k); err != nil {
+			return err
+		}
+	}
+	f.mu.Lock()
+	done := comparison{stamp: stamp, settled: settled, first: read}
+	if before, ok := f.compared[k]; ok && before.stamp == stamp {
+		done.first, done.settled = before.first, settled || read.Sub(before.first) >= settleTime
+	}
+	f.mu.Unlock()
+	if to != nil {
+		done.revision = to.Revision
+	}
+	switch {
+	case from.isDecrypted():
+		done.reason = "Nacos returns it decrypted: publish it here with an application that can encrypt"
+	case to != nil && from.equals(to):
+	case f.Overwrite:
+		err = f.replace(ctx, k, from, to, &done)
+	default:
+		if done.reason, err = f.changedHere(ctx, k, to); err == nil && done.reason == "" {
+			err = f.replace(ctx, k, from, to, &done)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.compared[k] = done
+	if done.reason != "" {
+		f.report.Differences = append(f.report.Differences, followDifference{k.Namespace, k.Group, k.DataID, done.reason})
+	}
+	return nil
+}
+
+// replace creates or updates a configuration on this server. It sets the new revision in done or, if the server refuses
+// the change, the reason.
+func (f *follower) replace(ctx context.Context, k resource.ConfigKey, from *sourceConfig, to *client.Config, done *comparison) error {
+	result := "created"
+	if to != nil {
+		result = "updated"
+	}
+	if !f.DryRun {
+		revision, err := f.publish(ctx, k, from, to)
+		if code := client.StatusCode(err); code != 0 && code != http.StatusServiceUnavailable && code != http.StatusUnauthorized {
+			done.reason = err.Error()
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		done.revision = revision
+	}
+	f.changed(result, k)
+	return nil
+}
+
+// equals reports whether a configuration has the same content and attributes on both servers.
+func (s *sourceConfig) equals(to *client.Config) bool {
+	return (s.Type == "" || s.Type == to.Type) && s.Content == to.Content && s.AppName == to.AppName && s.Desc == to.Desc && s.EncryptedDataKey == to.EncryptedDataKey &&
+		slices.Equal(slices.Sorted(slices.Values(s.tags())), slices.Sorted(slices.Values(to.Tags)))
+}
+
+// isDecrypted reports whether the source has decrypted the content, whose MD5 is that of the stored text.
+func (s *sourceConfig) isDecrypted() bool {
+	return s.EncryptedDataKey != "" && s.MD5 != "" && !strings.EqualFold(s.MD5, source.MD5([]byte(s.Content)))
+}

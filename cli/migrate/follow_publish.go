@@ -1,0 +1,145 @@
+package migrate
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// changedHere returns why a configuration must not be replaced, or "" if it wasn't changed on this server since it
+// was copied. to is nil if the configuration doesn't exist here.
+func (f *follower) changedHere(ctx context.Context, k resource.ConfigKey, to *client.Config) (string, error) {
+	if to != nil {
+		f.mu.Lock()
+		c, ok := f.compared[k]
+		f.mu.Unlock()
+		if ok && c.reason == "" && c.revision == to.Revision {
+			return "", nil // it was in sync, and only the source has changed
+		}
+	}
+	last, err := f.lastChange(ctx, k)
+	switch {
+	case err != nil || last != nil && last.Comment == f.comment():
+		return "", err
+	case last == nil && to == nil:
+		return "", nil
+	case last == nil:
+		return "exists on this server with other content", nil
+	case to == nil:
+		return "deleted on this server" + byOperator(last), nil
+	}
+	return "changed on this server" + byOperator(last), nil
+}
+
+// lastChange returns the last change of a configuration on this server, or nil if there was none. It skips the history that
+// --everything copied.
+func (f *follower) lastChange(ctx context.Context, k resource.ConfigKey) (*client.VersionRow, error) {
+	const copied = 1 << 51 // versions without a revision of this server have numbers from here on
+	for before := uint64(0); ; {
+		list, err := f.server.Versions(ctx, k, before, output.MaxShown)
+		if err != nil || len(list) == 0 {
+			return nil, err
+		}
+		for i := range list {
+			if list[i].GrayName == "" && list[i].Revision < copied {
+				return &list[i], nil
+			}
+		}
+		if len(list) < output.MaxShown {
+			return nil, nil
+		}
+		before = list[len(list)-1].Revision
+	}
+}
+
+func byOperator(v *client.VersionRow) string {
+	if v.Operator == "" {
+		return ""
+	}
+	return " by " + v.Operator
+}
+
+// publish publishes a configuration, provided that to is still the state of this server.
+func (f *follower) publish(ctx context.Context, k resource.ConfigKey, from *sourceConfig, to *client.Config) (revision uint64, err error) {
+	body := map[string]any{
+		"content": from.Content, "appName": from.AppName, "desc": from.Desc, "use": from.Use, "effect": from.Effect, "schema": from.Schema, "tags": from.tags(),
+	}
+	if from.Type != "" {
+		body["type"] = from.Type
+	}
+	if from.EncryptedDataKey != "" {
+		body["encryptedDataKey"] = from.EncryptedDataKey
+	}
+	query, header := client.KeyQuery(k), http.Header{}
+	query.Set("comment", f.comment())
+	query.Set("operator", "nacre migrate")
+	if to == nil {
+		header.Set("If-None-Match", "*")
+	} else {
+		query.Set("ifRevision", strconv.FormatUint(to.Revision, 10))
+	}
+	var resp struct{ Revision uint64 }
+	err = f.server.CallOnce(ctx, header, http.MethodPut, "/config", query, body, &resp)
+	return resp.Revision, err
+}
+
+// remove deletes a configuration that no longer exists at the source, if it was copied and not changed since.
+func (f *follower) remove(ctx context.Context, k resource.ConfigKey, own *client.ConfigRow) error {
+	f.mu.Lock()
+	known := f.foreign[k] == own.Revision
+	f.mu.Unlock()
+	if known {
+		return nil
+	}
+	last, err := f.lastChange(ctx, k)
+	if err != nil {
+		return err
+	}
+	keep := last == nil || last.Comment != f.comment()
+	if !keep { // the list may be incomplete, for example because the user lost permissions
+		from, err := f.source.config(ctx, k)
+		if err != nil {
+			return err
+		}
+		keep = from != nil
+	}
+	if keep {
+		f.mu.Lock()
+		f.foreign[k] = own.Revision
+		f.mu.Unlock()
+		return nil
+	}
+	if !f.DryRun {
+		query := url.Values{"namespace": {k.Namespace}, "comment": {f.comment()}, "operator": {"nacre migrate"}}
+		// Unlike DELETE /config, a change set can have a condition.
+		change := map[string]any{"group": k.Group, "dataId": k.DataID, "delete": true, "ifRevision": own.Revision}
+		var resp struct{}
+		err := f.server.CallOnce(ctx, nil, http.MethodPost, "/changes", query, map[string]any{"changes": []any{change}}, &resp)
+		if client.HasKind(err, fault.Conflict) {
+			f.mu.Lock()
+			defer f.mu.Unlock()
+			f.report.Differences = append(f.report.Differences, followDifference{k.Namespace, k.Group, k.DataID, err.Error()})
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	f.changed("deleted", k)
+	f.mu.Lock()
+	delete(f.compared, k)
+	f.mu.Unlock()
+	return nil
+}
+
+func (f *follower) changed(result string, k resource.ConfigKey) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.report.Changes = append(f.report.Changes, followChange{result, k.Namespace, k.Group, k.DataID})
+}

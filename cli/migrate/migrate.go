@@ -1,0 +1,44 @@
+// Package migrate has the commands for moving from Nacos.
+package migrate
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/settings"
+)
+
+// Cmd holds the commands for moving from Nacos.
+type Cmd struct {
+	Plan   PlanCmd   `cmd:"" default:"withargs" help:"Print the changes that a start makes to the tables of a MySQL database; also without a command."`
+	Follow FollowCmd `cmd:"" help:"Copy the configurations of a running Nacos server, and keep copying changes."`
+}
+
+// PlanCmd prints the changes that the server would make to the tables of a MySQL database at startup.
+type PlanCmd struct {
+	DryRun   bool   `name:"dry-run" help:"No effect: the command never executes the statements. The server does so when it starts."`
+	MySQLDSN string `name:"mysql-dsn" env:"NACRE_MYSQL_DSN" required:"" placeholder:"DSN" help:"MySQL DSN: user:password@tcp(host:3306)/database."`
+}
+
+// Help implements kong.HelpProvider.
+func (*PlanCmd) Help() string {
+	return "With --storage mysql, the server updates the tables of its database at startup, including tables created by Nacos. This command prints the SQL statements."
+}
+
+// Run implements the command.
+func (c *PlanCmd) Run(env *command.Env) error {
+	set := settings.Default()
+	set.Storage, set.MySQLDSN = settings.StorageMySQL, c.MySQLDSN
+	plan, err := env.Plan(env.Context(), set)
+	if err != nil {
+		return err
+	}
+	if len(plan) == 0 {
+		fmt.Fprintln(env.Stdout, "-- tables are up to date")
+	}
+	for _, statement := range plan {
+		fmt.Fprintf(env.Stdout, "%s;\n", strings.TrimSuffix(strings.TrimSpace(statement), ";"))
+	}
+	return nil
+}

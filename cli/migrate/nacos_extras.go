@@ -1,0 +1,277 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// nacosPages returns the rows of all pages of a list.
+func nacosPages[T any](ctx context.Context, s *nacosSource, path string, query url.Values) ([]T, error) {
+	var all []T
+	for number, pages := 1, 1; number <= pages; number++ {
+		var page struct {
+			PagesAvailable int
+			PageItems      []T
+		}
+		query.Set("pageNo", strconv.Itoa(number))
+		if _, err := s.get(ctx, path, query, &page); err != nil {
+			return nil, err
+		}
+		all, pages = append(all, page.PageItems...), page.PagesAvailable
+	}
+	return all, nil
+}
+
+// path returns the path for the API that the source has.
+func (s *nacosSource) path(v1, v3 string) string {
+	if s.v3 {
+		return v3
+	}
+	return v1
+}
+
+// ofConfig returns the parameters that select a configuration.
+func (s *nacosSource) ofConfig(k resource.ConfigKey) url.Values {
+	return s.in(k.Namespace, url.Values{"dataId": {k.DataID}, s.path("group", "groupName"): {k.Group}})
+}
+
+// sourceUser, sourceRole and sourcePermission are rows of the lists of Nacos. Password is a bcrypt hash.
+type (
+	sourceUser       struct{ Username, Password string }
+	sourceRole       struct{ Username, Role string }
+	sourcePermission struct{ Role, Resource, Action string }
+)
+
+func accountQuery() url.Values {
+	return url.Values{"search": {"accurate"}, "username": {""}, "role": {""}, "pageSize": {"100"}}
+}
+
+// nacosTime is a time in ms. Nacos up to 2.x sends text.
+type nacosTime int64
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (t *nacosTime) UnmarshalJSON(text []byte) error {
+	var s string
+	if json.Unmarshal(text, &s) != nil {
+		return json.Unmarshal(text, (*int64)(t))
+	}
+	if s == "" {
+		return nil
+	}
+	for _, layout := range []string{"2006-01-02T15:04:05.999Z07:00", "2006-01-02T15:04:05.999-0700"} {
+		if at, err := time.Parse(layout, s); err == nil {
+			*t = nacosTime(at.UnixMilli())
+			return nil
+		}
+	}
+	return fmt.Errorf("%q is not a time", s)
+}
+
+// sourceVersion is a row of the history. Lists have no contents.
+type sourceVersion struct {
+	ID                             json.Number
+	OpType, PublishType, GrayName  string
+	Content, MD5, EncryptedDataKey string
+	AppName, SrcIP, SrcUser        string
+	ExtInfo                        string
+	CreateTime, ModifyTime         nacosTime // Nacos 3
+	CreatedTime, LastModifiedTime  nacosTime // earlier versions
+
+	key resource.ConfigKey
+	// current reports whether the row belongs to the current configuration, not to a deleted one.
+	current bool
+}
+
+func (v *sourceVersion) at() int64 { return int64(cmp.Or(v.ModifyTime, v.LastModifiedTime)) }
+
+// op returns the change: I, U or D. Nacos pads it.
+func (v *sourceVersion) op() string { return strings.TrimSpace(v.OpType) }
+
+// versions returns the history of a configuration without contents, newest first.
+func (s *nacosSource) versions(ctx context.Context, k resource.ConfigKey) ([]*sourceVersion, error) {
+	query := s.ofConfig(k)
+	query.Set("search", "accurate")
+	query.Set("pageSize", "500")
+	return nacosPages[*sourceVersion](ctx, s, s.path("/v1/cs/history", "/v3/admin/cs/history/list"), query)
+}
+
+// version returns a row of the history with its content, or nil if it no longer exists.
+func (s *nacosSource) version(ctx context.Context, of *sourceVersion) (*sourceVersion, error) {
+	query := s.ofConfig(of.key)
+	query.Set("nid", of.ID.String())
+	v := &sourceVersion{}
+	found, err := s.get(ctx, s.path("/v1/cs/history", "/v3/admin/cs/history"), query, v)
+	if err != nil || !found {
+		return nil, err
+	}
+	v.key, v.current = of.key, of.current
+	return v, nil
+}
+
+// sourceCanary is a canary release. Rule is the rule as JSON.
+type sourceCanary struct {
+	Content, MD5, EncryptedDataKey string
+	AppName, CreateUser, CreateIP  string
+	BetaIPs, GrayRule              string
+	CreateTime, ModifyTime         int64
+}
+
+// beta returns the beta release of a configuration, or nil if there is none.
+func (s *nacosSource) beta(ctx context.Context, k resource.ConfigKey) (*sourceCanary, error) {
+	query, c := s.ofConfig(k), &sourceCanary{}
+	query.Set("beta", "true")
+	found, err := s.get(ctx, s.path("/v1/cs/configs", "/v3/admin/cs/config/beta"), query, c)
+	if refused, ok := errors.AsType[*sourceError](err); ok && (refused.Status == http.StatusOK || refused.Status == http.StatusNotFound) {
+		return nil, nil // Nacos up to 2.x sends the code 500 with status 200
+	}
+	if err != nil || !found {
+		return nil, err
+	}
+	return c, nil
+}
+
+// tagged returns what clients with a tag get. found is false if there is no release for the tag.
+func (s *nacosSource) tagged(ctx context.Context, k resource.ConfigKey, tag string) (content string, found bool, err error) {
+	if err := s.logIn(ctx); err != nil {
+		return "", false, err
+	}
+	tenant := k.Namespace
+	if tenant == resource.DefaultNamespace {
+		tenant = ""
+	}
+	status, body, err := s.send(ctx, http.MethodGet, "/v1/cs/configs", url.Values{"dataId": {k.DataID}, "group": {k.Group}, "tenant": {tenant}, "tag": {tag}}, nil)
+	switch {
+	case err != nil:
+		return "", false, err
+	case status == http.StatusNotFound:
+		return "", false, nil
+	case status != http.StatusOK:
+		return "", false, &sourceError{status, fmt.Sprintf("Nacos returned status %d for the tag %s", status, tag)}
+	}
+	return string(body), true, nil
+}
+
+// sourceService is a service with its settings and the persistent ones of its instances.
+type sourceService struct {
+	Name, GroupName string // from the list
+
+	ProtectThreshold float64
+	Metadata         map[string]string
+	Selector         struct{ Type, Expression string }
+	ephemeral        bool
+	clusters         []sourceCluster
+	instances        []sourceInstance
+}
+
+type sourceCluster struct {
+	Name, ClusterName string
+	Metadata          map[string]string
+	HealthChecker     struct {
+		Type, Path, Headers  string
+		ExpectedResponseCode int
+		User, Pwd, Cmd       string
+	}
+	// Nacos 3 and earlier versions have different names for the port and whether to use that of the instance.
+	HealthyCheckPort, DefaultCheckPort       int
+	UseInstancePortForCheck, UseIPPort4Check *bool
+}
+
+type sourceInstance struct {
+	IP                 string
+	Port               int
+	Weight             float64
+	Enabled, Ephemeral bool
+	ClusterName        string
+	Metadata           map[string]string
+}
+
+// services returns the services of a namespace.
+func (s *nacosSource) services(ctx context.Context, namespace string) ([]*sourceService, error) {
+	query := url.Values{"namespaceId": {namespace}, "pageSize": {"100"}, "hasIpCount": {"false"}, "ignoreEmptyService": {"false"}}
+	if s.v3 {
+		return nacosPages[*sourceService](ctx, s, "/v3/admin/ns/service/list", query)
+	}
+	var all []*sourceService
+	for number := 1; ; number++ {
+		var page struct {
+			Count       int
+			ServiceList []*sourceService
+		}
+		query.Set("pageNo", strconv.Itoa(number))
+		if _, err := s.get(ctx, "/v1/ns/catalog/services", query, &page); err != nil {
+			return nil, err
+		}
+		all = append(all, page.ServiceList...)
+		if len(page.ServiceList) == 0 || len(all) >= page.Count { // a page after the last one isn't empty
+			return all, nil
+		}
+	}
+}
+
+// describe reads the settings and persistent instances of a listed service.
+func (s *nacosSource) describe(ctx context.Context, namespace string, v *sourceService) error {
+	query := func() url.Values {
+		return url.Values{"namespaceId": {namespace}, "groupName": {v.GroupName}, "serviceName": {v.Name}}
+	}
+	if s.v3 {
+		var detail struct {
+			*sourceService
+			Ephemeral  bool
+			ClusterMap map[string]sourceCluster
+		}
+		detail.sourceService = v
+		if _, err := s.get(ctx, "/v3/admin/ns/service", query(), &detail); err != nil {
+			return err
+		}
+		for name, c := range detail.ClusterMap {
+			c.Name = name
+			v.clusters = append(v.clusters, c)
+		}
+		v.ephemeral = detail.Ephemeral
+		if v.ephemeral {
+			return nil
+		}
+		_, err := s.get(ctx, "/v3/admin/ns/instance/list", query(), &v.instances)
+		return err
+	}
+	detail := struct {
+		Service  *sourceService
+		Clusters []sourceCluster
+	}{Service: v}
+	if _, err := s.get(ctx, "/v1/ns/catalog/service", query(), &detail); err != nil {
+		return err
+	}
+	v.clusters = detail.Clusters
+	for _, c := range v.clusters {
+		for number := 1; ; number++ {
+			q := query()
+			q.Set("serviceName", v.GroupName+"@@"+v.Name)
+			q.Set("clusterName", c.Name)
+			q.Set("pageSize", "500")
+			q.Set("pageNo", strconv.Itoa(number))
+			var page struct{ List []sourceInstance }
+			if _, err := s.get(ctx, "/v1/ns/catalog/instances", q, &page); err != nil {
+				return err
+			}
+			for _, i := range page.List {
+				if v.ephemeral = v.ephemeral || i.Ephemeral; !i.Ephemeral {
+					v.instances = append(v.instances, i)
+				}
+			}
+			if len(page.List) < 500 {
+				break
+			}
+		}
+	}
+	return nil
+}

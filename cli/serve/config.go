@@ -1,0 +1,63 @@
+package serve
+
+import (
+	"fmt"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+)
+
+// ConfigCmd holds the commands for settings.
+type ConfigCmd struct {
+	Check CheckCmd `cmd:"" help:"Print each setting with its value and source; exits with 2 if a setting is invalid."`
+}
+
+// CheckCmd prints the settings that serve would use.
+type CheckCmd struct {
+	output.Flags
+	settingFlags
+}
+
+// settingsReport is the result of nacre config check as JSON.
+type settingsReport struct {
+	Valid    bool          `json:"valid"`
+	Settings []settingLine `json:"settings"`
+	Warnings []string      `json:"warnings"`
+	Errors   []string      `json:"errors"`
+}
+
+// settingLine is a setting. From is default, or the flag, variable or file that sets it. Secrets are masked.
+type settingLine struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	From  string `json:"from"`
+}
+
+// Run implements the command. It doesn't start a server or access any data.
+func (c *CheckCmd) Run(env *command.Env) error {
+	s, warnings, wrong := c.load(env.Environ)
+	all := settingsReport{Valid: wrong == nil, Settings: []settingLine{}, Warnings: append([]string{}, warnings...), Errors: []string{}}
+	for _, l := range s.Describe() {
+		all.Settings = append(all.Settings, settingLine{l.Name, l.Value, string(l.From)})
+	}
+	if wrong != nil {
+		all.Errors = strings.Split(wrong.Error(), "\n")
+	}
+	err := c.Print(env.Stdout, all, func() error {
+		w := tabwriter.NewWriter(env.Stdout, 0, 0, 2, ' ', 0)
+		fmt.Fprintln(w, "SETTING\tVALUE\tFROM")
+		for _, l := range all.Settings {
+			fmt.Fprintf(w, "%s\t%s\t%s\n", l.Name, output.OrDash(l.Value), l.From)
+		}
+		return w.Flush()
+	})
+	if err != nil {
+		return err
+	}
+	for _, text := range warnings {
+		fmt.Fprintf(env.Stderr, "nacre: warning: %s\n", text)
+	}
+	return wrong
+}

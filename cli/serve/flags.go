@@ -1,0 +1,91 @@
+package serve
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/nacre-server/nacre/server/settings"
+)
+
+// flagValue is the flag of a setting. It only records the value; package settings validates it.
+type flagValue struct {
+	set   bool
+	value string
+}
+
+// Decode implements kong.MapperValue.
+func (g *flagValue) Decode(ctx *kong.DecodeContext) error {
+	g.set = true
+	return ctx.Scan.PopValueInto("value", &g.value)
+}
+
+// boolFlagValue is like flagValue, but for flags that may be set without a value, which means "on".
+type boolFlagValue flagValue
+
+// IsBool implements kong.BoolMapperValue.
+func (g *boolFlagValue) IsBool() bool { return true }
+
+// Decode implements kong.MapperValue.
+func (g *boolFlagValue) Decode(ctx *kong.DecodeContext) error {
+	g.set, g.value = true, "on"
+	if ctx.Scan.Peek().Type == kong.FlagValueToken {
+		g.value = fmt.Sprint(ctx.Scan.Pop().Value)
+	}
+	return nil
+}
+
+// settingFlags adds a flag for each setting to a command. kong requires a struct, which is generated from the
+// list in package settings.
+type settingFlags struct {
+	kong.Plugins
+	lines  []settings.Line
+	target reflect.Value
+}
+
+func (f *settingFlags) Init() {
+	f.lines = settings.Default().Describe()
+	for _, name := range settings.Removed() {
+		f.lines = append(f.lines, settings.Line{Name: name})
+	}
+	fields := make([]reflect.StructField, len(f.lines))
+	for i, l := range f.lines {
+		kind, values := reflect.TypeFor[flagValue](), l.Values
+		if l.Bare {
+			kind = reflect.TypeFor[boolFlagValue]()
+		}
+		help := l.Help
+		if l.Default != "" && !l.Bare {
+			help = fmt.Sprintf("%s Default %s.", help, l.Default)
+		}
+		help = fmt.Sprintf("%s ($$%s)", help, l.Env)
+		tag := fmt.Sprintf("name:%q help:%q placeholder:%q", l.Name, help, values)
+		if slices.Contains(settings.Removed(), l.Name) {
+			tag = fmt.Sprintf(`name:%q hidden:""`, l.Name)
+		}
+		fields[i] = reflect.StructField{Name: "F" + strings.ReplaceAll(l.Name, "-", "_"), Type: kind, Tag: reflect.StructTag(tag)}
+	}
+	f.target = reflect.New(reflect.StructOf(fields))
+	f.Plugins = kong.Plugins{f.target.Interface()}
+}
+
+// load returns the settings from flags, environment and file.
+func (f *settingFlags) load(environ []string) (settings.Settings, []string, error) {
+	flags := make(map[string]string)
+	for i, l := range f.lines {
+		switch g := f.target.Elem().Field(i).Interface().(type) {
+		case flagValue:
+			if g.set {
+				flags[l.Name] = g.value
+			}
+		case boolFlagValue:
+			if g.set {
+				flags[l.Name] = g.value
+			}
+		}
+	}
+	return settings.Load(settings.Input{Flags: flags, Environ: environ})
+}

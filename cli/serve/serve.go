@@ -1,0 +1,71 @@
+// Package serve has the commands that use the settings of a server: serve, config check and health.
+package serve
+
+import (
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/version"
+)
+
+// Cmd runs a server.
+type Cmd struct {
+	settingFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*Cmd) Help() string {
+	return "Precedence: flags, environment variables, the file set with --config, defaults. " +
+		"SIGTERM and SIGINT stop the server with exit code 0. SIGHUP reloads the certificate files. Exit codes: 1 runtime failure, 2 invalid settings."
+}
+
+// Run implements the command.
+func (c *Cmd) Run(env *command.Env) error {
+	s, warnings, err := c.load(env.Environ)
+	env.LogJSON = env.LogJSON || s.LogFormat == settings.LogJSON // the settings file can also select JSON
+	if err != nil {
+		return err
+	}
+	level := &slog.LevelVar{}
+	level.Set(s.LogLevel)
+	log := command.NewLogger(s.LogFormat, level, env.Stderr)
+	slog.SetDefault(log)
+	dataDir, err := filepath.Abs(s.DataDir)
+	if err != nil {
+		return fmt.Errorf("resolve data-dir: %w", err)
+	}
+	info := version.Get()
+	log.Info("starting", "data-dir", dataDir, "version", info.Version, "commit", info.Commit, "go", info.Go)
+	for _, w := range warnings {
+		log.Warn(w)
+	}
+	if s.Insecure && !s.Auth {
+		log.Warn("authentication disabled by --insecure: anyone who can reach http-addr can read and change all configurations", "http-addr", s.HTTPAddr)
+	}
+	if err := env.Serve(env.Context(), s, log, level); err != nil {
+		return err
+	}
+	log.Info("stopped")
+	return nil
+}
+
+// LogsJSON reports whether args start a server that logs JSON. It also works if args or the environment
+// are invalid, so that the error about them is logged as JSON.
+func LogsJSON(args []string, env *command.Env) bool {
+	if len(args) > 0 && args[0] != "serve" && !strings.HasPrefix(args[0], "-") {
+		return false
+	}
+	format := env.Getenv(settings.Env("log-format"))
+	for i, arg := range args {
+		if value, ok := strings.CutPrefix(arg, "--log-format="); ok {
+			format = value
+		} else if arg == "--log-format" && i+1 < len(args) {
+			format = args[i+1]
+		}
+	}
+	return format == settings.LogJSON
+}

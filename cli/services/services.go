@@ -1,0 +1,117 @@
+// Package services has the command that lists services and instances.
+package services
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// Cmd lists services, or the instances of one.
+type Cmd struct {
+	Name      string `arg:"" optional:"" complete:"service" help:"Service whose instances to list; GROUP/ in front selects a group."`
+	Unhealthy bool   `help:"Only services with unhealthy instances."`
+	Healthy   bool   `help:"With NAME: only healthy instances."`
+	output.Flags
+	client.ConfigFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*Cmd) Help() string {
+	return `Without NAME, lists the services of a namespace. With NAME, lists its instances.
+
+Exit codes: 0 listed, 3 the service does not exist, 1 failed, 2 invalid usage.`
+}
+
+// Run implements the command.
+func (c *Cmd) Run(env *command.Env, server *client.Client) error {
+	if c.Name != "" {
+		return c.instances(env, server)
+	}
+	type service struct {
+		Namespace   string `json:"namespace"`
+		Group       string `json:"group"`
+		Service     string `json:"service"`
+		Instances   int    `json:"instances"`
+		Healthy     int    `json:"healthy"`
+		Disabled    int    `json:"disabled"`
+		Subscribers int    `json:"subscribers"`
+		Protected   bool   `json:"protected"`
+	}
+	query := url.Values{"namespace": {cmp.Or(c.Namespace, server.Namespace)}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}}
+	all, err := client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
+	if err != nil {
+		return err
+	}
+	return c.Print(env.Stdout, all, func() error {
+		if len(all) == 0 {
+			fmt.Fprintf(env.Stderr, "No services found in namespace %s.\n", query.Get("namespace"))
+			return nil
+		}
+		t := output.NewColumns(env.Stdout, "GROUP", "SERVICE", "HEALTHY", "SUBSCRIBERS", "STATE")
+		for _, s := range all {
+			state := ""
+			if s.Protected {
+				state = "protection active"
+			}
+			t.Row(s.Group, s.Service, fmt.Sprintf("%d of %d", s.Healthy, s.Instances), s.Subscribers, state)
+		}
+		return t.Flush()
+	})
+}
+
+// instances lists the instances of a service.
+func (c *Cmd) instances(env *command.Env, server *client.Client) error {
+	type instance struct {
+		IP        string            `json:"ip"`
+		Port      int               `json:"port"`
+		Cluster   string            `json:"cluster"`
+		Weight    float64           `json:"weight"`
+		Healthy   bool              `json:"healthy"`
+		Enabled   bool              `json:"enabled"`
+		Ephemeral bool              `json:"ephemeral"`
+		Metadata  map[string]string `json:"metadata"`
+	}
+	name, group := c.Name, c.Group
+	if before, after, ok := strings.Cut(name, "/"); ok {
+		if group != "" && group != before {
+			return command.Usage("%q contradicts --group=%s", name, group)
+		}
+		group, name = before, after
+	}
+	query := url.Values{
+		"namespace": {cmp.Or(c.Namespace, server.Namespace)}, "group": {cmp.Or(group, resource.DefaultGroup)}, "service": {name},
+		"healthy": {strconv.FormatBool(c.Healthy)},
+	}
+	all, err := client.AllPages[instance](env.Context(), server, "/naming/instances", query, "instances")
+	if err != nil {
+		return client.AsNotFound(err)
+	}
+	return c.Print(env.Stdout, all, func() error {
+		t := output.NewColumns(env.Stdout, "ADDRESS", "STATE", "WEIGHT", "CLUSTER", "METADATA")
+		for _, i := range all {
+			state := "healthy"
+			switch {
+			case !i.Enabled:
+				state = "offline"
+			case !i.Healthy:
+				state = "unhealthy"
+			}
+			var metadata []string
+			for _, name := range slices.Sorted(maps.Keys(i.Metadata)) {
+				metadata = append(metadata, name+"="+i.Metadata[name])
+			}
+			t.Row(fmt.Sprintf("%s:%d", i.IP, i.Port), state, i.Weight, i.Cluster, strings.Join(metadata, " "))
+		}
+		return t.Flush()
+	})
+}

@@ -1,0 +1,103 @@
+package transfer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/nacre-server/nacre/cli/internal/archive"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/backup"
+	"github.com/nacre-server/nacre/server/clock"
+)
+
+// everythingFlags are the flags of commands that can export or import all data.
+type everythingFlags struct {
+	Everything bool `help:"Move all data of all namespaces: see above."`
+}
+
+const everythingHelp = `--everything moves all data of a server in one archive, between any storage types: configurations with canaries, attributes and tags, history, quotas, namespaces, validation rules, users with password hashes, second factors and API tokens, role permissions, persistent instances, overrides, service and cluster settings, switches, notification targets, and which namespaces require an approval. Not included: requests for approval, sessions, drafts, locks, audit logs, and instances that depend on connections or heartbeats. It requires an administrator: set --user and the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log.`
+
+// everything exports all data of a server.
+func (c *ExportCmd) everything(env *command.Env) error {
+	if c.Group != "" || c.DataID != "" || c.Format != "auto" || c.Namespace != "" {
+		return command.Usage("--everything exports all data and cannot be combined with --namespace, --group, --data-id or --format")
+	}
+	out := cmp.Or(c.Out, "nacre_everything_"+clock.System{}.Now().Format("20060102150405")+".gz")
+	if info, err := os.Lstat(out); err == nil && (!c.Force || info.IsDir()) {
+		return command.Usage("%s exists; use --force to overwrite it", out)
+	}
+	server, err := c.ProvideClient(env)
+	if err != nil {
+		return err
+	}
+	if err := server.OpenTicket(env); err != nil {
+		return err
+	}
+	defer server.CloseTicket()
+	summary, _, err := archive.Save(env, server, out, os.Rename)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(env.Stdout, "exported all data of %s at revision %d to %s\nThe file contains password hashes and other secrets: keep it secure.\n\n", server.URL, summary.Revision, out)
+	t := output.NewTable(env.Stdout)
+	for _, k := range backup.Kinds {
+		t.Row(k, summary.Counts[k].Rows, summary.Counts[k].Digest)
+	}
+	t.Flush()
+	return nil
+}
+
+// everything imports an archive in four steps: verify the file, plan, write and compare.
+func (c *ImportCmd) everything(env *command.Env) error {
+	if c.Namespace != "" || c.RootGroup != nil || c.CreateNamespace || c.Operator != "" {
+		return command.Usage("--everything imports all data unchanged and cannot be combined with --namespace, --root-group, --create-namespace or --operator")
+	}
+	f, err := os.Open(c.Path)
+	if err != nil {
+		return command.Usage("%v", err)
+	}
+	defer f.Close()
+	if _, err := archive.Verify(f); err != nil {
+		return err
+	}
+	server, err := c.ProvideClient(env)
+	if err != nil {
+		return err
+	}
+	m := &archive.Importer{
+		Env: env.Progress(c.Flags), Server: server, File: f, Overwrite: c.Policy == "overwrite", Verbose: c.Verbose,
+	}
+	if err := server.OpenTicket(env); err != nil {
+		return err
+	}
+	defer server.CloseTicket()
+	err = c.importArchive(m)
+	if m.Shown() == nil && err != nil {
+		return err // it failed before there was anything to report
+	}
+	all := importReport{Source: c.Path, Server: server.URL, DryRun: c.DryRun, Kinds: m.Shown(), Problems: m.Problems()}
+	return cmp.Or(err, c.PrintData(env.Stdout, all))
+}
+
+func (c *ImportCmd) importArchive(m *archive.Importer) error {
+	all, err := m.SendAll("planning", true)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(m.Env.Stdout, "all data of %s, revision %d, to %s\n\n", c.Path, all.Revision, m.Server.URL)
+	m.Show()
+	conflicts, refused := m.Count(backup.StateConflict), m.Count(backup.StateRefused)
+	switch {
+	case c.DryRun:
+		fmt.Fprintln(m.Env.Stdout, "\nDry run: nothing was changed.")
+		return nil
+	case c.Policy == "abort" && conflicts+refused > 0:
+		return fmt.Errorf("%s in conflict, %d cannot be imported; nothing was changed\nUse --policy skip to import the others, or --policy overwrite to replace conflicts.", output.Plural(int(conflicts), "row is", "rows are"), refused)
+	case c.Policy == "overwrite" && m.Count(backup.StateReplaced) > 0 && !c.Yes && !m.Env.Confirm(fmt.Sprintf("Replace %d rows?", m.Count(backup.StateReplaced))):
+		return errors.New("nothing was changed")
+	}
+	return m.WriteAndCompare(all)
+}

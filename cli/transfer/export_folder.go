@@ -1,0 +1,140 @@
+package transfer
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/source"
+	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/fault"
+)
+
+// folderWriter writes the items of an archive to a folder.
+type folderWriter struct {
+	root               *os.Root
+	archive            *importexport.Archive
+	layout             importexport.Layout
+	paths              []string // file path of each item; "" if it can't be written
+	written, unchanged int
+	failed             []source.SkippedFile // items that were not written; their Path is group/dataId
+}
+
+func (w *folderWriter) fail(i int, format string, args ...any) {
+	w.failed = append(w.failed, source.SkippedFile{Path: w.archive.Items[i].Name.String(), Text: fmt.Sprintf(format, args...)})
+}
+
+// plan assigns the file names. It skips an item if another item needs a folder with the name of its file.
+func (w *folderWriter) plan() {
+	w.paths = make([]string, len(w.archive.Items))
+	folders := make(map[string]bool)
+	for i, it := range w.archive.Items {
+		w.paths[i] = w.layout.Path(it.Name)
+		for dir := path.Dir(w.paths[i]); dir != "."; dir = path.Dir(dir) {
+			folders[dir] = true
+		}
+	}
+	for i, p := range w.paths {
+		if folders[p] {
+			w.fail(i, "file %s conflicts with a folder of the same name (see --root-group, or use --format zip)", p)
+			w.paths[i] = ""
+		}
+	}
+}
+
+func (w *folderWriter) write(i int, p string) {
+	content, err := w.archive.Content(i)
+	if err != nil {
+		w.fail(i, "%s", fault.TextOf(err))
+		return
+	}
+	if hasContent(w.root, p, content) {
+		w.unchanged++
+		return
+	}
+	if err := writeFile(w.root, p, content); err != nil {
+		w.fail(i, "%v", command.Cause(err))
+		return
+	}
+	w.written++
+}
+
+// writeMetadata copies the metadata file of the archive, which is the ZIP file f.
+func (w *folderWriter) writeMetadata(f *os.File) error {
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	zipped, err := zip.NewReader(f, info.Size())
+	if err != nil {
+		return err
+	}
+	text, err := fs.ReadFile(zipped, importexport.MetadataFile)
+	if err != nil {
+		return fmt.Errorf("read metadata: %w", command.Cause(err))
+	}
+	if hasContent(w.root, importexport.MetadataFile, text) {
+		return nil
+	}
+	if err := writeFile(w.root, importexport.MetadataFile, text); err != nil {
+		return fmt.Errorf("write %s: %w", importexport.MetadataFile, command.Cause(err))
+	}
+	return nil
+}
+
+// hasContent reports whether p is a regular file with exactly this content.
+func hasContent(root *os.Root, p string, content []byte) bool {
+	info, err := root.Lstat(p)
+	if err != nil || !info.Mode().IsRegular() || info.Size() != int64(len(content)) {
+		return false
+	}
+	existing, err := root.ReadFile(p)
+	return err == nil && bytes.Equal(existing, content)
+}
+
+// writeFile writes a file atomically and creates missing folders.
+func writeFile(root *os.Root, p string, content []byte) error {
+	if dir := path.Dir(p); dir != "." {
+		if err := root.MkdirAll(dir, 0o755); err != nil {
+			return err
+		}
+	}
+	temp := path.Join(path.Dir(p), ".nacre-export.tmp")
+	err := root.WriteFile(temp, content, 0o644)
+	if err == nil {
+		err = root.Rename(temp, p)
+	}
+	if err != nil {
+		root.Remove(temp)
+	}
+	return err
+}
+
+// encrypted returns the number of items with a data key.
+func (w *folderWriter) encrypted() int {
+	n := 0
+	for i, it := range w.archive.Items {
+		if w.paths[i] != "" && it.EncryptedDataKey != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// described returns the number of items with attributes that the files don't contain.
+func (w *folderWriter) described() int {
+	n := 0
+	for i, it := range w.archive.Items {
+		if w.paths[i] == "" {
+			continue
+		}
+		if it.Type != importexport.TypeOf(w.paths[i]) || it.AppName != "" || it.Desc != nil && *it.Desc != "" || it.Owner != nil || len(it.Tags) > 0 {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,420 @@
+// Package transfer has the commands import and export.
+package transfer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/cli/internal/source"
+	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/resource"
+)
+
+// ImportCmd imports configurations from a ZIP file or a folder.
+type ImportCmd struct {
+	Path             string  `arg:"" help:"ZIP file exported by Nacos or Nacre, a tar or tar.gz file with the same contents, a folder, or with --everything an archive written by nacre export --everything."`
+	Namespace        string  `placeholder:"ID" help:"Target namespace ID; public is the default namespace. Required, except with --everything."`
+	Policy           string  `enum:"abort,skip,overwrite" default:"abort" help:"How to handle existing configurations with different content: abort (change nothing), skip or overwrite."`
+	DryRun           bool    `help:"Preview the changes without writing them."`
+	RootGroup        *string `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
+	CreateNamespace  bool    `help:"Create the namespace if it does not exist."`
+	Strict           bool    `help:"Fail without changes if a file must be skipped."`
+	AllowMissingKeys bool    `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
+	Operator         string  `placeholder:"NAME" help:"User recorded in the history (default: your user name)."`
+	Yes              bool    `short:"y" help:"Overwrite without confirmation."`
+	Verbose          bool    `short:"v" help:"List all entries."`
+	everythingFlags
+	output.Flags
+	client.ServerFlags
+}
+
+// Help implements kong.HelpProvider.
+func (*ImportCmd) Help() string {
+	return `File names in a folder: the first folder is the group, the rest of the path is the data ID.
+
+  orders/app.yaml        group orders, data ID app.yaml
+  orders/eu/app.yaml     group orders, data ID eu:app.yaml
+  hosts                  group DEFAULT_GROUP (see --root-group), data ID hosts
+  orders/my app.yaml     group orders, data ID my::20app.yaml
+
+Letters, digits, '_', '-' and '.' are kept; '/' becomes ':', and any other byte becomes "::" with two hex digits. A name that no path maps to (x::y, ..) is stored in a file that starts with '='. The mapping is reversible: nacre export --format folder writes the same tree. A folder that contains a DEFAULT_GROUP folder with files, or .metadata.yml, is treated as an unpacked ZIP (--root-group ""). The type follows from the file extension. See docs/import.md for details.
+
+Blank files, files that are not UTF-8 or too large, links and special files are skipped with a reason. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept.
+
+` + everythingHelp + `
+
+Exit codes: 0 everything was imported or is already up to date (or --dry-run), 1 failed completely or in part, or nothing to import, or a file was skipped with --strict, 2 invalid usage.`
+}
+
+// Run implements the command.
+func (c *ImportCmd) Run(env *command.Env) error {
+	switch {
+	case c.Everything:
+		return c.everything(env)
+	case c.Namespace == "":
+		return command.Usage("missing flags: --namespace=ID")
+	}
+	if err := resource.CheckNamespace(c.Namespace); err != nil || c.Namespace == "" {
+		return command.Usage("--namespace is %q, must have 1 to %d letters, digits, '_' or '-'", c.Namespace, resource.MaxNamespace)
+	}
+	server, err := c.ProvideClient(env)
+	if err != nil {
+		return err
+	}
+	c.Operator = cmp.Or(c.Operator, env.Getenv("USER"))
+	src, err := source.Open(c.Path, c.RootGroup)
+	if err != nil {
+		return err
+	}
+	defer src.Close()
+	run := &importer{ImportCmd: c, env: env.Progress(c.Flags), server: server, src: src, byState: make(map[string][]int)}
+	return run.report(env.Stdout, run.run())
+}
+
+// importer is a running import.
+type importer struct {
+	*ImportCmd
+	env             *command.Env
+	server          *client.Client
+	src             *source.Source
+	plan            []planRow
+	byState         map[string][]int // indexes of the items in each state
+	done            importResults
+	namespaceExists bool
+}
+
+func (r *importer) run() error {
+	if err := r.loadPlan(); err != nil {
+		return err
+	}
+	r.showPlan()
+	r.warn()
+	conflicts := len(r.byState[stateConflict])
+	switch {
+	case conflicts+len(r.byState[stateNew])+len(r.byState[stateSame]) == 0:
+		return fmt.Errorf("nothing to import in %s", r.Path)
+	case r.Strict && len(r.src.Skipped) > 0:
+		return fmt.Errorf("files were skipped and --strict is set; nothing was changed")
+	case r.DryRun:
+		fmt.Fprintln(r.env.Stdout, "\nDry run: nothing was changed.")
+		return nil
+	case conflicts > 0 && r.Policy == "abort":
+		return fmt.Errorf("%s with different content; nothing was changed\nUse --policy skip to keep existing configurations, or --policy overwrite to replace them.", output.Plural(conflicts, "configuration exists", "configurations exist"))
+	case conflicts > 0 && r.Policy == "overwrite" && !r.Yes:
+		if !r.env.Confirm(fmt.Sprintf("Overwrite %s?", output.Plural(conflicts, "configuration", "configurations"))) {
+			return errors.New("nothing was changed")
+		}
+	}
+	if err := r.createNamespace(); err != nil {
+		return err
+	}
+	return r.write()
+}
+
+// warn prints warnings about skipped files and missing data keys to standard error.
+func (r *importer) warn() {
+	r.src.WarnSkipped(r.env.Stderr)
+	keyless := 0
+	for _, state := range []string{stateNew, stateConflict} {
+		for _, i := range r.byState[state] {
+			if it := &r.src.Items[i]; importexport.IsEncrypted(it.DataID) && it.EncryptedDataKey == "" {
+				keyless++
+			}
+		}
+	}
+	if keyless > 0 {
+		fmt.Fprintf(r.env.Stderr, "nacre: %s encrypted, but %s has no data keys for them: applications cannot decrypt the content\n",
+			output.Plural(keyless, "configuration looks", "configurations look"), r.Path)
+	}
+}
+
+// loadPlan requests the state of every item from the server.
+func (r *importer) loadPlan() error {
+	exists, err := r.server.NamespaceExists(r.env.Context(), r.Namespace)
+	if err != nil {
+		return err
+	}
+	if r.namespaceExists = exists; !exists && !r.CreateNamespace {
+		return fmt.Errorf("namespace %s not found at %s; use --create-namespace to create it", r.Namespace, r.server.URL)
+	}
+	const chunk = 5000
+	for part := range slices.Chunk(r.src.Items, chunk) {
+		items := make([]planItem, len(part))
+		for i, it := range part {
+			items[i] = planItem{Group: it.Group, DataID: it.DataID, MD5: it.MD5, Size: it.Size}
+		}
+		rows, err := r.requestPlan(items)
+		if err != nil {
+			return err
+		}
+		r.plan = append(r.plan, rows...)
+	}
+	for i, row := range r.plan {
+		if row.State == stateInvalid {
+			r.src.Skipped = append(r.src.Skipped, source.SkippedFile{
+				Path: r.src.Items[i].Path, Kind: "rejected by the server", Text: row.Reason,
+			})
+			continue
+		}
+		r.byState[row.State] = append(r.byState[row.State], i)
+	}
+	return nil
+}
+
+func (r *importer) showPlan() {
+	out := r.env.Stdout
+	fmt.Fprintf(out, "%s to namespace %s at %s\n", r.Path, r.Namespace, r.server.URL)
+	if r.src.Note != "" {
+		fmt.Fprintf(out, "(%s)\n", r.src.Note)
+	}
+	if !r.namespaceExists {
+		fmt.Fprintf(out, "(namespace %s does not exist yet)\n", r.Namespace)
+	}
+	fmt.Fprintln(out)
+	t := output.NewTable(out)
+	t.Row("new", len(r.byState[stateNew]), "will be created")
+	t.Row("same", len(r.byState[stateSame]), "are up to date")
+	t.Row("conflict", len(r.byState[stateConflict]), map[string]string{
+		"abort": "exist with different content: use --policy skip or overwrite", "skip": "exist with different content and are kept", "overwrite": "exist with different content and will be overwritten",
+	}[r.Policy])
+	t.Row("invalid", len(r.src.Skipped), r.src.Reasons())
+	if n := len(r.src.Ignored); n > 0 {
+		t.Row("ignored", n, "system or version control files")
+	}
+	t.Flush()
+	r.list("new", r.byState[stateNew])
+	r.list("conflict", r.byState[stateConflict])
+	r.listSkipped()
+}
+
+func (r *importer) list(title string, items []int) {
+	if len(items) == 0 {
+		return
+	}
+	t := r.section(title, len(items))
+	for n, i := range items {
+		if !r.Verbose && n == output.MaxShown {
+			break
+		}
+		it := &r.src.Items[i]
+		from := ""
+		if it.Path != it.Name.String() {
+			from = output.Printable(it.Path)
+		}
+		t.Row(it.Group, it.DataID, from)
+	}
+	more := len(items) - output.MaxShown
+	if r.Verbose {
+		more = 0
+	}
+	r.end(t, more)
+}
+
+func (r *importer) listSkipped() {
+	if len(r.src.Skipped) == 0 {
+		return
+	}
+	// List a few files of each kind, so that a thousand links don't hide the one file that is too large.
+	const ofKind = 5
+	counts, shown := make(map[string]int), 0
+	t := r.section("invalid", len(r.src.Skipped))
+	for _, l := range r.src.Skipped {
+		if counts[l.Kind]++; r.Verbose || counts[l.Kind] <= ofKind {
+			t.Row(output.Printable(l.Path), l.Text)
+			shown++
+		}
+	}
+	r.end(t, len(r.src.Skipped)-shown)
+}
+
+func (r *importer) section(title string, n int) *output.Table {
+	fmt.Fprintf(r.env.Stdout, "\n%s (%d)\n", title, n)
+	return output.NewTable(r.env.Stdout)
+}
+
+func (r *importer) end(t *output.Table, more int) {
+	t.Flush()
+	if more > 0 {
+		fmt.Fprintf(r.env.Stdout, "  … and %d more; use --verbose to list all\n", more)
+	}
+}
+
+func (r *importer) createNamespace() error {
+	if r.namespaceExists || len(r.src.Items) == 0 {
+		return nil
+	}
+	return r.server.CreateNamespace(r.env.Context(), r.Namespace, r.Namespace, "")
+}
+
+// Limits of one request. Small requests limit the number of commands that the server writes at once, and
+// keep the progress bar moving.
+const (
+	requestItems = 100
+	requestBytes = 1 << 20
+)
+
+// importResults has the results of an import.
+type importResults struct {
+	results map[string]int
+	rows    map[string]importRow // by path
+	failed  []source.SkippedFile
+}
+
+// write imports new configurations and, with the policy overwrite, those in conflict. It overwrites a
+// configuration in conflict only if its content on the server hasn't changed since the preview.
+func (r *importer) write() error {
+	todo := r.byState[stateNew]
+	if r.Policy == "overwrite" {
+		todo = append(todo, r.byState[stateConflict]...)
+		todo = append(todo, r.withKeys()...)
+	}
+	done := &r.done
+	done.results, done.rows = make(map[string]int), make(map[string]importRow)
+	bar := output.NewProgressBar(r.env.Stderr, "importing", len(todo))
+	err := r.send(todo, done, bar)
+	bar.End()
+	r.showResult(done, len(todo))
+	switch {
+	case err != nil:
+		return err
+	case len(done.failed) > 0:
+		return fmt.Errorf("%s not written", output.Plural(len(done.failed), "configuration was", "configurations were"))
+	}
+	return nil
+}
+
+// withKeys returns the unchanged items that have a data key. They are written again, because the server may
+// lack the key.
+func (r *importer) withKeys() []int {
+	var items []int
+	for _, i := range r.byState[stateSame] {
+		if r.src.Items[i].EncryptedDataKey != "" {
+			items = append(items, i)
+		}
+	}
+	return items
+}
+
+func (r *importer) send(todo []int, done *importResults, bar *output.ProgressBar) error {
+	var batch []importItem
+	var at []int
+	size, policy := 0, ""
+	flush := func() error {
+		if len(batch) == 0 {
+			return nil
+		}
+		rows, err := r.publish(policy, batch)
+		if code := client.StatusCode(err); code != 0 && len(batch) == 1 && code != http.StatusServiceUnavailable {
+			rows, err = []importRow{{Result: "refused", Reason: err.Error()}}, nil
+		}
+		if err != nil {
+			return err
+		}
+		for j, row := range rows {
+			done.count(r.src.Items[at[j]].Path, row)
+		}
+		bar.Add(len(batch))
+		clear(batch)
+		batch, at, size = batch[:0], at[:0], 0
+		return nil
+	}
+	for _, i := range todo {
+		it := &r.src.Items[i]
+		want := "skip" // don't replace configurations created since the preview
+		if r.plan[i].State != stateNew {
+			want = "overwrite"
+		}
+		if len(batch) == requestItems || size+int(it.Size) > requestBytes || want != policy {
+			if err := flush(); err != nil {
+				return err
+			}
+			policy = want
+		}
+		content, err := r.src.Content(i)
+		if err != nil {
+			done.fail(it.Path, err.Error())
+			bar.Add(1)
+			continue
+		}
+		batch, at, size = append(batch, r.item(i, content)), append(at, i), size+len(content)
+	}
+	return flush()
+}
+
+func (r *importer) item(i int, content []byte) importItem {
+	it := &r.src.Items[i]
+	out := importItem(it.Given())
+	out["group"], out["dataId"], out["content"] = it.Group, it.DataID, string(content)
+	has := func(name string) bool { return out[name] != nil }
+	switch r.plan[i].State {
+	case stateConflict:
+		out["ifMd5"] = r.plan[i].MD5
+		if !has("type") { // older servers clear omitted attributes unless keep is set
+			out["keep"] = !has("appName") && !has("desc") && !has("tags")
+		}
+	case stateSame:
+		out["ifMd5"], out["keep"] = r.plan[i].MD5, true
+	default:
+		out["type"] = it.Type
+	}
+	return out
+}
+
+func (w *importResults) fail(path, reason string) {
+	w.results["failed"]++
+	w.rows[path] = importRow{Result: "failed", Reason: reason}
+	w.failed = append(w.failed, source.SkippedFile{Path: path, Text: reason})
+}
+
+func (w *importResults) count(path string, row importRow) {
+	switch row.Result {
+	case "created", "updated", "same":
+		w.results[row.Result]++
+		w.rows[path] = row
+	case "skipped":
+		w.fail(path, "changed by someone else since the preview")
+	default:
+		w.fail(path, cmp.Or(row.Reason, row.Result))
+	}
+}
+
+func (r *importer) showResult(done *importResults, todo int) {
+	out := r.env.Stdout
+	skipped := 0
+	if r.Policy == "skip" {
+		skipped = len(r.byState[stateConflict])
+	}
+	same := len(r.byState[stateSame])
+	if r.Policy == "overwrite" {
+		same -= len(r.withKeys())
+	}
+	shown := 0
+	for _, n := range done.results {
+		shown += n
+	}
+	fmt.Fprintln(out, "\nresult")
+	t := output.NewTable(out)
+	t.Row("created", done.results["created"])
+	t.Row("updated", done.results["updated"])
+	t.Row("same", done.results["same"]+same)
+	t.Row("skipped", skipped)
+	t.Row("failed", done.results["failed"])
+	if shown < todo {
+		t.Row("not attempted", todo-shown)
+	}
+	t.Row("invalid", len(r.src.Skipped))
+	t.Flush()
+	if len(done.failed) > 0 {
+		t := r.section("failed", len(done.failed))
+		for _, f := range done.failed {
+			t.Row(output.Printable(f.Path), f.Text)
+		}
+		t.Flush()
+	}
+}
