@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -84,13 +83,7 @@ type clusterState struct {
 	forwarded chan struct{} // semaphore for groups forwarded by other nodes
 	started   chan struct{} // closed when raft is running
 
-	roundsMu       sync.Mutex
-	round          *round        // the next round to run; nil if no read is waiting
-	roundRequested chan struct{} // has an element if round is set
-
-	peers    peers
-	incoming incoming
-	sent     atomic.Uint64 // number of snapshots sent, used to number them
+	sent atomic.Uint64 // number of snapshots sent, used to number them
 }
 
 func (n *Node) openCluster() error {
@@ -101,10 +94,10 @@ func (n *Node) openCluster() error {
 	n.log.recent.limit = recentBytes
 	n.forwarded = make(chan struct{}, maxForwarded)
 	n.started = make(chan struct{})
-	n.roundRequested = make(chan struct{}, 1)
-	n.peers.seen = map[string]uint64{}
-	n.peers.known = map[string]peer{}
-	n.peers.addresses = map[string]string{}
+	n.reads.requested = make(chan struct{}, 1)
+	n.members.peers.seen = map[string]uint64{}
+	n.members.peers.known = map[string]peer{}
+	n.members.peers.addresses = map[string]string{}
 	switch fresh, id := n.Fresh(), n.ClusterID(); {
 	case fresh && id != "":
 		// Discard the ID. Either the bootstrap was interrupted, and no other node knows the ID, or the node has not
@@ -127,15 +120,15 @@ func newClusterID() string {
 func (n *Node) Handlers() map[string]Handler {
 	return map[string]Handler{
 		methodApply:    n.serveApply,
-		methodIndex:    n.serveIndex,
-		methodTerm:     n.serveTerm,
-		methodState:    n.serveState,
-		methodSeen:     n.serveSeen,
-		methodSnapshot: n.serveSnapshot,
-		methodJoin:     n.serveJoin,
-		methodRemove:   n.serveRemove,
-		methodTransfer: n.serveTransfer,
-		methodServers:  n.serveServers,
+		methodIndex:    n.reads.serveIndex,
+		methodTerm:     n.reads.serveTerm,
+		methodState:    n.members.serveState,
+		methodSeen:     n.members.serveSeen,
+		methodSnapshot: n.incoming.serveSnapshot,
+		methodJoin:     n.members.serveJoin,
+		methodRemove:   n.members.serveRemove,
+		methodTransfer: n.members.serveTransfer,
+		methodServers:  n.members.serveServers,
 	}
 }
 

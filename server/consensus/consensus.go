@@ -126,13 +126,6 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// membership adds, removes and promotes members, and transfers leadership.
-type membership struct{ n *Node }
-
-// The type reads implements strongly consistent reads: it ensures that this node's memory is up to date with
-// the leader.
-type reads struct{ n *Node }
-
 // Node is this process's member of the raft group.
 type Node struct {
 	cfg   Config
@@ -147,8 +140,10 @@ type Node struct {
 	ready          chan struct{}          // closed when the node is ready for the first time
 	done           chan struct{}          // closed when Run returns
 
-	membership
-	reads
+	members  memberManager
+	reads    readIndexer
+	incoming incoming
+
 	clusterState // only used in a cluster
 }
 
@@ -163,7 +158,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{cfg: cfg.withDefaults(), ready: make(chan struct{}), done: make(chan struct{})}
-	n.membership, n.reads = membership{n}, reads{n}
+	n.members.node, n.reads.node, n.incoming.node = n, n, n
 	n.notReady("starting: loading the Raft log")
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.Close())

@@ -298,13 +298,13 @@ func TestOneThatIsLateStaysAMemberThoughAnotherHasItsAddressNow(t *testing.T) {
 	leader = c.leader(leader, moved)
 	ago := clock.Mono().Add(-time.Minute)
 	at := func() (string, time.Time) {
-		leader.peers.mu.Lock()
-		defer leader.peers.mu.Unlock()
-		p := leader.peers.known[late.id]
+		leader.members.peers.mu.Lock()
+		defer leader.members.peers.mu.Unlock()
+		p := leader.members.peers.known[late.id]
 		p.lastAnswer, p.firstContact = ago, ago // it is long gone
-		leader.peers.known[late.id] = p
-		leader.peers.addresses[late.id], _ = c.network.addressOf(moved.id)
-		return leader.peers.addresses[late.id], p.lastAnswer
+		leader.members.peers.known[late.id] = p
+		leader.members.peers.addresses[late.id], _ = c.network.addressOf(moved.id)
+		return leader.members.peers.addresses[late.id], p.lastAnswer
 	}
 	c.network.mu.Lock()
 	delete(c.network.where, late.id) // nobody knows where it is

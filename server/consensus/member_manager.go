@@ -30,6 +30,12 @@ const (
 	replacedByNewTimeout = 2 * time.Second
 )
 
+// memberManager polls the other members, and adds, promotes and removes them while this node is the leader.
+type memberManager struct {
+	node  *Node
+	peers peers
+}
+
 // peerState is what a node reports to the leader about itself.
 type peerState struct {
 	Last    uint64 `json:"last"`            // last entry in its log
@@ -80,63 +86,63 @@ type stateRequest struct {
 }
 
 // serveState reports this node's state to the leader.
-func (m membership) serveState(_ context.Context, _ string, body []byte) ([]byte, error) {
+func (m *memberManager) serveState(_ context.Context, _ string, body []byte) ([]byte, error) {
 	var s stateRequest
 	if err := json.Unmarshal(body, &s); err != nil {
 		return nil, fault.Wrap(fault.Invalid, err, "unexpected request")
 	}
-	m.n.peers.merge(s.Seen)
-	t := m.n.log.tail.Load()
-	if seen := s.Seen[m.n.id]; seen > t.tx {
+	m.peers.merge(s.Seen)
+	t := m.node.log.tail.Load()
+	if seen := s.Seen[m.node.id]; seen > t.tx {
 		// checkLogNotRolledBack missed this at startup, because no node that knew the higher number answered.
-		err := m.n.staleLogError(seen, t.tx)
-		m.n.cfg.Fatal(err)
+		err := m.staleLogError(seen, t.tx)
+		m.node.cfg.Fatal(err)
 		return nil, fault.Wrap(fault.Conflict, err, "%v", err)
 	}
-	return json.Marshal(peerState{Last: t.last, Applied: m.n.AppliedIndex(), Writes: t.tx, Hangs: m.n.diskHangs()})
+	return json.Marshal(peerState{Last: t.last, Applied: m.node.AppliedIndex(), Writes: t.tx, Hangs: m.node.diskHangs()})
 }
 
 // serveSeen returns how many durable writes of the calling node this node has seen. Starting nodes call it.
-func (m membership) serveSeen(_ context.Context, from string, _ []byte) ([]byte, error) {
-	m.n.peers.mu.Lock()
-	defer m.n.peers.mu.Unlock()
-	return json.Marshal(peerState{Writes: m.n.peers.seen[from]})
+func (m *memberManager) serveSeen(_ context.Context, from string, _ []byte) ([]byte, error) {
+	m.peers.mu.Lock()
+	defer m.peers.mu.Unlock()
+	return json.Marshal(peerState{Writes: m.peers.seen[from]})
 }
 
 // checkLogNotRolledBack asks the other members, before raft starts, whether they have seen more durable
 // writes of this node than its log contains. It only considers members that answer in time.
-func (m membership) checkLogNotRolledBack(ctx context.Context, members []raft.Server) error {
+func (m *memberManager) checkLogNotRolledBack(ctx context.Context, members []raft.Server) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	answers := make(chan uint64, len(members))
 	for _, s := range members {
 		go func() { // returns when ctx ends
 			var p peerState
-			if string(s.ID) != m.n.id {
-				if b, err := m.n.cfg.Cluster.Peers.Call(ctx, string(s.ID), methodSeen, nil); err == nil {
+			if string(s.ID) != m.node.id {
+				if b, err := m.node.cfg.Cluster.Peers.Call(ctx, string(s.ID), methodSeen, nil); err == nil {
 					_ = json.Unmarshal(b, &p) // an invalid response counts as no information
 				}
 			}
 			answers <- p.Writes
 		}()
 	}
-	current := m.n.log.tail.Load().tx
+	current := m.node.log.tail.Load().tx
 	for range members {
 		if seen := <-answers; seen > current {
-			return m.n.staleLogError(seen, current)
+			return m.staleLogError(seen, current)
 		}
 	}
 	return nil
 }
 
-func (m membership) staleLogError(seen, current uint64) *StateError {
-	return &StateError{Dir: m.n.cfg.Dir, Detail: fmt.Sprintf("%s has completed %d durable writes, but another node of the cluster "+
+func (m *memberManager) staleLogError(seen, current uint64) *StateError {
+	return &StateError{Dir: m.node.cfg.Dir, Detail: fmt.Sprintf("%s has completed %d durable writes, but another node of the cluster "+
 		"has seen %d; an older copy was restored or data was lost, including acknowledged writes", logFile, current, seen)}
 }
 
-// manageMembers polls the members, promotes new ones and removes replaced ones while this node is the leader.
+// run polls the members, promotes new ones and removes replaced ones while this node is the leader.
 // It returns when ctx ends.
-func (m membership) manageMembers(ctx context.Context, r *raft.Raft) {
+func (m *memberManager) run(ctx context.Context, r *raft.Raft) {
 	tick := time.NewTicker(memberCheckInterval)
 	defer tick.Stop()
 	led := false
@@ -146,131 +152,131 @@ func (m membership) manageMembers(ctx context.Context, r *raft.Raft) {
 			return
 		case <-tick.C:
 		}
-		m.n.recordAddresses()
+		m.recordAddresses()
 		leads := r.State() == raft.Leader
 		if leads != led {
-			m.n.peers.mu.Lock()
-			m.n.peers.known = map[string]peer{}
-			m.n.peers.mu.Unlock()
+			m.peers.mu.Lock()
+			m.peers.known = map[string]peer{}
+			m.peers.mu.Unlock()
 			led = leads
 		}
 		if leads {
-			m.n.pollMembers(ctx)
-			m.n.promote(ctx, r)
-			m.n.removeReplaced(ctx, r)
+			m.pollMembers(ctx)
+			m.promote(ctx, r)
+			m.removeReplaced(ctx, r)
 		}
 	}
 }
 
 // pollMembers requests the state of all members and sends them the known write counts.
-func (m membership) pollMembers(ctx context.Context) {
+func (m *memberManager) pollMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	body, err := m.n.stateRequest()
+	body, err := m.stateRequest()
 	if err != nil {
 		return
 	}
 	var all sync.WaitGroup
-	for _, s := range m.n.configuration() {
-		if id := string(s.ID); id != m.n.id {
-			all.Go(func() { m.n.pollMember(ctx, id, body) })
+	for _, s := range m.node.configuration() {
+		if id := string(s.ID); id != m.node.id {
+			all.Go(func() { m.pollMember(ctx, id, body) })
 		}
 	}
 	all.Wait()
 }
 
 // stateRequest returns the body of the request for a member's state.
-func (m membership) stateRequest() ([]byte, error) {
-	m.n.peers.merge(map[string]uint64{m.n.id: m.n.log.tail.Load().tx})
-	m.n.peers.mu.Lock()
-	defer m.n.peers.mu.Unlock()
-	return json.Marshal(stateRequest{Seen: m.n.peers.seen})
+func (m *memberManager) stateRequest() ([]byte, error) {
+	m.peers.merge(map[string]uint64{m.node.id: m.node.log.tail.Load().tx})
+	m.peers.mu.Lock()
+	defer m.peers.mu.Unlock()
+	return json.Marshal(stateRequest{Seen: m.peers.seen})
 }
 
-func (m membership) pollMember(ctx context.Context, id string, body []byte) {
+func (m *memberManager) pollMember(ctx context.Context, id string, body []byte) {
 	var state peerState
-	b, err := m.n.cfg.Cluster.Peers.Call(ctx, id, methodState, body)
+	b, err := m.node.cfg.Cluster.Peers.Call(ctx, id, methodState, body)
 	if err == nil {
 		err = json.Unmarshal(b, &state)
 	}
 	now := clock.Mono()
-	m.n.peers.mu.Lock()
-	defer m.n.peers.mu.Unlock()
-	p, ok := m.n.peers.known[id]
+	m.peers.mu.Lock()
+	defer m.peers.mu.Unlock()
+	p, ok := m.peers.known[id]
 	if !ok {
 		p.firstContact = now
 	}
 	if err != nil {
 		p.reachableSince = time.Time{}
-		m.n.peers.known[id] = p
+		m.peers.known[id] = p
 		return
 	}
 	if p.lastAnswer = now; p.reachableSince.IsZero() {
 		p.reachableSince = now
 	}
 	p.state = state
-	m.n.peers.known[id] = p
-	m.n.peers.seen[id] = max(m.n.peers.seen[id], state.Writes)
+	m.peers.known[id] = p
+	m.peers.seen[id] = max(m.peers.seen[id], state.Writes)
 }
 
 // promote makes a node a voter after it has caught up and been reachable for a while.
-func (m membership) promote(ctx context.Context, r *raft.Raft) {
-	last := m.n.log.tail.Load().last
-	for _, s := range m.n.configuration() {
+func (m *memberManager) promote(ctx context.Context, r *raft.Raft) {
+	last := m.node.log.tail.Load().last
+	for _, s := range m.node.configuration() {
 		if s.Suffrage == raft.Voter {
 			continue
 		}
-		p, ok := m.n.peers.get(string(s.ID))
+		p, ok := m.peers.get(string(s.ID))
 		if !ok || p.reachableSince.IsZero() || elapsed(p.reachableSince) < promotionDelay || p.state.Last+maxPromotionLag < last || p.state.Applied+maxPromotionLag < last {
 			continue
 		}
-		m.n.cfg.Logger.Info("node caught up, promoting to voter", "joining", string(s.ID), "index", p.state.Last)
+		m.node.cfg.Logger.Info("node caught up, promoting to voter", "joining", string(s.ID), "index", p.state.Last)
 		ctx, cancel := context.WithTimeout(ctx, changeTimeout)
-		err := m.n.awaitChange(ctx, r.AddVoter(s.ID, s.Address, 0, changeTimeout))
+		err := m.awaitChange(ctx, r.AddVoter(s.ID, s.Address, 0, changeTimeout))
 		cancel()
 		if err != nil {
-			m.n.cfg.Logger.Warn("promoting node to voter failed", "joining", string(s.ID), "error", err)
+			m.node.cfg.Logger.Warn("promoting node to voter failed", "joining", string(s.ID), "error", err)
 			return
 		}
-		m.n.peers.mu.Lock()
-		p = m.n.peers.known[string(s.ID)]
+		m.peers.mu.Lock()
+		p = m.peers.known[string(s.ID)]
 		p.newVoter = true
-		m.n.peers.known[string(s.ID)] = p
-		m.n.peers.mu.Unlock()
+		m.peers.known[string(s.ID)] = p
+		m.peers.mu.Unlock()
 		return // one change at a time
 	}
 }
 
 // recordAddresses records the addresses of the members, because AddressOf may not know them later.
-func (m membership) recordAddresses() {
-	for _, s := range m.n.configuration() {
-		if address, ok := m.n.cfg.Cluster.AddressOf(string(s.ID)); ok {
-			m.n.peers.mu.Lock()
-			m.n.peers.addresses[string(s.ID)] = address
-			m.n.peers.mu.Unlock()
+func (m *memberManager) recordAddresses() {
+	for _, s := range m.node.configuration() {
+		if address, ok := m.node.cfg.Cluster.AddressOf(string(s.ID)); ok {
+			m.peers.mu.Lock()
+			m.peers.addresses[string(s.ID)] = address
+			m.peers.mu.Unlock()
 		}
 	}
 }
 
 // addressOf returns the last known address of a member.
-func (m membership) addressOf(id string) string {
-	m.n.peers.mu.Lock()
-	defer m.n.peers.mu.Unlock()
-	return m.n.peers.addresses[id]
+func (m *memberManager) addressOf(id string) string {
+	m.peers.mu.Lock()
+	defer m.peers.mu.Unlock()
+	return m.peers.addresses[id]
 }
 
 // removeReplaced removes a node that was replaced: it has been unreachable for some time, and a reachable
 // member has its address. This happens, for example, if a node is restarted with an empty data folder. Until
 // the old node is removed, it counts toward the quorum. If the reachable member had another address before,
 // the unreachable node is kept, because it may only be down.
-func (m membership) removeReplaced(ctx context.Context, r *raft.Raft) {
-	members := m.n.configuration()
+func (m *memberManager) removeReplaced(ctx context.Context, r *raft.Raft) {
+	members := m.node.configuration()
 	timeouts := map[string]time.Duration{} // address of a reachable member → how long the previous node at that address must be unreachable
 	for _, s := range members {
 		// This node itself is skipped, because it doesn't know whether it has moved. If it replaced a node, the
 		// next leader removes that node.
-		if p, ok := m.n.peers.get(string(s.ID)); ok && elapsed(p.lastAnswer) < reachableWindow {
-			if address, ok := m.n.cfg.Cluster.AddressOf(string(s.ID)); ok && !m.n.cfg.Cluster.Moved(string(s.ID)) {
+		if p, ok := m.peers.get(string(s.ID)); ok && elapsed(p.lastAnswer) < reachableWindow {
+			if address, ok := m.node.cfg.Cluster.AddressOf(string(s.ID)); ok && !m.node.cfg.Cluster.Moved(string(s.ID)) {
 				timeouts[address] = replacedMemberTimeout
 				if p.newVoter {
 					timeouts[address] = replacedByNewTimeout
@@ -280,26 +286,26 @@ func (m membership) removeReplaced(ctx context.Context, r *raft.Raft) {
 	}
 	for _, s := range members {
 		id := string(s.ID)
-		m.n.peers.mu.Lock()
-		p, ok := m.n.peers.known[id]
-		m.n.peers.mu.Unlock()
+		m.peers.mu.Lock()
+		p, ok := m.peers.known[id]
+		m.peers.mu.Unlock()
 		since := p.lastAnswer
 		if since.IsZero() {
 			since = p.firstContact
 		}
-		after, replaced := timeouts[m.n.addressOf(id)]
-		if id == m.n.id || !ok || !replaced || elapsed(since) < after {
+		after, replaced := timeouts[m.addressOf(id)]
+		if id == m.node.id || !ok || !replaced || elapsed(since) < after {
 			continue
 		}
-		if s.Suffrage == raft.Voter && m.n.removable(members, id) != nil {
+		if s.Suffrage == raft.Voter && m.removable(members, id) != nil {
 			continue
 		}
-		m.n.cfg.Logger.Info("removing old node, replaced by a new one at the same address", "removed", id, "unreached", elapsed(since).Round(time.Second))
+		m.node.cfg.Logger.Info("removing old node, replaced by a new one at the same address", "removed", id, "unreached", elapsed(since).Round(time.Second))
 		ctx, cancel := context.WithTimeout(ctx, changeTimeout)
-		err := m.n.awaitChange(ctx, r.RemoveServer(s.ID, 0, changeTimeout))
+		err := m.awaitChange(ctx, r.RemoveServer(s.ID, 0, changeTimeout))
 		cancel()
 		if err != nil {
-			m.n.cfg.Logger.Warn("removing old node failed", "removed", id, "error", err)
+			m.node.cfg.Logger.Warn("removing old node failed", "removed", id, "error", err)
 		}
 		return // one change at a time
 	}

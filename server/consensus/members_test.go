@@ -241,9 +241,9 @@ func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
 	c.network.mu.Unlock()
 	// It has the old one's address, as far as the others can tell.
 	for _, m := range c.members {
-		m.peers.mu.Lock()
-		m.peers.addresses[gone.id], _ = c.network.addressOf(fresh.id)
-		m.peers.mu.Unlock()
+		m.members.peers.mu.Lock()
+		m.members.peers.addresses[gone.id], _ = c.network.addressOf(fresh.id)
+		m.members.peers.mu.Unlock()
 	}
 	if err := errors.Join(fresh.Adopt("one"), leader.Join(context.Background(), fresh.id)); err != nil {
 		t.Fatal(err)
@@ -278,9 +278,9 @@ func TestAFolderThatWasPutBackFromAnOlderCopyIsRefused(t *testing.T) {
 	c.ready(m)
 	m.publish(t, 10, 20, 10)
 	eventually(t, func() error {
-		leader.peers.mu.Lock()
-		defer leader.peers.mu.Unlock()
-		if seen := leader.peers.seen[m.id]; seen < m.log.tail.Load().tx {
+		leader.members.peers.mu.Lock()
+		defer leader.members.peers.mu.Unlock()
+		if seen := leader.members.peers.seen[m.id]; seen < m.log.tail.Load().tx {
 			return fmt.Errorf("the leader has seen %d writes of it only", seen)
 		}
 		return nil
@@ -303,14 +303,14 @@ func TestAFolderThatWasPutBackFromAnOlderCopyIsRefused(t *testing.T) {
 	died := make(chan error, 1)
 	cfg.Fatal = func(err error) { died <- err }
 	n = mustNew(t, cfg)
-	if _, err := n.serveState(context.Background(), leader.id, []byte(`{"seen":{"`+id+`":1}}`)); err != nil {
+	if _, err := n.members.serveState(context.Background(), leader.id, []byte(`{"seen":{"`+id+`":1}}`)); err != nil {
 		t.Error(err)
 	}
 	body, err := json.Marshal(stateRequest{Seen: map[string]uint64{id: n.log.tail.Load().tx + 1}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.serveState(context.Background(), leader.id, body); !errors.As(err, &state) || !errors.As(<-died, &state) {
+	if _, err := n.members.serveState(context.Background(), leader.id, body); !errors.As(err, &state) || !errors.As(<-died, &state) {
 		t.Errorf("it goes on, and says %v", err)
 	}
 	if err := errors.Join(n.Close(), cfg.Cluster.Stream.Close()); err != nil {

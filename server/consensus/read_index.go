@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -19,23 +20,23 @@ import (
 // The leader asks a majority of the voters whether they know a later term than its own. It relies neither on
 // clocks nor on responses to requests sent before the read began, because a process that was suspended may
 // still have old responses in its sockets.
-func (q reads) Strong(ctx context.Context) error {
-	r := q.n.raft.Load()
+func (n *Node) Strong(ctx context.Context) error {
+	r := n.raft.Load()
 	if r == nil {
 		return fault.New(fault.Unavailable, "the server is starting; try again in a moment")
 	}
-	if q.n.cfg.Cluster == nil || failpoint.Inject("bug/stale-strong-read") != nil {
+	if n.cfg.Cluster == nil || failpoint.Inject("bug/stale-strong-read") != nil {
 		return nil // acknowledged writes are already applied here
 	}
-	ctx, cancel := context.WithTimeout(ctx, q.n.cfg.ConfirmTimeout)
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.ConfirmTimeout)
 	defer cancel()
-	index, err := q.n.nextRound(ctx)
+	index, err := n.reads.nextRound(ctx)
 	if err != nil {
 		return err
 	}
 	for {
-		advanced := q.n.fsm.advanced.wait()
-		if q.n.fsm.applied.Load() >= index {
+		advanced := n.fsm.advanced.wait()
+		if n.fsm.applied.Load() >= index {
 			return nil
 		}
 		select {
@@ -46,6 +47,16 @@ func (q reads) Strong(ctx context.Context) error {
 	}
 }
 
+// readIndexer obtains the log index that a strongly consistent read must wait for. Concurrent reads share one
+// round of requests to the leader.
+type readIndexer struct {
+	node *Node
+
+	mu        sync.Mutex
+	next      *round        // nil if no read is waiting
+	requested chan struct{} // has an element if next is set
+}
+
 // A round obtains the read index once, for all reads that began before the round started.
 type round struct {
 	done  chan struct{}
@@ -53,55 +64,55 @@ type round struct {
 	err   error
 }
 
-func (q reads) nextRound(ctx context.Context) (uint64, error) {
-	q.n.roundsMu.Lock()
-	if q.n.round == nil {
-		q.n.round = &round{done: make(chan struct{})}
-		q.n.roundRequested <- struct{}{} // never blocks: at most one round is waiting to start
+func (ri *readIndexer) nextRound(ctx context.Context) (uint64, error) {
+	ri.mu.Lock()
+	if ri.next == nil {
+		ri.next = &round{done: make(chan struct{})}
+		ri.requested <- struct{}{} // never blocks: at most one round is waiting to start
 	}
-	next := q.n.round
-	q.n.roundsMu.Unlock()
+	next := ri.next
+	ri.mu.Unlock()
 	select {
 	case <-next.done:
 		return next.index, next.err
 	case <-ctx.Done():
-		return 0, fault.Wrap(fault.Unavailable, ctx.Err(), "%s", q.n.noLeader())
-	case <-q.n.done:
+		return 0, fault.Wrap(fault.Unavailable, ctx.Err(), "%s", ri.node.noLeader())
+	case <-ri.node.done:
 		return 0, fault.New(fault.Unavailable, "the server is stopping; try another node")
 	}
 }
 
-// runRounds runs the requested rounds until ctx ends.
-func (q reads) runRounds(ctx context.Context, r *raft.Raft) {
+// run runs the requested rounds until ctx ends.
+func (ri *readIndexer) run(ctx context.Context, r *raft.Raft) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-q.n.roundRequested:
+		case <-ri.requested:
 		}
-		q.n.roundsMu.Lock()
-		now := q.n.round
-		q.n.round = nil // later reads need the next round
-		q.n.roundsMu.Unlock()
-		limit, cancel := context.WithTimeout(ctx, q.n.cfg.ConfirmTimeout)
-		now.index, now.err = q.n.readIndex(limit, r)
+		ri.mu.Lock()
+		now := ri.next
+		ri.next = nil // later reads need the next round
+		ri.mu.Unlock()
+		limit, cancel := context.WithTimeout(ctx, ri.node.cfg.ConfirmTimeout)
+		now.index, now.err = ri.readIndex(limit, r)
 		cancel()
 		close(now.done)
 	}
 }
 
 // readIndex returns an index that covers everything acknowledged before the call.
-func (q reads) readIndex(ctx context.Context, r *raft.Raft) (uint64, error) {
+func (ri *readIndexer) readIndex(ctx context.Context, r *raft.Raft) (uint64, error) {
 	var lastErr error
 	for {
-		leaderChange, advanced := q.n.leaderChanged.wait(), q.n.fsm.advanced.wait()
-		leader := q.n.leaderOf(r)
+		leaderChange, advanced := ri.node.leaderChanged.wait(), ri.node.fsm.advanced.wait()
+		leader := ri.node.leaderOf(r)
 		var index uint64
 		switch {
-		case leader == q.n.id:
-			index, _, lastErr = q.n.confirm(ctx, r)
+		case leader == ri.node.id:
+			index, _, lastErr = ri.confirm(ctx, r)
 		case leader != "":
-			index, lastErr = q.n.askLeader(ctx, leader)
+			index, lastErr = ri.askLeader(ctx, leader)
 		}
 		if leader != "" && lastErr == nil {
 			return index, nil
@@ -113,16 +124,16 @@ func (q reads) readIndex(ctx context.Context, r *raft.Raft) (uint64, error) {
 		case <-retry.C:
 		case <-ctx.Done():
 			retry.Stop()
-			return 0, fault.Wrap(fault.Unavailable, errors.Join(lastErr, ctx.Err()), "%s", q.n.noLeader())
+			return 0, fault.Wrap(fault.Unavailable, errors.Join(lastErr, ctx.Err()), "%s", ri.node.noLeader())
 		}
 		retry.Stop()
 	}
 }
 
-func (q reads) askLeader(ctx context.Context, leader string) (uint64, error) {
+func (ri *readIndexer) askLeader(ctx context.Context, leader string) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	b, err := q.n.cfg.Cluster.Peers.Call(ctx, leader, methodIndex, nil)
+	b, err := ri.node.cfg.Cluster.Peers.Call(ctx, leader, methodIndex, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -130,19 +141,19 @@ func (q reads) askLeader(ctx context.Context, leader string) (uint64, error) {
 	if err := json.Unmarshal(b, &a); err != nil {
 		return 0, err
 	}
-	q.n.advanceCommitIndex(ctx, leader, a.Index, a.Term)
+	ri.node.advanceCommitIndex(ctx, leader, a.Index, a.Term)
 	return a.Index, nil
 }
 
 // serveIndex returns the read index to a follower.
-func (q reads) serveIndex(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-	r := q.n.raft.Load()
+func (ri *readIndexer) serveIndex(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+	r := ri.node.raft.Load()
 	if r == nil {
 		return nil, fault.New(fault.Unavailable, "the node is starting")
 	}
-	index, term, err := q.n.confirm(ctx, r)
+	index, term, err := ri.confirm(ctx, r)
 	if err != nil {
-		return nil, fault.Wrap(fault.Unavailable, err, "node %s cannot confirm its read index: %v", q.n.id, err)
+		return nil, fault.Wrap(fault.Unavailable, err, "node %s cannot confirm its read index: %v", ri.node.id, err)
 	}
 	return json.Marshal(accepted{Index: index, Term: term})
 }
@@ -152,23 +163,23 @@ var errNotLeader = errors.New("not the leader")
 // confirm returns this leader's commit index. After reading the index, it asks a majority of the voters
 // whether they know a later term. If they don't, no newer leader had committed anything when the index was
 // read.
-func (q reads) confirm(ctx context.Context, r *raft.Raft) (index, term uint64, err error) {
+func (ri *readIndexer) confirm(ctx context.Context, r *raft.Raft) (index, term uint64, err error) {
 	if r.State() != raft.Leader {
 		return 0, 0, errNotLeader
 	}
 	term = r.CurrentTerm()
-	if q.n.fsm.term.Load() != term {
+	if ri.node.fsm.term.Load() != term {
 		return 0, 0, errors.New("nothing committed in the current term yet")
 	}
 	index = r.CommitIndex()
 	var others []string
 	need, voters := 0, 0
-	for _, s := range q.n.configuration() {
+	for _, s := range ri.node.configuration() {
 		if s.Suffrage != raft.Voter {
 			continue
 		}
 		voters++
-		if string(s.ID) == q.n.id {
+		if string(s.ID) == ri.node.id {
 			need-- // this node counts itself
 		} else {
 			others = append(others, string(s.ID))
@@ -182,7 +193,7 @@ func (q reads) confirm(ctx context.Context, r *raft.Raft) (index, term uint64, e
 	defer cancel()
 	answers := make(chan error, len(others))
 	for _, id := range others {
-		go func() { answers <- q.n.confirmsTerm(ctx, id, term) }() // returns when ctx ends
+		go func() { answers <- ri.confirmsTerm(ctx, id, term) }() // returns when ctx ends
 	}
 	for range others {
 		if need <= 0 {
@@ -201,8 +212,8 @@ func (q reads) confirm(ctx context.Context, r *raft.Raft) (index, term uint64, e
 	return index, term, nil
 }
 
-func (q reads) confirmsTerm(ctx context.Context, id string, term uint64) error {
-	b, err := q.n.cfg.Cluster.Peers.Call(ctx, id, methodTerm, nil)
+func (ri *readIndexer) confirmsTerm(ctx context.Context, id string, term uint64) error {
+	b, err := ri.node.cfg.Cluster.Peers.Call(ctx, id, methodTerm, nil)
 	if err != nil {
 		return err
 	}
@@ -217,8 +228,8 @@ func (q reads) confirmsTerm(ctx context.Context, id string, term uint64) error {
 }
 
 // serveTerm returns this node's term, which is never lower than a term in which it has voted.
-func (q reads) serveTerm(context.Context, string, []byte) ([]byte, error) {
-	r := q.n.raft.Load()
+func (ri *readIndexer) serveTerm(context.Context, string, []byte) ([]byte, error) {
+	r := ri.node.raft.Load()
 	if r == nil {
 		return nil, fault.New(fault.Unavailable, "the node is starting")
 	}

@@ -44,8 +44,8 @@ func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 	life, end := context.WithCancel(context.WithoutCancel(ctx)) // for goroutines that must outlive the leadership transfer
 	defer end()
 	parts.Go(n.net.run)
-	parts.Go(func() { n.runRounds(life, r) })
-	parts.Go(func() { n.manageMembers(life, r) })
+	parts.Go(func() { n.reads.run(life, r) })
+	parts.Go(func() { n.members.run(life, r) })
 	trimmed := make(chan struct{})
 	go func() {
 		defer close(trimmed)
@@ -95,7 +95,7 @@ func (n *Node) startClustered(ctx context.Context) (*raft.Raft, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := n.checkLogNotRolledBack(ctx, members.Servers); err != nil {
+		if err := n.members.checkLogNotRolledBack(ctx, members.Servers); err != nil {
 			return nil, err
 		}
 	}
@@ -261,9 +261,9 @@ func (n *Node) transferLeadership(r *raft.Raft) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), stopTransferTime)
 	defer cancel()
-	err := n.transfer(ctx, r, memberChange{})
+	err := n.members.transfer(ctx, r, memberChange{})
 	if fault.KindOf(err) == fault.Conflict { // this node just became leader and knows no successor yet
-		err = n.awaitChange(ctx, r.LeadershipTransfer())
+		err = n.members.awaitChange(ctx, r.LeadershipTransfer())
 	}
 	if err != nil {
 		n.cfg.Logger.Warn("leadership transfer failed", "error", err)

@@ -163,7 +163,7 @@ func TestALeaderThatDiesAsItSendsASnapshotDoesNotHinderTheNext(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = n.serveSnapshot(t.Context(), from, encodeChunk(what, transfer, 0, request))
+		_, err = n.incoming.serveSnapshot(t.Context(), from, encodeChunk(what, transfer, 0, request))
 		return err
 	}
 	if err := chunk("a", chunkBegin, 1); err != nil {

@@ -197,6 +197,8 @@ func (t *transport) send(ctx context.Context, id raft.ServerID, chunk []byte, li
 
 // incoming is the snapshot that this node is receiving. There is at most one.
 type incoming struct {
+	node *Node
+
 	mu       sync.Mutex // held while a chunk is processed
 	from     string
 	transfer uint64
@@ -235,22 +237,21 @@ func (in *incoming) drop() {
 var errOtherTransfer = fault.New(fault.Conflict, "another snapshot transfer is in progress")
 
 // serveSnapshot receives a chunk. The same chunk may arrive twice.
-func (n *Node) serveSnapshot(_ context.Context, from string, body []byte) ([]byte, error) {
+func (in *incoming) serveSnapshot(_ context.Context, from string, body []byte) ([]byte, error) {
 	if len(body) < chunkHead {
 		return nil, fault.New(fault.Invalid, "truncated snapshot chunk")
 	}
 	kind, transfer, offset := body[0], binary.LittleEndian.Uint64(body[1:]), binary.LittleEndian.Uint64(body[9:])
 	data := body[chunkHead:]
-	in := &n.incoming
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	same := in.request != nil && in.from == from && in.transfer == transfer
 	switch {
 	case kind == chunkBegin && !same:
-		if in.request != nil && in.from != from && in.answer == nil && elapsed(in.at) < transferIdleTimeout && from != n.Leader() {
+		if in.request != nil && in.from != from && in.answer == nil && elapsed(in.at) < transferIdleTimeout && from != in.node.Leader() {
 			return nil, errOtherTransfer
 		}
-		if err := n.beginTransfer(from, transfer, data); err != nil {
+		if err := in.begin(from, transfer, data); err != nil {
 			return nil, err
 		}
 	case !same:
@@ -274,7 +275,7 @@ func (n *Node) serveSnapshot(_ context.Context, from string, body []byte) ([]byt
 			return nil, fault.New(fault.Conflict, "the snapshot of %d bytes has only %d", offset, in.size)
 		}
 		if in.answer == nil {
-			if err := n.finishTransfer(); err != nil {
+			if err := in.finish(); err != nil {
 				in.drop()
 				return nil, err
 			}
@@ -286,43 +287,41 @@ func (n *Node) serveSnapshot(_ context.Context, from string, body []byte) ([]byt
 	return nil, nil
 }
 
-func (n *Node) beginTransfer(from string, transfer uint64, request []byte) error {
-	in := &n.incoming
+func (in *incoming) begin(from string, transfer uint64, request []byte) error {
 	in.drop()
 	in.request = &raft.InstallSnapshotRequest{}
 	err := json.Unmarshal(request, in.request)
 	if err == nil && string(in.request.ID) != from {
-		err = fmt.Errorf("node %s speaks for %s", from, in.request.ID)
+		err = fmt.Errorf("node %s sent a snapshot with the sender ID %s", from, in.request.ID)
 	}
 	if err != nil {
 		in.drop()
 		return fault.Wrap(fault.Invalid, err, "invalid snapshot header: %v", err)
 	}
-	if free, err := n.snaps.free(n.snaps.dir); err == nil && free < uint64(in.request.Size)+minFreeSpace {
+	if free, err := in.node.snaps.free(in.node.snaps.dir); err == nil && free < uint64(in.request.Size)+minFreeSpace {
 		need := in.request.Size
 		in.drop()
 		return fault.New(fault.Limited, "not enough disk space for a snapshot of %d bytes: %d available, %d reserved for the log", need, free, minFreeSpace)
 	}
-	if in.file, err = os.CreateTemp(n.snaps.dir, "incoming-"); err != nil {
+	if in.file, err = os.CreateTemp(in.node.snaps.dir, "incoming-"); err != nil {
 		in.drop()
 		return fault.Wrap(fault.Limited, err, "write snapshot: %v", err)
 	}
 	in.from, in.transfer, in.size, in.at = from, transfer, 0, clock.Mono()
 	in.ends = time.AfterFunc(transferDataTTL, in.abandoned)
-	n.cfg.Logger.Info("receiving snapshot", "from", from, "index", in.request.LastLogIndex, "bytes", in.request.Size)
+	in.node.cfg.Logger.Info("receiving snapshot", "from", from, "index", in.request.LastLogIndex, "bytes", in.request.Size)
 	return nil
 }
 
-// finishTransfer verifies the received snapshot, passes it to raft and waits until it is loaded. If the
+// finish verifies the received snapshot, passes it to raft and waits until it is loaded. If the
 // sender times out in the meantime, the sender requests the response again.
-func (n *Node) finishTransfer() error {
-	in := &n.incoming
-	arrival, err := n.snaps.verifyReceived(in.file, int64(in.size))
-	if n.snaps.ctx.Err() != nil {
+func (in *incoming) finish() error {
+	arrival, err := in.node.snaps.verifyReceived(in.file, int64(in.size))
+	if in.node.snaps.ctx.Err() != nil {
 		return raft.ErrRaftShutdown
 	}
 	if err != nil {
-		n.cfg.Logger.Warn("snapshot rejected, keeping the current data", "from", in.from, "error", err)
+		in.node.cfg.Logger.Warn("snapshot rejected, keeping the current data", "from", in.from, "error", err)
 		return fault.Wrap(fault.Invalid, err, "snapshot rejected: %v", err)
 	}
 	content, err := json.Marshal(arrival)
@@ -332,13 +331,13 @@ func (n *Node) finishTransfer() error {
 	request := *in.request
 	request.Size = int64(len(content))
 	answer := make(chan raft.RPCResponse, 1)
-	if err := n.net.deliver(n.snaps.ctx, raft.RPC{Command: &request, Reader: bytes.NewReader(content), RespChan: answer}); err != nil {
+	if err := in.node.net.deliver(in.node.snaps.ctx, raft.RPC{Command: &request, Reader: bytes.NewReader(content), RespChan: answer}); err != nil {
 		return err
 	}
 	var r raft.RPCResponse
 	select {
 	case r = <-answer:
-	case <-n.done:
+	case <-in.node.done:
 		return raft.ErrRaftShutdown
 	}
 	if r.Error != nil {

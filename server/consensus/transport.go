@@ -30,16 +30,14 @@ type Stream interface {
 	Dial(id string, timeout time.Duration) (net.Conn, error)
 }
 
-// Peers calls other nodes. Request bodies are limited to MaxBody bytes.
+// Peers calls other nodes. It must accept bodies of up to 64 MiB, because calls to
+// "replica/apply" carry a group of commands.
 type Peers interface {
 	// Call calls a method on the node with the given ID and returns the response. If the handler returns a
 	// *fault.Error, so does Call. If no response was received, Call returns an Unavailable fault; the method
 	// may have run anyway.
 	Call(ctx context.Context, to, method string, body []byte) ([]byte, error)
 }
-
-// MaxBody is the maximum body size of calls to "replica/apply", which carry a group of commands.
-const MaxBody = 64 << 20
 
 // Handler handles calls from other nodes. from is the authenticated ID of the caller. The handler may retain
 // body.
