@@ -405,7 +405,7 @@ func (s *Server) Run(ctx context.Context) error {
 		run.Go(func() error { return s.cluster.reassignProbes(runCtx, s.probes) })
 		run.Go(func() error { return s.redirector.Run(runCtx, serving) })
 	}
-	run.Go(func() error { return s.runWhen(runCtx, s.Sweeps, s.naming.Tidy) })
+	run.Go(func() error { return s.runWhen(runCtx, s.Sweeps, s.naming.Overrides.Tidy) })
 	run.Go(func() error { return s.whileLeading(runCtx, s.encryption.run) })
 	run.Go(func() error {
 		return s.whileLeading(runCtx, func(ctx context.Context) error {

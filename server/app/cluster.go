@@ -162,11 +162,11 @@ func (n *clusterNode) join(s *Server) (err error) {
 		return err
 	}
 	n.distro = distro.New(distro.Config{
-		Source: s.naming.Copies(), Clients: s.naming, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log, Probe: func(ctx context.Context, address string) distro.Reachability {
+		Source: s.naming.Copies(), Clients: &s.naming.HTTP, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log, Probe: func(ctx context.Context, address string) distro.Reachability {
 			return probeAddress(ctx, s.networks, address)
 		},
 	})
-	s.naming.UseOwners(n.distro)
+	s.naming.HTTP.UseOwners(n.distro)
 	for _, some := range append(handlers, n.distro.Handlers()) {
 		for method, h := range some {
 			n.peers.Handle(method, h)

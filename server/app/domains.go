@@ -139,7 +139,7 @@ func (s *Server) buildDomains() *domainStates {
 	})
 	s.namespaces, m.namespaces = namespace.New(s.opts.Clock, namespace.Options{
 		MaxCount: int64(set.MaxNamespaces), OnEvent: s.events.NamespaceChanged,
-		Used: func() []string { return append(m.configs.Namespaces(), s.naming.Namespaces()...) },
+		Used: func() []string { return append(m.configs.Namespaces(), s.naming.Queries.Namespaces()...) },
 	})
 	s.naming, m.naming = naming.New(naming.Config{
 		MaxInstances: int64(set.MaxInstances), MaxPerService: int64(set.MaxInstancesPerService), MaxServices: int64(set.MaxServices),

@@ -152,7 +152,7 @@ func (s notifications) conditions(ctx context.Context, wanted watch.Wanted) watc
 	}
 	now := clock.Millis(s.opts.Clock)
 	if len(wanted[notify.InstanceUnhealthy]) > 0 {
-		unhealthy := s.naming.Unhealthy(maxConditions)
+		unhealthy := s.naming.Queries.Unhealthy(maxConditions)
 		tooMany = len(unhealthy) == maxConditions
 		for _, u := range unhealthy {
 			x := s.namespaceItem(u.Key.Namespace)

@@ -160,14 +160,6 @@ func (s *Service) Allow(u *User, action string, r Resource) error {
 	return s.permissionDenied(u, action, r)
 }
 
-// AllowSome is like Allow, but a permission for a part of what r covers is enough.
-func (s *Service) AllowSome(u *User, action string, r Resource) error {
-	if s.MaySome(u, action, r) {
-		return nil
-	}
-	return s.permissionDenied(u, action, r)
-}
-
 // Owns reports whether the user is the holder of a resource such as a lock. Without authentication, it always
 // returns true.
 func (a Access) Owns(holder string) bool {

@@ -77,13 +77,3 @@ func (s *State) SetOtherSessions(n int64) {
 	defer s.mu.Unlock()
 	s.unloadedSessions = n
 }
-
-// Session returns the session with this id, or nil if there is none.
-func (s *State) Session(id string) *Session {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if h := s.sessions[id]; h != nil {
-		return h.Session
-	}
-	return nil
-}

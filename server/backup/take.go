@@ -122,7 +122,7 @@ func (t *importRun) check(c journal.Change) error {
 	case PermissionRow:
 		return t.cfg.Users.Accounts.CheckPermissionRow(c.Permission)
 	}
-	return t.cfg.Naming.CheckRow(c)
+	return t.cfg.Naming.Commands.CheckRow(c)
 }
 
 // existing returns the server's current row with the same name, or nil. It doesn't support history rows.
@@ -168,7 +168,7 @@ func (t *importRun) existing(c journal.Change) journal.Change {
 		}
 		return nil
 	}
-	return t.cfg.Naming.ExistingRow(c)
+	return t.cfg.Naming.Commands.ExistingRow(c)
 }
 
 // plan determines the expected result of each row.
@@ -326,7 +326,7 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 		}
 		err = rows[0].(setting).adopt(t)
 	default:
-		results, err = t.cfg.Naming.Adopt(t.ctx, naming.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
+		results, err = t.cfg.Naming.Commands.Adopt(t.ctx, naming.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
 	}
 	if err == nil && len(results) != len(rows) {
 		err = fault.New(fault.Internal, "%d of %d rows processed", len(results), len(rows))

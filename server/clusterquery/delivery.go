@@ -158,7 +158,7 @@ type clientsResponse struct {
 func (n *Nodes) localClients(access auth.Access, f delivery.ClientFilter, page, size int) clientsResponse {
 	pending, services := map[string]bool{}, access.ReadableServices("")
 	if f.Behind && f.Services {
-		list, _ := n.cfg.Naming.Select(naming.ClientFilter{Behind: true, Keep: isConnection, Readable: services}, 0, unlimitedPage)
+		list, _ := n.cfg.Naming.Queries.Select(naming.ClientFilter{Behind: true, Keep: isConnection, Readable: services}, 0, unlimitedPage)
 		for i := range list {
 			pending[list[i].ID] = true
 		}
@@ -171,7 +171,7 @@ func (n *Nodes) localClients(access auth.Access, f delivery.ClientFilter, page, 
 	out := clientsResponse{rows, total, make([]Services, len(rows))}
 	for i := range rows {
 		// The registry doesn't know clients without services. Their counts are 0.
-		s, _ := n.cfg.Naming.SummaryOf(rows[i].ID, services)
+		s, _ := n.cfg.Naming.Queries.SummaryOf(rows[i].ID, services)
 		out.Services[i] = servicesOf(&s)
 	}
 	if f.Sort != "" {

@@ -39,7 +39,7 @@ func subscriberRows(m Member, list *[]naming.Subscriber) []Subscriber {
 }
 
 func (n *Nodes) localSubscribers(_ context.Context, q pageRequest[naming.Key]) ([]naming.Subscriber, error) {
-	all := n.cfg.Naming.Subscribers(q.Of)
+	all := n.cfg.Naming.Queries.Subscribers(q.Of)
 	from := min(max(q.Page-1, 0)*maxRows, len(all))
 	return all[from:min(from+maxRows, len(all))], nil
 }
@@ -69,7 +69,7 @@ func (n *Nodes) CountSubscribers(ctx context.Context, list ...*naming.Summary) [
 func (n *Nodes) localSubscriberCounts(_ context.Context, keys []naming.Key) ([]int, error) {
 	out := make([]int, len(keys))
 	for i, k := range keys {
-		s, _ := n.cfg.Naming.Summary(k) // a missing service has no subscribers
+		s, _ := n.cfg.Naming.Queries.Summary(k) // a missing service has no subscribers
 		out[i] = s.Subscribers
 	}
 	return out, nil
@@ -92,7 +92,7 @@ type instanceDiagnostics struct {
 func (n *Nodes) DiagnoseInstances(ctx context.Context, k naming.Key, ids ...naming.InstanceID) []naming.Diagnosis {
 	out := make([]naming.Diagnosis, len(ids))
 	for i, id := range ids {
-		out[i] = n.cfg.Naming.Diagnose(k, id)
+		out[i] = n.cfg.Naming.Queries.Diagnose(k, id)
 	}
 	if n.SingleNode() || len(ids) == 0 {
 		return out
@@ -118,7 +118,7 @@ func (n *Nodes) DiagnoseInstances(ctx context.Context, k naming.Key, ids ...nami
 func (n *Nodes) localDiagnostics(_ context.Context, q instancesRequest) ([]instanceDiagnostics, error) {
 	out := make([]instanceDiagnostics, len(q.Of))
 	for i, id := range q.Of {
-		w := n.cfg.Naming.Diagnose(q.Key, id)
+		w := n.cfg.Naming.Queries.Diagnose(q.Key, id)
 		out[i] = instanceDiagnostics{slices.DeleteFunc(slices.Clone(w.Notes), func(x naming.HistoryEntry) bool { return x.What != naming.Probed }), w.LastBeatMs}
 	}
 	return out, nil
@@ -134,7 +134,7 @@ type ownedClient struct {
 // connected. It asks the node that owns the client, because nodes don't replicate subscriptions. It returns
 // false if the client doesn't exist.
 func (n *Nodes) ServicesOf(ctx context.Context, id string) (naming.ClientState, bool) {
-	c, ok := n.cfg.Naming.ClientOf(id)
+	c, ok := n.cfg.Naming.Queries.ClientOf(id)
 	if n.SingleNode() || ok && (c.Node == n.LocalMember().ID || c.Kind == naming.PersistentClient) {
 		return c, ok
 	}
@@ -147,7 +147,7 @@ func (n *Nodes) ServicesOf(ctx context.Context, id string) (naming.ClientState, 
 }
 
 func (n *Nodes) localOwnedClient(_ context.Context, id string) (ownedClient, error) {
-	c, ok := n.cfg.Naming.ClientOf(id)
+	c, ok := n.cfg.Naming.Queries.ClientOf(id)
 	if !ok || c.Node != n.LocalMember().ID {
 		return ownedClient{}, nil
 	}

@@ -86,7 +86,7 @@ func (v View) ServicesOf(ctx context.Context, id string) (naming.ClientState, bo
 // total number.
 func (v View) RegistryClients(f naming.ClientFilter, from, most int) ([]naming.ClientSummary, int) {
 	f.Readable = v.access.ReadableServices("")
-	return v.nodes.cfg.Naming.Select(f, from, most)
+	return v.nodes.cfg.Naming.Queries.Select(f, from, most)
 }
 
 // scope returns which configurations and clients a user may see in the delivery ledger.
@@ -96,13 +96,13 @@ func (n *Nodes) scope(access auth.Access) delivery.Scope {
 		return delivery.Scope{}
 	}
 	uses := map[string]bool{} // whether the user may read a service of the connection
-	all, _ := n.cfg.Naming.Select(naming.ClientFilter{Keep: isConnection}, 0, unlimitedPage)
+	all, _ := n.cfg.Naming.Queries.Select(naming.ClientFilter{Keep: isConnection}, 0, unlimitedPage)
 	for i := range all {
 		if all[i].Published+all[i].Subscribed > 0 {
 			uses[all[i].ID] = false
 		}
 	}
-	visible, _ := n.cfg.Naming.Select(naming.ClientFilter{Keep: isConnection, Readable: access.ReadableServices("")}, 0, unlimitedPage)
+	visible, _ := n.cfg.Naming.Queries.Select(naming.ClientFilter{Keep: isConnection, Readable: access.ReadableServices("")}, 0, unlimitedPage)
 	for i := range visible {
 		if _, ok := uses[visible[i].ID]; ok {
 			uses[visible[i].ID] = true

@@ -65,7 +65,7 @@ type Source interface {
 }
 
 // ForwardHandler handles the requests of HTTP heartbeat clients that other nodes forward to this node,
-// because it owns these clients. naming.Registry implements it.
+// because it owns these clients. naming.HTTPClients implements it.
 type ForwardHandler interface {
 	HandleForwarded(*namingpb.Asked) *namingpb.Answered
 }

@@ -97,7 +97,7 @@ func TestAllNodesComeToTheSameOverABadNet(t *testing.T) {
 			}
 		}
 		for _, c := range clients {
-			state, _ := g.nodes["n1"].ClientOf(c.Client().ID)
+			state, _ := g.nodes["n1"].Queries.ClientOf(c.Client().ID)
 			instances += len(state.Published)
 		}
 		for _, id := range g.order {
@@ -294,7 +294,7 @@ func TestHeartbeatsGoOnWhateverNodeDies(t *testing.T) {
 		all := ""
 		for n := range 30 {
 			all += fmt.Sprint(n+10, " ")
-			if err := g.nodes[g.order[n%3]].RegisterHTTP(naming.Actor{}, k, at(n+10)); err != nil {
+			if err := g.nodes[g.order[n%3]].HTTP.Register(naming.Actor{}, k, at(n+10)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -307,7 +307,7 @@ func TestHeartbeatsGoOnWhateverNodeDies(t *testing.T) {
 				if n == skip {
 					continue
 				}
-				if out, err := w.Beat(naming.Actor{}, k, at(n+10), false); err != nil || !out.Known {
+				if out, err := w.HTTP.Beat(naming.Actor{}, k, at(n+10), false); err != nil || !out.Known {
 					t.Errorf("a heartbeat of %d at %s: %+v, %v", n+10, w.id, out, err)
 				}
 			}
@@ -428,7 +428,7 @@ func (g *testCluster) startHeartbeats(k naming.Key, home func(n int) string) {
 	for n := range 20 {
 		w := g.nodes[home(n)]
 		g.late.Go(func() {
-			if _, err := w.Beat(naming.Actor{}, k, at(n+10), true); err != nil {
+			if _, err := w.HTTP.Beat(naming.Actor{}, k, at(n+10), true); err != nil {
 				g.t.Error(err)
 			}
 		})

@@ -61,7 +61,7 @@ func (g *testCluster) start(id string) *node {
 	g.t.Helper()
 	n := &node{cluster: g, id: id, up: true, alive: make(map[string]bool), changed: make(chan struct{}, 1)}
 	n.Registry, _ = naming.New(naming.Config{Node: id})
-	c := Config{Source: n.Copies(), Clients: n.Registry, Peers: n, Members: n, Log: slog.New(slog.DiscardHandler)}
+	c := Config{Source: n.Copies(), Clients: &n.HTTP, Peers: n, Members: n, Log: slog.New(slog.DiscardHandler)}
 	if g.reach != nil {
 		c.Probe = func(_ context.Context, address string) Reachability {
 			g.mu.Lock()
@@ -70,7 +70,7 @@ func (g *testCluster) start(id string) *node {
 		}
 	}
 	n.sync = New(c)
-	n.UseOwners(n.sync)
+	n.HTTP.UseOwners(n.sync)
 	g.mu.Lock()
 	for _, o := range g.nodes {
 		if o.up && o.id != id {

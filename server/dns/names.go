@@ -158,7 +158,7 @@ func (x *index) get(r *naming.Registry, name string) ([]naming.Key, bool) {
 	defer x.mu.Unlock()
 	if now := clock.Mono(); x.names == nil || now.Sub(x.builtAt) >= indexMaxAge {
 		x.names, x.builtAt = make(map[string][]naming.Key), now
-		r.Each(func(k naming.Key) bool {
+		r.Queries.Each(func(k naming.Key) bool {
 			name := folded(nameOf(k))
 			x.names[name] = append(x.names[name], k)
 			for _, parent, ok := strings.Cut(name, "."); ok; _, parent, ok = strings.Cut(parent, ".") {

@@ -16,22 +16,22 @@ import (
 // change whose Before is nil. An existing row with different content is replaced only if replace is true. If
 // only the health of an instance differs, the content counts as equal. Call CheckRow for each row first. The
 // results are in the order of the rows.
-func (w Commands) Adopt(ctx context.Context, by Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
+func (cm *Commands) Adopt(ctx context.Context, by Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
 	m := &namingpb.Adopt{Replace: replace, Actor: by.pb()}
 	for _, c := range rows {
 		m.Rows = append(m.Rows, rowPB(c))
 	}
-	out, err := w.r.submit(ctx, KindAdopt, m)
+	out, err := cm.submit(ctx, KindAdopt, m)
 	return out.Adopted, err
 }
 
 // CheckRow returns a fault if a row from another server is invalid.
-func (w Commands) CheckRow(c journal.Change) error {
+func (cm *Commands) CheckRow(c journal.Change) error {
 	key := Key{}
 	switch c := c.(type) {
 	case InstanceChange:
 		i := c.After.Instance
-		if err := CheckInstance(&i, w.r.cfg.MaxMetadata); err != nil {
+		if err := CheckInstance(&i, cm.r.cfg.MaxMetadata); err != nil {
 			return err
 		}
 		if i.Ephemeral || i.Cluster == "" {
@@ -39,14 +39,14 @@ func (w Commands) CheckRow(c journal.Change) error {
 		}
 		key = c.After.Key
 	case ServiceChange:
-		return checkService(c.After, w.r.cfg.MaxMetadata)
+		return checkService(c.After, cm.r.cfg.MaxMetadata)
 	case ClusterChange:
-		if err := CheckMetadata(c.After.Metadata, w.r.cfg.MaxMetadata); err != nil {
+		if err := CheckMetadata(c.After.Metadata, cm.r.cfg.MaxMetadata); err != nil {
 			return err
 		}
 		key = c.After.Key
 	case OverrideChange:
-		if err := CheckMetadata(c.After.Metadata, w.r.cfg.MaxMetadata); err != nil {
+		if err := CheckMetadata(c.After.Metadata, cm.r.cfg.MaxMetadata); err != nil {
 			return err
 		}
 		if c.After.empty() {
@@ -67,7 +67,9 @@ func (w Commands) CheckRow(c journal.Change) error {
 
 // ExistingRow returns the existing row with the same key as c, as a change whose Before is nil. It returns
 // nil if no such row exists.
-func (w Commands) ExistingRow(c journal.Change) journal.Change { return w.r.state.existingRow(c, true) }
+func (cm *Commands) ExistingRow(c journal.Change) journal.Change {
+	return cm.r.state.existingRow(c, true)
+}
 
 func (s *State) existingRow(c journal.Change, lock bool) journal.Change {
 	if lock {

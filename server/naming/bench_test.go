@@ -46,7 +46,7 @@ func populatedRegistry(t testing.TB, clients int, over string, c Config) (*Regis
 			} else {
 				i := typicalInstance(c, n)
 				i.Port = 8080
-				err = r.RegisterHTTP(Actor{IP: "10.0.0.1"}, k, i)
+				err = r.HTTP.Register(Actor{IP: "10.0.0.1"}, k, i)
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -120,7 +120,7 @@ func BenchmarkRegister(b *testing.B) {
 					err = sessions[(n/1000*7+n)%1000].Register(k, i)
 				} else {
 					i.IP = ips[n%len(ips)]
-					err = r.RegisterHTTP(alice, k, i)
+					err = r.HTTP.Register(alice, k, i)
 				}
 				if err != nil {
 					b.Fatal(err)
@@ -145,13 +145,13 @@ func BenchmarkBeat(b *testing.B) {
 			list := make([]Instance, 100)
 			for n := range list {
 				list[n] = typicalInstance(n, 1)
-				if err := r.RegisterHTTP(alice, k, list[n]); err != nil {
+				if err := r.HTTP.Register(alice, k, list[n]); err != nil {
 					b.Fatal(err)
 				}
 			}
 			b.ReportAllocs()
 			for n := 0; b.Loop(); n++ {
-				if out, err := r.Beat(alice, k, list[n%100], full); err != nil || !out.Known {
+				if out, err := r.HTTP.Beat(alice, k, list[n%100], full); err != nil || !out.Known {
 					b.Fatal(out, err)
 				}
 			}
@@ -243,18 +243,18 @@ func BenchmarkParallel(b *testing.B) {
 				mine := int(n.Add(1))
 				i := typicalInstance(mine, 1)
 				k := key("service" + strconv.Itoa(mine%100))
-				if err := r.RegisterHTTP(alice, k, i); err != nil {
+				if err := r.HTTP.Register(alice, k, i); err != nil {
 					b.Error(err)
 				}
 				for step := 0; pb.Next(); step++ {
 					switch what {
 					case "register":
 						i.Weight = float64(step%2) + 1
-						if err := r.RegisterHTTP(alice, k, i); err != nil {
+						if err := r.HTTP.Register(alice, k, i); err != nil {
 							b.Error(err)
 						}
 					case "beat":
-						if out, err := r.Beat(alice, k, i, true); err != nil || !out.Known {
+						if out, err := r.HTTP.Beat(alice, k, i, true); err != nil || !out.Known {
 							b.Error(err)
 						}
 					default:

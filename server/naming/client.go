@@ -292,7 +292,7 @@ func (c *Session) Register(k Key, i Instance) error {
 	if err != nil {
 		return err
 	}
-	defer c.registry.dropRemovableOverrides()
+	defer c.registry.Overrides.dropRemovable()
 	return c.publish(k, []*Instance{instance}, c.client.ID)
 }
 
@@ -321,7 +321,7 @@ func (c *Session) RegisterBatch(k Key, instances []Instance) error {
 		at[copied.Of()] = len(list)
 		list = append(list, copied)
 	}
-	defer c.registry.dropRemovableOverrides()
+	defer c.registry.Overrides.dropRemovable()
 	return c.publish(k, list, c.client.ID)
 }
 
@@ -411,7 +411,7 @@ func (c *Session) getOrCreatePublication(s *service, n int, decided bool) (*publ
 // Deregister removes all instances that the client registered in a service, and reports whether there were
 // any.
 func (c *Session) Deregister(k Key) bool {
-	defer c.registry.dropRemovableOverrides()
+	defer c.registry.Overrides.dropRemovable()
 	return c.unpublish(k, reasonDeregistered, c.client.ID)
 }
 

@@ -32,7 +32,7 @@ type Subscribed struct {
 
 // ClientOf returns a client with its instances and subscriptions, each sorted by service, and false if the
 // client is unknown. A client of this node takes precedence over the copy of another node's client.
-func (q Queries) ClientOf(id string) (ClientState, bool) {
+func (q *Queries) ClientOf(id string) (ClientState, bool) {
 	c := q.r.session(id)
 	if c == nil {
 		c = q.r.copies.findCopy(id)
@@ -105,8 +105,8 @@ type ClientFilter struct {
 
 // Select returns the clients of all nodes that f selects, sorted by id, and their total number. The result
 // found starts at the index from and has at most limit clients.
-func (q Queries) Select(f ClientFilter, from, limit int) (found []ClientSummary, total int) {
-	all := q.r.selected(f)
+func (q *Queries) Select(f ClientFilter, from, limit int) (found []ClientSummary, total int) {
+	all := q.selected(f)
 	from = min(max(from, 0), len(all))
 	for _, c := range all[from:min(from+max(limit, 0), len(all))] {
 		found = append(found, c.summary(f.Readable))
@@ -116,7 +116,7 @@ func (q Queries) Select(f ClientFilter, from, limit int) (found []ClientSummary,
 
 // SummaryOf returns the summary of one client, and false if the client is unknown. If readable is not nil, the
 // summary contains only services for which it returns true.
-func (q Queries) SummaryOf(id string, readable func(Key) bool) (ClientSummary, bool) {
+func (q *Queries) SummaryOf(id string, readable func(Key) bool) (ClientSummary, bool) {
 	c := q.r.session(id)
 	if c == nil {
 		c = q.r.copies.findCopy(id)
@@ -128,7 +128,7 @@ func (q Queries) SummaryOf(id string, readable func(Key) bool) (ClientSummary, b
 }
 
 // selected returns the sessions of the clients that f selects, sorted by client id.
-func (q Queries) selected(f ClientFilter) []*Session {
+func (q *Queries) selected(f ClientFilter) []*Session {
 	text := strings.ToLower(strings.TrimSpace(f.Text))
 	var all []*Session
 	keep := func(c *Session) {

@@ -66,7 +66,7 @@ func TestANodeShowsWhatClientsOfAnotherRegistered(t *testing.T) {
 	i := at(1)
 	i.Metadata = Metadata{{"zone", "a"}}
 	a.must(c.RegisterBatch(k, []Instance{i, at(2)}))
-	a.must(a.RegisterHTTP(alice, k, at(3)))
+	a.must(a.HTTP.Register(alice, k, at(3)))
 	b.merge(a.pendingMessages()...)
 	b.expect(k, Query{}, "1 2 3 ")
 	if got, want := viewText(b.Lookup(k, Query{})), viewText(a.Lookup(k, Query{})); got != want {
@@ -75,27 +75,27 @@ func TestANodeShowsWhatClientsOfAnotherRegistered(t *testing.T) {
 	if s := b.Stats(); s.Copies != 2 || s.Instances != 3 || s.Connections != 0 || s.HeartbeatClients != 0 || s.Services != 1 {
 		t.Errorf("%+v", s)
 	}
-	p := b.Publishers(k)
+	p := b.Queries.Publishers(k)
 	if len(p) != 2 || p[1].Client.Node != "n1" || p[1].Client.ID != "c1" || p[1].Client.SDK != "Nacos-Java-Client:v2.3.2" || p[1].Client.Incarnation != a.incarnation {
 		t.Errorf("%+v", p)
 	}
-	if s, ok := b.ClientOf("c1"); !ok || s.Node != "n1" || len(s.Published) != 1 || len(s.Published[0].Instances) != 2 {
+	if s, ok := b.Queries.ClientOf("c1"); !ok || s.Node != "n1" || len(s.Published) != 1 || len(s.Published[0].Instances) != 2 {
 		t.Errorf("%+v", s)
 	}
-	if list, n := b.Select(ClientFilter{}, 0, 10); n != 2 || !list[0].Copy || !list[1].Copy || list[1].ID != "c1" {
+	if list, n := b.Queries.Select(ClientFilter{}, 0, 10); n != 2 || !list[0].Copy || !list[1].Copy || list[1].ID != "c1" {
 		t.Errorf("%+v", list)
 	}
 	if b.CloseClient("c1", "test") || b.deregister(k, 3) {
 		t.Error("a node ended what another owns")
 	}
-	a.DeregisterHTTP(alice, k, "10.0.0.1", 3)
+	a.HTTP.Deregister(alice, k, "10.0.0.1", 3)
 	a.must(c.RegisterBatch(k, []Instance{at(1)}))
 	b.merge(a.pendingMessages()...)
 	b.expect(k, Query{}, "1 ")
 	c.Close("test")
 	b.merge(a.pendingMessages()...)
 	b.expect(k, Query{}, "")
-	if reason := b.Diagnose(k, at(1).withCluster().Of()); reason.GoneMs == 0 || reason.Notes[len(reason.Notes)-1].Detail != "connection closed: test" {
+	if reason := b.Queries.Diagnose(k, at(1).withCluster().Of()); reason.GoneMs == 0 || reason.Notes[len(reason.Notes)-1].Detail != "connection closed: test" {
 		t.Errorf("%+v", reason)
 	}
 	if s := b.Stats(); s.Copies != 0 || s.Instances != 0 {
@@ -155,7 +155,7 @@ func TestCopiesComeToTheSameInAnyOrder(t *testing.T) {
 				switch rapid.IntRange(0, 4).Draw(t, "what") {
 				case 0:
 					if beats {
-						w.DeregisterHTTP(alice, k, i.IP, 1)
+						w.HTTP.Deregister(alice, k, i.IP, 1)
 					} else {
 						sessions[id].Close("test")
 						delete(sessions, id)
@@ -171,7 +171,7 @@ func TestCopiesComeToTheSameInAnyOrder(t *testing.T) {
 				default:
 					if i.Port = max(i.Port, 1); beats {
 						i.Port = 1
-						w.must(w.RegisterHTTP(alice, k, i))
+						w.must(w.HTTP.Register(alice, k, i))
 					} else {
 						w.must(sessions[id].Register(k, i))
 					}
@@ -292,7 +292,7 @@ func TestClientsOfALostNodeStayForAWhileUnlessTheyComeAgain(t *testing.T) {
 		c.merge(b.pendingMessages()...)
 		for _, n := range []*testRegistry{b, c} {
 			n.expect(k, Query{}, "0 1 2 ")
-			if p := n.Publishers(k); len(p) != 3 || p[0].Client.ID != "again" {
+			if p := n.Queries.Publishers(k); len(p) != 3 || p[0].Client.ID != "again" {
 				t.Errorf("%+v", p)
 			}
 			n.checkCounters(t)
@@ -330,18 +330,18 @@ func TestWhatALostNodeSaysOfAClientThatIsElsewhereIsAskedForAgain(t *testing.T) 
 	w := newPeers(t, 3)
 	a, b, c := w[0], w[1], w[2]
 	k := key("orders")
-	a.must(a.RegisterHTTP(alice, k, at(1)))
+	a.must(a.HTTP.Register(alice, k, at(1)))
 	b.merge(a.pendingMessages()...)
 	b.Copies().MarkDown("n1", Grace)
-	c.must(c.RegisterHTTP(alice, k, at(1)))
+	c.must(c.HTTP.Register(alice, k, at(1)))
 	b.merge(c.pendingMessages()...)
 	again := at(1)
 	again.Weight = 2
-	a.must(a.RegisterHTTP(alice, k, again))
+	a.must(a.HTTP.Register(alice, k, again))
 	said := a.pendingMessages()
 	b.merge(said...)
 	b.Copies().MarkAlive("n1", a.incarnation, 0)
-	c.DeregisterHTTP(alice, k, "10.0.0.1", 1)
+	c.HTTP.Deregister(alice, k, "10.0.0.1", 1)
 	b.merge(c.pendingMessages()...)
 	b.expect(k, Query{}, "")
 	if known, _ := b.Copies().ClientsOfRun("n1", 0); len(known.Versions) != 1 || known.Versions[0].Revision != 0 {

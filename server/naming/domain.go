@@ -49,7 +49,7 @@ func (r *Registry) applyChange(c journal.Change, by Actor) {
 		}
 	case OverrideChange:
 		row := cmp.Or(c.After, c.Before)
-		r.trackDrain(c, overrideRow{row.Key, row.Of}, !past && (r.cfg.IsCurrent == nil || r.cfg.IsCurrent()))
+		r.Overrides.trackDrain(c, overrideRow{row.Key, row.Of}, !past && (r.cfg.IsCurrent == nil || r.cfg.IsCurrent()))
 		r.applyOverride(row.Key, row.Of, c.After, by)
 	case SwitchChange:
 		r.switches.SetCluster(r.state.Switches())
@@ -108,7 +108,7 @@ func (r *Registry) applyService(k Key, after *Service, by Actor) {
 		}
 	}
 	if was != s.exists || after == nil {
-		r.keyCache.invalidate()
+		r.Queries.keyCache.invalidate()
 	}
 	s.changed()
 	r.events.add(r, Event{Kind: kind, Key: s.key, By: by.String()})

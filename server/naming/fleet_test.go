@@ -64,13 +64,13 @@ func TestAFleetThatChangesIsToldInTime(t *testing.T) {
 			c, n := rand.IntN(clients), rand.IntN(10)
 			i := typicalInstance(c, n)
 			i.Port, i.Weight = 8080, float64(rand.IntN(100))
-			if err := r.RegisterHTTP(alice, keys[(c*10+n*499)%len(keys)], i); err != nil {
+			if err := r.HTTP.Register(alice, keys[(c*10+n*499)%len(keys)], i); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for n := range instances / 5 / 100 { // each 5 s
 			c := (step*instances/5/100 + n) / 10 % clients
-			if b, err := r.Beat(alice, keys[(c*10+n%10*499)%len(keys)], Instance{IP: typicalInstance(c, 0).IP, Port: 8080}, false); err != nil || !b.Known {
+			if b, err := r.HTTP.Beat(alice, keys[(c*10+n%10*499)%len(keys)], Instance{IP: typicalInstance(c, 0).IP, Port: 8080}, false); err != nil || !b.Known {
 				t.Fatalf("%+v, %v", b, err)
 			}
 		}

@@ -28,27 +28,25 @@ type Owners interface {
 // forwardTimeout is the timeout of a request that is forwarded to another node.
 const forwardTimeout = 1500 * time.Millisecond
 
-// UseOwners makes the registry part of a cluster. Call it once, before serving.
-func (h HTTPClients) UseOwners(o Owners) { h.r.owners = o }
-
-// UseNode sets the id of this node, if it was not known when New was called. The parameter last is the
-// incarnation of the node's previous run, 0 for none. The incarnation of this run is higher, even if the
-// clock was set back. Call UseNode once, before Copies is called and clients connect.
-func (h HTTPClients) UseNode(id string, last uint64) {
-	h.r.nodeID.Store(&id)
-	h.r.incarnation = max(h.r.incarnation, last+1)
+// HTTPClients registers instances that are kept alive by heartbeats, on the node that owns them.
+type HTTPClients struct {
+	r      *Registry
+	owners Owners // nil on a standalone node
+	// graceUntil is the time before which no heartbeat counts as missed, in registry time.
+	graceUntil atomic.Int64
 }
 
-func (h HTTPClients) node() string { return *h.r.nodeID.Load() }
+// UseOwners makes the registry part of a cluster. Call it once, before serving.
+func (h *HTTPClients) UseOwners(o Owners) { h.owners = o }
 
 // remoteOwner returns the node to which requests of the client at an address are forwarded, or "" if this
 // node handles them. While a client moves to a new owner, the old owner handles its requests until the new
 // one has taken over the client.
-func (h HTTPClients) remoteOwner(a addr) string {
-	if h.r.owners == nil || h.r.addrSession(clientAddr{a, true}) != nil {
+func (h *HTTPClients) remoteOwner(a addr) string {
+	if h.owners == nil || h.r.addrSession(clientAddr{a, true}) != nil {
 		return ""
 	}
-	node := h.r.owners.Owner(a.String())
+	node := h.owners.Owner(a.String())
 	if node == h.r.node() {
 		return ""
 	}
@@ -56,10 +54,10 @@ func (h HTTPClients) remoteOwner(a addr) string {
 }
 
 // forward forwards a client request to another node, and reports whether the node answered.
-func (h HTTPClients) forward(node string, q *namingpb.Asked) (*namingpb.Answered, bool) {
+func (h *HTTPClients) forward(node string, q *namingpb.Asked) (*namingpb.Answered, bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), forwardTimeout)
 	defer cancel()
-	out, err := h.r.owners.Forward(ctx, node, q)
+	out, err := h.owners.Forward(ctx, node, q)
 	if err != nil {
 		return nil, false
 	}
@@ -81,7 +79,7 @@ func faultOf(a *namingpb.Answered) error {
 }
 
 // HandleForwarded handles a client request that another node forwarded.
-func (h HTTPClients) HandleForwarded(q *namingpb.Asked) *namingpb.Answered {
+func (h *HTTPClients) HandleForwarded(q *namingpb.Asked) *namingpb.Answered {
 	k, i, a := keyOf(q.GetKey()), instanceOf(q.GetInstance()), q.GetActor()
 	by := Actor{User: a.GetUser(), IP: a.GetIp(), Client: a.GetClient()}
 	for _, m := range q.GetClient() {
@@ -92,12 +90,12 @@ func (h HTTPClients) HandleForwarded(q *namingpb.Asked) *namingpb.Answered {
 	var err error
 	switch q.GetWhat() {
 	case namingpb.Asked_REGISTER:
-		err = h.r.registerLocally(by, k, i)
+		err = h.registerLocally(by, k, i)
 	case namingpb.Asked_DEREGISTER:
-		out.Known, err = h.r.deregisterLocally(by, k, i.IP, i.Port, !q.GetOnly())
+		out.Known, err = h.deregisterLocally(by, k, i.IP, i.Port, !q.GetOnly())
 	case namingpb.Asked_BEAT, namingpb.Asked_FULL_BEAT:
 		var b BeatResponse
-		b, err = h.r.beatLocally(by, k, i, q.GetWhat() == namingpb.Asked_FULL_BEAT)
+		b, err = h.beatLocally(by, k, i, q.GetWhat() == namingpb.Asked_FULL_BEAT)
 		out.Known, out.IntervalMs = b.Known, b.IntervalMs
 	case namingpb.Asked_DEREGISTER_MOVED:
 		out.Known = h.r.deregisterMoved(k, &i, by.Client)
@@ -113,12 +111,12 @@ func (h HTTPClients) HandleForwarded(q *namingpb.Asked) *namingpb.Answered {
 	return out
 }
 
-// RegisterHTTP registers an instance that is kept alive by heartbeats. The registration counts as the first
+// Register registers an instance that is kept alive by heartbeats. The registration counts as the first
 // heartbeat. It replaces the instance that the same address and port registered in the service before. It may
 // wait for another node. It returns an Invalid fault if a name or value is invalid, and a Limited fault if a
 // limit is reached.
-func (h HTTPClients) RegisterHTTP(by Actor, k Key, i Instance) error {
-	if node := h.r.remoteOwner(addr{i.IP, i.Port}); node != "" {
+func (h *HTTPClients) Register(by Actor, k Key, i Instance) error {
+	if node := h.remoteOwner(addr{i.IP, i.Port}); node != "" {
 		instance, err := h.r.validatedCopy(i, true)
 		if err != nil {
 			return err
@@ -126,14 +124,14 @@ func (h HTTPClients) RegisterHTTP(by Actor, k Key, i Instance) error {
 		if err := checkKey(&k); err != nil {
 			return err
 		}
-		if out, ok := h.r.forward(node, newForwardRequest(namingpb.Asked_REGISTER, by, k, instance)); ok {
+		if out, ok := h.forward(node, newForwardRequest(namingpb.Asked_REGISTER, by, k, instance)); ok {
 			return faultOf(out)
 		}
 	}
-	return h.r.registerLocally(by, k, i)
+	return h.registerLocally(by, k, i)
 }
 
-func (h HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
+func (h *HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
 	instance, err := h.r.validatedCopy(i, true)
 	if err != nil {
 		return err
@@ -151,32 +149,32 @@ func (h HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
 	}
 }
 
-// DeregisterHTTP removes the instance that an address and port registered in a service over HTTP, and reports
+// Deregister removes the instance that an address and port registered in a service over HTTP, and reports
 // whether there was one. As in Nacos, the cluster of the instance doesn't matter. It may wait for other
 // nodes. It returns an Unavailable fault if a node that owns the instance does not respond. The instance may
 // then stay registered until its heartbeats time out.
-func (h HTTPClients) DeregisterHTTP(by Actor, k Key, ip string, port int) (bool, error) {
-	if node := h.r.remoteOwner(addr{ip, port}); node != "" {
-		if out, ok := h.r.forward(node, newForwardRequest(namingpb.Asked_DEREGISTER, by, k, &Instance{IP: ip, Port: port})); ok {
+func (h *HTTPClients) Deregister(by Actor, k Key, ip string, port int) (bool, error) {
+	if node := h.remoteOwner(addr{ip, port}); node != "" {
+		if out, ok := h.forward(node, newForwardRequest(namingpb.Asked_DEREGISTER, by, k, &Instance{IP: ip, Port: port})); ok {
 			return out.GetKnown(), faultOf(out)
 		}
 	}
-	return h.r.deregisterLocally(by, k, ip, port, true)
+	return h.deregisterLocally(by, k, ip, port, true)
 }
 
 // deregisterLocally removes an instance from this node, and from this node's copies of clients whose node is
 // down. If all is set, it also removes the instance from other nodes that own the client. A client that is
 // moving between nodes may have several owners.
-func (h HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, all bool) (existed bool, err error) {
+func (h *HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, all bool) (existed bool, err error) {
 	a := clientAddr{addr{ip, port}, true}
-	if h.r.owners != nil {
+	if h.owners != nil {
 		h.r.copies.recordDeregistration(a.id(true), k)
 	}
 	if c := h.r.addrSession(a); c != nil {
 		existed = c.unpublish(k, reasonDeregistered, by.String())
-		h.r.dropRemovableOverrides()
+		h.r.Overrides.dropRemovable()
 	}
-	if h.r.owners == nil {
+	if h.owners == nil {
 		return existed, nil
 	}
 	copied, nodes := h.r.copies.deregisterCopies(a.id(true), k)
@@ -184,13 +182,13 @@ func (h HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, all
 	has := len(nodes)
 	if (copied || has > 0) && all {
 		// Ask all other nodes: one of them may have taken over the client from its copy.
-		for _, node := range h.r.owners.Others() {
+		for _, node := range h.owners.Others() {
 			if !slices.Contains(nodes, node) {
 				nodes = append(nodes, node)
 			}
 		}
 	}
-	if node := h.r.owners.Owner(a.String()); existed && node != "" && node != h.r.node() && !slices.Contains(nodes, node) {
+	if node := h.owners.Owner(a.String()); existed && node != "" && node != h.r.node() && !slices.Contains(nodes, node) {
 		nodes = append(nodes, node) // the designated owner may be about to take over the client
 	}
 	for n, node := range nodes {
@@ -199,7 +197,7 @@ func (h HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, all
 		}
 		q := newForwardRequest(namingpb.Asked_DEREGISTER, by, k, &Instance{IP: ip, Port: port})
 		q.Only, q.Client = true, h.r.copies.encodeForAnswer(a.id(true))
-		if out, ok := h.r.forward(node, q); ok {
+		if out, ok := h.forward(node, q); ok {
 			existed = existed || out.GetKnown()
 		} else if n < has {
 			err = fault.New(fault.Unavailable, "node %s, which owns the instance, does not respond; the instance was not changed, try again", node)
@@ -219,9 +217,9 @@ type BeatResponse struct {
 
 // Beat records a heartbeat of an instance. A full heartbeat contains the whole registration, so an unknown
 // instance is registered. A light heartbeat has only address and port. Beat may wait for another node. For a
-// full heartbeat, the faults are those of RegisterHTTP.
-func (h HTTPClients) Beat(by Actor, k Key, i Instance, full bool) (BeatResponse, error) {
-	if node := h.r.remoteOwner(addr{i.IP, i.Port}); node != "" {
+// full heartbeat, the faults are those of Register.
+func (h *HTTPClients) Beat(by Actor, k Key, i Instance, full bool) (BeatResponse, error) {
+	if node := h.remoteOwner(addr{i.IP, i.Port}); node != "" {
 		kind, instance := namingpb.Asked_BEAT, &i
 		if full {
 			var err error
@@ -233,14 +231,14 @@ func (h HTTPClients) Beat(by Actor, k Key, i Instance, full bool) (BeatResponse,
 			}
 			kind = namingpb.Asked_FULL_BEAT
 		}
-		if out, ok := h.r.forward(node, newForwardRequest(kind, by, k, instance)); ok {
+		if out, ok := h.forward(node, newForwardRequest(kind, by, k, instance)); ok {
 			return BeatResponse{Known: out.GetKnown(), IntervalMs: out.GetIntervalMs()}, faultOf(out)
 		}
 	}
-	return h.r.beatLocally(by, k, i, full)
+	return h.beatLocally(by, k, i, full)
 }
 
-func (h HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatResponse, error) {
+func (h *HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatResponse, error) {
 	out := BeatResponse{IntervalMs: h.r.switches.Get().ClientBeatInterval}
 	a := clientAddr{addr{i.IP, i.Port}, true}
 	c := h.r.addrSession(a)
@@ -251,14 +249,14 @@ func (h HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatRe
 		p, exists = c.pubs.find(&k)
 		c.mu.Unlock()
 	}
-	if !exists && h.r.owners != nil && h.r.copies.takeOver(a, k) {
-		return h.r.beatLocally(by, k, i, full)
+	if !exists && h.owners != nil && h.r.copies.takeOver(a, k) {
+		return h.beatLocally(by, k, i, full)
 	}
 	if !exists {
 		if !full {
 			return out, nil
 		}
-		if err := h.r.registerLocally(by, k, i); err != nil {
+		if err := h.registerLocally(by, k, i); err != nil {
 			return out, err
 		}
 		out.Known = true
@@ -273,7 +271,7 @@ func (h HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatRe
 	}
 	c.RecordActivity()
 	if p.heartbeat.unhealthy.Load() {
-		h.r.markRecovered(p)
+		h.markRecovered(p)
 	}
 	if times := p.heartbeat.settings.Load(); times.CustomInterval {
 		out.IntervalMs = times.IntervalMs
@@ -304,7 +302,7 @@ func (p *publication) recordHeartbeat() { p.heartbeat.last.Store(p.service.regis
 func (p *publication) recordRemoteHeartbeat() {
 	p.recordHeartbeat()
 	if p.heartbeat.unhealthy.Load() {
-		p.service.registry.markRecovered(p)
+		p.service.registry.HTTP.markRecovered(p)
 	}
 }
 
@@ -328,12 +326,12 @@ func (p *publication) resetHeartbeatTimer() {
 		r.wheel.remove(&b.timer)
 		return
 	}
-	r.wheel.set(&b.timer, max(b.last.Load(), r.heartbeatGraceUntil.Load())+wait*int64(time.Millisecond))
+	r.wheel.set(&b.timer, max(b.last.Load(), r.HTTP.graceUntil.Load())+wait*int64(time.Millisecond))
 }
 
 // checkHeartbeat is called when the heartbeat timer of p is due. If heartbeats are missing, it marks the
 // instance as unhealthy or removes it.
-func (h HTTPClients) checkHeartbeat(p *publication, now int64) {
+func (h *HTTPClients) checkHeartbeat(p *publication, now int64) {
 	s := p.service
 	s.mu.Lock()
 	defer h.r.release(s)
@@ -341,7 +339,7 @@ func (h HTTPClients) checkHeartbeat(p *publication, now int64) {
 		return
 	}
 	e, times := p.entries[0], p.heartbeat.settings.Load()
-	silent := (now - max(p.heartbeat.last.Load(), h.r.heartbeatGraceUntil.Load())) / int64(time.Millisecond)
+	silent := (now - max(p.heartbeat.last.Load(), h.graceUntil.Load())) / int64(time.Millisecond)
 	switch {
 	case silent >= times.DeleteMs && !h.r.cfg.NoExpiry:
 		h.r.counts.expired.Add(1)
@@ -393,7 +391,7 @@ func (c *Session) closeIfUnused() {
 }
 
 // markRecovered marks an instance as healthy after its heartbeats resumed.
-func (h HTTPClients) markRecovered(p *publication) {
+func (h *HTTPClients) markRecovered(p *publication) {
 	s := p.service
 	s.mu.Lock()
 	defer h.r.release(s)
@@ -404,7 +402,3 @@ func (h HTTPClients) markRecovered(p *publication) {
 	s.changed()
 	p.resetHeartbeatTimer()
 }
-
-// RestartHeartbeatTimeouts restarts the heartbeat timeouts of all instances. Heartbeats that were missed so far
-// don't count. Call it, for example, after this node took over the clients of another.
-func (h HTTPClients) RestartHeartbeatTimeouts() { h.r.heartbeatGraceUntil.Store(h.r.mono()) }

@@ -231,7 +231,7 @@ type Diagnosis struct {
 
 // Diagnose explains the current state of an instance. For a removed instance, it returns the history for ten
 // minutes.
-func (q Queries) Diagnose(k Key, id InstanceID) Diagnosis {
+func (q *Queries) Diagnose(k Key, id InstanceID) Diagnosis {
 	var w Diagnosis
 	if w.Notes, w.GoneMs = q.r.history.get(k, id); w.GoneMs != 0 && w.GoneMs <= q.r.wall()-removedRetention.Milliseconds() {
 		w.Notes, w.GoneMs = nil, 0

@@ -49,7 +49,7 @@ func (c testOwners) Forward(_ context.Context, node string, q *namingpb.Asked) (
 	c.mu.Unlock()
 	for _, w := range c.nodes {
 		if w.cfg.Node == node {
-			return w.HandleForwarded(q), nil
+			return w.HTTP.HandleForwarded(q), nil
 		}
 	}
 	return nil, fmt.Errorf("there is no node %s", node)
@@ -58,7 +58,7 @@ func (c testOwners) Forward(_ context.Context, node string, q *namingpb.Asked) (
 func newTestCluster(t tester, n int) *testCluster {
 	x := &testCluster{nodes: newPeers(t, n), owner: "n1", down: make(map[string]bool), compared: 1}
 	for _, w := range x.nodes {
-		w.UseOwners(testOwners{x, w.cfg.Node})
+		w.HTTP.UseOwners(testOwners{x, w.cfg.Node})
 	}
 	return x
 }
@@ -110,7 +110,7 @@ func TestANodeHandsWhatItDoesNotOwnToTheOneThatDoes(t *testing.T) {
 	x := newTestCluster(t, 3)
 	b := x.nodes[1]
 	k := key("orders")
-	b.must(b.RegisterHTTP(alice, k, at(1)))
+	b.must(b.HTTP.Register(alice, k, at(1)))
 	b.expect(k, Query{}, "1 ") // it sees at once what was registered at it
 	x.replicate()
 	x.expectAll(k, "1 ")
@@ -119,25 +119,25 @@ func TestANodeHandsWhatItDoesNotOwnToTheOneThatDoes(t *testing.T) {
 			t.Errorf("node %d: %+v", n+1, s)
 		}
 	}
-	if out, err := b.Beat(alice, k, at(1), false); err != nil || !out.Known || out.IntervalMs != 5000 {
+	if out, err := b.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known || out.IntervalMs != 5000 {
 		t.Error(out, err)
 	}
-	if out, err := b.Beat(alice, k, at(2), false); err != nil || out.Known {
+	if out, err := b.HTTP.Beat(alice, k, at(2), false); err != nil || out.Known {
 		t.Error(out, err)
 	}
-	if out, err := b.Beat(alice, k, at(2), true); err != nil || !out.Known {
+	if out, err := b.HTTP.Beat(alice, k, at(2), true); err != nil || !out.Known {
 		t.Error(out, err)
 	}
 	b.expect(k, Query{}, "1 2 ")
 	b.must(b.RegisterPersistent(t.Context(), alice, key("lasting"), at(2)))
 	x.nodes[0].must(x.nodes[0].RegisterPersistent(t.Context(), alice, key("lasting"), at(2)))
-	if err := b.RegisterHTTP(alice, key("lasting"), at(1)); fault.CodeOf(err) != CodeKind || fault.KindOf(err) != fault.Invalid {
+	if err := b.HTTP.Register(alice, key("lasting"), at(1)); fault.CodeOf(err) != CodeKind || fault.KindOf(err) != fault.Invalid {
 		t.Errorf("refused there: %v", err)
 	}
 	asked := x.asked
 	bad := at(1)
 	bad.Port = 70_000
-	if err := b.RegisterHTTP(alice, k, bad); fault.CodeOf(err) != CodePort || x.asked != asked {
+	if err := b.HTTP.Register(alice, k, bad); fault.CodeOf(err) != CodePort || x.asked != asked {
 		t.Errorf("refused here: %v, asked %d times", err, x.asked-asked)
 	}
 	if !b.deregister(k, 1) || b.deregister(k, 9) {
@@ -157,17 +157,17 @@ func TestHeartbeatsAreMissedOnTheNodeThatOwnsThem(t *testing.T) {
 		b := x.nodes[1]
 		k := key("orders")
 		for n := range 2 {
-			b.must(b.RegisterHTTP(alice, k, at(n+1)))
+			b.must(b.HTTP.Register(alice, k, at(n+1)))
 		}
 		for range 4 {
 			time.Sleep(5 * time.Second)
-			if _, err := b.Beat(alice, k, at(1), false); err != nil {
+			if _, err := b.HTTP.Beat(alice, k, at(1), false); err != nil {
 				t.Fatal(err)
 			}
 			x.replicate()
 		}
 		x.expectAll(k, "1 2- ")
-		if out, err := b.Beat(alice, k, at(2), false); err != nil || !out.Known {
+		if out, err := b.HTTP.Beat(alice, k, at(2), false); err != nil || !out.Known {
 			t.Error(out, err)
 		}
 		b.expect(k, Query{}, "1 2 ")
@@ -185,7 +185,7 @@ func TestWhoOwnsAClientChangesAndNobodyMissesIt(t *testing.T) {
 		}
 		a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
 		k := key("orders")
-		a.must(a.RegisterHTTP(alice, k, at(1)))
+		a.must(a.HTTP.Register(alice, k, at(1)))
 		x.replicate()
 		time.Sleep(14 * time.Second)
 		x.owner = "n2"
@@ -197,7 +197,7 @@ func TestWhoOwnsAClientChangesAndNobodyMissesIt(t *testing.T) {
 		time.Sleep(14 * time.Second) // its clock began anew
 		x.replicate()
 		x.expectAll(k, "1 ")
-		if out, err := a.Beat(alice, k, at(1), false); err != nil || !out.Known {
+		if out, err := a.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 			t.Error(out, err)
 		}
 		// Its owner dies: the next one has it, with the first heartbeat that comes or before.
@@ -205,7 +205,7 @@ func TestWhoOwnsAClientChangesAndNobodyMissesIt(t *testing.T) {
 		for _, w := range []*testRegistry{a, c} {
 			w.Copies().MarkDown("n2", Grace)
 		}
-		if out, err := a.Beat(alice, k, at(1), false); err != nil || !out.Known {
+		if out, err := a.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 			t.Error(out, err)
 		}
 		x.replicate()
@@ -229,14 +229,14 @@ func TestOneThatCannotAskTakesTheClientItself(t *testing.T) {
 	a, b := x.nodes[0], x.nodes[1]
 	k := key("orders")
 	x.down["n1"] = true
-	b.must(b.RegisterHTTP(alice, k, at(1)))
-	if out, err := b.Beat(alice, k, at(1), false); err != nil || !out.Known {
+	b.must(b.HTTP.Register(alice, k, at(1)))
+	if out, err := b.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 		t.Error(out, err)
 	}
 	b.pendingMessages() // n1 hears nothing of it
 	delete(x.down, "n1")
-	a.must(a.RegisterHTTP(alice, key("other"), at(1)))
-	b.must(b.RegisterHTTP(alice, key("third"), at(1)))
+	a.must(a.HTTP.Register(alice, key("other"), at(1)))
+	b.must(b.HTTP.Register(alice, key("third"), at(1)))
 	x.replicate()
 	x.rebalance()
 	for _, name := range []string{"orders", "other", "third"} {
@@ -256,10 +256,10 @@ func TestAClientIsLetGoOfAfterComparisonsAlone(t *testing.T) {
 	x := newTestCluster(t, 2)
 	a, b := x.nodes[0], x.nodes[1]
 	k := key("orders")
-	a.must(a.RegisterHTTP(alice, k, at(1)))
+	a.must(a.HTTP.Register(alice, k, at(1)))
 	x.replicate()
 	x.down["n1"] = true
-	if out, err := b.Beat(alice, k, at(1), false); err != nil || !out.Known {
+	if out, err := b.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 		t.Fatal(out, err)
 	}
 	for _, reached := range []bool{false, true} { // one that was reached again is not compared with yet
@@ -280,7 +280,7 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 	x := newTestCluster(t, 3)
 	a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
 	k := key("orders")
-	a.must(a.RegisterHTTP(alice, k, at(1)))
+	a.must(a.HTTP.Register(alice, k, at(1)))
 	x.replicate()
 	x.owner = "n2"
 	x.rebalanceNode(b)
@@ -294,7 +294,7 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 	// It goes at the node that has it until now, before the one that is to own it took it over, or said so.
 	for _, taken := range []bool{false, true} {
 		x.owner = "n1"
-		a.must(a.RegisterHTTP(alice, k, at(1)))
+		a.must(a.HTTP.Register(alice, k, at(1)))
 		x.replicate()
 		x.owner = "n2"
 		if taken {
@@ -311,7 +311,7 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 	// It goes at a third node, which has not heard that another took it over, or was about to.
 	for _, taken := range []bool{true, false} {
 		x.owner = "n1"
-		a.must(a.RegisterHTTP(alice, k, at(1)))
+		a.must(a.HTTP.Register(alice, k, at(1)))
 		x.replicate()
 		x.owner = "n2"
 		if taken {
@@ -328,11 +328,11 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 		x.expectAll(k, "")
 	}
 	// The same of a client whose node is down.
-	b.must(b.RegisterHTTP(alice, k, at(1)))
+	b.must(b.HTTP.Register(alice, k, at(1)))
 	x.replicate()
 	x.down["n2"], x.owner = true, "n1"
 	a.Copies().MarkDown("n2", Grace)
-	a.DeregisterHTTP(alice, k, "10.0.0.1", 1)
+	a.HTTP.Deregister(alice, k, "10.0.0.1", 1)
 	x.rebalanceNode(a)
 	a.expect(k, Query{}, "")
 	for _, w := range x.nodes {

@@ -34,7 +34,7 @@ func TestOneOfEachThatIsTooLarge(t *testing.T) {
 		for n := range 1000 {
 			i := typicalInstance(n*97%size, n)
 			i.IP = fmt.Sprint("11.0.", n>>8, ".", n&255)
-			if err := w.RegisterHTTP(alice, k, i); fault.CodeOf(err) != CodeLimit && size == 100_000 {
+			if err := w.HTTP.Register(alice, k, i); fault.CodeOf(err) != CodeLimit && size == 100_000 {
 				t.Fatalf("one too many: %v", err)
 			}
 		}
@@ -76,7 +76,7 @@ func TestOneOfEachThatIsTooLarge(t *testing.T) {
 		work := runLoop{registry: w.Registry}
 		i := all[2]
 		i.IP = "12.0.0.1"
-		w.must(w.RegisterHTTP(alice, k, i))
+		w.must(w.HTTP.Register(alice, k, i))
 		work.notifySubscribers(w.mono() + int64(w.cfg.Delay))
 	})
 }

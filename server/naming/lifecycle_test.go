@@ -18,11 +18,11 @@ func TestTimesOfHeartbeatsFollowTheMetadata(t *testing.T) {
 		k := key("s")
 		i := at(1)
 		i.Metadata = MetadataOf(map[string]string{BeatIntervalKey: "1000", BeatTimeoutKey: "3000", DeleteAfterKey: "6000"})
-		b, err := w.Beat(alice, k, i, true)
+		b, err := w.HTTP.Beat(alice, k, i, true)
 		if err != nil || b.IntervalMs != 1000 {
 			t.Fatalf("%+v, %v", b, err)
 		}
-		if b, _ = w.Beat(alice, k, at(1), false); b.IntervalMs != 1000 {
+		if b, _ = w.HTTP.Beat(alice, k, at(1), false); b.IntervalMs != 1000 {
 			t.Errorf("%+v", b)
 		}
 		time.Sleep(2900 * time.Millisecond)
@@ -30,15 +30,15 @@ func TestTimesOfHeartbeatsFollowTheMetadata(t *testing.T) {
 		time.Sleep(600 * time.Millisecond)
 		w.expect(k, Query{}, "1- ")
 		// What lies over the instance counts more.
-		w.must(w.SetOverride(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}, Patch{Metadata: Metadata{{DeleteAfterKey, "60000"}}}))
+		w.must(w.Overrides.Set(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}, Patch{Metadata: Metadata{{DeleteAfterKey, "60000"}}}))
 		time.Sleep(50 * time.Second)
 		w.expect(k, Query{}, "1- ")
 		time.Sleep(7 * time.Second)
 		w.expect(k, Query{}, "")
 		// Far longer than the wheel is wide.
 		i.Metadata = MetadataOf(map[string]string{BeatTimeoutKey: "600000", DeleteAfterKey: "1200000"})
-		w.mustRemove(w.ClearOverride(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}))
-		w.must(w.RegisterHTTP(alice, k, i))
+		w.mustRemove(w.Overrides.Clear(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}))
+		w.must(w.HTTP.Register(alice, k, i))
 		time.Sleep(599 * time.Second)
 		w.expect(k, Query{}, "1 ")
 		time.Sleep(2 * time.Second)
@@ -54,10 +54,10 @@ func TestInstancesThatMayNotExpireStay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{NoExpiry: true})
 		defer w.run()()
-		w.must(w.RegisterHTTP(alice, key("s"), at(1)))
+		w.must(w.HTTP.Register(alice, key("s"), at(1)))
 		time.Sleep(time.Hour)
 		w.expect(key("s"), Query{}, "1- ")
-		if b, err := w.Beat(alice, key("s"), at(1), false); err != nil || !b.Known {
+		if b, err := w.HTTP.Beat(alice, key("s"), at(1), false); err != nil || !b.Known {
 			t.Errorf("%+v, %v", b, err)
 		}
 		w.expect(key("s"), Query{}, "1 ")
@@ -71,7 +71,7 @@ func TestAStallMissesNoHeartbeat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		k := key("s")
-		w.must(w.RegisterHTTP(alice, k, at(1)))
+		w.must(w.HTTP.Register(alice, k, at(1)))
 		stop := w.run()
 		time.Sleep(time.Second)
 		stop()
@@ -83,7 +83,7 @@ func TestAStallMissesNoHeartbeat(t *testing.T) {
 		defer w.run()()
 		time.Sleep(14 * time.Second)
 		w.expect(k, Query{}, "1 ")
-		w.RestartHeartbeatTimeouts()
+		w.HTTP.graceUntil.Store(w.mono())
 		time.Sleep(14 * time.Second)
 		w.expect(k, Query{}, "1 ")
 		time.Sleep(2 * time.Second)
@@ -97,10 +97,10 @@ func TestTheSwitchSaysWhenTheNextHeartbeatIsDue(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx := t.Context()
 	w.must(w.SetSwitch(ctx, alice, "clientBeatInterval", "8000", false))
-	if b, err := w.Beat(alice, key("s"), at(1), true); err != nil || b.IntervalMs != 8000 {
+	if b, err := w.HTTP.Beat(alice, key("s"), at(1), true); err != nil || b.IntervalMs != 8000 {
 		t.Errorf("%+v, %v", b, err)
 	}
-	if b, err := w.Beat(alice, key("s"), at(1), false); err != nil || b.IntervalMs != 8000 {
+	if b, err := w.HTTP.Beat(alice, key("s"), at(1), false); err != nil || b.IntervalMs != 8000 {
 		t.Errorf("%+v, %v", b, err)
 	}
 	for port, own := range map[int]struct {
@@ -110,7 +110,7 @@ func TestTheSwitchSaysWhenTheNextHeartbeatIsDue(t *testing.T) {
 		i := at(port)
 		i.Metadata = Metadata{{own.key, own.value}}
 		for _, full := range []bool{true, true, false} {
-			if b, err := w.Beat(alice, key("s"), i, full); err != nil || b.IntervalMs != own.want {
+			if b, err := w.HTTP.Beat(alice, key("s"), i, full); err != nil || b.IntervalMs != own.want {
 				t.Errorf("with %s=%s: %+v, %v", own.key, own.value, b, err)
 			}
 		}
@@ -219,7 +219,7 @@ func TestWhoNeverReadsIsOwedTheLatestAlone(t *testing.T) {
 		if again := sub.TakePending(nil, 100); len(again) != 1 || portsText(again[0].View) != "1000 " {
 			t.Errorf("took %+v", again)
 		}
-		if x := w.Subscribers(got[1].View.Key); len(x) != 1 || x[0].InSync || x[0].Attempts != 1 || x[0].Client.ID != "sub" {
+		if x := w.Queries.Subscribers(got[1].View.Key); len(x) != 1 || x[0].InSync || x[0].Attempts != 1 || x[0].Client.ID != "sub" {
 			t.Errorf("%+v", x)
 		}
 		sub.Close("test")
@@ -265,7 +265,7 @@ func TestAClientOverUDPIsToldThreeTimesAtMost(t *testing.T) {
 		sub := w.Open(Client{ID: "10.0.0.1:5000#udp", Kind: UDPClient, IP: "10.0.0.1", Port: 5000}, &notificationCounter{})
 		_, err := sub.Subscribe(k, "")
 		w.must(err)
-		w.must(w.RegisterHTTP(alice, k, at(1)))
+		w.must(w.HTTP.Register(alice, k, at(1)))
 		time.Sleep(200 * time.Millisecond)
 		for attempt := 1; attempt <= 3; attempt++ {
 			if got := sub.TakePending(nil, 9); len(got) != 1 || got[0].Attempt != attempt {
@@ -283,7 +283,7 @@ func TestAClientOverUDPIsToldThreeTimesAtMost(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 		// The next change is told anew, and what can't be told is owed no longer.
-		w.must(w.RegisterHTTP(alice, k, at(2)))
+		w.must(w.HTTP.Register(alice, k, at(2)))
 		time.Sleep(200 * time.Millisecond)
 		got := sub.TakePending(nil, 9)
 		if len(got) != 1 || got[0].Attempt != 1 || len(got[0].View.Hosts) != 2 {
@@ -310,7 +310,7 @@ func TestHowLongAcknowledgementsTakeIsCounted(t *testing.T) {
 		for n, name := range []string{"a", "b"} {
 			_, err := sub.Subscribe(key(name), "")
 			w.must(err)
-			w.must(w.RegisterHTTP(alice, key(name), at(1)))
+			w.must(w.HTTP.Register(alice, key(name), at(1)))
 			time.Sleep(200 * time.Millisecond)
 			got := sub.TakePending(nil, 9)
 			time.Sleep(time.Duration(10+20*n) * time.Millisecond)
@@ -339,11 +339,11 @@ func TestLimitsAreNamed(t *testing.T) {
 	w.must(one.RegisterBatch(key("a"), hosts("hhh")))
 	limited(two.Register(key("a"), at(9)), "at most 3")
 	limited(two.RegisterBatch(key("b"), hosts("hhhh")), "at most 3")
-	limited(w.RegisterHTTP(alice, key("a"), at(9)), "at most 3")
+	limited(w.HTTP.Register(alice, key("a"), at(9)), "at most 3")
 	w.must(one.Register(key("b"), at(1)))
 	limited(one.Register(key("c"), at(1)), "2 services")
 	w.must(two.RegisterBatch(key("b"), hosts("hh")))
-	limited(w.RegisterHTTP(alice, key("c"), at(1)), "at most 6")
+	limited(w.HTTP.Register(alice, key("c"), at(1)), "at most 6")
 	w.must(w.RegisterPersistent(ctx, alice, key("p"), at(1)))
 	subscribe := func(c *Session, name string) error {
 		_, err := c.Subscribe(key(name), "")
@@ -356,8 +356,8 @@ func TestLimitsAreNamed(t *testing.T) {
 	w.must(subscribe(two, "a"))
 	limited(subscribe(two, "b"), "3 subscriptions")
 	weight := 2.0
-	w.must(w.SetOverride(ctx, alice, key("a"), InstanceID{IP: "10.0.0.1", Port: 1}, Patch{Weight: &weight}))
-	limited(w.SetOverride(ctx, alice, key("a"), InstanceID{IP: "10.0.0.1", Port: 2}, Patch{Weight: &weight}), "1 instances")
+	w.must(w.Overrides.Set(ctx, alice, key("a"), InstanceID{IP: "10.0.0.1", Port: 1}, Patch{Weight: &weight}))
+	limited(w.Overrides.Set(ctx, alice, key("a"), InstanceID{IP: "10.0.0.1", Port: 2}, Patch{Weight: &weight}), "1 instances")
 	if s := w.Stats(); s.Instances != 7 || s.HeartbeatClients != 0 || s.Subscriptions != 3 {
 		t.Errorf("%+v", s)
 	}
@@ -372,7 +372,7 @@ func TestWhy(t *testing.T) {
 		defer w.run()()
 		ctx, k, id := context.Background(), key("s"), InstanceID{"10.0.0.1", 1, "DEFAULT"}
 		notes := func() (text string) {
-			for _, n := range w.Diagnose(k, id).Notes {
+			for _, n := range w.Queries.Diagnose(k, id).Notes {
 				text += fmt.Sprintf("%s [%s] %s; ", n.What, n.Detail, n.By)
 			}
 			return text
@@ -385,19 +385,19 @@ func TestWhy(t *testing.T) {
 		}
 		i := at(1)
 		i.Metadata = Metadata{{"version", "1"}, {"zone", "a"}}
-		w.must(w.RegisterHTTP(Actor{IP: "10.0.0.7"}, k, i))
+		w.must(w.HTTP.Register(Actor{IP: "10.0.0.7"}, k, i))
 		i.Metadata, i.Weight = Metadata{{"new", "x"}, {"version", "2"}}, 2
-		w.must(w.RegisterHTTP(alice, k, i))
+		w.must(w.HTTP.Register(alice, k, i))
 		off := false
-		w.must(w.SetOverride(ctx, alice, k, id, Patch{Enabled: &off}))
+		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Enabled: &off}))
 		time.Sleep(16 * time.Second)
-		w.Beat(alice, k, i, false)
+		w.HTTP.Beat(alice, k, i, false)
 		time.Sleep(31 * time.Second)
 		all := "registered [] 10.0.0.7; reregistered [weight 1 → 2, +new=x, version 1 → 2, −zone] alice (10.9.9.9); overridden [offline] alice (10.9.9.9); " +
 			"unhealthy [no heartbeat for 15 s] 10.0.0.1:1#true; healthy [a heartbeat was heard again] 10.0.0.1:1#true; " +
 			"unhealthy [no heartbeat for 15 s] 10.0.0.1:1#true; removed [no heartbeat for 30 s] 10.0.0.1:1#true; "
 		expect(all)
-		if y := w.Diagnose(k, id); y.GoneMs == 0 || y.Shown != nil || y.Override == nil {
+		if y := w.Queries.Diagnose(k, id); y.GoneMs == 0 || y.Shown != nil || y.Override == nil {
 			t.Errorf("%+v", y)
 		}
 		time.Sleep(9 * time.Minute)
@@ -411,7 +411,7 @@ func TestWhy(t *testing.T) {
 		two, _ := w.connect("two")
 		w.must(one.Register(k, at(1)))
 		w.must(two.Register(k, at(1)))
-		if y := w.Diagnose(k, id); y.ClientID != "two" || len(y.Others) != 1 || y.Others[0] != "one" || y.Shown.Enabled || !y.Registered.Enabled {
+		if y := w.Queries.Diagnose(k, id); y.ClientID != "two" || len(y.Others) != 1 || y.Others[0] != "one" || y.Shown.Enabled || !y.Registered.Enabled {
 			t.Errorf("%+v", y)
 		}
 		one.Close("transport closed")
@@ -424,7 +424,7 @@ func TestWhy(t *testing.T) {
 			c, _ := w.connect("c")
 			w.must(c.Register(k, i))
 		}
-		if n := len(w.Diagnose(k, id).Notes); n != maxHistoryEntries {
+		if n := len(w.Queries.Diagnose(k, id).Notes); n != maxHistoryEntries {
 			t.Errorf("%d notes", n)
 		}
 	})
@@ -443,7 +443,7 @@ func TestHistoriesAreBounded(t *testing.T) {
 	if exists > 160 {
 		t.Errorf("%d histories", exists)
 	}
-	if y := w.Diagnose(key("s"), InstanceID{"10.0.0.1", 1999, "DEFAULT"}); len(y.Notes) != 1 {
+	if y := w.Queries.Diagnose(key("s"), InstanceID{"10.0.0.1", 1999, "DEFAULT"}); len(y.Notes) != 1 {
 		t.Errorf("the last one: %+v", y)
 	}
 }
@@ -455,13 +455,13 @@ func TestOverridesOfWhatIsGoneForLongAreDropped(t *testing.T) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			_ = w.Tidy(ctx)
+			_ = w.Overrides.Tidy(ctx)
 		}()
 		c, _ := w.connect("1")
 		w.must(c.Register(key("s"), at(1)))
 		weight := 2.0
 		for port := range 1500 {
-			w.must(w.SetOverride(ctx, alice, key("s"), InstanceID{IP: "10.0.0.1", Port: port}, Patch{Weight: &weight}))
+			w.must(w.Overrides.Set(ctx, alice, key("s"), InstanceID{IP: "10.0.0.1", Port: port}, Patch{Weight: &weight}))
 		}
 		time.Sleep(3 * 24 * time.Hour)
 		w.must(c.Register(key("s"), at(2))) // 1 is absent from now on, 2 no more
@@ -485,7 +485,7 @@ func TestResultsOfProbesLeaveTheRestOfAHistory(t *testing.T) {
 	for n := range 100 {
 		w.RecordProbe(ProbeResult{Key: k, Instance: id, Detail: fmt.Sprint("refused ", n/2)})
 	}
-	notes := w.Diagnose(k, id).Notes
+	notes := w.Queries.Diagnose(k, id).Notes
 	if len(notes) != 1+maxProbeEntries || notes[0].What != Registered || notes[1].Detail != "refused 44" || notes[maxProbeEntries].Detail != "refused 49" {
 		t.Errorf("%+v", notes)
 	}

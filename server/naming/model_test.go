@@ -289,7 +289,7 @@ func modelRun(t *rapid.T) {
 			if !m.expire(time.Now()) {
 				return // it may come before or after the end
 			}
-			b, err := w.Beat(alice, k, i, full)
+			b, err := w.HTTP.Beat(alice, k, i, full)
 			must(err)
 			if b.Known != (full || at >= 0) {
 				t.Fatalf("a heartbeat of %s, full %t: %+v", id, full, b)
@@ -304,13 +304,13 @@ func modelRun(t *rapid.T) {
 		"register over HTTP": func(*rapid.T) {
 			k, i := anyKey(), anyInstance()
 			if m.expire(time.Now()) {
-				must(w.RegisterHTTP(alice, k, i))
+				must(w.HTTP.Register(alice, k, i))
 				m.replace(fmt.Sprint(i.IP, ":", i.Port, "#true"), k, []Instance{i}, time.Now())
 			}
 		},
 		"deregister over HTTP": func(*rapid.T) {
 			k, i := anyKey(), anyInstance()
-			w.DeregisterHTTP(alice, k, i.IP, i.Port)
+			w.HTTP.Deregister(alice, k, i.IP, i.Port)
 			m.replace(fmt.Sprint(i.IP, ":", i.Port, "#true"), k, nil, time.Time{})
 		},
 		"override": func(*rapid.T) {
@@ -319,13 +319,13 @@ func modelRun(t *rapid.T) {
 				return
 			}
 			p := Patch{Enabled: &i.Enabled, Weight: &i.Weight, Metadata: i.Metadata, ReplaceMetadata: true}
-			must(w.SetOverride(ctx, alice, k, i.Of(), p))
+			must(w.Overrides.Set(ctx, alice, k, i.Of(), p))
 			m.overrides[instanceName{k, i.Of()}] = p
 		},
 		"clear": func(*rapid.T) {
 			k, i := anyKey(), anyInstance()
 			_, exists := m.overrides[instanceName{k, i.Of()}]
-			if existed, err := w.ClearOverride(ctx, alice, k, i.Of()); err != nil || existed != exists {
+			if existed, err := w.Overrides.Clear(ctx, alice, k, i.Of()); err != nil || existed != exists {
 				t.Fatalf("existed %t, %v; held %t", existed, err, exists)
 			}
 			delete(m.overrides, instanceName{k, i.Of()})
@@ -336,7 +336,7 @@ func modelRun(t *rapid.T) {
 				return
 			}
 			d := Service{Key: k, ProtectThreshold: rapid.SampledFrom([]float64{0, 0.5, 1}).Draw(t, "threshold")}
-			must(w.UpdateService(ctx, alice, d))
+			must(w.Commands.UpdateService(ctx, alice, d))
 			m.described[k] = &d
 		},
 		"register for good": func(*rapid.T) {
@@ -428,7 +428,7 @@ func (w *testRegistry) checkCounters(t interface{ Errorf(string, ...any) }) {
 		t.Errorf("counted %+v (%d services), held %d instances, %d subscriptions, %d services of which %d exist",
 			s, w.counts.services.Load(), instances, subscriptions, services, exist)
 	}
-	_, clients := w.Select(ClientFilter{}, 0, 1)
+	_, clients := w.Queries.Select(ClientFilter{}, 0, 1)
 	if n := s.Connections + s.HeartbeatClients + s.PersistentClients + s.UDPClients + s.Copies; int(n) != clients {
 		t.Errorf("counted %d clients, held %d", n, clients)
 	}

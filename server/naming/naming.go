@@ -155,12 +155,11 @@ const (
 	// CodeKind means that an instance is ephemeral and its service persistent, or vice versa. The error text
 	// is the same as in Nacos.
 	CodeKind fault.Code = "namingKind"
-	// CodeServiceAbsent and CodeInstanceAbsent mean that the service or instance doesn't exist.
+	// CodeServiceAbsent means that the service doesn't exist.
 	// CodeServiceNotEmpty means that a service can't be removed because it has instances.
 	CodeServiceAbsent   fault.Code = "namingServiceAbsent"
 	CodeServiceExists   fault.Code = "namingServiceExists"
 	CodeServiceNotEmpty fault.Code = "namingServiceNotEmpty"
-	CodeInstanceAbsent  fault.Code = "namingInstanceAbsent"
 	// CodeProbed means that the health can't be set manually, because health checks determine it.
 	CodeProbed fault.Code = "namingProbed"
 	// CodeDrain means that the duration of a drain is invalid.

@@ -15,7 +15,7 @@ import (
 // deregister takes away what 10.0.0.1 and a port registered, and reports whether there was anything.
 func (w *testRegistry) deregister(k Key, port int) bool {
 	w.t.Helper()
-	known, err := w.DeregisterHTTP(alice, k, "10.0.0.1", port)
+	known, err := w.HTTP.Deregister(alice, k, "10.0.0.1", port)
 	w.must(err)
 	return known
 }
@@ -69,7 +69,7 @@ func TestWhatThisNodeHasNotHeardOfIsDecidedByTheJournal(t *testing.T) {
 		i.Healthy = true
 		ahead.must(ahead.RegisterPersistent(ctx, alice, k, i))
 	}
-	ahead.must(ahead.SetCluster(ctx, alice, Cluster{Key: k, Name: "DEFAULT", Checker: Checker{Type: CheckNone}}))
+	ahead.must(ahead.Commands.SetCluster(ctx, alice, Cluster{Key: k, Name: "DEFAULT", Checker: Checker{Type: CheckNone}}))
 	if was, err := behind.DeregisterPersistent(ctx, alice, k, "10.0.0.1", 1); !was || err != nil {
 		t.Errorf("it was there: %t, %v", was, err)
 	}
@@ -80,10 +80,10 @@ func TestAnInstanceWhoseOwnerDoesNotAnswerIsNotSaidToBeDeregistered(t *testing.T
 	x := newTestCluster(t, 3)
 	a, b := x.nodes[0], x.nodes[1]
 	k := key("orders")
-	a.must(a.RegisterHTTP(alice, k, at(1)))
+	a.must(a.HTTP.Register(alice, k, at(1)))
 	x.replicate()
 	x.down["n1"] = true // and nobody has noticed yet
-	if _, err := b.DeregisterHTTP(alice, k, "10.0.0.1", 1); fault.KindOf(err) != fault.Unavailable {
+	if _, err := b.HTTP.Deregister(alice, k, "10.0.0.1", 1); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("got %v", err)
 	}
 	c := x.nodes[2]
@@ -115,7 +115,7 @@ func TestACopyWhoseServiceWasForgottenIsListedAnew(t *testing.T) {
 		b.must(again.Register(k, at(1)))
 		again.Deregister(k)
 		again.Close("test")
-		b.must(b.RemoveService(context.Background(), alice, k))
+		b.must(b.Commands.RemoveService(context.Background(), alice, k))
 		time.Sleep(time.Second)
 		if b.find(&k) != nil {
 			t.Fatal("the service was not forgotten")
@@ -137,8 +137,8 @@ func TestAServiceWithoutInstancesTakesEitherKind(t *testing.T) {
 	for _, lasting := range []bool{true, false} {
 		w := newTestRegistry(t, Config{})
 		k := key("orders")
-		w.must(w.CreateService(ctx, alice, Service{Key: k, Ephemeral: !lasting}))
-		if s, _ := w.Summary(k); s.Ephemeral == lasting {
+		w.must(w.Commands.CreateService(ctx, alice, Service{Key: k, Ephemeral: !lasting}))
+		if s, _ := w.Queries.Summary(k); s.Ephemeral == lasting {
 			t.Errorf("created for ephemeral instances: %t, shown: %t", !lasting, s.Ephemeral)
 		}
 		if lasting {
@@ -148,12 +148,12 @@ func TestAServiceWithoutInstancesTakesEitherKind(t *testing.T) {
 			w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
 		}
 		w.expect(k, Query{}, "1 ")
-		if s, _ := w.Summary(k); s.Ephemeral != lasting {
+		if s, _ := w.Queries.Summary(k); s.Ephemeral != lasting {
 			t.Errorf("holds ephemeral instances: %t, shown: %t", lasting, s.Ephemeral)
 		}
 		// All of it can go to another server.
 		rows, other := w.state.Rows(), newTestRegistry(t, Config{})
-		adopted, err := other.Adopt(ctx, alice, rows, false)
+		adopted, err := other.Commands.Adopt(ctx, alice, rows, false)
 		w.must(err)
 		if slices.Contains(adopted, journal.AdoptedConflict) {
 			t.Errorf("of %d rows some can't be taken over: %v", len(rows), adopted)

@@ -435,16 +435,16 @@ func (c *Session) DeregisterInstance(k Key, i Instance) bool {
 		return existed
 	}
 	existed = r.deregisterMoved(k, own, c.client.ID) || existed
-	if r.owners == nil {
+	if r.HTTP.owners == nil {
 		return existed
 	}
 	var requests sync.WaitGroup
 	var found atomic.Bool
 	q := newForwardRequest(namingpb.Asked_DEREGISTER_MOVED, Actor{Client: c.client.ID}, k, own)
-	for _, node := range r.owners.Others() {
+	for _, node := range r.HTTP.owners.Others() {
 		requests.Go(func() {
 			// If a node can't be reached, the instance is removed once it no longer responds.
-			if out, ok := r.forward(node, q); ok && out.GetKnown() {
+			if out, ok := r.HTTP.forward(node, q); ok && out.GetKnown() {
 				found.Store(true)
 			}
 		})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming/namingpb"
+	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Override has the settings that an operator or an application has set for an instance. They take precedence
@@ -133,6 +134,119 @@ func (o *Override) String() string {
 	return text
 }
 
+// Overrides sets and removes the overrides of instances, and tracks their drains.
+type Overrides struct {
+	r         *Registry
+	drains    drains
+	removable removableOverrides
+}
+
+// Patch is a change of an instance's override. Settings whose field is nil or empty stay unchanged.
+type Patch struct {
+	// Exact also clears the enabled state, weight and metadata unless the patch sets them. The drain is kept.
+	Exact bool
+	// Temporary makes the override temporary; see Override.Brief. A permanent override stays permanent unless
+	// the patch replaces all its settings. Set Temporary for changes that only remove settings, and for
+	// changes that applications may make to their own instances.
+	Temporary bool
+	// StopDrain also ends a drain.
+	StopDrain bool
+	// Drain, when not nil, replaces the drain. Its times must come from this node's clock. If StopDrain is
+	// also set, the drain is ended instead.
+	Drain   *Drain
+	Enabled *bool
+	Weight  *float64
+	// Metadata is merged over the metadata of the override. With ReplaceMetadata, it replaces that metadata.
+	Metadata        Metadata
+	ReplaceMetadata bool
+	// DropKeys are removed from the metadata of the override. Registered metadata stays.
+	DropKeys []string
+}
+
+// Set applies p to the override of an instance. The instance need not be registered, because the
+// override also applies to its later registrations. Set returns a NotFound fault with
+// CodeServiceAbsent if the service doesn't exist, an Invalid fault if a value is invalid, and a Limited fault
+// if there are too many overrides.
+func (ov *Overrides) Set(ctx context.Context, by Actor, k Key, id InstanceID, p Patch) error {
+	m := &namingpb.Override{
+		Enabled: p.Enabled, Weight: p.Weight, Metadata: pairsPB(p.Metadata), ReplaceMetadata: p.ReplaceMetadata, DropKeys: p.DropKeys,
+		Exact: p.Exact, StopDrain: p.StopDrain, Brief: p.Temporary,
+	}
+	if d := p.Drain; d != nil {
+		m.Drain = &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
+	}
+	_, err := ov.submit(ctx, by, k, id, m, p)
+	return err
+}
+
+// Clear removes the override of an instance, and reports whether there was an override. The instance
+// then has its registered values again.
+func (ov *Overrides) Clear(ctx context.Context, by Actor, k Key, id InstanceID) (bool, error) {
+	return ov.submit(ctx, by, k, id, &namingpb.Override{Clear: true}, Patch{})
+}
+
+// maxDrain is the longest duration of a ramp-down, and the longest wait between its end and the time when the
+// instance goes offline.
+const maxDrain = 7 * 24 * time.Hour
+
+// Drain takes an instance out of service. First, it reduces the weight to zero in steps; the parameter over
+// is the total duration of these steps. After the additional duration wait, the instance goes offline. The
+// drain continues if the instance registers again or a node restarts. If the instance is already being
+// drained, the new drain continues from the current weight. The faults are those of Set.
+func (ov *Overrides) Drain(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration) error {
+	if over < 0 || wait < 0 || over > maxDrain || wait > maxDrain {
+		return fault.New(fault.Invalid, "ramp-down and grace period must be from 0 to %s each", maxDrain).WithCode(CodeDrain)
+	}
+	now := ov.r.wall()
+	until := now + over.Milliseconds()
+	d := Drain{now, until, until + wait.Milliseconds()}
+	// Compute the continued drain here, not when the command is executed. Nodes with older versions would
+	// otherwise compute a different result from the same command.
+	if id.Cluster == "" {
+		id.Cluster = resource.DefaultCluster
+	}
+	if o := ov.r.state.Override(k, id); o != nil && o.Drain != (Drain{}) {
+		d = d.continueFrom(ov.LocalDrain(o), now)
+	}
+	_, err := ov.submit(ctx, by, k, id, &namingpb.Override{Drain: &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}}, Patch{})
+	return err
+}
+
+// StopDrain ends a drain, and reports whether there was a drain. This also works after the instance has gone
+// offline. The instance gets back the weight and the enabled state that it had before the drain.
+func (ov *Overrides) StopDrain(ctx context.Context, by Actor, k Key, id InstanceID) (bool, error) {
+	return ov.submit(ctx, by, k, id, &namingpb.Override{StopDrain: true, Brief: true}, Patch{})
+}
+
+// submit submits m. It reports whether the override existed, or for StopDrain, whether there was a drain.
+func (ov *Overrides) submit(ctx context.Context, by Actor, k Key, id InstanceID, m *namingpb.Override, p Patch) (bool, error) {
+	if id.Cluster == "" {
+		id.Cluster = resource.DefaultCluster
+	}
+	if err := checkKey(&k); err != nil {
+		return false, err
+	}
+	check := Instance{IP: id.IP, Port: id.Port, Cluster: id.Cluster, Metadata: p.Metadata.normal()}
+	if p.Weight != nil {
+		check.Weight = *p.Weight
+	}
+	if err := CheckInstance(&check, ov.r.cfg.MaxMetadata); err != nil {
+		return false, err
+	}
+	// Submit a removal even if this node knows no override. It may not have applied the override yet.
+	removes := m.Clear || m.StopDrain && !m.Exact
+	if !removes && !ov.r.Exists(k) && !(m.Exact && ov.r.state.Override(k, id) != nil) {
+		return false, serviceNotFound(k)
+	}
+	m.Key, m.Of, m.Actor, m.AtMs = keyPB(k), idPB(id), by.pb(), ov.r.wall()
+	m.MaxAll, m.MaxMetadata = ov.r.cfg.MaxOverrides, int64(ov.r.cfg.MaxMetadata)
+	out, err := ov.r.Commands.submit(ctx, KindOverride, m)
+	if err == nil && m.Brief {
+		err = ov.dropRedundant(ctx, k, id, m.AtMs)
+	}
+	return out.Existed, err
+}
+
 // drains has the clock offset of each drain, in ms: the registry time minus the time of the node that
 // received the request. With this offset, an instance has the same weight on all nodes, even if their clocks
 // differ or are changed. Drains that were loaded at the start have no offset, and use this node's clock.
@@ -143,33 +257,33 @@ type drains struct {
 
 // trackDrain records the clock offset of a new drain. The parameter current means that the drain was
 // requested just now.
-func (w Commands) trackDrain(c OverrideChange, row overrideRow, current bool) {
-	w.r.drains.mu.Lock()
-	defer w.r.drains.mu.Unlock()
+func (ov *Overrides) trackDrain(c OverrideChange, row overrideRow, current bool) {
+	ov.drains.mu.Lock()
+	defer ov.drains.mu.Unlock()
 	switch o := c.After; {
 	case o != nil && c.Before != nil && c.Before.Drain == o.Drain:
 	// If AtMs is in the future, this node's clock is slow, and the drain was requested just now.
-	case o != nil && o.Drain != Drain{} && (current || o.AtMs > w.r.wall()):
-		w.r.drains.m[row] = w.r.mono()/int64(time.Millisecond) - o.AtMs
+	case o != nil && o.Drain != Drain{} && (current || o.AtMs > ov.r.wall()):
+		ov.drains.m[row] = ov.r.mono()/int64(time.Millisecond) - o.AtMs
 	default:
-		delete(w.r.drains.m, row)
+		delete(ov.drains.m, row)
 	}
 }
 
 // DrainTime returns the current time on the clock that the drain of o uses, in ms since 1970.
-func (w Commands) DrainTime(o *Override) int64 {
-	w.r.drains.mu.RLock()
-	defer w.r.drains.mu.RUnlock()
-	if offset, ok := w.r.drains.m[overrideRow{o.Key, o.Of}]; ok {
-		return w.r.mono()/int64(time.Millisecond) - offset
+func (ov *Overrides) DrainTime(o *Override) int64 {
+	ov.drains.mu.RLock()
+	defer ov.drains.mu.RUnlock()
+	if offset, ok := ov.drains.m[overrideRow{o.Key, o.Of}]; ok {
+		return ov.r.mono()/int64(time.Millisecond) - offset
 	}
-	return w.r.wall()
+	return ov.r.wall()
 }
 
 // LocalDrain returns the drain of o with its times converted to this node's clock. The original times are
 // those of the node that received the request.
-func (w Commands) LocalDrain(o *Override) Drain {
-	offset := w.r.wall() - w.r.DrainTime(o)
+func (ov *Overrides) LocalDrain(o *Override) Drain {
+	offset := ov.r.wall() - ov.DrainTime(o)
 	return Drain{o.Drain.FromMs + offset, o.Drain.UntilMs + offset, o.Drain.OfflineMs + offset}
 }
 
@@ -183,7 +297,7 @@ func (s *service) withOverride(i *Instance) *Instance {
 	if o.Drain == (Drain{}) {
 		return o.applyTo(i, 0)
 	}
-	now := s.registry.DrainTime(o)
+	now := s.registry.Overrides.DrainTime(o)
 	s.scheduleDrain(o, now)
 	return o.applyTo(i, now)
 }
@@ -240,12 +354,12 @@ func (s *service) stepDrains() {
 
 // dropRedundant removes the temporary override that was written at atMs if it doesn't change the registered
 // instance.
-func (r *Registry) dropRedundant(ctx context.Context, k Key, id InstanceID, atMs int64) error {
-	o := r.state.Override(k, id)
+func (ov *Overrides) dropRedundant(ctx context.Context, k Key, id InstanceID, atMs int64) error {
+	o := ov.r.state.Override(k, id)
 	if o == nil || o.AtMs != atMs || !o.Brief || o.Drain != (Drain{}) {
 		return nil
 	}
-	s := r.lock(&k)
+	s := ov.r.lock(&k)
 	if s == nil {
 		return nil
 	}
@@ -255,16 +369,16 @@ func (r *Registry) dropRedundant(ctx context.Context, k Key, id InstanceID, atMs
 	if !redundant {
 		return nil
 	}
-	return r.sweep(ctx, o)
+	return ov.sweep(ctx, o)
 }
 
 // sweep removes overrides, except those that were changed in the meantime.
-func (r *Registry) sweep(ctx context.Context, overrides ...*Override) error {
+func (ov *Overrides) sweep(ctx context.Context, overrides ...*Override) error {
 	m := new(namingpb.Sweep)
 	for _, o := range overrides {
 		m.Ones = append(m.Ones, &namingpb.Sweep_One{Key: keyPB(o.Key), Of: idPB(o.Of), AtMs: o.AtMs})
 	}
-	_, err := r.submit(ctx, KindSweep, m)
+	_, err := ov.r.Commands.submit(ctx, KindSweep, m)
 	return err
 }
 
@@ -276,7 +390,7 @@ type removableOverrides struct {
 }
 
 // collectRemovable records the temporary overrides of instances that a client deregistered. The caller holds
-// s.mu, and calls dropRemovableOverrides after unlocking it.
+// s.mu, and calls Overrides.dropRemovable after unlocking it.
 func (s *service) collectRemovable(removed []*entry) {
 	if len(s.overrides) == 0 {
 		return
@@ -284,10 +398,10 @@ func (s *service) collectRemovable(removed []*entry) {
 	for _, e := range removed {
 		c := e.pub.session
 		if o := s.overrides[e.registered.Of()]; o != nil && o.Brief && c.table == nil && c.client.Kind != PersistentClient && s.replacementFor(e.registered) == nil {
-			s.registry.removableOverrides.mu.Lock()
-			s.registry.removableOverrides.list = append(s.registry.removableOverrides.list, o)
-			s.registry.removableOverrides.any.Store(true)
-			s.registry.removableOverrides.mu.Unlock()
+			s.registry.Overrides.removable.mu.Lock()
+			s.registry.Overrides.removable.list = append(s.registry.Overrides.removable.list, o)
+			s.registry.Overrides.removable.any.Store(true)
+			s.registry.Overrides.removable.mu.Unlock()
 		}
 	}
 }
@@ -296,20 +410,20 @@ func (s *service) collectRemovable(removed []*entry) {
 // it fails, Tidy removes them later.
 const dropOverridesTimeout = time.Second
 
-// dropRemovableOverrides removes the overrides that collectRemovable recorded. The caller holds no lock.
-func (r *Registry) dropRemovableOverrides() {
-	if !r.removableOverrides.any.Load() {
+// dropRemovable removes the overrides that collectRemovable recorded. The caller holds no lock.
+func (ov *Overrides) dropRemovable() {
+	if !ov.removable.any.Load() {
 		return
 	}
-	r.removableOverrides.mu.Lock()
-	list := r.removableOverrides.list
-	r.removableOverrides.list = nil
-	r.removableOverrides.any.Store(false)
-	r.removableOverrides.mu.Unlock()
+	ov.removable.mu.Lock()
+	list := ov.removable.list
+	ov.removable.list = nil
+	ov.removable.any.Store(false)
+	ov.removable.mu.Unlock()
 	if len(list) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), dropOverridesTimeout)
 		defer cancel()
-		_ = r.sweep(ctx, list...)
+		_ = ov.sweep(ctx, list...)
 	}
 }
 
@@ -349,15 +463,15 @@ func (a absences[K]) missingFor(minimum time.Duration, now int64, absent []K) (e
 // because containers get new addresses all the time. Tidy also removes the configured clusters of services
 // that no longer exist. It returns when ctx ends. Call Tidy in its own goroutine; in a cluster, only on the
 // leader. After a restart, all these times start again.
-func (r *Registry) Tidy(ctx context.Context) error {
+func (ov *Overrides) Tidy(ctx context.Context) error {
 	ticker := time.NewTicker(tidyInterval)
 	defer ticker.Stop()
 	all, temporary, services := make(absences[instanceName]), make(absences[instanceName]), make(absences[Key])
 	for n := 0; ; n++ {
-		r.tidy(ctx, r.state.temporaryOverrides(), temporaryRetention, temporary)
+		ov.tidy(ctx, ov.r.state.temporaryOverrides(), temporaryRetention, temporary)
 		if n%fullTidyEvery == 0 {
-			r.tidy(ctx, r.state.allOverrides(), r.cfg.OverrideRetention, all)
-			r.tidyClusters(ctx, services)
+			ov.tidy(ctx, ov.r.state.allOverrides(), ov.r.cfg.OverrideRetention, all)
+			ov.tidyClusters(ctx, services)
 		}
 		select {
 		case <-ctx.Done():
@@ -369,21 +483,21 @@ func (r *Registry) Tidy(ctx context.Context) error {
 
 // tidy removes those overrides whose instance has been missing for at least the duration retention. If a
 // write fails, the next check retries it.
-func (r *Registry) tidy(ctx context.Context, overrides []*Override, retention time.Duration, record absences[instanceName]) {
+func (ov *Overrides) tidy(ctx context.Context, overrides []*Override, retention time.Duration, record absences[instanceName]) {
 	var absent []instanceName
 	for _, o := range overrides {
-		if r.Instance(o.Key, o.Of) == nil {
+		if ov.r.Instance(o.Key, o.Of) == nil {
 			absent = append(absent, instanceName{o.Key, o.Of})
 		}
 	}
 	var expired []*Override
-	for _, name := range record.missingFor(retention, r.mono(), absent) {
-		if o := r.state.Override(name.key, name.id); o != nil {
+	for _, name := range record.missingFor(retention, ov.r.mono(), absent) {
+		if o := ov.r.state.Override(name.key, name.id); o != nil {
 			expired = append(expired, o)
 		}
 	}
 	for part := range slices.Chunk(expired, maxSweepBatch) {
-		if r.sweep(ctx, part...) != nil {
+		if ov.sweep(ctx, part...) != nil {
 			return
 		}
 	}
@@ -391,11 +505,11 @@ func (r *Registry) tidy(ctx context.Context, overrides []*Override, retention ti
 
 // tidyClusters removes the configured clusters of services that have no other settings and no instances, and
 // have been missing for Config.OverrideRetention.
-func (r *Registry) tidyClusters(ctx context.Context, record absences[Key]) {
-	absent := slices.DeleteFunc(r.state.onlyClusters(), r.Exists)
-	for _, k := range record.missingFor(r.cfg.OverrideRetention, r.mono(), absent) {
+func (ov *Overrides) tidyClusters(ctx context.Context, record absences[Key]) {
+	absent := slices.DeleteFunc(ov.r.state.onlyClusters(), ov.r.Exists)
+	for _, k := range record.missingFor(ov.r.cfg.OverrideRetention, ov.r.mono(), absent) {
 		// The journal refuses the removal if a persistent instance was registered in the meantime.
-		if _, err := r.submit(ctx, KindRemove, &namingpb.Remove{Key: keyPB(k), AtMs: r.wall()}); fault.KindOf(err) == fault.Unavailable {
+		if _, err := ov.r.Commands.submit(ctx, KindRemove, &namingpb.Remove{Key: keyPB(k), AtMs: ov.r.wall()}); fault.KindOf(err) == fault.Unavailable {
 			return
 		}
 	}

@@ -30,7 +30,7 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 				t.Errorf("shown with weight %v, enabled %t; want %v, %t", got.Weight, got.Enabled, weight, enabled)
 			}
 		}
-		w.must(w.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		shown(9.5, true)
 		w.must(c.Register(k, i)) // whoever registers it again
 		shown(9.5, true)
@@ -59,17 +59,17 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 		if got := sub.TakePending(nil, 9); len(got) != 1 || len(got[0].View.Hosts) != 0 {
 			t.Errorf("the subscriber is told %+v", got)
 		}
-		notes := w.Diagnose(k, id).Notes
+		notes := w.Queries.Diagnose(k, id).Notes
 		if n := len(notes); n != 3 || notes[1].Detail != "drained within 20 s, offline 5 s later" || notes[2].Detail != "drained: offline" || notes[2].By != "alice (10.9.9.9)" {
 			t.Errorf("%+v", notes)
 		}
-		w.mustRemove(w.StopDrain(ctx, alice, k, id))
+		w.mustRemove(w.Overrides.StopDrain(ctx, alice, k, id))
 		shown(10, true)
 		if len(w.state.Overrides(k)) != 0 {
 			t.Error("something still lies over it")
 		}
 		// Stopped half way; an instance that is away meanwhile.
-		w.must(w.Drain(ctx, alice, k, id, time.Minute, 0))
+		w.must(w.Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
 		c.Close("test")
 		time.Sleep(30 * time.Second)
 		c, _ = w.connect("1")
@@ -77,13 +77,13 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 		if got := w.Instance(k, id).Weight; got > 5 || got < 4 {
 			t.Errorf("weight %v", got)
 		}
-		w.mustRemove(w.StopDrain(ctx, alice, k, id))
+		w.mustRemove(w.Overrides.StopDrain(ctx, alice, k, id))
 		time.Sleep(time.Minute)
 		shown(10, true)
-		if err := w.Drain(ctx, alice, k, id, -1, 0); fault.CodeOf(err) != CodeDrain {
+		if err := w.Overrides.Drain(ctx, alice, k, id, -1, 0); fault.CodeOf(err) != CodeDrain {
 			t.Errorf("%v", err)
 		}
-		w.must(w.Drain(ctx, alice, k, id, 0, 0)) // at once
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 0, 0)) // at once
 		shown(0, false)
 	})
 }
@@ -140,9 +140,9 @@ func TestAnInstanceThatIsDrainedAgainDoesNotComeBack(t *testing.T) {
 				}
 			}
 		}
-		w.must(w.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		sinks(10 * time.Second)
-		w.must(w.Drain(ctx, alice, k, id, 40*time.Second, 5*time.Second)) // half way, slower
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 40*time.Second, 5*time.Second)) // half way, slower
 		sinks(20 * time.Second)
 		if weight < 2 || weight > 3 {
 			t.Errorf("half of the half is left after half the time, not %v", weight)
@@ -151,7 +151,7 @@ func TestAnInstanceThatIsDrainedAgainDoesNotComeBack(t *testing.T) {
 		if weight != 0 || !enabled {
 			t.Fatalf("weight %v, enabled %t before it goes offline", weight, enabled)
 		}
-		w.must(w.Drain(ctx, alice, k, id, 10*time.Second, 10*time.Second)) // it has longer for what it still does
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 10*time.Second, 10*time.Second)) // it has longer for what it still does
 		sinks(19 * time.Second)
 		if !enabled {
 			t.Error("offline before the new time")
@@ -160,7 +160,7 @@ func TestAnInstanceThatIsDrainedAgainDoesNotComeBack(t *testing.T) {
 		if enabled {
 			t.Error("not offline at the new time")
 		}
-		w.must(w.Drain(ctx, alice, k, id, time.Minute, time.Minute))
+		w.must(w.Overrides.Drain(ctx, alice, k, id, time.Minute, time.Minute))
 		sinks(time.Hour)
 	})
 }
@@ -230,21 +230,21 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 				}
 			}
 		}
-		asked(0, nodes[0].Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		asked(0, nodes[0].Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		shown(9.5, true)
 		time.Sleep(5500 * time.Millisecond)
 		shown(7, true)
 		clocks[1].ahead.Store(0) // somebody sets it
 		weight := 20.0
-		asked(2, nodes[2].SetOverride(ctx, alice, k, id, Patch{Weight: &weight}))
+		asked(2, nodes[2].Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
 		shown(14, true)
-		asked(2, nodes[2].Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // again, by another clock
+		asked(2, nodes[2].Overrides.Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // again, by another clock
 		shown(13, true)
 		time.Sleep(15 * time.Second)
 		shown(0, true)
 		time.Sleep(5 * time.Second)
 		shown(0, false)
-		asked(1, nodes[1].Drain(ctx, alice, k, id, time.Minute, 0))
+		asked(1, nodes[1].Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
 		shown(0, false)
 
 		// A node that was away hears of it late: that is not when it began.
@@ -254,8 +254,8 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 		i := at(1)
 		i.Weight = 10
 		w.must(s.Register(k, i))
-		nodes[0].mustRemove(nodes[0].ClearOverride(ctx, alice, k, id))
-		w.must(nodes[0].Drain(ctx, alice, k, id, time.Hour, time.Hour))
+		nodes[0].mustRemove(nodes[0].Overrides.Clear(ctx, alice, k, id))
+		w.must(nodes[0].Overrides.Drain(ctx, alice, k, id, time.Hour, time.Hour))
 		time.Sleep(31 * time.Minute)
 		for _, cmd := range nodes[0].journal.log {
 			_, _, err := w.state.Decide(cmd)
@@ -267,9 +267,9 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 		// So is what is taken over from another server.
 		third := newTestRegistry(t, Config{})
 		defer third.run()()
-		_, err := third.Adopt(ctx, alice, nodes[0].state.Rows(), true)
+		_, err := third.Commands.Adopt(ctx, alice, nodes[0].state.Rows(), true)
 		third.must(err)
-		if o := third.state.Override(k, id); third.DrainTime(o) != time.Now().UnixMilli() {
+		if o := third.state.Override(k, id); third.Overrides.DrainTime(o) != time.Now().UnixMilli() {
 			t.Error("a drain begins anew on the server that takes it over")
 		}
 		clocks[1].ahead.Store(int64(2 * time.Hour)) // all it has to go by
@@ -277,8 +277,8 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 		if w.Instance(k, id).Enabled {
 			t.Error("it does not see that its clock was set")
 		}
-		if len(nodes[0].drains.m) != 1 || len(w.drains.m) != 0 {
-			t.Errorf("%d and %d drains are known", len(nodes[0].drains.m), len(w.drains.m))
+		if len(nodes[0].Overrides.drains.m) != 1 || len(w.Overrides.drains.m) != 0 {
+			t.Errorf("%d and %d drains are known", len(nodes[0].Overrides.drains.m), len(w.Overrides.drains.m))
 		}
 	})
 }

@@ -11,6 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
+// Queries lists and describes services, instances and clients for operators.
+type Queries struct {
+	r        *Registry
+	keyCache keyCache
+}
+
 // keyCache caches the sorted keys of all existing services. The list is rebuilt on the first read after a
 // change.
 type keyCache struct {
@@ -22,13 +28,13 @@ type keyCache struct {
 func (n *keyCache) invalidate() { n.stale.Store(true) }
 
 // keys returns the keys of all services that exist, sorted. The list is shared and must not be changed.
-func (q Queries) keys() []Key {
-	q.r.keyCache.mu.Lock()
-	defer q.r.keyCache.mu.Unlock()
-	if !q.r.keyCache.stale.Swap(false) {
-		return q.r.keyCache.list
+func (q *Queries) keys() []Key {
+	q.keyCache.mu.Lock()
+	defer q.keyCache.mu.Unlock()
+	if !q.keyCache.stale.Swap(false) {
+		return q.keyCache.list
 	}
-	keys := make([]Key, 0, len(q.r.keyCache.list)+64)
+	keys := make([]Key, 0, len(q.keyCache.list)+64)
 	var batch []*service
 	for i := range q.r.services {
 		sh := &q.r.services[i]
@@ -48,19 +54,19 @@ func (q Queries) keys() []Key {
 		batch = batch[:0]
 	}
 	slices.SortFunc(keys, Key.Compare)
-	q.r.keyCache.list = keys
+	q.keyCache.list = keys
 	return keys
 }
 
 // Namespaces returns the ids of the namespaces that have instances, in order.
-func (q Queries) Namespaces() (ids []string) {
-	for keys := q.r.keys(); len(keys) > 0; {
+func (q *Queries) Namespaces() (ids []string) {
+	for keys := q.keys(); len(keys) > 0; {
 		next, _ := slices.BinarySearchFunc(keys, keys[0].Namespace, func(k Key, ns string) int {
 			return cmp.Or(cmp.Compare(k.Namespace, ns), -1)
 		})
 		// Console pages call this for each namespace that they list. The check is fast, because usually the
 		// first service has instances.
-		if slices.ContainsFunc(keys[:next], q.r.hasInstances) {
+		if slices.ContainsFunc(keys[:next], q.hasInstances) {
 			ids = append(ids, keys[0].Namespace)
 		}
 		keys = keys[next:]
@@ -68,7 +74,7 @@ func (q Queries) Namespaces() (ids []string) {
 	return ids
 }
 
-func (q Queries) hasInstances(k Key) bool {
+func (q *Queries) hasInstances(k Key) bool {
 	s := q.r.lock(&k)
 	if s == nil {
 		return false
@@ -79,8 +85,8 @@ func (q Queries) hasInstances(k Key) bool {
 
 // keysIn returns the keys of the services in a namespace. If group is not "", it returns only those in that
 // group.
-func (q Queries) keysIn(namespace, group string) []Key {
-	keys := q.r.keys()
+func (q *Queries) keysIn(namespace, group string) []Key {
+	keys := q.keys()
 	from, _ := slices.BinarySearchFunc(keys, Key{Namespace: namespace, Group: group}, Key.Compare)
 	keys = keys[from:]
 	to, _ := slices.BinarySearchFunc(keys, struct{}{}, func(k Key, _ struct{}) int {
@@ -93,8 +99,8 @@ func (q Queries) keysIn(namespace, group string) []Key {
 }
 
 // CountIn returns the number of services in a namespace, and the number of their instances.
-func (q Queries) CountIn(namespace string) (services, instances int) {
-	for _, k := range q.r.keysIn(namespace, "") {
+func (q *Queries) CountIn(namespace string) (services, instances int) {
+	for _, k := range q.keysIn(namespace, "") {
 		if s := q.r.lock(&k); s != nil {
 			services++
 			instances += len(s.sorted)
@@ -105,8 +111,8 @@ func (q Queries) CountIn(namespace string) (services, instances int) {
 }
 
 // Exists reports whether a service exists: it has instances, had some recently, or was created explicitly.
-func (q Queries) Exists(k Key) bool {
-	s := q.r.lock(&k)
+func (r *Registry) Exists(k Key) bool {
+	s := r.lock(&k)
 	if s == nil {
 		return false
 	}
@@ -116,8 +122,8 @@ func (q Queries) Exists(k Key) bool {
 
 // Services returns a page of the service names in a namespace and group, sorted, and their total number.
 // Pages are numbered from 1.
-func (q Queries) Services(namespace, group string, page, size int) (found []string, total int) {
-	keys := q.r.keysIn(namespace, group)
+func (r *Registry) Services(namespace, group string, page, size int) (found []string, total int) {
+	keys := r.Queries.keysIn(namespace, group)
 	for _, k := range pageOf(keys, page, size) {
 		found = append(found, k.Name)
 	}
@@ -137,8 +143,8 @@ func pageOf[T any](all []T, page, size int) []T {
 }
 
 // Each calls f for the key of each service that has instances, in order, until f returns false.
-func (q Queries) Each(f func(Key) bool) {
-	for _, k := range q.r.keys() {
+func (q *Queries) Each(f func(Key) bool) {
+	for _, k := range q.keys() {
 		s := q.r.lock(&k)
 		if s == nil {
 			continue
@@ -161,8 +167,8 @@ type Health struct {
 
 // Health counts the services for which keep returns true, or all services if keep is nil. It scans all
 // services, which takes about 10 ms for 20,000 services.
-func (q Queries) Health(keep func(Key) bool) (h Health) {
-	for _, k := range q.r.keys() {
+func (q *Queries) Health(keep func(Key) bool) (h Health) {
+	for _, k := range q.keys() {
 		if keep != nil && !keep(k) {
 			continue
 		}
@@ -216,7 +222,7 @@ type Summary struct {
 }
 
 // Summary returns the summary of a service, and false if it doesn't exist.
-func (q Queries) Summary(k Key) (Summary, bool) {
+func (q *Queries) Summary(k Key) (Summary, bool) {
 	s := q.r.lock(&k)
 	if s == nil {
 		return Summary{}, false
@@ -272,21 +278,21 @@ type Filter struct {
 
 // Catalog returns a page of the services that f selects, sorted by group and name, and their total number.
 // Pages are numbered from 1.
-func (q Queries) Catalog(f Filter, page, size int) (found []Summary, total int) {
+func (q *Queries) Catalog(f Filter, page, size int) (found []Summary, total int) {
 	f.Group, f.Name, f.Owner = strings.ToLower(f.Group), strings.ToLower(f.Name), strings.ToLower(f.Owner)
 	deep := f.Owner != "" || f.HasInstances || f.Unhealthy || f.Address != ""
 	var keys []Key
-	within := q.r.keys()
+	within := q.keys()
 	if !f.AllNamespaces {
-		within = q.r.keysIn(f.Namespace, "")
+		within = q.keysIn(f.Namespace, "")
 	}
 	for _, k := range within {
-		if strings.Contains(strings.ToLower(k.Group), f.Group) && strings.Contains(strings.ToLower(k.Name), f.Name) && (f.Keep == nil || f.Keep(k)) && (!deep || q.r.selects(&f, k)) {
+		if strings.Contains(strings.ToLower(k.Group), f.Group) && strings.Contains(strings.ToLower(k.Name), f.Name) && (f.Keep == nil || f.Keep(k)) && (!deep || q.selects(&f, k)) {
 			keys = append(keys, k)
 		}
 	}
 	for _, k := range pageOf(keys, page, size) {
-		if s, ok := q.r.Summary(k); ok {
+		if s, ok := q.Summary(k); ok {
 			found = append(found, s)
 		}
 	}
@@ -294,7 +300,7 @@ func (q Queries) Catalog(f Filter, page, size int) (found []Summary, total int) 
 }
 
 // selects reports whether a service has the owner and the instances that f selects. f.Owner must be lower case.
-func (q Queries) selects(f *Filter, k Key) bool {
+func (q *Queries) selects(f *Filter, k Key) bool {
 	s := q.r.lock(&k)
 	if s == nil {
 		return false
@@ -316,7 +322,7 @@ func (q Queries) selects(f *Filter, k Key) bool {
 
 // Clusters returns the clusters of a service, sorted by name. Clusters that have instances but are not
 // configured have the default settings.
-func (q Queries) Clusters(k Key) []*Cluster {
+func (q *Queries) Clusters(k Key) []*Cluster {
 	found, seen := q.r.state.Clusters(k), map[string]bool{}
 	for _, c := range found {
 		seen[c.Name] = true
@@ -344,7 +350,7 @@ type Subscriber struct {
 }
 
 // Subscribers returns the subscribers of a service, sorted by client id.
-func (q Queries) Subscribers(k Key) []Subscriber {
+func (q *Queries) Subscribers(k Key) []Subscriber {
 	s := q.r.lock(&k)
 	if s == nil {
 		return nil
@@ -375,7 +381,7 @@ type Publisher struct {
 }
 
 // Publishers returns the clients that registered instances of a service, sorted by id.
-func (q Queries) Publishers(k Key) []Publisher {
+func (q *Queries) Publishers(k Key) []Publisher {
 	s := q.r.lock(&k)
 	if s == nil {
 		return nil
@@ -411,10 +417,10 @@ type Stats struct {
 }
 
 // Stats returns the metrics of the registry.
-func (q Queries) Stats() Stats {
-	c := &q.r.counts
+func (r *Registry) Stats() Stats {
+	c := &r.counts
 	out := Stats{
-		Services: int64(len(q.r.keys())), Instances: c.instances.Load(), Subscriptions: c.subscriptions.Load(),
+		Services: int64(len(r.Queries.keys())), Instances: c.instances.Load(), Subscriptions: c.subscriptions.Load(),
 		Connections: c.clients[GRPCClient].Load(), HeartbeatClients: c.clients[HeartbeatClient].Load(), PersistentClients: c.clients[PersistentClient].Load(), UDPClients: c.clients[UDPClient].Load(), Copies: c.copies.Load(),
 		Pushes: c.pushes.Load(), Acks: c.acks.Load(), Resent: c.resent.Load(),
 		Registered: c.registered.Load(), Deregistered: c.deregistered.Load(), Beats: c.heartbeats.Load(), Unhealthy: c.unhealthy.Load(), Expired: c.expired.Load(),
@@ -423,10 +429,10 @@ func (q Queries) Stats() Stats {
 	if n := c.ackCount.Load(); n > 0 {
 		out.MeanAckMs, out.SlowestAckMs = int64(c.ackMs.Load()/n), c.slowestMs.Load()
 	}
-	q.r.dirty.mu.Lock()
-	out.Dirty = len(q.r.dirty.list)
-	q.r.dirty.mu.Unlock()
-	out.PendingClients = q.r.pendingSessions.Len()
+	r.dirty.mu.Lock()
+	out.Dirty = len(r.dirty.list)
+	r.dirty.mu.Unlock()
+	out.PendingClients = r.pendingSessions.Len()
 	return out
 }
 
@@ -440,8 +446,8 @@ type UnhealthyInstance struct {
 }
 
 // Unhealthy returns the unhealthy instances that are not disabled, in order, at most limit of them.
-func (q Queries) Unhealthy(limit int) (found []UnhealthyInstance) {
-	for _, k := range q.r.keys() {
+func (q *Queries) Unhealthy(limit int) (found []UnhealthyInstance) {
+	for _, k := range q.keys() {
 		s := q.r.lock(&k)
 		if s == nil {
 			continue
@@ -466,4 +472,4 @@ func (q Queries) Unhealthy(limit int) (found []UnhealthyInstance) {
 }
 
 // Switches returns the current switches.
-func (q Queries) Switches() *switches.Values { return q.r.switches.Get() }
+func (r *Registry) Switches() *switches.Values { return r.switches.Get() }

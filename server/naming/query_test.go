@@ -48,7 +48,7 @@ func TestServicesAreListedByGroup(t *testing.T) {
 		}
 	}
 	var each []string
-	w.Each(func(k Key) bool {
+	w.Queries.Each(func(k Key) bool {
 		each = append(each, k.String())
 		return len(each) < 3
 	})
@@ -66,10 +66,10 @@ func TestTheCatalogIsFiltered(t *testing.T) {
 	list[2].Cluster = "b"
 	w.must(c.RegisterBatch(key("Orders"), list))
 	w.must(c.Register(key("orders-api"), at(9)))
-	w.must(w.CreateService(ctx, alice, Service{Key: key("empty"), Ephemeral: true, ProtectThreshold: 0.9}))
-	w.must(w.UpdateService(ctx, alice, Service{Key: key("Orders"), ProtectThreshold: 0.9}))
+	w.must(w.Commands.CreateService(ctx, alice, Service{Key: key("empty"), Ephemeral: true, ProtectThreshold: 0.9}))
+	w.must(w.Commands.UpdateService(ctx, alice, Service{Key: key("Orders"), ProtectThreshold: 0.9}))
 	weight := 5.0
-	w.must(w.SetOverride(ctx, alice, key("Orders"), InstanceID{IP: "10.0.0.1", Port: 2}, Patch{Weight: &weight}))
+	w.must(w.Overrides.Set(ctx, alice, key("Orders"), InstanceID{IP: "10.0.0.1", Port: 2}, Patch{Weight: &weight}))
 	if _, err := sub.Subscribe(key("Orders"), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +88,7 @@ func TestTheCatalogIsFiltered(t *testing.T) {
 		"an address that is none": {Filter{Address: "10.0.0.10"}, ""},
 	} {
 		tt.filter.Namespace = "public"
-		found, total := w.Catalog(tt.filter, 1, 10)
+		found, total := w.Queries.Catalog(tt.filter, 1, 10)
 		var names []string
 		for _, s := range found {
 			names = append(names, s.Key.Name)
@@ -97,16 +97,16 @@ func TestTheCatalogIsFiltered(t *testing.T) {
 			t.Errorf("%s: %v of %d, want %s", name, names, total, tt.want)
 		}
 	}
-	s, ok := w.Summary(key("Orders"))
+	s, ok := w.Queries.Summary(key("Orders"))
 	if !ok || s.Clusters != 2 || s.Instances != 3 || s.Healthy != 2 || s.Subscribers != 1 || s.Overridden != 1 || !s.Protected || !s.Ephemeral {
 		t.Errorf("%+v", s)
 	}
-	if _, ok := w.Summary(key("none")); ok {
+	if _, ok := w.Queries.Summary(key("none")); ok {
 		t.Error("there is none")
 	}
-	w.must(w.SetCluster(ctx, alice, Cluster{Key: key("Orders"), Name: "c", CheckPort: 90, Checker: Checker{Type: "http", Path: "/health"}}))
+	w.must(w.Commands.SetCluster(ctx, alice, Cluster{Key: key("Orders"), Name: "c", CheckPort: 90, Checker: Checker{Type: "http", Path: "/health"}}))
 	clusters := ""
-	for _, c := range w.Clusters(key("Orders")) {
+	for _, c := range w.Queries.Clusters(key("Orders")) {
 		clusters += c.Name + " " + c.Checker.Type + ";"
 	}
 	if clusters != "DEFAULT TCP;b TCP;c HTTP;" {
@@ -122,54 +122,54 @@ func TestAClientIsShownWithAllThatItDoes(t *testing.T) {
 	if _, err := c.Subscribe(key("c"), "x,y"); err != nil {
 		t.Fatal(err)
 	}
-	w.must(w.RegisterHTTP(alice, key("a"), at(80)))
-	state, ok := w.ClientOf("1720000000000_10.0.0.1_5000")
+	w.must(w.HTTP.Register(alice, key("a"), at(80)))
+	state, ok := w.Queries.ClientOf("1720000000000_10.0.0.1_5000")
 	if !ok || state.Node != "n1" || state.Revision != 2 || len(state.Published) != 2 || state.Published[0].Key != key("a") || len(state.Published[0].Instances) != 2 ||
 		len(state.Subscribed) != 1 || state.Subscribed[0].Clusters != "x,y" || !state.Subscribed[0].InSync {
 		t.Errorf("%+v", state)
 	}
-	if state, ok := w.ClientOf("10.0.0.1:80#true"); !ok || state.Kind != HeartbeatClient || len(state.Published) != 1 {
+	if state, ok := w.Queries.ClientOf("10.0.0.1:80#true"); !ok || state.Kind != HeartbeatClient || len(state.Published) != 1 {
 		t.Errorf("%+v", state)
 	}
 	for _, id := range []string{"none", "10.0.0.1:81#true", "10.0.0.1:80#false", "x#true", ":#true", "10.0.0.1:x#true", "10.0.0.1:999999#true"} {
-		if _, ok := w.ClientOf(id); ok {
+		if _, ok := w.Queries.ClientOf(id); ok {
 			t.Errorf("there is %q", id)
 		}
 	}
 	for text, want := range map[string]int{"": 2, "java": 1, "10.0.0.1:80": 1, "#TRUE": 1, "10.0.0.1": 2, "x": 0} {
-		if found, total := w.Select(ClientFilter{Text: text}, 0, 10); total != want || len(found) != want {
+		if found, total := w.Queries.Select(ClientFilter{Text: text}, 0, 10); total != want || len(found) != want {
 			t.Errorf("%q: %d of %d, want %d", text, len(found), total, want)
 		}
 	}
-	if found, total := w.Select(ClientFilter{Text: "10.0.0.1"}, 1, 10); total != 2 || len(found) != 1 {
+	if found, total := w.Queries.Select(ClientFilter{Text: "10.0.0.1"}, 1, 10); total != 2 || len(found) != 1 {
 		t.Errorf("%d of %d from the second one on", len(found), total)
 	}
-	if found, total := w.Select(ClientFilter{Keep: func(c *Client) bool { return c.Kind == HeartbeatClient }}, -5, 1); total != 1 || len(found) != 1 || found[0].Published != 1 {
+	if found, total := w.Queries.Select(ClientFilter{Keep: func(c *Client) bool { return c.Kind == HeartbeatClient }}, -5, 1); total != 1 || len(found) != 1 || found[0].Published != 1 {
 		t.Errorf("%+v of %d", found, total)
 	}
 	readable := func(names ...string) ClientFilter {
 		return ClientFilter{Readable: func(k Key) bool { return slices.Contains(names, k.Name) }}
 	}
-	if found, total := w.Select(readable("b", "c"), 0, 9); total != 1 || found[0].Published != 1 || found[0].Subscribed != 1 || found[0].Service != "b" || len(found[0].Namespaces) != 1 {
+	if found, total := w.Queries.Select(readable("b", "c"), 0, 9); total != 1 || found[0].Published != 1 || found[0].Subscribed != 1 || found[0].Service != "b" || len(found[0].Namespaces) != 1 {
 		t.Errorf("%+v of %d use b or c", found, total)
 	}
-	if found, total := w.Select(readable("d"), 0, 9); total != 0 {
+	if found, total := w.Queries.Select(readable("d"), 0, 9); total != 0 {
 		t.Errorf("%+v of %d use d", found, total)
 	}
-	if found, total := w.Select(ClientFilter{}, 7, 1); total != 2 || len(found) != 0 {
+	if found, total := w.Queries.Select(ClientFilter{}, 7, 1); total != 2 || len(found) != 0 {
 		t.Errorf("%+v of %d", found, total)
 	}
-	if found, total := w.Select(ClientFilter{Behind: true}, 0, 9); total != 0 || len(found) != 0 {
+	if found, total := w.Queries.Select(ClientFilter{Behind: true}, 0, 9); total != 0 || len(found) != 0 {
 		t.Errorf("%+v of %d are behind", found, total)
 	}
-	if c, ok := w.SummaryOf("10.0.0.1:80#true", nil); !ok || c.Published != 1 || c.Subscribed != 0 {
+	if c, ok := w.Queries.SummaryOf("10.0.0.1:80#true", nil); !ok || c.Published != 1 || c.Subscribed != 0 {
 		t.Errorf("%v %+v", ok, c)
 	}
-	if _, ok := w.SummaryOf("none", nil); ok {
+	if _, ok := w.Queries.SummaryOf("none", nil); ok {
 		t.Error("there is none")
 	}
 	publishers := ""
-	for _, p := range w.Publishers(key("a")) {
+	for _, p := range w.Queries.Publishers(key("a")) {
 		publishers += fmt.Sprint(p.Client.ID, " ", len(p.Instances), ";")
 	}
 	if publishers != "10.0.0.1:80#true 1;1720000000000_10.0.0.1_5000 2;" {
@@ -185,7 +185,7 @@ func TestPatternsOfServicesAreWatched(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	c, _ := w.connect("1")
 	w.must(c.Register(key("orders-a"), at(1)))
-	w.must(w.CreateService(t.Context(), alice, Service{Key: key("orders-empty"), Ephemeral: true}))
+	w.must(w.Commands.CreateService(t.Context(), alice, Service{Key: key("orders-empty"), Ephemeral: true}))
 	p, err := fuzzy.Parse("public>>DEFAULT_GROUP>>orders*")
 	w.must(err)
 	told := 0
@@ -220,12 +220,12 @@ func TestNamespacesAreFoundWithoutReadingAllServices(t *testing.T) {
 	for _, name := range []string{"a", "b"} {
 		w.must(c.Register(key(name), at(1)))
 	}
-	w.keys() // are listed once
+	w.Queries.keys() // are listed once
 	last := key("b")
 	s := w.find(&last)
 	s.mu.Lock()
 	found := make(chan []string, 1)
-	go func() { found <- w.Namespaces() }()
+	go func() { found <- w.Queries.Namespaces() }()
 	select {
 	case ids := <-found:
 		if !slices.Equal(ids, []string{"public"}) {

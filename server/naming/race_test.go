@@ -127,18 +127,18 @@ func TestManyAtOnce(t *testing.T) {
 					delete(e.holds, k)
 					e.mu.Unlock()
 				case c == 16:
-					check(t, w.RegisterHTTP(alice, k, i))
+					check(t, w.HTTP.Register(alice, k, i))
 				case c == 17:
-					_, err := w.Beat(alice, k, i, random.IntN(2) == 0)
+					_, err := w.HTTP.Beat(alice, k, i, random.IntN(2) == 0)
 					check(t, err)
 				case c == 18:
-					w.DeregisterHTTP(alice, k, i.IP, i.Port)
+					w.HTTP.Deregister(alice, k, i.IP, i.Port)
 				case c == 19:
-					if err := w.SetOverride(t.Context(), alice, k, i.Of(), Patch{Weight: &i.Weight}); err != nil && fault.CodeOf(err) != CodeServiceAbsent {
+					if err := w.Overrides.Set(t.Context(), alice, k, i.Of(), Patch{Weight: &i.Weight}); err != nil && fault.CodeOf(err) != CodeServiceAbsent {
 						t.Error(err)
 					}
 				case c == 20:
-					if _, err := w.ClearOverride(t.Context(), alice, k, i.Of()); err != nil {
+					if _, err := w.Overrides.Clear(t.Context(), alice, k, i.Of()); err != nil {
 						t.Error(err)
 					}
 				case c == 21:
@@ -152,12 +152,12 @@ func TestManyAtOnce(t *testing.T) {
 				default:
 					w.Lookup(k, Query{HealthyOnly: random.IntN(2) == 0})
 					w.Services("public", "DEFAULT_GROUP", 1, 10)
-					w.Catalog(Filter{Namespace: "public", HasInstances: true}, 1, 5)
-					w.Subscribers(k)
-					w.Publishers(k)
-					w.Diagnose(k, InstanceID{i.IP, i.Port, "DEFAULT"})
-					w.Select(ClientFilter{}, 0, 5)
-					w.ClientOf(own[0].session.Client().ID)
+					w.Queries.Catalog(Filter{Namespace: "public", HasInstances: true}, 1, 5)
+					w.Queries.Subscribers(k)
+					w.Queries.Publishers(k)
+					w.Queries.Diagnose(k, InstanceID{i.IP, i.Port, "DEFAULT"})
+					w.Queries.Select(ClientFilter{}, 0, 5)
+					w.Queries.ClientOf(own[0].session.Client().ID)
 					w.Stats()
 				}
 			}
@@ -169,7 +169,7 @@ func TestManyAtOnce(t *testing.T) {
 			return fmt.Errorf("somebody is owed something: %+v", s)
 		}
 		for e := range live {
-			state, _ := w.ClientOf(e.session.Client().ID)
+			state, _ := w.Queries.ClientOf(e.session.Client().ID)
 			for _, x := range state.Subscribed {
 				if now, v := w.Lookup(x.Key, Query{}), e.holding(x.Key); v == nil || viewText(now) != viewText(v) {
 					return fmt.Errorf("%s holds of %s\n%+v, not\n%s", state.ID, x.Key, v, viewText(now))

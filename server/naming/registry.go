@@ -1,14 +1,11 @@
 package naming
 
 import (
-	"context"
 	"hash/maphash"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/event"
@@ -103,13 +100,13 @@ const shardCount = 256
 
 // Registry has all services and their clients. It is safe for concurrent use.
 type Registry struct {
-	Queries
-	Commands
-	HTTPClients
+	Queries   Queries
+	Commands  Commands
+	Overrides Overrides
+	HTTP      HTTPClients
 
 	cfg      Config
 	state    *State
-	journal  journal.Journal
 	interner *interner
 	seed     maphash.Seed
 	epoch    time.Time
@@ -121,19 +118,14 @@ type Registry struct {
 	sessions [shardCount]sessionShard // by id
 	addrs    [shardCount]addrShard    // by address
 
-	dirty              dirtyList
-	wheel              wheel
-	drains             drains
-	pendingSessions    event.Pending[*Session]
-	removableOverrides removableOverrides
-	history            history
-	events             eventQueue
-	keyCache           keyCache
-	fuzzy              *fuzzy.Index[Key]
-	switches           switches.Table
-	wake               chan struct{}
-	// heartbeatGraceUntil is the time before which no heartbeat counts as missed, in registry time.
-	heartbeatGraceUntil atomic.Int64
+	dirty           dirtyList
+	wheel           wheel
+	pendingSessions event.Pending[*Session]
+	history         history
+	events          eventQueue
+	fuzzy           *fuzzy.Index[Key]
+	switches        switches.Table
+	wake            chan struct{}
 	// localRefMs is the highest lastRefMs of the services on this node, remoteRefMs the highest that another
 	// node has reported. SDKs ignore a view whose lastRefMs is lower than one that they have received from
 	// any node. Each change therefore gets a higher value than both, even if the clocks of the nodes differ.
@@ -145,21 +137,11 @@ type Registry struct {
 
 	nodeID atomic.Pointer[string]
 	copies Copies
-	owners Owners // nil on a standalone node
 	// revisions counts the changes of instances that clients of this node registered.
 	revisions atomic.Uint64
 
 	counts counters
 }
-
-// Queries has the read-only methods for services, instances and clients.
-type Queries struct{ r *Registry }
-
-// Commands has the methods that change durable state: persistent instances, services, clusters and overrides.
-type Commands struct{ r *Registry }
-
-// HTTPClients registers instances that are kept alive by heartbeats, on the node that owns them.
-type HTTPClients struct{ r *Registry }
 
 // counters has the metrics that Stats returns.
 type counters struct {
@@ -212,7 +194,7 @@ type clientAddr struct {
 // calls Use before the first write, and runs Run.
 func New(c Config) (*Registry, *State) {
 	r := &Registry{cfg: c.withDefaults(), state: NewState(), interner: newInterner(), fuzzy: fuzzy.NewIndex[Key](), seed: maphash.MakeSeed(), epoch: clock.Mono(), wake: make(chan struct{}, 1)}
-	r.Queries, r.Commands, r.HTTPClients = Queries{r}, Commands{r}, HTTPClients{r}
+	r.Queries.r, r.Commands.r, r.Overrides.r, r.HTTP.r = r, r, r, r
 	// Nacos' Java client ignores removals in the first difference of a watch, so send them again as changes.
 	r.fuzzy.RepeatRemovals = true
 	r.incarnation = uint64(r.wall())<<16 | rand.Uint64()&0xffff
@@ -225,14 +207,24 @@ func New(c Config) (*Registry, *State) {
 	r.copies.init(r)
 	r.wheel.init(r.mono(), r.wakeRun)
 	r.history.init(r.cfg.MaxHistories)
-	r.drains.m = make(map[overrideRow]int64)
+	r.Overrides.drains.m = make(map[overrideRow]int64)
 	r.switches.SetCluster(nil)
 	r.state.watch = r.applyChange
 	return r, r.state
 }
 
 // Use sets the journal for the registry's commands. Call it once, before serving.
-func (r *Registry) Use(j journal.Journal) { r.journal = j }
+func (r *Registry) Use(j journal.Journal) { r.Commands.journal = j }
+
+// UseNode sets the id of this node, if it was not known when New was called. The parameter last is the
+// incarnation of the node's previous run, 0 for none. The incarnation of this run is higher, even if the
+// clock was set back. Call UseNode once, before Copies is called and clients connect.
+func (r *Registry) UseNode(id string, last uint64) {
+	r.nodeID.Store(&id)
+	r.incarnation = max(r.incarnation, last+1)
+}
+
+func (r *Registry) node() string { return *r.nodeID.Load() }
 
 // MaxMetadata returns the limit of characters in keys and values of an instance's or a service's metadata.
 func (r *Registry) MaxMetadata() int { return r.cfg.MaxMetadata }
@@ -311,7 +303,7 @@ func (r *Registry) getOrCreateLocked(k *Key, always bool) (*service, error) {
 			s.overrides = overrides
 			if s.setSettings(described); described != nil {
 				s.exists = true
-				r.keyCache.invalidate()
+				r.Queries.keyCache.invalidate()
 			}
 			return s, nil
 		}
@@ -328,8 +320,4 @@ func (r *Registry) release(s *service) {
 	}
 	s.mu.Unlock()
 	r.events.flush(r)
-}
-
-func (r *Registry) submit(ctx context.Context, kind journal.Kind, m proto.Message) (Outcome, error) {
-	return journal.SubmitMessage[Outcome](ctx, r.journal, r.cfg.SubmitTimeout, kind, m)
 }

@@ -90,24 +90,24 @@ func TestHeartbeatsKeepInstances(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
 		k := key("orders")
-		if b, err := w.Beat(alice, k, at(1), false); err != nil || b.Known {
+		if b, err := w.HTTP.Beat(alice, k, at(1), false); err != nil || b.Known {
 			t.Errorf("a light heartbeat of an unknown instance: %+v, %v", b, err)
 		}
-		if b, err := w.Beat(alice, k, at(1), true); err != nil || !b.Known || b.IntervalMs != 5000 {
+		if b, err := w.HTTP.Beat(alice, k, at(1), true); err != nil || !b.Known || b.IntervalMs != 5000 {
 			t.Errorf("a full heartbeat: %+v, %v", b, err)
 		}
-		w.must(w.RegisterHTTP(alice, k, at(2)))
+		w.must(w.HTTP.Register(alice, k, at(2)))
 		for range 10 {
 			time.Sleep(12 * time.Second)
-			w.Beat(alice, k, at(1), false)
-			w.Beat(alice, k, at(2), false)
+			w.HTTP.Beat(alice, k, at(1), false)
+			w.HTTP.Beat(alice, k, at(2), false)
 		}
 		w.expect(k, Query{}, "1 2 ")
 		time.Sleep(14 * time.Second)
-		w.Beat(alice, k, at(1), false)
+		w.HTTP.Beat(alice, k, at(1), false)
 		time.Sleep(2 * time.Second)
 		w.expect(k, Query{}, "1 2- ")
-		w.Beat(alice, k, at(2), false)
+		w.HTTP.Beat(alice, k, at(2), false)
 		w.expect(k, Query{}, "1 2 ")
 		time.Sleep(27 * time.Second)
 		w.expect(k, Query{}, "1- 2- ")
@@ -132,7 +132,7 @@ func TestOverridesSurviveRegistrations(t *testing.T) {
 	w.must(c.Register(k, at(1)))
 	no, weight := false, 0.5
 	id := InstanceID{IP: "10.0.0.1", Port: 1}
-	w.must(w.SetOverride(t.Context(), alice, k, id, Patch{Enabled: &no, Weight: &weight, Metadata: Metadata{{"zone", "b"}}}))
+	w.must(w.Overrides.Set(t.Context(), alice, k, id, Patch{Enabled: &no, Weight: &weight, Metadata: Metadata{{"zone", "b"}}}))
 	for range 100 {
 		i := at(1)
 		i.Metadata = Metadata{{"zone", "a"}, {"version", "1"}}
@@ -149,6 +149,6 @@ func TestOverridesSurviveRegistrations(t *testing.T) {
 	}
 	w.expect(k, Query{}, "")
 	w.expect(k, Query{Disabled: true}, "1x ")
-	w.mustRemove(w.ClearOverride(t.Context(), alice, k, id))
+	w.mustRemove(w.Overrides.Clear(t.Context(), alice, k, id))
 	w.expect(k, Query{}, "1 ")
 }

@@ -89,7 +89,7 @@ func (w *runLoop) runTimers(now int64) int64 {
 		return w.timersRunAt + int64(tick)
 	}
 	if w.timersRunAt != 0 && now-w.timersRunAt > int64(tick+stallThreshold) {
-		r.heartbeatGraceUntil.Store(now)
+		r.HTTP.graceUntil.Store(now)
 	}
 	w.timersRunAt = now
 	w.timers = r.wheel.due(w.timers[:0], now)
@@ -131,7 +131,7 @@ func (w *runLoop) dropHistories(now int64) int64 {
 
 func (t *timer) run(r *Registry, now int64) {
 	if t.pub != nil {
-		r.checkHeartbeat(t.pub, now)
+		r.HTTP.checkHeartbeat(t.pub, now)
 		return
 	}
 	s := t.service

@@ -247,7 +247,7 @@ func (s *service) prepareFirstInstance(first *entry) {
 	s.kind = kindOf(first.registered.Ephemeral)
 	if !s.exists {
 		s.exists = true
-		s.registry.keyCache.invalidate()
+		s.registry.Queries.keyCache.invalidate()
 	}
 	if s.timer != nil {
 		s.registry.wheel.remove(s.timer)
@@ -294,7 +294,7 @@ func (s *service) resetIfEmpty(now int64) (wait int64) {
 	s.kind = anyKind
 	if s.settings == nil && s.exists {
 		s.exists = false
-		s.registry.keyCache.invalidate()
+		s.registry.Queries.keyCache.invalidate()
 	}
 	return 0
 }

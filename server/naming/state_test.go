@@ -197,11 +197,11 @@ func (w *testRegistry) checkConsistent(t *rapid.T, when string) {
 		case InstanceChange:
 			n++
 			i := c.After.Instance
-			if e := w.Diagnose(c.After.Key, i.Of()); e.Registered == nil || !e.Registered.same(&i) || !e.Shown.same(w.state.Override(c.After.Key, i.Of()).applyTo(&i, w.wall())) {
+			if e := w.Queries.Diagnose(c.After.Key, i.Of()); e.Registered == nil || !e.Registered.same(&i) || !e.Shown.same(w.state.Override(c.After.Key, i.Of()).applyTo(&i, w.wall())) {
 				t.Errorf("%s: %+v is shown as %+v", when, c.After, e)
 			}
 		case ServiceChange:
-			if s, ok := w.Summary(c.After.Key); !ok || !reflect.DeepEqual(s.Settings, c.After) {
+			if s, ok := w.Queries.Summary(c.After.Key); !ok || !reflect.DeepEqual(s.Settings, c.After) {
 				t.Errorf("%s: %+v is shown as %+v", when, c.After, s)
 			}
 		case SwitchChange:
@@ -250,7 +250,7 @@ func FuzzDecide(f *testing.F) {
 				t.Fatalf("refused with changes: %+v", out)
 			}
 		}
-		r.keys()
+		r.Queries.keys()
 		s.Rows()
 	})
 }
@@ -258,11 +258,11 @@ func FuzzDecide(f *testing.F) {
 func TestServicesAreDescribedAndRemoved(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx, k := t.Context(), key("orders")
-	w.must(w.CreateService(ctx, alice, Service{Key: k, ProtectThreshold: 0.5, Metadata: Metadata{{"b", "2"}, {"a", "1"}}}))
-	if err := w.CreateService(ctx, alice, Service{Key: k}); fault.CodeOf(err) != CodeServiceExists {
+	w.must(w.Commands.CreateService(ctx, alice, Service{Key: k, ProtectThreshold: 0.5, Metadata: Metadata{{"b", "2"}, {"a", "1"}}}))
+	if err := w.Commands.CreateService(ctx, alice, Service{Key: k}); fault.CodeOf(err) != CodeServiceExists {
 		t.Errorf("created twice: %v", err)
 	}
-	if err := w.UpdateService(ctx, alice, Service{Key: key("none")}); fault.CodeOf(err) != CodeServiceAbsent {
+	if err := w.Commands.UpdateService(ctx, alice, Service{Key: key("none")}); fault.CodeOf(err) != CodeServiceAbsent {
 		t.Errorf("updated: %v", err)
 	}
 	c, _ := w.connect("1")
@@ -274,21 +274,21 @@ func TestServicesAreDescribedAndRemoved(t *testing.T) {
 	if err := c.Register(k, at(1)); fault.CodeOf(err) != CodeKind || !strings.Contains(err.Error(), "DEFAULT_GROUP@@orders is persistent service, can't register ephemeral instance.") {
 		t.Errorf("registered an ephemeral instance of a persistent service: %v", err)
 	}
-	if err := w.RemoveService(ctx, alice, k); fault.CodeOf(err) != CodeServiceNotEmpty {
+	if err := w.Commands.RemoveService(ctx, alice, k); fault.CodeOf(err) != CodeServiceNotEmpty {
 		t.Errorf("removed with an instance: %v", err)
 	}
-	if s, ok := w.Summary(k); !ok || s.Ephemeral || s.Settings.ProtectThreshold != 0.5 || s.Settings.Metadata[0].Key != "a" || s.Instances != 1 {
+	if s, ok := w.Queries.Summary(k); !ok || s.Ephemeral || s.Settings.ProtectThreshold != 0.5 || s.Settings.Metadata[0].Key != "a" || s.Instances != 1 {
 		t.Errorf("%+v", s)
 	}
-	if state, ok := w.ClientOf("10.0.0.1:1#false"); !ok || len(state.Published) != 1 || state.Kind != PersistentClient {
+	if state, ok := w.Queries.ClientOf("10.0.0.1:1#false"); !ok || len(state.Published) != 1 || state.Kind != PersistentClient {
 		t.Errorf("%+v", state)
 	}
 	removed, err := w.DeregisterPersistent(ctx, alice, k, "10.0.0.1", 1)
 	if err != nil || !removed {
 		t.Errorf("%t, %v", removed, err)
 	}
-	w.must(w.RemoveService(ctx, alice, k))
-	if err := w.RemoveService(ctx, alice, k); fault.CodeOf(err) != CodeServiceAbsent {
+	w.must(w.Commands.RemoveService(ctx, alice, k))
+	if err := w.Commands.RemoveService(ctx, alice, k); fault.CodeOf(err) != CodeServiceAbsent {
 		t.Errorf("removed twice: %v", err)
 	}
 	w.must(c.Register(k, at(1)))
@@ -304,17 +304,17 @@ func TestHealthIsSetByHandOnlyWhereNothingProbes(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx, k, id := t.Context(), key("db"), InstanceID{IP: "10.0.0.1", Port: 1}
 	w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
-	if err := w.SetHealth(ctx, alice, k, id, false); fault.CodeOf(err) != CodeProbed {
+	if err := w.Commands.SetHealth(ctx, alice, k, id, false); fault.CodeOf(err) != CodeProbed {
 		t.Errorf("set though it is probed: %v", err)
 	}
-	w.must(w.SetCluster(ctx, alice, Cluster{Key: k, Checker: Checker{Type: "none"}}))
-	w.must(w.SetHealth(ctx, alice, k, id, false))
+	w.must(w.Commands.SetCluster(ctx, alice, Cluster{Key: k, Checker: Checker{Type: "none"}}))
+	w.must(w.Commands.SetHealth(ctx, alice, k, id, false))
 	w.expect(k, Query{}, "1- ")
-	w.must(w.SetHealth(ctx, alice, k, InstanceID{IP: "10.0.0.1", Port: 2}, false))
+	w.must(w.Commands.SetHealth(ctx, alice, k, InstanceID{IP: "10.0.0.1", Port: 2}, false))
 	w.must(w.SaveProbeResults(ctx, Actor{}, []ProbeResult{{Key: k, Instance: InstanceID{"10.0.0.1", 1, "DEFAULT"}, Healthy: true, Detail: "connected in 2 ms"}}))
 	w.expect(k, Query{}, "1 ")
 	var what []HistoryKind
-	for _, n := range w.Diagnose(k, InstanceID{"10.0.0.1", 1, "DEFAULT"}).Notes {
+	for _, n := range w.Queries.Diagnose(k, InstanceID{"10.0.0.1", 1, "DEFAULT"}).Notes {
 		what = append(what, n.What)
 	}
 	if want := []HistoryKind{Registered, Unhealthy, Probed, Healthy}; !slices.Equal(what, want) {
@@ -335,7 +335,7 @@ func TestInstancesAreHealthyOnceNothingProbesThem(t *testing.T) {
 	down(2, "a")
 	down(3, "b")
 	w.expect(k, Query{}, "1- 2- 3- ")
-	w.must(w.SetCluster(ctx, alice, Cluster{Key: k, Name: "a", Checker: Checker{Type: CheckNone}}))
+	w.must(w.Commands.SetCluster(ctx, alice, Cluster{Key: k, Name: "a", Checker: Checker{Type: CheckNone}}))
 	w.expect(k, Query{}, "1 2 3- ")
 }
 
@@ -346,7 +346,7 @@ func TestAnInstanceOfEitherKindIsDeregistered(t *testing.T) {
 			w := newTestRegistry(t, Config{})
 			k := key("db")
 			if ephemeral {
-				w.must(w.RegisterHTTP(alice, k, at(1)))
+				w.must(w.HTTP.Register(alice, k, at(1)))
 			} else {
 				w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
 			}
@@ -376,7 +376,7 @@ func TestWhatIsLoadedIsNoNews(t *testing.T) {
 	if got := again.takeEventKinds(); len(got) != 0 {
 		t.Errorf("told %v", got)
 	}
-	y := again.Diagnose(k, InstanceID{"10.0.0.1", 1, "DEFAULT"})
+	y := again.Queries.Diagnose(k, InstanceID{"10.0.0.1", 1, "DEFAULT"})
 	if len(y.Notes) != 1 || y.Notes[0].AtMs != 1234 || y.Notes[0].By != "alice (10.9.9.9)" {
 		t.Errorf("%+v", y)
 	}
@@ -384,7 +384,7 @@ func TestWhatIsLoadedIsNoNews(t *testing.T) {
 		t.Error("closed what is persistent")
 	}
 	var found []string
-	again.Each(func(k Key) bool { found = append(found, k.Name); return true })
+	again.Queries.Each(func(k Key) bool { found = append(found, k.Name); return true })
 	if !slices.Equal(found, []string{"db"}) {
 		t.Errorf("%v", found)
 	}

@@ -164,11 +164,11 @@ const requiredComparisons = 2
 // from one goroutine.
 func (c *Copies) RebalanceClients(compared func(node string) int) (takenOver, released int) {
 	r := c.registry
-	if r.owners == nil {
+	if r.HTTP.owners == nil {
 		return 0, 0
 	}
 	c.dropOldDeregistrations()
-	owner := func(s *Session) string { return r.owners.Owner(strings.TrimSuffix(s.client.ID, "#true")) }
+	owner := func(s *Session) string { return r.HTTP.owners.Owner(strings.TrimSuffix(s.client.ID, "#true")) }
 	for _, s := range c.connectionlessCopies() {
 		if owner(s) != r.node() {
 			continue

@@ -17,12 +17,12 @@ func TestADescribedClusterGoesAfterItsService(t *testing.T) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			_ = w.Tidy(ctx)
+			_ = w.Overrides.Tidy(ctx)
 		}()
 		k, checker := key("s"), Checker{Type: CheckHTTP, Path: "/health"}
 		come := func() {
 			w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
-			w.must(w.SetCluster(ctx, alice, Cluster{Key: k, Checker: checker}))
+			w.must(w.Commands.SetCluster(ctx, alice, Cluster{Key: k, Checker: checker}))
 		}
 		leave := func() { w.mustRemove(w.DeregisterPersistent(ctx, alice, k, "10.0.0.1", 1)) }
 		come()
@@ -48,11 +48,11 @@ func TestADescribedClusterGoesAfterItsService(t *testing.T) {
 		if w.Exists(k) {
 			t.Error("it is there")
 		}
-		w.must(w.RemoveService(ctx, alice, k))
+		w.must(w.Commands.RemoveService(ctx, alice, k))
 		if rows := w.state.Rows(); len(rows) != 0 {
 			t.Errorf("%+v are left", rows)
 		}
-		if err := w.RemoveService(ctx, alice, k); fault.CodeOf(err) != CodeServiceAbsent {
+		if err := w.Commands.RemoveService(ctx, alice, k); fault.CodeOf(err) != CodeServiceAbsent {
 			t.Errorf("removed again: %v", err)
 		}
 		cancel()
@@ -70,7 +70,7 @@ func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			_ = w.Tidy(ctx)
+			_ = w.Overrides.Tidy(ctx)
 		}()
 		k, id, off, weight := key("s"), InstanceID{IP: "10.0.0.1", Port: 1, Cluster: "DEFAULT"}, false, 3.0
 		down := Patch{Enabled: &off, Weight: &weight, Metadata: MetadataOf(map[string]string{"pod": "old"}), ReplaceMetadata: true, Temporary: true}
@@ -91,7 +91,7 @@ func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
 		}
 		c, _ := w.connect("1")
 		w.must(c.Register(k, at(1)))
-		w.must(w.SetOverride(ctx, alice, k, id, down))
+		w.must(w.Overrides.Set(ctx, alice, k, id, down))
 		if away(30 * time.Second) {
 			t.Error("it is forgotten at once")
 		}
@@ -103,19 +103,19 @@ func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
 		}
 		c, _ = w.connect("1")
 		w.must(c.Register(k, at(1)))
-		w.must(w.SetOverride(ctx, alice, k, id, Patch{Enabled: &off}))
-		w.must(w.SetOverride(ctx, alice, k, id, Patch{Metadata: Metadata{{"a", "b"}}, Temporary: true}))
+		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Enabled: &off}))
+		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Metadata: Metadata{{"a", "b"}}, Temporary: true}))
 		if away(24 * time.Hour) {
 			t.Error("what an operator said is forgotten")
 		}
-		w.must(w.SetOverride(ctx, alice, k, id, down))
+		w.must(w.Overrides.Set(ctx, alice, k, id, down))
 		if away(24 * time.Hour) {
 			t.Error("what an operator took offline is back after the application said so itself")
 		}
-		w.mustRemove(w.ClearOverride(ctx, alice, k, id))
-		w.must(w.SetOverride(ctx, alice, k, id, Patch{Weight: &weight}))
-		w.must(w.SetOverride(ctx, alice, k, id, down))
-		w.mustRemove(w.StopDrain(ctx, alice, k, id))
+		w.mustRemove(w.Overrides.Clear(ctx, alice, k, id))
+		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
+		w.must(w.Overrides.Set(ctx, alice, k, id, down))
+		w.mustRemove(w.Overrides.StopDrain(ctx, alice, k, id))
 		if !away(70 * time.Second) {
 			t.Error("what replaced it stays")
 		}

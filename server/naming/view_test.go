@@ -52,7 +52,7 @@ func TestWhatIsSelected(t *testing.T) {
 		c, _ := w.connect("1")
 		w.must(c.RegisterBatch(key("s"), hosts(tt.hosts)))
 		if tt.described {
-			w.must(w.UpdateService(t.Context(), alice, Service{Key: key("s"), ProtectThreshold: tt.threshold}))
+			w.must(w.Commands.UpdateService(t.Context(), alice, Service{Key: key("s"), ProtectThreshold: tt.threshold}))
 		}
 		if got := portsText(w.Lookup(key("s"), tt.query)); got != tt.want {
 			t.Errorf("%s: %q, want %q", tt.name, got, tt.want)
@@ -82,7 +82,7 @@ func TestALabelSelectorShowsEachClientItsOwn(t *testing.T) {
 	k := key("s")
 	w.must(c.RegisterBatch(k, list))
 	d := Service{Key: k, Selector: Selector{Type: SelectorLabel, Expression: "CONSUMER.label.site = PROVIDER.label.site & CONSUMER.label.tier=PROVIDER.label.tier"}}
-	w.must(w.UpdateService(t.Context(), alice, d))
+	w.must(w.Commands.UpdateService(t.Context(), alice, d))
 	for _, tt := range []struct {
 		labels Metadata
 		want   string
@@ -105,7 +105,7 @@ func TestALabelSelectorShowsEachClientItsOwn(t *testing.T) {
 		{Type: "other"}, {Type: SelectorLabel}, {Type: SelectorLabel, Expression: "CONSUMER.label.a = PROVIDER.label.b"},
 		{Type: SelectorLabel, Expression: "CONSUMER.label.a = PROVIDER.label.a &"},
 	} {
-		if err := w.UpdateService(t.Context(), alice, Service{Key: k, Selector: bad}); fault.CodeOf(err) != CodeSelector {
+		if err := w.Commands.UpdateService(t.Context(), alice, Service{Key: k, Selector: bad}); fault.CodeOf(err) != CodeSelector {
 			t.Errorf("%+v: %v", bad, err)
 		}
 	}
@@ -192,7 +192,7 @@ func TestTimesOfAServiceGrow(t *testing.T) {
 		last = v.LastRefMs
 	}
 	c.Deregister(k)
-	w.must(w.RemoveService(t.Context(), alice, k))
+	w.must(w.Commands.RemoveService(t.Context(), alice, k))
 	if v := w.Lookup(k, Query{}); v.Exists || v.LastRefMs < last {
 		t.Errorf("of nothing: %+v", v)
 	}
@@ -272,7 +272,7 @@ func TestBadInstancesAreRefused(t *testing.T) {
 		tt.change(&i)
 		for how, err := range map[string]error{
 			"a connection": c.Register(key("s"), i), "a batch": c.RegisterBatch(key("s"), []Instance{at(2), i}),
-			"HTTP": w.RegisterHTTP(alice, key("s"), i), "for good": w.RegisterPersistent(t.Context(), alice, key("s"), i),
+			"HTTP": w.HTTP.Register(alice, key("s"), i), "for good": w.RegisterPersistent(t.Context(), alice, key("s"), i),
 		} {
 			if fault.CodeOf(err) != tt.code || fault.KindOf(err) != fault.Invalid {
 				t.Errorf("%s by %s: %v", tt.name, how, err)
@@ -310,7 +310,7 @@ func TestALongListOfClustersIsAnsweredAsAShortOne(t *testing.T) {
 			t.Errorf("of a list of %d bytes it sees %q, want %q", len(q), portsText(v), want)
 		}
 	}
-	if s, _ := w.Summary(k); s.Clusters != 3 || len(w.Clusters(k)) != 3 {
+	if s, _ := w.Queries.Summary(k); s.Clusters != 3 || len(w.Queries.Clusters(k)) != 3 {
 		t.Errorf("%d clusters", s.Clusters)
 	}
 }

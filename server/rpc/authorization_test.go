@@ -199,7 +199,7 @@ func TestPushesStopWithThePermission(t *testing.T) {
 			t.Errorf("%s is answered with %s", one.typ, m)
 		}
 	}
-	if l := s.Naming().Subscribers(naming.Key{Namespace: "prod", Group: "G", Name: "s"}); len(l) != 0 {
+	if l := s.Naming().Queries.Subscribers(naming.Key{Namespace: "prod", Group: "G", Name: "s"}); len(l) != 0 {
 		t.Errorf("%d subscribe still", len(l))
 	}
 }

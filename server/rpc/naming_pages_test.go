@@ -14,7 +14,7 @@ func TestAPageMayHaveTheNamesOfAllServices(t *testing.T) {
 	const n = 10_001
 	for i := range n {
 		k := naming.Key{Namespace: "public", Group: "g", Name: fmt.Sprint("s", i)}
-		if err := s.Naming().RegisterHTTP(naming.Actor{}, k, naming.Instance{IP: "10.0.0.1", Port: 1 + i, Healthy: true, Enabled: true, Weight: 1}); err != nil {
+		if err := s.Naming().HTTP.Register(naming.Actor{}, k, naming.Instance{IP: "10.0.0.1", Port: 1 + i, Healthy: true, Enabled: true, Weight: 1}); err != nil {
 			t.Fatal(err)
 		}
 	}

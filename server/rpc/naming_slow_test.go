@@ -50,7 +50,7 @@ func TestSubscribersThatNeverReadHoldUpNobody(t *testing.T) {
 		}
 		until(t, seen, last)
 	}
-	for _, x := range s.Naming().Subscribers(naming.Key{Namespace: "public", Group: "g", Name: "s"}) {
+	for _, x := range s.Naming().Queries.Subscribers(naming.Key{Namespace: "public", Group: "g", Name: "s"}) {
 		if quick := x.Client.ID == quick.ConnectionID; !quick && x.InSync {
 			t.Errorf("%+v is in sync and has read nothing", x)
 		}

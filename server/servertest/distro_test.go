@@ -100,7 +100,7 @@ func TestInstancesAreOnAllNodes(t *testing.T) {
 	}
 	connect(t, c.Nodes[2], "second-again", 2)
 	eventually(t, func() error {
-		if p := c.Nodes[0].Naming().Publishers(orders); !slices.ContainsFunc(p, func(p naming.Publisher) bool { return p.Client.ID == "second-again" }) {
+		if p := c.Nodes[0].Naming().Queries.Publishers(orders); !slices.ContainsFunc(p, func(p naming.Publisher) bool { return p.Client.ID == "second-again" }) {
 			return fmt.Errorf("registered by %v", p)
 		}
 		return shows(c, 2, 3, 5, 6, 7, 8)

@@ -141,8 +141,8 @@ func furnished(t *testing.T) *Server {
 	r := s.Naming()
 	for _, err := range []error{
 		r.RegisterPersistent(t.Context(), op, k, naming.Instance{IP: "10.1.1.1", Port: 80, Weight: 2.5, Enabled: true, Healthy: true, Metadata: naming.Metadata{{Key: "zone", Value: "a"}}}),
-		r.UpdateService(t.Context(), op, naming.Service{Key: k, ProtectThreshold: 0.3, Metadata: naming.Metadata{{Key: "owner", Value: "x"}}}),
-		r.SetCluster(t.Context(), op, naming.Cluster{Key: k, Checker: naming.Checker{Type: naming.CheckNone}}),
+		r.Commands.UpdateService(t.Context(), op, naming.Service{Key: k, ProtectThreshold: 0.3, Metadata: naming.Metadata{{Key: "owner", Value: "x"}}}),
+		r.Commands.SetCluster(t.Context(), op, naming.Cluster{Key: k, Checker: naming.Checker{Type: naming.CheckNone}}),
 		r.SetSwitch(t.Context(), op, "lightBeatEnabled", "false", false),
 	} {
 		if err != nil {
@@ -150,7 +150,7 @@ func furnished(t *testing.T) *Server {
 		}
 	}
 	off := false
-	if err := r.SetOverride(t.Context(), op, k, naming.InstanceID{IP: "10.1.1.1", Port: 80, Cluster: "DEFAULT"}, naming.Patch{Enabled: &off}); err != nil {
+	if err := r.Overrides.Set(t.Context(), op, k, naming.InstanceID{IP: "10.1.1.1", Port: 80, Cluster: "DEFAULT"}, naming.Patch{Enabled: &off}); err != nil {
 		t.Fatal(err)
 	}
 	return s

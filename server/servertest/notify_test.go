@@ -105,10 +105,10 @@ func TestAClusterSendsEachNotificationOnce(t *testing.T) {
 	}
 
 	service := naming.Key{Namespace: "public", Group: "g", Name: "orders"}
-	if err := one.Naming().CreateService(ctx, naming.Actor{}, naming.Service{Key: service}); err != nil {
+	if err := one.Naming().Commands.CreateService(ctx, naming.Actor{}, naming.Service{Key: service}); err != nil {
 		t.Fatal(err)
 	}
-	if err := one.Naming().SetCluster(ctx, naming.Actor{}, naming.Cluster{Key: service, Checker: naming.Checker{Type: naming.CheckNone}}); err != nil {
+	if err := one.Naming().Commands.SetCluster(ctx, naming.Actor{}, naming.Cluster{Key: service, Checker: naming.Checker{Type: naming.CheckNone}}); err != nil {
 		t.Fatal(err)
 	}
 	for i := range 20 {
@@ -116,7 +116,7 @@ func TestAClusterSendsEachNotificationOnce(t *testing.T) {
 		if err := one.Naming().RegisterPersistent(ctx, naming.Actor{}, service, of); err != nil {
 			t.Fatal(err)
 		}
-		if err := one.Naming().SetHealth(ctx, naming.Actor{}, service, naming.InstanceID{IP: of.IP, Port: of.Port, Cluster: "DEFAULT"}, false); err != nil {
+		if err := one.Naming().Commands.SetHealth(ctx, naming.Actor{}, service, naming.InstanceID{IP: of.IP, Port: of.Port, Cluster: "DEFAULT"}, false); err != nil {
 			t.Fatal(err)
 		}
 	}

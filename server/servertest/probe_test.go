@@ -52,7 +52,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 	probes := func(node, i int) bool {
 		m := c.Nodes[node].Members()
 		return m.Owner(lns[i].Addr().String()) == m.Self().ID &&
-			slices.ContainsFunc(c.Nodes[node].Naming().Diagnose(orders, ids[i]).Notes, func(n naming.HistoryEntry) bool { return n.What == naming.Probed })
+			slices.ContainsFunc(c.Nodes[node].Naming().Queries.Diagnose(orders, ids[i]).Notes, func(n naming.HistoryEntry) bool { return n.What == naming.Probed })
 	}
 	of := make([]int, count)
 	eventually(t, func() error {
@@ -79,7 +79,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 	})
 	healthy := func(node int) (list []int) {
 		for i, id := range ids {
-			if w := c.Nodes[node].Naming().Diagnose(orders, id); w.Registered != nil && w.Registered.Healthy {
+			if w := c.Nodes[node].Naming().Queries.Diagnose(orders, id); w.Registered != nil && w.Registered.Healthy {
 				list = append(list, i)
 			}
 		}

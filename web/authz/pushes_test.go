@@ -102,13 +102,13 @@ func TestDatagramsStopWithThePermission(t *testing.T) {
 			t.Fatal(res, err)
 		}
 		res.Body.Close()
-		if len(s.Naming().Subscribers(k)) != 1 {
+		if len(s.Naming().Queries.Subscribers(k)) != 1 {
 			t.Fatalf("nobody subscribes to %s", k)
 		}
 	}
 	revoke(t, s)
 	for _, k := range keys {
-		if err := s.Naming().RegisterHTTP(naming.Actor{}, k, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true}); err != nil {
+		if err := s.Naming().HTTP.Register(naming.Actor{}, k, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -27,7 +27,7 @@ func TestAFormThatWasOpenBringsNothingBackThatSomebodyTookOffline(t *testing.T) 
 	of.Set("laid", s.laid(page))
 
 	off := false
-	if err := s.Naming().SetOverride(t.Context(), naming.Actor{User: "bob"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
+	if err := s.Naming().Overrides.Set(t.Context(), naming.Actor{User: "bob"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
 		t.Fatal(err)
 	}
 	a := s.post("/console/instance", of).is(409, "bob changed this instance just now, after you opened the page: Offline.", "not applied yet")
@@ -41,13 +41,13 @@ func TestAFormThatWasOpenBringsNothingBackThatSomebodyTookOffline(t *testing.T) 
 	s.follow(s.post("/console/instance", of)).is(200, "2 · registered as 1")
 
 	// Who asks over the APIs of Nacos often has no name.
-	if err := s.Naming().SetOverride(t.Context(), naming.Actor{IP: "10.0.0.7"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
+	if err := s.Naming().Overrides.Set(t.Context(), naming.Actor{IP: "10.0.0.7"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
 		t.Fatal(err)
 	}
 	s.post("/console/instance", of).is(409, "10.0.0.7 changed this instance just now", "Overridden by 10.0.0.7, just now")
 
 	of.Set("laid", s.laid(page))
-	if _, err := s.Naming().ClearOverride(t.Context(), naming.Actor{User: "bob"}, ordersKey, id); err != nil {
+	if _, err := s.Naming().Overrides.Clear(t.Context(), naming.Actor{User: "bob"}, ordersKey, id); err != nil {
 		t.Fatal(err)
 	}
 	s.post("/console/instance", of).is(409, "The overrides were reset")

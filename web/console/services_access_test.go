@@ -98,7 +98,7 @@ func TestClientsFollowPermissions(t *testing.T) {
 	s.connects(delivery.Client{ID: "idle", IP: "10.0.0.4", Remote: "10.0.0.4:5001", App: "idle", Tenant: "dev"})
 	s.connects(delivery.Client{ID: "services", IP: "10.0.0.5", Remote: "10.0.0.5:5001", App: "seller"})
 	s.connection("services", naming.Key{Namespace: "dev", Group: "g", Name: "sales"}, "10.0.0.5")
-	s.Naming().RegisterHTTP(naming.Actor{}, naming.Key{Namespace: "secret", Group: "g", Name: "vault"}, naming.Instance{IP: "10.0.0.6", Port: 80, Weight: 1, Healthy: true, Enabled: true})
+	s.Naming().HTTP.Register(naming.Actor{}, naming.Key{Namespace: "secret", Group: "g", Name: "vault"}, naming.Instance{IP: "10.0.0.6", Port: 80, Weight: 1, Healthy: true, Enabled: true})
 
 	s.get("/console/clients").is(http.StatusOK, "both", "safe", "till", "idle", "seller", "10.0.0.6")
 	reader.get("/console/clients").is(http.StatusOK, "both", "till", "idle", "seller").hides("safe", "10.0.0.6", "Secret")

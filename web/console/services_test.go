@@ -83,7 +83,7 @@ func TestServicesAreListedAndFiltered(t *testing.T) {
 	s.registers("orders", "10.0.0.2", 80, "clusterName", "HZ", "enabled", "false")
 	s.registers("other@@payments", "10.0.0.3", 80)
 	s.registers("mysql", "10.0.0.4", 3306, "ephemeral", "false")
-	if err := s.Naming().CreateService(t.Context(), naming.Actor{User: admin}, naming.Service{Key: naming.Key{Namespace: "public", Group: "g", Name: "empty"}, ProtectThreshold: 0.25}); err != nil {
+	if err := s.Naming().Commands.CreateService(t.Context(), naming.Actor{User: admin}, naming.Service{Key: naming.Key{Namespace: "public", Group: "g", Name: "empty"}, ProtectThreshold: 0.25}); err != nil {
 		t.Fatal(err)
 	}
 	s.get("/console/services").is(200, "orders DEFAULT_GROUP", "payments other", "1 offline", "Ephemeral", "Persistent", "empty g No instances", "Below 25% healthy").hides("No services")
@@ -198,7 +198,7 @@ func TestWhatLiesOverAnInstanceIsTypedAppliedAndTakenBack(t *testing.T) {
 	}
 	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.9.9.9", "port", "80"))).is(404, "no events are recorded")
 	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.9.9.9", "port", "x"))).is(400)
-	s.Naming().DeregisterHTTP(naming.Actor{IP: "10.0.0.1"}, ordersKey, "10.0.0.1", 80)
+	s.Naming().HTTP.Deregister(naming.Actor{IP: "10.0.0.1"}, ordersKey, "10.0.0.1", 80)
 	s.get(one).is(404, "Removed just now", "removed")
 }
 

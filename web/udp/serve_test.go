@@ -43,7 +43,7 @@ func TestAClientOfTheServerIsTold(t *testing.T) {
 			// A claim of another loopback address, where nobody listens.
 			ask("/nacos/v1/ns/instance/list?serviceName=one&clientIP=CLAIMED&udpPort=", "127.0.0.2")
 			ask("/nacos/v2/ns/instance/list?serviceName=two&ip=CLAIMED&port=", "127.0.0.2")
-			found := len(s.Naming().Subscribers(serviceKey("one"))) + len(s.Naming().Subscribers(serviceKey("two")))
+			found := len(s.Naming().Queries.Subscribers(serviceKey("one"))) + len(s.Naming().Queries.Subscribers(serviceKey("two")))
 			if want := map[bool]int{true: 0, false: 2}[mode == settings.UDPOff]; found != want {
 				t.Fatalf("%d subscribers, want %d", found, want)
 			}

@@ -70,7 +70,7 @@ func newWorld(t testing.TB, c naming.Config, claimed bool) *testPusher {
 
 func (w *testPusher) register(name string, i naming.Instance) {
 	w.t.Helper()
-	if err := w.RegisterHTTP(by, key(name), i); err != nil {
+	if err := w.HTTP.Register(by, key(name), i); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -165,7 +165,7 @@ func TestAChangeIsToldAndAcknowledged(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "")
-	if s := w.Subscribers(key("s")); len(s) != 1 || s[0].Client.ID != fmt.Sprintf("127.0.0.1:%d#udp", l.port) || s[0].Client.IP != "192.0.2.1" || s[0].Client.Port != l.port || s[0].Client.SDK != java {
+	if s := w.Queries.Subscribers(key("s")); len(s) != 1 || s[0].Client.ID != fmt.Sprintf("127.0.0.1:%d#udp", l.port) || s[0].Client.IP != "192.0.2.1" || s[0].Client.Port != l.port || s[0].Client.SDK != java {
 		t.Fatalf("%+v", s)
 	}
 	w.register("s", host(80))
@@ -179,7 +179,7 @@ func TestAChangeIsToldAndAcknowledged(t *testing.T) {
 	}
 	l.say(x.from, ack(x.Number))
 	w.until("acknowledged", func() bool { return w.Stats().Acks == 1 })
-	if s := w.Subscribers(key("s")); !s[0].InSync || s[0].AckedMs == 0 {
+	if s := w.Queries.Subscribers(key("s")); !s[0].InSync || s[0].AckedMs == 0 {
 		t.Errorf("%+v", s)
 	}
 	// Libraries may write the number as one.
@@ -254,12 +254,12 @@ func TestOnlyTheRightAcknowledgementCounts(t *testing.T) {
 	}
 	other.say(y.from, ack(y.Number))
 	other.say(y.from, ack(y.Number)) // once more
-	w.until("the one is acknowledged", func() bool { return w.Subscribers(key("t"))[0].InSync })
-	if s := w.Subscribers(key("s")); s[0].InSync || w.Stats().Acks != 1 {
+	w.until("the one is acknowledged", func() bool { return w.Queries.Subscribers(key("t"))[0].InSync })
+	if s := w.Queries.Subscribers(key("s")); s[0].InSync || w.Stats().Acks != 1 {
 		t.Fatalf("%+v, %+v", s, w.Stats())
 	}
 	l.say(x.from, ack(x.Number))
-	w.until("acknowledged", func() bool { return w.Subscribers(key("s"))[0].InSync })
+	w.until("acknowledged", func() bool { return w.Queries.Subscribers(key("s"))[0].InSync })
 	if n := w.Stats().Acks; n != 2 {
 		t.Errorf("%d acknowledgements", n)
 	}
@@ -279,12 +279,12 @@ func TestALateAcknowledgementOfSomethingOlderDoesNotCount(t *testing.T) {
 	w.register("other", host(81))
 	third := l.read()
 	l.say(third.from, ack(third.Number))
-	w.until("the later one is acknowledged", func() bool { return w.Subscribers(key("other"))[0].InSync })
-	if w.Subscribers(key("s"))[0].InSync {
+	w.until("the later one is acknowledged", func() bool { return w.Queries.Subscribers(key("other"))[0].InSync })
+	if w.Queries.Subscribers(key("s"))[0].InSync {
 		t.Error("an old datagram was acknowledged for a new one")
 	}
 	l.say(second.from, ack(second.Number))
-	w.until("acknowledged", func() bool { return w.Subscribers(key("s"))[0].InSync })
+	w.until("acknowledged", func() bool { return w.Queries.Subscribers(key("s"))[0].InSync })
 }
 
 func TestWhoDoesNotAskAnyMoreIsForgotten(t *testing.T) {

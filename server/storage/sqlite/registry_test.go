@@ -59,11 +59,11 @@ func TestWhatTheRegistryKeepsIsReadAsItWasWritten(t *testing.T) {
 		}
 	}
 	do(
-		r.CreateService(ctx, by, naming.Service{Key: k, ProtectThreshold: .5, Metadata: naming.MetadataOf(map[string]string{"a": "世界", "b": "<&>"}), Selector: naming.Selector{Type: naming.SelectorLabel, Expression: "CONSUMER.label.A = PROVIDER.label.A"}}),
-		r.SetCluster(ctx, by, naming.Cluster{Key: k, Name: "DEFAULT", CheckPort: 81, Checker: naming.Checker{Type: naming.CheckHTTP, Path: "/h", Headers: "a:b", Expected: 204}}),
+		r.Commands.CreateService(ctx, by, naming.Service{Key: k, ProtectThreshold: .5, Metadata: naming.MetadataOf(map[string]string{"a": "世界", "b": "<&>"}), Selector: naming.Selector{Type: naming.SelectorLabel, Expression: "CONSUMER.label.A = PROVIDER.label.A"}}),
+		r.Commands.SetCluster(ctx, by, naming.Cluster{Key: k, Name: "DEFAULT", CheckPort: 81, Checker: naming.Checker{Type: naming.CheckHTTP, Path: "/h", Headers: "a:b", Expected: 204}}),
 		r.RegisterPersistent(ctx, by, k, naming.Instance{IP: "10.0.0.7", Port: 80, Weight: 1, Enabled: true, Healthy: true, Metadata: naming.MetadataOf(map[string]string{"zone": "z1"})}),
 		r.RegisterPersistent(ctx, by, k, naming.Instance{IP: "::1", Port: 0, Cluster: "c2", Weight: 10_000, Enabled: true}),
-		r.SetOverride(ctx, by, k, id, naming.Patch{Enabled: &disabled, Weight: &weight}),
+		r.Overrides.Set(ctx, by, k, id, naming.Patch{Enabled: &disabled, Weight: &weight}),
 		r.SetSwitch(ctx, by, "pushEnabled", "false", false),
 	)
 	compare := func(step string, rows int) {
@@ -80,8 +80,8 @@ func TestWhatTheRegistryKeepsIsReadAsItWasWritten(t *testing.T) {
 	if err := i.VerifyHistory(soon(t)); err != nil {
 		t.Error(err)
 	}
-	_, err := r.ClearOverride(ctx, by, k, id)
-	do(err, r.UpdateService(ctx, by, naming.Service{Key: k, ProtectThreshold: 1}), r.SetSwitch(ctx, by, "pushEnabled", "true", false))
+	_, err := r.Overrides.Clear(ctx, by, k, id)
+	do(err, r.Commands.UpdateService(ctx, by, naming.Service{Key: k, ProtectThreshold: 1}), r.SetSwitch(ctx, by, "pushEnabled", "true", false))
 	if _, err := r.DeregisterPersistent(ctx, by, k, "::1", 0); err != nil {
 		t.Fatal(err)
 	}

@@ -90,7 +90,7 @@ func (d *Deps) ChangeLookup(c *fiber.Ctx, p *Params) error {
 // RemoveNamespace removes a namespace and reports whether it existed. The configurations of the namespace are
 // kept. It returns a Conflict fault if the namespace has registered instances.
 func (d *Deps) RemoveNamespace(ctx context.Context, by namespace.Actor, id string) (existed bool, err error) {
-	if services, instances := d.Naming.CountIn(id); instances > 0 && d.Namespaces.Get(id) != nil {
+	if services, instances := d.Naming.Queries.CountIn(id); instances > 0 && d.Namespaces.Get(id) != nil {
 		return true, fault.New(fault.Conflict, "namespace %s is in use: it has %d services with %d instances; deregister them first", id, services, instances)
 	}
 	return d.Namespaces.Remove(ctx, by, id)

@@ -50,7 +50,7 @@ func (d Services) ServiceDetailOf(s *naming.Summary, instances bool) ServiceDeta
 		Namespace: s.Key.Namespace, ServiceName: s.Key.Name, GroupName: s.Key.Group, ClusterMap: map[string]ClusterDetail{},
 		Metadata: x.Metadata.Map(), ProtectThreshold: Threshold(x.ProtectThreshold), Selector: SelectorBody(x.Selector), Ephemeral: s.Ephemeral,
 	}
-	for _, one := range d.Naming.Clusters(s.Key) {
+	for _, one := range d.Naming.Queries.Clusters(s.Key) {
 		cluster := ClusterDetail{ClusterName: one.Name, HealthChecker: CheckerBody(one.Checker), Metadata: one.Metadata.Map()}
 		if instances {
 			cluster.Hosts = []HostDetail{}
@@ -71,7 +71,7 @@ func (d Services) InstancesOf(k naming.Key, cluster string) ([]*naming.Instance,
 	}
 	list := d.Naming.Instances(k, cluster)
 	if len(list) == 0 {
-		for _, one := range d.Naming.Clusters(k) {
+		for _, one := range d.Naming.Queries.Clusters(k) {
 			if one.Name == cluster {
 				return nil, nil
 			}
@@ -86,7 +86,7 @@ func (d Services) SetHealth(c *fiber.Ctx, p *Params, k naming.Key, id naming.Ins
 	if d.Naming.State().Cluster(k, id.Cluster).Checker.Type != naming.CheckNone {
 		return Refuse(fiber.StatusBadRequest, ServerError, "health check is still working, service: "+k.Grouped()+", cluster: "+id.Cluster)
 	}
-	return d.Naming.SetHealth(Context(c), d.NamingActor(c, p), k, id, healthy)
+	return d.Naming.Commands.SetHealth(Context(c), d.NamingActor(c, p), k, id, healthy)
 }
 
 // Addresses lists the instances of a service as ip:port_healthy.

@@ -45,7 +45,7 @@ func (h *NamingHandlers) RemoveService(c *fiber.Ctx, p *Params) error {
 	if err != nil {
 		return err
 	}
-	if err := h.Naming.RemoveService(Context(c), h.NamingActor(c, p), k); err != nil {
+	if err := h.Naming.Commands.RemoveService(Context(c), h.NamingActor(c, p), k); err != nil {
 		return err
 	}
 	return OK(c, "ok")
@@ -140,7 +140,7 @@ func (h *NamingHandlers) PublishersOf(item func(client string, i *naming.Instanc
 			return err
 		}
 		out := []any{}
-		for _, one := range h.Naming.Publishers(k) {
+		for _, one := range h.Naming.Queries.Publishers(k) {
 			for _, i := range one.Instances {
 				if filter.Matches(i.IP, i.Port) {
 					out = append(out, item(one.Client.ID, i))

@@ -123,7 +123,7 @@ func (d Services) Catalog(q CatalogQuery, page, size int) (found []naming.Summar
 	f := naming.Filter{Namespace: q.Namespace, HasInstances: q.HideEmpty, Keep: q.Keep}
 	if plain.MatchString(q.Group) && plain.MatchString(q.Name) {
 		f.Group, f.Name = q.Group, q.Name
-		found, total = d.Naming.Catalog(f, page, size)
+		found, total = d.Naming.Queries.Catalog(f, page, size)
 		return found, total, nil
 	}
 	group, err := Pattern(q.Group)
@@ -134,7 +134,7 @@ func (d Services) Catalog(q CatalogQuery, page, size int) (found []naming.Summar
 	if err != nil {
 		return nil, 0, err
 	}
-	all, _ := d.Naming.Catalog(f, 1, math.MaxInt)
+	all, _ := d.Naming.Queries.Catalog(f, 1, math.MaxInt)
 	all = slices.DeleteFunc(all, func(s naming.Summary) bool { return !group.MatchString(s.Key.Group) || !name.MatchString(s.Key.Name) })
 	return PageOfList(all, page, size), len(all), nil
 }

@@ -50,7 +50,7 @@ func (d Services) Register(c *fiber.Ctx, p *Params, f *InstanceForm) error {
 	by := d.NamingActor(c, p)
 	var err error
 	if f.Ephemeral {
-		err = d.Naming.RegisterHTTP(by, f.Key, f.Instance)
+		err = d.Naming.HTTP.Register(by, f.Key, f.Instance)
 	} else {
 		err = d.Naming.RegisterPersistent(Context(c), by, f.Key, f.Instance)
 	}
@@ -74,7 +74,7 @@ func (d Services) Deregister(c *fiber.Ctx, p *Params, f *InstanceForm) error {
 		return err
 	}
 	if f.Ephemeral {
-		_, err := d.Naming.DeregisterHTTP(by, f.Key, f.Instance.IP, f.Instance.Port)
+		_, err := d.Naming.HTTP.Deregister(by, f.Key, f.Instance.IP, f.Instance.Port)
 		return err
 	}
 	_, err := d.Naming.DeregisterPersistent(Context(c), by, f.Key, f.Instance.IP, f.Instance.Port)
@@ -86,7 +86,7 @@ func (d Services) Deregister(c *fiber.Ctx, p *Params, f *InstanceForm) error {
 // expires soon after the instance is deregistered; see Override.Brief.
 func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error {
 	i := &f.Instance
-	err := d.Naming.SetOverride(Context(c), d.NamingActor(c, p), f.Key, i.Of(), naming.Patch{
+	err := d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), f.Key, i.Of(), naming.Patch{
 		Enabled: &i.Enabled, Weight: &i.Weight, Metadata: i.Metadata, ReplaceMetadata: true, Temporary: true,
 	})
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
@@ -118,7 +118,7 @@ func (d Services) PatchInstance(c *fiber.Ctx, p *Params, k naming.Key, id naming
 		return err
 	}
 	patch.Temporary = true
-	return d.Naming.SetOverride(Context(c), d.NamingActor(c, p), k, id, patch)
+	return d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), k, id, patch)
 }
 
 // Heartbeat is a heartbeat request: its parameters and, in a full heartbeat, the parameter beat.
@@ -133,7 +133,7 @@ type Heartbeat struct {
 // Beat records a heartbeat. A full heartbeat registers an unknown instance.
 func (d Services) Beat(c *fiber.Ctx, p *Params, h Heartbeat) (naming.BeatResponse, error) {
 	if Blank(h.Full) {
-		return d.Naming.Beat(naming.Actor{}, h.Key, naming.Instance{IP: h.IP, Port: h.Port}, false)
+		return d.Naming.HTTP.Beat(naming.Actor{}, h.Key, naming.Instance{IP: h.IP, Port: h.Port}, false)
 	}
 	if limit := d.maxJSON(); len(h.Full) > limit {
 		return naming.BeatResponse{}, Refuse(fiber.StatusBadRequest, ParameterInvalid, fmt.Sprintf("Param 'beat' is illegal, it has %d bytes, at most %d are allowed", len(h.Full), limit))
@@ -145,14 +145,14 @@ func (d Services) Beat(c *fiber.Ctx, p *Params, h Heartbeat) (naming.BeatRespons
 	f := InstanceForm{Key: h.Key, Ephemeral: true, Instance: naming.Instance{
 		IP: b.IP, Port: b.Port, Cluster: b.Cluster, Weight: b.Weight, Metadata: b.Metadata, Healthy: true, Enabled: true,
 	}}
-	if beaten, err := d.Naming.Beat(naming.Actor{}, h.Key, f.Instance, false); beaten.Known || err != nil {
+	if beaten, err := d.Naming.HTTP.Beat(naming.Actor{}, h.Key, f.Instance, false); beaten.Known || err != nil {
 		return beaten, err
 	}
 	if Blank(f.Instance.Cluster) {
 		f.Instance.Cluster = h.Cluster
 	}
 	d.SetInstanceID(&f)
-	beaten, err := d.Naming.Beat(d.NamingActor(c, p), h.Key, f.Instance, true)
+	beaten, err := d.Naming.HTTP.Beat(d.NamingActor(c, p), h.Key, f.Instance, true)
 	return beaten, clusterRefusal(err, f.Instance.Cluster)
 }
 
@@ -248,7 +248,7 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen s
 	by := d.NamingActor(c, p)
 	done := make([]string, 0, len(all))
 	for _, i := range all {
-		if err := d.Naming.SetOverride(Context(c), by, k, i.Of(), patch); err != nil {
+		if err := d.Naming.Overrides.Set(Context(c), by, k, i.Of(), patch); err != nil {
 			return nil, err
 		}
 		kind := "ephemeral"
@@ -347,7 +347,7 @@ func (d Services) DescribeCluster(c *fiber.Ctx, p *Params, x naming.Cluster, che
 	if x.Metadata, err = d.Metadata(metadata); err != nil {
 		return err
 	}
-	err = d.Naming.SetCluster(Context(c), d.NamingActor(c, p), x)
+	err = d.Naming.Commands.SetCluster(Context(c), d.NamingActor(c, p), x)
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
 		return Refuse(fiber.StatusBadRequest, ServerError, "service not found groupName: "+x.Key.Group+",serviceName: "+x.Key.Name)
 	}

@@ -81,7 +81,7 @@ type servicePage struct {
 }
 
 func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error) {
-	found, total := a.Naming.Catalog(naming.Filter{
+	found, total := a.Naming.Queries.Catalog(naming.Filter{
 		Namespace: nacos.Namespace(in.Namespace), Group: in.Group, Name: in.Name, Owner: in.Owner, Address: in.Address, HasInstances: in.HasInstances, Unhealthy: in.Unhealthy,
 		Keep: a.ReadableServices(c, nacos.Namespace(in.Namespace)),
 	}, in.Page, in.Size)
@@ -126,7 +126,7 @@ type serviceDetail struct {
 
 func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error) {
 	k := in.serviceKey()
-	s, ok := a.Naming.Summary(k)
+	s, ok := a.Naming.Queries.Summary(k)
 	if !ok {
 		return nil, noService(k)
 	}
@@ -136,7 +136,7 @@ func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error
 		out.Described, out.ProtectThreshold, out.Metadata = true, d.ProtectThreshold, d.Metadata.Map()
 		out.Selector, out.ModifiedBy, out.ModifiedMs = d.Selector.Expression, d.User, d.ModifiedMs
 	}
-	for _, c := range a.Naming.Clusters(k) {
+	for _, c := range a.Naming.Queries.Clusters(k) {
 		b := clusterBody{Name: c.Name, Check: c.Checker.Type, CheckPort: c.CheckPort, Metadata: c.Metadata.Map()}
 		if c.UseInstancePort {
 			b.CheckPort = 0

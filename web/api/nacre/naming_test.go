@@ -27,7 +27,7 @@ func TestServicesAndInstances(t *testing.T) {
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.9&port=8080&enabled=false")
 	register(t, s.URL, "namespaceId=dev&serviceName=stock&groupName=G&ip=10.0.1.1&port=80")
 	stock := naming.Service{Key: naming.Key{Namespace: "dev", Group: "G", Name: "stock"}, Ephemeral: true, Metadata: naming.Metadata{{Key: "owner", Value: "Team pay"}}}
-	if err := s.Naming().UpdateService(t.Context(), naming.Actor{}, stock); err != nil {
+	if err := s.Naming().Commands.UpdateService(t.Context(), naming.Actor{}, stock); err != nil {
 		t.Fatal(err)
 	}
 	const query = "namespace=dev&service=orders"

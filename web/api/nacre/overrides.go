@@ -33,7 +33,7 @@ func (a servicesAPI) overrideOf(o *naming.Override) overrideBody {
 	b := overrideBody{Enabled: o.Enabled, Weight: o.Weight, Metadata: o.Metadata.Map(), User: o.User, From: o.IP, AtMs: o.AtMs}
 	if d := o.Drain; d != (naming.Drain{}) {
 		b.Drain = &drainBody{State: "sinking", FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
-		switch now := a.Naming.DrainTime(o); {
+		switch now := a.Naming.Overrides.DrainTime(o); {
 		case now >= d.OfflineMs:
 			b.Drain.State = "offline"
 		case now >= d.UntilMs:
@@ -92,7 +92,7 @@ type setOverrideBody struct {
 
 func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) {
 	k, id, b := in.serviceKey(), in.instanceID(), &in.Body
-	err := a.Naming.SetOverride(c.UserContext(), a.namingActor(c, in.Operator), k, id, naming.Patch{
+	err := a.Naming.Overrides.Set(c.UserContext(), a.namingActor(c, in.Operator), k, id, naming.Patch{
 		Enabled: b.Enabled, Weight: b.Weight, Metadata: naming.MetadataOf(b.Metadata), ReplaceMetadata: b.ReplaceMetadata, DropKeys: b.DropKeys,
 	})
 	if err != nil {
@@ -122,7 +122,7 @@ type clearOverrideIn struct {
 }
 
 func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedAnswer, error) {
-	existed, err := a.Naming.ClearOverride(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
+	existed, err := a.Naming.Overrides.Clear(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
 	return &existedAnswer{Existed: existed}, err
 }
 
@@ -147,7 +147,7 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	if a.Naming.Instance(k, id) == nil {
 		return nil, noInstance(k, id)
 	}
-	if err := a.Naming.Drain(c.UserContext(), a.namingActor(c, in.Operator), k, id, over, wait); err != nil {
+	if err := a.Naming.Overrides.Drain(c.UserContext(), a.namingActor(c, in.Operator), k, id, over, wait); err != nil {
 		return nil, err
 	}
 	return a.currentOverride(k, id), nil
@@ -179,6 +179,6 @@ type stopDrainIn struct {
 }
 
 func (a servicesAPI) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*existedAnswer, error) {
-	existed, err := a.Naming.StopDrain(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
+	existed, err := a.Naming.Overrides.StopDrain(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
 	return &existedAnswer{Existed: existed}, err
 }

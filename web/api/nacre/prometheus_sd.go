@@ -45,7 +45,7 @@ func (a *api) targets(c *fiber.Ctx, in *targetsIn) error {
 	sum, views := xxhash.New(), []*naming.View(nil)
 	sum.Write(c.Context().QueryArgs().QueryString())
 	readable := a.ReadableServices(c, "")
-	a.Naming.Each(func(k naming.Key) bool {
+	a.Naming.Queries.Each(func(k naming.Key) bool {
 		if readable != nil && !readable(k) || !matchesAny(in.Namespaces, k.Namespace) || !matchesAny(in.Groups, k.Group) || !matchesAny(in.Services, k.Name) {
 			return true
 		}

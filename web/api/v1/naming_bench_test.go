@@ -28,7 +28,7 @@ func BenchmarkNaming(b *testing.B) {
 		"%22metadata%22%3A%7B%22zone%22%3A%22a%22%7D%2C%22scheduled%22%3Afalse%2C%22period%22%3A5000%2C%22stopped%22%3Afalse%7D"
 	for n := range 100 {
 		i := naming.Instance{IP: fmt.Sprintf("10.1.0.%d", n), Port: 80, Weight: 1, Healthy: true, Enabled: true, IDForm: naming.IDSimple}
-		if err := registry.RegisterHTTP(naming.Actor{}, naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "hundred"}, i); err != nil {
+		if err := registry.HTTP.Register(naming.Actor{}, naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "hundred"}, i); err != nil {
 			b.Fatal(err)
 		}
 	}

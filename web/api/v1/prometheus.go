@@ -52,7 +52,7 @@ func (a *servicesAPI) targets(c *fiber.Ctx, _ *nacos.Params) error {
 	}
 	namespace, service := pathPart(c, "namespace"), pathPart(c, "service")
 	readable := a.ReadableServices(c, "")
-	a.Naming.Each(func(k naming.Key) bool {
+	a.Naming.Queries.Each(func(k naming.Key) bool {
 		if (namespace == "" || k.Namespace == nacos.Namespace(namespace)) && (service == "" || k.Name == service || k.Grouped() == service) && (readable == nil || readable(k)) {
 			add(k)
 		}

@@ -55,7 +55,7 @@ func (a *servicesAPI) createService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Naming.CreateService(nacos.Context(c), a.NamingActor(c, p), d); err != nil {
+	if err := a.Naming.Commands.CreateService(nacos.Context(c), a.NamingActor(c, p), d); err != nil {
 		return err
 	}
 	return sendOK(c)
@@ -74,7 +74,7 @@ func (a *servicesAPI) updateService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Naming.UpdateService(nacos.Context(c), a.NamingActor(c, p), d); err != nil {
+	if err := a.Naming.Commands.UpdateService(nacos.Context(c), a.NamingActor(c, p), d); err != nil {
 		return err
 	}
 	return sendOK(c)
@@ -85,7 +85,7 @@ func (a *servicesAPI) removeService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Naming.RemoveService(nacos.Context(c), a.NamingActor(c, p), k); err != nil {
+	if err := a.Naming.Commands.RemoveService(nacos.Context(c), a.NamingActor(c, p), k); err != nil {
 		return err
 	}
 	return sendOK(c)
@@ -120,7 +120,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	s, ok := a.Naming.Summary(k)
+	s, ok := a.Naming.Queries.Summary(k)
 	if !ok {
 		return badRequest("service not found, namespace: " + k.Namespace + ", serviceName: " + k.Grouped())
 	}
@@ -130,7 +130,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
 		Clusters []clusterInfo `json:"clusters"`
 	}{serviceInfoOf(&d), []clusterInfo{}}
 	out.NamespaceID = k.Namespace
-	for _, one := range a.Naming.Clusters(k) {
+	for _, one := range a.Naming.Queries.Clusters(k) {
 		out.Clusters = append(out.Clusters, clusterInfo{one.Name, nacos.CheckerBody(one.Checker), one.Metadata.Map()})
 	}
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, out)
@@ -172,7 +172,7 @@ func (a *servicesAPI) serviceNames(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	found, count := make(map[string][]string), 0
 	for _, ns := range namespaces {
-		list, _ := a.Naming.Catalog(naming.Filter{Namespace: ns, Keep: a.ReadableServices(c, ns)}, 1, math.MaxInt)
+		list, _ := a.Naming.Queries.Catalog(naming.Filter{Namespace: ns, Keep: a.ReadableServices(c, ns)}, 1, math.MaxInt)
 		names := []string{}
 		for _, s := range list {
 			if name := s.Key.Grouped(); expr.MatchString(name) {
@@ -201,7 +201,7 @@ func (a *servicesAPI) namespaceIDs() []string {
 			add(n.ID)
 		}
 	}
-	a.Naming.Each(func(k naming.Key) bool { add(k.Namespace); return true })
+	a.Naming.Queries.Each(func(k naming.Key) bool { add(k.Namespace); return true })
 	return ids
 }
 
@@ -224,7 +224,7 @@ func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	all := a.subscribersOf(c, nil, k)
-	similar, _ := a.Naming.Catalog(naming.Filter{Namespace: k.Namespace, Group: k.Group, Name: k.Name, Keep: a.ReadableServices(c, k.Namespace)}, 1, maxServices)
+	similar, _ := a.Naming.Queries.Catalog(naming.Filter{Namespace: k.Namespace, Group: k.Group, Name: k.Name, Keep: a.ReadableServices(c, k.Namespace)}, 1, maxServices)
 	counted := make([]*naming.Summary, len(similar))
 	for i := range similar {
 		counted[i] = &similar[i]
@@ -322,7 +322,7 @@ func (a *servicesAPI) catalogService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	s, ok := a.Naming.Summary(k)
+	s, ok := a.Naming.Queries.Summary(k)
 	if !ok {
 		return notFound("service " + k.Grouped() + " is not found!")
 	}
@@ -331,7 +331,7 @@ func (a *servicesAPI) catalogService(c *fiber.Ctx, p *nacos.Params) error {
 		Service  serviceInfo      `json:"service"`
 		Clusters []catalogCluster `json:"clusters"`
 	}{serviceInfoOf(&d), []catalogCluster{}}
-	for _, one := range a.Naming.Clusters(k) {
+	for _, one := range a.Naming.Queries.Clusters(k) {
 		out.Clusters = append(out.Clusters, catalogCluster{
 			k.Grouped(), one.Name, nacos.CheckerBody(one.Checker), nacos.DefaultPort, one.CheckPort, one.UseInstancePort, one.Metadata.Map(),
 		})

@@ -19,7 +19,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	s, ok := a.Naming.Summary(k)
+	s, ok := a.Naming.Queries.Summary(k)
 	if !ok {
 		return nacos.Refuse(fiber.StatusBadRequest, nacos.ServiceNotExist, "service not found, namespace: "+k.Namespace+", serviceName: "+k.Grouped())
 	}

@@ -24,7 +24,7 @@ func (a *servicesAPI) register(router nacos.Router) {
 
 	for prefix, s := range map[string]side{adm: admin, cons: console} {
 		router.Add(prefix+"/service",
-			on("POST", n.ForService(a.Naming.CreateService)), on("PUT", n.ForService(a.Naming.UpdateService)),
+			on("POST", n.ForService(a.Naming.Commands.CreateService)), on("PUT", n.ForService(a.Naming.Commands.UpdateService)),
 			on("DELETE", n.RemoveService), on("GET", s.of(a.service)))
 		router.Add(prefix+"/service/list", on("GET", a.services))
 		router.Add(prefix+"/service/subscribers", on("GET", a.subscribers))
@@ -82,7 +82,7 @@ func (a *servicesAPI) registerOrBeat(c *fiber.Ctx, p *nacos.Params) error {
 		}
 		return nacos.OK(c, "ok")
 	}
-	beaten, err := a.Naming.Beat(naming.Actor{}, f.Key, f.Instance, false)
+	beaten, err := a.Naming.HTTP.Beat(naming.Actor{}, f.Key, f.Instance, false)
 	switch {
 	case err != nil:
 		return err

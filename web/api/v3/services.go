@@ -35,7 +35,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if err != nil {
 		return err
 	}
-	found, ok := a.Naming.Summary(k)
+	found, ok := a.Naming.Queries.Summary(k)
 	switch {
 	case !ok && s == console:
 		return nacos.Refuse(fiber.StatusNotFound, nacos.ServerError, "service "+k.Grouped()+" is not found!")
@@ -48,7 +48,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 		NamespaceID: &k.Namespace, ServiceName: k.Name, GroupName: k.Group, ClusterMap: map[string]clusterDetail{}, Metadata: d.Metadata.Map(),
 		ProtectThreshold: nacos.Threshold(d.ProtectThreshold), Selector: &selector, Ephemeral: &found.Ephemeral,
 	}
-	for _, one := range a.Naming.Clusters(k) {
+	for _, one := range a.Naming.Queries.Clusters(k) {
 		out.ClusterMap[one.Name] = clusterDetail{
 			ClusterName: &one.Name, HealthChecker: nacos.CheckerBody(one.Checker), CheckPort: one.CheckPort, UseInstancePort: one.UseInstancePort,
 			Metadata: one.Metadata.Map(),

@@ -190,7 +190,7 @@ func (v *view) figures() []components.Figure {
 	s, _ := v.Nodes.Summary(v.Ctx.UserContext())
 	w, n := &v.Words.Clients, v.Count
 	var beating, udp int // on all nodes
-	v.Naming.Select(naming.ClientFilter{Keep: func(c *naming.Client) bool {
+	v.Naming.Queries.Select(naming.ClientFilter{Keep: func(c *naming.Client) bool {
 		switch c.Kind {
 		case naming.HeartbeatClient:
 			beating++

@@ -141,7 +141,7 @@ func (v *view) contentOf(namespace string) string {
 	if n := v.Configs.CountIn(namespace); n > 0 {
 		held = append(held, i18n.Fill(w.NotEmpty, v.Words.Number(n)))
 	}
-	if services, instances := v.Naming.CountIn(namespace); services > 0 {
+	if services, instances := v.Naming.Queries.CountIn(namespace); services > 0 {
 		held = append(held, i18n.Fill(w.HasServices, v.Count(services), v.Count(instances)))
 	}
 	return strings.Join(held, " ")

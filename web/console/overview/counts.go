@@ -56,7 +56,7 @@ func (c *counts) readableConfigs(v *view) *configCounts {
 func (c *counts) readableServices(v *view) naming.Health {
 	keep := v.Access().ReadableServices("")
 	changed := func(naming.Health) bool { return true }
-	return c.services.get(v, keep != nil, shortLife, changed, func() naming.Health { return v.Naming.Health(keep) })
+	return c.services.get(v, keep != nil, shortLife, changed, func() naming.Health { return v.Naming.Queries.Health(keep) })
 }
 
 // clientCounts contains the number of clients on all nodes, how many of them are out of date, and how many
@@ -69,7 +69,7 @@ func (c *counts) allClients(v *view) clientCounts {
 		ctx := v.Ctx.UserContext()
 		count := func(behind bool) int { // must agree with the list of clients
 			_, listening, _ := v.Nodes.Clients(ctx, delivery.ClientFilter{Behind: behind, Services: behind}, 1, 1)
-			_, others := v.Naming.Select(naming.ClientFilter{Behind: behind, Keep: clientview.Unconnected}, 0, 0)
+			_, others := v.Naming.Queries.Select(naming.ClientFilter{Behind: behind, Keep: clientview.Unconnected}, 0, 0)
 			return listening + others
 		}
 		if n.total = count(false); n.total > 0 {

@@ -108,7 +108,7 @@ func (v *view) clients(text string) (list []entry) {
 			return true
 		}
 		_, listened, _ := v.Delivery.ListeningsOfClient(id)
-		client, _ := v.Naming.ClientOf(id)
+		client, _ := v.Naming.Queries.ClientOf(id)
 		return slices.ContainsFunc(listened, func(x delivery.Listening) bool { return configs == nil || configs(x.Key) }) ||
 			slices.ContainsFunc(client.Published, func(x naming.Published) bool { return services == nil || services(x.Key) }) ||
 			slices.ContainsFunc(client.Subscribed, func(x naming.Subscribed) bool { return services == nil || services(x.Key) })
@@ -119,7 +119,7 @@ func (v *view) clients(text string) (list []entry) {
 			list = append(list, clientEntry(clientview.Listener(v.Request, &c.Client, true, v.Nodes.LocalMember())))
 		}
 	}
-	others, _ := v.Naming.Select(naming.ClientFilter{Text: text, Keep: clientview.Unconnected}, 0, most)
+	others, _ := v.Naming.Queries.Select(naming.ClientFilter{Text: text, Keep: clientview.Unconnected}, 0, most)
 	for _, c := range others {
 		if len(list) < maxEntries && readable(c.ID) {
 			list = append(list, clientEntry(clientview.Registered(v.Request, &c.Client)))
@@ -180,7 +180,7 @@ func (v *view) services(text string) (list []entry) {
 	var found []naming.Summary
 	for i, id := range ids {
 		if len(found) < maxEntries && !slices.Contains(ids[:min(i, 2)], id) { // search each namespace only once
-			more, _ := v.Naming.Catalog(naming.Filter{Namespace: id, Name: text, Keep: access.ReadableServices(id)}, 1, maxEntries-len(found))
+			more, _ := v.Naming.Queries.Catalog(naming.Filter{Namespace: id, Name: text, Keep: access.ReadableServices(id)}, 1, maxEntries-len(found))
 			found = append(found, more...)
 		}
 	}

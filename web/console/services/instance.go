@@ -156,7 +156,7 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, k naming.Key, w
 			fact(w.Beats, i18n.Fill(w.BeatTimes, v.beatTime(b.IntervalMs), v.beatTime(b.TimeoutMs), v.beatTime(b.DeleteMs)), "")
 		}
 		m.Client = &clients.Link{Href: page.ClientURL(why.ClientID), Name: why.ClientID}
-		if c, ok := v.Naming.SummaryOf(why.ClientID, nil); ok {
+		if c, ok := v.Naming.Queries.SummaryOf(why.ClientID, nil); ok {
 			m.Client.Name = strings.TrimSpace(clientview.Registered(v.Request, &c.Client).Address + " " + clientview.AppName(c.App))
 			fact(w.NodeOf, v.Nodes.NameOf(c.Node), c.Node)
 		}
@@ -261,7 +261,7 @@ func (v *instanceView) instanceEvents(all []naming.HistoryEntry) (out []views.Ev
 // clientName returns the display name of the client that caused an event, and a link to the client's page if
 // the client still exists.
 func (v *instanceView) clientName(by string) (name, href string) {
-	if c, ok := v.Naming.ClientOf(by); ok {
+	if c, ok := v.Naming.Queries.ClientOf(by); ok {
 		return strings.TrimSpace(cmp.Or(c.Remote, c.ID) + " " + clientview.AppName(c.App)), page.ClientURL(by)
 	}
 	if id := strings.Split(by, "_"); len(id) == 3 { // a closed connection's ID: time, address, port

@@ -97,7 +97,7 @@ func (v *instanceView) instances() error {
 		laid[o.Of] = o
 	}
 	clusters := []string{"", w.AllClusters}
-	for _, c := range v.Naming.Clusters(k) {
+	for _, c := range v.Naming.Queries.Clusters(k) {
 		clusters = append(clusters, c.Name, c.Name)
 	}
 	shown := slices.DeleteFunc(slices.Clone(all), func(i *naming.Instance) bool {
@@ -201,7 +201,7 @@ func (v *instanceView) instanceRow(k naming.Key, i *naming.Instance, why *naming
 	who, ok := registrants[why.ClientID]
 	if !ok {
 		who = clients.ClientInfo{Name: why.ClientID, Href: page.ClientURL(why.ClientID)}
-		if c, known := v.Naming.SummaryOf(why.ClientID, nil); known {
+		if c, known := v.Naming.Queries.SummaryOf(why.ClientID, nil); known {
 			who = clientview.Registered(v.Request, &c.Client)
 		}
 		registrants[why.ClientID] = who
@@ -269,7 +269,7 @@ func (v *instanceView) persistent(k naming.Key, i *naming.Instance) *naming.Pers
 // drainState describes when a draining instance goes offline, "" if the instance isn't draining. drained
 // reports whether the drain has finished.
 func (v *instanceView) drainState(o *naming.Override) (text string, drained bool) {
-	switch left := o.Drain.OfflineMs - v.Naming.DrainTime(o); {
+	switch left := o.Drain.OfflineMs - v.Naming.Overrides.DrainTime(o); {
 	case o.Drain == naming.Drain{}:
 		return "", false
 	case left <= 0:
@@ -317,7 +317,7 @@ func (v *instanceView) setOverride(k naming.Key, id naming.InstanceID, want over
 	if v.Naming.State().Override(k, id) == nil && want.enabled == nil && want.weight == nil && len(want.metadata) == 0 && want.drain == nil {
 		return nil
 	}
-	return v.Naming.SetOverride(v.Ctx.UserContext(), v.actor(), k, id, naming.Patch{
+	return v.Naming.Overrides.Set(v.Ctx.UserContext(), v.actor(), k, id, naming.Patch{
 		Exact: true, StopDrain: stopDrain, Enabled: want.enabled, Weight: want.weight, Metadata: want.metadata, Drain: want.drain, Temporary: want.less,
 	})
 }
@@ -337,7 +337,7 @@ func (v *instanceView) undoState(k naming.Key, id naming.InstanceID) string {
 		q.Set("metadata", formatMetadata(was.metadata))
 	}
 	if o != nil && o.Drain != (naming.Drain{}) {
-		d := v.Naming.LocalDrain(o)
+		d := v.Naming.Overrides.LocalDrain(o)
 		q.Set("drain", fmt.Sprint(d.FromMs, " ", d.UntilMs, " ", d.OfflineMs))
 	}
 	if o != nil && o.Brief {
@@ -528,19 +528,19 @@ func (v *instanceView) apply(k naming.Key, id naming.InstanceID, do string, over
 	switch do {
 	case doOffline:
 		off := false
-		return v.Naming.SetOverride(ctx, by, k, id, naming.Patch{Enabled: &off})
+		return v.Naming.Overrides.Set(ctx, by, k, id, naming.Patch{Enabled: &off})
 	case doOnline:
 		return v.takeOnline(k, id)
 	case doClear:
-		_, err := v.Naming.ClearOverride(ctx, by, k, id)
+		_, err := v.Naming.Overrides.Clear(ctx, by, k, id)
 		return err
 	case doDrain:
-		return v.Naming.Drain(ctx, by, k, id, over, wait)
+		return v.Naming.Overrides.Drain(ctx, by, k, id, over, wait)
 	case doUndrain:
-		_, err := v.Naming.StopDrain(ctx, by, k, id)
+		_, err := v.Naming.Overrides.StopDrain(ctx, by, k, id)
 		return err
 	case doHealthy, doUnhealthy:
-		return v.Naming.SetHealth(ctx, by, k, id, do == doHealthy)
+		return v.Naming.Commands.SetHealth(ctx, by, k, id, do == doHealthy)
 	}
 	return fault.New(fault.Invalid, "invalid form data")
 }
@@ -550,7 +550,7 @@ func (v *instanceView) apply(k naming.Key, id naming.InstanceID, do string, over
 func (v *instanceView) takeOnline(k naming.Key, id naming.InstanceID) error {
 	want := overrideOf(v.Naming.State().Override(k, id))
 	want.enabled, want.less = nil, true
-	if own := v.Naming.Diagnose(k, id).Registered; own != nil && !own.Enabled {
+	if own := v.Naming.Queries.Diagnose(k, id).Registered; own != nil && !own.Enabled {
 		on := true
 		want.enabled, want.less = &on, false
 	}

@@ -96,7 +96,7 @@ func (v *view) deleteService() error {
 	k := v.key
 	err := confirm.RequireTyped(v.Request, k.Namespace)
 	if err == nil {
-		err = v.Naming.RemoveService(v.Ctx.UserContext(), v.actor(), k)
+		err = v.Naming.Commands.RemoveService(v.Ctx.UserContext(), v.actor(), k)
 	}
 	if err != nil {
 		return err
@@ -183,7 +183,7 @@ func (v *view) showSettings(status int, s *naming.Summary, t serviceForm, wrong 
 	if d := s.Settings; d != nil {
 		m.LastChange = v.changedBy(w.SettingsBy, d.User, d.IP, d.ModifiedMs)
 	}
-	for _, c := range v.Naming.Clusters(s.Key) {
+	for _, c := range v.Naming.Queries.Clusters(s.Key) {
 		m.Clusters = append(m.Clusters, views.ClusterRow{Href: page.ServiceURL(pathServiceCluster, s.Key, "cluster", c.Name),
 			Name: c.Name, Checker: v.checkerName(c.Checker.Type), Edit: v.Words.Parts.Edit + ": " + c.Name})
 	}
@@ -198,7 +198,7 @@ func (v *view) saveService() error {
 	if len(wrong) == 0 {
 		err := v.RequireWrite(auth.OfService(s.Key))
 		if err == nil {
-			err = v.Naming.UpdateService(v.Ctx.UserContext(), v.actor(), d)
+			err = v.Naming.Commands.UpdateService(v.Ctx.UserContext(), v.actor(), d)
 		}
 		if err == nil {
 			return v.Done(page.ServiceURL(pathServiceSettings, s.Key), v.Words.Services.Saved, "")
@@ -352,7 +352,7 @@ func (v *view) saveCluster() error {
 	}
 	if len(wrong) == 0 {
 		if err = v.RequireWrite(auth.OfService(s.Key)); err == nil {
-			err = v.Naming.SetCluster(v.Ctx.UserContext(), v.actor(), c)
+			err = v.Naming.Commands.SetCluster(v.Ctx.UserContext(), v.actor(), c)
 		}
 		if err == nil {
 			return v.Done(page.ServiceURL(pathServiceSettings, s.Key), i18n.Fill(v.Words.Services.ClusterSaved, c.Name), "")

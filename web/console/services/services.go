@@ -90,7 +90,7 @@ func withService(serve func(*view) error) func(*view) error {
 			return err
 		}
 		var ok bool
-		if v.service, ok = v.Naming.Summary(v.key); !ok {
+		if v.service, ok = v.Naming.Queries.Summary(v.key); !ok {
 			return v.missing()
 		}
 		return serve(v)
@@ -240,13 +240,13 @@ func (v *view) ownerChoice(all bool, chosen string) []views.Select {
 func (v *view) find(f naming.Filter, order paging.Order, pageNo int) (found []naming.Summary, total int, count string) {
 	w := &v.Words.Services
 	if order.By == "" && !f.Unhealthy {
-		found, total = v.Naming.Catalog(f, pageNo, paging.PerPage)
+		found, total = v.Naming.Queries.Catalog(f, pageNo, paging.PerPage)
 		if last := paging.LastPage(pageNo, total); last < pageNo {
-			found, total = v.Naming.Catalog(f, last, paging.PerPage)
+			found, total = v.Naming.Queries.Catalog(f, last, paging.PerPage)
 		}
 		return found, total, i18n.Fill(w.Count, v.Count(total))
 	}
-	found, total = v.Naming.Catalog(f, 1, math.MaxInt)
+	found, total = v.Naming.Queries.Catalog(f, 1, math.MaxInt)
 	paging.SortBy(order, found, byService)
 	count = i18n.Fill(w.Count, v.Count(total))
 	if f.Unhealthy {
@@ -492,7 +492,7 @@ func (v *view) addService() error {
 		return v.showNewService(fiber.StatusBadRequest, k, t, wrong)
 	}
 	if err = v.RequireWrite(auth.OfService(k)); err == nil {
-		err = v.Naming.CreateService(v.Ctx.UserContext(), v.actor(), d)
+		err = v.Naming.Commands.CreateService(v.Ctx.UserContext(), v.actor(), d)
 	}
 	if err != nil {
 		if status := v.addError(err, wrong); status != 0 {

@@ -80,7 +80,7 @@ func name(r *page.Request, id, app, address string) string {
 	if app = AppName(app); app != "" {
 		return app
 	}
-	s, _ := r.Naming.SummaryOf(id, r.Access().ReadableServices(""))
+	s, _ := r.Naming.Queries.SummaryOf(id, r.Access().ReadableServices(""))
 	return cmp.Or(s.Service, address)
 }
 
