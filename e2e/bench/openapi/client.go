@@ -11,6 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/nacre-server/nacre/e2e/bench/jsoncache"
 	"github.com/nacre-server/nacre/e2e/bench/netx"
 )
 
@@ -28,6 +29,9 @@ type Client struct {
 	http   *fasthttp.HostClient
 	dialer *netx.Dialer
 	token  string
+
+	configs jsoncache.Cache[envelope[configData]]
+	beats   jsoncache.Cache[beatResponse]
 
 	mu   sync.Mutex
 	apis apis

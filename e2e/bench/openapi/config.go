@@ -120,13 +120,18 @@ func (c *Client) Get(v Version, id string) (string, error) {
 	err := c.do(getEndpoints[v], func(args *fasthttp.Args) {
 		configArgs(args, v, id)
 	}, func(status int, body []byte) (err error) {
-		content, err = contentOf(v, status, body)
+		content, err = c.contentOf(v, status, body)
 		return err
 	})
 	return content, err
 }
 
-func contentOf(v Version, status int, body []byte) (string, error) {
+// configData is the data of a v3 read.
+type configData struct {
+	Content string `json:"content"`
+}
+
+func (c *Client) contentOf(v Version, status int, body []byte) (string, error) {
 	switch v {
 	case V1:
 		if status != fasthttp.StatusOK {
@@ -136,10 +141,11 @@ func contentOf(v Version, status int, body []byte) (string, error) {
 	case V2:
 		return decodeData[string](status, body)
 	default:
-		config, err := decodeData[struct {
-			Content string `json:"content"`
-		}](status, body)
-		return config.Content, err
+		res, err := c.configs.Decode(body)
+		if status != fasthttp.StatusOK || err != nil || !res.succeeded() {
+			return "", unexpected(status, body)
+		}
+		return res.Data.Content, nil
 	}
 }
 

@@ -14,10 +14,12 @@ type envelope[T any] struct {
 	Data    T      `json:"data"`
 }
 
+func (e *envelope[T]) succeeded() bool { return e.Code != nil && *e.Code == 0 }
+
 // decodeData returns the data of a successful v2 or v3 response.
 func decodeData[T any](status int, body []byte) (T, error) {
 	var e envelope[T]
-	if status != fasthttp.StatusOK || json.Unmarshal(body, &e) != nil || e.Code == nil || *e.Code != 0 {
+	if status != fasthttp.StatusOK || json.Unmarshal(body, &e) != nil || !e.succeeded() {
 		return e.Data, unexpected(status, body)
 	}
 	return e.Data, nil

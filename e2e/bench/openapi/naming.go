@@ -13,6 +13,10 @@ import (
 // beatOK is the code in the response to a v1 heartbeat of a known instance.
 const beatOK = 10200
 
+type beatResponse struct {
+	Code int `json:"code"`
+}
+
 var registerEndpoints = map[Version]endpoint{
 	V1: {"POST", "/v1/ns/instance"},
 	V2: {"POST", "/v2/ns/instance"},
@@ -110,10 +114,7 @@ func (c *Client) Beat(v Version, in Instance) error {
 		if v != V1 {
 			return expectData(status, body, "ok")
 		}
-		var answer struct {
-			Code int `json:"code"`
-		}
-		if status != fasthttp.StatusOK || json.Unmarshal(body, &answer) != nil || answer.Code != beatOK {
+		if res, err := c.beats.Decode(body); status != fasthttp.StatusOK || err != nil || res.Code != beatOK {
 			return unexpected(status, body)
 		}
 		return nil

@@ -31,17 +31,18 @@ func registerHTTP(e *Env, res *report.Result) error {
 	}
 	workers := e.opts.Concurrency
 	perWorker := max(e.opts.Services*instancesPerService/workers, 1)
-	at := func(i int) openapi.Instance {
-		return instance(e.name("service", i/instancesPerService), i%instancesPerService)
+	instances := make([]openapi.Instance, workers*perWorker)
+	for i := range instances {
+		instances[i] = instance(e.name("service", i/instancesPerService), i%instancesPerService)
 	}
 	last := make([]int, workers) // last instance that each worker registered, -1 for none
-	registered := make([]bool, workers*perWorker)
+	registered := make([]bool, len(instances))
 
 	e.closedLoop(res, func(w int) load.Worker {
 		last[w] = -1
 		return func(n int) error {
 			i := w*perWorker + n%perWorker
-			in := at(i)
+			in := instances[i]
 			in.Tag = strconv.Itoa(n)
 			if err := e.http.Register(version, in); err != nil {
 				return err
@@ -53,14 +54,14 @@ func registerHTTP(e *Env, res *report.Result) error {
 
 	for _, i := range last {
 		if i >= 0 {
-			verifyListed(e, res, version, at(i))
+			verifyListed(e, res, version, instances[i])
 		}
 	}
 	e.cleanup(len(registered), func(i int) error {
 		if !registered[i] {
 			return nil
 		}
-		return e.http.Deregister(version, at(i))
+		return e.http.Deregister(version, instances[i])
 	})
 	return nil
 }
@@ -111,14 +112,15 @@ func listHTTP(e *Env, res *report.Result) error {
 		return err
 	}
 	defer done()
-	for s := range listedServices {
-		if err := e.eventually(func() error { return fullyListed(e, version, e.name("service", s)) }); err != nil {
+	services := e.names("service", listedServices)
+	for _, service := range services {
+		if err := e.eventually(func() error { return fullyListed(e, version, service) }); err != nil {
 			return err
 		}
 	}
 	e.closedLoop(res, func(w int) load.Worker {
 		return func(n int) error {
-			return e.http.ListCount(version, e.name("service", (w+n)%listedServices), e.opts.Instances)
+			return e.http.ListCount(version, services[(w+n)%listedServices], e.opts.Instances)
 		}
 	})
 	return nil
