@@ -12,9 +12,8 @@ import (
 )
 
 // Attributes are the properties of a configuration other than its content. They are copied as a whole
-// wherever a configuration is published, cached, stored, archived or returned. To add an attribute, change
-// only this file: the struct, AttributeFields, and the functions that convert attributes to the log format
-// and to ext_info.
+// wherever a configuration is published, cached, stored, archived or returned. CONTRIBUTING.md lists the
+// steps for adding one.
 //
 // The JSON form is used in backups. A nil pointer is NULL in the database, which Nacos distinguishes from an
 // empty text.

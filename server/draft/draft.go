@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"google.golang.org/protobuf/proto"
 
@@ -63,6 +64,29 @@ func (d *Draft) Digest() string {
 	}
 	h.Write(d.Content)
 	return hex.EncodeToString(h.Sum(nil))
+}
+
+// pb returns the command that saves d, without its content and digest.
+func (d *Draft) pb() *draftpb.Save {
+	return &draftpb.Save{
+		Of: of(d.User, d.Key), Type: d.Type, Desc: d.Desc, AppName: d.AppName, Tags: d.Tags, Owner: d.Owner,
+		BaseRevision: d.BaseRevision, BaseMd5: d.BaseMD5,
+	}
+}
+
+func (d *Draft) checkAttributes() error {
+	for _, a := range []struct{ name, text string }{
+		{"type", d.Type}, {"description", d.Desc}, {"application", d.AppName},
+		{"list of tags", d.Tags}, {"owner", d.Owner}, {"digest", d.BaseMD5},
+	} {
+		switch {
+		case !utf8.ValidString(a.text):
+			return fault.New(fault.Invalid, "the %s must be UTF-8", a.name)
+		case len(a.text) > maxAttribute:
+			return fault.New(fault.Limited, "the %s has %d bytes, at most %d are allowed", a.name, len(a.text), maxAttribute)
+		}
+	}
+	return nil
 }
 
 // Info is the part of a draft that is kept in memory. It is immutable.

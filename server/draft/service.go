@@ -102,10 +102,9 @@ func (s *Service) Save(ctx context.Context, d Draft, ifVersion uint64) (version 
 // saveCommand returns the command that stores d, whose content is clear.
 func (s *Service) saveCommand(ctx context.Context, d *Draft, digest string) (*draftpb.Save, error) {
 	key, stored, err := s.opts.Keyring.Seal(ctx, d.Content)
-	return &draftpb.Save{
-		Of: of(d.User, d.Key), Content: stored, DataKey: key, Type: d.Type, Desc: d.Desc, AppName: d.AppName, Tags: d.Tags, Owner: d.Owner,
-		BaseRevision: d.BaseRevision, BaseMd5: d.BaseMD5, Digest: digest,
-	}, err
+	m := d.pb()
+	m.Content, m.DataKey, m.Digest = stored, key, digest
+	return m, err
 }
 
 func (s *Service) check(d *Draft) error {
@@ -118,17 +117,7 @@ func (s *Service) check(d *Draft) error {
 	if len(d.Content) > s.opts.MaxContent {
 		return fault.New(fault.Limited, "the draft has %d bytes, at most %d are allowed (setting max-config-size)", len(d.Content), s.opts.MaxContent)
 	}
-	for _, a := range []struct{ name, text string }{
-		{"type", d.Type}, {"description", d.Desc}, {"application", d.AppName}, {"list of tags", d.Tags}, {"owner", d.Owner}, {"digest", d.BaseMD5},
-	} {
-		switch {
-		case !utf8.ValidString(a.text):
-			return fault.New(fault.Invalid, "the %s must be UTF-8", a.name)
-		case len(a.text) > maxAttribute:
-			return fault.New(fault.Limited, "the %s has %d bytes, at most %d are allowed", a.name, len(a.text), maxAttribute)
-		}
-	}
-	return nil
+	return d.checkAttributes()
 }
 
 // Get returns a user's draft of a key with its content, or nil if there is none. It waits until the database

@@ -16,10 +16,8 @@ import (
 
 // asDraft converts the form to a draft of the current user.
 func (v *view) asDraft(wk *form) draft.Draft {
-	d := draft.Draft{
-		User: v.User.Name, Key: wk.key, Content: wk.content, Type: wk.Type, Desc: wk.Get(config.FieldDesc), AppName: wk.AppName,
-		Tags: config.JoinTags(wk.Tags), Owner: wk.Get(config.FieldOwner), BaseRevision: wk.base,
-	}
+	d := configview.NewDraft(&wk.Attributes)
+	d.User, d.Key, d.Content, d.BaseRevision = v.User.Name, wk.key, wk.content, wk.base
 	if h := v.publishedOf(wk.key, ""); h != nil && h.revision == wk.base {
 		d.BaseMD5 = h.entry.MD5
 	}

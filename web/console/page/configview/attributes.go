@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/draft"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -53,6 +54,26 @@ func ReadAttributes(r *page.Request) config.Attributes {
 		case text != "":
 			a.Set(one.Field, text)
 		}
+	}
+	return a
+}
+
+// NewDraft returns a draft with the attributes that users can edit.
+func NewDraft(a *config.Attributes) draft.Draft {
+	return draft.Draft{
+		Type: a.Type, Desc: a.Get(config.FieldDesc), AppName: a.AppName, Tags: config.JoinTags(a.Tags),
+		Owner: a.Get(config.FieldOwner),
+	}
+}
+
+// DraftAttributes returns the attributes of a draft.
+func DraftAttributes(d *draft.Draft) config.Attributes {
+	a := config.Attributes{Type: d.Type, AppName: d.AppName, Tags: page.SplitTags(d.Tags)}
+	if d.Desc != "" {
+		a.Set(config.FieldDesc, d.Desc)
+	}
+	if d.Owner != "" {
+		a.Set(config.FieldOwner, d.Owner)
 	}
 	return a
 }

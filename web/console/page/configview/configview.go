@@ -52,18 +52,6 @@ func OwnDraft(r *page.Request, k config.Key) *draft.Info {
 	return nil
 }
 
-// DraftAttributes returns the attributes of a draft.
-func DraftAttributes(d *draft.Draft) config.Attributes {
-	a := config.Attributes{Type: d.Type, AppName: d.AppName, Tags: page.SplitTags(d.Tags)}
-	if d.Desc != "" {
-		a.Set(config.FieldDesc, d.Desc)
-	}
-	if d.Owner != "" {
-		a.Set(config.FieldOwner, d.Owner)
-	}
-	return a
-}
-
 // editingFor is how long a user counts as editing after saving a draft, in ms.
 const editingFor = 2 * 60 * 1000
 
