@@ -10,7 +10,7 @@ import (
 
 // AuditRecords implements journal.Domain. The audit log doesn't record that sessions are extended or expire.
 func (*State) AuditRecords(_ string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Decide returns the same error, which stops the node
 	}

@@ -298,22 +298,24 @@ const (
 	CodeChallenge fault.Code = "loginChallenge" // Denied: the login took too long and must be started again
 )
 
+const firstKind journal.Kind = 400
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindAddFirst    = journal.KindAuth + 0
-	KindSetPassword = journal.KindAuth + 1
-	KindOpen        = journal.KindAuth + 2
-	KindExtend      = journal.KindAuth + 3
-	KindEnd         = journal.KindAuth + 4
-	KindEndAll      = journal.KindAuth + 5
-	KindSweep       = journal.KindAuth + 6
-	KindAdopt       = journal.KindAuth + 7
-	KindAddUser     = journal.KindAuth + 8
-	KindRemoveUser  = journal.KindAuth + 9
-	KindSetRole     = journal.KindAuth + 10
-	KindPermit      = journal.KindAuth + 11
+	KindAddFirst    = firstKind + 0
+	KindSetPassword = firstKind + 1
+	KindOpen        = firstKind + 2
+	KindExtend      = firstKind + 3
+	KindEnd         = firstKind + 4
+	KindEndAll      = firstKind + 5
+	KindSweep       = firstKind + 6
+	KindAdopt       = firstKind + 7
+	KindAddUser     = firstKind + 8
+	KindRemoveUser  = firstKind + 9
+	KindSetRole     = firstKind + 10
+	KindPermit      = firstKind + 11
 
-	KindAdoptPermissions = journal.KindAuth + 12
-	KindAdmit            = journal.KindAuth + 13
-	KindSyncUser         = journal.KindAuth + 14
+	KindAdoptPermissions = firstKind + 12
+	KindAdmit            = firstKind + 13
+	KindSyncUser         = firstKind + 14
 )

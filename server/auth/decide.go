@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -11,51 +10,27 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindAddFirst:
-		m = &authpb.AddFirst{}
-	case KindSetPassword:
-		m = &authpb.SetPassword{}
-	case KindOpen:
-		m = &authpb.Open{}
-	case KindExtend:
-		m = &authpb.Extend{}
-	case KindEnd:
-		m = &authpb.End{}
-	case KindEndAll:
-		m = &authpb.EndAll{}
-	case KindSweep:
-		m = &authpb.Sweep{}
-	case KindAdopt:
-		m = &authpb.Adopt{}
-	case KindAddUser:
-		m = &authpb.AddUser{}
-	case KindRemoveUser:
-		m = &authpb.RemoveUser{}
-	case KindSetRole:
-		m = &authpb.SetRole{}
-	case KindPermit:
-		m = &authpb.Permit{}
-	case KindAdoptPermissions:
-		m = &authpb.AdoptPermissions{}
-	case KindAdmit:
-		m = &authpb.Admit{}
-	case KindSyncUser:
-		m = &authpb.SyncUser{}
-	default:
-		return nil, fmt.Errorf("unknown auth command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode auth command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindAddFirst: &authpb.AddFirst{},
+	KindSetPassword: &authpb.SetPassword{},
+	KindOpen: &authpb.Open{},
+	KindExtend: &authpb.Extend{},
+	KindEnd: &authpb.End{},
+	KindEndAll: &authpb.EndAll{},
+	KindSweep: &authpb.Sweep{},
+	KindAdopt: &authpb.Adopt{},
+	KindAddUser: &authpb.AddUser{},
+	KindRemoveUser: &authpb.RemoveUser{},
+	KindSetRole: &authpb.SetRole{},
+	KindPermit: &authpb.Permit{},
+	KindAdoptPermissions: &authpb.AdoptPermissions{},
+	KindAdmit: &authpb.Admit{},
+	KindSyncUser: &authpb.SyncUser{},
 }
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

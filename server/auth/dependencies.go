@@ -22,7 +22,7 @@ type Dependencies struct {
 
 // DependenciesOf returns the data needed to decide cmd. Storage backends that load data on demand use it.
 func DependenciesOf(cmd journal.Command) (t Dependencies, err error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return t, err
 	}

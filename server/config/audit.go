@@ -17,7 +17,7 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 	if cmd.Kind == KindPublish {
 		return publishAuditRecord(cmd.Body, out)
 	}
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

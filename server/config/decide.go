@@ -1,10 +1,7 @@
 package config
 
 import (
-	"fmt"
 	"strings"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/config/canary"
@@ -15,51 +12,33 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
+const firstKind journal.Kind = 100
+
 // The command kinds of this package. Never reuse a number.
 const (
-	KindPublish     = journal.KindConfig + 0
-	KindPublishMany = journal.KindConfig + 1
-	KindRemove      = journal.KindConfig + 2
-	KindRemoveMany  = journal.KindConfig + 3
-	KindSetCapacity = journal.KindConfig + 4
-	KindTrimHistory = journal.KindConfig + 5
-	KindPromote     = journal.KindConfig + 6
-	KindAdopt       = journal.KindConfig + 7
-	KindChangeSet   = journal.KindConfig + 8
-	KindSeal        = journal.KindConfig + 9
+	KindPublish     = firstKind + 0
+	KindPublishMany = firstKind + 1
+	KindRemove      = firstKind + 2
+	KindRemoveMany  = firstKind + 3
+	KindSetCapacity = firstKind + 4
+	KindTrimHistory = firstKind + 5
+	KindPromote     = firstKind + 6
+	KindAdopt       = firstKind + 7
+	KindChangeSet   = firstKind + 8
+	KindSeal        = firstKind + 9
 )
 
-// decode returns the message in a command's body.
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindPublish:
-		m = &configpb.Publish{}
-	case KindPublishMany:
-		m = &configpb.PublishMany{}
-	case KindRemove:
-		m = &configpb.Remove{}
-	case KindRemoveMany:
-		m = &configpb.RemoveMany{}
-	case KindSetCapacity:
-		m = &configpb.SetCapacity{}
-	case KindTrimHistory:
-		m = &configpb.TrimHistory{}
-	case KindPromote:
-		m = &configpb.Promote{}
-	case KindAdopt:
-		m = &configpb.Adopt{}
-	case KindChangeSet:
-		m = &configpb.ChangeSet{}
-	case KindSeal:
-		m = &configpb.Seal{}
-	default:
-		return nil, fmt.Errorf("unknown configuration command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode configuration command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindPublish: &configpb.Publish{},
+	KindPublishMany: &configpb.PublishMany{},
+	KindRemove: &configpb.Remove{},
+	KindRemoveMany: &configpb.RemoveMany{},
+	KindSetCapacity: &configpb.SetCapacity{},
+	KindTrimHistory: &configpb.TrimHistory{},
+	KindPromote: &configpb.Promote{},
+	KindAdopt: &configpb.Adopt{},
+	KindChangeSet: &configpb.ChangeSet{},
+	KindSeal: &configpb.Seal{},
 }
 
 // Touched lists the rows and counts that State.Decide needs for a command.
@@ -75,7 +54,7 @@ type Touched struct {
 // Touches returns what State.Decide needs for cmd. With MySQL, only these rows are loaded before cmd is
 // executed.
 func Touches(cmd journal.Command) (Touched, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Touched{}, err
 	}
@@ -128,7 +107,7 @@ func (t *Touched) publish(key *configpb.Key, q *configpb.Quota) {
 // Decide checks cmd and applies it to the state. It returns the outcome and the changed rows. An error means
 // that the command can't be decoded; if the command is refused, the Outcome has the Fault.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

@@ -9,14 +9,11 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"unicode/utf8"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/draft/draftpb"
 	"github.com/nacre-server/nacre/server/fault"
@@ -146,11 +143,13 @@ func (o Outcome) Err() error {
 // CodeStale is the code of the Conflict fault when the draft was saved in another tab meanwhile.
 const CodeStale fault.Code = "draftStale"
 
+const firstKind journal.Kind = 500
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindSave  = journal.KindDraft + 0
-	KindDrop  = journal.KindDraft + 1
-	KindSweep = journal.KindDraft + 2
+	KindSave  = firstKind + 0
+	KindDrop  = firstKind + 1
+	KindSweep = firstKind + 2
 )
 
 // State holds the Info of all drafts in memory and decides commands on them. Only one goroutine may write;
@@ -241,27 +240,15 @@ func (s *State) all() []*Info {
 	return found
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindSave:
-		m = &draftpb.Save{}
-	case KindDrop:
-		m = &draftpb.Drop{}
-	case KindSweep:
-		m = &draftpb.Sweep{}
-	default:
-		return nil, fmt.Errorf("unknown draft command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode draft command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindSave: &draftpb.Save{},
+	KindDrop: &draftpb.Drop{},
+	KindSweep: &draftpb.Sweep{},
 }
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

@@ -18,7 +18,7 @@ type Touched struct {
 
 // Touches returns the data needed to decide cmd. With MySQL, only this data is loaded before cmd is executed.
 func Touches(cmd journal.Command) (Touched, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Touched{}, err
 	}

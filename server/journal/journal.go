@@ -7,24 +7,9 @@ package journal
 
 import "context"
 
-// Kind identifies the type of a command. Each domain has its own range.
+// Kind identifies the type of a command. Each domain has its own range, which starts at its constant
+// firstKind. Kinds are stored in the log, so their numbers must not change or be reused.
 type Kind uint16
-
-// The first kind of each domain's range.
-const (
-	KindConfig    Kind = 100
-	KindNamespace Kind = 200
-	KindNaming    Kind = 300
-	KindAuth      Kind = 400
-	KindDraft     Kind = 500
-	KindLock      Kind = 600
-	KindToken     Kind = 700
-	KindTwoFactor Kind = 750
-	KindNotify    Kind = 800
-	KindReview    Kind = 900
-	KindSecret    Kind = 1000
-	KindSchema    Kind = 1100
-)
 
 // Command is a requested change: its kind and protobuf-encoded body. The submitter has already chosen times,
 // IDs and digests, so that applying it is deterministic.

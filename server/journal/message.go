@@ -27,7 +27,23 @@ func SubmitMessage[O Outcome](ctx context.Context, j Journal, limit time.Duratio
 	}
 	out, ok := res.Outcome.(O)
 	if !ok {
-		return none, fmt.Errorf("journal answered command %d with another domain's outcome, %T", kind, res.Outcome)
+		return none, fmt.Errorf("command of kind %d returned the outcome of another domain: %T", kind, res.Outcome)
 	}
 	return out, out.Err()
+}
+
+// Messages has the message type of each kind of command of a domain. The values are only used as prototypes.
+type Messages map[Kind]proto.Message
+
+// Decode returns the body of cmd as a new message.
+func (all Messages) Decode(cmd Command) (proto.Message, error) {
+	prototype, ok := all[cmd.Kind]
+	if !ok {
+		return nil, fmt.Errorf("unknown command kind %d, written by a newer version", cmd.Kind)
+	}
+	m := prototype.ProtoReflect().New().Interface()
+	if err := proto.Unmarshal(cmd.Body, m); err != nil {
+		return nil, fmt.Errorf("decode %s (command kind %d): %w", proto.MessageName(m), cmd.Kind, err)
+	}
+	return m, nil
 }

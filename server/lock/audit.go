@@ -11,7 +11,7 @@ func (*State) AuditRecords(by string, cmd journal.Command, _ journal.Outcome) []
 	if by != journal.ByConsole {
 		return nil
 	}
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // State reports this error and thereby stops the node
 	}

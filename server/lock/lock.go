@@ -4,25 +4,24 @@ package lock
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/lock/lockpb"
 )
 
+const firstKind journal.Kind = 600
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindAcquire = journal.KindLock + 0
-	KindRenew   = journal.KindLock + 1
-	KindRelease = journal.KindLock + 2
-	KindExpire  = journal.KindLock + 3
+	KindAcquire = firstKind + 0
+	KindRenew   = firstKind + 1
+	KindRelease = firstKind + 2
+	KindExpire  = firstKind + 3
 )
 
 // Lock is an acquired lock. It is immutable.
@@ -180,29 +179,16 @@ func (s *State) All() []*Lock {
 	return slices.SortedFunc(maps.Values(s.locks), func(a, b *Lock) int { return strings.Compare(a.Key, b.Key) })
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindAcquire:
-		m = &lockpb.Acquire{}
-	case KindRenew:
-		m = &lockpb.Renew{}
-	case KindRelease:
-		m = &lockpb.Release{}
-	case KindExpire:
-		m = &lockpb.Expire{}
-	default:
-		return nil, fmt.Errorf("unknown lock command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode lock command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindAcquire: &lockpb.Acquire{},
+	KindRenew: &lockpb.Renew{},
+	KindRelease: &lockpb.Release{},
+	KindExpire: &lockpb.Expire{},
 }
 
 // Touches returns the keys of the rows needed to decide cmd. Storage types that load data on demand use it.
 func Touches(cmd journal.Command) ([]string, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -223,7 +209,7 @@ func Touches(cmd journal.Command) ([]string, error) {
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

@@ -7,7 +7,7 @@ import (
 
 // AuditRecords implements journal.Domain.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

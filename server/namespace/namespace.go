@@ -4,7 +4,6 @@
 package namespace
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -16,12 +15,14 @@ import (
 	"github.com/nacre-server/nacre/server/namespace/namespacepb"
 )
 
+const firstKind journal.Kind = 200
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindCreate = journal.KindNamespace + 0
-	KindUpdate = journal.KindNamespace + 1
-	KindRemove = journal.KindNamespace + 2
-	KindAdopt  = journal.KindNamespace + 3
+	KindCreate = firstKind + 0
+	KindUpdate = firstKind + 1
+	KindRemove = firstKind + 2
+	KindAdopt  = firstKind + 3
 )
 
 // Namespace is a created namespace. It is immutable.
@@ -135,30 +136,17 @@ func (s *State) Len() int {
 	return len(s.byID)
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindCreate:
-		m = &namespacepb.Create{}
-	case KindUpdate:
-		m = &namespacepb.Update{}
-	case KindRemove:
-		m = &namespacepb.Remove{}
-	case KindAdopt:
-		m = &namespacepb.Adopt{}
-	default:
-		return nil, fmt.Errorf("unknown namespace command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode namespace command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindCreate: &namespacepb.Create{},
+	KindUpdate: &namespacepb.Update{},
+	KindRemove: &namespacepb.Remove{},
+	KindAdopt: &namespacepb.Adopt{},
 }
 
 // Touches returns the ids of the rows needed to decide cmd. all reports whether the total number of rows is
 // needed, too. With MySQL, only this data is loaded before cmd is executed.
 func Touches(cmd journal.Command) (ids []string, all bool, err error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, false, err
 	}
@@ -179,7 +167,7 @@ func Touches(cmd journal.Command) (ids []string, all bool, err error) {
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

@@ -1,7 +1,6 @@
 package naming
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
@@ -12,41 +11,22 @@ import (
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindRegister:
-		m = &namingpb.Register{}
-	case KindDeregister:
-		m = &namingpb.Deregister{}
-	case KindHealth:
-		m = &namingpb.Health{}
-	case KindDescribe:
-		m = &namingpb.Describe{}
-	case KindRemove:
-		m = &namingpb.Remove{}
-	case KindSetCluster:
-		m = &namingpb.SetCluster{}
-	case KindOverride:
-		m = &namingpb.Override{}
-	case KindSweep:
-		m = &namingpb.Sweep{}
-	case KindSwitch:
-		m = &namingpb.Switch{}
-	case KindAdopt:
-		m = &namingpb.Adopt{}
-	default:
-		return nil, fmt.Errorf("unknown naming command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode naming command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindRegister: &namingpb.Register{},
+	KindDeregister: &namingpb.Deregister{},
+	KindHealth: &namingpb.Health{},
+	KindDescribe: &namingpb.Describe{},
+	KindRemove: &namingpb.Remove{},
+	KindSetCluster: &namingpb.SetCluster{},
+	KindOverride: &namingpb.Override{},
+	KindSweep: &namingpb.Sweep{},
+	KindSwitch: &namingpb.Switch{},
+	KindAdopt: &namingpb.Adopt{},
 }
 
 // Decide executes cmd on the current state, and returns the outcome with the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

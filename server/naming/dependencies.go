@@ -18,7 +18,7 @@ type Touched struct {
 // Touches returns the rows that must be loaded before State can execute cmd. Stores that load rows on demand
 // use it.
 func Touches(cmd journal.Command) (t Touched, err error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return t, err
 	}

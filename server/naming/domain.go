@@ -156,7 +156,7 @@ const ProbeUser = "probe"
 
 // AuditRecords implements journal.Domain. Results of probes and automatic cleanup are not audited.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

@@ -12,18 +12,20 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
+const firstKind journal.Kind = 300
+
 // The kinds of commands of this package. Numbers are never reused.
 const (
-	KindRegister   = journal.KindNaming + 0
-	KindDeregister = journal.KindNaming + 1
-	KindHealth     = journal.KindNaming + 2
-	KindDescribe   = journal.KindNaming + 3
-	KindRemove     = journal.KindNaming + 4
-	KindSetCluster = journal.KindNaming + 5
-	KindOverride   = journal.KindNaming + 6
-	KindSweep      = journal.KindNaming + 7
-	KindSwitch     = journal.KindNaming + 8
-	KindAdopt      = journal.KindNaming + 9
+	KindRegister   = firstKind + 0
+	KindDeregister = firstKind + 1
+	KindHealth     = firstKind + 2
+	KindDescribe   = firstKind + 3
+	KindRemove     = firstKind + 4
+	KindSetCluster = firstKind + 5
+	KindOverride   = firstKind + 6
+	KindSweep      = firstKind + 7
+	KindSwitch     = firstKind + 8
+	KindAdopt      = firstKind + 9
 )
 
 // Outcome is the result of a command. It implements journal.Outcome.

@@ -10,7 +10,7 @@ import (
 // AuditRecords implements journal.Domain. It records what users do, and not the messages of the leader, which are in
 // the delivery log.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

@@ -9,25 +9,24 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/notify/notifypb"
 )
 
+const firstKind journal.Kind = 800
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindSave   = journal.KindNotify + 0
-	KindRemove = journal.KindNotify + 1
-	KindRecord = journal.KindNotify + 2
-	KindSend   = journal.KindNotify + 3
+	KindSave   = firstKind + 0
+	KindRemove = firstKind + 1
+	KindRecord = firstKind + 2
+	KindSend   = firstKind + 3
 )
 
 // The names of rows are a prefix and the name of a target, a target and the ID of a delivery, or the ID of a
@@ -180,29 +179,16 @@ func valueOf[T any](s *State, name string) *T {
 	return nil
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindSave:
-		m = &notifypb.Save{}
-	case KindRemove:
-		m = &notifypb.Remove{}
-	case KindRecord:
-		m = &notifypb.Record{}
-	case KindSend:
-		m = &notifypb.Send{}
-	default:
-		return nil, fmt.Errorf("unknown notification command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode notification command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindSave: &notifypb.Save{},
+	KindRemove: &notifypb.Remove{},
+	KindRecord: &notifypb.Record{},
+	KindSend: &notifypb.Send{},
 }
 
 // Touches returns the names of the rows that are needed to decide cmd. Storage types that load data on demand use it.
 func Touches(cmd journal.Command) ([]string, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -235,7 +221,7 @@ const CodeOutdated fault.Code = "notifyOutdated"
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

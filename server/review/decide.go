@@ -3,11 +3,8 @@ package review
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"slices"
 	"strings"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
@@ -22,33 +19,18 @@ const (
 	CodeState fault.Code = "reviewState"
 )
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindOpen:
-		m = &reviewpb.Open{}
-	case KindAct:
-		m = &reviewpb.Act{}
-	case KindPolicy:
-		m = &reviewpb.Policy{}
-	case KindSweep:
-		m = &reviewpb.Sweep{}
-	case KindSeal:
-		m = &reviewpb.Seal{}
-	case KindReserve:
-		m = &reviewpb.Reserve{}
-	default:
-		return nil, fmt.Errorf("unknown review command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode review command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindOpen: &reviewpb.Open{},
+	KindAct: &reviewpb.Act{},
+	KindPolicy: &reviewpb.Policy{},
+	KindSweep: &reviewpb.Sweep{},
+	KindSeal: &reviewpb.Seal{},
+	KindReserve: &reviewpb.Reserve{},
 }
 
 // Touches returns the names of the rows needed to decide cmd. Storage types that load data on demand use it.
 func Touches(cmd journal.Command) ([]string, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +57,7 @@ func Touches(cmd journal.Command) ([]string, error) {
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

@@ -97,7 +97,7 @@ func eventsBetween(was, now *Request) (all []Event) {
 
 // AuditRecords implements journal.Domain. Deleting old requests is not audited, because the server does that by itself.
 func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

@@ -15,14 +15,16 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
+const firstKind journal.Kind = 900
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindOpen    = journal.KindReview + 0
-	KindAct     = journal.KindReview + 1
-	KindPolicy  = journal.KindReview + 2
-	KindSweep   = journal.KindReview + 3
-	KindSeal    = journal.KindReview + 4
-	KindReserve = journal.KindReview + 5
+	KindOpen    = firstKind + 0
+	KindAct     = firstKind + 1
+	KindPolicy  = firstKind + 2
+	KindSweep   = firstKind + 3
+	KindSeal    = firstKind + 4
+	KindReserve = firstKind + 5
 )
 
 // Status is the state of a request.

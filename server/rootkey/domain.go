@@ -44,7 +44,7 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 
 // AuditRecords implements journal.Domain. Only a rotation has an author.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

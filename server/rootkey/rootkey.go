@@ -4,12 +4,9 @@ package rootkey
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
@@ -17,11 +14,13 @@ import (
 	"github.com/nacre-server/nacre/server/secret"
 )
 
+const firstKind journal.Kind = 1000
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindCreate   = journal.KindSecret + 0
-	KindRotate   = journal.KindSecret + 1
-	KindProgress = journal.KindSecret + 2
+	KindCreate   = firstKind + 0
+	KindRotate   = firstKind + 1
+	KindProgress = firstKind + 2
 )
 
 // Row is a stored root key. It is immutable.
@@ -85,27 +84,15 @@ func (s *State) All() []*Row {
 	})
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindCreate:
-		m = &rootkeypb.Create{}
-	case KindRotate:
-		m = &rootkeypb.Rotate{}
-	case KindProgress:
-		m = &rootkeypb.Progress{}
-	default:
-		return nil, fmt.Errorf("unknown root key command kind %d", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode root key command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindCreate: &rootkeypb.Create{},
+	KindRotate: &rootkeypb.Rotate{},
+	KindProgress: &rootkeypb.Progress{},
 }
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows. All rows are needed.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

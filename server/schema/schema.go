@@ -8,8 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/resource"
@@ -17,10 +15,12 @@ import (
 	"github.com/nacre-server/nacre/server/schema/schemapb"
 )
 
+const firstKind journal.Kind = 1100
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindSave   = journal.KindSchema + 0
-	KindDelete = journal.KindSchema + 1
+	KindSave   = firstKind + 0
+	KindDelete = firstKind + 1
 )
 
 // Rule is a validation rule. It is immutable.
@@ -195,25 +195,14 @@ func (s *State) matching(k resource.ConfigKey) (found []active) {
 	return found
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindSave:
-		m = &schemapb.Save{}
-	case KindDelete:
-		m = &schemapb.Delete{}
-	default:
-		return nil, fmt.Errorf("unknown command kind %d of validation rules", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindSave: &schemapb.Save{},
+	KindDelete: &schemapb.Delete{},
 }
 
 // Touches returns the names of the rules that cmd reads or changes. Storage types that load data on demand use it.
 func Touches(cmd journal.Command) ([]string, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	switch m := m.(type) {
 	case *schemapb.Save:
 		return []string{m.Rule.GetName()}, err
@@ -228,7 +217,7 @@ const CodeChanged fault.Code = "ruleChanged"
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}

@@ -1,22 +1,21 @@
 package apitoken
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken/apitokenpb"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 )
 
+const firstKind journal.Kind = 700
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindCreate    = journal.KindToken + 0
-	KindRevoke    = journal.KindToken + 1
-	KindRecordUse = journal.KindToken + 2
+	KindCreate    = firstKind + 0
+	KindRevoke    = firstKind + 1
+	KindRecordUse = firstKind + 2
 )
 
 var _ journal.Domain = (*State)(nil)
@@ -63,27 +62,15 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 	}
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindCreate:
-		m = &apitokenpb.Create{}
-	case KindRevoke:
-		m = &apitokenpb.Revoke{}
-	case KindRecordUse:
-		m = &apitokenpb.RecordUse{}
-	default:
-		return nil, fmt.Errorf("unknown command kind %d for API tokens", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode API token command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindCreate: &apitokenpb.Create{},
+	KindRevoke: &apitokenpb.Revoke{},
+	KindRecordUse: &apitokenpb.RecordUse{},
 }
 
 // Touches returns the ids of the tokens needed to decide cmd. Storage types that load data on demand use it.
 func Touches(cmd journal.Command) (ids []string, _ error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +91,7 @@ func Touches(cmd journal.Command) (ids []string, _ error) {
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}
@@ -139,7 +126,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 // AuditRecords implements journal.Domain. The audit log doesn't record uses, nor the deletion of tokens that had already
 // ended.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) (all []journal.AuditRecord) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}

@@ -4,26 +4,25 @@ package twofactor
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/auth/twofactor/twofactorpb"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 )
 
+const firstKind journal.Kind = 750
+
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindEnable  = journal.KindTwoFactor + 0
-	KindUseCode = journal.KindTwoFactor + 1
-	KindDisable = journal.KindTwoFactor + 2
-	KindSeal    = journal.KindTwoFactor + 3
-	KindRequire = journal.KindTwoFactor + 4
+	KindEnable  = firstKind + 0
+	KindUseCode = firstKind + 1
+	KindDisable = firstKind + 2
+	KindSeal    = firstKind + 3
+	KindRequire = firstKind + 4
 )
 
 // CodeUsed is the code of the Denied fault for a code that was already used.
@@ -173,31 +172,17 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 	}
 }
 
-func decode(cmd journal.Command) (proto.Message, error) {
-	var m proto.Message
-	switch cmd.Kind {
-	case KindEnable:
-		m = &twofactorpb.Enable{}
-	case KindUseCode:
-		m = &twofactorpb.UseCode{}
-	case KindDisable:
-		m = &twofactorpb.Disable{}
-	case KindSeal:
-		m = &twofactorpb.Seal{}
-	case KindRequire:
-		m = &twofactorpb.Require{}
-	default:
-		return nil, fmt.Errorf("unknown command kind %d for two-factor login", cmd.Kind)
-	}
-	if err := proto.Unmarshal(cmd.Body, m); err != nil {
-		return nil, fmt.Errorf("decode two-factor command of kind %d: %w", cmd.Kind, err)
-	}
-	return m, nil
+var messages = journal.Messages{
+	KindEnable: &twofactorpb.Enable{},
+	KindUseCode: &twofactorpb.UseCode{},
+	KindDisable: &twofactorpb.Disable{},
+	KindSeal: &twofactorpb.Seal{},
+	KindRequire: &twofactorpb.Require{},
 }
 
 // Touches returns the users whose factors are needed to decide cmd. Storage types that load data on demand use it.
 func Touches(cmd journal.Command) ([]string, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -209,7 +194,7 @@ func Touches(cmd journal.Command) ([]string, error) {
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
 	}
@@ -254,7 +239,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 
 // AuditRecords implements journal.Domain. Of used codes, the audit log records only recovery codes.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
-	m, err := decode(cmd)
+	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
 	}
