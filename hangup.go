@@ -31,7 +31,8 @@ func hasTerminal() bool {
 	return true
 }
 
-// handle handles signals for as long as the process lives. Shell and system both tell of a terminal that closes.
+// handle handles signals until the process exits. When a terminal closes, both the shell and the kernel send
+// one.
 func (h *hangUp) handle(signals <-chan os.Signal) {
 	for range signals {
 		if !h.serving.Load() || h.terminal && !hasTerminal() {
@@ -45,7 +46,8 @@ func (h *hangUp) handle(signals <-chan os.Signal) {
 	}
 }
 
-// serve runs a server, which outlives whoever reads its log. The other commands end with their reader, as in a pipe to head.
+// serve runs a server, which keeps running when the reader of its log exits. Other commands stop then, for
+// example in a pipe to head.
 func (h *hangUp) serve(ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar) error {
 	signal.Ignore(syscall.SIGPIPE)
 	h.serving.Store(true)

@@ -47,8 +47,8 @@ func normalize(args []string) []string {
 	return args
 }
 
-// flagOrderHint returns advice if args have flags in front of the command, otherwise "". kong takes such flags for those of
-// serve, the default command.
+// flagOrderHint returns advice if args have flags in front of the command, otherwise "". kong parses them as
+// flags of the default command, serve.
 func flagOrderHint(commands *kong.Node, args []string) string {
 	for i, arg := range args {
 		if childOf(commands, arg) != nil && i > 0 && strings.HasPrefix(args[0], "-") {

@@ -16,9 +16,9 @@ var mysqlFiles embed.FS
 // SQLite returns the steps of the embedded database.
 func SQLite() fs.FS { return sub(sqliteFiles, "sqlite") }
 
-// MySQL returns the steps of a shared database. Number 5 is not among them: it adds the columns that an
-// older Nacos database lacks, which only looking at it tells, and stands in store. All of them only
-// add, as another Nacos may share the database.
+// MySQL returns the migrations of a shared database. They only add tables and columns, because Nacos servers
+// may use the same database. Migration 5 is written in Go, in server/storage/mysql: it inspects an older
+// Nacos database and adds the missing columns.
 func MySQL() fs.FS { return sub(mysqlFiles, "mysql") }
 
 func sub(files embed.FS, dir string) fs.FS {

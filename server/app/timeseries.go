@@ -20,7 +20,7 @@ import (
 const (
 	// seriesFile stores the time series in the data folder, so that charts survive a restart.
 	seriesFile = "charts.json.gz"
-	// seriesInterval is how often the file is written. After a crash, the charts lack at most this time.
+	// seriesInterval is how often the file is written. A crash loses at most one interval of chart data.
 	seriesInterval = 5 * time.Minute
 )
 

@@ -89,7 +89,7 @@ func (s *Service) wasApproved(c config.Unapproved, now *config.Item) bool {
 	base, clear := revisionOf(now), c.MD5
 	if now != nil {
 		for _, g := range now.Grays {
-			if g.MD5 == c.MD5 && g.Sealing.Plugin { // the MD5 is that of the text for Nacos' plugin
+			if g.MD5 == c.MD5 && g.Sealing.Plugin { // the MD5 covers the text as Nacos' plugin encrypts it
 				clear = config.MD5(g.Content)
 			}
 		}

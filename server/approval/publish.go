@@ -69,7 +69,7 @@ func (s *Service) Publish(ctx context.Context, by review.Actor, id uint64) (*rev
 	if set, done, err := s.publishedAs(ctx, r); done || err != nil {
 		return s.published(ctx, by, r, set, err)
 	}
-	if r.Direct { // nobody else has approved it, so the author must still be allowed to publish it
+	if r.Direct { // no other user approved it, so the author must still be allowed to publish it
 		if f := s.checkAuthor(r); f != nil {
 			return s.end(ctx, by, r, f)
 		}

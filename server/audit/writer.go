@@ -36,7 +36,7 @@ type writer struct {
 	after link
 
 	// buf contains the lines of the next write, and lines is how many of them are records of actions. undo is
-	// the position of the log before these lines, for the case that the write fails.
+	// the position to restore if the write fails.
 	buf   []byte
 	lines uint64
 	undo  struct {

@@ -24,8 +24,8 @@ const (
 	maxStoredTokens = 10 * MaxTokens
 	// maxTokenNamespaces is the maximum number of namespaces in the scope of a token.
 	maxTokenNamespaces = 200
-	// expiredTokenRetention is how long expired API tokens stay in the list, and expiredTokenRuntime how long
-	// the server must have run in this time: if the clock is ahead, tokens seem to have expired.
+	// expiredTokenRetention is how long expired API tokens stay in the list, and expiredTokenRuntime is the
+	// minimum uptime within this period. It prevents a clock that is ahead from deleting valid tokens.
 	expiredTokenRetention = 30 * 24 * time.Hour
 	expiredTokenRuntime   = 7 * 24 * time.Hour
 	// recordUseInterval is the minimum time between two writes of a token's last use.
@@ -73,8 +73,8 @@ func scopeText(t *apitoken.Token) string {
 }
 
 type tokenHolder struct {
-	owner *User // as the state has it
-	user  *User // the same with the token
+	owner *User // as stored in State
+	user  *User // a copy of owner with Token set
 }
 
 // verify returns the user of an API token. It returns a Denied fault if the token is unknown (CodeForged), or
@@ -203,7 +203,8 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 }
 
 // Revoke revokes an API token. It takes effect on all nodes as soon as they have applied it. Administrators can
-// revoke any token, other users only their own. It returns false if the token is unknown or by may not revoke it.
+// revoke any token, other users only their own. It returns false if the token is unknown or the actor may not
+// revoke it.
 func (a *APITokens) Revoke(ctx context.Context, by Actor, id string) (bool, error) {
 	t := a.tokens.Get(id)
 	if t == nil || by.User != t.Owner && !a.isAdmin(by) {

@@ -116,7 +116,7 @@ func (cl *Clients) remember(key [sha256.Size]byte, result checkedLogin) {
 // verified before, unless there were also too many wrong passwords for its own user name. Check returns
 // a Limited fault with code CodeBusy if too many passwords are being compared.
 //
-// Local users come first, then those of the LDAP directory. While that doesn't respond, Check returns an
+// Local users take precedence over LDAP users. While the directory is down, Check returns an
 // Unavailable fault with code CodeDirectory, unless the user logged in with this password in the last 12
 // hours.
 //

@@ -20,9 +20,8 @@ import (
 )
 
 const (
-	// ldapMark is the prefix of User.Hash of users who log in through the LDAP directory, and ldapDisabled
-	// that of users whose directory account was disabled or removed. It is followed by a digest of each role
-	// that comes from a group.
+	// User.Hash starts with ldapMark for LDAP users, or with ldapDisabled if their directory account was
+	// disabled or removed. The prefix is followed by a digest of each role that comes from a group.
 	ldapMark     = "{ldap}"
 	ldapDisabled = ldapMark + "-"
 	// roleDigest is the length of such a digest. maxGroupRoles is the maximum number of these roles; the
@@ -149,9 +148,10 @@ func (d *Directory) login(ctx context.Context, name, password string) (*User, er
 	return d.syncUser(ctx, d.state.directoryName(name, a.Names), a)
 }
 
-// directoryName returns the name of the user who logged in to the directory as typed, and who has the given
-// names there. It is the same for all of them, because a person with two users could approve the own
-// requests. Users that exist already keep their spelling: Nacos creates a user for each one that was typed.
+// directoryName returns the local user name for a directory account. typed is the name entered at login, and
+// names are all names of the account. All of these names map to one user, because a person with two users
+// could approve their own requests. Users that exist already keep their spelling: Nacos creates a user for
+// each one that was typed.
 func (s *State) directoryName(typed string, names []string) string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -226,7 +226,7 @@ func (d *Directory) syncUser(ctx context.Context, name string, a ldap.Account) (
 	return nil, unknownUser(name) // deleted meanwhile
 }
 
-// hasPlaceholderHash reports whether Nacos set the password of an LDAP user, which nobody uses.
+// hasPlaceholderHash reports whether an LDAP user still has the placeholder password that Nacos set.
 func (d *Directory) hasPlaceholderHash(ctx context.Context, u *User) (bool, error) {
 	same, err := d.hasher.Matches(ctx, u.Hash, defaultPassword)
 	return same || err == nil && d.state.hasPlaceholder(u, ""), err
@@ -253,9 +253,9 @@ func (d *Directory) Run(ctx context.Context, failed func(error)) error {
 	}
 }
 
-// SyncUsers looks up all users who log in through the LDAP directory. It updates their roles, ends the access
-// of those who were removed or disabled there, and restores that of those who are back. If most of them seem
-// to be removed, it changes nothing for them and returns an error.
+// SyncUsers looks up all users who log in through the LDAP directory. It updates their roles, disables users
+// who were removed or disabled in the directory, and enables restored ones. If most users are missing, it
+// disables none and returns an error.
 func (d *Directory) SyncUsers(ctx context.Context) error {
 	var names []string
 	active := 0
@@ -299,8 +299,8 @@ func (d *Directory) SyncUsers(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// mergeRoles returns the roles of a user after a login: those that the provider assigns, and those of the
-// former roles that aren't managed by it.
+// mergeRoles returns the roles of a user after a login: the assigned roles, plus the previous roles that the
+// provider doesn't manage.
 func mergeRoles(before, managed, assigned []string) []string {
 	after := slices.Clone(assigned)
 	for _, role := range before {

@@ -35,9 +35,9 @@ type Logins struct {
 }
 
 // WithPassword opens a session and returns its token, which is not stored anywhere. For unknown users and
-// wrong passwords it returns the same Denied fault with code CodeLogin, after the same time. Local users come
-// first, then those of the LDAP directory. If that doesn't respond, WithPassword returns an Unavailable fault
-// with code CodeDirectory.
+// wrong passwords it returns the same Denied fault with code CodeLogin, after the same time. Local users take
+// precedence over LDAP users. If the directory is down, WithPassword returns an Unavailable fault with code
+// CodeDirectory.
 //
 // A user name is locked after 5 failures, even if no such user exists, and an address after 20. WithPassword
 // then returns a Limited fault with code CodeLocked; see lockout.RetryAfter. If there are too many concurrent
@@ -189,7 +189,7 @@ func (l *Logins) ChangePassword(ctx context.Context, by Actor, name, old, new st
 	return l.accounts.setPassword(ctx, by, u, new)
 }
 
-// EnableTwoFactor turns two-factor login on for the user by, who must confirm it with the password and a code
+// EnableTwoFactor enables two-factor login for the actor, who must confirm it with the password and a code
 // for the new secret. It returns recovery codes, which are not stored. It returns the faults of
 // ChangePassword for a wrong password, a Denied fault with code CodeCode for a wrong code, and a Conflict
 // fault if two-factor login is already on.

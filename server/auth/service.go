@@ -34,9 +34,9 @@ type Options struct {
 	// signs new tokens, and tokens signed with any of the keys are accepted. Nodes that accept each other's
 	// tokens need the same keys. Default: one random key.
 	TokenKeys func() [][]byte
-	// NacosKey is the one of TokenKeys with which a former Nacos server signed its tokens, nil for none.
+	// NacosKey is the signing key of a former Nacos server, nil for none. TokenKeys must include it.
 	NacosKey []byte
-	// TwoFactor is the least that administrators can select for two-factor login: TwoFactorOptional, which is
+	// TwoFactor is the weakest two-factor policy that administrators can select: TwoFactorOptional, which is
 	// the default, TwoFactorForAdmins or TwoFactorForAll.
 	TwoFactor string
 	// Directory is the LDAP directory whose users can log in, nil for none.

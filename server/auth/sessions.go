@@ -85,7 +85,7 @@ func (s *Sessions) Logout(ctx context.Context, token string) error {
 }
 
 // End ends a session. Administrators can end any session, other users only their own. It returns false
-// if the session is unknown or by may not end it.
+// if the session is unknown or the actor may not end it.
 func (s *Sessions) End(ctx context.Context, by Actor, id string) (bool, error) {
 	if user := s.state.userOf(id); user == "" || user != by.User && !s.isAdmin(by) {
 		return false, nil
@@ -98,16 +98,16 @@ func (s *Sessions) end(ctx context.Context, by Actor, id string) (bool, error) {
 	return out.Ended > 0, err
 }
 
-// EndAll ends all sessions of a user, except the one with the id except, and returns their number. It
-// returns a Denied fault if by is neither this user nor an administrator.
-func (s *Sessions) EndAll(ctx context.Context, by Actor, user, except string) (int, error) {
+// EndAll ends all sessions of a user except keepID, and returns their number. It returns a Denied fault if
+// the actor is neither this user nor an administrator.
+func (s *Sessions) EndAll(ctx context.Context, by Actor, user, keepID string) (int, error) {
 	if by.User != user && !s.isAdmin(by) {
 		return 0, fault.New(fault.Denied, "permission denied: only administrators can end the sessions of other users")
 	}
 	if s.state.User(user) == nil {
 		return 0, nil
 	}
-	out, err := s.submit(ctx, KindEndAll, &authpb.EndAll{User: user, Except: strings.ToValidUTF8(except, ""), Actor: actorPB(by)})
+	out, err := s.submit(ctx, KindEndAll, &authpb.EndAll{User: user, Except: strings.ToValidUTF8(keepID, ""), Actor: actorPB(by)})
 	return out.Ended, err
 }
 

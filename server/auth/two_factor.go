@@ -190,7 +190,7 @@ func FactorURL(issuer, user, secret string) string {
 	return u.String() + "?secret=" + secret + "&issuer=" + url.QueryEscape(issuer)
 }
 
-// enable stores a new secret for the user by if the code matches it, and returns new recovery codes.
+// enable stores a new secret for the actor if the code matches it, and returns new recovery codes.
 func (tf *TwoFactor) enable(ctx context.Context, by Actor, secret, code string) ([]string, error) {
 	step := matchingStep(secret, code, tf.clock.Now())
 	if step == 0 {

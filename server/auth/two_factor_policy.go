@@ -20,8 +20,8 @@ const (
 // twoFactorLevels are the values in order.
 var twoFactorLevels = []string{TwoFactorOptional, TwoFactorForAdmins, TwoFactorForAll}
 
-// Policy returns which users must use two-factor login. It is the stricter one of the server's setting, which
-// is returned as minimum, and of what an administrator has selected.
+// Policy returns which users must use two-factor login. The stricter of the server's setting and an
+// administrator's selection applies. minimum is the server's setting.
 func (tf *TwoFactor) Policy() (who, minimum string) {
 	chosen, _ := tf.factors.Required()
 	level := max(slices.Index(twoFactorLevels, chosen), tf.minLevel())
@@ -31,7 +31,7 @@ func (tf *TwoFactor) Policy() (who, minimum string) {
 // minLevel returns the index of the setting in twoFactorLevels.
 func (tf *TwoFactor) minLevel() int { return max(slices.Index(twoFactorLevels, tf.minPolicy), 0) }
 
-// SetPolicy sets which users must use two-factor login. It returns a Denied fault unless by is an
+// SetPolicy sets which users must use two-factor login. It returns a Denied fault unless the actor is an
 // administrator, an Invalid fault for an unknown value, and a Conflict fault if the server's setting is
 // stricter.
 func (tf *TwoFactor) SetPolicy(ctx context.Context, by Actor, who string) error {
@@ -65,8 +65,8 @@ func (tf *TwoFactor) sessionStartMs() int64 {
 }
 
 // SetupRequired reports whether a user must set up a second factor before using the console. Users of an
-// identity provider or of LDAP have theirs elsewhere. Sessions from before an administrator's selection
-// continue.
+// identity provider or of LDAP are exempt, and so are sessions that were opened before an administrator set
+// the policy.
 func (tf *TwoFactor) SetupRequired(u *User, n *Session) bool {
 	if u == nil || n == nil || u.Foreign() || tf.Enabled(u.Name) {
 		return false

@@ -166,7 +166,7 @@ type (
 		CreatedMs  int64  `json:"createdMs"`
 		ModifiedMs int64  `json:"modifiedMs"`
 	}
-	// ruleRow has no author and time: an imported rule gets those of the import.
+	// ruleRow is a validation rule. It omits the author and the time, which the import sets.
 	ruleRow struct {
 		Name       string   `json:"name"`
 		Desc       string   `json:"desc"`

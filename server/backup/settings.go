@@ -162,7 +162,7 @@ type tokenRow struct {
 	ID       string `json:"id"`
 	OwnerSum string `json:"ownerSum"`
 	apitoken.Token
-	// These fields are those of the import, or have no meaning on another server.
+	// The import sets these fields, or they have no meaning on another server.
 	OwnerMs   int64  `json:"ownerMs,omitzero"`
 	CreatedBy string `json:"createdBy,omitzero"`
 	UsedMs    int64  `json:"usedMs,omitzero"`

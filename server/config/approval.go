@@ -15,8 +15,8 @@ type Unapproved struct {
 	// the formal content.
 	Gray    string
 	Promote bool
-	// MD5 is that of the new content, "" for a removal. If a canary keeps its content, or becomes the formal content, it is
-	// that of the clear content.
+	// MD5 is the digest of the new content, "" for a removal. It covers the unencrypted content if a canary
+	// keeps its content or is promoted.
 	MD5 string
 	// Comment is the reason for the change.
 	Comment string

@@ -271,16 +271,16 @@ func (r *PublishRequest) Give(f Fields, value string) {
 	r.Keep &^= f
 }
 
-// log returns the request's attributes in the log format. held is the current item, nil if there is none.
-func (r *PublishRequest) log(held *Item) *configpb.Attributes {
+// log returns the request's attributes in the log format. current is the current item, nil if there is none.
+func (r *PublishRequest) log(current *Item) *configpb.Attributes {
 	a, keep := r.Attributes, r.Keep
 	a.Type, a.Tags = KnownType(a.Type), distinct(a.Tags)
 	if r.Gray != nil || keep&filledIn == 0 {
 		return a.pb(keep)
 	}
 	before := Attributes{Type: TypeText}
-	if held.hasFormal() {
-		before = held.Formal.Attributes
+	if current.hasFormal() {
+		before = current.Formal.Attributes
 		before.Type = KnownType(before.Type)
 	}
 	a.Copy(keep&filledIn, &before)
@@ -293,12 +293,12 @@ func (r *PublishRequest) log(held *Item) *configpb.Attributes {
 // unchanged are copied from before, because the values in the log may be outdated.
 func decide(p *configpb.Attributes, before *Entry) Attributes {
 	a, keep := attributesOf(p)
-	held := Attributes{Type: TypeText}
+	current := Attributes{Type: TypeText}
 	if before != nil {
-		held = before.Attributes
-		held.Type = KnownType(held.Type) // same value as PublishRequest.log stores for older versions
+		current = before.Attributes
+		current.Type = KnownType(current.Type) // same value as PublishRequest.log stores for older versions
 	}
-	a.Copy(keep, &held)
+	a.Copy(keep, &current)
 	return a
 }
 

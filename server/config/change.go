@@ -148,19 +148,19 @@ func afterOrBefore[T any](before, after *T) *T {
 func (s *State) applyToKey(k Key, changes []journal.Change) {
 	before := s.Get(k)
 	after := before
-	var told []Event
+	var events []Event
 	recorded := false
 	for _, c := range changes {
 		switch c := c.(type) {
 		case EntryChange:
 			var h Event
 			if after, h = applyEntry(after, c); h.Op != "" {
-				told = append(told, h)
+				events = append(events, h)
 			}
 		case GrayChange:
 			var h Event
 			if after, h = applyGray(after, c); h.Op != "" {
-				told = append(told, h)
+				events = append(events, h)
 			}
 		case HistoryAdded:
 			recorded = recorded || !c.Whole // rows imported from another server cause no events
@@ -170,9 +170,9 @@ func (s *State) applyToKey(k Key, changes []journal.Change) {
 		s.set(k, after)
 	}
 	if recorded {
-		told = historyEvents(s.Revision(), changes)
+		events = historyEvents(s.Revision(), changes)
 	}
-	for _, h := range told {
+	for _, h := range events {
 		if s.onEvent != nil {
 			s.onEvent(h)
 		}
@@ -180,55 +180,55 @@ func (s *State) applyToKey(k Key, changes []journal.Change) {
 }
 
 func applyEntry(it *Item, c EntryChange) (*Item, Event) {
-	var held *Entry
+	var current *Entry
 	n := &Item{}
 	if it != nil {
-		held, n.Grays = it.Formal, it.Grays
+		current, n.Grays = it.Formal, it.Grays
 	}
 	switch {
-	case c.After == nil && held == nil:
+	case c.After == nil && current == nil:
 		return it, Event{}
 	case c.After == nil:
-		return n, Event{Key: held.Key, Op: OpDelete, Revision: held.Revision, Owner: held.Get(FieldOwner)}
-	case held != nil && (c.After.ID == held.ID && c.After.Revision < held.Revision || c.After.Revision == held.Revision && reflect.DeepEqual(c.After, held)):
+		return n, Event{Key: current.Key, Op: OpDelete, Revision: current.Revision, Owner: current.Get(FieldOwner)}
+	case current != nil && (c.After.ID == current.ID && c.After.Revision < current.Revision || c.After.Revision == current.Revision && reflect.DeepEqual(c.After, current)):
 		return it, Event{}
 	}
 	e := *c.After
 	h := Event{Key: e.Key, Op: OpInsert, Revision: e.Revision, MD5: e.MD5, User: e.SrcUser, IP: e.SrcIP}
-	if held != nil {
-		e.Key, h.Op = held.Key, OpUpdate // reuse the strings of the old key to save memory
+	if current != nil {
+		e.Key, h.Op = current.Key, OpUpdate // reuse the strings of the old key to save memory
 	}
 	n.Formal = &e
-	if held != nil && held.Revision == e.Revision && held.MD5 == e.MD5 {
+	if current != nil && current.Revision == e.Revision && current.MD5 == e.MD5 {
 		return n, Event{} // only its stored form changed
 	}
 	return n, h
 }
 
 func applyGray(it *Item, c GrayChange) (*Item, Event) {
-	held := it.Gray(afterOrBefore(c.Before, c.After).Name)
+	current := it.Gray(afterOrBefore(c.Before, c.After).Name)
 	switch {
-	case c.After == nil && held == nil:
+	case c.After == nil && current == nil:
 		return it, Event{}
 	case c.After == nil:
-		return withoutGray(it, held.Name), Event{Key: held.Key, Op: OpDelete, Gray: held.Name, Revision: held.Revision}
-	case held != nil && (c.After.ID == held.ID && c.After.Revision < held.Revision || c.After.Revision == held.Revision && reflect.DeepEqual(c.After, held)):
+		return withoutGray(it, current.Name), Event{Key: current.Key, Op: OpDelete, Gray: current.Name, Revision: current.Revision}
+	case current != nil && (c.After.ID == current.ID && c.After.Revision < current.Revision || c.After.Revision == current.Revision && reflect.DeepEqual(c.After, current)):
 		return it, Event{}
 	}
 	g := c.After
 	h := Event{Key: g.Key, Op: OpInsert, Gray: g.Name, Revision: g.Revision, MD5: g.MD5, User: g.SrcUser, IP: g.SrcIP}
-	if held != nil {
+	if current != nil {
 		h.Op = OpUpdate
 	}
-	if held != nil && held.Revision == g.Revision && held.MD5 == g.MD5 && held.Rule == g.Rule {
+	if current != nil && current.Revision == g.Revision && current.MD5 == g.MD5 && current.Rule == g.Rule {
 		h = Event{} // only its stored form changed
 	}
 	return withGray(it, g), h
 }
 
-// historyEvents returns one event for each history row in changes whose revision is higher than after. The
-// MD5 in an event is that of the last content change before the history row.
-func historyEvents(after uint64, changes []journal.Change) (told []Event) {
+// historyEvents returns one event for each history row in changes whose revision is higher than after. Each
+// event gets the MD5 of the last content change that precedes its history row.
+func historyEvents(after uint64, changes []journal.Change) (events []Event) {
 	md5 := ""
 	for _, c := range changes {
 		switch c := c.(type) {
@@ -240,11 +240,11 @@ func historyEvents(after uint64, changes []journal.Change) (told []Event) {
 			}
 		case HistoryAdded:
 			if h := c.Row; h.Revision > after && !c.Whole {
-				told = append(told, Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: h.Revision, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: h.Note(), Owner: h.removedOwner()})
+				events = append(events, Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: h.Revision, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: h.Note(), Owner: h.removedOwner()})
 			}
 		}
 	}
-	return told
+	return events
 }
 
 func (s *State) applyCapacity(c CapacityChange) {

@@ -145,17 +145,17 @@ func (d *decision) changeSet(m *configpb.ChangeSet) Outcome {
 func (d *decision) checkSetItem(item *configpb.ChangeSet_Item) (f *fault.Error, existed bool) {
 	p := item.Publish
 	if p == nil {
-		held := d.Get(keyOf(item.Remove.GetKey()))
-		existed = held.hasFormal()
-		if item.IfRevision != 0 && (!existed || held.Formal.Revision != item.IfRevision) {
+		current := d.Get(keyOf(item.Remove.GetKey()))
+		existed = current.hasFormal()
+		if item.IfRevision != 0 && (!existed || current.Formal.Revision != item.IfRevision) {
 			return fault.New(fault.Conflict, "%s no longer has revision %d", keyOf(item.Remove.GetKey()), item.IfRevision).WithCode(CodeCAS), existed
 		}
 		return nil, existed
 	}
 	k := keyOf(p.Key)
 	var before *Entry
-	if held := d.Get(k); held.hasFormal() {
-		before = held.Formal
+	if current := d.Get(k); current.hasFormal() {
+		before = current.Formal
 	}
 	if before != nil && item.IfAbsent {
 		return fault.New(fault.Conflict, "configuration %s already exists", k).WithCode(CodeCAS), true
@@ -285,7 +285,7 @@ func (s *Service) RevertItems(ctx context.Context, id, comment string) ([]SetIte
 	return items, nil
 }
 
-// isLatest reports whether no later change of the formal content followed the one of row.
+// isLatest reports whether row records the latest change of the formal content.
 func (s *Service) isLatest(row *History) bool {
 	now := s.state.Get(row.Key)
 	if row.Op == OpDelete {

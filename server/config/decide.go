@@ -29,16 +29,16 @@ const (
 )
 
 var messages = journal.Messages{
-	KindPublish: &configpb.Publish{},
+	KindPublish:     &configpb.Publish{},
 	KindPublishMany: &configpb.PublishMany{},
-	KindRemove: &configpb.Remove{},
-	KindRemoveMany: &configpb.RemoveMany{},
+	KindRemove:      &configpb.Remove{},
+	KindRemoveMany:  &configpb.RemoveMany{},
 	KindSetCapacity: &configpb.SetCapacity{},
 	KindTrimHistory: &configpb.TrimHistory{},
-	KindPromote: &configpb.Promote{},
-	KindAdopt: &configpb.Adopt{},
-	KindChangeSet: &configpb.ChangeSet{},
-	KindSeal: &configpb.Seal{},
+	KindPromote:     &configpb.Promote{},
+	KindAdopt:       &configpb.Adopt{},
+	KindChangeSet:   &configpb.ChangeSet{},
+	KindSeal:        &configpb.Seal{},
 }
 
 // Touched lists the rows and counts that State.Decide needs for a command.
@@ -189,11 +189,11 @@ func (d *decision) publishMany(m *configpb.PublishMany) Outcome {
 	var out Outcome
 	aborted := false
 	for _, p := range m.Items {
-		held := d.Get(keyOf(p.Key)).hasFormal()
+		current := d.Get(keyOf(p.Key)).hasFormal()
 		switch {
 		case aborted:
 			out.Items = append(out.Items, Outcome{Skipped: true})
-		case held && m.IfPresent != configpb.IfPresent_UPDATE:
+		case current && m.IfPresent != configpb.IfPresent_UPDATE:
 			aborted = m.IfPresent == configpb.IfPresent_ABORT
 			out.Items = append(out.Items, Outcome{Skipped: true, Existed: true})
 		default:
@@ -238,14 +238,14 @@ func (d *decision) publish(p *configpb.Publish) Outcome {
 
 // checkCAS checks the expected MD5 and revision of a publish. As in Nacos, the MD5 is ignored if the
 // configuration doesn't exist or is stored without an MD5. The revision must always match.
-func checkCAS(p *configpb.Publish, exists bool, held string, revision uint64) *fault.Error {
+func checkCAS(p *configpb.Publish, exists bool, current string, revision uint64) *fault.Error {
 	if failpoint.Inject("bug/blind-cas") != nil {
 		return nil
 	}
 	if p.IfRevision != 0 && p.IfRevision != revision {
 		return fault.New(fault.Conflict, "%s no longer has revision %d", keyOf(p.Key), p.IfRevision).WithCode(CodeCAS)
 	}
-	if p.CasMd5 == "" || !exists || held == "" || held == p.CasMd5 {
+	if p.CasMd5 == "" || !exists || current == "" || current == p.CasMd5 {
 		return nil
 	}
 	return fault.New(fault.Conflict, "Cas publish fail, server md5 may have changed.").WithCode(CodeCAS)

@@ -13,9 +13,9 @@ type HistoryLink struct {
 }
 
 // successors links history rows to their successors. The row of an update or removal stores the content
-// before that change. So the content that a change created is not in its own row, but in that of the change
-// that replaced it: the successor. The result maps the NID of each row to the index of its successor in
-// links. Rows without a known successor are missing.
+// before that change. The new content of a change is therefore stored in the row of the next change, its
+// successor. The result maps the NID of each row to the index of its successor in links. Rows without a known
+// successor are missing.
 //
 // links must be all rows of the formal content or of one canary, ordered by NID. served is the revision of
 // the current content, 0 if it is deleted.
@@ -72,7 +72,7 @@ func successors(links []HistoryLink, served uint64) map[int64]int {
 }
 
 // resolveSharedRevisions corrects Next of each row that shares its revision with another change.
-func (vs *Versions) resolveSharedRevisions(ctx context.Context, held *Item, rows []Revision) error {
+func (vs *Versions) resolveSharedRevisions(ctx context.Context, current *Item, rows []Revision) error {
 	type line struct {
 		links []HistoryLink
 		next  map[int64]int
@@ -89,7 +89,7 @@ func (vs *Versions) resolveSharedRevisions(ctx context.Context, held *Item, rows
 			if err != nil {
 				return err
 			}
-			l = line{links, successors(links, held.revisionOf(r.GrayName))}
+			l = line{links, successors(links, current.revisionOf(r.GrayName))}
 			lines[r.GrayName] = l
 		}
 		r.Next = nil

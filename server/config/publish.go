@@ -123,19 +123,19 @@ func (s *Service) publishCommand(ctx context.Context, by Actor, d *PublishReques
 	if err := s.Prepare(ctx, d); err != nil {
 		return nil, err
 	}
-	held := s.state.Get(d.Key)
-	clientKey, content := d.forPlugin(held)
+	current := s.state.Get(d.Key)
+	clientKey, content := d.forPlugin(current)
 	p := &configpb.Publish{
 		Key: keyPB(d.Key), Content: content, Md5: MD5(content), Actor: by.pb(), AtMs: clock.Millis(s.clock), CasMd5: d.CASMD5, IfRevision: d.IfRevision, Quota: s.quota, Note: d.Note.pb(),
-		Attributes: d.log(held),
+		Attributes: d.log(current),
 	}
 	p.Attributes.EncryptedDataKey = clientKey
-	if held.hasFormal() && d.Gray == nil && d.CASMD5 == held.Formal.Digest() {
-		p.CasMd5 = held.Formal.MD5 // the caller knows the clear content
+	if current.hasFormal() && d.Gray == nil && d.CASMD5 == current.Formal.Digest() {
+		p.CasMd5 = current.Formal.MD5 // the caller knows the clear content
 	}
 	if g := d.Gray; g != nil {
 		p.Gray = &configpb.Gray{Name: g.Name, Type: g.Rule.Type, Version: g.Rule.Version, Expr: g.Rule.Expr, Priority: g.Rule.Priority, MaxPerConfig: maxGrays}
-		if was := held.Gray(g.Name); was != nil && d.CASMD5 == was.Digest() {
+		if was := current.Gray(g.Name); was != nil && d.CASMD5 == was.Digest() {
 			p.CasMd5 = was.MD5
 		}
 	}
@@ -237,12 +237,12 @@ func (s *Service) validate(ctx context.Context, d *PublishRequest) error {
 		return nil
 	}
 	r := *d
-	if held := s.state.Get(d.Key); held.hasFormal() {
+	if current := s.state.Get(d.Key); current.hasFormal() {
 		keep := d.Keep
 		if d.Gray != nil { // a canary has the other attributes of its configuration
 			keep = AllFields
 		}
-		r.Attributes.Copy(keep&AllFields, &held.Formal.Attributes)
+		r.Attributes.Copy(keep&AllFields, &current.Formal.Attributes)
 	}
 	return s.opts.Validate(ctx, &r)
 }

@@ -68,11 +68,11 @@ func (s *Service) Retention() *Retention { return &Retention{service: s} }
 
 // Trim deletes a history row if its date is older than the retention and a server has been running for at
 // least that long since the row was written. Because of the second condition, neither a wrong clock nor a
-// long downtime deletes history too early. The parameter ran is the time since the last call, 0 for the first
+// long downtime deletes history too early. elapsed is the time since the last call, 0 for the first
 // one. Measure it with a monotonic clock.
-func (r *Retention) Trim(ctx context.Context, ran time.Duration) (t TrimResult, err error) {
+func (r *Retention) Trim(ctx context.Context, elapsed time.Duration) (t TrimResult, err error) {
 	s := r.service
-	if err := r.recordAge(ctx, ran); err != nil {
+	if err := r.recordAge(ctx, elapsed); err != nil {
 		return t, err
 	}
 	before := s.clock.Now().Add(-s.opts.Retention).UnixMilli()
@@ -93,7 +93,7 @@ func (r *Retention) Trim(ctx context.Context, ran time.Duration) (t TrimResult, 
 const MaxTrim = 1000
 
 // recordAge reads the age of the history and records a new one when enough running time has passed.
-func (r *Retention) recordAge(ctx context.Context, ran time.Duration) error {
+func (r *Retention) recordAge(ctx context.Context, elapsed time.Duration) error {
 	s := r.service
 	age, newest, err := s.Queries.HistoryAge(ctx)
 	if err != nil {
@@ -115,7 +115,7 @@ func (r *Retention) recordAge(ctx context.Context, ran time.Duration) error {
 		r.age, r.unrecorded = *age, 0 // another node recorded the age
 		return nil
 	default:
-		if r.unrecorded += ran; r.unrecorded < min(historyAgeInterval, s.opts.Retention/clock.AgeMarks) {
+		if r.unrecorded += elapsed; r.unrecorded < min(historyAgeInterval, s.opts.Retention/clock.AgeMarks) {
 			return nil
 		}
 		age.Pass(r.unrecorded, s.opts.Retention, before)

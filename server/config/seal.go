@@ -19,15 +19,15 @@ import (
 // clear, EncryptedDataKey has only the client's key, and Sealing the data key. Commands have the stored form. The rows of
 // a State without a keyring, which decides commands for MySQL, keep it, too: decisions don't need the clear content.
 
-// Contents that the plugin aes of Nacos clients encrypts are clear in memory, too. They are stored, and sent to clients that
-// have the plugin, as the plugin encrypts them; MD5 is that of this text.
+// Contents that the plugin aes of Nacos clients encrypts are clear in memory, too. They are stored in the
+// plugin's encrypted form, and clients with the plugin receive that form. MD5 covers the encrypted text.
 
 // Sealing tells how a content in memory is stored. The zero value means in clear.
 type Sealing struct {
 	Key *secret.DataKey
 	// Plugin means that the stored content is encrypted for the plugin aes, with the key in EncryptedDataKey.
 	Plugin bool
-	// Sum is the CRC-32 of the stored text, with which a scan finds changes by other programs.
+	// Sum is the CRC-32 of the stored text. Scans use it to detect changes by other programs.
 	Sum uint32
 }
 
@@ -108,13 +108,13 @@ func (g *Gray) Digest() string {
 
 // forPlugin encrypts the content of a request if Nacos' client plugin aes is to decrypt it: if its dataId says so and the
 // client has not encrypted it already. The former key is kept, so that the same content gives the same text.
-func (d *PublishRequest) forPlugin(held *Item) (clientKey string, content []byte) {
+func (d *PublishRequest) forPlugin(current *Item) (clientKey string, content []byte) {
 	clientKey = d.EncryptedDataKey
 	if !aescipher.Applies(d.Key.DataID) {
 		return clientKey, d.Content
 	}
-	if clientKey == "" && held.hasFormal() && held.Formal.Sealing.Plugin {
-		clientKey = held.Formal.EncryptedDataKey
+	if clientKey == "" && current.hasFormal() && current.Formal.Sealing.Plugin {
+		clientKey = current.Formal.EncryptedDataKey
 	}
 	if clientKey == "" {
 		clientKey = aescipher.NewKey()

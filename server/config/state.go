@@ -164,8 +164,8 @@ func (s *State) Namespaces() []string {
 	return slices.Collect(maps.Keys(s.perNS))
 }
 
-// Usage returns the number of configurations that count against a quota row: those of a namespace, of a group
-// of the default namespace, or, if both are empty, of the cluster.
+// Usage returns the number of configurations in a namespace, or in a group of the default namespace. If both
+// are empty, it returns the number in the cluster.
 func (s *State) Usage(namespace, group string) int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -137,13 +137,13 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 			return nil, err
 		}
 	}
-	held := vs.state.Get(key)
-	if err := vs.resolveSharedRevisions(ctx, held, rows); err != nil {
+	current := vs.state.Get(key)
+	if err := vs.resolveSharedRevisions(ctx, current, rows); err != nil {
 		return nil, err
 	}
 	list := make([]Version, len(rows), len(rows)+1)
 	for i := range rows {
-		list[i] = rows[i].createdVersion(held)
+		list[i] = rows[i].createdVersion(current)
 	}
 	if before != 0 && len(rows) >= most {
 		return list, nil
@@ -168,8 +168,8 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 }
 
 // createdVersion returns the version that the row's change created, without its content.
-func (r *Revision) createdVersion(held *Item) Version {
-	if r.Shared && r.Revision == held.revisionOf(r.GrayName) && held.createdBy(&r.History, false) == nil {
+func (r *Revision) createdVersion(current *Item) Version {
+	if r.Shared && r.Revision == current.revisionOf(r.GrayName) && current.createdBy(&r.History, false) == nil {
 		r.Displaced = true // the current content, created by another change, has this revision
 	}
 	v := r.History.version()
@@ -181,7 +181,7 @@ func (r *Revision) createdVersion(held *Item) Version {
 	case r.Next != nil && r.Next.Op != OpInsert && r.precedes(r.Next.Was):
 		v.Known, v.MD5, v.Size = true, r.Next.MD5, r.Next.Size
 	}
-	if b := held.createdBy(&r.History, r.Next == nil); b != nil {
+	if b := current.createdBy(&r.History, r.Next == nil); b != nil {
 		v.Known, v.Live, v.MD5, v.Size = true, true, b.MD5, int64(len(b.Content))
 	}
 	return v
@@ -212,7 +212,7 @@ func (i *Item) createdBy(row *History, newest bool) *Body {
 // imported after the newest row. The result older belongs below all history rows, and is sorted from new to
 // old. It contains the contents that the oldest known changes replaced, and current contents without any
 // history rows.
-func (vs *Versions) unrecorded(ctx context.Context, key Key, held *Item) (newer, older []Version, err error) {
+func (vs *Versions) unrecorded(ctx context.Context, key Key, current *Item) (newer, older []Version, err error) {
 	ends, err := vs.queries.HistoryEnds(ctx, key)
 	if err != nil {
 		return nil, nil, err
@@ -221,7 +221,7 @@ func (vs *Versions) unrecorded(ctx context.Context, key Key, held *Item) (newer,
 	for _, e := range ends {
 		newest = max(newest, e.Newest.Revision)
 	}
-	for _, v := range held.versions() {
+	for _, v := range current.versions() {
 		i := slices.IndexFunc(ends, func(e HistoryEnds) bool { return e.Newest.GrayName == v.GrayName })
 		if i >= 0 && (ends[i].Newest.Revision == 0 || ends[i].Newest.Revision >= v.Revision) {
 			continue
@@ -324,16 +324,16 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 			return nil, err
 		}
 		if row == nil {
-			if held := vs.state.Get(key).version(grayName, revision); held != nil || next == nil || next.Was() != revision {
-				return held, nil
+			if current := vs.state.Get(key).version(grayName, revision); current != nil || next == nil || next.Was() != revision {
+				return current, nil
 			}
 			v := next.replaced()
 			v.setBody(vs.bodyOf(next))
 			return &v, nil
 		}
 		if nid, _ := HistoryRowID(revision); nid == 0 && row.Shared {
-			if held := vs.state.Get(key); held.createdBy(row, false) == nil {
-				if v := held.version(grayName, revision); v != nil {
+			if current := vs.state.Get(key); current.createdBy(row, false) == nil {
+				if v := current.version(grayName, revision); v != nil {
 					return v, nil
 				}
 			}
@@ -347,8 +347,8 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 			v.setBody(vs.bodyOf(row))
 			return &v, nil
 		}
-		held := vs.state.Get(key)
-		if b := held.createdBy(row, next == nil); b != nil {
+		current := vs.state.Get(key)
+		if b := current.createdBy(row, next == nil); b != nil {
 			v.setBody(b)
 			return &v, nil
 		}
@@ -358,7 +358,7 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 			}
 			return &v, nil
 		}
-		now := held.revisionOf(grayName)
+		now := current.revisionOf(grayName)
 		if now == seen {
 			return &v, nil
 		}

@@ -147,13 +147,13 @@ func (n *Node) ClusterID() string {
 // Adopt sets the ID of the cluster that a fresh node is about to join. It returns a Conflict fault if the
 // node belongs to another cluster.
 func (n *Node) Adopt(clusterID string) error {
-	switch held := n.ClusterID(); {
+	switch current := n.ClusterID(); {
 	case clusterID == "":
 		return fault.New(fault.Invalid, "cluster ID must not be empty")
-	case held == clusterID:
+	case current == clusterID:
 		return nil
-	case held != "" && !n.Fresh():
-		return fault.New(fault.Conflict, "node %s belongs to cluster %s, not to %s", n.id, held, clusterID)
+	case current != "" && !n.Fresh():
+		return fault.New(fault.Conflict, "node %s belongs to cluster %s, not to %s", n.id, current, clusterID)
 	}
 	return n.log.Set(keyCluster, []byte(clusterID))
 }
@@ -196,9 +196,8 @@ func server(id string, s raft.ServerSuffrage) raft.Server {
 	return raft.Server{Suffrage: s, ID: raft.ServerID(id), Address: raft.ServerAddress(id)}
 }
 
-// LastEntry returns the term and index of the last entry in a node's data folder. Of two nodes of a cluster,
-// the one with the later term, or with the higher index in the same term, has all acknowledged writes. No
-// other process may use the folder.
+// LastEntry returns the term and index of the last entry in a node's data folder. Compare nodes by term, then
+// by index: the node with the higher values has all acknowledged writes. No other process may use the folder.
 func LastEntry(cfg Config) (term, index uint64, err error) {
 	cfg.Cluster = nil
 	n, err := New(cfg)

@@ -303,11 +303,11 @@ func (s *snapshots) verifyReceived(f *os.File, size int64) (receivedSnapshot, er
 // removeFrame removes the frame around the database in f and syncs the file. It moves the data within the file,
 // because the disk may not have room for a second copy.
 func removeFrame(f *os.File, size int64) error {
-	image := size - frameHead - frameEnd
-	if _, err := io.Copy(io.NewOffsetWriter(f, 0), io.NewSectionReader(f, frameHead, image)); err != nil {
+	database := size - frameHead - frameEnd
+	if _, err := io.Copy(io.NewOffsetWriter(f, 0), io.NewSectionReader(f, frameHead, database)); err != nil {
 		return err
 	}
-	return errors.Join(f.Truncate(image), f.Sync())
+	return errors.Join(f.Truncate(database), f.Sync())
 }
 
 // install replaces the database with a received snapshot and records that in the mark. It can be repeated after

@@ -48,15 +48,15 @@ func sumsOf(versions []naming.Version) []uint64 {
 }
 
 // compare compares this node's list of a run's clients with the list of another node. It fetches clients that
-// are missing or out of date here, and returns their number. The parameter to is the other node. The
+// are missing or out of date here, and returns their number. peer is the other node. The
 // parameters node and incarnation identify the run; incarnation 0 means the latest known run.
-func (s *Sync) compare(ctx context.Context, to, node string, incarnation uint64) (fetched int, err error) {
+func (s *Sync) compare(ctx context.Context, peer, node string, incarnation uint64) (fetched int, err error) {
 	src := s.cfg.Source
 	for range maxRounds {
 		local, _ := src.ClientsOfRun(node, incarnation)
 		out := new(distropb.Compared)
 		ask := &distropb.Compare{Run: &distropb.Run{Node: node, Incarnation: incarnation}, Held: local.Incarnation, Sums: sumsOf(local.Versions)}
-		if err := s.call(ctx, to, methodCompare, ask, out); err != nil {
+		if err := s.call(ctx, peer, methodCompare, ask, out); err != nil {
 			return fetched, err
 		}
 		if !out.GetKnown() {
@@ -80,7 +80,7 @@ func (s *Sync) compare(ctx context.Context, to, node string, incarnation uint64)
 				missing = append(missing, v.GetId())
 			}
 		}
-		if err := s.fetch(ctx, to, &distropb.Run{Node: node, Incarnation: now}, missing); err != nil {
+		if err := s.fetch(ctx, peer, &distropb.Run{Node: node, Incarnation: now}, missing); err != nil {
 			return fetched, err
 		}
 		fetched += len(missing)
@@ -97,7 +97,7 @@ func (s *Sync) compare(ctx context.Context, to, node string, incarnation uint64)
 			return fetched, nil
 		}
 	}
-	return fetched, fmt.Errorf("synchronization of the clients of node %[2]s from node %[1]s did not finish", to, node)
+	return fetched, fmt.Errorf("synchronization of the clients of node %[2]s from node %[1]s did not finish", peer, node)
 }
 
 // fetch requests clients of a run from another node, and merges them.

@@ -39,8 +39,8 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 			continue
 		} else if c.AfterInfo != nil {
 			s.put(c.AfterInfo)
-		} else if held := s.byUser[c.Before.User][c.Before.Key]; held != nil {
-			s.drop(held)
+		} else if current := s.byUser[c.Before.User][c.Before.Key]; current != nil {
+			s.drop(current)
 		}
 	}
 }

@@ -241,8 +241,8 @@ func (s *State) all() []*Info {
 }
 
 var messages = journal.Messages{
-	KindSave: &draftpb.Save{},
-	KindDrop: &draftpb.Drop{},
+	KindSave:  &draftpb.Save{},
+	KindDrop:  &draftpb.Drop{},
 	KindSweep: &draftpb.Sweep{},
 }
 
@@ -259,12 +259,12 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		out, changes := s.save(m)
 		return out, changes, nil
 	case *draftpb.Drop:
-		held := s.byUser[m.Of.GetUser()][keyOf(m.Of)]
-		if held == nil {
+		current := s.byUser[m.Of.GetUser()][keyOf(m.Of)]
+		if current == nil {
 			return Outcome{}, nil, nil
 		}
-		s.drop(held)
-		return Outcome{}, []journal.Change{Change{Before: held}}, nil
+		s.drop(current)
+		return Outcome{}, []journal.Change{Change{Before: current}}, nil
 	case *draftpb.Sweep:
 		return Outcome{}, s.sweep(m), nil
 	}
@@ -273,19 +273,19 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 
 func (s *State) save(m *draftpb.Save) (Outcome, []journal.Change) {
 	user, key := m.Of.GetUser(), keyOf(m.Of)
-	held := s.byUser[user][key]
+	current := s.byUser[user][key]
 	// Versions keep increasing after a draft was deleted, so that a tab with the old version gets a conflict.
 	out, next, size := Outcome{}, uint64(max(m.AtMs, 1)), int64(0)
 	length := secret.Size(m.DataKey, int64(len(m.Content)))
-	if held != nil {
-		out.Version, size = held.Version, held.Size
-		next = max(next, held.Version+1)
+	if current != nil {
+		out.Version, size = current.Version, current.Size
+		next = max(next, current.Version+1)
 	}
 	switch grown := s.bytes - size + length; {
 	case out.Version != m.IfVersion:
 		out.Fault = fault.New(fault.Conflict, "this draft was changed or discarded in another tab").WithCode(CodeStale)
 		return out, nil
-	case held == nil && m.MaxUser > 0 && int64(len(s.byUser[user]))+s.others[user] >= m.MaxUser:
+	case current == nil && m.MaxUser > 0 && int64(len(s.byUser[user]))+s.others[user] >= m.MaxUser:
 		out.Fault = fault.New(fault.Limited, "limit of %d drafts reached; publish or discard some", m.MaxUser)
 		return out, nil
 	case m.MaxBytes > 0 && grown > m.MaxBytes && length > size:
@@ -304,7 +304,7 @@ func (s *State) save(m *draftpb.Save) (Outcome, []journal.Change) {
 		Size: length, Digest: m.Digest,
 	}
 	s.put(info)
-	return Outcome{Version: next}, []journal.Change{Change{Before: held, After: d, AfterInfo: info}}
+	return Outcome{Version: next}, []journal.Change{Change{Before: current, After: d, AfterInfo: info}}
 }
 
 func (s *State) sweep(m *draftpb.Sweep) (changes []journal.Change) {

@@ -86,8 +86,8 @@ func (s *Service) Save(ctx context.Context, d Draft, ifVersion uint64) (version 
 		return 0, err
 	}
 	digest := d.Digest()
-	held := s.state.Get(d.User, d.Key)
-	if held != nil && held.Version == ifVersion && held.Digest == digest && held.BaseRevision == d.BaseRevision && held.BaseMD5 == d.BaseMD5 {
+	current := s.state.Get(d.User, d.Key)
+	if current != nil && current.Version == ifVersion && current.Digest == digest && current.BaseRevision == d.BaseRevision && current.BaseMD5 == d.BaseMD5 {
 		return ifVersion, nil // unchanged
 	}
 	m, err := s.saveCommand(ctx, &d, digest)

@@ -368,8 +368,8 @@ func (f *Feed) dropOldest() {
 // Batch has the events that a reader gets at once.
 type Batch struct {
 	Events []Event
-	// Next is the number to pass to the next call of Since: that of the last event that was examined, whether
-	// selected or not.
+	// Next is the number of the last examined event, even if the filter skipped it. Pass it to the next call
+	// of Since.
 	Next uint64
 	// Missed is how many events after the requested number are no longer available. If the number comes from
 	// a previous process of this server, only events of this process are counted, and Missed is at least 1.

@@ -28,9 +28,9 @@ type Domain interface {
 	ApplyExternal(...Change)
 	// Empty returns an empty state of the same domain, which notifies no listeners.
 	Empty() Domain
-	// Replace replaces the state with that of from, which was created by Empty and loaded. from must not be
-	// used afterwards.
-	Replace(from Domain)
+	// Replace takes over the contents of loaded, a state that Empty created. loaded must not be used
+	// afterwards.
+	Replace(loaded Domain)
 }
 
 // Domains is the whole durable state. It implements Applier.
@@ -104,9 +104,9 @@ func (all Domains) Empty() Domains {
 	return fresh
 }
 
-// Replace replaces the state with that of from, which was created by Empty.
-func (all Domains) Replace(from Domains) {
+// Replace takes over the contents of loaded, which Empty created.
+func (all Domains) Replace(loaded Domains) {
 	for i, d := range all {
-		d.Replace(from[i])
+		d.Replace(loaded[i])
 	}
 }

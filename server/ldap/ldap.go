@@ -28,8 +28,8 @@ import (
 type Config struct {
 	// URLs are the servers of the directory, as ldap://host:port or ldaps://host:port. They are tried in order.
 	URLs []string
-	// StartTLS encrypts connections to ldap:// servers. CAFile is a PEM file with the certificates that sign those of
-	// the servers, "" for the certificates of the system.
+	// StartTLS encrypts connections to ldap:// servers. CAFile is a PEM file with the CA certificates of the
+	// servers, "" for the system's CAs.
 	StartTLS bool
 	CAFile   string
 	// BindDN and BindPassword are the service account that searches, "" for anonymous searches.

@@ -34,7 +34,7 @@ type Others struct {
 	Differing int
 }
 
-// Image is how far the database lags behind memory.
+// Image reports how far the database lags behind the in-memory state.
 type Image struct {
 	// Applied is the last journal index applied in memory, and Written the last one in the database.
 	Applied, Written uint64

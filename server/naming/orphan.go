@@ -67,15 +67,15 @@ func (c *Copies) CopiedRuns() []CopiedRun {
 	return list
 }
 
-// MarkDown marks a node as down. Its clients are kept for a while, so that they can reconnect to another node:
-// for ReturnTime, or for Grace if their instances no longer respond. The parameter left is an upper limit for
-// both, for the case that another node noticed the failure earlier.
-func (c *Copies) MarkDown(node string, left time.Duration) {
+// MarkDown marks a node as down. Its clients have ReturnTime to reconnect to another node, or only Grace if
+// their instances no longer respond. maxWait shortens both periods if another node noticed the failure
+// earlier.
+func (c *Copies) MarkDown(node string, maxWait time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range c.runs {
 		if t.node == node {
-			c.orphanRun(t, left)
+			c.orphanRun(t, maxWait)
 		}
 	}
 }
@@ -239,8 +239,8 @@ func involvesCopy(a, b *entry) bool { return a.pub.session.table != nil || b.pub
 // supersede removes old registrations of instances whose clients have moved to another node. If an instance
 // is registered by an orphaned client and by a client that isn't orphaned, the registration of the orphaned
 // client is removed. supersede checks only the instances in entries, which belong to s, and returns the
-// remaining ones. The result unreplicated contains those of them that no other node had registered with the
-// same content. The caller holds s.mu.
+// remaining ones. unreplicated is the subset that no other node had registered with the same content. The
+// caller holds s.mu.
 func (s *service) supersede(entries []*entry) (remaining, unreplicated []*entry) {
 	var removed []*entry
 	for _, e := range entries {

@@ -255,15 +255,15 @@ type drains struct {
 	m  map[overrideRow]int64
 }
 
-// trackDrain records the clock offset of a new drain. The parameter current means that the drain was
+// trackDrain records the clock offset of a new drain. isNew means that the drain was
 // requested just now.
-func (ov *Overrides) trackDrain(c OverrideChange, row overrideRow, current bool) {
+func (ov *Overrides) trackDrain(c OverrideChange, row overrideRow, isNew bool) {
 	ov.drains.mu.Lock()
 	defer ov.drains.mu.Unlock()
 	switch o := c.After; {
 	case o != nil && c.Before != nil && c.Before.Drain == o.Drain:
 	// If AtMs is in the future, this node's clock is slow, and the drain was requested just now.
-	case o != nil && o.Drain != Drain{} && (current || o.AtMs > ov.r.wall()):
+	case o != nil && o.Drain != Drain{} && (isNew || o.AtMs > ov.r.wall()):
 		ov.drains.m[row] = ov.r.mono()/int64(time.Millisecond) - o.AtMs
 	default:
 		delete(ov.drains.m, row)

@@ -216,12 +216,12 @@ func New(c Config) (*Registry, *State) {
 // Use sets the journal for the registry's commands. Call it once, before serving.
 func (r *Registry) Use(j journal.Journal) { r.Commands.journal = j }
 
-// UseNode sets the id of this node, if it was not known when New was called. The parameter last is the
-// incarnation of the node's previous run, 0 for none. The incarnation of this run is higher, even if the
-// clock was set back. Call UseNode once, before Copies is called and clients connect.
-func (r *Registry) UseNode(id string, last uint64) {
+// UseNode sets the id of this node, if it was not known when New was called. previous is the incarnation of
+// the node's previous run, 0 for none. The incarnation of this run is higher, even if the clock was set back.
+// Call UseNode once, before Copies is called and clients connect.
+func (r *Registry) UseNode(id string, previous uint64) {
 	r.nodeID.Store(&id)
-	r.incarnation = max(r.incarnation, last+1)
+	r.incarnation = max(r.incarnation, previous+1)
 }
 
 func (r *Registry) node() string { return *r.nodeID.Load() }

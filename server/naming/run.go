@@ -169,14 +169,14 @@ func (d *dirtyList) add(s *service) {
 	}
 }
 
-// take removes the services whose first change was not later than the parameter until, and appends them to
+// take removes the services whose first change was at or before deadline, and appends them to
 // dst. It returns the time of the first change of the remaining services, or the constant never if none
 // remains.
-func (d *dirtyList) take(dst []*service, until int64) ([]*service, int64) {
+func (d *dirtyList) take(dst []*service, deadline int64) ([]*service, int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n := 0
-	for n < len(d.list) && d.list[n].since <= until {
+	for n < len(d.list) && d.list[n].since <= deadline {
 		dst = append(dst, d.list[n].service)
 		n++
 	}

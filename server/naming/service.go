@@ -130,9 +130,9 @@ func (s *service) changed() {
 }
 
 // put replaces the instances that p publishes with list, and reports whether anything changed. No two
-// instances in list may have the same address, port and cluster. The parameter by is the actor who registers
-// the instances. For a copy of another node's client, seqs has the entry.seq of each instance. For a client
-// of this node, it is nil.
+// instances in list may have the same address, port and cluster. The registration is attributed to the given
+// actor. For a copy of another node's client, seqs has the entry.seq of each instance. For a client of this
+// node, it is nil.
 func (s *service) put(p *publication, list []*Instance, seqs []uint64, by string) bool {
 	if len(p.entries) == 1 && len(list) == 1 && compareIDs(p.entries[0].registered, list[0]) == 0 {
 		moved := false
@@ -256,8 +256,8 @@ func (s *service) prepareFirstInstance(first *entry) {
 	s.registry.events.add(s.registry, Event{Kind: ServiceAppeared, Key: s.key})
 }
 
-// remove removes instances that no longer belong to a publication. The parameters reason and by are the reason
-// and the actor for the history.
+// remove removes instances that no longer belong to a publication. The history records the given reason and
+// actor.
 func (s *service) remove(removed []*entry, reason, by string) {
 	if len(removed) == 0 {
 		return

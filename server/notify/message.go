@@ -95,7 +95,7 @@ type Item struct {
 // it ends.
 type Condition struct {
 	Type Type `json:"type"`
-	// ID identifies the condition among those of its type and AfterMs.
+	// ID is unique among conditions with the same type and AfterMs.
 	ID      string `json:"id"`
 	AfterMs int64  `json:"afterMs,omitempty"`
 	Item    Item   `json:"item"`

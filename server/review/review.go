@@ -201,7 +201,7 @@ const (
 	ActReject    = "reject"
 	ActWithdraw  = "withdraw"
 	ActSchedule  = "schedule"
-	ActCancel    = "cancel" // the schedule, not the approval
+	ActCancel    = "cancel" // cancels the scheduled publish; the approval stays valid
 	ActPublished = "published"
 	ActStale     = "stale"
 	ActFailed    = "failed"

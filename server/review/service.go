@@ -173,7 +173,7 @@ type Action struct {
 	Item int
 	Side string
 	Line int
-	// PublishMs is the time of ActSchedule.
+	// PublishMs is the scheduled publish time. Only ActSchedule uses it.
 	PublishMs int64
 	// Set is the ID of the change set of ActPublished.
 	Set string

@@ -36,7 +36,7 @@ type frameCounter struct {
 	head      [frameHead]byte
 	headBytes int // bytes of head received
 	left      int // remaining bytes of the frame's payload
-	part      int // index of the frame's stream in parts, -1 when the frame's bytes don't count
+	part      int // index in parts of the current frame's stream; -1 if the frame is not counted
 	parts     []partialMessage
 
 	mu         sync.Mutex // guards the fields below, which are also read outside the reading goroutine

@@ -163,8 +163,8 @@ func printable(s string) bool {
 
 func shorten(s string) string { return s[:min(len(s), 80)] }
 
-// Scopes returns what the rule applies to, as keys in which "" is any name. Whoever may write all of it may change the
-// rule.
+// Scopes returns the keys that the rule applies to. An empty field matches any name. Changing the rule
+// requires write permission for all of these keys.
 func (r *Rule) Scopes() []resource.ConfigKey {
 	exact := func(pattern string) string {
 		if strings.Contains(pattern, "*") {

@@ -130,7 +130,7 @@ func (k *DataKey) Open(text []byte) ([]byte, error) {
 	return content, nil
 }
 
-// encoding has no padding, so that the length of a text determines that of the content.
+// encoding has no padding, so the content's length can be computed from the encoded length.
 var encoding = base64.RawStdEncoding
 
 // ErrClear is the error for a text that is not encrypted, although it has the name of a data key. Another program wrote

@@ -61,8 +61,8 @@ func (n *nacosEnv) first(names ...string) (value, name string) {
 	return "", names[0]
 }
 
-// port is like first, for ports. It returns no value such as tcp://10.0.0.9:8080, which Kubernetes sets for a service
-// called nacos-server, nacos-console or mysql-service.
+// port is like first, for ports. It ignores values such as tcp://10.0.0.9:8080, which Kubernetes sets for a
+// service called nacos-server, nacos-console or mysql-service.
 func (n *nacosEnv) port(names ...string) (value, name string) {
 	if value, name = n.first(names...); strings.Contains(value, "://") {
 		value = ""
@@ -210,8 +210,8 @@ func timeZone(zone string) (string, bool) {
 	return zone, err == nil
 }
 
-// tokenKeys are the variables with the key that signs tokens: that of the image, and the one that Spring reads as
-// nacos.core.auth.plugin.nacos.token.secret.key.
+// tokenKeys are the variables with the token signing key: the variable of the Nacos image, and Spring's name
+// for nacos.core.auth.plugin.nacos.token.secret.key.
 var tokenKeys = []string{"NACOS_AUTH_TOKEN", "NACOS_CORE_AUTH_PLUGIN_NACOS_TOKEN_SECRET_KEY", "nacos.core.auth.plugin.nacos.token.secret.key"}
 
 func (n *nacosEnv) readLogin() {

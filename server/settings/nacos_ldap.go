@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// systemTypes are the variables that select LDAP: that of the image, and the one that Spring reads as
+// systemTypes are the variables that select LDAP: the variable of the Nacos image, and Spring's name for
 // nacos.core.auth.system.type.
 var systemTypes = []string{"NACOS_AUTH_SYSTEM_TYPE", "NACOS_CORE_AUTH_SYSTEM_TYPE", "nacos.core.auth.system.type"}
 

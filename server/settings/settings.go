@@ -78,8 +78,8 @@ type Settings struct {
 	Members []string
 	// AddressServer is the URL of an address server, "" for none.
 	AddressServer string
-	// ClusterSize is the minimum number of members to bootstrap a new cluster, 0 for two. All listed members
-	// must be up in any case.
+	// ClusterSize is the minimum number of members to bootstrap a new cluster. 0 means the default of 2. All
+	// listed members must be up in any case.
 	ClusterSize int
 	// ClusterKeyFile is the path of the key that all nodes share, "" for none. ClusterKey is the key itself,
 	// from the environment.

@@ -58,7 +58,8 @@ var ConfigTable = Table[config.Entry]{
 	Content: func(e *config.Entry) ([]byte, string) { return e.Content, clearMD5(e.EncryptedDataKey, e.MD5) },
 }
 
-// clearMD5 returns the expected MD5 of a stored content: "" for an encrypted one, because md5 is that of the clear one.
+// clearMD5 returns the expected MD5 of a stored content: "" for an encrypted one, because the column md5
+// covers the unencrypted content.
 func clearMD5(key, md5 string) string {
 	if secret.IsSealed(key) {
 		return ""

@@ -19,7 +19,7 @@ const (
 
 // Hasher limits concurrent password hashing, which is slow by design.
 type Hasher struct {
-	// Cost is the bcrypt cost. The default is that of Nacos, with which one hash takes about 50 ms.
+	// Cost is the bcrypt cost. The default is the same as in Nacos; one hash takes about 50 ms.
 	Cost int
 
 	waiting, running chan struct{}

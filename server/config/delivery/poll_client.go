@@ -250,12 +250,11 @@ func (s *PollClient) listensForAny(ws []Watch) bool {
 	return false
 }
 
-// addIdle makes s available for the next poll of its client. The parameter until is when s expires, on the
-// clock of Ledger.mono.
-func (t *pollClientTable) addIdle(s *PollClient, until int64) {
+// addIdle makes s available for the next poll of its client. expiry is a time of Ledger.mono.
+func (t *pollClientTable) addIdle(s *PollClient, expiry int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s.idle = &idleState{index: len(t.idle), expiresAt: until}
+	s.idle = &idleState{index: len(t.idle), expiresAt: expiry}
 	t.idle = append(t.idle, s)
 	t.byPort[portKey{s.identity, s.port}] = s
 	key := setKey{s.identity, s.keySet}

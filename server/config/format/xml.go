@@ -148,27 +148,27 @@ func xmlName(n xml.Name) string {
 	return n.Local
 }
 
-// token handles one token, which starts at the offset from. After an error, it returns false.
-func (p *xmlParser) token(t xml.Token, from int) bool {
+// token handles one token, which starts at offset. After an error, it returns false.
+func (p *xmlParser) token(t xml.Token, offset int) bool {
 	switch t := t.(type) {
 	case xml.StartElement:
-		return p.start(&t, from)
+		return p.start(&t, offset)
 	case xml.EndElement:
-		return p.close(xmlName(t.Name), from)
+		return p.close(xmlName(t.Name), offset)
 	case xml.CharData:
 		if n := len(p.open); n > 0 {
-			p.locateText(from)
+			p.locateText(offset)
 			if p.s.wanted() && len(p.open[n-1].text)+len(t) <= MostFlattened {
 				p.open[n-1].text = append(p.open[n-1].text, t...)
 			}
 		} else if text := bytes.TrimSpace(t); len(text) > 0 {
-			at := from + bytes.Index(p.text[from:], text[:1])
+			at := offset + bytes.Index(p.text[offset:], text[:1])
 			p.fail("xmlText", at, at+1)
 			return false
 		}
 	case xml.ProcInst:
-		if strings.EqualFold(t.Target, "xml") && (t.Target != "xml" || from != p.base) {
-			p.fail("xmlDeclaration", from, p.offset())
+		if strings.EqualFold(t.Target, "xml") && (t.Target != "xml" || offset != p.base) {
+			p.fail("xmlDeclaration", offset, p.offset())
 			return false
 		}
 	case xml.Directive:

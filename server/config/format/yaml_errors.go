@@ -104,10 +104,10 @@ func (p *yamlParser) unexpectedColon(at int) {
 	p.fail("yamlDeeper", from, p.lineEnd(line))
 }
 
-// badSeparator reports a wrong separator in place of ": " in the line that contains the offset at. It returns
+// badSeparator reports a wrong separator in place of ": " in the line that contains offset pos. It returns
 // false if there is none.
-func (p *yamlParser) badSeparator(at int) bool {
-	line := p.line(at)
+func (p *yamlParser) badSeparator(pos int) bool {
+	line := p.line(pos)
 	from := p.lineStarts()[line-1]
 	text := p.text[from:p.lineEnd(line)]
 	if i := bytes.Index(text, []byte("：")); i >= 0 {
@@ -126,11 +126,11 @@ func (p *yamlParser) badSeparator(at int) bool {
 	return true
 }
 
-// afterQuote reports a quoted text that ends directly before the offset at, although more text follows in the
+// afterQuote reports a quoted text that ends directly before offset pos, although more text follows in the
 // line. It returns false if there is none.
-func (p *yamlParser) afterQuote(at int) bool {
-	before := bytes.TrimRight(p.text[:at], " ")
-	if len(before) < 2 || p.line(len(before)-1) != p.line(at) {
+func (p *yamlParser) afterQuote(pos int) bool {
+	before := bytes.TrimRight(p.text[:pos], " ")
+	if len(before) < 2 || p.line(len(before)-1) != p.line(pos) {
 		return false
 	}
 	quote := before[len(before)-1]
@@ -139,12 +139,12 @@ func (p *yamlParser) afterQuote(at int) bool {
 	switch {
 	case escaped == "" || began < 0:
 		return false
-	case p.line(began) != p.line(at):
+	case p.line(began) != p.line(pos):
 		p.fail("yamlQuote", began, p.lineEnd(p.line(began)))
-	case at < len(p.text) && p.text[at] == ':':
-		p.fail("yamlSpace", at, at+1)
+	case pos < len(p.text) && p.text[pos] == ':':
+		p.fail("yamlSpace", pos, pos+1)
 	default:
-		p.fail("yamlAfterQuote", at, p.lineEnd(p.line(at)), escaped)
+		p.fail("yamlAfterQuote", pos, p.lineEnd(p.line(pos)), escaped)
 	}
 	return true
 }

@@ -200,7 +200,7 @@ func (f *finder) gap(t format.Type, from, to int) {
 	}
 }
 
-// lineEnd returns the end of the line that contains the offset from, at most to.
+// lineEnd returns the offset of the first line end in text[from:to], or the end of that range.
 func lineEnd(text []byte, from, to int) int {
 	if i := bytes.IndexByte(text[from:to], '\n'); i >= 0 {
 		return from + i

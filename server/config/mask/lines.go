@@ -116,15 +116,15 @@ func isName(c byte) bool {
 
 func isSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' }
 
-// nameBefore returns the place of the name that ends before the offset at, without quotes.
-func (s *scan) nameBefore(from, at int) (start, end int) {
-	for at > from && (isSpace(s.text[at-1]) || s.text[at-1] == '"' || s.text[at-1] == '\'' || s.text[at-1] == '\\') {
-		at--
+// nameBefore returns the place of the name that ends before offset pos, without quotes.
+func (s *scan) nameBefore(from, pos int) (start, end int) {
+	for pos > from && (isSpace(s.text[pos-1]) || s.text[pos-1] == '"' || s.text[pos-1] == '\'' || s.text[pos-1] == '\\') {
+		pos--
 	}
-	for start = at; start > from && at-start < 200 && isName(s.text[start-1]); {
+	for start = pos; start > from && pos-start < 200 && isName(s.text[start-1]); {
 		start--
 	}
-	return start, at
+	return start, pos
 }
 
 // startsLine reports whether nothing but indentation, quotes and the start of a comment or list precedes a name.
@@ -133,20 +133,20 @@ func (s *scan) startsLine(from, name int) bool {
 	return name-from <= 200 && (strings.Trim(before, "\"'\\#!;/*- \t") == "" || before == "export" || before == "set")
 }
 
-// assignment processes the separator at the offset at, which may assign a value to a name. It returns the offset at
-// which to continue.
-func (s *scan) assignment(from, at, end int) int {
-	start, stop := s.nameBefore(from, at)
+// assignment processes the separator at offset pos, which may assign a value to a name. It returns the offset
+// at which to continue.
+func (s *scan) assignment(from, pos, end int) int {
+	start, stop := s.nameBefore(from, pos)
 	if start == stop {
-		return at
+		return pos
 	}
 	name := string(s.text[start:stop])
 	first := s.startsLine(from, start)
 	path := s.section + name
-	if first && s.text[at] == ':' {
+	if first && s.text[pos] == ':' {
 		path = s.nest(start-from, name)
 	}
-	value := at + 1
+	value := pos + 1
 	for value < end && (isSpace(s.text[value]) || s.text[value] == '=' || s.text[value] == '>') {
 		value++
 	}
@@ -158,9 +158,9 @@ func (s *scan) assignment(from, at, end int) int {
 		key := strings.Trim(string(s.text[value:min(end, value+200)]), " \t\r\"'\\,")
 		key, _, _ = strings.Cut(key, `"`)
 		s.named = keyLike.MatchString(key) && s.secret(key)
-		return at
+		return pos
 	default:
-		return at
+		return pos
 	}
 	return s.value(from, start, value, end, name, first)
 }
@@ -253,8 +253,8 @@ func (s *scan) quoted(from, end int, key string) (int, bool) {
 	return 0, false
 }
 
-// continued returns the end of a value that extends to the end of its line, and to the following lines if these are
-// indented more, belong to its brackets, quotes or list, or follow a backslash.
+// continued returns the end of a value that extends to the end of its line, and to the following lines if
+// these are indented more, belong to its brackets, quotes or list, or follow a backslash.
 func (s *scan) continued(from, value, end int) int {
 	indent := indentOf(s.text[from:end])
 	item := bytes.HasPrefix(bytes.TrimSpace(s.text[from:end]), []byte("-"))
@@ -308,10 +308,10 @@ func closes(text []byte, opening, closing byte) int {
 	return 0
 }
 
-// userinfo hides the password in the URL whose host starts at the offset from.
-func (s *scan) userinfo(from, end int) {
-	stop := until(s.text, from, end, " \t\"'<>`\\\r")
-	url := s.text[from:stop]
+// userinfo hides the password in the URL whose host starts at offset.
+func (s *scan) userinfo(offset, end int) {
+	stop := until(s.text, offset, end, " \t\"'<>`\\\r")
+	url := s.text[offset:stop]
 	colon := bytes.IndexByte(url, ':')
 	if colon < 0 {
 		return
@@ -327,7 +327,7 @@ func (s *scan) userinfo(from, end int) {
 		}
 	}
 	if at > colon+1 {
-		s.add(from+colon+1, from+at, "//")
+		s.add(offset+colon+1, offset+at, "//")
 	}
 }
 
@@ -353,23 +353,23 @@ func (s *scan) dsn(from, at, end int) {
 	}
 }
 
-// word processes the blank at the offset at. It hides the value in "requirepass secret" and "--password secret".
-func (s *scan) word(from, at, end int) int {
-	if at == from || !isName(s.text[at-1]) {
-		return at
+// word processes the blank at offset pos. It hides the value in "requirepass secret" and "--password secret".
+func (s *scan) word(from, pos, end int) int {
+	if pos == from || !isName(s.text[pos-1]) {
+		return pos
 	}
-	start, stop := s.nameBefore(from, at)
+	start, stop := s.nameBefore(from, pos)
 	name := strings.TrimLeft(string(s.text[start:stop]), "-")
-	value := at
+	value := pos
 	for value < end && isSpace(s.text[value]) {
 		value++
 	}
 	if value == end || name == "" || s.text[value] == '=' || s.text[value] == ':' {
-		return at
+		return pos
 	}
 	option := stop-start-len(name) > 0
 	if !option && (!s.startsLine(from, start) || bytes.IndexByte(bytes.TrimSpace(s.text[value:end]), ' ') >= 0) || !s.secret(name) {
-		return at
+		return pos
 	}
 	if last, ok := s.quoted(value, end, name); ok {
 		return last
@@ -379,34 +379,34 @@ func (s *scan) word(from, at, end int) int {
 	return last
 }
 
-// tagName returns the name of the XML tag that starts at the offset from, "" if there is none.
-func (s *scan) tagName(from, end int) string {
-	to := from
+// tagName returns the name of the XML tag that starts at offset, "" if there is none.
+func (s *scan) tagName(offset, end int) string {
+	to := offset
 	for to < end && (isName(s.text[to]) || s.text[to] == ':') {
 		to++
 	}
-	return string(s.text[from:to])
+	return string(s.text[offset:to])
 }
 
-// element processes the text of the XML element tag, which starts at the offset from.
-func (s *scan) element(from int) int {
+// element processes the text of the XML element tag, which starts at offset.
+func (s *scan) element(offset int) int {
 	short := normalize(s.tag[strings.LastIndexByte(s.tag, ':')+1:])
-	stop := until(s.text, from, s.to, "<")
+	stop := until(s.text, offset, s.to, "<")
 	if s.secret(s.tag) { // hide the elements in it, too
-		if i := bytes.Index(s.text[from:min(s.to, from+maxValue)], []byte("</"+s.tag+">")); i >= 0 {
-			stop = from + i
+		if i := bytes.Index(s.text[offset:min(s.to, offset+maxValue)], []byte("</"+s.tag+">")); i >= 0 {
+			stop = offset + i
 		}
 	}
-	text := strings.TrimSpace(string(s.text[from:min(stop, from+300)]))
+	text := strings.TrimSpace(string(s.text[offset:min(stop, offset+300)]))
 	switch {
 	case namesKey(short):
 		s.named = keyLike.MatchString(text) && s.secret(text)
 	case s.secret(s.tag) || s.named && text != "":
 		s.named = false
 		if !isHarmless(text) {
-			s.add(from, stop, s.tag)
+			s.add(offset, stop, s.tag)
 		}
 		return stop
 	}
-	return from
+	return offset
 }

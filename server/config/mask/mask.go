@@ -99,8 +99,8 @@ func (r *Rules) HideExcept(t format.Type, content []byte, shown string) ([]byte,
 // KeyOf returns the key of the secrets at a path: without list indexes, so several secrets can have it.
 func KeyOf(path string) string { return indexes.ReplaceAllLiteralString(path, "") }
 
-// HidePair hides the secrets of two versions of a content, except those with the key of the path shown. In the second one,
-// secrets that differ from those of the first have a placeholder of their own. t is the type of one of them. The other can
+// HidePair hides the secrets of two versions of a content, except those with the key of the path shown.
+// Changed secrets get a different placeholder in the second one. t is the type of one of them. The other can
 // have had another type.
 func (r *Rules) HidePair(t format.Type, before, after []byte, shown string) (a, b []byte) {
 	find := func(content []byte) []span {
@@ -122,8 +122,8 @@ func (r *Rules) HidePair(t format.Type, before, after []byte, shown string) (a, 
 	return a, b
 }
 
-// findEither returns the secrets that a content has in the format t or in the one that it seems to have. Many formats can
-// be read as properties, where values below a secret key have harmless names.
+// findEither returns the secrets of a content, parsed both as format t and as its detected format. Many
+// formats can be read as properties, where values below a secret key have harmless names.
 func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed bool) {
 	spans, parsed = r.find(t, content)
 	if own := format.Detect("", content); own != t {

@@ -14,8 +14,8 @@ const (
 	// minChecks is the number of consecutive checks that must find a change of a condition before it is sent. Shorter
 	// changes are ignored.
 	minChecks = 2
-	// maxChecks is the number of checks after which a change is sent even if the same happens to other instances, clients
-	// or nodes right now. Until then, they are collected for a single message.
+	// maxChecks is the maximum number of checks that a change is delayed, so that similar changes of other
+	// instances, clients or nodes can be sent in the same message.
 	maxChecks = 6
 	// warmUp is the number of checks after which a new leader considers conditions as ended. Before that, it may not know
 	// all instances and clients yet.

@@ -344,9 +344,9 @@ func (m *DB) probe(ctx context.Context, cfg *driversql.Config, keepLoc bool) (pa
 }
 
 // zoneOf determines the time zone of a database session. name is the session's time_zone setting, and offset
-// its offset from UTC in seconds at the time now. If the setting doesn't identify a zone ("SYSTEM" on a
-// remote server), zoneOf returns a fixed offset, which is wrong after a change to or from daylight saving
-// time. The DSN can set loc=… in this case.
+// is its current UTC offset in seconds. If the setting doesn't identify a zone ("SYSTEM" on a remote server),
+// zoneOf returns a fixed offset, which is wrong after a change to or from daylight saving time. The DSN can
+// set loc=… in this case.
 func zoneOf(name string, offset int, now time.Time) *time.Location {
 	for _, try := range []string{name, "Local"} {
 		if loc, err := time.LoadLocation(try); err == nil && name != "" {

@@ -109,11 +109,11 @@ func insertRows[T any](t *transaction, table *storage.Table[T], rows []*T, set [
 	return nil
 }
 
-// changing returns the columns that an update sets. These are all columns except those of the key and those
-// in the parameter but.
-func changing[T any](t *storage.Table[T], but ...string) (all []string) {
+// changing returns the columns that an update sets. These are all columns except the key columns and the
+// excluded ones.
+func changing[T any](t *storage.Table[T], excluded ...string) (all []string) {
 	for _, c := range slices.Concat(storage.Names(t.Columns), storage.Names(t.Rest)) {
-		if !slices.Contains(t.Key, c) && !slices.Contains(but, c) {
+		if !slices.Contains(t.Key, c) && !slices.Contains(excluded, c) {
 			all = append(all, c)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Copy implements consensus.Image: it writes a consistent copy of the database to path, durably, and returns
+// Copy implements consensus.Database: it writes a consistent copy of the database to path, durably, and returns
 // the index of the copy. The file must not exist yet. Writes continue meanwhile.
 func (i *DB) Copy(ctx context.Context, path string) (uint64, error) {
 	i.gate.RLock()
@@ -39,7 +39,7 @@ func (i *DB) Copy(ctx context.Context, path string) (uint64, error) {
 	return m.index, err
 }
 
-// Replace implements consensus.Image: it replaces the database with the copy at path, which must have passed
+// Replace implements consensus.Database: it replaces the database with the copy at path, which must have passed
 // Verify. The copy is moved, not copied again. Write must not be called meanwhile; queries wait. If Replace
 // returns an error before it has moved the copy, the database is unchanged.
 func (i *DB) Replace(ctx context.Context, path string) error {
@@ -86,7 +86,7 @@ func (i *DB) swap(ctx context.Context, path string) error {
 	return nil
 }
 
-// Verify implements consensus.Image: it verifies all checksums of a closed database, including the history.
+// Verify implements consensus.Database: it verifies all checksums of a closed database, including the history.
 // It returns a *CorruptError if the database is damaged, and a *storage.NewerError if a later version wrote
 // it.
 func (*DB) Verify(ctx context.Context, path string) error {

@@ -122,7 +122,7 @@ func (i *DB) Close() error {
 	return err
 }
 
-// Write implements consensus.Image: it queues the changes of the group at index. It returns at once unless
+// Write implements consensus.Database: it queues the changes of the group at index. It returns at once unless
 // the writer is further behind than Config allows. In that case it blocks until the writer has caught up or
 // FailFast is called. After an error, nothing more can be written, so the node must stop.
 func (i *DB) Write(index uint64, changes []journal.Change) error {
@@ -164,7 +164,7 @@ func (i *DB) Write(index uint64, changes []journal.Change) error {
 // errHasty is returned by Write if FailFast was called and the writer is too far behind.
 var errHasty = errors.New("the database is behind and the server no longer waits for it")
 
-// FailFast implements consensus.Image: from now on, Write returns an error instead of waiting for the writer.
+// FailFast implements consensus.Database: from now on, Write returns an error instead of waiting for the writer.
 func (i *DB) FailFast() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -187,7 +187,7 @@ func signal(c chan struct{}) {
 	}
 }
 
-// Written implements consensus.Image: it returns the highest index that queries can see.
+// Written implements consensus.Database: it returns the highest index that queries can see.
 func (i *DB) Written() uint64 {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -214,7 +214,7 @@ func (i *DB) Stats() Stats {
 	return s
 }
 
-// WaitFor implements consensus.Image: it blocks until queries can see the changes of the group at index, and
+// WaitFor implements consensus.Database: it blocks until queries can see the changes of the group at index, and
 // makes the writer start at once.
 func (i *DB) WaitFor(ctx context.Context, index uint64) error {
 	for {
@@ -445,8 +445,8 @@ func (i *DB) checkpoint(ctx context.Context) (index uint64, done bool, err error
 	if _, err := i.files.checkpoint.checkpoint(); err != nil {
 		return 0, false, err
 	}
-	// Sync the file now, while the writer can continue. SQLite doesn't sync it as long as the log keeps
-	// growing, so it would sync everything in the second step, while the writer waits.
+	// SQLite doesn't sync the file while its log keeps growing. Sync it here, so that the second step, which
+	// blocks the writer, has little left to sync.
 	if err := i.files.whole.Sync(); err != nil {
 		return 0, false, fmt.Errorf("sync %s: %w", i.cfg.Path, err)
 	}
@@ -461,7 +461,7 @@ func (i *DB) checkpoint(ctx context.Context) (index uint64, done bool, err error
 	return index, done, err
 }
 
-// Sync implements consensus.Image: it makes everything up to index durable in the database file itself,
+// Sync implements consensus.Database: it makes everything up to index durable in the database file itself,
 // without the write-ahead log, and returns the durable index. After a failed fsync the database can no longer
 // be written.
 func (i *DB) Sync(ctx context.Context, index uint64) (uint64, error) {

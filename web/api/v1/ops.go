@@ -84,7 +84,7 @@ func (a *api) listenersOf(c *fiber.Ctx, p *nacos.Params) error {
 	return sendJSON(c, fiber.StatusOK, out)
 }
 
-// clientMetrics responds with the state of a configuration that the clients at an IP address have cached.
+// clientMetrics responds with the cached state of a configuration on each client at an IP address.
 func (a *api) clientMetrics(c *fiber.Ctx, p *nacos.Params) error {
 	ip, ok := p.Get("ip")
 	if !ok {

@@ -350,7 +350,7 @@ func (v *view) showRow(u *upload, id string) error {
 	now, _ := configview.CurrentBody(v.Configs.Item(k), "")
 	v.Secrets.HideAll = now.IsSecret()
 	if e := v.Published(k); e != nil {
-		now.Content = v.Secrets.ForUse(e).Content // as in compare
+		now.Content = v.Secrets.ForUse(e).Content // with secrets hidden if the user may not read them
 	}
 	m := views.Comparison{Import: v.importPage(u, it.DataID, it.Group+" · "+i18n.Fill(w.PreviewText, u.name))}
 	m.Crumbs = append(m.Crumbs[:1], components.Crumb{Href: importURL(u), Text: w.ImportTitle}, components.Crumb{Text: it.DataID})
