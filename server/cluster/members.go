@@ -216,12 +216,6 @@ func (m *Members) listed(o Member) bool {
 	return slices.ContainsFunc(m.list, func(c candidate) bool { return c.matches(o) })
 }
 
-// Up reports whether a member accepts requests.
-func (m *Members) Up(id string) bool {
-	o, ok := m.Get(id)
-	return ok && o.State == Up
-}
-
 // PeerAddr returns the address of a member's peer RPC.
 func (m *Members) PeerAddr(id string) (string, bool) {
 	o, ok := m.Get(id)

@@ -137,15 +137,12 @@ func (m *memberManager) onLeader(ctx context.Context, method string, c memberCha
 			_, err = m.node.cfg.Cluster.Peers.Call(ctx, leader, method, b)
 			return err
 		}
-		retry := time.NewTimer(watchInterval)
 		select {
 		case <-leaderChange:
-		case <-retry.C:
+		case <-time.After(watchInterval):
 		case <-ctx.Done():
-			retry.Stop()
 			return fault.Wrap(fault.Unavailable, ctx.Err(), "%s", m.node.noLeader())
 		}
-		retry.Stop()
 	}
 }
 
@@ -301,15 +298,12 @@ func (m *memberManager) transfer(ctx context.Context, r *raft.Raft, c memberChan
 		if leader := m.node.leaderOf(r); leader != "" && leader != m.node.id {
 			return nil
 		}
-		retry := time.NewTimer(watchInterval)
 		select {
 		case <-leaderChange:
-		case <-retry.C:
+		case <-time.After(watchInterval):
 		case <-ctx.Done():
-			retry.Stop()
 			return fault.Wrap(fault.Unavailable, ctx.Err(), "leadership was transferred, but no new leader is known yet")
 		}
-		retry.Stop()
 	}
 }
 

@@ -117,16 +117,13 @@ func (ri *readIndexer) readIndex(ctx context.Context, r *raft.Raft) (uint64, err
 		if leader != "" && lastErr == nil {
 			return index, nil
 		}
-		retry := time.NewTimer(watchInterval)
 		select {
 		case <-leaderChange:
 		case <-advanced:
-		case <-retry.C:
+		case <-time.After(watchInterval):
 		case <-ctx.Done():
-			retry.Stop()
 			return 0, fault.Wrap(fault.Unavailable, errors.Join(lastErr, ctx.Err()), "%s", ri.node.noLeader())
 		}
-		retry.Stop()
 	}
 }
 

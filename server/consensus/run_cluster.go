@@ -159,12 +159,10 @@ func (n *Node) commitTermMarker(ctx context.Context, r *raft.Raft) {
 		case <-ctx.Done(): // when raft stops, it may never answer for entries that it has not applied
 			return
 		}
-		retry := time.NewTimer(watchInterval)
 		select {
 		case <-ctx.Done():
-			retry.Stop()
 			return
-		case <-retry.C:
+		case <-time.After(watchInterval):
 		}
 	}
 	n.leaderChanged.notify()
@@ -213,13 +211,11 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 					"after", n.cfg.Clock.Now().Sub(begin).Round(time.Millisecond))
 			}
 		}
-		retry := time.NewTimer(watchInterval)
 		select {
 		case <-ctx.Done():
 		case <-leaderChange:
-		case <-retry.C:
+		case <-time.After(watchInterval):
 		}
-		retry.Stop()
 	}
 }
 

@@ -211,15 +211,12 @@ func (t *transport) await(id raft.ServerID, term uint64, waiting func() bool) {
 		if _, member := suffrage(t.node.configuration(), string(id)); !member {
 			return
 		}
-		retry := time.NewTimer(watchInterval)
 		select {
 		case <-reconnected:
-		case <-retry.C:
+		case <-time.After(watchInterval):
 		case <-t.stop:
-			retry.Stop()
 			return
 		}
-		retry.Stop()
 	}
 }
 

@@ -2,8 +2,5 @@
 
 package failpoint
 
-// Enabled reports whether this build has failpoints.
-const Enabled = false
-
 // Inject does nothing in this build.
 func Inject(string) error { return nil }

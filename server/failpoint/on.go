@@ -13,9 +13,6 @@ import (
 	"time"
 )
 
-// Enabled reports whether this build has failpoints.
-const Enabled = true
-
 type point struct {
 	action string
 	sleep  time.Duration

@@ -44,9 +44,6 @@ const (
 	Failed Status = "failed"
 )
 
-// Statuses has all states.
-var Statuses = []Status{Open, Approved, Scheduled, Published, Rejected, Withdrawn, Stale, Failed}
-
 // IsClosed reports whether the state is final.
 func (s Status) IsClosed() bool { return s != Open && s != Approved && s != Scheduled }
 
