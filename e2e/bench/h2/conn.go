@@ -30,6 +30,8 @@ const (
 
 	// receiveWindow is the flow-control window of the connection and of each stream, as in grpc-java.
 	receiveWindow = 1 << 20
+	// timeoutValues is the number of different timeouts with VaryTimeout, more than a header table holds.
+	timeoutValues = 100
 )
 
 // Config configures a connection.
@@ -38,8 +40,11 @@ type Config struct {
 	UserAgent string
 	// CallPath is the method of all unary calls.
 	CallPath string
-	// Timeout is the deadline of a unary call.
+	// Timeout is the deadline of a unary call, below 100 s.
 	Timeout time.Duration
+	// VaryTimeout sends a slightly different grpc-timeout with each call, as grpc-go does. These values fill
+	// the header table of the server.
+	VaryTimeout bool
 	// Ping sends a PING when data arrives, as gRPC libraries do that estimate the bandwidth.
 	Ping bool
 }
@@ -226,6 +231,9 @@ func (c *Conn) encodeHeadersLocked(path string, unary bool) {
 	}
 	if unary {
 		timeout := strconv.FormatInt(c.cfg.Timeout.Milliseconds(), 10) + "m"
+		if c.cfg.VaryTimeout {
+			timeout = strconv.FormatInt(c.cfg.Timeout.Microseconds()-int64(c.nextID/2%timeoutValues), 10) + "u"
+		}
 		fields = append(fields, hpack.HeaderField{Name: "grpc-timeout", Value: timeout})
 	}
 	c.block.Reset()
@@ -233,7 +241,7 @@ func (c *Conn) encodeHeadersLocked(path string, unary bool) {
 		_ = c.encoder.WriteField(field) // a bytes.Buffer doesn't fail
 	}
 	// With one byte per field, the block only refers to the tables and doesn't change them.
-	c.blockRepeat = unary && c.block.Len() == len(fields)
+	c.blockRepeat = unary && !c.cfg.VaryTimeout && c.block.Len() == len(fields)
 }
 
 // sendLocked queues a message. What exceeds the windows is copied and sent later.

@@ -82,6 +82,26 @@ func TestConcurrentCallsRespectLimitsOfServer(t *testing.T) {
 	callers.Wait()
 }
 
+func TestVaryingTimeoutsSurviveEvictionFromHeaderTable(t *testing.T) {
+	timeouts := make(chan string, 1)
+	c := dial(t, time.Minute, func(w http.ResponseWriter, r *http.Request) {
+		timeouts <- r.Header.Get("Grpc-Timeout")
+		body, _ := io.ReadAll(r.Body)
+		respond(w, body, "0")
+	})
+	c.cfg.VaryTimeout = true
+	seen := map[string]bool{}
+	for range 2 * timeoutValues {
+		if _, err := call(c, nil); err != nil {
+			t.Fatal(err)
+		}
+		seen[<-timeouts] = true
+	}
+	if len(seen) != timeoutValues || !seen["59999999u"] {
+		t.Errorf("timeouts %v", seen)
+	}
+}
+
 func TestBadResponsesAreErrors(t *testing.T) {
 	const message = "\x00\x00\x00\x00\x01a"
 	for _, test := range []struct{ body, status, want string }{

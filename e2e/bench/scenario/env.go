@@ -78,7 +78,8 @@ func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*
 		}
 	}
 	env.grpc = wire.NewClient(wire.Options{
-		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial, Ping: opts.Ping,
+		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial,
+		Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
 	})
 	if target.PID != 0 {
 		var err error

@@ -28,6 +28,7 @@ type Options struct {
 	Visible     time.Duration
 	Keep        bool
 	Ping        bool
+	VaryTimeout bool
 }
 
 // DefaultOptions returns the default values of the flags.
@@ -71,9 +72,11 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 		"Unix time in seconds at which grpc-clients starts to measure, to synchronize several processes")
 	fs.DurationVar(&o.Step, "step", o.Step, "with -start-at, time for each of the three steps of a round")
 	fs.DurationVar(&o.Settle, "settle", o.Settle, "pause before a measurement")
-	fs.DurationVar(&o.Heartbeat, "heartbeat", o.Heartbeat, "heartbeat interval of a connection in grpc-idle and grpc-clients; 0 for none")
+	fs.DurationVar(&o.Heartbeat, "heartbeat", o.Heartbeat,
+		"heartbeat interval of a connection in grpc-idle and grpc-clients; 0 for none")
 	fs.DurationVar(&o.Timeout, "timeout", o.Timeout, "timeout for notifying a listener")
 	fs.DurationVar(&o.Visible, "visible", o.Visible, "timeout for reads to return a write")
 	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-java does")
+	fs.BoolVar(&o.VaryTimeout, "vary-timeout", o.VaryTimeout, "vary the header grpc-timeout, as the Go SDK does")
 	fs.BoolVar(&o.Keep, "keep", o.Keep, "keep the data on the server")
 }

@@ -26,7 +26,8 @@ type Options struct {
 	Addr  string
 	Token string // access token, "" without a login
 	Dial  func(ctx context.Context, addr string) (net.Conn, error)
-	Ping  bool // see h2.Config
+
+	Ping, VaryTimeout bool // see h2.Config
 }
 
 // Client opens connections to one server, and holds what they share.
@@ -42,7 +43,7 @@ type Client struct {
 func NewClient(opts Options) *Client {
 	c := &Client{opts: opts, transport: h2.Config{
 		Authority: opts.Addr, UserAgent: "grpc-nacre-bench/1.0", CallPath: "/Request/request",
-		Timeout: callTimeout, Ping: opts.Ping,
+		Timeout: callTimeout, Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
 	}}
 	c.calls.New = func() any { return &call{client: c, ended: make(chan struct{}, 1)} }
 	return c
