@@ -97,10 +97,6 @@ func (s *Server) buildDomains() *domainStates {
 	s.search = search.New(search.Source{
 		Get:  func(k config.Key) *config.Item { return m.configs.Get(k) },
 		Each: func(f func(config.Key, *config.Item) bool) { m.configs.Each(f) },
-		Listeners: func(k config.Key) (all, behind int) {
-			now := s.ledger.SyncCounts(k)
-			return now.Listeners, now.Behind
-		},
 	})
 	var rules *schema.State
 	s.rules, rules = schema.New(s.opts.Clock, schema.Options{Contents: func(f func(*schema.Content) bool) { eachContent(m.configs, f) }})

@@ -58,6 +58,7 @@ type Nodes struct {
 
 	listeners         Question[pageRequest[listenersRequest], delivery.Listeners]
 	syncCounts        Question[[]config.Key, []delivery.SyncCounts]
+	listened          Question[bool, []byte]
 	clients           Question[pageRequest[delivery.ClientFilter], clientsResponse]
 	userClients       Question[pageRequest[userClientsRequest], clientsResponse]
 	client            Question[pageRequest[string], clientResponse]
@@ -109,6 +110,7 @@ func New(c Config) *Nodes {
 		return l.Listeners(q.Of.Key, q.Of.Where, q.Page, min(q.Size, maxRows)), nil
 	}}
 	n.syncCounts = Question[[]config.Key, []delivery.SyncCounts]{"view/standings", n.localSyncCounts}
+	n.listened = Question[bool, []byte]{"view/listened", n.localListened}
 	n.clients = Question[pageRequest[delivery.ClientFilter], clientsResponse]{"view/clients", func(_ context.Context, q pageRequest[delivery.ClientFilter]) (clientsResponse, error) {
 		return n.localClients(auth.Access{}, q.Of, q.Page, q.Size), nil
 	}}
@@ -154,6 +156,7 @@ func (n *Nodes) Handlers() map[string]Handler {
 		n.subscribers.Method: n.subscribers.Serve, n.subscriberCounts.Method: n.subscriberCounts.Serve, n.instanceDiagnostics.Method: n.instanceDiagnostics.Serve, n.ownedClient.Method: n.ownedClient.Serve, n.node.Method: n.node.Serve, n.sums.Method: n.sums.Serve, n.load.Method: n.load.Serve,
 		n.keep.Method: n.keep.Serve, n.ping.Method: n.ping.Serve, n.feed.Method: n.feed.Serve, n.series.Method: n.series.Serve, n.report.Method: n.report.Serve,
 		n.masterKeys.Method: n.masterKeys.Serve, n.rootKeys.Method: n.rootKeys.Serve, n.audit.Method: n.audit.Serve, n.auditCheck.Method: n.auditCheck.Serve,
+		n.listened.Method: n.listened.Serve,
 	}
 }
 

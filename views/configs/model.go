@@ -28,6 +28,8 @@ type List struct {
 	Drafts, DraftsHref string
 	// Problem is the error in the search, "" for none.
 	Problem string
+	// MissingNodes names the nodes whose listeners the search could not include, "" for none.
+	MissingNodes string
 	// Count describes how many configurations were found.
 	Count   string
 	Rows    []Row

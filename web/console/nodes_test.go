@@ -223,3 +223,26 @@ func TestPagesOfTheRegistrySayWhatTheyCannotKnowOrDo(t *testing.T) {
 		}
 	}
 }
+
+func TestListenerSearchIncludesAllNodes(t *testing.T) {
+	_, sites := nodes(t)
+	s := sites[0]
+	for _, name := range []string{"unused.txt", "synced.txt", "stale.txt"} {
+		s.publish("public", "g", name, "x", "")
+	}
+	for _, other := range sites[1:] {
+		other.shows("/console/configs", "stale.txt")
+	}
+	sites[1].listens("one", "public", "g", "synced.txt", config.MD5([]byte("x")))
+	sites[2].listens("two", "public", "g", "stale.txt", config.MD5([]byte("old")))
+	s.shows("/console/configs?q=listener:none", "1 of 3", "unused.txt")
+	s.shows("/console/configs?q=listener:any", "2 of 3", "synced.txt", "stale.txt")
+	s.shows("/console/configs?q=listener:behind", "1 of 3", "stale.txt")
+	s.shows("/nacre/v1/search?q=listener:none", `"total":1`, "unused.txt")
+
+	if err := sites[2].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	s.shows("/console/configs?q=listener:none", "2 of 3", "Some nodes did not respond")
+	s.shows("/nacre/v1/search?q=listener:none", `"total":2`, `"unreached"`)
+}

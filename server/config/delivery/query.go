@@ -103,6 +103,24 @@ func (l *Ledger) SyncCounts(k config.Key) (all SyncCounts) {
 	return all
 }
 
+// ListenedKeys returns the existing configurations that have a listener, in no particular order. If behindOnly
+// is true, the listener must be out of date.
+func (l *Ledger) ListenedKeys(behindOnly bool) (keys []config.Key) {
+	for i := range l.shards {
+		sh := &l.shards[i]
+		sh.mu.Lock()
+		for _, t := range sh.topics {
+			for ; t != nil; t = t.next {
+				if t.item != nil && len(t.entries) > 0 && (!behindOnly || t.behind > 0) {
+					keys = append(keys, t.key)
+				}
+			}
+		}
+		sh.mu.Unlock()
+	}
+	return keys
+}
+
 // ListeningsOfConfig returns the listeners of k: those out of date first, then ordered by client.
 func (l *Ledger) ListeningsOfConfig(k config.Key) []Listening {
 	out, _, _ := l.ListeningsPage(k, "", 1, unlimitedPageSize)

@@ -3,11 +3,13 @@ package search
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/nacre-server/nacre/server/config"
 )
@@ -38,10 +40,14 @@ func reportCPU(b *testing.B, from time.Duration) {
 // hides secrets.
 func BenchmarkFind(b *testing.B) {
 	h := many(benchCount())
+	h.index.orders[ByGroup].sorted()
+	h.index.prefilter.refresh(b.Context())
+	runtime.GC()
 	service, _ := config.New(nil, config.Options{})
 	for _, text := range []string{
 		"", "ns:ns-07", "service-0777", "redis-42.internal", "no such text", "enabled", "e", "spring.redis.host", "key:redis.host value:redis-42",
 		"key:e", "type:yaml tag:t2", "group:GROUP_3 by:ali -weight", "配置中心", "ЗАПРОС",
+		"wishlist-voucher", "app.cart.coupon.ttl", "xyz", "zq",
 	} {
 		q, err := Parse(text, nowMs)
 		if err != nil {
@@ -94,6 +100,23 @@ func BenchmarkSort(b *testing.B) {
 		x.orders[ByGroup].sorted()
 	}
 	reportCPU(b, from)
+}
+
+// BenchmarkSignatures measures the background work that the first search requests, and the memory that it adds.
+func BenchmarkSignatures(b *testing.B) {
+	h := many(benchCount())
+	from, size := cpu(), 0
+	for b.Loop() {
+		x := New(Source{Get: h.Get, Each: h.Each})
+		x.prefilter.refresh(b.Context())
+		size = 0
+		for _, s := range x.prefilter.list {
+			size += int(unsafe.Sizeof(s)) + len(s.filter)
+		}
+	}
+	reportCPU(b, from)
+	b.ReportMetric(float64(size)/float64(benchCount()), "B/config")
+	b.ReportMetric(float64(h.Stats().Bytes)/float64(benchCount()), "content-B/config")
 }
 
 // BenchmarkNames measures the palette.

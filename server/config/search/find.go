@@ -42,30 +42,51 @@ const (
 // Find returns one page of the configurations that match q. Pages start at 1. It searches contents on all
 // processors and queues behind other searches. It returns an Unavailable fault if ctx ends before anything is
 // found, and a Limited fault if too many searches are waiting. Without conditions other than namespaces and
-// groups, its cost depends on the size of the page only.
+// groups, its cost doesn't depend on the number of configurations.
 func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, error) {
 	page, size = max(page, 1), min(max(size, 1), MaxSize)
 	out := Result{Page: config.Page[Row]{Number: page, Size: size}}
 	m := newMatcher(q)
-	list := x.orders[q.Order].sorted()
-	spans := m.inNamespaces(&list)
-	spans, all := m.inGroups(&list, spans)
-	if !all || !m.all || q.Keep != nil {
-		enough := 0
-		if q.Enough > 0 {
+	list, ok := x.prefilter.candidates(&q)
+	if !ok {
+		list = x.orders[q.Order].sorted()
+	}
+	spans, exact := m.narrow(&list)
+	total, counted := countRows(spans), exact && m.all
+	if !counted {
+		// One result after the page shows that there is a next one.
+		least, enough := page*size+1, 0
+		if total, counted = x.countByGroup(m); counted {
+			enough = least
+		} else if q.Enough > 0 {
 			enough = page*size + q.Enough
 		}
 		var err error
-		// One result after the page tells that there is a next one.
-		if list, spans, out.More, err = x.scan(ctx, m, &list, spans, page*size+1, enough); err != nil {
+		if list, spans, out.More, err = x.scan(ctx, m, &list, spans, least, enough); err != nil {
 			return Result{}, err
 		}
+		if counted && countRows(spans) >= least {
+			out.More = false
+		} else {
+			total = countRows(spans)
+		}
 	}
-	for _, s := range spans {
-		out.Total += s.to - s.from
-	}
+	out.Total = total
 	out.Items = x.load(m, q.pick(&list, spans, (page-1)*size, size))
 	return out, nil
+}
+
+// countByGroup counts the results of a query in another order than ByGroup without a scan. ok is false if the
+// results don't consist of whole groups.
+func (x *Index) countByGroup(m *matcher) (total int, ok bool) {
+	if !m.all || m.q.Order == ByGroup {
+		return 0, false
+	}
+	byGroup := *m
+	byGroup.q.Order = ByGroup
+	list := x.orders[ByGroup].sorted()
+	spans, exact := byGroup.narrow(&list)
+	return countRows(spans), exact
 }
 
 // load returns the configurations with these keys. It omits those that were deleted since the search.
@@ -107,9 +128,9 @@ func (x *Index) scan(ctx context.Context, m *matcher, list *rows, spans []span, 
 	}
 	take := func(i int) (int, []row) { return i, blocks[at(i)] }
 	if enough > 0 && m.q.Order != ByGroup && len(spans) > 1 { // the first results can come from any of the namespaces
-		var count int
-		take, count = m.q.mergedBlocks(list, spans)
-		blocks, ends = make([][]row, count), []int{count}
+		var n int
+		take, n = m.q.mergedBlocks(list, spans)
+		blocks, ends = make([][]row, n), []int{n}
 	}
 	matches, searched := make([][]row, len(blocks)), make([]bool, len(blocks))
 	var total, cost atomic.Int64

@@ -6,12 +6,9 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestWhoListensCanBeAskedFor(t *testing.T) {
+func TestListenerOperator(t *testing.T) {
 	h := newHeld()
 	standing := map[string][2]int{"idle": {0, 0}, "fresh": {2, 0}, "stale": {2, 1}}
-	h.index = New(Source{Get: h.Get, Each: h.Each, Listeners: func(k config.Key) (all, behind int) {
-		return standing[k.DataID][0], standing[k.DataID][1]
-	}})
 	for name := range standing {
 		h.put(config.Entry{Key: config.Key{Namespace: "public", Group: "g", DataID: name}, Content: []byte("x")})
 	}
@@ -21,6 +18,12 @@ func TestWhoListensCanBeAskedFor(t *testing.T) {
 		q, err := Parse(text, nowMs)
 		if err != nil {
 			t.Fatal(err)
+		}
+		q.HasListener = func(k config.Key) bool {
+			if q.Listener == ListenerBehind {
+				return standing[k.DataID][1] > 0
+			}
+			return standing[k.DataID][0] > 0
 		}
 		found, err := h.index.Find(t.Context(), q, 1, 10)
 		if err != nil || len(found.Items) != len(want) {

@@ -123,7 +123,7 @@ type scratch struct {
 
 // fits reports whether the configuration k matches the query.
 func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
-	if !m.groups.fit(k.Group) || !m.fitListeners(k, source) {
+	if !m.groups.fit(k.Group) || !m.fitListeners(k) {
 		return false
 	}
 	it := source.Get(k)
@@ -215,18 +215,8 @@ func (w *word) mayBeShown(it *config.Item) bool {
 	return it.Formal != nil && in(it.Formal.Content) || slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return in(g.Content) })
 }
 
-func (m *matcher) fitListeners(k config.Key, source *Source) bool {
-	if m.q.Listener == "" {
-		return true
-	}
-	switch all, behind := source.Listeners(k); m.q.Listener {
-	case ListenerNone:
-		return all == 0
-	case ListenerBehind:
-		return behind > 0
-	default:
-		return all > 0
-	}
+func (m *matcher) fitListeners(k config.Key) bool {
+	return m.q.Listener == "" || m.q.HasListener(k) == (m.q.Listener != ListenerNone)
 }
 
 func (m *matcher) fitAttributes(it *config.Item) bool {

@@ -13,6 +13,26 @@ import (
 // span is a range of rows: from the first index up to the second.
 type span struct{ from, to int }
 
+func countRows(spans []span) (total int) {
+	for _, s := range spans {
+		total += s.to - s.from
+	}
+	return total
+}
+
+// narrow returns the rows in the namespaces and groups that can match. exact reports whether all of these rows
+// meet the conditions on groups and Query.Keep.
+func (m *matcher) narrow(list *rows) (spans []span, exact bool) {
+	spans = m.inNamespaces(list)
+	restricted := m.q.Keep != nil && slices.ContainsFunc(spans, func(s span) bool {
+		return s.from < s.to && m.q.kept(list.at(s.from).key.Namespace, "") != KeptAll
+	})
+	if !restricted && len(m.groups.any)+len(m.groups.none) == 0 {
+		return spans, true
+	}
+	return m.inGroups(list, spans)
+}
+
 // inNamespaces returns the rows in the matching namespaces as spans: a single span if nothing must be
 // excluded and the rows are already in the order of the query, otherwise one span for each namespace.
 func (m *matcher) inNamespaces(list *rows) (spans []span) {
@@ -21,14 +41,14 @@ func (m *matcher) inNamespaces(list *rows) (spans []span) {
 		all.from = list.search(func(r *row) bool { return r.key.Namespace >= w })
 		all.to = list.search(func(r *row) bool { return r.key.Namespace > w })
 	}
-	chosen := len(m.q.Terms.Namespaces)+len(m.q.Not.Namespaces) > 0
+	chosen := len(m.q.Terms.Namespaces)+len(m.q.Not.Namespaces) > 0 || m.q.Keep != nil && m.q.KeepGroup != nil
 	if !chosen && (m.q.Within != "" || m.q.Order == ByGroup) {
 		return []span{all}
 	}
 	for all.from < all.to {
 		ns := list.at(all.from).key.Namespace
 		end := list.search(func(r *row) bool { return r.key.Namespace > ns })
-		if oneOf(m.q.Terms.Namespaces, ns) && !same(m.q.Not.Namespaces, ns) {
+		if oneOf(m.q.Terms.Namespaces, ns) && !same(m.q.Not.Namespaces, ns) && m.q.kept(ns, "") != KeptNone {
 			spans = append(spans, span{all.from, end})
 		}
 		all.from = end
@@ -39,16 +59,13 @@ func (m *matcher) inNamespaces(list *rows) (spans []span) {
 // maxGroups is the maximum number of groups that inGroups checks one by one.
 const maxGroups = 1000
 
-// inGroups narrows the spans to the groups that can match. If all is false, the result may contain rows of other groups,
-// which the caller must filter: the order isn't ByGroup, or there are more than maxGroups groups.
-func (m *matcher) inGroups(list *rows, spans []span) (in []span, all bool) {
-	if len(m.groups.any)+len(m.groups.none) == 0 && m.q.KeepGroup == nil {
-		return spans, true
-	}
+// inGroups narrows the spans to the groups that can match. If exact is false, the caller must filter the
+// rows: the order isn't ByGroup, there are more than maxGroups groups, or Query.Keep accepts a part of a group.
+func (m *matcher) inGroups(list *rows, spans []span) (in []span, exact bool) {
 	if m.q.Order != ByGroup {
 		return spans, false
 	}
-	checked := 0
+	checked, exact := 0, true
 	for i, s := range spans {
 		for s.from < s.to {
 			if checked++; checked > maxGroups {
@@ -58,22 +75,19 @@ func (m *matcher) inGroups(list *rows, spans []span) (in []span, all bool) {
 			end := min(s.to, list.search(func(r *row) bool {
 				return cmp.Or(strings.Compare(r.key.Namespace, k.Namespace), strings.Compare(r.key.Group, k.Group)) > 0
 			}))
-			if m.groups.fit(k.Group) && (m.q.KeepGroup == nil || m.q.KeepGroup(k.Namespace, k.Group)) {
-				in = append(in, span{s.from, end})
+			if kept := m.q.kept(k.Namespace, k.Group); kept != KeptNone && m.groups.fit(k.Group) {
+				in, exact = append(in, span{s.from, end}), exact && kept == KeptAll
 			}
 			s.from = end
 		}
 	}
-	return in, true
+	return in, exact
 }
 
 // pick returns a page of the rows in the spans, in the order of the query. from is the index of its first
 // row.
 func (q *Query) pick(list *rows, spans []span, from, most int) (keys []config.Key) {
-	total := 0
-	for _, s := range spans {
-		total += s.to - s.from
-	}
+	total := countRows(spans)
 	if q.Order != ByGroup && len(spans) > 1 {
 		return q.pickMerged(list, spans, from, min(from+most, total))
 	}
@@ -113,10 +127,7 @@ func (q *Query) merge(list *rows, spans []span) *merged {
 // mergedBlocks divides the rows of the spans into blocks after merging them. Each call of take returns the next block and its
 // index, whatever its argument. The rows of a block are in ascending order, and have only keys. take is safe for concurrent use.
 func (q *Query) mergedBlocks(list *rows, spans []span) (take func(int) (int, []row), count int) {
-	total := 0
-	for _, s := range spans {
-		total += s.to - s.from
-	}
+	total := countRows(spans)
 	h, taken := q.merge(list, spans), 0
 	var mu sync.Mutex
 	return func(int) (int, []row) {

@@ -20,9 +20,9 @@ type Query struct {
 	Within string
 	// Keep, if set, reports whether a configuration may be returned. It must not block.
 	Keep func(config.Key) bool
-	// KeepGroup, if set, lets the search skip whole groups. It may return false only if Keep returns false for all
-	// configurations of the group.
-	KeepGroup func(namespace, group string) bool
+	// KeepGroup, if set, returns how many configurations of a group Keep accepts, so that the search can skip
+	// or count them without calling Keep. The group "" means the whole namespace.
+	KeepGroup func(namespace, group string) Kept
 	// Shown, if set, returns a configuration as the user may see it. Searches in contents then find only what it has, except
 	// for the placeholders of secrets.
 	Shown func(config.Key, *config.Item) *config.Item
@@ -38,9 +38,32 @@ type Query struct {
 	ChangedAfterMs, ChangedBeforeMs int64
 	// Listener is one of the constants below, or "" to ignore listeners.
 	Listener string
+	// HasListener reports whether a configuration has a listener or, for ListenerBehind, one that is out of
+	// date. The caller must set it if Listener is set. It must not block.
+	HasListener func(config.Key) bool
 	// Order is the order of the results. Descending reverses it.
 	Order      Order
 	Descending bool
+}
+
+// Kept is the share of a group or namespace that Query.Keep accepts.
+type Kept uint8
+
+// The shares. KeptSome is always a valid answer.
+const (
+	KeptSome Kept = iota
+	KeptNone
+	KeptAll
+)
+
+func (q *Query) kept(namespace, group string) Kept {
+	switch {
+	case q.Keep == nil:
+		return KeptAll
+	case q.KeepGroup == nil:
+		return KeptSome
+	}
+	return q.KeepGroup(namespace, group)
 }
 
 // Values of Query.Listener: no listeners, at least one, or at least one that is out of date.

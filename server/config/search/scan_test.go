@@ -53,7 +53,7 @@ func scanned(h *held, q Query) (found []string) {
 }
 
 // TestFindsTheSameAsByScanning compares searches with reading everything, after random changes. The user may not read all
-// configurations and doesn't see secrets.
+// configurations and doesn't see secrets. Signatures are missing, current or out of date.
 func TestFindsTheSameAsByScanning(t *testing.T) {
 	service, _ := config.New(nil, config.Options{})
 	texts := []string{
@@ -100,6 +100,9 @@ func TestFindsTheSameAsByScanning(t *testing.T) {
 					h.put(e)
 				}
 			}
+			if rapid.IntRange(0, 2).Draw(t, "refresh") > 0 {
+				h.index.prefilter.refresh(t.Context())
+			}
 			for range 4 {
 				hidden := name.Draw(t, "unreadable group")
 				q := Query{
@@ -121,6 +124,10 @@ func TestFindsTheSameAsByScanning(t *testing.T) {
 				got := make([]string, len(found.Items))
 				for i := range found.Items {
 					got[i] = found.Items[i].Key.String()
+				}
+				plain, _ := New(Source{Get: h.Get, Each: h.Each}).Find(t.Context(), q, 1, MaxSize)
+				if names(found) != names(plain) {
+					t.Fatalf("order %d: %s with signatures, %s without", q.Order, names(found), names(plain))
 				}
 				slices.Sort(got)
 				if want := scanned(h, q); !slices.Equal(got, want) {

@@ -44,6 +44,7 @@ func TestPageVisitsAsManyConfigurationsInALargeServerAsInASmallOne(t *testing.T)
 		{name: "all by size", order: BySize, descending: true, most: 100},
 		{name: "group", text: "group:team-07", most: 100},
 		{name: "one readable group", keep: true, most: 100},
+		{name: "readable group by size", keep: true, order: BySize, most: 100},
 		{name: "type", text: "type:yaml", most: 3_000},
 		{name: "type, newest first", text: "type:yaml", order: ByModified, descending: true, most: 3_000},
 		{name: "word in a content", text: "timeout", most: 3_000},
@@ -60,7 +61,15 @@ func TestPageVisitsAsManyConfigurationsInALargeServerAsInASmallOne(t *testing.T)
 				kept := new(atomic.Int64)
 				if tc.keep {
 					q.Keep = func(k config.Key) bool { kept.Add(1); return inGroup(k) }
-					q.KeepGroup = func(_, group string) bool { return group == "team-07" }
+					q.KeepGroup = func(_, group string) Kept {
+						switch group {
+						case "":
+							return KeptSome
+						case "team-07":
+							return KeptAll
+						}
+						return KeptNone
+					}
 				}
 				found, err := x.Find(t.Context(), q, 1, 100)
 				if err != nil || len(found.Items) != 100 {
@@ -69,7 +78,7 @@ func TestPageVisitsAsManyConfigurationsInALargeServerAsInASmallOne(t *testing.T)
 				if got := visits.Load(); got > tc.most {
 					t.Errorf("%d of %d configurations read, at most %d expected", got, n, tc.most)
 				}
-				if got := kept.Load(); got > int64(n/50) {
+				if got := kept.Load(); got > int64(n/50) && tc.order == ByGroup || got > 8_000 {
 					t.Errorf("permission checked %d times, for a group of %d", got, n/50)
 				}
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -54,6 +55,8 @@ type searchPage struct {
 	Pages    int         `json:"pages"`
 	More     bool        `json:"more" doc:"true if the search ended early, so that there may be more results than total; only for users who don't see all secrets"`
 	Configs  []searchRow `json:"configs"`
+	// Unreached is omitted unless the search has the operator listener:.
+	Unreached []unreachedNode `json:"unreached,omitempty" doc:"nodes that did not respond; listener: ignores their clients"`
 }
 
 func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
@@ -75,11 +78,16 @@ func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
 	}
 	ctx, cancel := context.WithTimeout(c.UserContext(), searchTimeout)
 	defer cancel()
+	var missing []clusterquery.MissingNode
+	if q.Listener != "" {
+		q.HasListener, missing = a.Nodes.Listened(ctx, q.Listener == search.ListenerBehind)
+	}
 	found, err := a.Search.Find(ctx, q, in.Page, in.Size)
 	if err != nil {
 		return nil, err
 	}
 	out := &searchPage{Revision: a.Configs.Revision(), Total: found.Total, Page: found.Number, Pages: found.Pages(), More: found.More, Configs: make([]searchRow, 0, len(found.Items))}
+	out.Unreached = unreached(missing)
 	for i := range found.Items {
 		out.Configs = append(out.Configs, searchRowOf(&found.Items[i]))
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/config/search"
@@ -64,6 +65,8 @@ type view struct {
 	*page.Request
 	// omitted is the number of selected configurations that the user may not use for the action.
 	omitted int
+	// missing are the nodes whose listeners the last search could not include.
+	missing []clusterquery.MissingNode
 }
 
 func newView(r *page.Request) *view { return &view{Request: r} }
@@ -110,6 +113,7 @@ func (v *view) list() error {
 	if err := v.addCount(&m, f, found); err != nil {
 		return err
 	}
+	m.MissingNodes = v.AbsentNodes(v.missing)
 	keys := make([]config.Key, len(found.Items))
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
@@ -171,11 +175,9 @@ func (v *view) find(f filter, pageNo, size int) (search.Result, error) {
 		q.Within = v.Namespace
 	}
 	q.Shown = func(_ config.Key, it *config.Item) *config.Item { return v.Configs.Secrets.HideItem(it) }
-	access := v.Access()
-	if q.Keep = access.ReadableConfigs(q.Within); q.Keep != nil {
-		q.KeepGroup = func(ns, group string) bool {
-			return access.MaySome(auth.Read, auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs})
-		}
+	v.KeepReadable(&q)
+	if q.Listener != "" {
+		q.HasListener, v.missing = v.Nodes.Listened(v.Ctx.UserContext(), q.Listener == search.ListenerBehind)
 	}
 	if f.String() != "" {
 		q.Enough = enoughResults

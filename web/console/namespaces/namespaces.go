@@ -91,10 +91,11 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 		Namespace: v.NamespaceItem(n.ID, n.Name, page.PathConfigs), Desc: n.Desc, Default: n.ID == resource.DefaultNamespace, Created: v.Moment(n.CreatedMs),
 		ConfigsHref: page.PathConfigs + "?" + url.Values{"ns": {n.ID}}.Encode(),
 	}
-	if readable := v.Access().ReadableConfigs(n.ID); readable != nil {
+	q := search.Query{Within: n.ID}
+	if v.KeepReadable(&q); q.Keep != nil {
 		ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 		defer cancel()
-		found, err := v.Search.Find(ctx, search.Query{Within: n.ID, Keep: readable}, 1, 1)
+		found, err := v.Search.Find(ctx, q, 1, 1)
 		if err != nil {
 			return r, err
 		}

@@ -4,7 +4,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/views/layout"
 )
@@ -64,4 +66,19 @@ func Fields(pairs [][2]string) []layout.Field {
 		list[i] = layout.Field{Name: p[0], Value: p[1]}
 	}
 	return list
+}
+
+// KeepReadable limits a search to the configurations that the user may read. q.Within must already be set.
+func (r *Request) KeepReadable(q *search.Query) {
+	access := r.Access()
+	q.Keep = access.ReadableConfigs(q.Within)
+	q.KeepGroup = func(ns, group string) search.Kept {
+		switch in := (auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs}); {
+		case access.May(auth.Read, in):
+			return search.KeptAll
+		case access.MaySome(auth.Read, in):
+			return search.KeptSome
+		}
+		return search.KeptNone
+	}
 }
