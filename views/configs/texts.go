@@ -51,6 +51,7 @@ type Texts struct {
 	ReplaceMatches, Replaced                                             string // number
 	ReplaceBreaks                                                        string // line, problem
 	Drafts                                                               string // number
+	DraftsText                                                           string
 	DraftsTitle, DraftsNone, Draft, DraftProblem, DraftOpen              string
 
 	TagTitle, TagTitleOne, TagAdd, TagRemove, TagHint string // TagTitle: number of configurations
@@ -109,6 +110,7 @@ var english = Texts{
 	ReplaceEncrypted: "Encrypted: only the application can change it.", ReplaceBreaks: "Invalid after replacing, line %s: %s", ReplaceMatches: "Matches: %s",
 	Replaced: "Published %s configuration{|s}. You can restore previous versions from their history.",
 	Drafts:   "%s draft{|s}", DraftsTitle: "Publish drafts", DraftsNone: "You have no drafts in this namespace.", Draft: "Draft",
+	DraftsText:   "The selected drafts are published together, as one change.",
 	DraftProblem: "This draft has errors, or the configuration has changed since.", DraftOpen: "Open draft",
 
 	TagTitle: "Tags of %s configuration{|s}", TagTitleOne: "Edit tags", TagAdd: "Add", TagRemove: "Remove", TagHint: "Separate tags with commas.",
@@ -164,6 +166,7 @@ var chinese = Texts{
 	ReplaceEncrypted: "内容已加密，只能由应用修改。", ReplaceBreaks: "替换后格式无效，第 %s 行：%s", ReplaceMatches: "匹配 %s 处",
 	Replaced: "已发布 %s 个配置。可在各配置的历史版本中恢复之前的版本。",
 	Drafts:   "%s 份草稿", DraftsTitle: "发布草稿", DraftsNone: "您在此命名空间中没有草稿。", Draft: "草稿",
+	DraftsText:   "所选草稿将作为一次变更一起发布。",
 	DraftProblem: "草稿有错误，或配置在此之后已被修改。", DraftOpen: "打开草稿",
 
 	TagTitle: "%s 个配置的标签", TagTitleOne: "编辑标签", TagAdd: "添加", TagRemove: "移除", TagHint: "多个标签用逗号分隔。",
