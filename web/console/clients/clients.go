@@ -142,8 +142,9 @@ func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, 
 // notListed returns a filter for clients that package delivery doesn't track, so that only the service registry knows
 // them.
 func notListed(f delivery.ClientFilter) func(*naming.Client) bool {
+	unconnected := clientview.Unconnected()
 	return func(c *naming.Client) bool {
-		return clientview.Unconnected(c) && (f.Transport == "" || f.Transport == c.Kind.String())
+		return unconnected(c) && (f.Transport == "" || f.Transport == c.Kind.String())
 	}
 }
 
@@ -371,8 +372,9 @@ func (v *view) sameAddress(ip, but string) (others []views.Link, more *views.Lin
 			add(clientview.Listener(v.Request, &c.Client, c.Connected, c.Node))
 		}
 	}
+	unconnected := clientview.Unconnected()
 	registering, _ := visible.RegistryClients(naming.ClientFilter{Text: ip,
-		Keep: func(c *naming.Client) bool { return clientview.Unconnected(c) && c.IP == ip && c.ID != but }}, 0, maxOthers+1)
+		Keep: func(c *naming.Client) bool { return unconnected(c) && c.IP == ip && c.ID != but }}, 0, maxOthers+1)
 	for i := range registering {
 		add(clientview.Registered(v.Request, &registering[i].Client))
 	}

@@ -37,9 +37,19 @@ func NodeName(r *page.Request, m clusterquery.Member) string {
 	return m.Name
 }
 
-// Unconnected reports whether a client of the service registry has no gRPC connection. Package delivery
-// doesn't track such clients.
-func Unconnected(c *naming.Client) bool { return c.Kind != naming.GRPCClient }
+// Unconnected returns a filter for one query of the service registry. It accepts the clients without a gRPC
+// connection, which package delivery doesn't track. It accepts each only once: after a node has failed, the
+// registry has both the client's new session and the copy from the failed node.
+func Unconnected() func(*naming.Client) bool {
+	seen := map[string]bool{}
+	return func(c *naming.Client) bool {
+		if c.Kind == naming.GRPCClient || seen[c.ID] {
+			return false
+		}
+		seen[c.ID] = true
+		return true
+	}
+}
 
 // Listener describes a client that listens to configurations.
 func Listener(r *page.Request, c *delivery.Client, connected bool, at clusterquery.Member) views.ClientInfo {
