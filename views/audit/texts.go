@@ -127,7 +127,7 @@ var english = Texts{
 	Verified: "Verified", VerifiedText: "%s line{|s}, hash %s…",
 	Tampered: "Tampered", Verifying: "Verifying", NotVerified: "Not verified",
 	VerifyingText: "%s file{|s} remaining",
-	Text:          "Configuration, service, user…", Actor: "User or address", Apply: "Filter",
+	Text:          "Resource", Actor: "User or address", Apply: "Filter",
 	Action: "Action", AllActions: "All actions",
 	Namespace:  "Namespace",
 	AllResults: "All results",

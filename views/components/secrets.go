@@ -12,20 +12,22 @@ type Reveal struct{ Action, CSRF, Text string }
 type SecretTexts struct {
 	Reveal, Download string
 	RevealOne        string // key
-	// Edit explains the placeholders in the editor.
-	Edit        string
-	OnlySecrets string
-	Denied      string // user, configuration
+	// Edit explains the placeholders in the editor, ReadOnly to users who can't change the content.
+	Edit, ReadOnly string
+	OnlySecrets    string
+	Denied         string // user, configuration
 }
 
 var secretTexts = i18n.Add(&SecretTexts{
 	Reveal: "Reveal secrets", Download: "Download", RevealOne: "Reveal %s",
 	Edit:        "Secrets are hidden. Keep a placeholder such as ((hidden)) to leave its value unchanged, or replace it with a new value.",
+	ReadOnly:    "Secrets are hidden.",
 	OnlySecrets: "Only hidden values differ.",
 	Denied:      "User %s may not read the secrets of %s.",
 }, &SecretTexts{
 	Reveal: "显示敏感值", Download: "下载", RevealOne: "显示 %s",
 	Edit:        "敏感值已隐藏。保留 ((hidden)) 等占位符则原值不变，也可将其替换为新值。",
+	ReadOnly:    "敏感值已隐藏。",
 	OnlySecrets: "仅隐藏的敏感值不同。",
 	Denied:      "用户 %s 无权读取 %s 的敏感值。",
 })

@@ -33,13 +33,13 @@ func TestOverviewShowsOnlyReadableResources(t *testing.T) {
 		}
 	}
 	s.connects(delivery.Client{ID: "c1", IP: "10.1.2.3"}).listens(config.Key{Namespace: "prod", Group: "shop", DataID: "secret.yaml"}, "a: 1")
-	const admins = "Namespaces 3 Configurations 3 Changed in 24 h 3 Services 2 Unhealthy 2 2 instances Clients 2 Out of date 0" // the owner of the persistent instances counts as a client
+	const admins = "Namespaces 3 Configurations 3 Changed in 24 h 3 Services 2 Unhealthy services 2 2 instances Clients 2 Out of date 0" // the owner of the persistent instances counts as a client
 	s.get("/").is(200, admins, "cart.yaml", "loans.yaml", "secret.yaml", "Prometheus metrics")
 	hidden := []string{"secret.yaml", "carol", "prod", "Clients", "Prometheus metrics", "View as table", "curl"}
 	for _, c := range []struct{ name, resource, action, figures string }{
-		{"reader", "dev:*:*", "r", "Namespaces 1 Configurations 2 Changed in 24 h 2 Services 1 Unhealthy 1 1 instance"},
-		{"writer", "dev:*:*", "rw", "Namespaces 1 Configurations 2 Changed in 24 h 2 Services 1 Unhealthy 1 1 instance"},
-		{"shop", "dev:shop:config/*", "rw", "Namespaces 1 Configurations 1 Changed in 24 h 1 Services 0 Unhealthy 0"},
+		{"reader", "dev:*:*", "r", "Namespaces 1 Configurations 2 Changed in 24 h 2 Services 1 Unhealthy services 1 1 instance"},
+		{"writer", "dev:*:*", "rw", "Namespaces 1 Configurations 2 Changed in 24 h 2 Services 1 Unhealthy services 1 1 instance"},
+		{"shop", "dev:shop:config/*", "rw", "Namespaces 1 Configurations 1 Changed in 24 h 1 Services 0 Unhealthy services 0"},
 	} {
 		b := s.member(t, c.name, c.resource, c.action)
 		a := b.get("/").is(200, c.figures, "cart.yaml", "alice").hides(hidden...)
@@ -70,7 +70,7 @@ func TestFiguresLinkToWhatTheyCount(t *testing.T) {
 	s.get(href("Configurations")).is(200, "old.yaml", "new.yaml")
 	s.get(href("Changed in 24 h")).is(200, "new.yaml").hides("old.yaml")
 	s.get(href("Clients")).is(200)
-	for label, want := range map[string]url.Values{"Services": {"all": {"1"}}, "Unhealthy": {"all": {"1"}, "show": {"unhealthy"}}} {
+	for label, want := range map[string]url.Values{"Services": {"all": {"1"}}, "Unhealthy services": {"all": {"1"}, "show": {"unhealthy"}}} {
 		if u, err := url.Parse(href(label)); err != nil || u.Path != "/console/services" || u.Query().Encode() != want.Encode() {
 			t.Errorf("%s leads to %s", label, href(label))
 		}

@@ -95,3 +95,16 @@ func TestClientsHaveNameAndRealNamespace(t *testing.T) {
 	s.get("/console/client?id=seller").is(http.StatusOK, "sales", "Namespace Development")
 	s.get("/console/client?"+url.Values{"id": {"labeled"}}.Encode()).is(http.StatusOK, "till", "Namespace Development")
 }
+
+func TestInstancesAreSortedByAddress(t *testing.T) {
+	s := signedIn(t)
+	for _, ip := range []string{"10.0.0.10", "10.0.0.9", "10.0.0.100"} {
+		s.registers(ordersKey.Name, ip, 80)
+	}
+	s.get(pageOf("/console/service", ofService(ordersKey))).order("10.0.0.9:", "10.0.0.10:", "10.0.0.100:")
+	s.get(pageOf("/console/service", ofService(ordersKey, "sort", "-name"))).order("10.0.0.100:", "10.0.0.10:", "10.0.0.9:")
+	one := ofService(ordersKey, "ip", "10.0.0.9", "port", "80", "cluster", "DEFAULT")
+	if got := text(s.get(pageOf("/console/instance", one)).body); !strings.Contains(got, "by 10.0.0.9:80") || strings.Contains(got, "#true") {
+		t.Errorf("the event doesn't name its client by address: %s", got)
+	}
+}

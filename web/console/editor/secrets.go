@@ -1,6 +1,7 @@
 package editor
 
 import (
+	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
@@ -60,5 +61,8 @@ func (v *view) addSecretsNotice(m *edit.Model, w *form) {
 		return
 	}
 	m.SecretsNotice = components.SecretTextsIn(v.Words).Edit
+	if !v.CanWrite(auth.OfConfig(w.key)) {
+		m.SecretsNotice = components.SecretTextsIn(v.Words).ReadOnly
+	}
 	m.Reveal = v.Secrets.RevealForm(w.key, pathReveal+page.KeyQuery(w.key, "gray", w.gray), true)
 }

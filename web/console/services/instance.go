@@ -155,7 +155,7 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, k naming.Key, w
 		if b := naming.BeatSettingsOf(i.Metadata); why.LastBeatMs > 0 {
 			fact(w.Beats, i18n.Fill(w.BeatTimes, v.beatTime(b.IntervalMs), v.beatTime(b.TimeoutMs), v.beatTime(b.DeleteMs)), "")
 		}
-		m.Client = &clients.Link{Href: page.ClientURL(why.ClientID), Name: why.ClientID}
+		m.Client = &clients.Link{Href: page.ClientURL(why.ClientID), Name: withoutKind(why.ClientID)}
 		if c, ok := v.Naming.Queries.SummaryOf(why.ClientID, nil); ok {
 			m.Client.Name = strings.TrimSpace(clientview.Registered(v.Request, &c.Client).Address + " " + clientview.AppName(c.App))
 			fact(w.NodeOf, v.Nodes.NameOf(c.Node), c.Node)
@@ -167,7 +167,7 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, k naming.Key, w
 		fact(w.Checker, v.checkerName(v.Naming.State().Cluster(k, i.Cluster).Checker.Type), "")
 	}
 	for _, id := range why.Others {
-		m.OtherClients = append(m.OtherClients, clients.Link{Href: page.ClientURL(id), Name: id})
+		m.OtherClients = append(m.OtherClients, clients.Link{Href: page.ClientURL(id), Name: withoutKind(id)})
 	}
 	for _, p := range i.Metadata {
 		m.Metadata = append(m.Metadata, [2]string{p.Key, p.Value})
@@ -262,12 +262,17 @@ func (v *instanceView) instanceEvents(all []naming.HistoryEntry) (out []views.Ev
 // the client still exists.
 func (v *instanceView) clientName(by string) (name, href string) {
 	if c, ok := v.Naming.Queries.ClientOf(by); ok {
-		return strings.TrimSpace(cmp.Or(c.Remote, c.ID) + " " + clientview.AppName(c.App)), page.ClientURL(by)
+		return strings.TrimSpace(cmp.Or(c.Remote, withoutKind(c.ID)) + " " + clientview.AppName(c.App)), page.ClientURL(by)
 	}
 	if id := strings.Split(by, "_"); len(id) == 3 { // a closed connection's ID: time, address, port
 		return net.JoinHostPort(id[1], id[2]), ""
 	}
-	return by, ""
+	return withoutKind(by), ""
+}
+
+// withoutKind removes the suffix that marks the ID of an HTTP client as ephemeral or persistent. Its address remains.
+func withoutKind(clientID string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(clientID, "#true"), "#false")
 }
 
 // phrase maps a message of the registry to its translation.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strconv"
@@ -70,10 +71,17 @@ func parseInstanceID(value func(string) string) (naming.InstanceID, error) {
 
 // byInstance compares instances for each sortable column.
 var byInstance = map[string]func(a, b *naming.Instance) int{
-	"name":    func(a, b *naming.Instance) int { return strings.Compare(a.Of().Address(), b.Of().Address()) },
+	"name":    compareAddresses,
 	"state":   func(a, b *naming.Instance) int { return cmp.Compare(stateRank(a), stateRank(b)) },
 	"cluster": func(a, b *naming.Instance) int { return strings.Compare(a.Cluster, b.Cluster) },
 	"weight":  func(a, b *naming.Instance) int { return cmp.Compare(a.Weight, b.Weight) },
+}
+
+// compareAddresses sorts IP addresses by their value, so that 10.0.0.2 precedes 10.0.0.10. Host names come first.
+func compareAddresses(a, b *naming.Instance) int {
+	x, _ := netip.ParseAddr(strings.Trim(a.IP, "[]"))
+	y, _ := netip.ParseAddr(strings.Trim(b.IP, "[]"))
+	return cmp.Or(x.Compare(y), strings.Compare(a.IP, b.IP), cmp.Compare(a.Port, b.Port))
 }
 
 // stateRank sorts unhealthy instances first and offline ones last.
@@ -105,6 +113,7 @@ func (v *instanceView) instances() error {
 	})
 	q := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "name": {k.Name}, "text": {text}, "cluster": {cluster}, "state": {state}}
 	order := paging.OrderOf(v.Ctx, page.PathService, q, slices.Collect(maps.Keys(byInstance))...)
+	slices.SortStableFunc(shown, compareAddresses)
 	paging.SortBy(order, shown, byInstance)
 	head, gone := v.head(&s, page.PathService)
 	m := views.Instances{
@@ -200,7 +209,7 @@ func (v *instanceView) instanceRow(k naming.Key, i *naming.Instance, why *naming
 	}
 	who, ok := registrants[why.ClientID]
 	if !ok {
-		who = clients.ClientInfo{Name: why.ClientID, Href: page.ClientURL(why.ClientID)}
+		who = clients.ClientInfo{Name: withoutKind(why.ClientID), Href: page.ClientURL(why.ClientID)}
 		if c, known := v.Naming.Queries.SummaryOf(why.ClientID, nil); known {
 			who = clientview.Registered(v.Request, &c.Client)
 		}
