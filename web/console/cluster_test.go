@@ -60,7 +60,7 @@ func TestTheFiguresOfTheOverviewAreThoseOfTheServer(t *testing.T) {
 	s.remove(config.Key{Namespace: "public", Group: "g", DataID: "c2"})
 	k := config.Key{Namespace: "public", Group: "g", DataID: "c0"}
 	s.connects(delivery.Client{ID: "c1", IP: "10.1.2.3"}).listens(k, "content")
-	s.get("/").is(200, "Namespaces 2 Configurations 2 Changed in 24 h 2 Services 0 Unhealthy 0 Clients 1 Out of date 0")
+	s.get("/").is(200, "Namespaces 2 Configurations 2 Changed in 24 h 2 Services 0 Unhealthy services 0 Clients 1 Out of date 0")
 	by, svc := naming.Actor{IP: "10.0.0.9"}, naming.Key{Namespace: "public", Group: "g", Name: "svc"}
 	for _, port := range []int{80, 81} {
 		if err := s.Naming().RegisterPersistent(t.Context(), by, svc, naming.Instance{IP: "10.0.0.9", Port: port, Weight: 1, Enabled: true}); err != nil {
@@ -68,7 +68,7 @@ func TestTheFiguresOfTheOverviewAreThoseOfTheServer(t *testing.T) {
 		}
 	}
 	s.later(10 * time.Second)
-	s.get("/").is(200, "Services 1 Unhealthy 1 2 instances")
+	s.get("/").is(200, "Services 1 Unhealthy services 1 2 instances")
 	s.publish("public", "g", "c0", "new", "")
 	s.later(10 * time.Second)
 	s.get("/").is(200, "Out of date 1").hides("for over a minute")

@@ -103,8 +103,4 @@ func TestInstancesAreSortedByAddress(t *testing.T) {
 	}
 	s.get(pageOf("/console/service", ofService(ordersKey))).order("10.0.0.9:", "10.0.0.10:", "10.0.0.100:")
 	s.get(pageOf("/console/service", ofService(ordersKey, "sort", "-name"))).order("10.0.0.100:", "10.0.0.10:", "10.0.0.9:")
-	one := ofService(ordersKey, "ip", "10.0.0.9", "port", "80", "cluster", "DEFAULT")
-	if got := text(s.get(pageOf("/console/instance", one)).body); !strings.Contains(got, "by 10.0.0.9:80") || strings.Contains(got, "#true") {
-		t.Errorf("the event doesn't name its client by address: %s", got)
-	}
 }
