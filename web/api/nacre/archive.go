@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/backup"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // ticketIn are the credentials for a full export or import.
@@ -129,8 +130,8 @@ type closeArchiveIn struct {
 	Ticket string `header:"Nacre-Ticket" required:"true" doc:"ticket returned by openArchive"`
 }
 
-func (a *api) closeArchive(_ *fiber.Ctx, in *closeArchiveIn) (*existedAnswer, error) {
+func (a *api) closeArchive(_ *fiber.Ctx, in *closeArchiveIn) (*endpoint.ExistedAnswer, error) {
 	_, err := a.Archives.Holder(in.Ticket)
 	a.Archives.Revoke(in.Ticket)
-	return &existedAnswer{Existed: err == nil}, nil
+	return &endpoint.ExistedAnswer{Existed: err == nil}, nil
 }

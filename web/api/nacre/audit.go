@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -90,8 +91,8 @@ func (a *api) audit(c *fiber.Ctx, in *auditIn) error {
 	return c.JSON(out)
 }
 
-func auditOperations() []operation {
-	o := rawOperation(openapi.Operation{
+func auditOperations(a *api) []endpoint.Endpoint {
+	o := endpoint.Raw(openapi.Operation{
 		ID: "getAudit", Method: http.MethodGet, Path: "/audit", Summary: "List audit log entries. Requires an administrator.",
 		Text:   "Every node has its own log; the entries of all nodes are merged by time. See `nacre audit verify` for the hash chain.",
 		Faults: []int{http.StatusUnauthorized, http.StatusForbidden},
@@ -102,9 +103,9 @@ func auditOperations() []operation {
 			}},
 			Next: "297263e601a42f46d986831b47a58a18:4711", Unreached: []unreachedNode{},
 		},
-	}, (*api).audit)
+	}, a.audit)
 	o.Out = reflect.TypeFor[*auditPage]()
-	return []operation{o}
+	return []endpoint.Endpoint{o}
 }
 
 // auditSheet are the column names of a CSV export.

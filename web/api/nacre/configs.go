@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // keyIn are the parameters that identify a configuration.
@@ -21,11 +22,6 @@ func (in *keyIn) key() config.Key {
 	return config.Key{Namespace: nacos.Namespace(in.Namespace), Group: in.Group, DataID: in.DataID}
 }
 
-type pageIn struct {
-	Page int `query:"page" default:"1" min:"1" max:"10000000" doc:"page number, from 1"`
-	Size int `query:"size" default:"50" min:"1" max:"500" doc:"page size"`
-}
-
 type listIn struct {
 	Namespace string   `query:"namespace" doc:"namespace ID (default: public); * for all" example:"dev"`
 	Group     string   `query:"group" doc:"group name; * is a wildcard" example:"DEFAULT_GROUP"`
@@ -34,7 +30,7 @@ type listIn struct {
 	AppName   string   `query:"appName" doc:"application name"`
 	Tags      []string `query:"tag" max:"5" doc:"match any of these tags"`
 	Types     []string `query:"type" max:"8" doc:"match any of these types" example:"yaml,json"`
-	pageIn
+	endpoint.PageIn
 	readIn
 }
 
@@ -86,7 +82,7 @@ func (a *api) list(c *fiber.Ctx, in *listIn) (*configPage, error) {
 func configRowOf(e *config.Entry) configRow {
 	return configRow{
 		Namespace: e.Key.Namespace, Group: e.Key.Group, DataID: e.Key.DataID, ID: e.ID, MD5: e.MD5, Type: e.Type, AppName: e.AppName,
-		Tags: notNil(e.Tags), Desc: text(e.Desc), Revision: e.Revision, ModifiedMs: e.ModifiedMs, ModifiedBy: e.SrcUser,
+		Tags: endpoint.NotNil(e.Tags), Desc: text(e.Desc), Revision: e.Revision, ModifiedMs: e.ModifiedMs, ModifiedBy: e.SrcUser,
 	}
 }
 
@@ -165,13 +161,6 @@ func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
 	return out, nil
 }
 
-func notNil(tags []string) []string {
-	if tags == nil {
-		return []string{}
-	}
-	return tags
-}
-
 func text(s *string) string {
 	if s == nil {
 		return ""
@@ -194,7 +183,7 @@ type attributes struct {
 
 func attributesOf(a *config.Attributes) attributes {
 	return attributes{
-		Type: a.Type, AppName: a.AppName, Tags: notNil(a.Tags), Desc: text(a.Desc), Use: text(a.Use), Effect: text(a.Effect),
+		Type: a.Type, AppName: a.AppName, Tags: endpoint.NotNil(a.Tags), Desc: text(a.Desc), Use: text(a.Use), Effect: text(a.Effect),
 		Schema: text(a.Schema), EncryptedDataKey: a.EncryptedDataKey, Owner: text(a.Owner),
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // clientBody is a client that is subscribed to configurations.
@@ -63,7 +64,7 @@ type standing struct {
 type deliveryIn struct {
 	keyIn
 	State string `query:"state" enum:"inSync,behind,looping,neverAcked" doc:"only clients in this state"`
-	pageIn
+	endpoint.PageIn
 }
 
 type deliveryPage struct {
@@ -100,7 +101,7 @@ func (a *api) delivery(c *fiber.Ctx, in *deliveryIn) (*deliveryPage, error) {
 	rows, total := x.Rows, x.Total
 	out := &deliveryPage{
 		Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, standing: standing(x.All), Unreached: unreached(x.Missing),
-		Total: total, Page: in.Page, Pages: pagesOf(total, in.Size), Rows: make([]deliveryRow, len(rows)),
+		Total: total, Page: in.Page, Pages: in.PageCount(total), Rows: make([]deliveryRow, len(rows)),
 	}
 	if it := a.Configs.Item(k); it != nil && it.Formal != nil {
 		out.MD5, out.Revision = it.Formal.MD5, it.Formal.Revision
@@ -111,8 +112,6 @@ func (a *api) delivery(c *fiber.Ctx, in *deliveryIn) (*deliveryPage, error) {
 	}
 	return out, nil
 }
-
-func pagesOf(total, size int) int { return (total + size - 1) / size }
 
 func clientOf(c *delivery.Client, node string) clientBody {
 	b := clientBody{
@@ -141,7 +140,7 @@ type clientsIn struct {
 	Text      string `query:"text" doc:"part of the ID, address, application, SDK or namespace, ignoring case" example:"shop"`
 	Transport string `query:"transport" enum:"grpc,http" doc:"only clients with this transport"`
 	Behind    bool   `query:"behind" doc:"only clients that are not in sync"`
-	pageIn
+	endpoint.PageIn
 }
 
 // clientRow is a client with the number of its subscriptions.
@@ -162,7 +161,7 @@ type clientPage struct {
 
 func (a *api) clients(c *fiber.Ctx, in *clientsIn) (*clientPage, error) {
 	list, total, gone := a.Nodes.For(a.AccessOf(c)).Clients(nacos.Context(c), delivery.ClientFilter{Text: in.Text, Transport: in.Transport, Behind: in.Behind}, in.Page, in.Size)
-	out := &clientPage{Total: total, Page: in.Page, Pages: pagesOf(total, in.Size), Clients: make([]clientRow, len(list)), Unreached: unreached(gone)}
+	out := &clientPage{Total: total, Page: in.Page, Pages: in.PageCount(total), Clients: make([]clientRow, len(list)), Unreached: unreached(gone)}
 	for i := range list {
 		out.Clients[i] = clientRowOf(&list[i].ClientState, list[i].Node.ID)
 	}
@@ -176,7 +175,7 @@ func clientRowOf(c *delivery.ClientState, node string) clientRow {
 type clientIn struct {
 	ID   string `path:"id" doc:"client ID" example:"1720000000000_10.0.0.7_51234"`
 	Node string `query:"node" doc:"ID of the node to which the client is connected; IDs of long-polling clients are unique per node only"`
-	pageIn
+	endpoint.PageIn
 }
 
 type clientDetail struct {
@@ -192,9 +191,8 @@ func (a *api) client(ctx *fiber.Ctx, in *clientIn) (*clientDetail, error) {
 		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)
 	}
 	list := c.Keys
-	from := min((in.Page-1)*in.Size, len(list))
-	rows := list[from:min(from+in.Size, len(list))]
-	out := &clientDetail{clientRow: clientRowOf(&c.ClientState, c.Node.ID), Page: in.Page, Pages: pagesOf(len(list), in.Size), Rows: make([]listeningBody, len(rows))}
+	rows := nacos.PageOfList(list, in.Page, in.Size)
+	out := &clientDetail{clientRow: clientRowOf(&c.ClientState, c.Node.ID), Page: in.Page, Pages: in.PageCount(len(list)), Rows: make([]listeningBody, len(rows))}
 	now := a.Clock.Now().UnixMilli()
 	for i := range rows {
 		out.Rows[i] = listeningOf(&rows[i], now)

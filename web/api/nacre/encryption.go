@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/secret"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -27,24 +28,24 @@ func (a *api) encryption(_ *fiber.Ctx, _ *encryptionIn) (*secret.Status, error) 
 	return &s, nil
 }
 
-type rotateIn struct{ operatorIn }
+type rotateIn struct{ endpoint.OperatorIn }
 
 func (a *api) rotateMasterKey(c *fiber.Ctx, in *rotateIn) (*secret.Status, error) {
 	s, err := a.Encryption.Rotate(c.UserContext(), a.actor(c, in.Operator))
 	return &s, err
 }
 
-func encryptionOperations() []operation {
+func encryptionOperations(a *api) []endpoint.Endpoint {
 	example := secret.Status{Enabled: true, MasterKey: "5f2a90c1", Encrypted: 120, Total: 120, History: true}
-	return []operation{
-		jsonOperation(openapi.Operation{
+	return []endpoint.Endpoint{
+		endpoint.JSON(openapi.Operation{
 			ID: "getEncryption", Method: http.MethodGet, Path: "/secrets/keys", Summary: "Get the state of the encryption of stored contents.",
 			Example: example,
-		}, (*api).encryption),
-		jsonOperation(openapi.Operation{
+		}, a.encryption),
+		endpoint.JSON(openapi.Operation{
 			ID: "rotateMasterKey", Method: http.MethodPost, Path: "/secrets/keys/rotate", Summary: "Read the master key again on all nodes and use it from now on.",
 			Text:   "Contents are not encrypted again, so this takes only a moment. Fails without changes if a node doesn't have the new key.",
 			Faults: []int{http.StatusConflict, http.StatusServiceUnavailable}, Example: example,
-		}, (*api).rotateMasterKey),
+		}, a.rotateMasterKey),
 	}
 }

@@ -7,11 +7,12 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 type historyIn struct {
 	keyIn
-	pageIn
+	endpoint.PageIn
 	readIn
 }
 
@@ -194,7 +195,7 @@ func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
 type deletedIn struct {
 	Namespace string `query:"namespace" doc:"namespace ID (default: public); * for all" example:"dev"`
 	Text      string `query:"text" doc:"part of the group or data ID, ignoring case" example:"shop"`
-	pageIn
+	endpoint.PageIn
 	readIn
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -30,11 +31,11 @@ func (a *api) checkLDAP(c *fiber.Ctx, _ *ldapIn) (*ldapAnswer, error) {
 	return out, nil
 }
 
-func ldapOperations() []operation {
-	return []operation{
-		jsonOperation(openapi.Operation{
+func ldapOperations(a *api) []endpoint.Endpoint {
+	return []endpoint.Endpoint{
+		endpoint.JSON(openapi.Operation{
 			ID: "checkLDAP", Method: http.MethodGet, Path: "/ldap", Summary: "Check the connection of this node to the LDAP directory.",
 			Example: ldapAnswer{Configured: true, Checks: []ldapStep{{"connection", true, "ldaps://ldap.example.com, encrypted"}, {"base", true, "dc=example,dc=com"}}},
-		}, (*api).checkLDAP),
+		}, a.checkLDAP),
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // locksAPI are the operations on locks.
 type locksAPI struct{ *api }
-
-func (locksAPI) with(a *api) locksAPI { return locksAPI{a} }
 
 // lockBody is a lock that is held.
 type lockBody struct {
@@ -52,7 +52,7 @@ func visibleLock(access auth.Access, l lock.HeldLock) lockBody {
 
 type locksIn struct {
 	Text string `query:"text" doc:"part of the key or holder, ignoring case" example:"orders"`
-	pageIn
+	endpoint.PageIn
 }
 
 type lockPage struct {
@@ -67,9 +67,9 @@ func (a locksAPI) locks(c *fiber.Ctx, in *locksIn) (*lockPage, error) {
 	found := slices.DeleteFunc(a.Locks.Find(strings.TrimSpace(in.Text)), func(l lock.HeldLock) bool {
 		return !access.SeesLock(l.Key, l.User)
 	})
-	out := &lockPage{Total: len(found), Page: in.Page, Pages: (len(found) + in.Size - 1) / in.Size, Locks: []lockBody{}}
-	for i := (in.Page - 1) * in.Size; i < min(len(found), in.Page*in.Size); i++ {
-		out.Locks = append(out.Locks, visibleLock(access, found[i]))
+	out := &lockPage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Locks: []lockBody{}}
+	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
+		out.Locks = append(out.Locks, visibleLock(access, one))
 	}
 	return out, nil
 }
@@ -100,7 +100,7 @@ func (a locksAPI) held(c *fiber.Ctx, key string, token uint64) (*lock.Lock, erro
 }
 
 type acquireIn struct {
-	operatorIn
+	endpoint.OperatorIn
 	Body acquireBody `body:"true"`
 }
 
@@ -172,7 +172,7 @@ type releaseIn struct {
 	lockIn
 	Token uint64 `query:"token" doc:"token returned when the lock was acquired; required without force" example:"1720000000000"`
 	Force bool   `query:"force" doc:"release the lock regardless of its token; locks of other users require write permission"`
-	operatorIn
+	endpoint.OperatorIn
 }
 
 type releaseAnswer struct {

@@ -8,6 +8,7 @@ package nacre
 import (
 	"context"
 	"net/http"
+	"reflect"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -22,6 +23,7 @@ import (
 	"github.com/nacre-server/nacre/server/notify"
 	rules "github.com/nacre-server/nacre/server/schema"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -69,11 +71,11 @@ type api struct {
 // Register adds the routes to r, the root router of the server. No other routes may exist below /nacre/v1.
 func Register(r fiber.Router, d Deps) {
 	a := &api{d, semaphore.NewWeighted(maxConcurrentChecks)}
-	ops := operations()
+	ops := operations(a)
 	for i := range ops {
 		o := &ops[i]
-		r.Add(o.Method, Prefix+o.fiberPath(), func(c *fiber.Ctx) error {
-			if err := o.serve(a, c); err != nil {
+		r.Add(o.Method, Prefix+o.FiberPath(), func(c *fiber.Ctx) error {
+			if err := a.serve(c, o); err != nil {
 				return a.fail(c, err)
 			}
 			return nil
@@ -97,10 +99,10 @@ func Register(r fiber.Router, d Deps) {
 	})
 }
 
-func methodsByPath(ops []operation) map[string][]string {
+func methodsByPath(ops []endpoint.Endpoint) map[string][]string {
 	m := make(map[string][]string)
 	for i := range ops {
-		p := Prefix + ops[i].fiberPath()
+		p := Prefix + ops[i].FiberPath()
 		m[p] = append(m[p], ops[i].Method)
 	}
 	return m
@@ -113,16 +115,35 @@ const apiText = "The API of Nacre, with JSON requests and responses. Failed requ
 
 // Document returns the OpenAPI document of this API for a server of the given version.
 func Document(version string) []byte {
-	api := openapi.API{
+	spec := openapi.API{
 		Title: "Nacre", Version: version, Text: apiText, Prefix: Prefix, Errors: errorResponses, OtherTag: "configurations",
 		Tags: []string{"namespaces", "history", "imports", "status", "export", "delivery", "naming", "sd", "audit", "archive", "cluster", "locks"},
 	}
-	for _, o := range operations() {
-		api.Operations = append(api.Operations, o.Operation)
+	for _, o := range operations(&api{}) {
+		spec.Operations = append(spec.Operations, o.Operation)
 	}
-	b, err := api.Document()
+	b, err := spec.Document()
 	if err != nil {
 		panic("encode OpenAPI document: " + err.Error())
 	}
 	return append(b, '\n')
+}
+
+// serve parses a request, ensures the consistency that it asks for, and calls the handler.
+func (a *api) serve(c *fiber.Ctx, o *endpoint.Endpoint) error {
+	in := reflect.New(o.In).Interface()
+	if err := openapi.Decode(c, in); err != nil {
+		return err
+	}
+	if r, ok := in.(interface{ fresh(*api, *fiber.Ctx) error }); ok {
+		if err := r.fresh(a, c); err != nil {
+			return err
+		}
+	}
+	out, err := o.Call(c, in)
+	if err != nil || out == nil {
+		return err
+	}
+	a.hideChecksums(c, out)
+	return c.JSON(out)
 }

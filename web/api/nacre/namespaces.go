@@ -8,12 +8,11 @@ import (
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // namespacesAPI are the operations on namespaces.
 type namespacesAPI struct{ *api }
-
-func (namespacesAPI) with(a *api) namespacesAPI { return namespacesAPI{a} }
 
 type namespaceBody struct {
 	ID         string `json:"id"`
@@ -26,7 +25,7 @@ type namespaceBody struct {
 }
 
 type namespacesIn struct {
-	pageIn
+	endpoint.PageIn
 }
 
 type namespacePage struct {
@@ -43,7 +42,7 @@ func (a namespacesAPI) namespaces(c *fiber.Ctx, in *namespacesIn) (*namespacePag
 		first = 1
 	}
 	total := len(all) + first
-	out := &namespacePage{Total: total, Page: in.Page, Pages: (total + in.Size - 1) / in.Size, Namespaces: []namespaceBody{}}
+	out := &namespacePage{Total: total, Page: in.Page, Pages: in.PageCount(total), Namespaces: []namespaceBody{}}
 	for i := (in.Page - 1) * in.Size; i < min(total, in.Page*in.Size); i++ {
 		if i < first {
 			out.Namespaces = append(out.Namespaces, a.defaultNamespace())
@@ -85,7 +84,7 @@ func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*namespaceBody,
 }
 
 type createNamespaceIn struct {
-	operatorIn
+	endpoint.OperatorIn
 	Body createNamespaceBody `body:"true"`
 }
 
@@ -108,7 +107,7 @@ func (a namespacesAPI) createNamespace(c *fiber.Ctx, in *createNamespaceIn) (*na
 
 type updateNamespaceIn struct {
 	namespaceIn
-	operatorIn
+	endpoint.OperatorIn
 	Body updateNamespaceBody `body:"true"`
 }
 
@@ -133,18 +132,14 @@ func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*na
 
 type removeNamespaceIn struct {
 	namespaceIn
-	operatorIn
+	endpoint.OperatorIn
 }
 
 // removeNamespace removes a namespace, but not its configurations.
-func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*existedAnswer, error) {
+func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*endpoint.ExistedAnswer, error) {
 	if nacos.Namespace(in.ID) == resource.DefaultNamespace {
 		return nil, fault.New(fault.Invalid, "the default namespace cannot be deleted")
 	}
 	existed, err := a.RemoveNamespace(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), in.ID)
-	return &existedAnswer{Existed: existed}, err
-}
-
-type existedAnswer struct {
-	Existed bool `json:"existed" doc:"false if there was nothing to delete; this is not an error"`
+	return &endpoint.ExistedAnswer{Existed: existed}, err
 }

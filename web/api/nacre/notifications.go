@@ -7,13 +7,12 @@ import (
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
 // notifyAPI are the operations on notifications.
 type notifyAPI struct{ *api }
-
-func (notifyAPI) with(a *api) notifyAPI { return notifyAPI{a} }
 
 // notifyTargetBody is a target of notifications, without its URL and key.
 type notifyTargetBody struct {
@@ -85,7 +84,7 @@ func (a notifyAPI) notifyTarget(_ *fiber.Ctx, in *notifyTargetIn) (*notifyTarget
 
 type saveNotifyTargetIn struct {
 	notifyTargetIn
-	operatorIn
+	endpoint.OperatorIn
 	Body saveNotifyTargetBody `body:"true"`
 }
 
@@ -133,15 +132,15 @@ func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*save
 
 type removeNotifyTargetIn struct {
 	notifyTargetIn
-	operatorIn
+	endpoint.OperatorIn
 }
 
-func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*existedAnswer, error) {
+func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*endpoint.ExistedAnswer, error) {
 	err := a.Notify.Remove(c.UserContext(), notify.Actor(a.actor(c, in.Operator)), in.Name)
 	if fault.KindOf(err) == fault.NotFound {
-		return &existedAnswer{false}, nil
+		return &endpoint.ExistedAnswer{Existed: false}, nil
 	}
-	return &existedAnswer{true}, err
+	return &endpoint.ExistedAnswer{Existed: true}, err
 }
 
 // notifyDeliveryBody is a delivery in the log of a target.
@@ -182,7 +181,7 @@ func (a notifyAPI) notifyDeliveries(_ *fiber.Ctx, in *notifyTargetIn) (*notifyDe
 
 type testNotifyTargetIn struct {
 	notifyTargetIn
-	operatorIn
+	endpoint.OperatorIn
 }
 
 type notifyQueued struct {
@@ -200,7 +199,7 @@ func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn) (*noti
 type retryNotifyDeliveryIn struct {
 	notifyTargetIn
 	ID string `query:"id" required:"true" doc:"ID of a failed delivery" example:"0197d2b8-5c7e-7d34-9a4e-1f2a3b4c5d6e"`
-	operatorIn
+	endpoint.OperatorIn
 }
 
 func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn) (*notifyQueued, error) {
@@ -217,39 +216,39 @@ var exampleNotifyTarget = notifyTargetBody{
 
 const exampleDeliveryID = "0197d2b8-5c7e-7d34-9a4e-1f2a3b4c5d6e"
 
-func notifyOperations() []operation {
+func (a notifyAPI) operations() []endpoint.Endpoint {
 	writes := []int{http.StatusForbidden, http.StatusTooManyRequests, http.StatusServiceUnavailable}
-	return []operation{
-		jsonOperation(openapi.Operation{
+	return []endpoint.Endpoint{
+		endpoint.JSON(openapi.Operation{
 			ID: "listNotifyTargets", Method: http.MethodGet, Path: "/notifications", Summary: "List the targets of notifications. Requires an administrator.",
 			Example: notifyTargetList{Targets: []notifyTargetBody{exampleNotifyTarget}},
-		}, notifyAPI.notifyTargets),
-		jsonOperation(openapi.Operation{
+		}, a.notifyTargets),
+		endpoint.JSON(openapi.Operation{
 			ID: "getNotifyTarget", Method: http.MethodGet, Path: "/notifications/{name}", Summary: "Get a target of notifications.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNotifyTarget,
-		}, notifyAPI.notifyTarget),
-		jsonOperation(openapi.Operation{
+		}, a.notifyTarget),
+		endpoint.JSON(openapi.Operation{
 			ID: "putNotifyTarget", Method: http.MethodPut, Path: "/notifications/{name}", Summary: "Create or replace a target of notifications.",
 			Faults: writes, Example: savedNotifyTarget{Target: exampleNotifyTarget},
-		}, notifyAPI.saveNotifyTarget),
-		jsonOperation(openapi.Operation{
+		}, a.saveNotifyTarget),
+		endpoint.JSON(openapi.Operation{
 			ID: "deleteNotifyTarget", Method: http.MethodDelete, Path: "/notifications/{name}", Summary: "Delete a target of notifications with its deliveries.",
-			Faults: writes, Example: existedAnswer{true},
-		}, notifyAPI.removeNotifyTarget),
-		jsonOperation(openapi.Operation{
+			Faults: writes, Example: endpoint.ExistedAnswer{Existed: true},
+		}, a.removeNotifyTarget),
+		endpoint.JSON(openapi.Operation{
 			ID: "listNotifyDeliveries", Method: http.MethodGet, Path: "/notifications/{name}/deliveries", Summary: "List the deliveries to a target, newest first.",
 			Faults: []int{http.StatusNotFound},
 			Example: notifyDeliveryList{Deliveries: []notifyDeliveryBody{{
 				ID: exampleDeliveryID, Type: "config.changed", AtMs: exampleMs, Total: 1, Status: "delivered", Attempts: 1, LastMs: exampleMs + 9, TookMs: 120, Code: 200,
 			}}},
-		}, notifyAPI.notifyDeliveries),
-		jsonOperation(openapi.Operation{
+		}, a.notifyDeliveries),
+		endpoint.JSON(openapi.Operation{
 			ID: "testNotifyTarget", Method: http.MethodPost, Path: "/notifications/{name}/test", Summary: "Send a test message to a target.",
 			Faults: append(writes, http.StatusNotFound), Example: notifyQueued{exampleDeliveryID},
-		}, notifyAPI.testNotifyTarget),
-		jsonOperation(openapi.Operation{
+		}, a.testNotifyTarget),
+		endpoint.JSON(openapi.Operation{
 			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed delivery.",
 			Faults: append(writes, http.StatusNotFound, http.StatusConflict), Example: notifyQueued{exampleDeliveryID},
-		}, notifyAPI.retryNotifyDelivery),
+		}, a.retryNotifyDelivery),
 	}
 }

@@ -5,9 +5,11 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io/fs"
 	"maps"
+	"path/filepath"
 	"reflect"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -159,10 +161,10 @@ func TestExamplesFitTheirSchemas(t *testing.T) {
 // methods of its input that it calls, for every field of the input.
 func TestEveryDocumentedParameterIsRead(t *testing.T) {
 	funcs := sourceOf(t)
-	for _, o := range operations() {
-		fn := funcs[o.handler]
+	for _, o := range operations(&api{}) {
+		fn := funcs[methodName(o.Handler)]
 		if fn == nil {
-			t.Errorf("%s: there is no function %s", o.ID, o.handler)
+			t.Errorf("%s: there is no function %s", o.ID, methodName(o.Handler))
 			continue
 		}
 		read := fieldsRead(fn, inputName(fn), funcs)
@@ -173,7 +175,7 @@ func TestEveryDocumentedParameterIsRead(t *testing.T) {
 		}
 		for _, f := range reflect.VisibleFields(o.In) {
 			if !f.Anonymous && !read[f.Name] {
-				t.Errorf("%s: %s does not read the field %s of its input", o.ID, o.handler, f.Name)
+				t.Errorf("%s: %s does not read the field %s of its input", o.ID, methodName(o.Handler), f.Name)
 			}
 		}
 	}
@@ -181,13 +183,17 @@ func TestEveryDocumentedParameterIsRead(t *testing.T) {
 
 func sourceOf(t *testing.T) map[string]*ast.FuncDecl {
 	t.Helper()
-	set := token.NewFileSet()
-	pkgs, err := parser.ParseDir(set, ".", func(f fs.FileInfo) bool { return !strings.HasSuffix(f.Name(), "_test.go") }, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	own, _ := filepath.Glob("*.go") // the patterns are valid
+	below, _ := filepath.Glob("services/*.go")
 	funcs := make(map[string]*ast.FuncDecl)
-	for _, file := range pkgs["nacre"].Files {
+	for _, path := range slices.Concat(own, below) {
+		if strings.HasSuffix(path, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
 		for _, d := range file.Decls {
 			if fn, ok := d.(*ast.FuncDecl); ok {
 				funcs[fn.Name.Name] = fn
@@ -234,7 +240,7 @@ func fieldsRead(fn *ast.FuncDecl, input string, funcs map[string]*ast.FuncDecl) 
 }
 
 func TestExamplesHaveTheTypesOfAnswers(t *testing.T) {
-	for _, o := range operations() {
+	for _, o := range operations(&api{}) {
 		if o.Out != nil && o.Example == nil {
 			t.Errorf("%s has no example", o.ID)
 		}
@@ -247,4 +253,10 @@ func TestExamplesHaveTheTypesOfAnswers(t *testing.T) {
 			}
 		}
 	}
+}
+
+// methodName returns the name of the method of a method value.
+func methodName(f any) string {
+	name := runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name()
+	return strings.TrimSuffix(name[strings.LastIndexByte(name, '.')+1:], "-fm")
 }

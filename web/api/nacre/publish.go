@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // publishBody is the body of a publish request. Missing attributes keep their values, except for
@@ -33,14 +34,9 @@ type grayDraft struct {
 	Name    string `json:"name" optional:"true" doc:"canary name, only with labels (default: derived from the labels)"`
 }
 
-// operatorIn is the user who makes a change.
-type operatorIn struct {
-	Operator string `query:"operator" doc:"user to record in the history" example:"alice"`
-}
-
 // noteIn is the user who makes a change, and the reason.
 type noteIn struct {
-	operatorIn
+	endpoint.OperatorIn
 	Comment string `query:"comment" doc:"reason to record in the history; plain text, up to 512 characters" example:"more workers"`
 }
 

@@ -16,13 +16,13 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/resource"
 	rules "github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
 // rulesAPI are the operations on validation rules.
 type rulesAPI struct{ *api }
-
-func (rulesAPI) with(a *api) rulesAPI { return rulesAPI{a} }
 
 // ruleFields are the fields of a validation rule that clients set.
 type ruleFields struct {
@@ -76,7 +76,7 @@ func (a rulesAPI) allowRule(c *fiber.Ctx, r *rules.Rule) error {
 }
 
 type rulesIn struct {
-	pageIn
+	endpoint.PageIn
 }
 
 type rulePage struct {
@@ -89,9 +89,9 @@ type rulePage struct {
 func (a rulesAPI) rules(c *fiber.Ctx, in *rulesIn) (*rulePage, error) {
 	access := a.AccessOf(c)
 	found := slices.DeleteFunc(a.Rules.All(), func(r *rules.Rule) bool { return !seesRule(access, r) })
-	out := &rulePage{Total: len(found), Page: in.Page, Pages: (len(found) + in.Size - 1) / in.Size, Rules: []validationRule{}}
-	for i := (in.Page - 1) * in.Size; i < min(len(found), in.Page*in.Size); i++ {
-		out.Rules = append(out.Rules, validationRuleOf(found[i]))
+	out := &rulePage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Rules: []validationRule{}}
+	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
+		out.Rules = append(out.Rules, validationRuleOf(one))
 	}
 	return out, nil
 }
@@ -112,7 +112,7 @@ func (a rulesAPI) rule(c *fiber.Ctx, in *ruleIn) (*validationRule, error) {
 type putRuleIn struct {
 	ruleIn
 	IfVersion string `query:"ifVersion" doc:"save only if the rule has this version; 0: only if it does not exist" example:"3"`
-	operatorIn
+	endpoint.OperatorIn
 	Body ruleFields `body:"true"`
 }
 
@@ -160,19 +160,19 @@ func optionalVersion(text string) (*uint64, error) {
 
 type deleteRuleIn struct {
 	ruleIn
-	operatorIn
+	endpoint.OperatorIn
 }
 
-func (a rulesAPI) deleteRule(c *fiber.Ctx, in *deleteRuleIn) (*existedAnswer, error) {
+func (a rulesAPI) deleteRule(c *fiber.Ctx, in *deleteRuleIn) (*endpoint.ExistedAnswer, error) {
 	r := a.Rules.Get(in.Name)
 	if r == nil {
-		return &existedAnswer{}, nil
+		return &endpoint.ExistedAnswer{}, nil
 	}
 	if err := a.allowRule(c, r); err != nil {
 		return nil, err
 	}
 	existed, err := a.Rules.Delete(c.UserContext(), rules.Actor(a.actor(c, in.Operator)), in.Name)
-	return &existedAnswer{existed}, err
+	return &endpoint.ExistedAnswer{Existed: existed}, err
 }
 
 type tryRuleIn struct {
@@ -251,29 +251,29 @@ var exampleReport = reportBody{Matching: 12, Checked: 12, Broken: 1, First: []br
 }}}
 
 // ruleOperations returns the operations on validation rules.
-func ruleOperations() []operation {
+func (a rulesAPI) operations() []endpoint.Endpoint {
 	faults := []int{http.StatusForbidden, http.StatusServiceUnavailable}
-	return []operation{
-		jsonOperation(openapi.Operation{
+	return []endpoint.Endpoint{
+		endpoint.JSON(openapi.Operation{
 			ID: "listSchemas", Method: http.MethodGet, Path: "/schemas", Summary: "List validation rules.",
 			Text: "Returns the rules for configurations that you can read.", Example: rulePage{Total: 1, Page: 1, Pages: 1, Rules: []validationRule{exampleRule}},
-		}, rulesAPI.rules),
-		jsonOperation(openapi.Operation{
+		}, a.rules),
+		endpoint.JSON(openapi.Operation{
 			ID: "checkSchema", Method: http.MethodPost, Path: "/schemas", Summary: "List the configurations that would break a validation rule.",
 			Text: "Nothing is stored.", Faults: faults, Example: exampleReport,
-		}, rulesAPI.tryRule),
-		jsonOperation(openapi.Operation{
+		}, a.tryRule),
+		endpoint.JSON(openapi.Operation{
 			ID: "getSchema", Method: http.MethodGet, Path: "/schemas/{name}", Summary: "Get a validation rule.",
 			Faults: []int{http.StatusNotFound}, Example: exampleRule,
-		}, rulesAPI.rule),
-		jsonOperation(openapi.Operation{
+		}, a.rule),
+		endpoint.JSON(openapi.Operation{
 			ID: "putSchema", Method: http.MethodPut, Path: "/schemas/{name}", Summary: "Create or replace a validation rule.",
 			Text:   "Requires permission to read and write all configurations that the rule applies to. Existing configurations that break it stay as they are.",
 			Faults: append(faults, http.StatusConflict), Example: savedRule{exampleRule, exampleReport},
-		}, rulesAPI.putRule),
-		jsonOperation(openapi.Operation{
+		}, a.putRule),
+		endpoint.JSON(openapi.Operation{
 			ID: "deleteSchema", Method: http.MethodDelete, Path: "/schemas/{name}", Summary: "Delete a validation rule.",
-			Faults: faults, Example: existedAnswer{true},
-		}, rulesAPI.deleteRule),
+			Faults: faults, Example: endpoint.ExistedAnswer{Existed: true},
+		}, a.deleteRule),
 	}
 }

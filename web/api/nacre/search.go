@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 const (
@@ -24,7 +25,7 @@ const (
 type searchIn struct {
 	Q         string `query:"q" doc:"search terms (default: all configurations)" example:"ns:dev type:yaml spring.redis.host"`
 	Namespace string `query:"namespace" doc:"namespace ID (default: all)" example:"dev"`
-	pageIn
+	endpoint.PageIn
 	readIn
 }
 

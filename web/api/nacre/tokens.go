@@ -13,13 +13,12 @@ import (
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
 // tokensAPI are the operations on API tokens.
 type tokensAPI struct{ *api }
-
-func (tokensAPI) with(a *api) tokensAPI { return tokensAPI{a} }
 
 // DefaultTokenLife is the lifetime of an API token if the request doesn't set one.
 const DefaultTokenLife = 90 * 24 * time.Hour
@@ -47,7 +46,7 @@ func (a tokensAPI) body(c *fiber.Ctx, t *apitoken.Token) tokenBody {
 
 type tokensIn struct {
 	User string `query:"user" doc:"only tokens of this user" example:"alice"`
-	pageIn
+	endpoint.PageIn
 }
 
 type tokenPage struct {
@@ -65,9 +64,9 @@ func (a tokensAPI) tokens(c *fiber.Ctx, in *tokensIn) (*tokenPage, error) {
 		}
 		return t.Owner != by.Name && !by.HasRole(auth.RoleAdmin)
 	})
-	out := &tokenPage{Total: len(found), Page: in.Page, Pages: (len(found) + in.Size - 1) / in.Size, Tokens: []tokenBody{}}
-	for i := (in.Page - 1) * in.Size; i < min(len(found), in.Page*in.Size); i++ {
-		out.Tokens = append(out.Tokens, a.body(c, found[i]))
+	out := &tokenPage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Tokens: []tokenBody{}}
+	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
+		out.Tokens = append(out.Tokens, a.body(c, one))
 	}
 	return out, nil
 }
@@ -135,26 +134,26 @@ func (a tokensAPI) tokenActor(c *fiber.Ctx) auth.Actor {
 	return auth.Actor{User: nacos.UserOf(c).Name, IP: a.ClientIP(c)}
 }
 
-func tokenOperations() []operation {
+func (a tokensAPI) operations() []endpoint.Endpoint {
 	example := tokenBody{
 		ID: "k3v9q2xw7a", Name: "ci-deploy", Owner: "alice", Access: apitoken.AccessWrite, Namespaces: []string{"dev"}, CreatedBy: "alice",
 		CreatedMs: exampleMs, ExpiresMs: exampleMs + DefaultTokenLife.Milliseconds(), UsedMs: exampleMs + 60_000,
 	}
-	return []operation{
-		jsonOperation(openapi.Operation{
+	return []endpoint.Endpoint{
+		endpoint.JSON(openapi.Operation{
 			ID: "listTokens", Method: http.MethodGet, Path: "/tokens", Summary: "List API tokens.",
 			Text:   "Returns your own tokens, for administrators all. A request with an API token that doesn't permit administration gets only that token.",
 			Faults: []int{http.StatusUnauthorized}, Example: tokenPage{Total: 1, Page: 1, Pages: 1, Tokens: []tokenBody{example}},
-		}, tokensAPI.tokens),
-		jsonOperation(openapi.Operation{
+		}, a.tokens),
+		endpoint.JSON(openapi.Operation{
 			ID: "createToken", Method: http.MethodPost, Path: "/tokens", Summary: "Create an API token.",
 			Text:    "The token is only in this response. Requires a login, or an API token that permits administration.",
 			Faults:  []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable},
 			Example: createdToken{example, "nacre_k3v9q2xw7a5tq7bzmxw4h2nd6rjy3kfpvea20o8tc1v"},
-		}, tokensAPI.createToken),
-		jsonOperation(openapi.Operation{
+		}, a.createToken),
+		endpoint.JSON(openapi.Operation{
 			ID: "revokeToken", Method: http.MethodDelete, Path: "/tokens/{id}", Summary: "Revoke an API token on all nodes.",
 			Faults: []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusServiceUnavailable}, Example: revokedToken{true},
-		}, tokensAPI.revokeToken),
+		}, a.revokeToken),
 	}
 }

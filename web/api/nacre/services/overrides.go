@@ -1,4 +1,4 @@
-package nacre
+package services
 
 import (
 	"time"
@@ -7,6 +7,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // overrideBody is an operator's override of an instance. It applies to whichever client registers the
@@ -29,7 +31,7 @@ type drainBody struct {
 	OfflineMs int64  `json:"offlineMs" doc:"time when the instance goes offline"`
 }
 
-func (a servicesAPI) overrideOf(o *naming.Override) overrideBody {
+func (a api) overrideOf(o *naming.Override) overrideBody {
 	b := overrideBody{Enabled: o.Enabled, Weight: o.Weight, Metadata: o.Metadata.Map(), User: o.User, From: o.IP, AtMs: o.AtMs}
 	if d := o.Drain; d != (naming.Drain{}) {
 		b.Drain = &drainBody{State: "sinking", FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
@@ -52,7 +54,7 @@ type overrideRow struct {
 	Shown *instanceBody `json:"shown" doc:"values that applications receive, null if not registered"`
 }
 
-func (a servicesAPI) overrideRowOf(k naming.Key, o *naming.Override) overrideRow {
+func (a api) overrideRowOf(k naming.Key, o *naming.Override) overrideRow {
 	row := overrideRow{IP: o.Of.IP, Port: o.Of.Port, Cluster: o.Of.Cluster, overrideBody: a.overrideOf(o)}
 	if i := a.Naming.Instance(k, o.Of); i != nil {
 		shown := a.instanceOf(i, nil)
@@ -67,7 +69,7 @@ type overrideList struct {
 	Overrides []overrideRow `json:"overrides" doc:"by address, port and cluster"`
 }
 
-func (a servicesAPI) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, error) {
+func (a api) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, error) {
 	k := in.serviceKey()
 	out := &overrideList{Overrides: []overrideRow{}}
 	for _, o := range a.Naming.State().Overrides(k) {
@@ -78,7 +80,7 @@ func (a servicesAPI) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, er
 
 type setOverrideIn struct {
 	instanceIn
-	operatorIn
+	endpoint.OperatorIn
 	Body setOverrideBody `body:"true"`
 }
 
@@ -90,7 +92,7 @@ type setOverrideBody struct {
 	DropKeys        []string          `json:"dropKeys" optional:"true" doc:"keys to remove from the metadata override"`
 }
 
-func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) {
+func (a api) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) {
 	k, id, b := in.serviceKey(), in.instanceID(), &in.Body
 	err := a.Naming.Overrides.Set(c.UserContext(), a.namingActor(c, in.Operator), k, id, naming.Patch{
 		Enabled: b.Enabled, Weight: b.Weight, Metadata: naming.MetadataOf(b.Metadata), ReplaceMetadata: b.ReplaceMetadata, DropKeys: b.DropKeys,
@@ -102,7 +104,7 @@ func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow,
 }
 
 // currentOverride returns the override of an instance after a change.
-func (a servicesAPI) currentOverride(k naming.Key, id naming.InstanceID) *overrideRow {
+func (a api) currentOverride(k naming.Key, id naming.InstanceID) *overrideRow {
 	o := a.Naming.State().Override(k, id)
 	if o == nil { // the change cleared the override, or another request removed it
 		o = &naming.Override{Key: k, Of: id}
@@ -111,30 +113,29 @@ func (a servicesAPI) currentOverride(k naming.Key, id naming.InstanceID) *overri
 	return &row
 }
 
-func (a servicesAPI) namingActor(c *fiber.Ctx, operator string) naming.Actor {
-	by := a.actor(c, operator)
-	return naming.Actor{User: by.User, IP: by.IP}
+func (a api) namingActor(c *fiber.Ctx, operator string) naming.Actor {
+	return naming.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
 }
 
 type clearOverrideIn struct {
 	instanceIn
-	operatorIn
+	endpoint.OperatorIn
 }
 
-func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedAnswer, error) {
+func (a api) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*endpoint.ExistedAnswer, error) {
 	existed, err := a.Naming.Overrides.Clear(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
-	return &existedAnswer{Existed: existed}, err
+	return &endpoint.ExistedAnswer{Existed: existed}, err
 }
 
 type drainIn struct {
 	instanceIn
 	Over string `query:"over" default:"60s" doc:"duration of the ramp-down to weight 0, up to 168h" example:"60s"`
 	Wait string `query:"wait" default:"10s" doc:"grace period between weight 0 and offline, up to 168h" example:"10s"`
-	operatorIn
+	endpoint.OperatorIn
 }
 
 // drain starts to drain a registered instance.
-func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
+func (a api) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	k, id := in.serviceKey(), in.instanceID()
 	over, err := durationOf("over", in.Over)
 	if err != nil {
@@ -163,7 +164,7 @@ func durationOf(name, text string) (time.Duration, error) {
 
 type drainStateIn struct{ instanceIn }
 
-func (a servicesAPI) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
+func (a api) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
 	k, id := in.serviceKey(), in.instanceID()
 	o := a.Naming.State().Override(k, id)
 	if o == nil || o.Drain == (naming.Drain{}) {
@@ -175,10 +176,10 @@ func (a servicesAPI) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, e
 
 type stopDrainIn struct {
 	instanceIn
-	operatorIn
+	endpoint.OperatorIn
 }
 
-func (a servicesAPI) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*existedAnswer, error) {
+func (a api) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*endpoint.ExistedAnswer, error) {
 	existed, err := a.Naming.Overrides.StopDrain(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
-	return &existedAnswer{Existed: existed}, err
+	return &endpoint.ExistedAnswer{Existed: existed}, err
 }

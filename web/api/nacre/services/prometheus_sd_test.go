@@ -1,4 +1,4 @@
-package nacre
+package services
 
 import (
 	"encoding/json"

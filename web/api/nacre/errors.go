@@ -3,9 +3,6 @@ package nacre
 import (
 	"errors"
 	"net/http"
-	"reflect"
-	"runtime"
-	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -14,76 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
-
-// operation is an entry of the table from which the routes and the OpenAPI document are generated.
-type operation struct {
-	openapi.Operation
-	serve   func(*api, *fiber.Ctx) error
-	handler string // name of the handler function, for a test that reads its source
-}
-
-// handlers is implemented by the types that group the handlers of operations, such as servicesAPI. Each type
-// wraps the API.
-type handlers[A any] interface{ with(*api) A }
-
-func (*api) with(a *api) *api { return a }
-
-// jsonOperation returns an operation that is handled by f. It parses the request into an input struct of type
-// In, whose tags openapi.Decode describes, and sends the result of f as JSON.
-func jsonOperation[A handlers[A], In, Out any](described openapi.Operation, f func(A, *fiber.Ctx, *In) (Out, error)) operation {
-	var group A
-	o := operation{Operation: described, handler: funcName(f)}
-	o.In, o.Out = reflect.TypeFor[In](), reflect.TypeFor[Out]()
-	o.serve = func(a *api, c *fiber.Ctx) error {
-		in := new(In)
-		if err := a.read(c, in); err != nil {
-			return err
-		}
-		out, err := f(group.with(a), c, in)
-		if err != nil {
-			return err
-		}
-		a.hideChecksums(c, &out)
-		return c.JSON(out)
-	}
-	return o
-}
-
-// read parses a request and ensures the consistency that the request asks for.
-func (a *api) read(c *fiber.Ctx, in any) error {
-	if err := openapi.Decode(c, in); err != nil {
-		return err
-	}
-	if r, ok := in.(interface{ fresh(*api, *fiber.Ctx) error }); ok {
-		return r.fresh(a, c)
-	}
-	return nil
-}
-
-// rawOperation returns an operation for a function that writes the response itself.
-func rawOperation[A handlers[A], In any](described openapi.Operation, f func(A, *fiber.Ctx, *In) error) operation {
-	var group A
-	o := operation{Operation: described, handler: funcName(f)}
-	o.In = reflect.TypeFor[In]()
-	o.serve = func(a *api, c *fiber.Ctx) error {
-		in := new(In)
-		if err := a.read(c, in); err != nil {
-			return err
-		}
-		return f(group.with(a), c, in)
-	}
-	return o
-}
-
-func funcName(f any) string {
-	name := runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name()
-	return name[strings.LastIndexByte(name, '.')+1:]
-}
-
-// fiberPath returns the path in Fiber's syntax, with :name for {name}.
-func (o *operation) fiberPath() string {
-	return strings.NewReplacer("{", ":", "}", "").Replace(o.Path)
-}
 
 // errorAnswer is the body of all error responses.
 type errorAnswer struct {

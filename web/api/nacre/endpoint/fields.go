@@ -1,0 +1,28 @@
+package endpoint
+
+// PageIn are the parameters that select a page of a list.
+type PageIn struct {
+	Page int `query:"page" default:"1" min:"1" max:"10000000" doc:"page number, from 1"`
+	Size int `query:"size" default:"50" min:"1" max:"500" doc:"page size"`
+}
+
+// PageCount returns the number of pages for total rows.
+func (in *PageIn) PageCount(total int) int { return (total + in.Size - 1) / in.Size }
+
+// NotNil returns list, or an empty list instead of nil, which would be sent as null.
+func NotNil(list []string) []string {
+	if list == nil {
+		return []string{}
+	}
+	return list
+}
+
+// ExistedAnswer is the response to a deletion.
+type ExistedAnswer struct {
+	Existed bool `json:"existed" doc:"false if there was nothing to delete; this is not an error"`
+}
+
+// OperatorIn is the user who makes a change.
+type OperatorIn struct {
+	Operator string `query:"operator" doc:"user to record in the history" example:"alice"`
+}
