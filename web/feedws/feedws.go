@@ -331,15 +331,6 @@ func (r *reader) leave() {
 	}
 }
 
-// CheckMessage returns an error if a client's message is invalid and would close its connection.
-func CheckMessage(b []byte) error {
-	w, err := parseRequest(b)
-	if err == nil && w.Type == "filter" {
-		_, err = feed.ParseFilter(w.Namespace, w.Kinds, w.Text)
-	}
-	return err
-}
-
 func parseRequest(b []byte) (clientRequest, error) {
 	var w clientRequest
 	if err := json.Unmarshal(b, &w); err != nil {

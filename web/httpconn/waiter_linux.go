@@ -90,22 +90,6 @@ func (w *waiter) watch(c *Conn, o Owner, turn uint32) {
 	w.mu.Unlock()
 }
 
-// turn returns the current turn of c. By comparing it later, watch detects whether c was resumed in the
-// meantime.
-func (w *waiter) turn(c *Conn) uint32 {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return c.turn
-}
-
-// stamp records that c starts to wait and no longer has an owner.
-func (w *waiter) stamp(c *Conn) {
-	w.mu.Lock()
-	c.since, c.owner = w.second(), nil
-	c.turn++
-	w.mu.Unlock()
-}
-
 // forget removes a connection. It is called after the phase became closed and before the socket is closed.
 func (w *waiter) forget(c *Conn) {
 	w.mu.Lock()
@@ -129,8 +113,6 @@ func (w *waiter) control(op int, c *Conn, events uint32) error {
 	ev := syscall.EpollEvent{Events: events, Fd: c.fd, Pad: c.gen}
 	return syscall.EpollCtl(w.fd, op, int(c.fd), &ev)
 }
-
-func (w *waiter) second() uint32 { return uint32(w.srv.now() / 1e9) }
 
 // run handles events until close is called.
 func (w *waiter) run() {

@@ -47,19 +47,6 @@ func (w *waiter) watch(c *Conn, o Owner, turn uint32) {
 	w.read(c)
 }
 
-func (w *waiter) turn(c *Conn) uint32 {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return c.turn
-}
-
-func (w *waiter) stamp(c *Conn) {
-	w.mu.Lock()
-	c.since, c.owner = w.second(), nil
-	c.turn++
-	w.mu.Unlock()
-}
-
 func (w *waiter) forget(c *Conn) {
 	w.mu.Lock()
 	c.owner = nil
@@ -93,8 +80,6 @@ func (w *waiter) read(c *Conn) {
 		}
 	})
 }
-
-func (w *waiter) second() uint32 { return uint32(w.srv.now() / 1e9) }
 
 func (w *waiter) run() { <-w.stop }
 

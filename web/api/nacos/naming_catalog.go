@@ -43,6 +43,23 @@ type HostDetail struct {
 	Enabled  bool              `json:"enabled"`
 }
 
+// InstanceDetail is a single instance in the responses of v1 and v2, without the name of its service.
+type InstanceDetail struct {
+	IP          string            `json:"ip"`
+	Port        int               `json:"port"`
+	ClusterName string            `json:"clusterName"`
+	Weight      json.Number       `json:"weight"`
+	Healthy     bool              `json:"healthy"`
+	InstanceID  *string           `json:"instanceId"`
+	Metadata    map[string]string `json:"metadata"`
+}
+
+// InstanceDetailOf converts an instance of the service k.
+func InstanceDetailOf(k naming.Key, i *naming.Instance) InstanceDetail {
+	id := NullText(string(i.AppendID(nil, k)))
+	return InstanceDetail{i.IP, i.Port, i.Cluster, Decimal(i.Weight), i.Healthy, id, i.Metadata.Map()}
+}
+
 // ServiceDetailOf converts s for v1 and v2, optionally with its instances.
 func (d Services) ServiceDetailOf(s *naming.Summary, instances bool) ServiceDetail {
 	x := d.SettingsOf(s)

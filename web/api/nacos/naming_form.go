@@ -43,6 +43,26 @@ func (p *Params) Argument(name, kind string) (string, error) {
 	return v, nil
 }
 
+// RequireArguments returns MissingArgument for the first of the parameters that the request doesn't have.
+func (p *Params) RequireArguments(kind string, names ...string) error {
+	for _, name := range names {
+		if !p.Has(name) {
+			return MissingArgument(name, kind)
+		}
+	}
+	return nil
+}
+
+// RequireFields returns MissingField for the first of the form fields that is blank or missing.
+func (p *Params) RequireFields(kind string, names ...string) error {
+	for _, name := range names {
+		if p.Field(name, "") == "" {
+			return MissingField(name, kind)
+		}
+	}
+	return nil
+}
+
 func invalid(text string) *Refusal { return Refuse(fiber.StatusBadRequest, ParameterInvalid, text) }
 
 // NumberField returns an integer form field, or byDefault if it is blank or missing.
@@ -110,6 +130,14 @@ func (p *Params) KeyOf(name string) (naming.Key, error) {
 		return k, invalid(bad)
 	}
 	return k, nil
+}
+
+// InstanceField returns the service and the ID of the instance that a form names.
+func (p *Params) InstanceField() (k naming.Key, id naming.InstanceID, err error) {
+	if k, err = p.ServiceField(); err == nil {
+		id, err = p.IDField()
+	}
+	return k, id, err
 }
 
 // IDField returns the ID of the instance that a form names.
@@ -207,11 +235,7 @@ func (d Services) UpdateHealth(c *fiber.Ctx, p *Params) error {
 	if err != nil {
 		return err
 	}
-	k, err := p.ServiceField()
-	if err != nil {
-		return err
-	}
-	id, err := p.IDField()
+	k, id, err := p.InstanceField()
 	if err != nil {
 		return err
 	}
@@ -221,10 +245,8 @@ func (d Services) UpdateHealth(c *fiber.Ctx, p *Params) error {
 // UpdateSwitch sets a switch of the registry from a form. With the parameter debug=true, it changes the
 // switch only on this node.
 func (d Services) UpdateSwitch(c *fiber.Ctx, p *Params) error {
-	for _, name := range []string{"entry", "value"} {
-		if p.Field(name, "") == "" {
-			return MissingField(name, "String")
-		}
+	if err := p.RequireFields("String", "entry", "value"); err != nil {
+		return err
 	}
 	localOnly, err := p.BoolField("debug", false)
 	if err != nil {

@@ -275,12 +275,10 @@ func (d Services) NamingMetrics(onlyStatus, machine bool) Metrics {
 	m.EphemeralIPPortClientCount, m.PersistentIPPortClients = &ephemeral, &s.PersistentClients
 	if machine && d.Machine != nil {
 		load, cpu := d.Machine.Load()
-		m.Load, m.CPU, m.Mem = ptr(json.Number(load)), ptr(json.Number(cpu)), ptr(memoryUsed())
+		m.Load, m.CPU, m.Mem = new(json.Number(load)), new(json.Number(cpu)), new(memoryUsed())
 	}
 	return m
 }
-
-func ptr[T any](v T) *T { return &v }
 
 // memoryUsed returns the fraction of the host's memory that is in use, or -1 on systems that don't provide
 // it.

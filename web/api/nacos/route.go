@@ -44,6 +44,18 @@ type Method struct {
 	Handler fiber.Handler
 }
 
+// Get returns the method GET with the handler h.
+func Get(h fiber.Handler) Method { return Method{fiber.MethodGet, h} }
+
+// Post returns the method POST with the handler h.
+func Post(h fiber.Handler) Method { return Method{fiber.MethodPost, h} }
+
+// Put returns the method PUT with the handler h.
+func Put(h fiber.Handler) Method { return Method{fiber.MethodPut, h} }
+
+// Delete returns the method DELETE with the handler h.
+func Delete(h fiber.Handler) Method { return Method{fiber.MethodDelete, h} }
+
 // EveryMethod returns all methods with the same handler.
 func EveryMethod(h fiber.Handler) []Method {
 	var list []Method

@@ -16,18 +16,16 @@ func (a *api) registerCluster(rt nacos.Router) {
 	on := func(class nacos.Class, use string, h nacos.Handler) fiber.Handler {
 		return a.serve(gate(rt, class, use, h))
 	}
-	get := func(h fiber.Handler) nacos.Method { return nacos.Method{Name: fiber.MethodGet, Handler: h} }
-	post := func(h fiber.Handler) nacos.Method { return nacos.Method{Name: fiber.MethodPost, Handler: h} }
-	rt.Add(at+"/nodes", get(on(nacos.ForConsole, "GET /v3/admin/core/cluster/node/list", a.members)))
-	rt.Add(at+"/simple/nodes", get(on(nacos.ForAdmins, "GET /v3/admin/core/cluster/node/list", a.addresses)))
-	rt.Add(at+"/self", get(on(nacos.ForAdmins, "GET /v3/admin/core/cluster/node/self", a.self)))
-	rt.Add(at+"/health", get(on(nacos.ForAdmins, "GET /v3/admin/core/cluster/node/self", a.selfState)))
-	rt.Add(at+"/switch/lookup", post(on(nacos.ForAdmins, "PUT /v3/admin/core/cluster/lookup", a.switchLookup)))
-	rt.Add(at+"/server/leave", post(on(nacos.ForAdmins, "", a.leave)))
-	rt.Add(at+"/report", post(rt.Inner()))
-	rt.Add("/nacos/v1/core/ops/raft", post(on(nacos.ForAdmins, "POST /v3/admin/core/ops/raft", a.raft)))
-	rt.Add("/nacos/v1/core/ops/idInfo", get(on(nacos.ForAdmins, "GET /v3/admin/core/ops/ids", a.ids)))
-	rt.Add("/nacos/v1/core/ops/log", nacos.Method{Name: fiber.MethodPut, Handler: on(nacos.ForAdmins, "PUT /v3/admin/core/ops/log", a.setLogLevel)})
+	rt.Add(at+"/nodes", nacos.Get(on(nacos.ForConsole, "GET /v3/admin/core/cluster/node/list", a.members)))
+	rt.Add(at+"/simple/nodes", nacos.Get(on(nacos.ForAdmins, "GET /v3/admin/core/cluster/node/list", a.addresses)))
+	rt.Add(at+"/self", nacos.Get(on(nacos.ForAdmins, "GET /v3/admin/core/cluster/node/self", a.self)))
+	rt.Add(at+"/health", nacos.Get(on(nacos.ForAdmins, "GET /v3/admin/core/cluster/node/self", a.selfState)))
+	rt.Add(at+"/switch/lookup", nacos.Post(on(nacos.ForAdmins, "PUT /v3/admin/core/cluster/lookup", a.switchLookup)))
+	rt.Add(at+"/server/leave", nacos.Post(on(nacos.ForAdmins, "", a.leave)))
+	rt.Add(at+"/report", nacos.Post(rt.Inner()))
+	rt.Add("/nacos/v1/core/ops/raft", nacos.Post(on(nacos.ForAdmins, "POST /v3/admin/core/ops/raft", a.raft)))
+	rt.Add("/nacos/v1/core/ops/idInfo", nacos.Get(on(nacos.ForAdmins, "GET /v3/admin/core/ops/ids", a.ids)))
+	rt.Add("/nacos/v1/core/ops/log", nacos.Put(on(nacos.ForAdmins, "PUT /v3/admin/core/ops/log", a.setLogLevel)))
 }
 
 func (a *api) members(c *fiber.Ctx, p *nacos.Params) error {

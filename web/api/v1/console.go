@@ -16,17 +16,17 @@ func (a *api) registerConsole(rt nacos.Router) {
 		return gate(rt, nacos.ForConsole, use, nacos.CheckedConsole(h))
 	}
 	rt.Add("/nacos/v1/console/namespaces",
-		nacos.Method{Name: fiber.MethodGet, Handler: a.serve(choose(on("GET /v3/console/core/namespace/list", a.namespaces),
+		nacos.Get(a.serve(choose(on("GET /v3/console/core/namespace/list", a.namespaces),
 			form{"show", "all", on("GET /v3/console/core/namespace", a.namespace)},
-			form{"checkNamespaceIdExist", "true", on("GET /v3/console/core/namespace/exist", a.namespaceExists)}))},
-		nacos.Method{Name: fiber.MethodPost, Handler: a.serve(on("POST /v3/console/core/namespace", a.createNamespace))},
-		nacos.Method{Name: fiber.MethodPut, Handler: a.serve(on("PUT /v3/console/core/namespace", a.updateNamespace))},
-		nacos.Method{Name: fiber.MethodDelete, Handler: a.serve(on("DELETE /v3/console/core/namespace", a.removeNamespace))})
+			form{"checkNamespaceIdExist", "true", on("GET /v3/console/core/namespace/exist", a.namespaceExists)}))),
+		nacos.Post(a.serve(on("POST /v3/console/core/namespace", a.createNamespace))),
+		nacos.Put(a.serve(on("PUT /v3/console/core/namespace", a.updateNamespace))),
+		nacos.Delete(a.serve(on("DELETE /v3/console/core/namespace", a.removeNamespace))))
 	for path, h := range map[string]nacos.Handler{
 		"/server/state": a.state, "/server/announcement": noAnnouncement, "/server/guide": noAnnouncement,
 		"/health/liveness": liveness, "/health/readiness": a.readiness,
 	} {
-		rt.Add("/nacos/v1/console"+path, nacos.Method{Name: fiber.MethodGet, Handler: a.serve(on("GET /v3/console"+path, h))})
+		rt.Add("/nacos/v1/console"+path, nacos.Get(a.serve(on("GET /v3/console"+path, h))))
 	}
 }
 

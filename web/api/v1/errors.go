@@ -39,6 +39,19 @@ func missing(name string) error {
 	return &failure{status: fiber.StatusBadRequest, text: "Required parameter '" + name + "' is not present.", container: true, missing: true}
 }
 
+// unbound returns the failure for a missing parameter of the naming API that Spring binds in Nacos.
+func unbound(name string) error { return badRequest("Parameter '" + name + "' is missing") }
+
+// require returns the result of fail for the first of the parameters that the request doesn't have.
+func require(p *nacos.Params, fail func(name string) error, names ...string) error {
+	for _, name := range names {
+		if !p.Has(name) {
+			return fail(name)
+		}
+	}
+	return nil
+}
+
 // explained adds the cause to a failure about a missing parameter; see nacos.Params.Explain.
 func explained(p *nacos.Params, err error) error {
 	var f *failure

@@ -6,7 +6,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -16,10 +15,10 @@ func (a *api) registerHistory(rt nacos.Router) {
 	get := func(use string, h nacos.Handler) nacos.Handler {
 		return gate(rt, nacos.ForConsole, "GET /v3/console/cs/history"+use, nacos.CheckedConfig(h))
 	}
-	rt.Add("/nacos/v1/cs/history", nacos.Method{Name: fiber.MethodGet,
-		Handler: a.serve(choose(get("", a.historyRow), form{"search", "accurate", get("/list", a.historyList)}))})
-	rt.Add("/nacos/v1/cs/history/previous", nacos.Method{Name: fiber.MethodGet, Handler: a.serve(get("/previous", a.historyPrevious))})
-	rt.Add("/nacos/v1/cs/history/configs", nacos.Method{Name: fiber.MethodGet, Handler: a.serve(get("/configs", a.configsOf))})
+	rt.Add("/nacos/v1/cs/history", nacos.Get(
+		a.serve(choose(get("", a.historyRow), form{"search", "accurate", get("/list", a.historyList)}))))
+	rt.Add("/nacos/v1/cs/history/previous", nacos.Get(a.serve(get("/previous", a.historyPrevious))))
+	rt.Add("/nacos/v1/cs/history/configs", nacos.Get(a.serve(get("/configs", a.configsOf))))
 }
 
 // historyList responds with the history of a configuration, newest first.
@@ -48,15 +47,15 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 
 // historyRow responds with a history row and its content.
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	return a.oneRow(c, p, "nid", func(nid int64) (*config.History, error) { return a.Configs.Queries.HistoryRow(nacos.Context(c), nid) })
+	return a.oneRow(c, p, "nid", a.Configs.Queries.HistoryRow)
 }
 
 // historyPrevious responds with the newest history row of the configuration with the given row ID.
 func (a *api) historyPrevious(c *fiber.Ctx, p *nacos.Params) error {
-	return a.oneRow(c, p, "id", func(id int64) (*config.History, error) { return a.Configs.Queries.HistoryPrevious(nacos.Context(c), id) })
+	return a.oneRow(c, p, "id", a.Configs.Queries.HistoryPrevious)
 }
 
-func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, find func(int64) (*config.History, error)) error {
+func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, find nacos.HistoryFinder) error {
 	k, err := key(p)
 	if err != nil {
 		return err
@@ -69,7 +68,7 @@ func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, find func(int64
 	if err != nil {
 		return notNumber(name, text)
 	}
-	row, err := find(id)
+	row, err := find(nacos.Context(c), id)
 	switch {
 	case err != nil:
 		return err

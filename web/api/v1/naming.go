@@ -1,7 +1,6 @@
 package v1
 
 import (
-	"encoding/json"
 	"errors"
 	"math"
 	"strconv"
@@ -136,8 +135,11 @@ func (a *servicesAPI) failNaming(c *fiber.Ctx, err error) error {
 }
 
 // sendOK responds with "ok", which clients compare exactly. Java clients request HTML, so they get that
-// content type.
-func sendOK(c *fiber.Ctx) error {
+// content type. If err isn't nil, sendOK returns it instead.
+func sendOK(c *fiber.Ctx, err error) error {
+	if err != nil {
+		return err
+	}
 	if accept := c.Context().Request.Header.Peek(fiber.HeaderAccept); len(accept) > 8 && string(accept[:9]) == "text/html" {
 		return nacos.SendText(c, fiber.StatusOK, "text/html;charset=UTF-8", "ok")
 	}
@@ -219,6 +221,15 @@ func address(p *nacos.Params) (ip string, port int, err error) {
 	return ip, port, err
 }
 
+// instanceKey returns the service and the ID of the instance that a request names.
+func instanceKey(p *nacos.Params) (k naming.Key, id naming.InstanceID, err error) {
+	if k, err = serviceKey(p); err == nil {
+		id.Cluster = clusterOf(p)
+		id.IP, id.Port, err = address(p)
+	}
+	return k, id, err
+}
+
 func parseBool(word string) bool {
 	yes, _ := nacos.ParseBool(word)
 	return yes
@@ -262,10 +273,7 @@ func (a *servicesAPI) registerInstance(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	a.SetInstanceID(&f)
-	if err := a.Register(c, p, &f); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.Register(c, p, &f))
 }
 
 func (a *servicesAPI) deregisterInstance(c *fiber.Ctx, p *nacos.Params) error {
@@ -273,10 +281,7 @@ func (a *servicesAPI) deregisterInstance(c *fiber.Ctx, p *nacos.Params) error {
 	if err := a.identity(p, &f); err != nil {
 		return err
 	}
-	if err := a.Deregister(c, p, &f); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.Deregister(c, p, &f))
 }
 
 func (a *servicesAPI) updateInstance(c *fiber.Ctx, p *nacos.Params) error {
@@ -284,21 +289,14 @@ func (a *servicesAPI) updateInstance(c *fiber.Ctx, p *nacos.Params) error {
 	if err := a.instanceForm(p, &f); err != nil {
 		return err
 	}
-	if err := a.UpdateInstance(c, p, &f); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.UpdateInstance(c, p, &f))
 }
 
 // patchInstance changes the weight, the metadata and the enabled flag of an instance. Values that the
 // request doesn't contain are kept.
 func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	k, id, err := instanceKey(p)
 	if err != nil {
-		return err
-	}
-	id := naming.InstanceID{Cluster: clusterOf(p)}
-	if id.IP, id.Port, err = address(p); err != nil {
 		return err
 	}
 	var patch naming.Patch
@@ -319,41 +317,25 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 		enabled := parseBool(word)
 		patch.Enabled = &enabled
 	}
-	if err := a.PatchInstance(c, p, k, id, patch); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.PatchInstance(c, p, k, id, patch))
 }
 
 // instanceDetail is the response to a query for a single instance.
 type instanceDetail struct {
-	Service     string            `json:"service"`
-	IP          string            `json:"ip"`
-	Port        int               `json:"port"`
-	ClusterName string            `json:"clusterName"`
-	Weight      json.Number       `json:"weight"`
-	Healthy     bool              `json:"healthy"`
-	InstanceID  *string           `json:"instanceId"`
-	Metadata    map[string]string `json:"metadata"`
+	Service string `json:"service"`
+	nacos.InstanceDetail
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	k, id, err := instanceKey(p)
 	if err != nil {
-		return err
-	}
-	id := naming.InstanceID{Cluster: optional(p, "clusterName", resource.DefaultCluster)}
-	if id.IP, id.Port, err = address(p); err != nil {
 		return err
 	}
 	i, err := a.FindInstance(k, id)
 	if err != nil {
 		return err
 	}
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, instanceDetail{
-		Service: k.Grouped(), IP: i.IP, Port: i.Port, ClusterName: i.Cluster, Weight: nacos.Decimal(i.Weight), Healthy: i.Healthy,
-		InstanceID: nacos.NullText(string(i.AppendID(nil, k))), Metadata: i.Metadata.Map(),
-	})
+	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, instanceDetail{k.Grouped(), nacos.InstanceDetailOf(k, i)})
 }
 
 // instances responds with a service as its clients see it. If the request contains a UDP port, it also
@@ -382,7 +364,7 @@ func (a *servicesAPI) beat(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	h := nacos.Heartbeat{Key: k, IP: optional(p, "ip", ""), Cluster: optional(p, "clusterName", resource.DefaultCluster), Full: optional(p, "beat", "")}
+	h := nacos.Heartbeat{Key: k, IP: optional(p, "ip", ""), Cluster: clusterOf(p), Full: optional(p, "beat", "")}
 	if text := optional(p, "port", ""); text != "" {
 		if h.Port, err = wholeNumber(text); err != nil {
 			return err
@@ -426,7 +408,7 @@ func (a *servicesAPI) changeMetadata(c *fiber.Ctx, p *nacos.Params, drop bool) e
 func (a *servicesAPI) statuses(c *fiber.Ctx, p *nacos.Params) error {
 	key, ok := p.First("key")
 	if !ok {
-		return badRequest("Parameter 'key' is missing")
+		return unbound("key")
 	}
 	ips, bad := a.Statuses(key)
 	if bad != "" {
@@ -447,28 +429,18 @@ func (a *servicesAPI) switches(c *fiber.Ctx, _ *nacos.Params) error {
 }
 
 func (a *servicesAPI) setSwitch(c *fiber.Ctx, p *nacos.Params) error {
-	for _, name := range []string{"entry", "value"} {
-		if !p.Has(name) {
-			return badRequest("Parameter '" + name + "' is missing")
-		}
-	}
-	localOnly := strings.EqualFold(optional(p, "debug", ""), "true")
-	if err := a.SetSwitch(c, p, localOnly); err != nil {
+	if err := require(p, unbound, "entry", "value"); err != nil {
 		return err
 	}
-	return sendOK(c)
+	localOnly := strings.EqualFold(optional(p, "debug", ""), "true")
+	return sendOK(c, a.SetSwitch(c, p, localOnly))
 }
 
 func (a *servicesAPI) setNamingLogLevel(c *fiber.Ctx, p *nacos.Params) error {
-	for _, name := range []string{"logName", "logLevel"} {
-		if !p.Has(name) {
-			return badRequest("Parameter '" + name + "' is missing")
-		}
-	}
-	if err := a.RecordAction(c, "server.log", p.Text("logLevel"), a.SetLogLevel(p.Text("logLevel"))); err != nil {
+	if err := require(p, unbound, "logName", "logLevel"); err != nil {
 		return err
 	}
-	return sendOK(c)
+	return sendOK(c, a.RecordAction(c, "server.log", p.Text("logLevel"), a.SetLogLevel(p.Text("logLevel"))))
 }
 
 // pushes are the statistics of notifications.
@@ -503,10 +475,8 @@ func (a *servicesAPI) pushState(c *fiber.Ctx, p *nacos.Params) error {
 // responsible responds with the server that is responsible for an instance. This is always the current one,
 // as every node accepts all requests.
 func (a *servicesAPI) responsible(c *fiber.Ctx, p *nacos.Params) error {
-	for _, name := range []string{"ip", "port"} {
-		if !p.Has(name) {
-			return badRequest("Parameter '" + name + "' is missing")
-		}
+	if err := require(p, unbound, "ip", "port"); err != nil {
+		return err
 	}
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, map[string]string{"responsibleServer": a.Info.Address})
 }

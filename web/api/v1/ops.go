@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -17,20 +18,20 @@ func (a *api) registerOps(rt nacos.Router) {
 	admin := func(use string, h nacos.Handler) fiber.Handler {
 		return a.serve(gate(rt, nacos.ForAdmins, use, nacos.CheckedConfig(h)))
 	}
-	rt.Add("/nacos/v1/cs/listener", nacos.Method{Name: fiber.MethodGet,
-		Handler: a.serve(gate(rt, nacos.ForConsole, "GET /v3/console/cs/config/listener/ip", nacos.CheckedConfig(a.listenersOf)))})
+	rt.Add("/nacos/v1/cs/listener", nacos.Get(
+		a.serve(gate(rt, nacos.ForConsole, "GET /v3/console/cs/config/listener/ip", nacos.CheckedConfig(a.listenersOf)))))
 	rt.Add("/nacos/v1/cs/capacity",
-		nacos.Method{Name: fiber.MethodGet, Handler: admin("GET /v3/admin/cs/capacity", a.capacity)},
-		nacos.Method{Name: fiber.MethodPost, Handler: admin("POST /v3/admin/cs/capacity", a.setCapacity)})
-	rt.Add("/nacos/v1/cs/health", nacos.Method{Name: fiber.MethodGet, Handler: admin("", a.health)})
-	rt.Add("/nacos/v1/cs/ops/localCache", nacos.Method{Name: fiber.MethodPost, Handler: admin("POST /v3/admin/cs/ops/localCache", localCache)})
-	rt.Add("/nacos/v1/cs/ops/log", nacos.Method{Name: fiber.MethodPut, Handler: admin("PUT /v3/admin/cs/ops/log", a.setLogLevel)})
-	rt.Add("/nacos/v1/cs/ops/derby", nacos.Method{Name: fiber.MethodGet, Handler: admin("GET /v3/admin/cs/ops/derby", notDerby)})
-	rt.Add("/nacos/v1/cs/ops/data/removal", nacos.Method{Name: fiber.MethodPost, Handler: admin("POST /v3/admin/cs/ops/derby/import", notDerby)})
-	rt.Add("/nacos/v1/cs/metrics/cluster", nacos.Method{Name: fiber.MethodGet, Handler: admin("GET /v3/admin/cs/metrics/cluster", a.clientMetrics)})
-	rt.Add("/nacos/v1/cs/metrics/current", nacos.Method{Name: fiber.MethodGet, Handler: admin("GET /v3/admin/cs/metrics/ip", a.clientMetrics)})
+		nacos.Get(admin("GET /v3/admin/cs/capacity", a.capacity)),
+		nacos.Post(admin("POST /v3/admin/cs/capacity", a.setCapacity)))
+	rt.Add("/nacos/v1/cs/health", nacos.Get(admin("", a.health)))
+	rt.Add("/nacos/v1/cs/ops/localCache", nacos.Post(admin("POST /v3/admin/cs/ops/localCache", localCache)))
+	rt.Add("/nacos/v1/cs/ops/log", nacos.Put(admin("PUT /v3/admin/cs/ops/log", a.setLogLevel)))
+	rt.Add("/nacos/v1/cs/ops/derby", nacos.Get(admin("GET /v3/admin/cs/ops/derby", notDerby)))
+	rt.Add("/nacos/v1/cs/ops/data/removal", nacos.Post(admin("POST /v3/admin/cs/ops/derby/import", notDerby)))
+	rt.Add("/nacos/v1/cs/metrics/cluster", nacos.Get(admin("GET /v3/admin/cs/metrics/cluster", a.clientMetrics)))
+	rt.Add("/nacos/v1/cs/metrics/current", nacos.Get(admin("GET /v3/admin/cs/metrics/ip", a.clientMetrics)))
 	for _, path := range []string{"configWatchers", "watcherConfigs", "dataChange"} {
-		rt.Add("/nacos/v1/cs/communication/"+path, nacos.Method{Name: fiber.MethodGet, Handler: rt.Inner()})
+		rt.Add("/nacos/v1/cs/communication/"+path, nacos.Get(rt.Inner()))
 	}
 }
 
@@ -117,10 +118,8 @@ func localCache(c *fiber.Ctx, _ *nacos.Params) error { return sendText(c, fiber.
 
 // setLogLevel sets the global log level. There are no levels per module.
 func (a *api) setLogLevel(c *fiber.Ctx, p *nacos.Params) error {
-	for _, name := range []string{"logName", "logLevel"} {
-		if !p.Has(name) {
-			return missing(name)
-		}
+	if err := require(p, missing, "logName", "logLevel"); err != nil {
+		return err
 	}
 	if err := a.RecordAction(c, "server.log", p.Text("logLevel"), a.SetLogLevel(p.Text("logLevel"))); err != nil {
 		return err
@@ -172,24 +171,17 @@ func (a *api) capacity(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	row := capacityRow{
-		ID: nacos.ID(use.ID), Usage: use.Usage, Quota: orDefault(use.Quota, int64(a.Info.QuotaGroup)), MaxSize: orDefault(use.MaxSize, a.Info.QuotaMaxSize),
-		MaxAggrCount: orDefault(use.MaxAggrCount, nacos.MaxAggrCount), MaxAggrSize: orDefault(use.MaxAggrSize, nacos.MaxAggrSize),
+		ID: nacos.ID(use.ID), Usage: use.Usage, Quota: cmp.Or(use.Quota, int64(a.Info.QuotaGroup)), MaxSize: cmp.Or(use.MaxSize, a.Info.QuotaMaxSize),
+		MaxAggrCount: cmp.Or(use.MaxAggrCount, nacos.MaxAggrCount), MaxAggrSize: cmp.Or(use.MaxAggrSize, nacos.MaxAggrSize),
 	}
 	if namespace != "" {
 		shown := nacos.LegacyTenant(namespace)
 		row.Tenant = &shown
-		row.Quota = orDefault(use.Capacity.Quota, int64(a.Info.QuotaNamespace))
+		row.Quota = cmp.Or(use.Capacity.Quota, int64(a.Info.QuotaNamespace))
 	} else {
 		row.Group = &group
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("", row))
-}
-
-func orDefault(n, byDefault int64) int64 {
-	if n == 0 {
-		return byDefault
-	}
-	return n
 }
 
 func (a *api) setCapacity(c *fiber.Ctx, p *nacos.Params) error {
@@ -209,7 +201,7 @@ func (a *api) setCapacity(c *fiber.Ctx, p *nacos.Params) error {
 		if err != nil {
 			return err
 		}
-		hasValue, *to = true, ptr(int64(n))
+		hasValue, *to = true, new(int64(n))
 	}
 	if !hasValue {
 		return sendJSON(c, fiber.StatusBadRequest,
@@ -224,5 +216,3 @@ func (a *api) setCapacity(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("successfully updated the capacity information configuration of "+field+" to "+name, true))
 }
-
-func ptr[T any](v T) *T { return &v }

@@ -11,7 +11,7 @@ import (
 
 // registerPrometheus adds the routes of Nacos 2 and 3 for Prometheus' service discovery.
 func (a *servicesAPI) registerPrometheus(rt nacos.Router) {
-	get := nacos.Method{Name: fiber.MethodGet, Handler: a.serveNaming(a.targets)}
+	get := nacos.Get(a.serveNaming(a.targets))
 	const at = "/nacos/prometheus"
 	rt.Add(at, get)
 	rt.Add(at+"/namespaceId/:namespace", get)

@@ -44,10 +44,8 @@ func (a *api) search(c *fiber.Ctx, p *nacos.Params) error {
 			return nacos.SendCheckFailure(c, text)
 		}
 	}
-	for _, name := range []string{"dataId", "group"} {
-		if !p.Has(name) {
-			return missing(name)
-		}
+	if err := require(p, missing, "dataId", "group"); err != nil {
+		return err
 	}
 	pageNo, err := number(p, "pageNo")
 	if err != nil {

@@ -27,7 +27,7 @@ const (
 // Nacos: they have a different message for a missing service name.
 func boundService(p *nacos.Params) (naming.Key, error) {
 	if !p.Has("serviceName") {
-		return naming.Key{}, badRequest("Parameter 'serviceName' is missing")
+		return naming.Key{}, unbound("serviceName")
 	}
 	return serviceKey(p)
 }
@@ -55,10 +55,7 @@ func (a *servicesAPI) createService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Naming.Commands.CreateService(nacos.Context(c), a.NamingActor(c, p), d); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.Naming.Commands.CreateService(nacos.Context(c), a.NamingActor(c, p), d))
 }
 
 func (a *servicesAPI) updateService(c *fiber.Ctx, p *nacos.Params) error {
@@ -74,10 +71,7 @@ func (a *servicesAPI) updateService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Naming.Commands.UpdateService(nacos.Context(c), a.NamingActor(c, p), d); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.Naming.Commands.UpdateService(nacos.Context(c), a.NamingActor(c, p), d))
 }
 
 func (a *servicesAPI) removeService(c *fiber.Ctx, p *nacos.Params) error {
@@ -85,10 +79,7 @@ func (a *servicesAPI) removeService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Naming.Commands.RemoveService(nacos.Context(c), a.NamingActor(c, p), k); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.Naming.Commands.RemoveService(nacos.Context(c), a.NamingActor(c, p), k))
 }
 
 // clusterInfo is a cluster in the response to a query for a service.
@@ -267,7 +258,7 @@ func pageNumbers(p *nacos.Params) (page, size int, err error) {
 	}{{"pageNo", &page}, {"pageSize", &size}} {
 		text := optional(p, one.name, "")
 		if text == "" {
-			return 0, 0, badRequest("Parameter '" + one.name + "' is missing")
+			return 0, 0, unbound(one.name)
 		}
 		if *one.to, err = wholeNumber(text); err != nil {
 			return 0, 0, err
@@ -346,7 +337,7 @@ func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	cluster := optional(p, "clusterName", "")
 	if cluster == "" {
-		return badRequest("Parameter 'clusterName' is missing")
+		return unbound("clusterName")
 	}
 	page, size, err := pageNumbers(p)
 	if err != nil {
@@ -374,10 +365,7 @@ func (a *servicesAPI) setCluster(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	cluster := naming.Cluster{Key: k, Name: texts[0], CheckPort: lenientNumber(texts[1]), UseInstancePort: parseBool(texts[2])}
-	if err := a.DescribeCluster(c, p, cluster, texts[3], optional(p, "metadata", "")); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.DescribeCluster(c, p, cluster, texts[3], optional(p, "metadata", "")))
 }
 
 // setHealth sets the health of a persistent instance that has no health check.
@@ -386,18 +374,11 @@ func (a *servicesAPI) setHealth(c *fiber.Ctx, p *nacos.Params) error {
 	if word == "" {
 		return badRequest("Param 'healthy' is required.")
 	}
-	k, err := serviceKey(p)
+	k, id, err := instanceKey(p)
 	if err != nil {
 		return err
 	}
-	id := naming.InstanceID{Cluster: clusterOf(p)}
-	if id.IP, id.Port, err = address(p); err != nil {
-		return err
-	}
-	if err := a.SetHealth(c, p, k, id, parseBool(word)); err != nil {
-		return err
-	}
-	return sendOK(c)
+	return sendOK(c, a.SetHealth(c, p, k, id, parseBool(word)))
 }
 
 func (a *servicesAPI) hello(c *fiber.Ctx, _ *nacos.Params) error {

@@ -74,24 +74,24 @@ func (a *api) registerConfigs(rt nacos.Router) {
 	open := func(use string, h nacos.Handler) nacos.Handler { return gate(rt, nacos.ForClients, use, h) }
 	console := func(use string, h nacos.Handler) nacos.Handler { return gate(rt, nacos.ForConsole, use, h) }
 	rt.Add("/nacos/v1/cs/configs",
-		nacos.Method{Name: fiber.MethodGet, Handler: a.serve(choose(open("GET /v3/client/cs/config", nacos.CheckedConfig(a.get)),
+		nacos.Get(a.serve(choose(open("GET /v3/client/cs/config", nacos.CheckedConfig(a.get)),
 			form{"search", "accurate", console("GET /v3/console/cs/config/list", a.search)},
 			form{"search", "blur", console("GET /v3/console/cs/config/list", a.search)},
 			form{"show", "all", console("GET /v3/console/cs/config", nacos.CheckedConfig(a.show))},
 			form{"beta", "true", console("GET /v3/console/cs/config/beta", nacos.CheckedConfig(a.queryBeta))},
 			form{"export", "true", console("GET /v3/console/cs/config/export", a.export)},
-			form{"exportV2", "true", console("GET /v3/console/cs/config/export2", a.export)}))},
-		nacos.Method{Name: fiber.MethodPost, Handler: a.serve(choose(open("POST /v3/admin/cs/config", nacos.CheckedConfig(a.publish)),
+			form{"exportV2", "true", console("GET /v3/console/cs/config/export2", a.export)}))),
+		nacos.Post(a.serve(choose(open("POST /v3/admin/cs/config", nacos.CheckedConfig(a.publish)),
 			form{"import", "true", console("GET /v3/console/cs/config/import", nacos.CheckedConfig(a.importZip))},
-			form{"clone", "true", console("GET /v3/console/cs/config/clone", nacos.CheckedConfig(a.clone))}))},
-		nacos.Method{Name: fiber.MethodDelete, Handler: a.serve(choose(open("DELETE /v3/admin/cs/config", nacos.CheckedConfig(a.remove)),
+			form{"clone", "true", console("GET /v3/console/cs/config/clone", nacos.CheckedConfig(a.clone))}))),
+		nacos.Delete(a.serve(choose(open("DELETE /v3/admin/cs/config", nacos.CheckedConfig(a.remove)),
 			form{"delType", "ids", console("GET /v3/console/cs/config/batchDelete", nacos.CheckedConfig(a.removeIDs))},
-			form{"beta", "true", console("DELETE /v3/console/cs/config/beta", nacos.CheckedConfig(a.stopBeta))}))})
+			form{"beta", "true", console("DELETE /v3/console/cs/config/beta", nacos.CheckedConfig(a.stopBeta))}))))
 	rt.Add("/nacos/v1/cs/configs/listener",
-		nacos.Method{Name: fiber.MethodPost, Handler: a.serve(open("", a.listen))},
-		nacos.Method{Name: fiber.MethodGet, Handler: a.serve(console("GET /v3/console/cs/config/listener", nacos.CheckedConfig(a.listeners)))})
+		nacos.Post(a.serve(open("", a.listen))),
+		nacos.Get(a.serve(console("GET /v3/console/cs/config/listener", nacos.CheckedConfig(a.listeners)))))
 	rt.Add("/nacos/v1/cs/configs/catalog",
-		nacos.Method{Name: fiber.MethodGet, Handler: a.serve(gate(rt, nacos.ForAdmins, "GET /v3/admin/cs/config", nacos.CheckedConfig(a.catalog)))})
+		nacos.Get(a.serve(gate(rt, nacos.ForAdmins, "GET /v3/admin/cs/config", nacos.CheckedConfig(a.catalog)))))
 }
 
 // form is a parameter value that selects another handler for the same path and method.

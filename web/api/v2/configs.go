@@ -40,10 +40,8 @@ func (a *api) get(c *fiber.Ctx, p *nacos.Params) error {
 
 // publish creates or updates a configuration or one of its canary releases.
 func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
-	for _, name := range []string{"dataId", "group", "content"} {
-		if v, _ := p.View(name); nacos.Blank(v) {
-			return nacos.MissingField(name, "String")
-		}
+	if err := p.RequireFields("String", "dataId", "group", "content"); err != nil {
+		return err
 	}
 	k, err := checkedKey(p)
 	if err != nil {
@@ -85,15 +83,11 @@ func (a *api) search(c *fiber.Ctx, p *nacos.Params) error {
 			return nacos.SendCheckFailure(c, text)
 		}
 	}
-	for _, name := range []string{"dataId", "group", "config_detail"} {
-		if !p.Has(name) {
-			return nacos.MissingArgument(name, "String")
-		}
+	if err := p.RequireArguments("String", "dataId", "group", "config_detail"); err != nil {
+		return err
 	}
-	for _, name := range []string{"pageNo", "pageSize"} {
-		if !p.Has(name) {
-			return nacos.MissingArgument(name, "int")
-		}
+	if err := p.RequireArguments("int", "pageNo", "pageSize"); err != nil {
+		return err
 	}
 	no, size, err := page(p)
 	if err != nil {
@@ -143,7 +137,7 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 
 // row looks up a history row with find, or returns nil if there is none. name is the parameter that contains
 // the row's ID.
-func (a *api) row(p *nacos.Params, name string, find func(int64) (*config.History, error)) (*config.History, error) {
+func (a *api) row(c *fiber.Ctx, p *nacos.Params, name string, find nacos.HistoryFinder) (*config.History, error) {
 	k, err := key(p)
 	if err != nil {
 		return nil, err
@@ -152,7 +146,7 @@ func (a *api) row(p *nacos.Params, name string, find func(int64) (*config.Histor
 	if err != nil {
 		return nil, err
 	}
-	row, err := find(id)
+	row, err := find(nacos.Context(c), id)
 	if err == nil && row != nil && row.Key != k {
 		return nil, denied()
 	}
@@ -161,13 +155,13 @@ func (a *api) row(p *nacos.Params, name string, find func(int64) (*config.Histor
 
 // historyRow responds with a history row and its content, or with null if it doesn't exist.
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(p, "nid", func(nid int64) (*config.History, error) { return a.Configs.Queries.HistoryRow(nacos.Context(c), nid) })
+	row, err := a.row(c, p, "nid", a.Configs.Queries.HistoryRow)
 	return sendRow(c, row, err)
 }
 
 // historyPrevious responds with the newest history row of the configuration with the given row ID.
 func (a *api) historyPrevious(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(p, "id", func(id int64) (*config.History, error) { return a.Configs.Queries.HistoryPrevious(nacos.Context(c), id) })
+	row, err := a.row(c, p, "id", a.Configs.Queries.HistoryPrevious)
 	return sendRow(c, row, err)
 }
 
@@ -216,7 +210,7 @@ func versionOf(md5 string, content []byte, dataKey, extInfo string) version {
 
 // historyDetail responds with a configuration before and after the change in a history row.
 func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(p, "nid", func(nid int64) (*config.History, error) { return a.Configs.Queries.HistoryRow(nacos.Context(c), nid) })
+	row, err := a.row(c, p, "nid", a.Configs.Queries.HistoryRow)
 	switch {
 	case err != nil:
 		return err

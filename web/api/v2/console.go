@@ -13,14 +13,14 @@ func (a *api) registerConsole(rt nacos.Router) {
 	on := func(use string, h nacos.Handler) fiber.Handler {
 		return rt.Gate(nacos.ForConsole, use, a.serve(nacos.CheckedConsole(h)))
 	}
-	rt.Add("/nacos/v2/console/namespace/list", nacos.Method{Name: fiber.MethodGet, Handler: on("GET /v3/console/core/namespace/list", a.namespaces)})
+	rt.Add("/nacos/v2/console/namespace/list", nacos.Get(on("GET /v3/console/core/namespace/list", a.namespaces)))
 	rt.Add("/nacos/v2/console/namespace",
-		nacos.Method{Name: fiber.MethodGet, Handler: on("GET /v3/console/core/namespace", a.namespace)},
-		nacos.Method{Name: fiber.MethodPost, Handler: on("POST /v3/console/core/namespace", a.createNamespace)},
-		nacos.Method{Name: fiber.MethodPut, Handler: on("PUT /v3/console/core/namespace", a.updateNamespace)},
-		nacos.Method{Name: fiber.MethodDelete, Handler: on("DELETE /v3/console/core/namespace", a.removeNamespace)})
-	rt.Add("/nacos/v2/console/health/liveness", nacos.Method{Name: fiber.MethodGet, Handler: on("GET /v3/console/health/liveness", liveness)})
-	rt.Add("/nacos/v2/console/health/readiness", nacos.Method{Name: fiber.MethodGet, Handler: on("GET /v3/console/health/readiness", a.readiness)})
+		nacos.Get(on("GET /v3/console/core/namespace", a.namespace)),
+		nacos.Post(on("POST /v3/console/core/namespace", a.createNamespace)),
+		nacos.Put(on("PUT /v3/console/core/namespace", a.updateNamespace)),
+		nacos.Delete(on("DELETE /v3/console/core/namespace", a.removeNamespace)))
+	rt.Add("/nacos/v2/console/health/liveness", nacos.Get(on("GET /v3/console/health/liveness", liveness)))
+	rt.Add("/nacos/v2/console/health/readiness", nacos.Get(on("GET /v3/console/health/readiness", a.readiness)))
 }
 
 func (a *api) namespaces(c *fiber.Ctx, _ *nacos.Params) error {

@@ -24,8 +24,8 @@ func (a *api) registerLoader(rt nacos.Router) {
 		if one.method == fiber.MethodPost {
 			one.handle = ownGet(one.handle)
 		}
-		rt.Add("/nacos/v2/core/loader/"+path, nacos.Method{Name: fiber.MethodGet,
-			Handler: rt.Gate(nacos.ForAdmins, one.method+" /v3/admin/core/loader/"+path, a.serve(one.handle))})
+		rt.Add("/nacos/v2/core/loader/"+path, nacos.Get(
+			rt.Gate(nacos.ForAdmins, one.method+" /v3/admin/core/loader/"+path, a.serve(one.handle))))
 	}
 }
 

@@ -1,7 +1,6 @@
 package v2
 
 import (
-	"encoding/json"
 	"net/url"
 	"strings"
 
@@ -97,14 +96,8 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 
 // instanceDetail is the response to a query for a single instance.
 type instanceDetail struct {
-	ServiceName string            `json:"serviceName"`
-	IP          string            `json:"ip"`
-	Port        int               `json:"port"`
-	ClusterName string            `json:"clusterName"`
-	Weight      json.Number       `json:"weight"`
-	Healthy     bool              `json:"healthy"`
-	InstanceID  *string           `json:"instanceId"`
-	Metadata    map[string]string `json:"metadata"`
+	ServiceName string `json:"serviceName"`
+	nacos.InstanceDetail
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
@@ -125,10 +118,7 @@ func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, instanceDetail{
-		ServiceName: k.Grouped(), IP: i.IP, Port: i.Port, ClusterName: i.Cluster, Weight: nacos.Decimal(i.Weight), Healthy: i.Healthy,
-		InstanceID: nacos.NullText(string(i.AppendID(nil, k))), Metadata: i.Metadata.Map(),
-	})
+	return nacos.OK(c, instanceDetail{k.Grouped(), nacos.InstanceDetailOf(k, i)})
 }
 
 func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {

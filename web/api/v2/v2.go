@@ -39,15 +39,15 @@ func Register(r fiber.Router, d Deps) {
 		return rt.Gate(nacos.ForAdmins, use, a.serve(nacos.CheckedConfig(h)))
 	}
 	rt.Add("/nacos/v2/cs/config",
-		nacos.Method{Name: fiber.MethodPost, Handler: admin("POST /v3/admin/cs/config", a.publish)},
-		nacos.Method{Name: fiber.MethodDelete, Handler: admin("DELETE /v3/admin/cs/config", a.remove)},
-		nacos.Method{Name: fiber.MethodGet, Handler: admin("GET /v3/admin/cs/config", a.get)})
+		nacos.Post(admin("POST /v3/admin/cs/config", a.publish)),
+		nacos.Delete(admin("DELETE /v3/admin/cs/config", a.remove)),
+		nacos.Get(admin("GET /v3/admin/cs/config", a.get)))
 	rt.Add("/nacos/v2/cs/config/searchDetail",
-		nacos.Method{Name: fiber.MethodGet, Handler: rt.Gate(nacos.ForAdmins, "GET /v3/admin/cs/config/list", a.serve(a.search))})
+		nacos.Get(rt.Gate(nacos.ForAdmins, "GET /v3/admin/cs/config/list", a.serve(a.search))))
 	for path, h := range map[string]nacos.Handler{
 		"/list": a.historyList, "": a.historyRow, "/detail": a.historyDetail, "/previous": a.historyPrevious, "/configs": a.configsOf,
 	} {
-		rt.Add("/nacos/v2/cs/history"+path, nacos.Method{Name: fiber.MethodGet, Handler: admin("GET /v3/admin/cs/history"+path, h)})
+		rt.Add("/nacos/v2/cs/history"+path, nacos.Get(admin("GET /v3/admin/cs/history"+path, h)))
 	}
 	a.registerLoader(rt)
 	a.registerCluster(rt)
@@ -83,24 +83,11 @@ func invalid(text string) error {
 	return nacos.Refuse(fiber.StatusBadRequest, nacos.ParameterInvalid, text)
 }
 
-// number returns an integer parameter, or byDefault if it is blank or missing.
-func number(p *nacos.Params, name string, byDefault int) (int, error) {
-	text, _ := p.View(name)
-	if nacos.Blank(text) {
-		return byDefault, nil
-	}
-	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
-	if err != nil {
-		return 0, invalid("Parameter '" + name + "' is not a number: \"" + text + "\"")
-	}
-	return int(n), nil
-}
-
 func page(p *nacos.Params) (no, size int, err error) {
-	if no, err = number(p, "pageNo", 1); err != nil {
+	if no, err = p.NumberField("pageNo", 1); err != nil {
 		return 0, 0, err
 	}
-	if size, err = number(p, "pageSize", 100); err != nil {
+	if size, err = p.NumberField("pageSize", 100); err != nil {
 		return 0, 0, err
 	}
 	if no < 1 || size < 1 {
@@ -125,10 +112,8 @@ func rowID(p *nacos.Params, name string) (int64, error) {
 // key returns the key of the configuration that a request names. Its strings are valid until the handler
 // returns.
 func key(p *nacos.Params) (config.Key, error) {
-	for _, name := range []string{"dataId", "group"} {
-		if !p.Has(name) {
-			return config.Key{}, nacos.MissingArgument(name, "String")
-		}
+	if err := p.RequireArguments("String", "dataId", "group"); err != nil {
+		return config.Key{}, err
 	}
 	return checkedKey(p)
 }

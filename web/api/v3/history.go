@@ -1,8 +1,6 @@
 package v3
 
 import (
-	"context"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/config"
@@ -70,9 +68,7 @@ func (a *api) previousHistory(c *fiber.Ctx, p *nacos.Params) error {
 
 // sendRow responds with a history row. The function find returns the row for the ID in the parameter name,
 // and absent is the error message if there is none. The request must also name the row's configuration.
-func sendRow(
-	c *fiber.Ctx, p *nacos.Params, name, absent string, find func(context.Context, int64) (*config.History, error),
-) error {
+func sendRow(c *fiber.Ctx, p *nacos.Params, name, absent string, find nacos.HistoryFinder) error {
 	k, err := keyOf(p)
 	if err != nil {
 		return err

@@ -103,11 +103,7 @@ func (a *servicesAPI) hosts(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceField()
-	if err != nil {
-		return err
-	}
-	id, err := p.IDField()
+	k, id, err := p.InstanceField()
 	if err != nil {
 		return err
 	}
@@ -119,11 +115,7 @@ func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceField()
-	if err != nil {
-		return err
-	}
-	id, err := p.IDField()
+	k, id, err := p.InstanceField()
 	if err != nil {
 		return err
 	}

@@ -15,10 +15,8 @@ func keyOf(p *nacos.Params) (config.Key, error) {
 	if err := check(p); err != nil {
 		return config.Key{}, err
 	}
-	for _, name := range []string{"groupName", "dataId"} {
-		if v, _ := p.View(name); nacos.Blank(v) {
-			return config.Key{}, nacos.MissingField(name, "String")
-		}
+	if err := p.RequireFields("String", "groupName", "dataId"); err != nil {
+		return config.Key{}, err
 	}
 	ns := p.Text("namespaceId")
 	return config.Key{Namespace: nacos.Namespace(ns), Group: p.Text("groupName"), DataID: p.Text("dataId")}, nil

@@ -173,10 +173,8 @@ func subscriberOf(s nacos.Subscriber) any { return subscribes{&s.ID, s.App, s.SD
 // responsible responds with the server that is responsible for an instance. This is always the current one,
 // as every node accepts all requests.
 func (a *servicesAPI) responsible(c *fiber.Ctx, p *nacos.Params) error {
-	for _, name := range []string{"ip", "port"} {
-		if _, err := p.Argument(name, "String"); err != nil {
-			return err
-		}
+	if err := p.RequireArguments("String", "ip", "port"); err != nil {
+		return err
 	}
 	return nacos.OK(c, map[string]string{"responsibleServer": a.Info.Address})
 }

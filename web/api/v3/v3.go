@@ -29,20 +29,12 @@ type servicesAPI struct {
 func Register(r fiber.Router, d Deps) {
 	a := &api{Deps: d}
 	router := nacos.Router{Fiber: r, Clock: d.Clock, Strong: d.Strong, Staleness: d.Staleness}
-	get := func(h nacos.Handler) nacos.Method {
-		return nacos.Method{Name: fiber.MethodGet, Handler: a.serve(h)}
-	}
-	post := func(h nacos.Handler) nacos.Method {
-		return nacos.Method{Name: fiber.MethodPost, Handler: a.serve(h)}
-	}
-	put := func(h nacos.Handler) nacos.Method {
-		return nacos.Method{Name: fiber.MethodPut, Handler: a.serve(h)}
-	}
-	del := func(h nacos.Handler) nacos.Method {
-		return nacos.Method{Name: fiber.MethodDelete, Handler: a.serve(h)}
-	}
+	get := func(h nacos.Handler) nacos.Method { return nacos.Get(a.serve(h)) }
+	post := func(h nacos.Handler) nacos.Method { return nacos.Post(a.serve(h)) }
+	put := func(h nacos.Handler) nacos.Method { return nacos.Put(a.serve(h)) }
+	del := func(h nacos.Handler) nacos.Method { return nacos.Delete(a.serve(h)) }
 
-	router.Add("/nacos/v3/client/cs/config", nacos.Method{Name: fiber.MethodGet, Handler: a.clientGet})
+	router.Add("/nacos/v3/client/cs/config", nacos.Get(a.clientGet))
 
 	for _, at := range []struct {
 		prefix string

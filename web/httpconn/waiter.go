@@ -1,0 +1,19 @@
+package httpconn
+
+// turn returns the current turn of c. By comparing it later, watch detects whether c was resumed in the
+// meantime.
+func (w *waiter) turn(c *Conn) uint32 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return c.turn
+}
+
+// stamp records that c starts to wait and no longer has an owner.
+func (w *waiter) stamp(c *Conn) {
+	w.mu.Lock()
+	c.since, c.owner = w.second(), nil
+	c.turn++
+	w.mu.Unlock()
+}
+
+func (w *waiter) second() uint32 { return uint32(w.srv.now() / 1e9) }
