@@ -212,10 +212,10 @@ func SendZIP(c *fiber.Ctx, now clock.Clock, log *slog.Logger, contentType string
 func writeExport(log *slog.Logger, w *bufio.Writer, entries []*config.Entry, form importexport.Form, at time.Time) {
 	left, err := importexport.Write(w, entries, form, at)
 	if err != nil {
-		log.Warn("an export ended early", "error", err)
+		log.Warn("export incomplete", "error", err)
 		return
 	}
 	for _, k := range left {
-		log.Warn("an export left out a configuration that the archive can't hold beside another", "config", k.String())
+		log.Warn("export skipped a configuration with a duplicate or unsafe name", "config", k.String())
 	}
 }

@@ -151,7 +151,7 @@ func (d *Deps) ClientMetrics(ctx context.Context, ip string, k config.Key) map[s
 		mu.Lock()
 		defer mu.Unlock()
 		if size += len(text); size > maxCacheBytes {
-			d.Log.Warn("clients hold more than is shown", "ip", ip, "bytes", maxCacheBytes)
+			d.Log.Warn("client metrics truncated", "ip", ip, "bytes", maxCacheBytes)
 			cancel()
 			return
 		}

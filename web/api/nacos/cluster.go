@@ -371,7 +371,7 @@ func (d *Deps) Balance(ctx context.Context, p *Params) (string, error) {
 		return "", err
 	}
 	if _, err := d.Nodes.Balance(ctx, share); err != nil {
-		d.Log.Warn("a node could not be asked to send clients elsewhere", "error", err)
+		d.Log.Warn("rebalance clients failed", "error", err)
 		return BalanceFailed, nil
 	}
 	return "Ok", nil

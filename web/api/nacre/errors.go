@@ -64,7 +64,7 @@ func statusOf(err error) int {
 func (a *api) fail(c *fiber.Ctx, err error) error {
 	var routing *fiber.Error
 	if errors.As(err, &routing) {
-		return answerError(c, routing.Code, fault.Invalid, routing.Message)
+		return sendError(c, routing.Code, fault.Invalid, routing.Message)
 	}
 	status := statusOf(err)
 	switch status {
@@ -73,9 +73,9 @@ func (a *api) fail(c *fiber.Ctx, err error) error {
 	case http.StatusServiceUnavailable:
 		c.Set(fiber.HeaderRetryAfter, "1")
 	}
-	return answerError(c, status, fault.KindOf(err), fault.TextOf(err))
+	return sendError(c, status, fault.KindOf(err), fault.TextOf(err))
 }
 
-func answerError(c *fiber.Ctx, status int, kind fault.Kind, message string) error {
+func sendError(c *fiber.Ctx, status int, kind fault.Kind, message string) error {
 	return c.Status(status).JSON(errorAnswer{errorBody{kind.String(), message}})
 }

@@ -91,11 +91,11 @@ func Register(r fiber.Router, d Deps) {
 		allow := strings.Join(methods, ", ")
 		r.All(path, func(c *fiber.Ctx) error {
 			c.Set(fiber.HeaderAllow, allow)
-			return answerError(c, http.StatusMethodNotAllowed, fault.Invalid, "method "+c.Method()+" not allowed; use "+allow)
+			return sendError(c, http.StatusMethodNotAllowed, fault.Invalid, "method "+c.Method()+" not allowed; use "+allow)
 		})
 	}
 	r.All(Prefix+"/*", func(c *fiber.Ctx) error {
-		return answerError(c, http.StatusNotFound, fault.NotFound, "unknown path "+c.Path()+"; "+DocumentPath+" lists all operations")
+		return sendError(c, http.StatusNotFound, fault.NotFound, "unknown path "+c.Path()+"; "+DocumentPath+" lists all operations")
 	})
 }
 

@@ -13,9 +13,9 @@ import (
 )
 
 var (
-	textPlain  = []byte(nacos.Text)
-	jsonLabel  = []byte(nacos.JSONUTF8)
-	answerTrue = []byte("true")
+	textPlain = []byte(nacos.Text)
+	jsonLabel = []byte(nacos.JSONUTF8)
+	trueBody  = []byte("true")
 )
 
 // key returns the key of the configuration that a request names. Its strings are valid until the handler
@@ -109,7 +109,7 @@ func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
 func sendTrue(c *fiber.Ctx) error {
 	res := &c.Context().Response
 	res.Header.SetContentTypeBytes(jsonLabel)
-	res.SetBodyRaw(answerTrue)
+	res.SetBodyRaw(trueBody)
 	return nil
 }
 

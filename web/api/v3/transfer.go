@@ -45,8 +45,8 @@ var transferCodes = map[fault.Code]nacos.Code{
 	importexport.CodeNothingSelected: nacos.NoSelectedConfig,
 }
 
-// answerTransfer responds with the result of an import or clone.
-func answerTransfer(c *fiber.Ctx, r importexport.Report, s side, err error) error {
+// sendTransfer responds with the result of an import or clone.
+func sendTransfer(c *fiber.Ctx, r importexport.Report, s side, err error) error {
 	texts := adminTexts
 	if s == console {
 		texts = nacos.LegacyUnknownTexts
@@ -87,7 +87,7 @@ func (a *api) importConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 		req.File, req.Size = f, size
 	}
 	report, err := a.Transfer.Import(c.UserContext(), a.Actor(c, p), req)
-	return answerTransfer(c, report, s, err)
+	return sendTransfer(c, report, s, err)
 }
 
 func (a *api) cloneConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
@@ -124,5 +124,5 @@ func (a *api) cloneConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 		return err
 	}
 	report, err := a.Transfer.Clone(c.UserContext(), a.Actor(c, p), ns, picks, policy)
-	return answerTransfer(c, report, s, err)
+	return sendTransfer(c, report, s, err)
 }
