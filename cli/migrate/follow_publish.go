@@ -40,7 +40,7 @@ func (f *follower) changedHere(ctx context.Context, k resource.ConfigKey, to *cl
 // lastChange returns the last change of a configuration on this server, or nil if there was none. It skips the history that
 // --everything copied.
 func (f *follower) lastChange(ctx context.Context, k resource.ConfigKey) (*client.VersionRow, error) {
-	const copied = 1 << 51 // versions without a revision of this server have numbers from here on
+	const copied = 1 << 51 // copied versions have revisions of at least this value
 	for before := uint64(0); ; {
 		list, err := f.server.Versions(ctx, k, before, output.MaxShown)
 		if err != nil || len(list) == 0 {

@@ -113,12 +113,12 @@ func (i *Item) Gray(name string) *Gray {
 
 // Fault codes that have their own entry in the error table of Nacos.
 const (
-	CodeCAS            fault.Code = "cas"            // 20005: the given MD5 is not the stored one
-	CodeGrayTooMany    fault.Code = "grayTooMany"    // 20010
-	CodeQuotaCluster   fault.Code = "quotaCluster"   // 5031
-	CodeQuotaGroup     fault.Code = "quotaGroup"     // 5032
-	CodeQuotaNamespace fault.Code = "quotaNamespace" // 5033
-	CodeMaxSize        fault.Code = "maxSize"        // 5034
+	CodeCAS            fault.Code = "cas"            // Nacos code 20005: the given MD5 is not the stored one
+	CodeGrayTooMany    fault.Code = "grayTooMany"    // Nacos code 20010
+	CodeQuotaCluster   fault.Code = "quotaCluster"   // Nacos code 5031
+	CodeQuotaGroup     fault.Code = "quotaGroup"     // Nacos code 5032
+	CodeQuotaNamespace fault.Code = "quotaNamespace" // Nacos code 5033
+	CodeMaxSize        fault.Code = "maxSize"        // Nacos code 5034
 	CodeTooLarge       fault.Code = "tooLarge"       // content above the server's own limit
 )
 

@@ -79,13 +79,13 @@ func (s *Secrets) HideHistory(ctx context.Context, h *History) ([]byte, error) {
 }
 
 // HidePair is like Hide for two versions that are compared. Secrets that differ have different placeholders. typ is ""
-// if the type is unknown. Secrets with the key shown stay readable; "" hides all.
-func (s *Secrets) HidePair(typ string, before, after []byte, shown string) (a, b []byte) {
+// if the type is unknown. visibleKey names a secret that stays readable, "" for none.
+func (s *Secrets) HidePair(typ string, before, after []byte, visibleKey string) (a, b []byte) {
 	t := formatOf(Key{}, typ, after)
 	if len(after) == 0 {
 		t = formatOf(Key{}, typ, before)
 	}
-	return s.service.opts.Secrets.HidePair(t, before, after, shown)
+	return s.service.opts.Secrets.HidePair(t, before, after, visibleKey)
 }
 
 // HideUnchanged hides those secrets of edited that the published content has, too. canary means that it is one.

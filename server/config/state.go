@@ -182,8 +182,8 @@ func (s *State) usage(namespace, group string) int64 {
 	return s.total
 }
 
-// SetUsage sets the number of configurations that count against a quota row, for a state that holds only some
-// of them.
+// SetUsage sets the number of configurations that count against a quota row. Use it if the state is only
+// partly loaded.
 func (s *State) SetUsage(namespace, group string, n int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -171,8 +171,8 @@ const (
 func requestRow(id uint64) string { return rowRequest + strconv.FormatUint(id, 10) }
 func contentRow(id uint64) string { return rowContent + strconv.FormatUint(id, 10) }
 
-// Change is a change of a row. Before is nil for a new row, and After for a deleted one. Stored has the contents of a
-// new row with a Content.
+// Change is a change of a row. Before is nil for a new row, and After is nil for a deleted one. Stored is the
+// content to write if the new row has a Content.
 type Change struct {
 	Before, After *Row
 	Stored        []byte

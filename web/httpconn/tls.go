@@ -112,7 +112,7 @@ type wire struct {
 	left       int  // remaining bytes of the current record
 	readPaused bool // reads return errReadPaused; set by flushDecrypted
 	free       bool // another handler serves the connection and sets its deadlines
-	sealing    bool // writes are collected in sealed
+	sealing    bool // writes go to the buffer below instead of the socket
 	sealed     []byte
 }
 

@@ -35,8 +35,8 @@ const (
 
 // Fault codes of invalid rules, which have their own entry in the error table of Nacos.
 const (
-	CodeGrayRuleFormat fault.Code = "grayRuleFormat" // 20011
-	CodeGrayRule       fault.Code = "grayRule"       // 20012: unknown rule type or version
+	CodeGrayRuleFormat fault.Code = "grayRuleFormat" // Nacos code 20011
+	CodeGrayRule       fault.Code = "grayRule"       // Nacos code 20012: unknown rule type or version
 	CodeTag            fault.Code = "tag"            // invalid tag
 )
 
