@@ -45,7 +45,8 @@ func List(r *page.Request, names ...string) []components.Chart {
 		}
 		list[i] = components.Chart{
 			Title: c.title, Labels: string(text), Table: w.Table, Max: w.ChartMax, Time: w.ChartTime, Empty: w.ChartEmpty, Failed: w.ChartFailed,
-			Restart: w.ChartRestart, Total: w.ChartTotal, Counts: name == "publishes", URL: "/nacre/v1/series?" + q.Encode(),
+			Restart: w.ChartRestart, Total: w.ChartTotal, Counts: name == "publishes" || name == "reads",
+			URL: "/nacre/v1/series?" + q.Encode(),
 		}
 	}
 	return list
