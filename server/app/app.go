@@ -85,8 +85,8 @@ type Server struct {
 	settings settings.Settings
 	opts     Options
 	started  time.Time
-	// logs has the last log lines. Lines about requests are kept separately in requestLogs, because they would
-	// displace all others.
+	// logs holds the most recent log lines. Request lines are kept separately in requestLogs, because they would
+	// displace all other lines.
 	logs, requestLogs *logbuffer.Buffer
 	requestLog        *slog.Logger
 
@@ -511,7 +511,7 @@ func (s *Server) logRetention() func(config.TrimResult, error) {
 	}
 }
 
-// logUpkeep returns the callback that logs failed cleanups of old data.
+// logUpkeep returns a callback that logs the errors of a background cleanup task.
 func (s *Server) logUpkeep(task string) func(error) {
 	return func(err error) {
 		s.opts.Log.Warn("writing maintenance data failed, retrying", "of", task, "error", err)

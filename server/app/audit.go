@@ -35,7 +35,7 @@ func (s *Server) runAudit(ctx context.Context) (stop func()) {
 	return cancel
 }
 
-// recordAction records an action in the audit log that never became a command, for example because it was
+// recordAction writes an audit record for an action that never became a command, for example because it was
 // rejected.
 func (s *Server) recordAction(via string, d journal.AuditRecord, err error) {
 	if s.audit != nil {

@@ -43,13 +43,13 @@ type backend interface {
 	Sync(ctx context.Context) error
 	// Start waits until the node is ready, but no longer than clients should wait for the server to start.
 	Start(ctx context.Context) error
-	// CanServe reports whether clients can be served from memory although the node is not ready. If can and
-	// settled are both true, this remains so until the node stops.
+	// CanServe reports whether clients can be served from memory even though the node is not ready. If settled is
+	// also true, the answer is final: it doesn't change until the node stops.
 	CanServe() (can, settled bool)
 	// Partitioned reports whether other nodes may be making changes that this node does not receive.
 	Partitioned() bool
-	// Current reports whether this node applies commands as they are submitted. It returns false while the
-	// node catches up with older commands.
+	// Current reports whether this node applies commands as soon as they are submitted. It returns false while the
+	// node is catching up on older commands.
 	Current() bool
 
 	// Stats returns the journal's statistics. Written returns the last index in the database and how many bytes

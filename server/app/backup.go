@@ -56,8 +56,8 @@ func RecoverSingle(ctx context.Context, set settings.Settings, log *slog.Logger)
 	return id, cluster.ForgetAll(set.DataDir)
 }
 
-// withStoppedNode loads the data folder of a stopped node. It passes do a server that has its data in memory but isn't
-// running, and the configuration of the node's raft log.
+// withStoppedNode loads the data folder of a stopped node and calls do with a server and the configuration of the
+// node's raft log. The server has its data in memory but isn't running.
 func withStoppedNode(ctx context.Context, set settings.Settings, log *slog.Logger, do func(*Server, consensus.Config) error) (err error) {
 	s := &Server{settings: set, opts: Options{Log: log, Clock: clock.FromEnv()}}
 	defer func() { err = errors.Join(err, s.Close()) }()

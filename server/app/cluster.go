@@ -111,8 +111,8 @@ func (n *clusterNode) raftCluster() *consensus.Cluster {
 	}
 }
 
-// incarnationFile stores the incarnation of the last run, which other nodes use to distinguish the clients of
-// this run from those of earlier ones.
+// incarnationFile stores the incarnation (the number that identifies a run of this node) of the last run. Other
+// nodes use it to distinguish the clients of this run from those of earlier runs.
 const incarnationFile = "run"
 
 // startIncarnation sets the registry's node ID and the incarnation of this run.
@@ -303,8 +303,8 @@ func (n *clusterNode) waitForClients(ctx context.Context) {
 	}
 }
 
-// reportAvailability reports to the other nodes whether this node accepts requests, until ctx ends. Before it
-// first reports that this node accepts requests, it calls onReady.
+// reportAvailability publishes to the other nodes whether this node accepts requests, until ctx ends. It calls
+// onReady before it first reports the node as available.
 func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) error {
 	n.waitForClients(ctx)
 	if n.backend.WaitReady(ctx) == nil {

@@ -67,7 +67,7 @@ func (m *domainStates) reload(ctx context.Context, from loader) error {
 	return err
 }
 
-// checkKeys returns an error if this node lacks the keys of contents in a loaded state.
+// checkKeys returns an error if this node lacks the keys needed to decrypt the contents of a loaded state.
 func (m *domainStates) checkKeys(loaded journal.Domains) error {
 	if err := m.keyring.Err(); err != nil {
 		return err
@@ -119,7 +119,8 @@ func (s *Server) buildDomains() *domainStates {
 		Secrets:      secretRules(set.SecretKeys, s.opts.Log),
 		ReadsSecrets: readsSecrets,
 		SeesMD5s: func(ctx context.Context, k config.Key) bool {
-			// Users who may only write see nothing of the content, and programs compare MD5s before they publish.
+			// Users with only the write permission get real MD5s: they can't see any of the content, and programs
+			// compare MD5s before they publish.
 			return readsSecrets(ctx, k) || !s.users.May(auth.UserOf(ctx), auth.View, auth.OfConfig(k))
 		},
 		ChecksumKey: s.checksumKey,
@@ -148,7 +149,7 @@ func (s *Server) buildDomains() *domainStates {
 	s.times = reftime.New(set.DataDir, s.naming, s.opts.Log)
 	s.probes = probe.NewRunner(s.naming, m.naming.Cluster, s.cluster.ownsProbe, s.networks)
 	s.transfer = importexport.New(s.configs, s.namespaces.Exists, importexport.Limits{MaxZIP: set.ImportMaxZip, MaxUnpacked: set.ImportMaxUnpacked})
-	nacosKey, _ := set.NacosKey() // tokenkeys.New has returned the error
+	nacosKey, _ := set.NacosKey() // tokenkeys.New already reported any error
 	tokens, factors := apitoken.NewState(), twofactor.NewState()
 	s.users, m.users = auth.New(s.opts.Clock, auth.Options{
 		SessionIdle: set.ConsoleSessionIdle, TwoFactor: set.TwoFactor, TokenKeys: s.tokenKeys, NacosKey: nacosKey, Directory: s.directory, Log: s.opts.Log,
@@ -188,8 +189,9 @@ func (s *Server) buildDomains() *domainStates {
 	return m
 }
 
-// checksumKey returns the key of the checksums that users without the permission for secrets get instead of MD5s. The nodes of
-// a cluster without a cluster key share only its ID. Everyone who can reach such a cluster may read the secrets anyway.
+// checksumKey returns the key for the checksums that replace MD5s for users who may not read secrets. A cluster
+// without a cluster key uses its ID, the only value that its nodes share. That is safe enough, because anyone who
+// can reach such a cluster can read the secrets anyway.
 func (s *Server) checksumKey() []byte {
 	set := s.settings
 	if set.Mode == settings.ModeCluster && set.Storage != settings.StorageMySQL && set.ClusterKey == "" && set.ClusterKeyFile == "" && s.backend != nil {

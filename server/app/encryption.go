@@ -32,22 +32,24 @@ type encryption struct {
 	activating sync.Mutex // held while activate asks the other nodes
 
 	mu sync.Mutex // guards the fields below; only held briefly
-	// blocked is why contents are still stored in clear although a master key is configured, "" if they aren't.
+	// blocked is the reason why contents are still stored unencrypted although a master key is configured, or "" if
+	// nothing blocks encryption.
 	blocked string
 	// history is the NID up to which the history is encrypted.
 	history int64
 }
 
 const (
-	// sealInterval is how often the leader looks for contents in clear, which other programs can write to a shared
-	// database. sealRetry is the interval while it can't encrypt contents.
+	// sealInterval is how often the leader looks for unencrypted contents, which other programs can write to a
+	// shared database. sealRetry is the interval used while encryption is not possible.
 	sealInterval = time.Minute
 	sealRetry    = 2 * time.Second
-	// historyStep is how many encrypted history rows are recorded at once. After a change of leader, the new one checks
-	// the rows since the last record.
+	// historyStep is how many history rows are encrypted before the progress is saved. After a leader change, the
+	// new leader resumes from the last saved position.
 	historyStep = 10_000
 	rootTimeout = 10 * time.Second
-	// rootAttempts is how often a node asks the others for a root key whose master key it doesn't have.
+	// rootAttempts is how many times a node asks its peers for a root key that it can't decrypt with its master
+	// keys.
 	rootAttempts = 5
 )
 
@@ -105,7 +107,9 @@ func (e *encryption) masterIDs(ctx context.Context, again bool) ([]string, error
 // rootKeys returns the root keys as they are stored. If synced is true, it first waits until they are durable in the
 // database.
 func (e *encryption) rootKeys(ctx context.Context, synced bool) ([]*secret.Root, error) {
-	if synced { // a rotation that this node is just applying would be in the list, but Sync wouldn't wait for it
+	// Catch up first. Otherwise, the list could include a rotation that is still being applied, which Sync doesn't
+	// wait for.
+	if synced {
 		if err := e.server.backend.Strong(ctx); err != nil {
 			return nil, err
 		}
@@ -120,11 +124,11 @@ func (e *encryption) rootKeys(ctx context.Context, synced bool) ([]*secret.Root,
 	return list, nil
 }
 
-// newerRoot returns the current form of a root key from another node, or nil if there is none. A node that joins a cluster
-// can apply the log from its start, but has only the current master key. newerRoot blocks until another node has answered,
-// but not for long.
+// newerRoot fetches the current version of a root key from another node, or returns nil if there is none. A joining
+// node needs this: it may replay the log from the beginning, but has only the current master key. newerRoot blocks
+// until a node answers, for a limited time.
 func (e *encryption) newerRoot(id string) (found *secret.Root) {
-	if e.server.nodes.Others == nil { // a standalone server, or one that loads its database
+	if e.server.nodes.Others == nil { // a standalone server, or still loading the database
 		return nil
 	}
 	own := e.keyring.MasterIDs()
@@ -169,8 +173,9 @@ func (e *encryption) missingOn(ctx context.Context, again bool) string {
 	return strings.Join(missing, ", ")
 }
 
-// activate creates the first root key, from which on contents are encrypted. It does nothing while a node of the cluster
-// couldn't decrypt them. Publishes, which don't set retry, wait only for the first attempt; the leader makes the others.
+// activate creates the first root key, which turns on encryption. It does nothing while any node of the cluster
+// would be unable to decrypt the contents. Publishes pass retry = false, so they return at once if an earlier
+// attempt was blocked. Only the leader retries.
 func (e *encryption) activate(ctx context.Context, retry bool) error {
 	if !retry && e.waiting() != "" {
 		return nil
@@ -206,7 +211,7 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 	return err
 }
 
-// waiting returns why contents are still stored in clear although a master key is configured, or "".
+// waiting returns why contents are still stored unencrypted although a master key is configured, or "".
 func (e *encryption) waiting() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -217,7 +222,7 @@ func rootPB(r *secret.Root) *rootkeypb.Root {
 	return &rootkeypb.Root{Id: r.ID, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: r.CreatedMs}
 }
 
-// run encrypts contents that are stored in clear until ctx ends. Only the leader calls it.
+// run encrypts contents that are stored unencrypted until ctx ends. Only the leader calls it.
 func (e *encryption) run(ctx context.Context) error {
 	for {
 		wait := sealInterval
@@ -235,8 +240,8 @@ func (e *encryption) run(ctx context.Context) error {
 	}
 }
 
-// sealStored encrypts everything that is stored in clear. The history and drafts from before the first root key are
-// encrypted only once.
+// sealStored encrypts everything that is still stored unencrypted. History rows and drafts that predate the first
+// root key are processed only once.
 func (e *encryption) sealStored(ctx context.Context) error {
 	if len(e.keyring.MasterIDs()) == 0 {
 		return nil

@@ -63,8 +63,9 @@ func (e *encryption) Rotate(ctx context.Context, by config.Actor) (secret.Status
 // confirmTimeout is how long the nodes may take to store rotated root keys durably.
 const confirmTimeout = 10 * time.Second
 
-// confirmRotation blocks until all nodes have stored their root keys durably, encrypted with this master key. Before that, a
-// node can need the former key after a power failure, because its database is written later than the log.
+// confirmRotation blocks until all nodes have durably stored their root keys, encrypted with the given master key.
+// Until then, a node may still need the previous master key after a power failure, because its database is written
+// later than its log.
 func (e *encryption) confirmRotation(ctx context.Context, master string) error {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()

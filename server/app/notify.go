@@ -66,8 +66,8 @@ var eventActions = map[feed.Kind]struct {
 	feed.RequestRejected: {notify.ApprovalDecided, notify.ActionRejected},
 }
 
-// items returns the notification for an event of the feed. For a request for approval, it has the first configuration of
-// each group and owner.
+// items returns the notification type and items for a feed event. For an approval request, there is one item per
+// combination of group and owner: the first such configuration.
 func (s notifications) items(e feed.Event) (of notify.Type, all []notify.Item) {
 	a, ok := eventActions[e.Kind]
 	if !ok {
@@ -138,15 +138,15 @@ func (s notifications) changes(ctx context.Context, revision uint64, sinceMs int
 	return found, nil
 }
 
-// maxConditions is the maximum number of unhealthy instances, and of stale clients of each node. If there are more, it is
-// unknown whether a missing one has ended.
+// maxConditions limits how many unhealthy instances, and how many stale clients per node, one check collects. At
+// the limit the list may be incomplete, so a condition that is missing from it can't be assumed to have ended.
 const maxConditions = clusterquery.MaxStale
 
 // conditions returns the current conditions of the wanted types.
 func (s notifications) conditions(ctx context.Context, wanted watch.Wanted) watch.Found {
 	var found watch.Found
-	silent := make(map[string]bool) // names of nodes that didn't respond, or not with everything
-	tooMany := false                // unhealthy instances
+	silent := make(map[string]bool) // nodes whose response failed or was truncated, by name
+	tooMany := false                // the list of unhealthy instances was truncated
 	add := func(of notify.Type, id string, afterMs int64, x notify.Item) {
 		found.Conditions = append(found.Conditions, &notify.Condition{Type: of, ID: id, AfterMs: afterMs, Item: x})
 	}

@@ -41,9 +41,9 @@ func (r *readiness) reasons() []string {
 	return nil
 }
 
-// canServe returns nil if clients can be served from this node's memory, even if the node isn't ready, and
-// otherwise the reason. A client that gets "not found" from an empty memory treats the configuration as
-// deleted, and one that starts while this node catches up would start with stale configurations.
+// canServe returns nil if clients can be served from this node's memory, even if the node isn't ready. Otherwise it
+// returns the reason. Serving too early is harmful: a client that gets "not found" from an empty node treats the
+// configuration as deleted, and a client that starts while the node is catching up gets stale configurations.
 func (r *readiness) canServe() error {
 	if r.backend.Removed() {
 		return r.backend.Ready() // its data becomes stale, and it receives no further changes

@@ -15,9 +15,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql/follow"
 )
 
-// ResetPassword sets the password of a user and returns a sentence about the result. With MySQL storage, the
-// password is valid at once, otherwise from the next start. No process may use the data folder. For name, admin
-// and password, see auth.Accounts.PlanRecovery. removeTwoFactor turns the user's two-factor login off.
+// ResetPassword sets a user's password and returns a message that describes the result. With MySQL storage, the
+// password is valid immediately, otherwise after the next start. No other process may use the data folder. For
+// name, admin and password, see auth.Accounts.PlanRecovery. removeTwoFactor disables the user's two-factor login.
 func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger, name string, admin, removeTwoFactor bool, password func(name string) (string, error)) (done string, err error) {
 	reset := func(s *Server, apply func(auth.Recovery) error) error {
 		r, created, err := s.users.Accounts.PlanRecovery(ctx, name, admin, password)

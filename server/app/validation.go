@@ -16,7 +16,8 @@ func contentOf(r *config.PublishRequest) *schema.Content {
 	return c
 }
 
-// isEncrypted reports whether a content is only known to clients. They decrypt contents by their names.
+// isEncrypted reports whether only clients can decrypt a content. Clients recognize encrypted configurations by
+// their names.
 func isEncrypted(k config.Key, opaque bool) bool {
 	return opaque && strings.HasPrefix(k.DataID, "cipher-")
 }

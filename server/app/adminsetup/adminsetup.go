@@ -38,7 +38,7 @@ type Config struct {
 type Setup struct {
 	Config
 	attempted atomic.Bool // creating the administrator has been attempted
-	resetting bool        // the data folder has a password reset that must be applied
+	resetting bool        // the data folder contains a password reset that has not been applied yet
 }
 
 // New returns a Setup that has done nothing yet.
@@ -64,8 +64,8 @@ func (a *Setup) CheckPassword() error {
 	return nil
 }
 
-// Run creates the first administrator if there is a password for it, or otherwise logs the setup
-// link. It first applies a password reset that was requested while the node was stopped.
+// Run creates the first administrator if a password is given, and otherwise logs the setup link. It first applies
+// any password reset that was requested while the node was stopped.
 func (a *Setup) Run(ctx context.Context, password string) {
 	defer a.attempted.Store(true)
 	a.applyReset(ctx)
@@ -97,19 +97,19 @@ func (a *Setup) logIgnoredPassword(ctx context.Context, password string) {
 	a.Log.Warn(message+"; to reset a lost password, stop the server and run nacre user reset-password", "user", firstUser)
 }
 
-// resetFile is the file with a password reset, in the data folder. The server applies it at its next start
-// and deletes it. Only a running node can write to the log of its cluster: an entry that a stopped node appends
-// would exist on this node only.
+// resetFile is the file in the data folder that holds a pending password reset. The server applies the reset at its
+// next start and deletes the file. The reset has to wait because only a running node can write to the cluster's
+// log: an entry appended by a stopped node would exist on that node only.
 const resetFile = "password-reset"
 
-// If the cluster doesn't accept a password reset, the node tries again after retryInterval. After
-// maxAttempts it leaves the reset to its next start, because a single node serves no clients before.
+// If the cluster doesn't accept a password reset, the node retries after retryInterval. After maxAttempts it
+// postpones the reset until its next start, because a standalone node serves no clients while it retries.
 const (
 	retryInterval = time.Second
 	maxAttempts   = 5
 )
 
-// ResetAtStart has the next start of the node with this data folder apply a password reset.
+// ResetAtStart stores a password reset in a node's data folder. The node applies it at its next start.
 func ResetAtStart(dataDir string, r auth.Recovery) error {
 	b, err := json.Marshal(r)
 	if err != nil {
@@ -166,10 +166,11 @@ func (a *Setup) applyReset(ctx context.Context) {
 	}
 }
 
-// LinkKey returns a function that returns the key for the setup link of a cluster, or nil if the nodes share no key. It
-// differs in each cluster, so that a link ends with the data of its cluster. clusterID returns "" if there is none yet.
+// LinkKey returns a function that provides the key for a cluster's setup link. The key is nil if the nodes share no
+// key or clusterID returns "". It depends on the cluster ID, so a link stops working when the cluster's data is
+// deleted.
 func LinkKey(set settings.Settings, clusterID func() string) func() []byte {
-	shared, _ := set.Key() // tokenkeys.New has returned the error
+	shared, _ := set.Key() // tokenkeys.New already reported any error
 	return func() []byte {
 		id := clusterID()
 		if shared == nil || id == "" {

@@ -87,7 +87,7 @@ func (p *Publisher) RequestChanged(c review.Event) {
 // lockKinds maps operations on locks to event kinds of the feed.
 var lockKinds = map[string]feed.Kind{lock.OpAcquire: feed.LockAcquired, lock.OpRelease: feed.LockReleased, lock.OpExpire: feed.LockExpired}
 
-// Locks can change thousands of times a second, so their events are limited to leave room for others.
+// Locks can change thousands of times a second, so their events are rate-limited to leave room for other events.
 const (
 	lockEventRate  = 10 // per second
 	lockEventBurst = 1000

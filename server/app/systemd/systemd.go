@@ -16,8 +16,8 @@ type Service struct {
 	URL string
 	// DrainTimeout is how long requests in flight may take when the server stops.
 	DrainTimeout time.Duration
-	// Probe reads the state of the server, so that a deadlock there stops the reports to the watchdog. Results don't
-	// matter: a server that isn't ready is still alive.
+	// Probe reads the server's state, so that a deadlock in the server stops the watchdog reports. Its result
+	// doesn't matter: a server that isn't ready is still alive.
 	Probe func()
 	Log   *slog.Logger
 }
