@@ -47,7 +47,7 @@ type checkedFile struct {
 	size     int64
 	modified time.Time
 	at       time.Time
-	// from and to are the state of the check before and after the file.
+	// from and to are the state of the hash chain check at the start and at the end of the file.
 	from, to chainCheck
 }
 
@@ -100,8 +100,8 @@ func (l *Log) Check(ctx context.Context) (Checked, error) {
 	return out, nil
 }
 
-// endsBefore returns the problem if the log ends before the last written line or has a different line in its
-// place. Otherwise, it returns nil.
+// endsBefore returns a problem if the last line that this process wrote is missing from the log or was replaced.
+// Otherwise, it returns nil.
 func (c *chainCheck) endsBefore(known *lastLine, files []segment) *Wrong {
 	w := &Wrong{}
 	if len(files) > 0 {

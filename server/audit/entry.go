@@ -72,7 +72,7 @@ type link [sha256.Size]byte
 
 const (
 	chainField = `,"chain":"`
-	// chainLen is the length of the end of a line, starting with the comma before its chain.
+	// chainLen is the length of a line's suffix, from the comma before the chain field to the closing brace.
 	chainLen = len(chainField) + 2*sha256.Size + len(`"}`)
 	seqField = `{"seq":`
 )

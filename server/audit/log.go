@@ -47,8 +47,8 @@ type Options struct {
 	// deleted first. 0 means no limit.
 	Keep    time.Duration
 	MaxSize int64
-	// Deeds returns the records for a command, or none for a command that no user has submitted. It is called
-	// by the writing goroutine.
+	// Deeds returns the audit records for a command, or none if no user submitted the command. It is called by the
+	// writing goroutine.
 	Deeds func(via string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord
 	Clock clock.Clock
 	// Log receives errors about writing the audit log. Default: they are discarded.
@@ -90,7 +90,8 @@ type event struct {
 	via string
 	// token is the name of the API token that was used.
 	token string
-	// Either cmd with its result in out and err, or deed for an action without a command.
+	// An event has either a command (cmd, with its result in out and err) or a record of an action without a
+	// command (deed).
 	cmd  journal.Command
 	out  journal.Outcome
 	err  error

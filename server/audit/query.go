@@ -125,7 +125,7 @@ func (s *search) line(line []byte, seq uint64) {
 	s.Next, s.ReachedMs = seq, timeOfLine(line)
 	if s.FromMs > 0 && s.ReachedMs < s.FromMs {
 		s.early++
-		// A wrong clock doesn't cause so many consecutive old lines. So all earlier lines are too old as
+		// A wrong clock can't explain this many consecutive old lines, so all earlier lines must be too old as
 		// well.
 		if s.complete = s.early > maxEarlyLines; s.complete {
 			s.Next = 0

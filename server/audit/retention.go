@@ -26,8 +26,8 @@ type retention struct {
 	newest     uint64        // last line when unsavedAge was last updated
 }
 
-// trim deletes files whose lines have all been in the log for Options.Keep of running time, and the oldest
-// files while the total size exceeds the limit. A wrong clock doesn't cause deletions.
+// trim deletes expired files, and then the oldest files while the total size exceeds the limit. A file is expired
+// when the server has run for Options.Keep since its last line was written, so a wrong clock can't cause deletions.
 func (w *writer) trim() {
 	total := w.fileSize() // assume that the last file will reach its maximum size
 	for i := range len(w.files) - 1 {

@@ -27,9 +27,9 @@ func (w *Wrong) String() string { return fmt.Sprintf("%s, line %d: %s", w.File, 
 type Report struct {
 	Files int    `json:"files"`
 	Lines uint64 `json:"lines"`
-	// First and Last are the numbers of the first and last line that were read, and Chain is the hash of the
-	// last one. If Chain is also stored elsewhere, it later proves that no earlier line was changed, even if
-	// the whole log was rewritten.
+	// First and Last are the numbers of the first and last line that were read, and Chain is the hash of the last
+	// line. A copy of Chain that is kept elsewhere can later prove that no earlier line was changed, even if an
+	// attacker rewrote the whole log.
 	First uint64 `json:"first"`
 	Last  uint64 `json:"last"`
 	Chain string `json:"chain"`

@@ -35,8 +35,8 @@ type writer struct {
 	next  uint64
 	after link
 
-	// buf contains the lines of the next write, and lines is how many of them are records of actions. undo is
-	// the position to restore if the write fails.
+	// buf holds the lines of the next write. lines is the number of audit records among them. undo is the position
+	// to restore if the write fails.
 	buf   []byte
 	lines uint64
 	undo  struct {

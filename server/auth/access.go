@@ -17,8 +17,8 @@ type Access struct {
 	masked  bool
 }
 
-// Masked returns the same access for interfaces that hide secrets from the user. There, the action View is
-// enough for everything that needs Read elsewhere.
+// Masked returns a copy of a for interfaces that mask secrets. In the copy, the action View is sufficient wherever
+// Read is normally required.
 func (a Access) Masked() Access {
 	a.masked = true
 	return a

@@ -39,20 +39,20 @@ type AccessTokens struct {
 type claim struct {
 	user    string
 	expires time.Time
-	// created is the CreatedMs of the user, which distinguishes it from other users with the same name. It is
-	// nil in tokens of earlier versions.
+	// created is the user's CreatedMs, which distinguishes the user from others with the same name. It is nil in
+	// tokens issued by earlier versions of Nacre.
 	created *int64
 	// byNacos reports whether a former Nacos server issued the token.
 	byNacos bool
 }
 
-// issuedTo reports whether the token was issued to u. It returns false if it was issued to an earlier user
-// with the same name. replaced reports whether there was one.
+// issuedTo reports whether the token was issued to u, and not to an earlier user with the same name. replaced means
+// that such an earlier user is known to have existed.
 func (c claim) issuedTo(u *User, replaced bool) bool {
 	if c.created != nil {
 		return *c.created == u.CreatedMs
 	}
-	if c.byNacos && !replaced { // the user may have been created here shortly before the move
+	if c.byNacos && !replaced { // the user may have been imported from Nacos after the token was issued
 		return true
 	}
 	return c.expires.Add(maxClockSkew-TokenLife).UnixMilli() >= u.CreatedMs

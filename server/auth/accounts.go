@@ -70,8 +70,8 @@ func (a *Accounts) AddUser(ctx context.Context, by Actor, name, password string,
 	return err
 }
 
-// dropLeftovers deletes data of a deleted user before a new user gets the same name. This data can be drafts,
-// and also sessions if another program deleted the user from a shared database. It does nothing while the
+// dropLeftovers deletes the remaining data of a deleted user before the name is reused: drafts, API tokens, the
+// second factor and, if another program deleted the user from a shared database, sessions. It does nothing if the
 // user exists.
 func (a *Accounts) dropLeftovers(ctx context.Context, name string) error {
 	if a.state.User(name) != nil {

@@ -18,14 +18,14 @@ import (
 )
 
 const (
-	// MaxTokens is the maximum number of API tokens per user. Expired ones count only towards
-	// maxStoredTokens, because they stay in the list for a while.
+	// MaxTokens is the maximum number of unexpired API tokens per user. Expired tokens stay listed for a while and
+	// count only towards maxStoredTokens.
 	MaxTokens       = 100
 	maxStoredTokens = 10 * MaxTokens
 	// maxTokenNamespaces is the maximum number of namespaces in the scope of a token.
 	maxTokenNamespaces = 200
-	// expiredTokenRetention is how long expired API tokens stay in the list, and expiredTokenRuntime is the
-	// minimum uptime within this period. It prevents a clock that is ahead from deleting valid tokens.
+	// expiredTokenRetention is how long expired API tokens stay listed. The server must have been running for at
+	// least expiredTokenRuntime of that time, so that a clock that is ahead can't cause valid tokens to be deleted.
 	expiredTokenRetention = 30 * 24 * time.Hour
 	expiredTokenRuntime   = 7 * 24 * time.Hour
 	// recordUseInterval is the minimum time between two writes of a token's last use.
@@ -118,7 +118,8 @@ func (a *APITokens) userOf(t *apitoken.Token) *User {
 	return &u
 }
 
-// currentUser returns the user of an API token with its current roles and scope, or nil if the token has ended.
+// currentUser returns the user of an API token with its current roles and scope, or nil if the token is no longer
+// valid.
 func (a *APITokens) currentUser(u *User) *User {
 	t := a.tokens.Get(u.Token.ID)
 	if t == nil || t.Expired(clock.Millis(a.clock)) {

@@ -51,9 +51,9 @@ type Clients struct {
 	directory *Directory
 
 	salt []byte
-	// networks counts wrong passwords per address. While an address is locked there, it can only use
-	// credentials that are cached as correct. names counts wrong passwords per user name and address. While
-	// such a pair is locked, even credentials that are cached as correct are rejected.
+	// networks counts wrong passwords per address. A locked address can only use credentials that are cached as
+	// correct. names counts wrong passwords per pair of user name and address. A locked pair is rejected even if
+	// its credentials are cached as correct.
 	networks, names *lockout.Guard
 	hasher          *passwords.Hasher
 	comparisons     singleflight.Group
@@ -66,7 +66,7 @@ type Clients struct {
 type checkedLogin struct {
 	result checkResult
 	at     time.Time
-	// user is the name of the user of the LDAP directory who has the password, "" for a local user.
+	// user is the name of the LDAP user that the password belongs to, or "" for a local user.
 	user string
 }
 
@@ -204,8 +204,7 @@ func (cl *Clients) isValid(c checkedLogin, now time.Time) bool {
 	return local || now.Sub(c.at) < directoryInterval
 }
 
-// survivesOutage reports whether a user of the LDAP directory logged in recently enough to be accepted
-// without the directory.
+// survivesOutage reports whether an LDAP user logged in recently enough to be accepted while the directory is down.
 func (c checkedLogin) survivesOutage(now time.Time) bool {
 	return c.user != "" && now.Sub(c.at) < directoryOutage
 }

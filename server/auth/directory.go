@@ -20,22 +20,21 @@ import (
 )
 
 const (
-	// User.Hash starts with ldapMark for LDAP users, or with ldapDisabled if their directory account was
-	// disabled or removed. The prefix is followed by a digest of each role that comes from a group.
+	// User.Hash starts with ldapMark for LDAP users, or with ldapDisabled if their directory account was disabled
+	// or removed. The prefix is followed by a digest of each role that was granted through an LDAP group.
 	ldapMark     = "{ldap}"
 	ldapDisabled = ldapMark + "-"
-	// roleDigest is the length of such a digest. maxGroupRoles is the maximum number of these roles; the
-	// column has 500 characters.
+	// roleDigest is the length of one role digest in User.Hash. maxGroupRoles is the maximum number of digests,
+	// which must fit into a column of 500 characters.
 	roleDigest, maxGroupRoles = 8, 60
 	// maxUserName is the maximum number of characters in a user name.
 	maxUserName = 50
-	// directoryInterval is how often the users of the directory are checked, and how long the result of a
-	// login is cached. During an outage of the directory, applications can log in for directoryOutage after
-	// their last login.
+	// directoryInterval is how often LDAP users are synced, and how long the result of a login is cached. While the
+	// directory is down, applications can still log in for directoryOutage after their last login.
 	directoryInterval = 5 * time.Minute
 	directoryOutage   = 12 * time.Hour
-	// maxMissing is the number of users who may leave the directory at once. If there are more, and they are
-	// more than half of all, it's probably a wrong setting or an incomplete directory.
+	// maxMissing guards against a wrong setting or an incomplete directory. If more than maxMissing users, and more
+	// than half of all active ones, are missing from the directory, a sync disables none of them.
 	maxMissing = 3
 )
 
@@ -71,7 +70,8 @@ func digestOf(role string) string {
 	return hex.EncodeToString(sum[:roleDigest/2])
 }
 
-// groupRoles returns the roles that come from groups of the directory. Administrators assigned all others.
+// groupRoles returns the roles that were granted through LDAP groups. All other roles were assigned by
+// administrators.
 func (u *User) groupRoles() (roles []string) {
 	if !u.InDirectory() {
 		return nil
@@ -148,10 +148,10 @@ func (d *Directory) login(ctx context.Context, name, password string) (*User, er
 	return d.syncUser(ctx, d.state.directoryName(name, a.Names), a)
 }
 
-// directoryName returns the local user name for a directory account. typed is the name entered at login, and
-// names are all names of the account. All of these names map to one user, because a person with two users
-// could approve their own requests. Users that exist already keep their spelling: Nacos creates a user for
-// each one that was typed.
+// directoryName returns the local user name for a directory account. typed is the name entered at login, and names
+// are all names of the account. All of them map to one user, because a person with two users could approve their
+// own requests. Existing users keep their spelling, because Nacos creates a separate user for each spelling that
+// was typed.
 func (s *State) directoryName(typed string, names []string) string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -175,8 +175,8 @@ func (s *State) directoryName(typed string, names []string) string {
 	return ldapPrefix + names[0]
 }
 
-// checkDirectoryName returns an Invalid fault if a user of the directory can't have this name, which is a key
-// in the tables of Nacos.
+// checkDirectoryName returns an Invalid fault if name is not valid for an LDAP user. The name is used as a key in
+// the tables of Nacos.
 func checkDirectoryName(name string) error {
 	if utf8.ValidString(name) && utf8.RuneCountInString(name) <= maxUserName && !strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 		return nil

@@ -173,7 +173,7 @@ func (l *Logins) ChangePassword(ctx context.Context, by Actor, name, old, new st
 		return fault.New(fault.Denied, "permission denied: only %q can change this password", name)
 	}
 	u, err := l.verify(ctx, name, old, by.IP)
-	if err == nil && u.Name != name { // the password of the LDAP user with this name
+	if err == nil && u.Name != name { // the password matched the LDAP user with this name instead
 		err = invalidCredentials()
 	}
 	if err != nil && fault.CodeOf(err) != CodeNeedsCode {
@@ -206,7 +206,8 @@ func (l *Logins) EnableTwoFactor(ctx context.Context, by Actor, password, secret
 		return nil, fault.New(fault.Invalid, "invalid secret; reload the page")
 	}
 	found, err := l.verify(ctx, by.User, password, by.IP)
-	if err == nil && found.Name != by.User { // the password of the LDAP user with this name
+	// The password may have matched the LDAP user with this name instead.
+	if err == nil && found.Name != by.User {
 		err = invalidCredentials()
 	}
 	if err != nil {

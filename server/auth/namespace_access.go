@@ -46,10 +46,11 @@ func (s *State) onlyPermission(role string) (Permission, bool) {
 	return Permission{}, false
 }
 
-// SetNamespaceAccess gives a user access, such as Read or ReadWrite, to a whole namespace, "" for all namespaces.
-// The action "" removes the access. It assigns a role such as ID-reader or ID-editor, which it creates if needed,
-// and removes the user's other roles whose only permission covers this namespace. Roles with more permissions
-// stay. It returns the faults of SetRole and Permit.
+// SetNamespaceAccess gives a user access, such as Read or ReadWrite, to a whole namespace, or to all namespaces if
+// namespace is "". An empty action revokes the access. It returns the faults of SetRole and Permit.
+//
+// It assigns a role such as ID-reader or ID-editor, which it creates if needed, and removes the user's other roles
+// whose only permission covers this namespace. Roles with additional permissions are kept.
 func (a *Accounts) SetNamespaceAccess(ctx context.Context, by Actor, user, namespace, action string) error {
 	u := a.state.User(user)
 	if u == nil {

@@ -15,7 +15,7 @@ import (
 // Actions of a permission. A permission contains a set of them, as letters in the order of allActions. Nacos and
 // older nodes only know Read and Write, and grant nothing for the other letters.
 const (
-	// Read allows reading everything in clear. It includes View.
+	// Read allows reading everything, including secrets. It includes View.
 	Read  = "r"
 	Write = "w"
 	// View allows viewing configurations with their secrets masked. Services and locks have no secrets, so there
@@ -69,7 +69,7 @@ func (p Permission) Allows(action string, kind Kind) bool {
 	return true
 }
 
-// viewOnly ends the messages for users who may view a configuration, but not read its secrets.
+// viewOnly is appended to error messages for users who may view a configuration but not read its secrets.
 const viewOnly = ": the permission v hides secrets, and reading them needs r"
 
 // verbs describe the actions in messages.

@@ -11,8 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Recovery is a new password for a user, set by someone who has access to the server's files or database
-// instead of an account.
+// Recovery is a password reset that is authorized by access to the server's files or database, not by a login.
 type Recovery struct {
 	Name string `json:"name"`
 	Hash string `json:"hash"`
@@ -25,10 +24,12 @@ type Recovery struct {
 // firstAdmin is the name of an administrator that is created without a given name, as in Nacos.
 const firstAdmin = "nacos"
 
-// PlanRecovery checks a password reset and returns it for Recover. created reports whether the user is new.
-// An empty name means the only administrator, or a new one if there is none. Without any administrator, the
-// user becomes one. password must return the new password for the given user. It is called only after all
-// other checks have passed, because it may ask a person to type the password.
+// PlanRecovery validates a password reset and returns it, to be passed to Recover. created reports whether the user
+// is new. An empty name selects the only administrator, or a new user if there is no administrator. If there is no
+// administrator, the user always becomes one.
+//
+// password must return the new password for the given user. It is called after all other checks have passed,
+// because it may prompt the operator.
 func (a *Accounts) PlanRecovery(ctx context.Context, name string, admin bool, password func(name string) (string, error)) (r Recovery, created bool, err error) {
 	var admins []string
 	for _, u := range a.state.Users() {

@@ -51,14 +51,14 @@ type Options struct {
 	// DropDrafts, if not nil, deletes the drafts of a user. It is called after a user was deleted and before
 	// a user is created, so that a new user doesn't get the drafts of an earlier user with the same name.
 	DropDrafts func(ctx context.Context, user string) error
-	// SetUpKey, if not nil, returns a secret key that all nodes of the cluster share, so that the setup link
-	// of each works on all of them, or nil if there is none.
+	// SetUpKey, if not nil, returns a secret key that all nodes of the cluster share, or nil if there is none. With
+	// this key, the setup link of one node works on all nodes.
 	SetUpKey func() []byte
-	// Tokens and Factors are the states with the API tokens and the second factors of users, which the
-	// journal must apply commands to. Default: empty ones.
+	// Tokens and Factors hold the API tokens and the second factors of users. The caller must connect them to the
+	// journal. Default: empty states.
 	Tokens  *apitoken.State
 	Factors *twofactor.State
-	// Keyring encrypts the secrets of authenticator apps. Default: they are stored in clear.
+	// Keyring encrypts the secrets of authenticator apps. Default: they are stored unencrypted.
 	Keyring *secret.Keyring
 }
 

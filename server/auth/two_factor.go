@@ -107,7 +107,7 @@ func signChallenge(u *User, f *twofactor.Factor, until int64) string {
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// challenged returns the user who has received a challenge, or nil if the challenge is invalid or has expired.
+// challenged returns the user that a challenge was issued to, or nil if the challenge is invalid or has expired.
 func (tf *TwoFactor) challenged(challenge string) (*User, *twofactor.Factor) {
 	encoded, rest, _ := strings.Cut(challenge, ".")
 	time, mac, _ := strings.Cut(rest, ".")
@@ -240,8 +240,8 @@ func (tf *TwoFactor) disable(ctx context.Context, by Actor, user string) error {
 	return err
 }
 
-// SealStored encrypts the secrets of authenticator apps that are stored in clear. It does nothing if secrets
-// are stored in clear.
+// SealStored encrypts all authenticator secrets that are still stored unencrypted. It does nothing if encryption is
+// off.
 func (tf *TwoFactor) SealStored(ctx context.Context) error {
 	for _, f := range tf.factors.All() {
 		if f.Key != "" {

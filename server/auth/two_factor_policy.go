@@ -10,18 +10,19 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Values for the users who must use two-factor login in the console, from the weakest to the strictest.
+// The two-factor policies, from the weakest to the strictest. A policy says which users must use two-factor login
+// in the console.
 const (
 	TwoFactorOptional  = "off"
 	TwoFactorForAdmins = "admins"
 	TwoFactorForAll    = "all"
 )
 
-// twoFactorLevels are the values in order.
+// twoFactorLevels lists the policies from the weakest to the strictest.
 var twoFactorLevels = []string{TwoFactorOptional, TwoFactorForAdmins, TwoFactorForAll}
 
-// Policy returns which users must use two-factor login. The stricter of the server's setting and an
-// administrator's selection applies. minimum is the server's setting.
+// Policy returns the effective two-factor policy: the stricter of the server's setting and the policy that an
+// administrator selected. minimum is the server's setting.
 func (tf *TwoFactor) Policy() (who, minimum string) {
 	chosen, _ := tf.factors.Required()
 	level := max(slices.Index(twoFactorLevels, chosen), tf.minLevel())
@@ -57,8 +58,8 @@ func (tf *TwoFactor) SetPolicy(ctx context.Context, by Actor, who string) error 
 	return err
 }
 
-// sessionStartMs returns the CreatedMs for a session that is opened now. It isn't before the latest change of
-// the policy, which another node with a clock ahead of this one may have made.
+// sessionStartMs returns the CreatedMs for a new session. The result is never earlier than the latest policy
+// change, even if that change was made on a node whose clock is ahead.
 func (tf *TwoFactor) sessionStartMs() int64 {
 	_, since := tf.factors.Required()
 	return max(clock.Millis(tf.clock), since, tf.factors.AdminsRequiredMs())
@@ -75,19 +76,20 @@ func (tf *TwoFactor) SetupRequired(u *User, n *Session) bool {
 		return twoFactorLevels[max(level, 0)] == TwoFactorForAll || twoFactorLevels[max(level, 0)] == TwoFactorForAdmins && u.HasRole(RoleAdmin)
 	}
 	chosen, since := tf.factors.Required()
-	if u.HasRole(RoleAdmin) { // both policies cover administrators, so a change between them must not release sessions
+	// Both policies cover administrators, so switching between them must not exempt existing sessions.
+	if u.HasRole(RoleAdmin) {
 		since = tf.factors.AdminsRequiredMs()
 	}
 	return covers(tf.minLevel()) || n.CreatedMs >= since && covers(slices.Index(twoFactorLevels, chosen))
 }
 
-// SelectedPolicy returns the users whom an administrator has selected for two-factor login, "" for none.
+// SelectedPolicy returns the two-factor policy that an administrator has selected, or "" if there is none.
 func (tf *TwoFactor) SelectedPolicy() string {
 	who, _ := tf.factors.Required()
 	return who
 }
 
-// CheckTwoFactorPolicy returns a fault if a selection of users for two-factor login can't be imported.
+// CheckTwoFactorPolicy returns a fault if a two-factor policy can't be imported.
 func CheckTwoFactorPolicy(who string) error {
 	if slices.Index(twoFactorLevels, who) <= 0 {
 		return fault.New(fault.Invalid, "two-factor login can be required for admins or all; got %.40q", who)
@@ -95,7 +97,7 @@ func CheckTwoFactorPolicy(who string) error {
 	return nil
 }
 
-// ImportPolicy requires two-factor login from the users who were selected on another server.
+// ImportPolicy sets the two-factor policy that was selected on another server.
 func (tf *TwoFactor) ImportPolicy(ctx context.Context, by Actor, who string) error {
 	_, err := tf.submitFactor(ctx, twofactor.KindRequire, &twofactorpb.Require{Who: who, AtMs: clock.Millis(tf.clock), Actor: &twofactorpb.Actor{User: by.User, Ip: by.IP}})
 	return err

@@ -111,7 +111,8 @@ func (c *conn) checkBase() error {
 	if err != nil {
 		return err
 	}
-	// Other uses of the name, such as {name}@example.com or uid:caseExactMatch:={name}, can't be replaced by any value.
+	// Turn the user filter into one that matches all users. This is not possible if it uses the name in another
+	// way, such as {name}@example.com or uid:caseExactMatch:={name}.
 	filter := strings.ReplaceAll(cfg.UserFilter, "={name})", "=*)")
 	if !strings.Contains(filter, "{name}") && !strings.Contains(filter, ":=") {
 		if users, err := c.search(cfg.BaseDN, expand(filter, "", ""), 1, []string{"1.1"}); err == nil {

@@ -48,7 +48,7 @@ func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 	filters := []string{expand(c.d.cfg.GroupFilter, e.DN, a.Name)}
 	levels := maxNesting
 	if strings.Contains(c.d.cfg.GroupFilter, inChain) {
-		levels = 1 // the server follows all levels, which takes it long
+		levels = 1 // the server resolves all nesting levels, which is slow
 	}
 	primary, err := c.primaryGroup(e)
 	if err != nil {
@@ -76,7 +76,8 @@ func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 		for some := range slices.Chunk(next, groupsPerSearch) {
 			var any strings.Builder
 			for _, dn := range some {
-				// A group has no user name. Its DN makes sure that no user with the name of a group is meant.
+				// A group has no user name, so pass its DN for {name}. The group's own name could match a user with
+				// the same name.
 				any.WriteString(expand(c.d.cfg.GroupFilter, dn, dn))
 			}
 			filters = append(filters, "(|"+any.String()+")")

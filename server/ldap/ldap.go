@@ -49,8 +49,8 @@ type Config struct {
 type Account struct {
 	// Name is the first of Names.
 	Name, DN string
-	// Names are the names with which this user, and nobody else, can log in, as the directory spells them. Their order
-	// doesn't depend on the name that was typed.
+	// Names are the login names that identify only this user, spelled as in the directory. Their order doesn't
+	// depend on the name that was typed.
 	Names []string
 	// Disabled is the reason why the account can't log in, "" if it can.
 	Disabled string
@@ -71,7 +71,8 @@ var (
 const (
 	// maxConnections is the maximum number of concurrent logins. More wait.
 	maxConnections = 32
-	// retryAfter is how long logins fail without another attempt after no server could be reached.
+	// retryAfter is how long logins fail immediately, without a connection attempt, after all servers were
+	// unreachable.
 	retryAfter = 2 * time.Second
 	// problemAge is how long a problem is reported if the directory isn't used again.
 	problemAge = 10 * time.Minute
@@ -86,7 +87,8 @@ type Directory struct {
 
 	mu    sync.Mutex
 	first int // index of the server that responded last
-	// problem is the last error that prevented a login, nil if the directory was used since. It happened at problemAt.
+	// problem is the last error that prevented a login, or nil if the directory has worked since. problemAt is when
+	// it occurred.
 	problem   error
 	problemAt time.Time
 	// unreachable is the problem if no server could be reached, otherwise nil.
@@ -144,7 +146,8 @@ func readCertificates(path string) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// Problem returns why the directory couldn't be used when it was last needed, or nil if it could or that was long ago.
+// Problem returns the error of the last attempt to use the directory. It returns nil if that attempt succeeded or
+// is older than problemAge.
 func (d *Directory) Problem() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -256,7 +259,7 @@ func (d *Directory) Each(ctx context.Context, names []string, visit func(name st
 func (c *conn) account(name string, e *goldap.Entry) (Account, error) {
 	a := Account{DN: e.DN, Disabled: disabled(e, c.d.clock.Now())}
 	for _, v := range c.d.namesOf(e) {
-		if !strings.EqualFold(v, name) { // it may also be the name of another user, whose account this user must not get
+		if !strings.EqualFold(v, name) { // an alias must be unique, or this user could get another user's account
 			found, err := c.search(c.d.cfg.BaseDN, expand(c.d.cfg.UserFilter, "", v), 2, []string{"1.1"}) // 1.1: no attributes
 			if err != nil {
 				return a, fmt.Errorf("search for users: %w", err)
@@ -423,7 +426,8 @@ func (c *conn) bindService() error {
 	return fmt.Errorf("log in to %s: %w", c.url, c.explain(err))
 }
 
-// explain replaces errors of a connection that timed out, whose text doesn't say so.
+// explain returns a clear timeout error if the connection timed out, because the library's error doesn't mention
+// the timeout. Otherwise it returns err.
 func (c *conn) explain(err error) error {
 	var timeout net.Error
 	if last := c.GetLastError(); errors.As(last, &timeout) && timeout.Timeout() {
@@ -443,8 +447,8 @@ func (c *conn) find(name string) (*goldap.Entry, error) {
 	case 0:
 		return nil, ErrNotFound
 	case 1:
-		// A server also matches names with additional spaces or similar characters. They would be counted as other names
-		// when passwords are guessed.
+		// LDAP servers also match names with extra spaces or look-alike characters. Reject these, because each
+		// variant would get its own count of failed logins.
 		if names := d.namesOf(found[0]); len(names) > 0 && !containsName(names, name) {
 			return nil, ErrNotFound
 		}

@@ -123,8 +123,8 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 	return Outcome{Changed: len(changes)}, changes, nil
 }
 
-// AuditRecords implements journal.Domain. The audit log doesn't record uses, nor the deletion of tokens that had already
-// ended.
+// AuditRecords implements journal.Domain. Token use and the cleanup of tokens that are no longer valid are not
+// audited.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) (all []journal.AuditRecord) {
 	m, err := messages.Decode(cmd)
 	if err != nil {

@@ -136,7 +136,7 @@ func (s *State) Use(secret string, nowMs int64) *Token {
 	if t.Token == nil || subtle.ConstantTimeCompare([]byte(hashOf(secret)), []byte(t.Hash)) != 1 {
 		return nil
 	}
-	if nowMs-t.usedMs.Load() >= 1000 { // an exact time isn't worth a write to shared memory for each request
+	if nowMs-t.usedMs.Load() >= 1000 { // second precision avoids a shared write on every request
 		t.usedMs.Store(nowMs)
 	}
 	return t.Token

@@ -18,14 +18,14 @@ import (
 // key.
 const fileName = "token.key"
 
-// New returns a function that returns the keys for client tokens, the current one first. Nodes with
-// the same cluster key or database share the current key and accept each other's tokens. Other nodes store
-// their own key, so tokens remain valid after a restart. With MySQL storage, databaseKey returns the shared
-// key, or nil while it is unknown.
+// New returns a function that returns the signing keys for client tokens, the current one first. Nodes with the
+// same cluster key or database share the current key and accept each other's tokens. Other nodes store their own
+// key, so tokens remain valid after a restart. With MySQL storage, databaseKey returns the shared key, or nil while
+// it is unknown.
 //
-// A node's own key remains valid when the node joins a cluster or gets a cluster key, because some SDKs keep
-// using a rejected token for hours. For the same reason, there are keys even while authentication is
-// disabled: tokens issued then must be valid when it is enabled.
+// A node's own key remains valid when the node joins a cluster or gets a cluster key, because some SDKs keep using
+// a rejected token for hours. For the same reason, keys exist even while authentication is disabled: tokens issued
+// during that time must still work after it is enabled.
 func New(set settings.Settings, databaseKey func() []byte) (func() [][]byte, error) {
 	var keys, former [][]byte
 	shared, err := set.Key()

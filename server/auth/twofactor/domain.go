@@ -28,7 +28,8 @@ const (
 // CodeUsed is the code of the Denied fault for a code that was already used.
 const CodeUsed fault.Code = "codeUsed"
 
-// policyRow is the User of the row that has the policy instead of a second factor. It is no valid user name.
+// policyRow is the value of User in the row that stores the policy instead of a second factor. It is not a valid
+// user name.
 const policyRow = "*"
 
 // Factor is the second factor of a user, or the policy. It is immutable.
@@ -42,8 +43,9 @@ type Factor struct {
 	// Recovery are the hashes of the unused recovery codes.
 	Recovery  []string `json:"recovery,omitzero"`
 	EnabledMs int64    `json:"enabledMs"`
-	// Required is only set in the policy: the users who must have a second factor. EnabledMs is then the time of the change,
-	// and AdminsMs that since when administrators must have one without interruption, 0 if it is the same.
+	// Required is set only in the policy row, and says which users must have a second factor. In that row,
+	// EnabledMs is the time of the last change. AdminsMs is the time since which the policy has continuously
+	// covered administrators, or 0 if that equals EnabledMs.
 	Required string `json:"required,omitzero"`
 	AdminsMs int64  `json:"adminsMs,omitzero"`
 }
@@ -237,7 +239,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 	return Outcome{Changed: true}, []journal.Change{change}, nil
 }
 
-// AuditRecords implements journal.Domain. Of used codes, the audit log records only recovery codes.
+// AuditRecords implements journal.Domain. The use of a code is audited only if it is a recovery code.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
 	m, err := messages.Decode(cmd)
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"github.com/nacre-server/nacre/server/clock"
 )
 
-// Base is the entry with all others. SearchDN and SearchPassword are an account that may search; anonymous users and other
-// accounts may not. Password is the password of all users in Entries.
+// Base is the root entry. SearchDN and SearchPassword are the only account that may search. Password is the
+// password of all users in Entries.
 const (
 	Base           = "dc=example,dc=com"
 	SearchDN       = "cn=search," + Base
@@ -139,7 +139,7 @@ cn: admins
 member: uid=ben,ou=people,dc=example,dc=com
 `
 
-// activeDirectory defines what users and groups of Active Directory consist of.
+// activeDirectory is the LDAP schema for Active Directory users and groups.
 const activeDirectory = `attributetype ( 1.2.840.113556.1.4.221 NAME 'sAMAccountName' EQUALITY caseIgnoreMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.15 SINGLE-VALUE )
 attributetype ( 1.2.840.113556.1.4.8 NAME 'userAccountControl' EQUALITY integerMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.27 SINGLE-VALUE )
 attributetype ( 1.2.840.113556.1.4.159 NAME 'accountExpires' EQUALITY integerMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.27 SINGLE-VALUE )
@@ -257,7 +257,7 @@ func (s *Server) write(name, text string) {
 	}
 }
 
-// certificate writes a certificate for the loopback address, which signs itself.
+// certificate writes a self-signed certificate for the loopback address.
 func (s *Server) certificate() {
 	s.t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
