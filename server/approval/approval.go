@@ -48,20 +48,21 @@ func New(c Config) *Service { return &Service{Service: c.Requests, cfg: c} }
 
 type reasonKey struct{}
 
-// WithReason returns a context for requests in which a user gave this reason for publishing without an approval.
+// WithReason returns a context that carries the user's reason for publishing without an approval.
 func WithReason(ctx context.Context, reason string) context.Context {
 	return context.WithValue(ctx, reasonKey{}, reason)
 }
 
-// Unapproved is the function for config.Options. Changes in a namespace that requires an approval need the permission
-// auth.Emergency. People must also give a reason. Stopping a canary, and publishing, widening or promoting a canary whose
-// content was approved need no further approval.
+// Unapproved implements config.Options.Unapproved. In a namespace that requires approval, an unapproved change
+// needs the permission auth.Emergency, and console users must also give a reason. No approval is needed to stop a
+// canary, or to publish, widen or promote a canary whose content was already approved.
 func (s *Service) Unapproved(ctx context.Context, c config.Unapproved) (reason string, needed bool, err error) {
 	if !s.Requires(c.Key.Namespace) {
 		return "", false, nil
 	}
 	now := s.cfg.Configs.Item(c.Key)
-	if c.Promote && c.MD5 == "" { // another node may know the canary already, but its content must be checked here
+	// Another node may already have the canary, but this node needs its content for the check.
+	if c.Promote && c.MD5 == "" {
 		return "", false, fault.New(fault.NotFound, "%s has no canary %s", c.Key, c.Gray)
 	}
 	if c.Gray != "" && (c.MD5 == "" && now != nil && now.Formal != nil || s.wasApproved(c, now)) {
@@ -89,7 +90,7 @@ func (s *Service) wasApproved(c config.Unapproved, now *config.Item) bool {
 	base, clear := revisionOf(now), c.MD5
 	if now != nil {
 		for _, g := range now.Grays {
-			if g.MD5 == c.MD5 && g.Sealing.Plugin { // the MD5 covers the text as Nacos' plugin encrypts it
+			if g.MD5 == c.MD5 && g.Sealing.Plugin { // the MD5 is that of the plugin-encrypted text
 				clear = config.MD5(g.Content)
 			}
 		}
@@ -131,8 +132,8 @@ type Draft struct {
 	// Direct schedules the changes without an approval. It needs the same permissions as publishing them now.
 	Direct bool
 	Items  []config.SetItem
-	// Reuse, if set, lets Ask return an open request with the same changes instead of opening another one. It reports whether
-	// the author may use that request.
+	// Reuse, if set, lets Ask return an open request with the same changes instead of opening a duplicate. It
+	// reports whether the author may use the given request.
 	Reuse func(*review.Request) bool
 }
 
@@ -183,7 +184,8 @@ func (s *Service) Ask(ctx context.Context, by config.Actor, d *Draft) (*review.R
 	return s.Open(ctx, review.Actor{User: by.User, IP: by.IP}, r, contents)
 }
 
-// findSame returns an open request with the same changes as r and these encoded contents, or nil if there is none.
+// findSame returns an open request that has the same changes as r and the given encoded contents, or nil if there
+// is none.
 func (s *Service) findSame(ctx context.Context, r *review.Request, contents []byte, usable func(*review.Request) bool) (*review.Request, error) {
 	if s.cfg.Strong != nil {
 		if err := s.cfg.Strong(ctx); err != nil {
@@ -206,7 +208,8 @@ func (s *Service) findSame(ctx context.Context, r *review.Request, contents []by
 	return nil, nil
 }
 
-// itemOf checks a change of a configuration, which is now as given, and describes it.
+// itemOf validates the change of one configuration and returns its description. now is the configuration's current
+// state.
 func (s *Service) itemOf(ctx context.Context, i *config.SetItem, now *config.Item) (review.Item, error) {
 	k, base := i.Key(), revisionOf(now)
 	out := review.Item{Group: k.Group, DataID: k.DataID, Base: base, Remove: i.Publish == nil}
@@ -233,8 +236,8 @@ func (s *Service) itemOf(ctx context.Context, i *config.SetItem, now *config.Ite
 	return out, nil
 }
 
-// Changed returns the keys of those configurations that have changed since the request was made. It doesn't notice changes
-// that another program made in the database while no server ran; see changedContents.
+// Changed returns the keys of the request's configurations that have changed since the request was made. It misses
+// changes that another program made in the database while no server was running; see changedContents.
 func (s *Service) Changed(r *review.Request) (keys []config.Key) {
 	for i := range r.Items {
 		if k := r.Key(&r.Items[i]); revisionOf(s.cfg.Configs.Item(k)) != r.Items[i].Base {

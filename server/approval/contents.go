@@ -12,7 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// Limits of the contents in one request, which is one command. A single configuration may be larger.
+// maxContents limits the total size of the contents in a request, which is stored by one command. A request for a
+// single configuration may be larger.
 const maxContents = 8 << 20
 
 // storedItem describes a change in the stored contents of a request.
@@ -24,8 +25,9 @@ type storedItem struct {
 	Rule       *canary.Rule      `json:"rule,omitzero"`
 	// GrayBase is the revision of the canary that is replaced, 0 if there is none.
 	GrayBase uint64 `json:"grayBase,omitzero"`
-	// BaseMD5 is the MD5 of the content that is replaced. Other programs that write to the MySQL database don't change the
-	// revision. A server raises it when it finds the change, but not if that was made while no server ran.
+	// BaseMD5 is the MD5 of the content that is replaced. It detects changes that other programs made in the MySQL
+	// database while no server was running. Such changes leave the revision unchanged, because only a running
+	// server increments it.
 	BaseMD5 string `json:"baseMd5,omitzero"`
 }
 
@@ -71,7 +73,8 @@ func (s *Service) decode(ctx context.Context, r *review.Request) (list []storedI
 	return list, contents, nil
 }
 
-// Items returns the changes of a request, with the conditions that nothing has changed since.
+// Items returns the changes of a request. Each is conditional: it fails if its configuration has changed since the
+// request was made.
 func (s *Service) Items(ctx context.Context, r *review.Request) ([]config.SetItem, error) {
 	list, rest, err := s.decode(ctx, r)
 	if err != nil {

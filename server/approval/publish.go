@@ -20,8 +20,8 @@ const (
 	checkInterval = time.Second
 	// retryDelay is how long it waits after an error.
 	retryDelay = 5 * time.Second
-	// searched is how many versions are searched for a published request. A request is published or outdated within
-	// seconds after its configuration changed, so its change is among the newest.
+	// searched is how many recent versions are searched to find out whether a request was published. That is
+	// enough, because a request is closed within seconds after its configuration changes.
 	searched = 200
 )
 
@@ -113,15 +113,15 @@ func (s *Service) checkAuthor(r *review.Request) *fault.Error {
 	return nil
 }
 
-// isTemporary reports whether the same changes can succeed later. Limits on contents and quotas have a code, those on
-// pending writes and concurrent validations have none.
+// isTemporary reports whether the same changes can succeed on a retry. A Limited fault is temporary if it has no
+// code (too many pending writes or validations), and permanent if it has one (content size, quotas).
 func isTemporary(f *fault.Error) bool {
 	return f.Kind == fault.Unavailable || f.Kind == fault.Limited && f.Code == ""
 }
 
 // submit publishes the changes and returns the ID of the change set, "" for a canary.
 func (s *Service) submit(ctx context.Context, by config.Actor, items []config.SetItem) (set string, err error) {
-	ctx = journal.WithToken(ctx, "") // it belongs to the user who publishes, not to the author
+	ctx = journal.WithToken(ctx, "") // the token is the publisher's, but the change is attributed to the author
 	if p := items[0].Publish; p != nil && p.Gray != nil {
 		if p.IfRevision == 0 && s.cfg.Configs.Item(p.Key).Gray(p.Gray.Name) != nil { // 0 would replace any canary
 			return "", staleFault([]config.Key{p.Key})
@@ -141,13 +141,15 @@ func (s *Service) published(ctx context.Context, by review.Actor, r *review.Requ
 		return r, err
 	}
 	after, err := s.Act(ctx, by, r.ID, review.Action{Name: review.ActPublished, Set: set})
-	if after != nil && after.Status == review.Published { // by another node, which found the change in the history
+	// Another node may have found the change in the history and marked the request as published.
+	if after != nil && after.Status == review.Published {
 		return after, nil
 	}
 	return after, err
 }
 
-// end closes a request that can't be published, unless the reason is that it was published already.
+// end closes a request that can't be published, as stale or failed. If the cause is that the request was already
+// published, end marks it as published instead.
 func (s *Service) end(ctx context.Context, by review.Actor, r *review.Request, reason *fault.Error) (*review.Request, error) {
 	action := review.ActFailed
 	if reason.Code == config.CodeCAS {
@@ -163,8 +165,8 @@ func (s *Service) end(ctx context.Context, by review.Actor, r *review.Request, r
 	return after, reason
 }
 
-// publishedAs reports whether the history has the changes of a request, and the ID of their set. That is the case if a
-// node published the request and stopped before it could record that.
+// publishedAs reports whether the history contains the changes of a request, and returns the ID of their change
+// set. This happens if a node published the request and stopped before it could record the result.
 func (s *Service) publishedAs(ctx context.Context, r *review.Request) (set string, done bool, err error) {
 	list, err := s.cfg.Configs.Versions.List(ctx, r.Key(&r.Items[0]), 0, searched)
 	if err != nil {
@@ -205,8 +207,8 @@ func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	}
 }
 
-// check publishes a request if it is due, or closes it if it is outdated. Refusals are recorded in the request, so it
-// returns only errors after which it must be called again.
+// check publishes a request if it is due, or closes it if it is outdated. A rejected publish is recorded in the
+// request, so check returns only errors that need a retry.
 func (s *Service) check(ctx context.Context, r *review.Request) error {
 	due := r.Status == review.Scheduled && r.PublishMs <= clock.Millis(s.cfg.Clock)
 	keys := s.Changed(r)
@@ -223,7 +225,7 @@ func (s *Service) check(ctx context.Context, r *review.Request) error {
 	if due {
 		after, err = s.Publish(ctx, review.Actor{}, r.ID)
 	} else {
-		s.mu.Lock() // a request that is being published isn't outdated
+		s.mu.Lock() // wait for a running publish, which would make the request look outdated
 		if now := s.Get(r.ID); now != nil && !now.Status.IsClosed() {
 			after, err = s.end(ctx, review.Actor{}, now, staleFault(keys))
 		}

@@ -42,8 +42,8 @@ func (s *Service) Adopt(ctx context.Context, by Actor, rows []journal.Change, re
 	return out.Adopted, err
 }
 
-// OpenRow returns a row of another server with its clear content. It returns a fault if the row is encrypted with a key that
-// this server doesn't know.
+// OpenRow returns a row of another server with its content decrypted. It returns a fault if the row is encrypted
+// with a key that this server doesn't know.
 func (s *Service) OpenRow(c journal.Change) (journal.Change, error) {
 	var err error
 	switch c := c.(type) {

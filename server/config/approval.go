@@ -8,23 +8,23 @@ import (
 	"github.com/nacre-server/nacre/server/config/configpb"
 )
 
-// Unapproved is a change of a configuration that belongs to no approved request.
+// Unapproved is a configuration change that is not part of an approved request.
 type Unapproved struct {
 	Key Key
 	// Gray is the name of the canary that changes, "" for the formal content. Promote means that its content becomes
 	// the formal content.
 	Gray    string
 	Promote bool
-	// MD5 is the digest of the new content, "" for a removal. It covers the unencrypted content if a canary
-	// keeps its content or is promoted.
+	// MD5 is the digest of the new content, "" for a removal. If a canary keeps its content or is promoted, it is
+	// the digest of the unencrypted content.
 	MD5 string
 	// Comment is the reason for the change.
 	Comment string
 }
 
-// checkApproval refuses a command with a change that needs an approval, unless the user may publish without one. It then
-// marks the change as an emergency. Imports of another server's rows need no approval, because only administrators can
-// start them.
+// checkApproval rejects a command that contains a change that needs an approval. If the user may publish without
+// one, it marks the change as an emergency instead. Imports of another server's rows need no approval, because only
+// administrators can start them.
 func (s *Service) checkApproval(ctx context.Context, m proto.Message) error {
 	if s.opts.Unapproved == nil {
 		return nil
@@ -58,7 +58,7 @@ func (s *Service) checkApproval(ctx context.Context, m proto.Message) error {
 		return publish(m)
 	case *configpb.PublishMany:
 		return each(m.Items, func(p *configpb.Publish) error {
-			if len(p.Content) == 0 { // see skipped
+			if len(p.Content) == 0 { // no content to approve; see the function skipped
 				return nil
 			}
 			return publish(p)

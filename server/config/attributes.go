@@ -84,8 +84,8 @@ var AttributeFields = []Field{
 	{ID: FieldOwner, Name: "owner", Column: "owner", Max: 128, Operator: "owner", Later: true},
 }
 
-// At returns a pointer to the value of one attribute: in null if the attribute can be NULL in the database,
-// otherwise in text. The other result is nil. At panics for tags.
+// At returns a pointer to the value of one attribute. For a nullable attribute, the result null is set. For all
+// others, the result text is set. At panics for tags.
 func (a *Attributes) At(f Fields) (text *string, null **string) {
 	switch f {
 	case FieldType:

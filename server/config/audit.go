@@ -89,7 +89,8 @@ func publishAuditRecord(body []byte, out Outcome) []journal.AuditRecord {
 	return []journal.AuditRecord{emergency(d, &note)}
 }
 
-// emergency gives the record of a change without the required approval an action of its own, with the reason.
+// emergency changes the audit record of a change that bypassed the required approval: the record gets a separate
+// action and the user's reason.
 func emergency(d journal.AuditRecord, note *configpb.Note) journal.AuditRecord {
 	if note.GetEmergency() {
 		_, what, _ := strings.Cut(d.Action, ".")

@@ -26,7 +26,7 @@ type (
 	HistoryTrimmed struct {
 		BeforeMs int64
 		Limit    int64
-		// Age, if not nil, replaces the recorded age of the history. It tells how long rows have existed.
+		// Age, if not nil, replaces the recorded age of the history, which tracks how long rows have existed.
 		Age *clock.Age
 	}
 	// CapacityChange is a new or changed quota row.
@@ -75,7 +75,7 @@ type Event struct {
 	User, IP string
 	// Note is the reason for the change.
 	Note Note
-	// Owner is the owner of a removed configuration. That of others is in the State.
+	// Owner is the owner of a removed configuration. For other changes, look the owner up in the State.
 	Owner string
 }
 

@@ -157,9 +157,9 @@ type History struct {
 	ExtInfo          string
 	CreatedMs        int64
 	ModifiedMs       int64
-	// Shared means that another change of the same configuration has the same revision, because one of them
-	// was imported from another server. Displaced means that a request for this revision returns the other
-	// change. Both are set by queries for one configuration and are not stored.
+	// Shared means that another change of the same configuration has the same revision, because one of them was
+	// imported from another server. Displaced means that looking up this revision returns the other change. Queries
+	// for a single configuration set both fields; they are not stored.
 	Shared, Displaced bool
 }
 

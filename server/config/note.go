@@ -15,7 +15,7 @@ import (
 type Note struct {
 	// Comment is the comment of the author, plain text of at most MaxComment characters.
 	Comment string
-	// Kind is one of NoteRestore to NoteUndo, or "" for a plain publish or removal.
+	// Kind is one of the Note constants, such as NoteRestore, or "" for a plain publish or removal.
 	Kind string
 	// From is the revision that the content was copied from, 0 for none.
 	From uint64

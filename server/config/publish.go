@@ -50,7 +50,7 @@ func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishReq
 		if outs[i].Fault == nil {
 			continue
 		}
-		// It was deleted, and this node didn't know that yet.
+		// The configuration was deleted before this node knew about it, so publish it again with its content.
 		again, err := s.publishBatch(ctx, by, drafts[i:i+1], policy, nil)
 		var refused *fault.Error
 		switch {
@@ -65,8 +65,8 @@ func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishReq
 	return outs, nil
 }
 
-// publishBatch publishes several requests as one command; see PublishMany. It sends those with an index in existing without
-// their content, as they are only skipped.
+// publishBatch publishes several requests as one command; see PublishMany. existing lists the indexes of requests
+// that will be skipped. These are sent without their content.
 func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent, existing []int) ([]Outcome, error) {
 	m := &configpb.PublishMany{IfPresent: policy, Items: make([]*configpb.Publish, 0, len(drafts))}
 	seal := s.sealer()
@@ -94,9 +94,9 @@ func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRe
 	return out.Items, nil
 }
 
-// skipped returns the part of a batch for a configuration that exists and is therefore left unchanged. It has no content, as
-// that would need checks and an approval. If the configuration was deleted meanwhile, the part is refused, and PublishMany
-// repeats it.
+// skipped returns the batch item for a configuration that exists and is therefore left unchanged. The item has no
+// content, because content would need validation and an approval. If the configuration was deleted in the meantime,
+// the item is rejected, and PublishMany retries it with its content.
 func skipped(by Actor, e *Entry) *configpb.Publish {
 	return &configpb.Publish{Key: keyPB(e.Key), Actor: by.pb(), IfRevision: e.Revision}
 }
@@ -131,7 +131,7 @@ func (s *Service) publishCommand(ctx context.Context, by Actor, d *PublishReques
 	}
 	p.Attributes.EncryptedDataKey = clientKey
 	if current.hasFormal() && d.Gray == nil && d.CASMD5 == current.Formal.Digest() {
-		p.CasMd5 = current.Formal.MD5 // the caller knows the clear content
+		p.CasMd5 = current.Formal.MD5 // the caller passed the MD5 of the unencrypted content
 	}
 	if g := d.Gray; g != nil {
 		p.Gray = &configpb.Gray{Name: g.Name, Type: g.Rule.Type, Version: g.Rule.Version, Expr: g.Rule.Expr, Priority: g.Rule.Priority, MaxPerConfig: maxGrays}

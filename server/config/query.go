@@ -95,9 +95,9 @@ type Queries interface {
 	// HistoryBetween calls f for each row modified between fromMs and untilMs, both inclusive, ordered by
 	// time and NID. The rows have no contents.
 	HistoryBetween(ctx context.Context, fromMs, untilMs int64, f func(*History)) error
-	// HistoryInClear returns history rows with higher NIDs than the given one whose contents are not encrypted, as they
-	// are stored, ordered by NID. It returns a part of them, and the NID up to which there are no others. The result is
-	// empty if there are none.
+	// HistoryInClear returns the next batch of unencrypted history rows with an NID above nid, in their stored form
+	// and ordered by NID. upTo is the NID up to which the batch is complete. rows is empty if no such rows are
+	// left.
 	HistoryInClear(ctx context.Context, nid int64) (rows []*History, upTo int64, err error)
 	// HistoryAge returns the recorded age of the history, nil if none was recorded, and the NID of the newest
 	// row, 0 if there is none.

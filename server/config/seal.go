@@ -14,15 +14,19 @@ import (
 	"github.com/nacre-server/nacre/server/secret"
 )
 
-// Contents are stored encrypted if a master key is configured. A stored row then has the name of its data key in
-// EncryptedDataKey, before the data key of a client, if any, and the encrypted text in Content. In memory, Content is
-// clear, EncryptedDataKey has only the client's key, and Sealing the data key. Commands have the stored form. The rows of
-// a State without a keyring, which decides commands for MySQL, keep it, too: decisions don't need the clear content.
+// If a master key is configured, contents are stored encrypted. A row then has two forms.
+//
+// In the stored form, Content is the encrypted text, and EncryptedDataKey is the name of the data key followed by
+// the client's data key, if any. Commands use this form. So does a State without a keyring, which decides commands
+// for MySQL, because decisions don't need the plaintext.
+//
+// In the in-memory form, Content is the plaintext, EncryptedDataKey is only the client's key, and Sealing holds the
+// data key.
 
-// Contents that the plugin aes of Nacos clients encrypts are clear in memory, too. They are stored in the
-// plugin's encrypted form, and clients with the plugin receive that form. MD5 covers the encrypted text.
+// Contents for the aes plugin of Nacos clients are also plaintext in memory. They are stored in the plugin's
+// encrypted form, and clients with the plugin receive that form. MD5 is the digest of the encrypted text.
 
-// Sealing tells how a content in memory is stored. The zero value means in clear.
+// Sealing describes how an in-memory content is encrypted in storage. The zero value means unencrypted.
 type Sealing struct {
 	Key *secret.DataKey
 	// Plugin means that the stored content is encrypted for the plugin aes, with the key in EncryptedDataKey.
@@ -31,7 +35,7 @@ type Sealing struct {
 	Sum uint32
 }
 
-// open converts a content from its stored form. It returns false if content and column are already as in memory.
+// open converts a content from its stored form to its in-memory form. ok is false if no conversion is needed.
 func open(keys *secret.Keyring, dataID, column string, content []byte) (clear []byte, clientKey string, how Sealing, ok bool, err error) {
 	if keys == nil {
 		return nil, "", how, false, nil
@@ -106,8 +110,9 @@ func (g *Gray) Digest() string {
 	return g.MD5
 }
 
-// forPlugin encrypts the content of a request if Nacos' client plugin aes is to decrypt it: if its dataId says so and the
-// client has not encrypted it already. The former key is kept, so that the same content gives the same text.
+// forPlugin encrypts the content of a request for the aes plugin of Nacos clients, if the dataId has the plugin's
+// prefix and the client has not already encrypted the content. It reuses the previous key, so that the same content
+// gives the same ciphertext.
 func (d *PublishRequest) forPlugin(current *Item) (clientKey string, content []byte) {
 	clientKey = d.EncryptedDataKey
 	if !aescipher.Applies(d.Key.DataID) {
@@ -128,7 +133,7 @@ func (d *PublishRequest) forPlugin(current *Item) (clientKey string, content []b
 	return clientKey, d.Content // the key of another plugin
 }
 
-// opened returns e as memory holds it: with the clear content.
+// opened returns e in its in-memory form, with the content decrypted.
 func (e *Entry) opened(keys *secret.Keyring) (*Entry, error) {
 	content, clientKey, how, ok, err := open(keys, e.Key.DataID, e.EncryptedDataKey, e.Content)
 	if !ok {
@@ -150,7 +155,7 @@ func (e *Entry) Stored() *Entry {
 	return &n
 }
 
-// opened returns g as memory holds it: with the clear content.
+// opened returns g in its in-memory form, with the content decrypted.
 func (g *Gray) opened(keys *secret.Keyring) (*Gray, error) {
 	content, clientKey, how, ok, err := open(keys, g.Key.DataID, g.EncryptedDataKey, g.Content)
 	if !ok {
@@ -172,8 +177,8 @@ func (g *Gray) Stored() *Gray {
 	return &n
 }
 
-// open converts a history row, which was read from the database, to its clear form. The row may have no content. h may
-// be nil.
+// open converts a history row, which was read from the database, to its decrypted form. The row may have no
+// content. h may be nil.
 func (h *History) open(keys *secret.Keyring) error {
 	if h == nil {
 		return nil
@@ -200,7 +205,7 @@ func (h *History) Stored() *History {
 	return &n
 }
 
-// StoredKey returns the value of the column encrypted_data_key, and StoredSum the CRC-32 of the column content.
+// StoredKey returns the value of the column encrypted_data_key.
 func (s Sealing) StoredKey(clientKey string) string { return s.Key.Name() + clientKey }
 
 // StoredSum returns the CRC-32 of the stored form of content.
@@ -211,12 +216,13 @@ func (s Sealing) StoredSum(content []byte) uint32 {
 	return crc32.ChecksumIEEE(content)
 }
 
-// contentSize returns the length of the clear content in a row that a State holds.
+// contentSize returns the length of the plaintext in a row that a State holds.
 func contentSize(column string, content []byte) int {
 	return int(secret.Size(column, int64(len(content))))
 }
 
-// openEntry converts a decided entry to the form of memory. An error stops the node, because its memory would be wrong.
+// openEntry converts a decided entry to its in-memory form. An error stops the node, because its in-memory state
+// would be wrong.
 func (d *decision) openEntry(e *Entry) *Entry {
 	n, err := e.opened(d.keys)
 	if err != nil && d.err == nil {
@@ -233,7 +239,8 @@ func (d *decision) openGray(g *Gray) *Gray {
 	return n
 }
 
-// openRow converts a stored row to the form of memory. A row that can't be decrypted stays as it is, and is reported.
+// openRow converts a stored row to its in-memory form. A row that can't be decrypted is reported and left
+// unchanged.
 func (s *State) openRow(c journal.Change) journal.Change {
 	if s.keys == nil {
 		return c
@@ -267,7 +274,7 @@ func (s *State) openRow(c journal.Change) journal.Change {
 // maxLockedLogged is the maximum number of rows with a missing key that are reported.
 const maxLockedLogged = 100
 
-// lockedRows counts encrypted rows, separately if their root key is missing.
+// lockedRows counts encrypted rows: n those whose root key is missing, and opened those whose root key is known.
 type lockedRows struct {
 	n, opened int
 	first     Key
@@ -284,8 +291,8 @@ func (l *lockedRows) count(k Key, err error) {
 	}
 }
 
-// CheckKeys returns an Invalid fault (secret.CodeKeyMissing) if contents were loaded whose root keys are not in the
-// database, and none whose key is there. The database was then restored without the table of root keys.
+// CheckKeys returns an Invalid fault (secret.CodeKeyMissing) if encrypted contents were loaded and the database has
+// the root key for none of them. This means that the database was restored without the table of root keys.
 func (s *State) CheckKeys() error {
 	if s.locked.n == 0 || s.locked.opened > 0 {
 		return nil
@@ -317,7 +324,7 @@ type sealer struct {
 
 func (s *Service) sealer() *sealer { return &sealer{s, make(map[Key]*secret.DataKey, 1)} }
 
-// seal returns the stored form of a content of k. If the content must stay in clear, it returns its arguments.
+// seal returns the stored form of a content of k. If the content must stay unencrypted, it returns its arguments.
 func (s *sealer) seal(ctx context.Context, k Key, clientKey string, content []byte) (column string, stored []byte, err error) {
 	if len(clientKey) > secret.MaxClientKey {
 		return clientKey, content, nil
@@ -355,11 +362,11 @@ func (s *sealer) publish(ctx context.Context, p *configpb.Publish) (err error) {
 	return err
 }
 
-// sealBytes is the size of the contents that one command encrypts.
+// sealBytes limits the total size of the contents that one command encrypts.
 const sealBytes = 1 << 20
 
-// seal replaces clear contents by encrypted ones. Contents that have changed since the command was made are skipped: a
-// publish has encrypted them.
+// seal replaces unencrypted contents with encrypted ones. Contents that have changed since the command was made are
+// skipped: a publish has encrypted them.
 func (d *decision) seal(m *configpb.Seal) (out Outcome) {
 	for _, c := range m.Contents {
 		k := keyOf(c.Key)
@@ -390,8 +397,8 @@ func (d *decision) seal(m *configpb.Seal) (out Outcome) {
 	return Outcome{Revision: d.Revision()}
 }
 
-// SealStored encrypts all current contents that are stored in clear, and the history after the row with the given NID. It
-// returns the NID up to which the history is encrypted now. It does nothing if contents are stored in clear.
+// SealStored encrypts all current contents that are still unencrypted, and the history rows after the given NID. It
+// returns the NID up to which the history is now encrypted. It does nothing if encryption is off.
 func (s *Service) SealStored(ctx context.Context, history int64) (upTo int64, err error) {
 	if err := s.sealContents(ctx); err != nil {
 		return history, err
@@ -420,7 +427,7 @@ func (s *Service) SealStored(ctx context.Context, history int64) (upTo int64, er
 	}
 }
 
-// sealContents encrypts the current contents that are stored in clear.
+// sealContents encrypts the current contents that are stored unencrypted.
 func (s *Service) sealContents(ctx context.Context) error {
 	m, size, seal := &configpb.Seal{}, 0, s.sealer()
 	flush := func() (err error) {
@@ -432,7 +439,7 @@ func (s *Service) sealContents(ctx context.Context) error {
 	}
 	add := func(k Key, gray string, revision uint64, clientKey string, content []byte) error {
 		if secret.IsSealed(clientKey) {
-			return nil // encrypted, but memory couldn't decrypt it
+			return nil // already encrypted, with a key that this node can't use
 		}
 		column, stored, err := seal.seal(ctx, k, clientKey, content)
 		if err != nil || !secret.IsSealed(column) {
@@ -467,7 +474,8 @@ func (s *Service) sealContents(ctx context.Context) error {
 	return flush()
 }
 
-// submitSeal submits a command and then leaves the journal to others for as long as it took.
+// submitSeal submits a command and then sleeps for as long as the command took, so that other writes get their
+// share of the journal.
 func (s *Service) submitSeal(ctx context.Context, m *configpb.Seal) (Outcome, error) {
 	begin := clock.Mono()
 	out, err := s.submit(ctx, KindSeal, m)

@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Secrets hides the secrets in contents from people, and puts them back into what people publish.
+// Secrets masks the secrets in contents that are shown to users, and restores them in contents that users publish.
 type Secrets struct {
 	service *Service
 	hidden  hiddenContents
@@ -35,8 +35,8 @@ func (s *Secrets) IsSecret(k Key) bool {
 	return it.hasFormal() && it.Formal.IsSecret()
 }
 
-// HidesVersions reports whether all old versions of k are secret as a whole. Of a deleted configuration, the last version
-// decides: canaries and versions from before the tag have no tag of their own.
+// HidesVersions reports whether all old versions of k must be hidden completely. For a deleted configuration, this
+// depends on its last version, because canaries and versions that predate TagSecret don't carry the tag themselves.
 func (s *Secrets) HidesVersions(ctx context.Context, k Key) (bool, error) {
 	if s.service.state.Get(k).hasFormal() {
 		return s.IsSecret(k), nil
@@ -45,8 +45,7 @@ func (s *Secrets) HidesVersions(ctx context.Context, k Key) (bool, error) {
 	return slices.ContainsFunc(ends, func(e HistoryEnds) bool { return e.Newest.GrayName == "" && e.Newest.body().IsSecret() }), err
 }
 
-// Hide returns a content of k as people see it: with placeholders for its secrets. typ is the type of the
-// configuration.
+// Hide returns a content of k with its secrets replaced by placeholders. typ is the type of the configuration.
 func (s *Secrets) Hide(k Key, typ string, content []byte) []byte {
 	if s.IsSecret(k) {
 		return []byte(mask.Placeholder)
@@ -88,7 +87,8 @@ func (s *Secrets) HidePair(typ string, before, after []byte, visibleKey string) 
 	return s.service.opts.Secrets.HidePair(t, before, after, visibleKey)
 }
 
-// HideUnchanged hides those secrets of edited that the published content has, too. canary means that it is one.
+// HideUnchanged hides the secrets in edited that are unchanged from the published content, stored. Set canary if
+// the content belongs to a canary.
 func (s *Secrets) HideUnchanged(k Key, canary bool, typ string, edited, stored []byte) []byte {
 	if s.IsSecret(k) {
 		if bytes.Equal(edited, stored) {
@@ -115,7 +115,7 @@ func formatOf(k Key, typ string, content []byte) format.Type {
 	return format.Detect(k.DataID, content)
 }
 
-// HideItem returns a configuration with its canaries as people see it. It caches the result.
+// HideItem returns a configuration and its canaries with their secrets hidden. It caches the result.
 func (s *Secrets) HideItem(it *Item) *Item {
 	shown, same := &Item{Grays: make([]*Gray, len(it.Grays))}, true
 	if it.Formal != nil {
@@ -135,7 +135,8 @@ func (s *Secrets) HideItem(it *Item) *Item {
 	return shown
 }
 
-// HideGray returns the content of a canary of it as people see it. The type of the configuration can have changed since.
+// HideGray returns the content of the canary g with its secrets hidden. It also works if the configuration's type
+// has changed since the canary was published.
 func (s *Secrets) HideGray(it *Item, g *Gray) []byte {
 	if it.hasFormal() && it.Formal.IsSecret() {
 		return []byte(mask.Placeholder)
@@ -143,7 +144,7 @@ func (s *Secrets) HideGray(it *Item, g *Gray) []byte {
 	return s.hidden.get(s.service.opts.Secrets, mask.Either(formatOf(g.Key, it.formalType(), g.Content)), g.MD5, g.Content)
 }
 
-// HideEntry returns a configuration as people see it. The result is e if it has no secrets.
+// HideEntry returns a configuration with its secrets hidden, or e itself if it has no secrets.
 func (s *Secrets) HideEntry(e *Entry) *Entry {
 	content := []byte(mask.Placeholder)
 	if !e.IsSecret() {
@@ -157,14 +158,15 @@ func (s *Secrets) HideEntry(e *Entry) *Entry {
 	return &own
 }
 
-// SecretKey returns the key that the secrets at a path have in comparisons. HidePair shows all with the same key.
+// SecretKey returns the key that identifies the secret at a path in comparisons. HidePair reveals all secrets with
+// the same key.
 func SecretKey(path string) string { return mask.KeyOf(path) }
 
-// Secret is a secret in a content as people see it.
+// Secret describes one secret in a masked content.
 type Secret = mask.Secret
 
-// HideExcept returns the content of e like HideEntry, but shows the secret with a certain name, "" for none. It also returns
-// all secrets, but none if the whole content is secret.
+// HideExcept returns the content of e like HideEntry, but leaves the secret named shown visible. Pass "" to hide
+// all. It also returns the list of secrets, which is empty if the whole content is secret.
 func (s *Service) HideExcept(e *Entry, shown string) ([]byte, []Secret) {
 	if e.IsSecret() {
 		return []byte(mask.Placeholder), nil
@@ -213,9 +215,10 @@ func (h *hiddenContents) get(rules *mask.Rules, t format.Type, md5 string, conte
 	return shown
 }
 
-// PutBack replaces the placeholders in the content of a request by the published secrets of the same keys. If the
-// request has no condition of its own, it then only succeeds while that version is published. PutBack returns an Invalid
-// fault with the code mask.CodeHidden if a placeholder can't be replaced. All methods that publish call it.
+// PutBack replaces the placeholders in a request's content with the published secrets that have the same keys. If
+// the request has no precondition, PutBack adds one, so that the publish fails if the published version changes
+// first. It returns an Invalid fault with the code mask.CodeHidden if a placeholder can't be replaced. All methods
+// that publish call it.
 func (s *Secrets) PutBack(d *PublishRequest) error {
 	if !mask.Has(d.Content) {
 		return nil
@@ -254,9 +257,10 @@ func (s *Secrets) PutBack(d *PublishRequest) error {
 	return nil
 }
 
-// CheckReader returns an Invalid fault if d would let an author find out secrets without the permission to read them:
-// without TagSecret, old versions are readable, and the conditions of a new attribute schema can describe hidden values.
-// A deleted configuration counts like an existing one. Requests for approval are checked when they are made.
+// CheckReader returns an Invalid fault if d would reveal secrets to an author who may not read them. Two changes
+// can do that: removing TagSecret, which makes old versions readable, and changing the schema attribute, whose
+// validation results can reveal hidden values. A deleted configuration is checked like an existing one. Approval
+// requests are checked when they are opened, not when they are published.
 func (s *Secrets) CheckReader(ctx context.Context, d *PublishRequest) error {
 	if d.Gray != nil || d.Note.Request != 0 || s.service.opts.ReadsSecrets == nil || s.service.opts.ReadsSecrets(ctx, d.Key) {
 		return nil
@@ -290,8 +294,8 @@ func (s *Secrets) CheckReader(ctx context.Context, d *PublishRequest) error {
 	return fault.New(fault.Invalid, "%s: %s", d.Key.DataID, problem).WithCode(mask.CodeHidden)
 }
 
-// checkLoneCanary is like CheckReader for restoring and promoting canaries that have no configuration: old ones can be
-// secret as a whole, and a promotion creates a configuration without tags.
+// checkLoneCanary is like CheckReader, for restoring or promoting a canary whose configuration doesn't exist. Old
+// versions may be entirely secret, and a promotion would create a configuration without the tag that hides them.
 func (s *Secrets) checkLoneCanary(ctx context.Context, k Key) error {
 	if s.service.state.Get(k).hasFormal() {
 		return nil
@@ -299,8 +303,8 @@ func (s *Secrets) checkLoneCanary(ctx context.Context, k Key) error {
 	return s.CheckReader(ctx, &PublishRequest{Key: k})
 }
 
-// checkPromotion returns an Invalid fault if a promotion would show secrets of the canary g to an author who may not read
-// them, because the configuration has got a type in which they aren't found.
+// checkPromotion returns an Invalid fault if promoting the canary g would reveal its secrets to an author who may
+// not read them. This happens if the configuration's type has changed to one in which the secrets aren't detected.
 func (s *Secrets) checkPromotion(ctx context.Context, it *Item, g *Gray) error {
 	if s.service.opts.ReadsSecrets == nil || s.service.opts.ReadsSecrets(ctx, g.Key) || bytes.Equal(s.HideGray(it, g), s.Hide(g.Key, it.formalType(), g.Content)) {
 		return nil
@@ -309,8 +313,8 @@ func (s *Secrets) checkPromotion(ctx context.Context, it *Item, g *Gray) error {
 		g.Key.DataID, it.formalType(), g.Name).WithCode(mask.CodeHidden)
 }
 
-// Complete returns a content for k in which PutBack replaced the placeholders, for checks that depend on the values.
-// It returns the content itself if that fails.
+// Complete returns content with its placeholders replaced as by PutBack, for checks that need the real values. If
+// that fails, it returns content unchanged.
 func (s *Secrets) Complete(k Key, typ string, content []byte) []byte {
 	d := PublishRequest{Key: k, Content: content, Attributes: Attributes{Type: typ}}
 	if s.PutBack(&d) != nil {
@@ -319,9 +323,9 @@ func (s *Secrets) Complete(k Key, typ string, content []byte) []byte {
 	return d.Content
 }
 
-// ShownMD5 returns the MD5 of a content of k as the user who sent the request of ctx may see it. Users who see
-// contents without their secrets get a checksum that only this server can calculate: with the MD5 of a content in which
-// only a short secret is hidden, they could find it out by trying all values. Equal contents have equal checksums.
+// ShownMD5 returns the MD5 of a content of k as the user of ctx may see it. Users who see contents with hidden
+// secrets get a keyed checksum instead, because the real MD5 would let them brute-force a short secret. Equal
+// contents have equal checksums.
 func (s *Secrets) ShownMD5(ctx context.Context, k Key, md5 string) string {
 	if md5 == "" || s.service.opts.SeesMD5s == nil || s.service.opts.SeesMD5s(ctx, k) {
 		return md5
@@ -346,8 +350,8 @@ func (s *Secrets) BlindMD5(md5 string) string {
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// ExpectedMD5 returns the MD5 that a publish must expect if the user who sent the request of ctx expects shown, which is a
-// result of ShownMD5.
+// ExpectedMD5 is the reverse of ShownMD5: it converts the checksum that the user of ctx sent to the MD5 for a
+// compare-and-set publish.
 func (s *Secrets) ExpectedMD5(ctx context.Context, k Key, shown string) string {
 	it := s.service.state.Get(k)
 	if shown == "" || !it.hasFormal() {

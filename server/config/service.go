@@ -85,9 +85,9 @@ type Options struct {
 	// Validate, if not nil, is called for each content that is published, with its complete attributes, before the
 	// command is submitted. It returns a fault that refuses the content.
 	Validate func(context.Context, *PublishRequest) error
-	// Keyring encrypts stored contents. Nil stores them in clear.
+	// Keyring encrypts stored contents. Nil stores them unencrypted.
 	Keyring *secret.Keyring
-	// Secrets has the rules for values that people don't see. Default: mask.Default.
+	// Secrets has the rules that decide which values are masked. Default: mask.Default.
 	Secrets *mask.Rules
 	// ReadsSecrets reports whether the user who sent a request may read the secrets of a configuration. Nil means always.
 	ReadsSecrets func(context.Context, Key) bool
@@ -95,15 +95,16 @@ type Options struct {
 	SeesMD5s func(context.Context, Key) bool
 	// ChecksumKey returns the key of the checksums that replace MD5s for other users. It is the same on all nodes.
 	ChecksumKey func() []byte
-	// OwnSchema, if not nil, reports whether a validation rule uses the attribute schema of a configuration.
+	// OwnSchema, if not nil, reports whether a validation rule uses the schema attribute of a configuration.
 	OwnSchema func(Key) bool
 	// Changed has functions that are called in order for each key whose MD5 changed for any client, after the
 	// change is visible to readers. They run on the goroutine that applies commands, and must not block.
 	Changed []func(key Key, before, after *Item)
 	// Stored is called like Changed, but for every change, even if only attributes changed. It may be nil.
 	Stored func(key Key, before, after *Item)
-	// Unapproved, if not nil, is called before each change that belongs to no approved request. The result needed
-	// reports whether the change requires an approval. It is then an emergency for this reason, or refused with err.
+	// Unapproved, if not nil, is called before each change that is not part of an approved request. The result
+	// needed reports whether the change requires an approval. If so, the change is rejected with err or, if err is
+	// nil, recorded as an emergency with the returned reason.
 	Unapproved func(context.Context, Unapproved) (reason string, needed bool, err error)
 	// OnEvent, if not nil, is called for each publish and removal. It runs on the goroutine that applies
 	// commands, and must not block.

@@ -187,9 +187,9 @@ func (r *Revision) createdVersion(current *Item) Version {
 	return v
 }
 
-// precedes reports whether a later change can have replaced the version that the row's change created. was is
-// the revision that the later change replaced, according to its history row. If either revision is unknown
-// (0), the result is true.
+// precedes reports whether a later change may have directly replaced the version that the row's change created. was
+// is the revision that the later change replaced, according to its history row. If either revision is unknown (0),
+// the result is true.
 func (h *History) precedes(was uint64) bool { return h.Revision == 0 || was == 0 || was == h.Revision }
 
 // createdBy returns the current content if the row's change created it, otherwise nil. newest means that the

@@ -29,8 +29,8 @@ type Draft struct {
 	Content                   []byte
 	Type, Desc, AppName, Tags string
 	Owner                     string
-	// DataKey is the name of the key with which the stored content is encrypted, "" if Content is clear. Drafts that
-	// a Service returns are clear.
+	// DataKey is the name of the key that encrypts the stored content, or "" if Content is unencrypted. A Service
+	// always returns drafts decrypted.
 	DataKey string
 	// BaseRevision and BaseMD5 identify the published version that the draft is based on. BaseRevision is 0
 	// for a new configuration.

@@ -23,9 +23,8 @@ const (
 	maxBytes  = 64 << 20
 	// maxAttribute is the maximum size of a draft's attribute in bytes.
 	maxAttribute = 32 << 10
-	// maxAge is how long a draft is kept after its last save. expiredFor is the last part of this time. The
-	// server must have been running during that part, so that a wrong clock doesn't delete drafts
-	// immediately.
+	// maxAge is how long a draft is kept after its last save. The server must have been running for the last
+	// expiredFor of that time, so that a wrong clock can't delete drafts immediately.
 	maxAge     = 30 * 24 * time.Hour
 	expiredFor = 7 * 24 * time.Hour
 	// sweepEvery is the interval of the search for old drafts. sweepBatch is the maximum number of drafts
@@ -38,7 +37,7 @@ const (
 type Options struct {
 	// MaxContent is the maximum size of a content in bytes. Default 10 MiB.
 	MaxContent int
-	// Keyring encrypts stored contents. Nil stores them in clear.
+	// Keyring encrypts stored contents. Nil stores them unencrypted.
 	Keyring *secret.Keyring
 	// SubmitTimeout is the timeout of a write. Default 10 s.
 	SubmitTimeout time.Duration
@@ -99,7 +98,7 @@ func (s *Service) Save(ctx context.Context, d Draft, ifVersion uint64) (version 
 	return out.Version, err
 }
 
-// saveCommand returns the command that stores d, whose content is clear.
+// saveCommand returns the command that stores d, whose content is unencrypted.
 func (s *Service) saveCommand(ctx context.Context, d *Draft, digest string) (*draftpb.Save, error) {
 	key, stored, err := s.opts.Keyring.Seal(ctx, d.Content)
 	m := d.pb()
@@ -135,7 +134,7 @@ func (s *Service) Get(ctx context.Context, user string, key resource.ConfigKey) 
 	return d, err
 }
 
-// SealStored encrypts all drafts that are stored in clear.
+// SealStored encrypts all drafts that are stored unencrypted.
 func (s *Service) SealStored(ctx context.Context) error {
 	for _, i := range s.state.All() {
 		d, err := s.contents.Draft(ctx, i.User, i.Key)
@@ -216,8 +215,8 @@ type save struct {
 	ms   int64
 }
 
-// sweep deletes drafts after maxAge. A draft older than maxAge-expiredFor is first recorded in the map old
-// with the current time on the monotonic clock, and is deleted once expiredFor has passed since then.
+// sweep deletes drafts that are older than maxAge. When a draft reaches the age maxAge-expiredFor, sweep records
+// the current monotonic time in old. It deletes the draft once expiredFor has passed since then.
 func (s *Service) sweep(ctx context.Context, old map[save]time.Time) error {
 	now, before := clock.Mono(), clock.Millis(s.clock)-(maxAge-expiredFor).Milliseconds()
 	seen := make(map[save]time.Time, len(old))

@@ -13,7 +13,7 @@ import (
 
 // Codes of Conflict and Denied faults.
 const (
-	// CodeAuthor means that authors tried to approve their own request.
+	// CodeAuthor means that the author tried to approve their own request.
 	CodeAuthor fault.Code = "reviewAuthor"
 	// CodeState means that the state of the request doesn't allow the action.
 	CodeState fault.Code = "reviewState"
@@ -160,7 +160,7 @@ func digest(stored []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// after returns the request after an action, or why the action is refused.
+// after returns the state of the request after an action, or the reason why the action is rejected.
 func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 	if r == nil {
 		return nil, fault.New(fault.NotFound, "request %d not found", m.Id)
@@ -209,7 +209,8 @@ func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 		}
 	case ActPublished:
 		next.Set = m.Set
-		f = set(Published, Approved, Scheduled, Withdrawn, Rejected) // closed while the changes were being published
+		// The request may have been withdrawn or rejected while its changes were being published.
+		f = set(Published, Approved, Scheduled, Withdrawn, Rejected)
 	case ActStale, ActFailed:
 		next.Reason = m.Text
 		f = set(map[string]Status{ActStale: Stale, ActFailed: Failed}[m.Action], Open, Approved, Scheduled)

@@ -41,8 +41,8 @@ func (s *State) Replace(loaded journal.Domain) {
 	s.rows, s.stored = from.rows, from.stored
 }
 
-// ApplyExternal implements journal.Domain. Other nodes don't pass on who acted, so the events have what the request
-// knows.
+// ApplyExternal implements journal.Domain. Other nodes replicate only the request, not the action, so events
+// contain only the details that the request itself records.
 func (s *State) ApplyExternal(changes ...journal.Change) {
 	for _, c := range changes {
 		c, ok := c.(Change)
@@ -63,8 +63,8 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 	}
 }
 
-// eventsBetween returns the events that changed a request, which can be several since this node last read it. was is nil
-// for a new one.
+// eventsBetween reconstructs the events that changed a request from was to now. There can be several. was is nil
+// for a new request.
 func eventsBetween(was, now *Request) (all []Event) {
 	add := func(action, user, text string) {
 		all = append(all, Event{Action: action, Request: now, User: user, Text: text})

@@ -60,8 +60,8 @@ type Request struct {
 	Items     []Item `json:"items"`
 	// PublishMs is when to publish the changes, 0 for no fixed time.
 	PublishMs int64 `json:"publishMs,omitzero"`
-	// Direct means that the author scheduled the changes and needed no approval. Emergency means that the namespace
-	// requires one nevertheless.
+	// Direct means that the author scheduled the changes without an approval. Emergency means that the author did
+	// so in a namespace that requires one.
 	Direct    bool `json:"direct,omitzero"`
 	Emergency bool `json:"emergency,omitzero"`
 	// Reviewer approved or rejected the request.
@@ -108,15 +108,15 @@ type Comment struct {
 	User string `json:"user"`
 	AtMs int64  `json:"atMs"`
 	Text string `json:"text"`
-	// Item is the number of the configuration, from 1, and 0 for the whole request. Line is a line of its old or new
-	// content, from 1, and 0 for the whole configuration.
+	// Item is the 1-based number of the configuration, or 0 for the whole request. Line is the 1-based line in its
+	// old or new content, or 0 for the whole configuration.
 	Item int    `json:"item,omitzero"`
 	Side string `json:"side,omitzero"`
 	Line int    `json:"line,omitzero"`
 }
 
-// IsAuthor reports whether user is the author of the request. Names that differ only in case are the same person,
-// because directories accept both. So are a local user and the user of the LDAP directory with the same name.
+// IsAuthor reports whether user is the author of the request. It ignores case, because LDAP directories do. It also
+// treats a local user and the LDAP user with the same name as one person.
 func (r *Request) IsAuthor(user string) bool {
 	return strings.EqualFold(withoutLDAP(r.Author), withoutLDAP(user))
 }
@@ -141,7 +141,7 @@ type Row struct {
 	Last    uint64   `json:"last,omitzero"`
 }
 
-// PolicyNamespace returns the namespace that requires an approval according to the row, and false for other rows.
+// PolicyNamespace returns the namespace of a policy row. ok is false for other rows.
 func (r *Row) PolicyNamespace() (namespace string, ok bool) {
 	return strings.TrimPrefix(r.Name, rowPolicy), r.Policy != nil
 }

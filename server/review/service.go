@@ -27,8 +27,9 @@ const (
 	MaxItems = 1000
 	// MaxComments is the maximum number of comments on a request.
 	MaxComments = 1000
-	// Retention is how long closed requests are kept. The oldest are deleted earlier if all contents take more than half of
-	// maxStored. The server must have run in the last part of this time, expiredFor: the clock may be wrong.
+	// Retention is how long closed requests are kept. The oldest are deleted earlier if the contents take up more
+	// than half of maxStored. The server must have been running for the last expiredFor of the retention, so that a
+	// wrong clock can't delete requests early.
 	Retention  = 90 * 24 * time.Hour
 	expiredFor = 7 * 24 * time.Hour
 
@@ -44,7 +45,7 @@ const (
 type Options struct {
 	// SubmitTimeout is the timeout of a write. Default 10 s.
 	SubmitTimeout time.Duration
-	// Keys encrypts contents before they are stored. Nil stores them in clear.
+	// Keys encrypts contents before they are stored. Nil stores them unencrypted.
 	Keys *secret.Keyring
 	// OnEvent, if not nil, is called for each committed change. It runs on the goroutine that applies commands, and
 	// must not block.
@@ -218,8 +219,8 @@ func CheckPolicy(namespace string) error {
 	return nil
 }
 
-// Reserve lets the numbers of new requests begin after last. Call it before the import of history that refers to requests of
-// another server.
+// Reserve makes sure that new requests get numbers above last. Call it before importing history that refers to
+// requests of another server.
 func (s *Service) Reserve(ctx context.Context, last uint64) error {
 	if last <= s.last() {
 		return nil
@@ -253,7 +254,8 @@ func (s *Service) Contents(ctx context.Context, id uint64) ([]byte, error) {
 	return s.opts.Keys.Open(row.Content.Key, stored)
 }
 
-// SealStored encrypts the contents of requests that are stored in clear. It does nothing if contents are stored in clear.
+// SealStored encrypts the contents of requests that are still stored unencrypted. It does nothing if encryption is
+// off.
 func (s *Service) SealStored(ctx context.Context) error {
 	for _, row := range s.Rows() {
 		if row.Content == nil || row.Content.Key != "" {
@@ -295,7 +297,8 @@ func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	}
 }
 
-// sweep deletes closed requests. It records in aged which of them are older than Retention-expiredFor.
+// sweep deletes closed requests that have expired or exceed the size limit. aged tracks how long each request has
+// been older than Retention-expiredFor.
 func (s *Service) sweep(ctx context.Context, aged clock.Durations[uint64]) error {
 	before := clock.Millis(s.clock) - (Retention - expiredFor).Milliseconds()
 	var closed []uint64

@@ -9,11 +9,13 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Locate calls visit with each value of content and its place, content[from:to], which includes quotes and, in YAML,
-// the indicator of a block text. An empty place means that the value is missing. The order is that of Flatten; values
-// that YAML aliases refer to are visited once per alias. Texts of XML elements are visited in the parts between other
-// elements. Empty objects and lists are left out. It returns the errors of Flatten, but has no limit on the number of
-// values.
+// Locate calls visit with each value of content and its byte range, content[from:to]. The range includes quotes
+// and, in YAML, the indicator of a block scalar. An empty range means that the value is missing. Locate returns the
+// errors of Flatten, but has no limit on the number of values.
+//
+// Values are visited in the same order as in Flatten. A value that YAML aliases refer to is visited once per alias.
+// The text of an XML element is visited in pieces, split at its child elements. Empty objects and lists are
+// skipped.
 func Locate(t Type, content []byte, visit func(p Pair, from, to int)) error {
 	p := parsers[t]
 	if p == nil || t == HTML {
@@ -34,7 +36,7 @@ func Locate(t Type, content []byte, visit func(p Pair, from, to int)) error {
 	return nil
 }
 
-// extent returns the place of a scalar without its anchor and tag.
+// extent returns the byte range of a scalar without its anchor and tag.
 func (p *yamlParser) extent(n *yaml.Node) (from, to int) {
 	at := p.offset(n.Line, n.Column)
 	for at < len(p.text) && (p.text[at] == '&' || p.text[at] == '!') {
@@ -73,7 +75,7 @@ func quotedEnd(text []byte, at int) int {
 	return len(text)
 }
 
-// blockEnd returns the end of the block text whose indicator is at the given offset, without its last line break.
+// blockEnd returns the end of the block scalar whose indicator is at the given offset, without its last line break.
 func blockEnd(text []byte, at int) int {
 	head := at
 	for head < len(text) && text[head] != '\n' {
@@ -113,7 +115,7 @@ func blockEnd(text []byte, at int) int {
 
 func indentOf(line []byte) int { return len(line) - len(bytes.TrimLeft(line, " ")) }
 
-// isTopLevel reports whether a block text is the whole document, so that its lines need no indentation.
+// isTopLevel reports whether a block scalar is the whole document, so that its lines need no indentation.
 func isTopLevel(text []byte, at int) bool {
 	start := bytes.LastIndexByte(text[:at], '\n') + 1
 	return len(bytes.Trim(text[start:at], "- ")) == 0
@@ -154,8 +156,8 @@ func (p *xmlParser) locateText(from int) {
 	}
 }
 
-// attributePlaces returns the places of the attribute values in the tag that starts at the given offset, without
-// their quotes. The tag has n attributes.
+// attributePlaces returns the byte ranges of the attribute values in the tag that starts at the given offset,
+// without their quotes. The tag has n attributes.
 func (p *xmlParser) attributePlaces(from, n int) [][2]int {
 	places := make([][2]int, 0, n)
 	if p.s == nil || p.s.visit == nil {

@@ -28,7 +28,7 @@ type Value struct {
 	Kind Kind
 	// Text is the text of a string, true or false, or a number as JSON writes it.
 	Text string
-	// Untyped marks strings that readers convert to the type that they need: all values in properties, and
+	// Untyped marks strings that applications convert to the type that they need: all values in properties, and
 	// yes, no, on and off in YAML.
 	Untyped bool
 	Items   []*Value
@@ -84,7 +84,7 @@ func Parse(t Type, content []byte) (*Document, error) {
 	return d, nil
 }
 
-// errNotWanted makes the parsers collect no pairs.
+// errNotWanted is a sentinel that stops the parsers from collecting pairs.
 var errNotWanted = fault.New(fault.Invalid, "no pairs are needed")
 
 // Problem returns a problem between two offsets of the content.
@@ -146,7 +146,7 @@ func (p *jsonReader) value() *Value {
 	return v
 }
 
-// setNumber makes v a number, or a string if JSON has no such number. text has the notation of Go or YAML.
+// setNumber makes v a number, or a string if JSON can't represent the number. text uses Go or YAML notation.
 func (v *Value) setNumber(text string) {
 	v.Kind, v.Text = Number, strings.TrimPrefix(strings.ReplaceAll(text, "_", ""), "+")
 	if isNumber([]byte(v.Text)) {

@@ -26,7 +26,7 @@ type yamlParser struct {
 	lines []int // offsets of line starts, with the line breaks of YAML
 	sizes map[*yaml.Node]size
 	trees map[*yaml.Node]*Value // values of anchors
-	near  place                 // last result of offset, so that scanning a long line takes linear time
+	near  place                 // last result of the method offset; keeps scanning a long line linear
 }
 
 // place is a position as go-yaml counts it, with its offset.

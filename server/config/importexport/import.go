@@ -134,8 +134,8 @@ func (w *writer) interrupted(err error, total int) error {
 		w.report.Succeeded, total, fault.TextOf(err)).WithCode(fault.CodeOf(err))
 }
 
-// IsEncrypted reports whether only clients can encrypt the content of a dataId. The SDKs recognize it by its prefix. For the
-// plugin aes, the server does it.
+// IsEncrypted reports whether the content of a dataId can be encrypted only by clients. SDKs recognize such a
+// dataId by its prefix. The result is false for the aes plugin, because the server implements that encryption, too.
 func IsEncrypted(dataID string) bool {
 	return strings.HasPrefix(dataID, "cipher-") && !aescipher.Applies(dataID)
 }
@@ -160,8 +160,8 @@ func formal(it *config.Item) *config.Entry {
 	return it.Formal
 }
 
-// nothingRead returns the fault for an archive without any valid entry. It contains the reason of the first
-// Illegal entry. If there is none, it has the code CodeEmpty, as in Nacos.
+// nothingRead returns the fault for an archive without any valid entry. The fault contains the reason of the first
+// Illegal entry. If no entry is Illegal, the fault has the code CodeEmpty, as in Nacos.
 func nothingRead(left []Unrecognized) error {
 	for _, u := range left {
 		if u.Reason == Illegal {

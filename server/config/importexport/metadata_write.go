@@ -54,7 +54,7 @@ func appendLines(b []byte, e *config.Entry) []byte {
 	if e.AppName != "" && !strings.ContainsAny(e.AppName, "=|\r\n") {
 		b = append(b, lineKey(n, lineApp)+"="+e.AppName+"\r\n"...)
 	}
-	if e.Opaque() { // others are exported in clear
+	if e.Opaque() { // all other contents are exported unencrypted
 		b = append(b, lineKey(n, lineDataKey)+"="+url.QueryEscape(e.EncryptedDataKey)+"\r\n"...)
 	}
 	return b

@@ -13,10 +13,11 @@ import (
 // span is a secret in a content.
 type span struct {
 	from, to int
-	// key identifies the secret: its path without list indexes, or how a text names it. Several secrets can have the
-	// same key.
+	// key identifies the secret: its path without list indexes or, in unparsed text, the name that precedes it.
+	// Several secrets can have the same key.
 	key string
-	// quoted means that the placeholder needs quotes, because it replaces a value with its quotes or a number.
+	// quoted means that the placeholder needs quotes, because it replaces a quoted value (including the quotes) or
+	// a number.
 	quoted bool
 }
 
@@ -26,10 +27,11 @@ type finder struct {
 	text   []byte
 	quotes bool // placeholders need quotes
 	spans  []span
-	// known are the places of all values, in which comments can't start.
+	// known are the byte ranges of all values. A comment can't start inside one.
 	known [][2]int
-	// named has the objects in which a member such as name is the key of another member, such as value. values are
-	// the members that are secret in this case.
+	// named and values handle objects such as {"name": "DB_PASSWORD", "value": "…"}. named records the objects
+	// whose name member is a secret key. values are the value members, which are secret if their object is in
+	// named.
 	named  map[string]bool
 	values []candidate
 }
@@ -39,8 +41,8 @@ type candidate struct {
 	parent string
 }
 
-// find returns the secrets of a content in order. They don't overlap. parsed is false if the content was searched line
-// by line, because it has no or an invalid syntax.
+// find returns the secrets of a content in order. They don't overlap. parsed is false if the content was searched
+// line by line, because it is plain text or has a syntax error.
 func (r *Rules) find(t format.Type, text []byte) (spans []span, parsed bool) {
 	if declared, ok := strings.CutPrefix(string(t), either); ok {
 		return r.findEither(format.Type(declared), text)
@@ -81,8 +83,8 @@ func merge(spans []span) []span {
 
 var (
 	indexes = regexp.MustCompile(`\[\d+\]`)
-	// harmless matches values that are no secrets under any key: references to variables, placeholders of messages,
-	// and words that switch something on or off.
+	// harmless matches values that are never secret, whatever their key: variable references, message placeholders,
+	// and on/off words.
 	harmless = regexp.MustCompile(`^(?:\$\{[\w.\-]+\}|\{\d?\}|\{\{ ?[\w.]+ ?\}\}|%[sdv]|true|false|null|none|~|yes|no|on|off)?$`)
 	keyLike  = regexp.MustCompile(`^[\w.\-]{1,200}$`)
 )
@@ -120,7 +122,7 @@ func (f *finder) visit(p format.Pair, from, to int) {
 		f.named[parent] = true
 	}
 	hidden := f.secret(p.Key) || f.named[p.Key]
-	if !hidden && !holdsValue(name) && !mayHoldSecret(f.text[from:to]) || isHarmless(p.Value) { // most values
+	if !hidden && !holdsValue(name) && !mayHoldSecret(f.text[from:to]) || isHarmless(p.Value) { // the common case
 		return
 	}
 	s := span{from, to, indexes.ReplaceAllLiteralString(p.Key, ""), f.quotes}
@@ -134,7 +136,7 @@ func (f *finder) visit(p format.Pair, from, to int) {
 	f.inside(s)
 }
 
-// mayHoldSecret reports whether inside can find anything in a value.
+// mayHoldSecret is a quick check of whether the method inside can find anything in a value.
 func mayHoldSecret(raw []byte) bool {
 	return bytes.ContainsAny(raw, "=:@") || bytes.Contains(raw, keyMark)
 }
@@ -166,7 +168,7 @@ func (f *finder) comments(t format.Type) {
 	}
 }
 
-// gap finds the comments in a part of the content without values.
+// gap finds secrets in the comments of a range that contains no values.
 func (f *finder) gap(t format.Type, from, to int) {
 	for from < to {
 		if t == format.XML {

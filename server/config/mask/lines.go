@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// keyMark is in the first and last line of private keys in the PEM format.
+// keyMark occurs in the first and last line of a PEM private key.
 var keyMark = []byte("PRIVATE KEY-----")
 
 // maxValue is the maximum number of bytes that are searched for the end of a value with several lines.
 const maxValue = 64 << 10
 
-// scan is the state of a search by line.
+// scan is the state of a line-by-line search.
 type scan struct {
 	*finder
 	to     int    // end of the searched text
-	prefix string // of the keys
+	prefix string // prepended to all keys
 	// parents are the names under which a line is nested, by indentation.
 	parents []parent
 	section string // of an INI file
@@ -116,7 +116,7 @@ func isName(c byte) bool {
 
 func isSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' }
 
-// nameBefore returns the place of the name that ends before offset pos, without quotes.
+// nameBefore returns the byte range of the name that ends before offset pos, without quotes.
 func (s *scan) nameBefore(from, pos int) (start, end int) {
 	for pos > from && (isSpace(s.text[pos-1]) || s.text[pos-1] == '"' || s.text[pos-1] == '\'' || s.text[pos-1] == '\\') {
 		pos--
@@ -178,7 +178,8 @@ func (s *scan) nest(indent int, name string) string {
 	return path + name
 }
 
-// value hides the value at the offset value of a name at the offset name. It returns the offset after it.
+// value hides the value of an assignment and returns the offset after it. The parameters name and value are the
+// offsets at which the name and the value start.
 func (s *scan) value(from, name, value, end int, key string, first bool) int {
 	if value < end {
 		if stop, ok := s.quoted(value, end, key); ok {
@@ -218,7 +219,7 @@ func until(text []byte, from, end int, set string) int {
 	return end
 }
 
-// quoted hides a quoted value. It returns false if the value is not quoted or has more than the quotes.
+// quoted hides a quoted value. It returns false if the value is not quoted or continues after the closing quote.
 func (s *scan) quoted(from, end int, key string) (int, bool) {
 	quote := s.text[from : from+1]
 	switch {
@@ -253,8 +254,8 @@ func (s *scan) quoted(from, end int, key string) (int, bool) {
 	return 0, false
 }
 
-// continued returns the end of a value that extends to the end of its line, and to the following lines if
-// these are indented more, belong to its brackets, quotes or list, or follow a backslash.
+// continued returns the end of a value that runs to the end of its line and possibly beyond. The value includes
+// following lines that are indented further, are inside its brackets, quotes or list, or follow a backslash.
 func (s *scan) continued(from, value, end int) int {
 	indent := indentOf(s.text[from:end])
 	item := bytes.HasPrefix(bytes.TrimSpace(s.text[from:end]), []byte("-"))

@@ -10,8 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Placeholder stands for a hidden value in a content. If several values have the same key, as in a list, it has a
-// number: ((hidden-2)). In comparisons, ((hidden-changed)) stands for a value that differs from the one before.
+// Placeholder replaces a hidden value in a content. If several values have the same key, as in a list, the
+// placeholder is numbered: ((hidden-2)). In comparisons, ((hidden-changed)) marks a value that differs from the
+// previous version.
 const Placeholder = "((hidden))"
 
 // CodeHidden is the fault code of content with a placeholder that can't be replaced.
@@ -25,8 +26,8 @@ var (
 // either marks the types that Either returns.
 const either = "either "
 
-// Either returns the type for contents that may have another format than t, such as canaries from before their
-// configuration got another type. Their secrets are searched in both formats.
+// Either returns a type that makes the search parse a content both as t and as its detected format. Use it for
+// contents that may not be in format t, such as a canary whose configuration has since changed its type.
 func Either(t format.Type) format.Type { return either + t }
 
 // Has reports whether content contains a placeholder.
@@ -54,7 +55,7 @@ type id struct {
 	number string // "" if the key is unique
 }
 
-// name returns the text that identifies a secret for people.
+// name returns the display name of a secret.
 func (i id) name() string {
 	if i.number == "" {
 		return i.key
@@ -66,7 +67,7 @@ func (i id) name() string {
 type Secret struct {
 	// Name is its key, with a number if several secrets have the same key.
 	Name string
-	// From and To are the place of its placeholder, or of its value if Shown is set.
+	// From and To are the byte range of its placeholder, or of its value if Shown is set.
 	From, To int
 	Shown    bool
 }
@@ -77,7 +78,8 @@ func (r *Rules) Hide(t format.Type, content []byte) []byte {
 	return masked
 }
 
-// HideExcept is like Hide, but shows the secret with a certain name, "" for none. It also returns all secrets in order.
+// HideExcept is like Hide, but leaves the secret named shown visible. Pass "" to hide all. It also returns all
+// secrets in order.
 func (r *Rules) HideExcept(t format.Type, content []byte, shown string) ([]byte, []Secret) {
 	masked, secrets := r.hide(t, content)
 	list := make([]Secret, len(secrets))
@@ -96,12 +98,13 @@ func (r *Rules) HideExcept(t format.Type, content []byte, shown string) ([]byte,
 	return append(out, masked[at:]...), list
 }
 
-// KeyOf returns the key of the secrets at a path: without list indexes, so several secrets can have it.
+// KeyOf returns the key of the secret at a path, which is the path without list indexes. Several secrets can share
+// a key.
 func KeyOf(path string) string { return indexes.ReplaceAllLiteralString(path, "") }
 
-// HidePair hides the secrets of two versions of a content, except those with the key of the path shown.
-// Changed secrets get a different placeholder in the second one. t is the type of one of them. The other can
-// have had another type.
+// HidePair hides the secrets in two versions of a content. Secrets with the key KeyOf(shown) stay visible. A secret
+// that changed gets a different placeholder in the second version. t is the type of one version; the other may have
+// a different type.
 func (r *Rules) HidePair(t format.Type, before, after []byte, shown string) (a, b []byte) {
 	find := func(content []byte) []span {
 		spans, _ := r.findEither(t, content)
@@ -122,8 +125,8 @@ func (r *Rules) HidePair(t format.Type, before, after []byte, shown string) (a, 
 	return a, b
 }
 
-// findEither returns the secrets of a content, parsed both as format t and as its detected format. Many
-// formats can be read as properties, where values below a secret key have harmless names.
+// findEither returns the secrets of a content, parsed both as format t and as its detected format. Format t alone
+// could miss some: many formats also parse as properties, which loses the nesting of values under a secret key.
 func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed bool) {
 	spans, parsed = r.find(t, content)
 	if own := format.Detect("", content); own != t {
@@ -133,7 +136,8 @@ func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed 
 	return spans, parsed
 }
 
-// HideUnchanged hides the secrets of edited that stored has, too, under the same key. Others stay readable.
+// HideUnchanged hides the secrets in edited that have the same key and value in stored. New and changed secrets
+// stay visible.
 func (r *Rules) HideUnchanged(t format.Type, edited, stored []byte) []byte {
 	_, secrets := r.hide(t, stored)
 	spans, _ := r.find(t, edited)
@@ -209,9 +213,9 @@ func hide(spans []span, content []byte, changed func(id, []byte) bool) ([]byte, 
 	return append(out, content[at:]...), secrets
 }
 
-// Restore puts the secrets of stored back into edited, a content that was made from Hide(stored). A placeholder stands
-// for the stored value of the same key. Restore returns an Invalid fault with CodeHidden if there is no such value, or
-// if the placeholder is in a place where the value would be visible.
+// Restore replaces the placeholders in edited with the secrets of stored. edited must be derived from Hide(stored).
+// Each placeholder gets the stored value with the same key. Restore returns an Invalid fault with CodeHidden if
+// there is no such value, or if the placeholder is at a position where the value would be visible.
 func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
 	marks := placeholders.FindAllSubmatchIndex(edited, -1)
 	if len(marks) == 0 {
@@ -254,8 +258,9 @@ func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
 	return out, nil
 }
 
-// byKey returns the secrets by the keys that they have in the masked content. These can differ from those in the
-// original if only one of the two can be parsed. parsed selects the kind of keys.
+// byKey maps the keys that the secrets have in the masked content to their values. These keys can differ from the
+// original ones if only one of the two contents can be parsed. If parsed is false, the keys come from a
+// line-by-line search.
 func (r *Rules) byKey(t format.Type, masked []byte, secrets []secret, parsed bool) map[id][]byte {
 	spans := r.findLines(masked)
 	if parsed {
@@ -287,7 +292,8 @@ func isAlone(value, placeholder []byte) bool {
 	return bytes.Equal(value, placeholder)
 }
 
-// visible returns the index of the first place that isn't hidden in content, -1 if there is none.
+// visible returns the index of the first byte range in places that Hide would leave visible, or -1 if there is
+// none.
 func (r *Rules) visible(t format.Type, content []byte, places [][2]int) int {
 	spans, _ := r.find(t, content)
 	next := 0

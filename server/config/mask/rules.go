@@ -1,8 +1,9 @@
-// Package mask hides secrets in contents from people, and puts them back into contents that people edited.
+// Package mask replaces the secrets in contents with placeholders, and restores them in contents that users have
+// edited.
 //
 // Rules name the keys whose values are secret. Passwords in URLs, connection strings and private keys are secret
-// under any key. Content that can't be parsed is searched line by line, and doubtful values are hidden. All functions take
-// time proportional to the size of the content.
+// under any key. Content that can't be parsed is searched line by line, and values are hidden when in doubt. All
+// functions take time proportional to the size of the content.
 package mask
 
 import (
@@ -43,11 +44,11 @@ func ParseRules(list string) (*Rules, error) {
 	return r, nil
 }
 
-// Default returns the rules of the setting secret-keys by default.
+// Default returns the rules for the default value of the setting secret-keys.
 func Default() *Rules {
 	r, err := ParseRules(settings.DefaultSecretKeys)
 	if err != nil {
-		panic(err) // a constant
+		panic(err) // can't happen: the list is a constant
 	}
 	return r
 }
@@ -76,7 +77,7 @@ type matcher struct {
 
 type part struct {
 	text           string // normalized
-	marks, excepts bool   // a rule with a single part matches
+	marks, excepts bool   // a single-part rule or exception matches this part
 }
 
 // maxCached is the maximum number of cached parts.
