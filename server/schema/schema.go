@@ -31,11 +31,11 @@ type Rule struct {
 	Namespaces []string `json:"namespaces"`
 	Group      string   `json:"group"`
 	DataID     string   `json:"dataId"`
-	// Schema is a JSON Schema. It is empty if OwnSchema is set: then the rule uses the attribute schema of each
-	// configuration, if that is a JSON Schema.
+	// Schema is a JSON Schema. It is empty if OwnSchema is set. The rule then uses each configuration's own schema
+	// attribute, if that contains a JSON Schema.
 	Schema    string `json:"schema,omitzero"`
 	OwnSchema bool   `json:"ownSchema,omitzero"`
-	// Enforced refuses invalid contents. Otherwise the editor and API only warn.
+	// Enforced means that invalid contents are rejected. Otherwise the editor and API only warn.
 	Enforced bool `json:"enforced,omitzero"`
 	// Version is 1 for a new rule and increases with each change.
 	Version    uint64 `json:"version"`

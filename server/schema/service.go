@@ -32,7 +32,7 @@ const (
 	MaxNamespaces = 100
 
 	submitTimeout = 10 * time.Second
-	// ownSchemas is the number of compiled schemas of configurations that are kept.
+	// ownSchemas is the cache size for compiled schema attributes of configurations.
 	ownSchemas = 1000
 )
 
@@ -56,7 +56,7 @@ type Service struct {
 	large *semaphore.Weighted
 
 	mu  sync.Mutex
-	own map[string]*check.Schema // compiled attributes of configurations, nil for those that aren't schemas
+	own map[string]*check.Schema // cache of compiled schema attributes; nil for those that aren't JSON Schemas
 }
 
 // New returns a service and its empty state. The caller loads the state, connects it to the journal, and calls Use

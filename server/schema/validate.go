@@ -22,12 +22,12 @@ type Content struct {
 	// Type is the type as stored, which clients often leave out.
 	Type string
 	Text []byte
-	// Schema is the attribute schema of the configuration.
+	// Schema is the configuration's schema attribute.
 	Schema string
 	// Encrypted means that the client has encrypted the content. It is then not validated.
 	Encrypted bool
-	// HidesLines leaves line numbers out of the fault of Refuse. They would tell the author how many lines a hidden secret
-	// has.
+	// HidesLines omits line numbers from the fault that Refuse returns. They would reveal how many lines a hidden
+	// secret has.
 	HidesLines bool
 }
 
@@ -39,13 +39,13 @@ func (c *Content) format() format.Type {
 	return format.Detect(c.Key.DataID, c.Text)
 }
 
-// Finding is a place where a content breaks a rule.
+// Finding is a violation of a rule in a content.
 type Finding struct {
 	Rule *Rule
 	check.Problem
 }
 
-// String returns the place and the text, such as "line 3, server.port: must be at most 65535".
+// String returns the position and the message, such as "line 3, server.port: must be at most 65535".
 func (f Finding) String() string {
 	place := fmt.Sprintf("line %d", f.Line)
 	if f.Path != "" {
@@ -54,8 +54,8 @@ func (f Finding) String() string {
 	return place + ": " + f.Text
 }
 
-// HideLines changes the places of findings to those in shown, the same content with placeholders for its secrets. Otherwise,
-// lines and columns would reveal the size of secrets. It leaves out columns.
+// HideLines maps the line numbers of findings to those in shown, the masked form of the same content, and removes
+// the columns. The original positions would reveal the size of secrets.
 func HideLines(found []Finding, t format.Type, shown []byte) {
 	pairs, _ := format.Flatten(t, shown)
 	for i := range found {
@@ -78,8 +78,8 @@ func (s *Service) Rules(k resource.ConfigKey) (all []*Rule) {
 	return all
 }
 
-// Find returns the places where a content breaks rules. They are errors if the rule is enforced, otherwise warnings. It
-// returns a Limited fault if it has to wait too long for other validations.
+// Find returns the rule violations in a content. They are errors if the rule is enforced, otherwise warnings. It
+// returns a Limited fault if it times out waiting for other validations.
 func (s *Service) Find(ctx context.Context, c *Content) ([]Finding, error) {
 	rules := s.matching(c.Key)
 	if len(rules) == 0 || c.Encrypted {
@@ -91,9 +91,9 @@ func (s *Service) Find(ctx context.Context, c *Content) ([]Finding, error) {
 const (
 	// unlimitedSize is the size in bytes below which any number of contents is validated concurrently.
 	unlimitedSize = 64 << 10
-	// waitTimeout is how long a content waits for others that the same rule validates.
+	// waitTimeout is how long a validation waits while its rule is busy with other contents.
 	waitTimeout = 10 * time.Second
-	// editorTimeout is how long suggestions and descriptions for an editor may wait for that.
+	// editorTimeout is the same limit for an editor's suggestions and descriptions.
 	editorTimeout = 2 * time.Second
 )
 
@@ -145,8 +145,8 @@ func general(text string, args ...any) []check.Problem {
 	return []check.Problem{{Problem: format.Problem{Line: 1, Column: 1, EndColumn: 1, Severity: format.Error, Args: []any{}, Text: fmt.Sprintf(text, args...)}}}
 }
 
-// ownSchema returns the compiled attribute schema of a configuration, or nil if it isn't a JSON Schema. Nacos defines no
-// format for the attribute, so programs may store anything there.
+// ownSchema returns the compiled schema attribute of a configuration, or nil if it isn't a JSON Schema. Nacos
+// defines no format for the attribute, so programs may store anything there.
 func (s *Service) ownSchema(text string) *check.Schema {
 	if !strings.HasPrefix(strings.TrimSpace(text), "{") {
 		return nil
@@ -188,8 +188,9 @@ func (s *Service) Refuse(ctx context.Context, c *Content) error {
 	return fault.New(fault.Invalid, "%s breaks the validation rule %s: %s%s", c.Key.DataID, found[0].Rule.Name, first, more).WithCode(CodeBroken)
 }
 
-// Complete returns suggestions for the key or value at the end of text, from all rules that apply to a configuration.
-// own is its attribute schema. Rules that validate other contents for too long are left out.
+// Complete returns suggestions for the key or value at the end of text, from all rules that apply to a
+// configuration. own is the configuration's schema attribute. Rules that stay busy for longer than editorTimeout
+// are skipped.
 func (s *Service) Complete(ctx context.Context, k resource.ConfigKey, own string, t format.Type, text string) (options []check.Option, typed string) {
 	ctx, cancel := context.WithTimeout(ctx, editorTimeout)
 	defer cancel()
@@ -204,8 +205,8 @@ func (s *Service) Complete(ctx context.Context, k resource.ConfigKey, own string
 	return options, typed
 }
 
-// Describe describes the key at an offset of text in UTF-16 units. ok is false if no rule knows it, or
-// if the rules validate other contents for too long.
+// Describe describes the key at an offset of text in UTF-16 units. ok is false if no rule declares the key, or if
+// the rules stay busy for longer than editorTimeout.
 func (s *Service) Describe(ctx context.Context, k resource.ConfigKey, own string, t format.Type, text string, offset int) (path string, a check.About, ok bool) {
 	all := s.compiled(k, own)
 	if len(all) == 0 || !t.HasTree() {
@@ -242,10 +243,11 @@ func (s *Service) compiled(k resource.ConfigKey, own string) (all []*check.Schem
 type Report struct {
 	// Matching is the number of contents that the rule applies to, Checked how many of them were validated.
 	Matching, Checked int
-	// Broken is the number of validated contents that break the rule, First the first of them.
+	// Broken is the number of validated contents that break the rule. First lists up to maxBreaches of them.
 	Broken int
 	First  []Breach
-	// Next continues the report where the time was up. It is empty at the end.
+	// Next is the position at which to resume if the scan reached its time limit. It is empty if the scan is
+	// complete.
 	Next string
 }
 

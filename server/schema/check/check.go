@@ -20,17 +20,18 @@ import (
 	"github.com/nacre-server/nacre/server/suggest"
 )
 
-// Problem is a place where a content breaks a schema. Its texts never contain values of the content, because these may
-// be secret.
+// Problem is a schema violation in a content. Its texts never contain values from the content, because these may be
+// secret.
 type Problem struct {
 	format.Problem
 	// Path is the path of the key, such as servers[0].port. It is empty for the whole content.
 	Path string
 }
 
-// Check returns the problems of a content, at most format.MostProblems, in the order of the text. Each document of a
-// YAML content must match the schema. As Spring activates some documents only for a profile, keys may be missing in
-// these. A schema validates one content at a time. Check returns ctx's error if ctx ends before it is the turn of this one.
+// Check returns the problems of a content in text order, at most format.MostProblems. Each document of a YAML
+// content must match the schema, but documents that Spring activates only for a profile may omit required keys.
+//
+// A schema validates one content at a time. Check returns ctx's error if ctx ends while it waits for its turn.
 func (s *Schema) Check(ctx context.Context, doc *format.Document) (out []Problem, err error) {
 	if !s.wait(ctx) {
 		return nil, ctx.Err()
@@ -71,8 +72,8 @@ func isProfile(v *format.Value) bool {
 	return legacy != nil && legacy.Kind == format.String
 }
 
-// find returns the value at a path whose parts are nested or joined by dots. If below is set, the path may also be only
-// the start of a name.
+// find returns the value at a dotted path, whether the content nests the parts or joins them with dots. If below is
+// set, find also matches a key that starts with the path.
 func find(v *format.Value, path string, below bool) *format.Value {
 	for i := range v.Members {
 		m := &v.Members[i]
@@ -96,7 +97,7 @@ type collector struct {
 	partial bool   // keys may be missing
 }
 
-// finding is a problem before its position in lines is known.
+// finding is a problem whose line and column are not computed yet.
 type finding struct {
 	at       []string
 	from, to int
@@ -104,7 +105,8 @@ type finding struct {
 	args     []any
 }
 
-// locate returns the place at a location, or the closest one around it, and the path in the notation of contents.
+// locate returns the value at a JSON Schema instance location or, if it doesn't exist, its closest ancestor. It
+// also returns the location as a path, such as servers[0].port.
 func (c *collector) locate(at []string) (p *place, path string) {
 	p = c.root
 	for _, part := range at {
@@ -131,7 +133,7 @@ func (c *collector) problem(f finding) Problem {
 	return Problem{c.doc.Problem(format.Error, f.code, f.from, f.to, f.args...), path}
 }
 
-// walk returns the findings of an error, none if it is only about placeholders.
+// walk returns the findings for a validation error. It returns none if the error concerns only placeholders.
 func (c *collector) walk(e *jsonschema.ValidationError) (out []finding) {
 	p, _ := c.locate(e.InstanceLocation)
 	if p.open {
@@ -295,7 +297,7 @@ func describe(k jsonschema.ErrorKind) (code string, args []any) {
 		return "schemaOther", []any{k.LocalizedString(message.NewPrinter(language.English))}
 	}
 	path := k.KeywordPath()
-	if len(path) == 0 { // not has no path
+	if len(path) == 0 { // the keyword "not" has no path
 		path = []string{"not"}
 	}
 	return "schemaOther", []any{path[0]}

@@ -1,4 +1,4 @@
-// Package check validates contents of configurations against JSON Schemas, and uses these to complete and describe
+// Package check validates configuration contents against JSON Schemas, and uses the schemas to suggest and describe
 // keys.
 //
 // All functions limit their time and memory, because the schemas and contents come from users.
@@ -22,7 +22,8 @@ import (
 const (
 	// MaxSchema is the maximum length of a schema in bytes.
 	MaxSchema = 1 << 20
-	// maxSubschemas is the maximum number of subschemas. The library needs quadratic time for them, here a few seconds.
+	// maxSubschemas is the maximum number of subschemas. The library's compile time is quadratic in their number,
+	// and reaches a few seconds at this limit.
 	maxSubschemas = 20_000
 	// maxPattern is the maximum length of a regular expression in bytes.
 	maxPattern = 4 << 10
@@ -37,7 +38,7 @@ const (
 type Schema struct {
 	root *jsonschema.Schema
 
-	// busy has a value while the fields below are in use, and so allows one validation at a time.
+	// busy is a semaphore that guards the fields below, so only one validation runs at a time.
 	busy     chan struct{}
 	steps    *steps
 	expanded map[*jsonschema.Schema][]*jsonschema.Schema
@@ -66,8 +67,8 @@ func Compile(text string) (*Schema, []format.Problem) {
 	if n := subschemas(doc.Values[0]); n > maxSubschemas {
 		return nil, general("the schema has %d objects and booleans, at most %d are allowed", n, maxSubschemas)
 	}
-	// The library validates the schema itself only roughly if it has additional vocabularies, so this happens without
-	// them first.
+	// Compile without additional vocabularies first, because with them the library validates the schema itself only
+	// partially.
 	if _, err := compile(text, nil); err != nil {
 		return nil, schemaProblems(doc, err)
 	}
@@ -126,7 +127,7 @@ func compile(text string, count *steps) (out *jsonschema.Schema, err error) {
 		if len(s) > maxPattern {
 			return nil, fmt.Errorf("the pattern has %d bytes, at most %d are allowed", len(s), maxPattern)
 		}
-		if compiled { // a validated content has a pattern, because the schema has the format regex
+		if compiled { // the pattern comes from a content, through the format "regex"
 			count.take(len(s))
 		}
 		parsed, err := syntax.Parse(s, syntax.Perl)
@@ -201,7 +202,7 @@ type pattern struct {
 }
 
 func (p pattern) MatchString(s string) bool {
-	p.count.take(1 + len(s)*p.size/200) // matching can take this time, because a text can reach all instructions
+	p.count.take(1 + len(s)*p.size/200) // worst case: each byte can reach every instruction
 	return p.Regexp.MatchString(s)
 }
 

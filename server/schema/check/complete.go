@@ -19,8 +19,8 @@ const (
 	maxOptions = 1000
 	// maxKeyDepth is the maximum number of parts in a suggested key of a properties file.
 	maxKeyDepth = 12
-	// maxObjects is the maximum number of objects that are searched for such keys. A schema that refers to itself can have
-	// any number.
+	// maxObjects is the maximum number of objects that are searched for suggested keys. A recursive schema has
+	// infinitely many.
 	maxObjects = 10_000
 )
 
@@ -44,8 +44,8 @@ type About struct {
 	Deprecated      bool
 }
 
-// wait blocks until no other content is being validated, and reports whether that happened before ctx ended. The caller must
-// call release then.
+// wait blocks until no other content is being validated. It returns false if ctx ends first. If it returns true,
+// the caller must call release.
 func (s *Schema) wait(ctx context.Context) bool {
 	select {
 	case s.busy <- struct{}{}:
@@ -125,10 +125,10 @@ type writer struct {
 	t       format.Type
 	quoted  bool
 	options []Option
-	objects int // searched by flat
+	objects int // number of objects that flat has searched
 }
 
-// properties returns the keys that the schemas of a place declare.
+// properties returns the keys that the schemas of a scope declare.
 func properties(c *scope) []string {
 	names := make(map[string]bool)
 	for _, s := range c.all() {
@@ -167,7 +167,7 @@ func (w *writer) keys(c *scope) []Option {
 	return w.options
 }
 
-// flat adds the keys of plain values below a place, as properties write them.
+// flat adds the keys of all scalar values below a scope, in the dotted notation of properties files.
 func (w *writer) flat(c *scope, prefix string, depth int) {
 	w.objects++
 	for _, name := range properties(c) {
@@ -183,7 +183,7 @@ func (w *writer) flat(c *scope, prefix string, depth int) {
 			continue
 		}
 		o := Option{Label: path, Insert: path + "=", About: about(child)}
-		if slices.Contains(child.types(), "object") { // any keys
+		if slices.Contains(child.types(), "object") { // a map with arbitrary keys
 			o.Insert = path + "."
 		}
 		w.options = append(w.options, o)
@@ -258,7 +258,7 @@ func encode(v any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// about describes the value of a place with the first text of each kind that its schemas have.
+// about describes the value of a scope. For each field, it uses the first of the scope's schemas that sets it.
 func about(c *scope) (a About) {
 	var types []string
 	for _, s := range c.all() {
@@ -282,7 +282,8 @@ func about(c *scope) (a About) {
 	return a
 }
 
-// Describe returns the path and description of the key at an offset in UTF-16 units, ok only if the schema knows it.
+// Describe returns the path and description of the key at an offset in UTF-16 units. ok is false if the schema
+// doesn't declare the key.
 func (s *Schema) Describe(ctx context.Context, doc *format.Document, text string, offset int) (path string, a About, ok bool) {
 	at := byteOffset(text, offset)
 	if !s.wait(ctx) {

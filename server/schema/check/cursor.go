@@ -49,7 +49,7 @@ type yamlLine struct {
 	dashes []int // their columns
 	column int   // of the key
 	key    string
-	// rest is what follows the colon. hasKey is false if there is no colon, then rest is the whole text.
+	// rest is the text after the colon. If there is no colon, hasKey is false and rest is the whole text.
 	rest   string
 	hasKey bool
 }

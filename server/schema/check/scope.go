@@ -6,8 +6,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// scope has the subschemas for one place in a content. They are looked up on first use, because most contents don't
-// need them.
+// scope has the subschemas for one location in a content. They are looked up on first use, because most contents
+// don't need them.
 type scope struct {
 	schema *Schema
 	parent *scope
@@ -15,7 +15,7 @@ type scope struct {
 	index  int // of a list's element, -1 for a key
 	direct []*jsonschema.Schema
 	known  bool
-	every  []*jsonschema.Schema // result of all, nil if it wasn't called yet
+	every  []*jsonschema.Schema // cached result of the method all; nil until its first call
 }
 
 func (s *Schema) scope() *scope {
@@ -36,7 +36,7 @@ func (c *scope) item(i int) *scope {
 	return &scope{schema: c.schema, parent: c, index: i}
 }
 
-// schemas returns the subschemas that apply to the place. Some of them may belong to alternatives.
+// schemas returns the subschemas that apply to the scope's location. Some of them may belong to alternatives.
 func (c *scope) schemas() []*jsonschema.Schema {
 	if c == nil {
 		return nil
@@ -60,10 +60,10 @@ func (c *scope) schemas() []*jsonschema.Schema {
 	return c.direct
 }
 
-// maxAlternatives is the maximum number of subschemas that are considered for one place.
+// maxAlternatives is the maximum number of subschemas that are considered for one location.
 const maxAlternatives = 200
 
-// all returns the subschemas for the place with those that they refer to or combine.
+// all returns the scope's subschemas, including those that they refer to or combine.
 func (c *scope) all() []*jsonschema.Schema {
 	switch {
 	case c == nil:
@@ -150,7 +150,7 @@ func ofItem(s *jsonschema.Schema, i int) (out []*jsonschema.Schema) {
 	return out
 }
 
-// types returns the types that the schemas of a place name, such as integer.
+// types returns the types that the scope's schemas declare, such as integer.
 func (c *scope) types() (out []string) {
 	for _, s := range c.all() {
 		if s.Types != nil {
@@ -160,7 +160,7 @@ func (c *scope) types() (out []string) {
 	return out
 }
 
-// wantsScalar reports whether the schemas of a place exclude objects.
+// wantsScalar reports whether the scope's schemas exclude objects.
 func (c *scope) wantsScalar() bool {
 	types, enum := c.types(), false
 	for _, s := range c.all() {

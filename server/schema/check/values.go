@@ -19,13 +19,13 @@ type place struct {
 	keyAt, end int // offsets of the key, 0 and 0 if there is none
 }
 
-// split determines which names with dots are paths.
+// split determines which dotted names are split into nested keys.
 type split int
 
 const (
 	never    split = iota
-	declared       // those whose parts the schema knows, as Spring accepts server.port in YAML
-	always         // all, as in properties
+	declared       // only names whose parts the schema declares; Spring accepts server.port in YAML
+	always         // all names, as in properties files
 )
 
 // builder converts the values of a content to the form that JSON Schema validates.
@@ -123,7 +123,8 @@ func (b *builder) object(p *place, entries []entry, c *scope, depth int) *place 
 	return p
 }
 
-// group converts the entries below a part of a name, to a list if they are numbered like [0].
+// group converts the entries that share the first part of their name. They become a list if they are indexed, as in
+// [0].
 func (b *builder) group(p *place, list []entry, c *scope, depth int) *place {
 	byIndex := make(map[int][]entry)
 	for _, e := range list {
@@ -166,14 +167,15 @@ func numbered(name string) (i int, rest string, ok bool) {
 	return i, strings.TrimPrefix(name[end+1:], "."), err == nil && i >= 0
 }
 
-// Limits for the search of a declared name, which keep the time for a long name with many dots short.
+// These limits bound the search for a declared name, so that long names with many dots stay cheap.
 const (
 	maxParts    = 64
 	maxDeclared = 1 << 10
 )
 
-// cut returns the first part of a name and the rest, "" if the whole name is one key. The schema decides if it has
-// names with dots, such as "com.example", or if it maps any name to plain values, as for logging.level.
+// cut splits a name into its first part and the rest. rest is "" if the whole name is one key. That is the case if
+// the schema declares the dotted name, such as "com.example", or maps arbitrary names to scalar values, as for
+// logging.level.
 func (b *builder) cut(name string, c *scope) (head, rest string) {
 	if !strings.ContainsAny(name, ".[") {
 		return name, ""
@@ -210,11 +212,11 @@ func (b *builder) cut(name string, c *scope) (head, rest string) {
 	return name[:ends[0]], strings.TrimPrefix(name[ends[0]:], ".")
 }
 
-// maxLists is the maximum number of nested lists that a text becomes. A schema can have lists of itself.
+// maxLists limits the nesting depth when a string is converted to a list, because a list schema can be recursive.
 const maxLists = 3
 
-// typed converts a text to the type that the schema expects, as readers of properties do. The text is in a number of
-// lists that were texts, too.
+// typed converts a string to the type that the schema expects, as applications do when they read properties. lists
+// is the current nesting depth; see maxLists.
 func typed(text string, c *scope, lists int) any {
 	direct := c.schemas()
 	if len(direct) == 0 {
@@ -252,7 +254,7 @@ func typed(text string, c *scope, lists int) any {
 	if len(types) == 0 || slices.Contains(types, "string") {
 		return text
 	}
-	for _, o := range options { // invalid, but of the right type, so that the problem is about the value
+	for _, o := range options { // no option is valid: pick one of the right type, so that the error is about the value
 		name := typeName(o)
 		if slices.Contains(types, name) || name == "number" && slices.Contains(types, "integer") {
 			return o
