@@ -63,8 +63,9 @@ const (
 	LockReleased Kind = "lock.released"
 	LockExpired  Kind = "lock.expired"
 
-	// The events of requests for approval have the number in Request, its author in Author, and its first configuration.
-	// Text is the comment or reason. RequestFailed also means that a configuration has changed since.
+	// Events of approval requests have the request's number in Request and its author in Author, and name its first
+	// configuration. Text is the comment or reason. RequestFailed is also used if a configuration has changed since
+	// the request was made.
 	RequestOpened    Kind = "request.opened"
 	RequestCommented Kind = "request.commented"
 	RequestApproved  Kind = "request.approved"

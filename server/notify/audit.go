@@ -7,8 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/notify/notifypb"
 )
 
-// AuditRecords implements journal.Domain. It records what users do, and not the messages of the leader, which are in
-// the delivery log.
+// AuditRecords implements journal.Domain. It records user actions only. Messages that the leader sends are recorded
+// in the delivery log instead.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
 	m, err := messages.Decode(cmd)
 	if err != nil {

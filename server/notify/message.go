@@ -48,16 +48,16 @@ const (
 // MaxItems is the maximum number of items in a message. Message.Total also counts the others.
 const MaxItems = 50
 
-// Message is a notification for one target. It has no content of configurations.
+// Message is a notification for one target. It never contains configuration content.
 type Message struct {
 	Type Type `json:"type"`
 	// Phase is Started or Ended for a condition, and "" for an event.
 	Phase string `json:"phase,omitempty"`
 	AtMs  int64  `json:"atMs"`
-	// Total is the number of changes, instances, clients or nodes. Items has the first of them.
+	// Total is the number of changes, instances, clients or nodes. Items lists at most MaxItems of them.
 	Total int    `json:"total,omitempty"`
 	Items []Item `json:"items,omitempty"`
-	// AfterMs is how long the clients of a ClientStale message have been out of date at least.
+	// AfterMs is the threshold of a ClientStale message: its clients have been out of date for at least this long.
 	AfterMs int64 `json:"afterMs,omitempty"`
 }
 
@@ -91,8 +91,8 @@ type Item struct {
 	UntilMs int64 `json:"untilMs,omitempty" doc:"expiry of the certificate, in ms since 1970"`
 }
 
-// Condition is a state that lasts, such as an unhealthy instance. Targets get one message when it begins and one when
-// it ends.
+// Condition is an ongoing problem, such as an unhealthy instance. Targets get one message when it begins and one
+// when it ends.
 type Condition struct {
 	Type Type `json:"type"`
 	// ID is unique among conditions with the same type and AfterMs.
@@ -101,11 +101,11 @@ type Condition struct {
 	Item    Item   `json:"item"`
 }
 
-// Progress is how far events have been turned into messages. A new leader continues there.
+// Progress records which events have already been turned into messages. A new leader resumes from there.
 type Progress struct {
-	// Version increases with each change, so that a former leader can't write any more.
+	// Version increases with each change, so that writes from a former leader are rejected.
 	Version uint64 `json:"version"`
-	// Revision is the last revision of configurations.
+	// Revision is the revision of the last configuration change that was processed.
 	Revision uint64 `json:"revision"`
 	// Seen identifies the latest events that have no revision.
 	Seen []string `json:"seen,omitempty"`

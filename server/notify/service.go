@@ -23,8 +23,8 @@ import (
 // submitTimeout is the timeout of a write.
 const submitTimeout = 10 * time.Second
 
-// Vault encrypts secrets before they are stored. Seal returns the name of the data key, "" if secrets are stored in
-// clear.
+// Vault encrypts secrets before they are stored. Seal returns the name of the data key, "" if secrets are stored
+// unencrypted.
 type Vault interface {
 	Seal(ctx context.Context, clear []byte) (key string, stored []byte, err error)
 	Open(key string, stored []byte) (clear []byte, err error)
@@ -57,8 +57,8 @@ func New(c clock.Clock) (*Service, *State) {
 	return s, s.state
 }
 
-// Use sets the journal that receives the commands, and the vault for secrets, nil to store them in clear. Call it once,
-// before serving.
+// Use sets the journal that receives the commands, and the vault for secrets, nil to store them unencrypted. Call
+// it once, before serving.
 func (s *Service) Use(j journal.Journal, v Vault) { s.journal, s.vault = j, v }
 
 // Wake returns a channel that receives a value after changes. Only one goroutine may read from it.
@@ -96,7 +96,7 @@ func (s *Service) Conditions() map[string]*Condition {
 	return all
 }
 
-// Progress returns how far events have been turned into messages.
+// Progress returns which events have already been turned into messages.
 func (s *Service) Progress() Progress {
 	if p := valueOf[Progress](s.state, progressName); p != nil {
 		return *p
@@ -129,12 +129,14 @@ func (s *Service) Secrets(t *Target) (Secrets, error) {
 	return x, json.Unmarshal(clear, &x)
 }
 
-// Save creates a target, or replaces the one with the same name unless create is true. An empty URL or key keeps that
-// of the existing target of the same kind. A new webhook without a key gets one, which Save returns; it can't be read
-// later. Save returns an Invalid fault with the code of the wrong field, and a Conflict fault (CodeExists) if create is
-// true and the target exists.
+// Save creates a target or, unless create is true, replaces the one with the same name. If the URL or key is empty,
+// the value of the existing target is kept, provided that its kind is the same. For a new webhook without a key,
+// Save generates and returns one; it can't be read later.
+//
+// Save returns an Invalid fault whose code identifies the invalid field, and a Conflict fault (CodeExists) if
+// create is true and the target exists.
 func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, create bool) (newKey string, err error) {
-	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // check changes them
+	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // the method check modifies them
 	if t.StaleMs == 0 {
 		t.StaleMs = DefaultStale.Milliseconds()
 	}
@@ -173,7 +175,7 @@ func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, creat
 		return "", err
 	}
 	if before == nil {
-		// Messages that were queued while an earlier target was deleted are not for this one.
+		// Drop leftover messages that were queued for an earlier target with this name while it was being deleted.
 		if err := s.Record(ctx, Update{Dropped: s.Deliveries(t.Name)}); err != nil {
 			return "", err
 		}
@@ -208,7 +210,7 @@ func (s *Service) seal(ctx context.Context, t *Target, x Secrets) error {
 	return err
 }
 
-// SealAll encrypts the secrets of targets that were saved before secrets were encrypted. The leader calls it.
+// SealAll encrypts the secrets of targets that were saved before encryption was turned on. The leader calls it.
 func (s *Service) SealAll(ctx context.Context) error {
 	m := &notifypb.Record{}
 	for _, t := range s.Targets() {
@@ -224,7 +226,7 @@ func (s *Service) SealAll(ctx context.Context) error {
 			return err
 		}
 		if sealed.SecretKey == "" {
-			return nil // secrets are stored in clear
+			return nil // encryption is off
 		}
 		row, err := rowOf(targetPrefix+t.Name, &sealed)
 		if err != nil {
@@ -303,7 +305,7 @@ func (s *Service) Retry(ctx context.Context, by Actor, target, id string) error 
 	return s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: by.pb(), Retry: true})
 }
 
-// Update is what the leader stores in one step.
+// Update is a set of changes that the leader stores in one command.
 type Update struct {
 	// Progress, if not nil, replaces the progress. Its version must be one higher than the stored one. Otherwise Record
 	// returns a Conflict fault (CodeOutdated).
@@ -314,7 +316,7 @@ type Update struct {
 	Began, Ended []*Condition
 }
 
-// Record stores what the leader has done.
+// Record stores an update from the leader.
 func (s *Service) Record(ctx context.Context, u Update) error {
 	m := &notifypb.Record{}
 	add := func(name string, value any) error {

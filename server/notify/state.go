@@ -29,8 +29,8 @@ const (
 	KindSend   = firstKind + 3
 )
 
-// The names of rows are a prefix and the name of a target, a target and the ID of a delivery, or the ID of a
-// condition. The progress is a single row.
+// A row's name is a prefix followed by a target's name, by a target's name and a delivery ID, or by a condition ID.
+// The progress is a single row with a fixed name.
 const (
 	targetPrefix    = "target/"
 	deliveryPrefix  = "delivery/"
@@ -75,7 +75,7 @@ func (r *Row) Target() *Target {
 // groupOf returns the part of a row's name before the last slash.
 func groupOf(name string) string { return name[:strings.LastIndexByte(name, '/')+1] }
 
-// targetOf returns the name of the target's row to which a delivery belongs, "" for other rows.
+// targetOf returns the row name of the target that a delivery belongs to, or "" if the row is not a delivery.
 func targetOf(name string) string {
 	rest, ok := strings.CutPrefix(name, deliveryPrefix)
 	if !ok {
@@ -216,7 +216,7 @@ func Touches(cmd journal.Command) ([]string, error) {
 	return slices.Compact(names), nil
 }
 
-// CodeOutdated is the code of the Conflict fault for a node that is no longer the leader.
+// CodeOutdated is the code of the Conflict fault for a write from a node that is no longer the leader.
 const CodeOutdated fault.Code = "notifyOutdated"
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
@@ -257,8 +257,9 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	return Outcome{}, s.write(rows), nil
 }
 
-// isOutdated reports whether a row of the leader is from before a change by a user: a target with encrypted secrets that
-// was saved again or deleted, or the result of a delivery that was deleted.
+// isOutdated reports whether a row that the leader writes would overwrite a more recent change by a user. That is
+// the case if the leader encrypted a target that has since been saved again or deleted, or if it records the result
+// of a delivery that has been deleted.
 func (s *State) isOutdated(r *notifypb.Row) bool {
 	if len(r.GetBody()) == 0 {
 		return false

@@ -109,7 +109,7 @@ func (t *Target) Selects(of Type, x *Item, afterMs int64) bool {
 	return t.Owner == "" || !of.hasOwner() || t.Owner == x.Owner
 }
 
-// Codes of the faults of invalid targets, which name the wrong field.
+// Fault codes for invalid targets. Each identifies the invalid field.
 const (
 	CodeName       fault.Code = "notifyName"
 	CodeExists     fault.Code = "notifyExists"
@@ -135,7 +135,7 @@ func checkName(name string) error {
 
 // Check returns an Invalid fault if Save would refuse the target with these secrets.
 func Check(t Target, x Secrets) error {
-	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // check changes them
+	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // the method check modifies them
 	if err := t.check(); err != nil {
 		return err
 	}

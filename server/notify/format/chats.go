@@ -18,7 +18,7 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
-// Limits of chats. Slack's are in characters, the others in bytes.
+// Message size limits of the chat services, in characters for Slack and in bytes for the others.
 const (
 	slackHeader  = 150
 	slackText    = 3000
@@ -26,10 +26,10 @@ const (
 	weComText    = 2048
 )
 
-// dingTalkKeyword begins all messages to DingTalk, because robots can require a keyword.
+// dingTalkKeyword is the prefix of all messages to DingTalk, whose bots can be configured to require a keyword.
 const dingTalkKeyword = "Nacre"
 
-// words returns the title and the lines, one per line.
+// words returns the title followed by the lines, separated by line breaks.
 func (t *Text) words() string { return strings.Join(append([]string{t.Title}, t.Lines...), "\n") }
 
 // withLink appends a link to a text. It cuts the text, but not the link, so that both have at most size bytes.
@@ -40,7 +40,7 @@ func withLink(text, link string, size int) string {
 	return cut(text, max(size-len("\n")-len(link), len("…"))) + "\n" + link
 }
 
-// cut returns the longest part of s with at most size bytes.
+// cut truncates s to at most size bytes. A truncated result ends with an ellipsis.
 func cut(s string, size int) string {
 	if len(s) <= size {
 		return s
@@ -50,7 +50,7 @@ func cut(s string, size int) string {
 	return s[:size] + "…"
 }
 
-// cutRunes returns s with at most count characters.
+// cutRunes truncates s to at most count characters.
 func cutRunes(s string, count int) string {
 	if utf8.RuneCountInString(s) <= count {
 		return s
@@ -67,10 +67,10 @@ func Chat(kind notify.Kind, t Text, key string, now time.Time) ([]byte, error) {
 	case notify.Teams:
 		message = teams(t)
 	case notify.DingTalk:
-		// A text can't mention anybody: that takes the field "at".
+		// No escaping is needed: DingTalk mentions users only through the field "at".
 		message = object{"msgtype": "text", "text": object{"content": withLink(dingTalkKeyword+": "+t.words(), t.Link, dingTalkText)}}
 	case notify.WeCom:
-		// Both texts and Markdown mention the user named in <@user>, and Markdown has no escape characters.
+		// WeCom treats <@user> as a mention in both plain text and Markdown, and has no way to escape it.
 		text := strings.ReplaceAll(t.words(), "<@", "< @")
 		message = object{"msgtype": "text", "text": object{"content": withLink(text, t.Link, weComText)}}
 	case notify.Feishu:
@@ -106,7 +106,7 @@ func escapeForSlack(s string, count int) string {
 		return s
 	}
 	s = string([]rune(s)[:count-1])
-	if i := strings.LastIndexByte(s, '&'); i >= 0 && !strings.Contains(s[i:], ";") { // a part of &amp;
+	if i := strings.LastIndexByte(s, '&'); i >= 0 && !strings.Contains(s[i:], ";") { // a truncated &amp;
 		s = s[:i]
 	}
 	return s + "…"
@@ -144,7 +144,7 @@ func teams(t Text) object {
 	return object{"type": "message", "attachments": []object{{"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": nil, "content": card}}}
 }
 
-// feishu returns a rich text, in which texts can't mention anybody: that takes an element of its own.
+// feishu returns a rich text message. Its text needs no escaping, because a mention requires a separate element.
 func feishu(t Text) object {
 	var lines [][]object
 	for _, line := range t.Lines {

@@ -1,7 +1,7 @@
-// Package format writes notifications as text, and in the formats of chats, mail and signed webhooks.
+// Package format renders notifications as text, and in the formats of chats, mail and signed webhooks.
 //
-// Names and comments come from users. They stay text in every format: they can't mention people, add links or change
-// the layout.
+// Names and comments come from users. Every format treats them as plain text, so they can't mention people, add
+// links or change the layout.
 package format
 
 import (
@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/notify"
 )
 
-// Text is a notification in words. Its parts have no line breaks.
+// Text is the human-readable form of a notification. Its fields contain no line breaks.
 type Text struct {
 	Title string
 	Lines []string
@@ -32,7 +32,7 @@ const (
 	maxLine = 1500
 )
 
-// Of returns a message in a language of notify.Languages.
+// Of renders a message in the given language, which is one of notify.Languages.
 func Of(m *notify.Message, language, link string) Text {
 	w := words["en"]
 	if language == "zh" {
@@ -50,27 +50,27 @@ func Of(m *notify.Message, language, link string) Text {
 	return t
 }
 
-// clean returns a text from users in one line.
+// clean converts user input to a single line of limited length.
 func clean(s string) string { return cutRunes(oneLine(s), maxPart) }
 
 func oneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
 }
 
-// Line returns the beginning of a text in one line of at most size bytes.
+// Line converts s to a single line and truncates it to at most size bytes.
 func Line(s string, size int) string { return cut(oneLine(s), size) }
 
-// language has the words of a language. Titles have a form for one and one for several items.
+// language holds the translated texts of one language. Each title has a singular and a plural form.
 type language struct {
-	titles  map[string][2]string // by type and phase; with the number of items if there are several
+	titles  map[string][2]string // by type and phase; the plural form takes the number of items
 	actions map[string]string
-	// byUser, inNamespace, quoted, since and until have one value.
+	// byUser, inNamespace, quoted, since and until are format strings with one argument.
 	byUser, inNamespace, quoted, since, until string
-	afterTitle                                string // duration
-	test                                      string // user
-	more                                      string // number of further items
+	afterTitle                                string // takes a duration
+	test                                      string // takes a user name
+	more                                      string // takes the number of omitted items
 	open                                      string
-	minutes, hours, seconds                   string // number
+	minutes, hours, seconds                   string // each takes a number
 }
 
 var words = map[string]*language{

@@ -21,7 +21,7 @@ type Event struct {
 
 // EventData describes an event.
 type EventData struct {
-	// Phase is started or ended for conditions that last.
+	// Phase is "started" or "ended" for a condition, and empty for a one-time event.
 	Phase string `json:"phase,omitempty"`
 	Title string `json:"title"`
 	URL   string `json:"url,omitempty"`

@@ -45,7 +45,8 @@ func New(v notify.Vault) (*notify.Service, *Journal) {
 	return s, j
 }
 
-// Save saves a target that receives all notifications of all namespaces, with changes by f.
+// Save saves a target that selects all types of notifications and has no filters. f, if not nil, can modify the
+// target first.
 func Save(t testing.TB, s *notify.Service, name string, kind notify.Kind, x notify.Secrets, f func(*notify.Target)) {
 	t.Helper()
 	target := notify.Target{Name: name, Kind: kind, Events: append([]notify.Type(nil), notify.Types...), Language: "en"}

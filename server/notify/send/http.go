@@ -29,7 +29,7 @@ func newClient(c *Config) *http.Client {
 	}
 }
 
-// refusals are the status codes of receivers that will never accept the message.
+// refusals are the HTTP status codes that mean that a retry can't succeed.
 var refusals = []int{http.StatusBadRequest, http.StatusGone, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType, http.StatusUnprocessableEntity}
 
 // post sends a message to a URL.
@@ -51,7 +51,7 @@ func (s *Sender) post(ctx context.Context, t *notify.Target, d *notify.Delivery,
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
 	if err != nil {
-		return 0, errors.New("the URL is invalid") // err contains it
+		return 0, errors.New("the URL is invalid") // don't wrap err, which contains the secret URL
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "Nacre/"+s.cfg.Version)
@@ -98,7 +98,7 @@ func signDingTalk(to, key string, now time.Time) (string, error) {
 	return u.String(), nil
 }
 
-// chatError returns the error in a response with status 200, which DingTalk, WeCom and Feishu use for all errors.
+// chatError returns the error in a response body. DingTalk, WeCom and Feishu report all errors with status 200.
 func chatError(kind notify.Kind, answer []byte) error {
 	if kind != notify.DingTalk && kind != notify.WeCom && kind != notify.Feishu {
 		return nil

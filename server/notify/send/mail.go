@@ -30,8 +30,8 @@ var errNoServer = &finalError{fault.New(fault.Invalid, "no SMTP server is config
 // partialError is the error for mail that the server refused for some recipients and accepted for others.
 type partialError struct{ error }
 
-// mail sends a message by mail. The mail has the same Message-ID in all attempts. If the server refuses some recipients,
-// the others get mails of their own, and the result is a partialError.
+// mail sends a message by mail, with the same Message-ID in all attempts. If the server rejects a recipient, mail
+// sends to each recipient separately, and returns a partialError if only some of them were accepted.
 func (s *Sender) mail(ctx context.Context, t *notify.Target, d *notify.Delivery, text format.Text) (code int, err error) {
 	if s.cfg.Mail.Addr == "" {
 		return 0, errNoServer
@@ -100,7 +100,7 @@ func (s *Sender) mailClient() (*mail.Client, error) {
 	case "off":
 		policy = mail.NoTLS
 	case "on":
-		// The library's own option for this ignores the dialer, and then refuses to log in.
+		// Dial TLS here, because the library's own TLS option ignores the custom dialer and then refuses to log in.
 		policy = mail.TLSOpportunistic
 		dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := s.cfg.Dial(ctx, network, address)

@@ -127,8 +127,8 @@ func (s *Sender) Run(ctx context.Context) error {
 	}
 }
 
-// nextPending returns the next delivery to a target, nil if there is none. A new test message doesn't wait for others that
-// are retried. Disabled targets only get test messages.
+// nextPending returns the next delivery to a target, or nil if there is none. A new test message goes ahead of
+// deliveries that are being retried. Disabled targets only get test messages.
 func nextPending(t *notify.Target, list []*notify.Delivery) (next *notify.Delivery) {
 	for _, d := range list {
 		isTest := d.Message.Type == notify.TestMessage

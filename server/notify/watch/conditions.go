@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	// minChecks is the number of consecutive checks that must find a change of a condition before it is sent. Shorter
-	// changes are ignored.
+	// minChecks is how many consecutive checks must see a condition begin or end before a message is sent. Shorter
+	// blips are ignored.
 	minChecks = 2
 	// maxChecks is the maximum number of checks that a change is delayed, so that similar changes of other
 	// instances, clients or nodes can be sent in the same message.
 	maxChecks = 6
-	// warmUp is the number of checks after which a new leader considers conditions as ended. Before that, it may not know
-	// all instances and clients yet.
+	// warmUp is how many checks a new leader runs before it treats missing conditions as ended. Until then, it may
+	// not know all instances and clients.
 	warmUp = 6
 )
 
@@ -26,7 +26,7 @@ const (
 type conditions struct {
 	checked time.Time
 	checks  int
-	// seen is the number of consecutive checks that found a change, by phase and key of the condition.
+	// seen counts the consecutive checks that saw a condition begin or end, by phase and condition key.
 	seen map[string]int
 }
 
@@ -62,7 +62,7 @@ type change struct {
 	afterMs int64
 	phase   string
 	list    []*notify.Condition
-	newest  int // lowest number of checks that found one of them
+	newest  int // lowest count in conditions.seen among the conditions in list
 	oldest  int
 }
 

@@ -28,8 +28,8 @@ type Config struct {
 	Log     *slog.Logger
 	// Kinds are the kinds of events in the feed that can become notifications.
 	Kinds []string
-	// Items returns the type and the items of an event, none if it needs no notification. Each target gets the first one
-	// that it selects.
+	// Items returns the notification type and items of an event, or no items if the event needs no notification.
+	// Each target receives the first item that matches its filters.
 	Items func(feed.Event) (notify.Type, []notify.Item)
 	// Revision returns the revision of the last change of a configuration.
 	Revision func() uint64
@@ -37,7 +37,7 @@ type Config struct {
 	Changes func(ctx context.Context, revision uint64, sinceMs int64) ([]feed.Event, error)
 	// Conditions returns the current conditions of the wanted types.
 	Conditions func(ctx context.Context, wanted Wanted) Found
-	// Pause is the time without further events after which events are sent. Default 1 s.
+	// Pause is the quiet period after the last event before the collected events are sent. Default 1 s.
 	Pause time.Duration
 	// Interval is the interval between checks of conditions. Default 5 s.
 	Interval time.Duration
@@ -50,14 +50,15 @@ type Wanted map[notify.Type][]int64
 // Found has the current conditions.
 type Found struct {
 	Conditions []*notify.Condition
-	// Unknown reports whether it is unknown if a condition still exists, because a node doesn't respond.
+	// Unknown reports whether the state of a condition can't be determined, for example because a node doesn't
+	// respond.
 	Unknown func(*notify.Condition) bool
 }
 
 const (
 	// maxDelay is how long events are collected at most, in multiples of Config.Pause.
 	maxDelay = 10
-	// maxEvents is the number of events after which they are sent at once.
+	// maxEvents is the number of collected events at which they are sent without further delay.
 	maxEvents = 5000
 	// maxSeen is the length of Progress.Seen.
 	maxSeen = 200
@@ -202,8 +203,8 @@ func (w *Watcher) read() {
 	}
 }
 
-// isNumbered reports whether an event has a revision of its own. Changes that other programs write to the database have
-// the revision 1.
+// isNumbered reports whether an event has a unique revision. Changes that other programs write to the database all
+// have revision 1.
 func isNumbered(e *feed.Event) bool { return e.Revision > 1 }
 
 // add collects an event if a target selects it and it wasn't sent yet.
@@ -230,14 +231,14 @@ func (w *Watcher) add(e feed.Event) {
 	w.events = append(w.events, found)
 }
 
-// eventID identifies an event on all nodes, which number events differently.
+// eventID returns an ID for an event that is the same on all nodes, unlike its sequence number.
 func eventID(e *feed.Event) string {
 	same := *e
 	same.Seq, same.AtMs, same.Node = 0, 0, ""
-	if same.Request > 0 { // on MySQL, other nodes don't learn these
+	if same.Request > 0 { // with MySQL, these fields are not replicated to other nodes
 		same.IP, same.Text = "", ""
 	}
-	b, _ := json.Marshal(same) // texts and numbers can't fail
+	b, _ := json.Marshal(same) // can't fail for strings and numbers
 	sum := sha256.Sum256(b)
 	return hex.EncodeToString(sum[:8])
 }
@@ -249,7 +250,7 @@ func (w *Watcher) send(ctx context.Context) error {
 		for _, of := range notify.Types {
 			m := notify.Message{Type: of, AtMs: clock.Millis(w.cfg.Clock)}
 			for i := range w.events {
-				// What happened before the target was saved is not for it.
+				// When catching up, skip events that happened before the target was saved.
 				if e := &w.events[i]; e.of == of && (!e.past || e.atMs >= t.ModifiedMs) {
 					if x := e.selected(t); x != nil {
 						addItem(&m, *x)
