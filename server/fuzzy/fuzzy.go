@@ -1,13 +1,12 @@
-// Package fuzzy implements fuzzy watches. A client watches a pattern of names, and is notified when a
-// matching name, such as that of a service, appears or disappears (grpc.md §5.7, §6.4).
+// Package fuzzy implements fuzzy watches. A client watches a pattern of names, and is notified when a matching
+// name, such as that of a service, appears or disappears (grpc.md §5.7, §6.4).
 //
-// A watch begins with the first difference: the client gets the matching names that it doesn't know yet, and
-// the names it knows that no longer match. After that, it gets each change. If a name changes several times
-// before the client is notified, only the latest state is sent, and nothing if the client already knows that
-// state.
+// A watch begins with an initial sync: the client gets the matching names that it doesn't know yet, and the names
+// it knows that no longer match. After that, it gets each change. If a name changes several times before the client
+// is notified, only the latest state is sent, and nothing if the client already knows that state.
 //
-// Clients with the same pattern share its matches. All names are scanned only for the first of these clients,
-// and a change is compared with each pattern once, however many clients watch the pattern.
+// Clients with the same pattern share its matches. All names are scanned only for the first of these clients, and a
+// change is compared with each pattern once, however many clients watch the pattern.
 package fuzzy
 
 import (
@@ -38,7 +37,7 @@ const (
 	// MaxMatches is how many names one pattern may match. If there are more, the client is notified that there
 	// are too many, and receives no changes of names beyond the limit.
 	MaxMatches = 500
-	// BatchSize is the largest number of names in one message of the first difference.
+	// BatchSize is the largest number of names in one message of the initial sync.
 	BatchSize = 20
 	// maxPatterns is the maximum number of different patterns on a node. Each change is compared with all
 	// patterns, and each pattern keeps up to MaxMatches names in memory.
@@ -51,8 +50,8 @@ const (
 // Index.mu, group.mu, Watch.mu. While notifications are sent and names are scanned, no lock except group.scanMu
 // is held.
 type Index[K Name] struct {
-	// RepeatRemovals means that the removals in a first difference are sent again as normal changes. Set it before
-	// the first watch.
+	// RepeatRemovals means that the removals in an initial sync are sent again as normal changes. Set it before the
+	// first watch.
 	RepeatRemovals bool
 
 	watches atomic.Int64
@@ -88,15 +87,15 @@ func (x *Index[K]) Changed(k K, exists bool) {
 // Each calls f for each existing name, until f returns false.
 type Each[K Name] func(f func(K) bool)
 
-// Watch starts a watch of a pattern. The result over is true if more than MaxMatches names match. Watch
-// returns a Limited fault if there are too many watches or patterns.
+// Watch starts a watch of a pattern. The result over is true if more than MaxMatches names match. Watch returns a
+// Limited fault if there are too many watches or patterns.
 //
-// The parameter known has the names that the client already knows. If initial is set, the client expects a
-// message at the end of the first difference. The function notify is called, on any goroutine, when Next has
-// a message. It must not block.
+// The parameter known has the names that the client already knows. If initial is set, the client expects a message
+// at the end of the initial sync. The function notify is called, on any goroutine, when Next has a message. It must
+// not block.
 //
-// The first watch of a pattern calls each to scan all names. To avoid missing a change during this scan, each
-// must already include the change when Changed is called.
+// The first watch of a pattern calls each to scan all names. To avoid missing a change during this scan, each must
+// already include the change when Changed is called.
 func (x *Index[K]) Watch(p Pattern, known []K, initial bool, each Each[K], notify func()) (w *Watch[K], over bool, err error) {
 	g, err := x.acquireGroup(p)
 	if err != nil {

@@ -18,7 +18,7 @@ type Watch[K Name] struct {
 	notify func()
 
 	mu       sync.Mutex
-	first    []Message[K] // messages of the first difference, including the one in flight
+	first    []Message[K] // messages of the initial sync, including the one in flight
 	pending  map[K]pendingChange
 	order    []K // the keys of pending, in the order in which they are sent
 	inFlight *Message[K]
@@ -33,11 +33,11 @@ type pendingChange struct {
 	acknowledged bool
 }
 
-// Sync is the type of a message of the first difference, as named in the Nacos protocol. It is "" for a
-// message about a change.
+// Sync is the type of a message of the initial sync, as named in the Nacos protocol. It is "" for a message about a
+// change.
 type Sync string
 
-// The kinds of messages of the first difference.
+// The kinds of messages of the initial sync.
 const (
 	SyncInit   Sync = "FUZZY_WATCH_INIT_NOTIFY"
 	SyncDiff   Sync = "FUZZY_WATCH_DIFF_SYNC_NOTIFY"
@@ -53,15 +53,15 @@ type Change[K Name] struct {
 // Message is one message to a client.
 type Message[K Name] struct {
 	Sync Sync
-	// Changes has up to BatchSize entries in a message of the first difference, and none in the message that
-	// ends it. Otherwise it has one entry.
+	// Changes has up to BatchSize entries in a message of the initial sync, and none in the message that ends it.
+	// Otherwise it has one entry.
 	Changes []Change[K]
-	// Batch is the number of this message within the first difference, starting at 1. Batches is the number
-	// of these messages. Both are 0 in the message that ends the first difference.
+	// Batch is the number of this message within the initial sync, starting at 1. Batches is the number of these
+	// messages. Both are 0 in the message that ends the initial sync.
 	Batch, Batches int
 }
 
-// begin prepares the messages of the first difference.
+// begin prepares the messages of the initial sync.
 func (w *Watch[K]) begin(diff []Change[K], initial bool) {
 	kind := SyncDiff
 	if initial {
@@ -76,7 +76,7 @@ func (w *Watch[K]) begin(diff []Change[K], initial bool) {
 	}
 }
 
-// repeat queues the removals of the first difference, to be sent once more as changes.
+// repeat queues the removals of the initial sync, to be sent once more as changes.
 func (w *Watch[K]) repeat(removals []Change[K]) {
 	if len(removals) == 0 {
 		return

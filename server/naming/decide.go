@@ -293,10 +293,12 @@ func (s *State) override(m *namingpb.Override) (Outcome, []journal.Change) {
 	return Outcome{Existed: existed}, []journal.Change{OverrideChange{before, after}}
 }
 
-// replaces reports whether m replaces all settings of an existing override. If m is temporary, a permanent
-// override then becomes temporary, too. replaces returns false if both take the instance offline: an
-// application that disables its own instance on shutdown must not make an operator's permanent setting
-// temporary, because the instance would come back online later.
+// replaces reports whether m replaces all settings of an existing override. If so, a temporary m makes a permanent
+// override temporary, too.
+//
+// replaces returns false if both take the instance offline. Otherwise, an application that disables its own
+// instance on shutdown would make an operator's permanent setting temporary, and the instance would later come back
+// online.
 func replaces(m *namingpb.Override, before *Override) bool {
 	if before.Enabled != nil && !*before.Enabled && m.Enabled != nil && !*m.Enabled {
 		return false

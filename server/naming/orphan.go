@@ -302,8 +302,9 @@ func (r *Registry) unpublishOrphaned(removed []*entry) {
 	}
 }
 
-// lostInstances are the instances that a copy lost because their client had moved to another node. While the
-// client's own node is down, a third node may still send the copy as it was before the move.
+// lostInstances are the instances that were removed from a copy because their client had moved to another node.
+// They are remembered because, while the client's original node is down, a third node may still send the copy as it
+// was before the move.
 type lostInstances struct {
 	list     map[lostInstance]bool
 	revision uint64 // the latest revision at which the copy had them
@@ -337,9 +338,9 @@ func (c *Session) lostBefore(revision uint64) map[lostInstance]bool {
 // maxSuperseded is the maximum number of instances that supersededEntries remembers.
 const maxSuperseded = 100_000
 
-// supersededEntries remembers registrations of instances that were also registered on another node, and have
-// been deregistered there. If the node of such a registration turns out to be down, the registration must be
-// removed at once, because its client had already moved and deregistered.
+// supersededEntries remembers registrations whose instance was also registered on another node and then
+// deregistered there. If the node of a remembered registration turns out to be down, the registration must be
+// removed at once, because its client has already moved and deregistered.
 type supersededEntries struct {
 	mu   sync.Mutex
 	list []supersededEntry // the oldest first
@@ -354,7 +355,7 @@ type supersededEntry struct {
 // remain on other nodes.
 func (o *supersededEntries) record(s *service, removed *entry) {
 	if removed.pub.session.client.Kind == HeartbeatClient {
-		return // such clients don't move by themselves; the cluster assigns them to another node
+		return // heartbeat clients don't move on their own; the cluster reassigns them
 	}
 	for _, e := range s.entriesNamed(removed.registered) {
 		if c := e.pub.session; (c.table != nil || c.client.Kind == GRPCClient) && c.client.Node != removed.pub.session.client.Node {
@@ -466,7 +467,7 @@ func (r *Registry) deregisterMoved(k Key, i *Instance, by string) bool {
 		if e.orphaned() {
 			removed = append(removed, e)
 		} else if e.pub.session.client.Kind == GRPCClient {
-			r.copies.superseded.add(e, r.mono()) // the client's node may be down without any node having noticed yet
+			r.copies.superseded.add(e, r.mono()) // the client's node may be down but not yet detected
 		}
 	}
 	s.dropMoved(removed, reasonDeregistered, by)

@@ -131,8 +131,8 @@ type Registry struct {
 	// any node. Each change therefore gets a higher value than both, even if the clocks of the nodes differ.
 	localRefMs, remoteRefMs atomic.Int64
 
-	// loading is nonzero while a row is being loaded. Its value is then the time at which the row's instance
-	// was last registered, in ms since 1970.
+	// loading is nonzero while a row is being loaded. It then holds the time at which the row's instance was last
+	// registered, in ms since 1970.
 	loading atomic.Int64
 
 	nodeID atomic.Pointer[string]
@@ -195,7 +195,7 @@ type clientAddr struct {
 func New(c Config) (*Registry, *State) {
 	r := &Registry{cfg: c.withDefaults(), state: NewState(), interner: newInterner(), fuzzy: fuzzy.NewIndex[Key](), seed: maphash.MakeSeed(), epoch: clock.Mono(), wake: make(chan struct{}, 1)}
 	r.Queries.r, r.Commands.r, r.Overrides.r, r.HTTP.r = r, r, r, r
-	// Nacos' Java client ignores removals in the first difference of a watch, so send them again as changes.
+	// Nacos' Java client ignores removals in the initial sync of a watch, so send them again as changes.
 	r.fuzzy.RepeatRemovals = true
 	r.incarnation = uint64(r.wall())<<16 | rand.Uint64()&0xffff
 	for i := range shardCount {

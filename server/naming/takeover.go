@@ -152,8 +152,8 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 	return taken
 }
 
-// requiredComparisons is how many comparisons must show that the new owner has a client, before this node
-// releases the client. The second comparison certainly began after the client had moved. In the meantime, the
+// requiredComparisons is how many comparisons must show that the new owner has a client before this node releases
+// the client. Two are needed because only the second is guaranteed to have started after the move. By then, the
 // other nodes have also compared their data.
 const requiredComparisons = 2
 

@@ -70,13 +70,13 @@ func (n Networks) Permits(a netip.Addr) bool {
 // ErrNotPermitted is the result for addresses to which the server must not connect.
 var ErrNotPermitted = errors.New("health check refused: link-local or cloud metadata address, or outside probe-networks")
 
-// DialContext connects to an address if it is permitted, even if a name resolves to it. Otherwise it returns
-// ErrNotPermitted.
+// DialContext connects to an address. It returns ErrNotPermitted if the address, or the IP address that its host
+// name resolves to, is not permitted.
 func (n Networks) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	return n.dialer().DialContext(ctx, network, address)
 }
 
-// dialer returns a dialer that connects to permitted addresses only, even if a name resolves to another one.
+// dialer returns a dialer that connects to permitted addresses only. It checks addresses after name resolution.
 func (n Networks) dialer() *net.Dialer {
 	return &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
 		if a, err := netip.ParseAddrPort(address); err != nil || !n.Permits(a.Addr()) {

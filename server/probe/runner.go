@@ -85,7 +85,7 @@ type target struct {
 	due            time.Time
 	interval       time.Duration
 	probes         int
-	contradictions int    // number of latest results in a row that differ from healthy
+	contradictions int    // consecutive recent results that disagree with healthy
 	text           string // text of the last result
 	index          int    // index in its queue, -1 while it is being probed or is assigned to another node
 	silent         bool   // in the silent queue, not the normal one; changed only while the target is in neither

@@ -1,5 +1,5 @@
-// Package reftime persists the latest change time of the registry. Clients ignore instance lists with an earlier time than
-// the last one they received, so it must not decrease, even if the clock is set back.
+// Package reftime persists the registry's latest change time. This time must never decrease, even if the clock is
+// set back, because clients ignore an instance list that is older than the last one they received.
 package reftime
 
 import (
@@ -19,12 +19,13 @@ import (
 
 const (
 	fileName = "naming.time"
-	// lead is how far the stored time is ahead of what clients have seen, to keep writes rare.
+	// lead is how far the stored time is kept ahead of the latest time that clients have seen, so that writes are
+	// rare.
 	lead     = time.Minute
 	interval = time.Second
 )
 
-// File has the latest change time that clients may have seen, in the data folder.
+// File is the file in the data folder that stores the latest change time that clients may have seen.
 type File struct {
 	path   string
 	naming *naming.Registry
@@ -36,8 +37,8 @@ func New(dir string, registry *naming.Registry, log *slog.Logger) *File {
 	return &File{filepath.Join(dir, fileName), registry, log}
 }
 
-// Load reads the time that the previous run stored, and makes the registry assign only later change times. So
-// they never decrease, even if the clock was set back before the restart.
+// Load reads the time that the previous run stored, and makes the registry assign only later change times, even if
+// the clock was set back before the restart.
 func (t *File) Load() error {
 	b, err := os.ReadFile(t.path)
 	if errors.Is(err, os.ErrNotExist) {

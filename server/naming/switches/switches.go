@@ -217,7 +217,7 @@ func (x *Table) rebuild() {
 	})
 }
 
-// Check returns the entry and the value that a request to set a switch stands for, as Nacos understands it. It returns ""
+// Check validates a request to set a switch, and returns the entry and value normalized as in Nacos. It returns ""
 // for an unknown entry, which Nacos ignores, and an Invalid fault with CodeInvalid if the value is invalid.
 func Check(entry, value string) (known, text string, err error) {
 	if entry == "pushVersion" {
