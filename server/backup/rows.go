@@ -47,7 +47,7 @@ const (
 	Targets   Kind = "notification"
 	Tokens    Kind = "apiToken"
 	Factors   Kind = "twoFactor"
-	// FactorPolicies is the selection of users who must have a second factor.
+	// FactorPolicies is the two-factor policy, which says which users must have a second factor.
 	FactorPolicies Kind = "twoFactorPolicy"
 )
 
@@ -388,9 +388,10 @@ const (
 	Seconds      = 1000
 )
 
-// DigestOf returns the digest of a row, which is the same for encrypted and clear contents. Contents are represented by their MD5, and times are rounded down to
-// unit. Server-specific numbers and the health of instances are excluded. With Seconds, which is used to
-// compare two servers, a configuration without a type counts as text, because it is imported as such.
+// DigestOf returns the digest of a row, which is the same for encrypted and unencrypted contents. Contents are
+// represented by their MD5, and times are rounded down to unit. Server-specific numbers and the health of instances
+// are excluded. With Seconds, which is used to compare two servers, a configuration without a type counts as text,
+// because it is imported as such.
 func DigestOf(c journal.Change, unit int64) Digest {
 	k, row := rowOf(c)
 	cut := func(times ...*int64) {

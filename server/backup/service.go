@@ -56,14 +56,15 @@ type Service struct {
 
 type ticket struct {
 	user       string
-	by         *auth.User // as it logged in, nil with the token of the setup link
+	by         *auth.User // the user at login time; nil if the setup link's token was used
 	made, used time.Time
 }
 
 const (
 	// ticketLife is how long an unused ticket remains valid.
 	ticketLife = 10 * time.Minute
-	// setupTicketLife is how long a ticket of the setup link remains valid in any case, because no user vouches for it.
+	// setupTicketLife is the maximum lifetime of a ticket obtained with the setup link, even if it is in use. Such
+	// a ticket has no user whose permissions could be revoked.
 	setupTicketLife = 12 * time.Hour
 	// maxTickets is how many tickets can exist at the same time.
 	maxTickets = 32
@@ -130,8 +131,8 @@ func (s *Service) Holder(text string) (string, error) {
 	return t.user, nil
 }
 
-// administers reports whether u is still an administrator, and its API token, if it has one, still valid. A user is found
-// by name, because an import can replace the user who started it.
+// administers reports whether u is still an administrator and, if u used an API token, whether the token is still
+// valid. It looks the user up by name, because an import can replace the user who started it.
 func (s *Service) administers(u *auth.User) bool {
 	now := s.cfg.Users.User(u.Name)
 	if u.Token != nil {
@@ -251,8 +252,8 @@ func (s *Service) write(ctx context.Context, f io.Writer) error {
 	return nil
 }
 
-// isLeftover reports whether a credential belongs to a deleted user, so that it is of no use. With MySQL, other programs can
-// delete a user and create another one with the same name. users has all users by name.
+// isLeftover reports whether a credential belongs to a deleted user and is therefore useless. With MySQL, other
+// programs can delete a user and create another one with the same name. users maps names to all existing users.
 func isLeftover(c journal.Change, users map[string]*auth.User) bool {
 	switch c := c.(type) {
 	case apitoken.Change:

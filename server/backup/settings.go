@@ -14,7 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// setting is a row that is imported by itself. Its fields differ from those that servers store.
+// setting is a row that is imported with its own command instead of in a batch. Its fields differ from those of the
+// stored row.
 type setting interface {
 	journal.Change
 	row() (Kind, any)
@@ -27,8 +28,8 @@ type setting interface {
 	adopt(*importRun) error
 }
 
-// settingOf returns the row for a change with only After set, nil if the change isn't one of a setting that belongs into
-// archives. hashes are the password hashes of all users.
+// settingOf converts a change with only After set to its archive row. It returns nil if the change is not a setting
+// that is archived. hashes maps user names to password hashes.
 func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 	switch c := c.(type) {
 	case review.Change:
@@ -133,7 +134,7 @@ func ownerSum(hash string) string {
 // owned is a row with credentials of a user.
 type owned interface{ owner() (name, sum string) }
 
-// ownerDiffers reports whether the server has another user with the name of a row's owner.
+// ownerDiffers reports whether the row's owner is a different user than this server's user with the same name.
 func (t *importRun) ownerDiffers(c journal.Change) bool {
 	if o, ok := c.(owned); ok {
 		name, sum := o.owner()

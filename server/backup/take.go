@@ -109,7 +109,8 @@ func (t *importRun) check(c journal.Change) error {
 	case setting:
 		return c.check(t)
 	case rootkey.Change:
-		// Rows get new data keys when they are imported, so that the key is only needed until then.
+		// Imported rows are encrypted with new data keys, so the archive's root key is needed only during the
+		// import.
 		return t.cfg.Keyring.Learn(&secret.Root{ID: c.After.ID, Master: c.After.Master, Wrapped: c.After.Wrapped, CreatedMs: c.After.CreatedMs})
 	case config.EntryChange, config.GrayChange, config.HistoryAdded, config.CapacityChange:
 		return t.cfg.Configs.CheckRow(c)
@@ -289,7 +290,8 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 	var err error
 	switch domainOf(rows[0]) {
 	case 0, 1:
-		// Reserve first: if it fails, the next attempt must find rows that are missing, because it skips all others.
+		// Reserve the request numbers before writing the rows. A retry skips existing rows, so it would never
+		// repeat a reservation that failed after the write.
 		if err = t.reserveRequests(rows); err == nil {
 			results, err = t.cfg.Configs.Adopt(t.ctx, config.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
 		}
@@ -334,7 +336,7 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 	return results, err
 }
 
-// reserveRequests lets the numbers of new requests for approval begin after those to which imported history refers.
+// reserveRequests makes sure that new approval requests get higher numbers than those in the imported history.
 func (t *importRun) reserveRequests(rows []journal.Change) error {
 	last := uint64(0)
 	for _, c := range rows {

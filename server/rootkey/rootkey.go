@@ -30,8 +30,8 @@ type Row struct {
 	Wrapped string `json:"wrapped"`
 	// CreatedMs is when the key was created, in Unix milliseconds.
 	CreatedMs int64 `json:"createdMs"`
-	// History is the NID of the last history row before which all contents are encrypted with this key, 0 if contents
-	// from before the key are not encrypted yet.
+	// History is the NID up to which the history is encrypted. It is 0 until the contents that predate this key
+	// have been encrypted.
 	History int64 `json:"history,omitzero"`
 }
 

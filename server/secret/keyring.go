@@ -14,13 +14,15 @@ import (
 // CodeKeyMissing is the code of faults for contents whose master key isn't configured.
 const CodeKeyMissing fault.Code = "masterKeyMissing"
 
-// Keyring has the keys that this node can use. It is safe for concurrent use. A nil Keyring stores contents in clear.
+// Keyring has the keys that this node can use. It is safe for concurrent use. A nil Keyring stores contents
+// unencrypted.
 type Keyring struct {
 	// Activate creates the first root key if a master key is configured and there is none yet. It does nothing while
 	// a node of the cluster can't read encrypted contents. Set it before the first Seal. It may be nil.
 	Activate func(ctx context.Context) error
-	// Newer, if not nil, returns the current form of a stored root key, or nil if it is unknown. Add calls it for a root key
-	// whose master key isn't configured, because a log contains the forms from before each rotation.
+	// Newer, if not nil, returns the current version of a stored root key, or nil if it is unknown. Add calls it if
+	// a root key's master key isn't configured, because the log still contains root keys that were encrypted with
+	// master keys from before a rotation.
 	Newer func(id string) *Root
 	// Damaged, if not nil, is called for a stored content that can't be decrypted although its key is known.
 	Damaged func(name string, err error)
@@ -28,14 +30,14 @@ type Keyring struct {
 	mu      sync.RWMutex
 	masters []*Master // the first one is preferred
 	roots   map[[rootIDSize]byte]*root
-	active  *root           // for new data keys; nil while contents are stored in clear
+	active  *root           // for new data keys; nil while contents are stored unencrypted
 	since   int64           // creation time of the active key
 	missing map[string]bool // ids of master keys that stored root keys need and that aren't configured
-	lost    chan struct{}   // closed when the first one is missing
+	lost    chan struct{}   // closed when the first entry is added to missing
 }
 
-// NewKeyring returns a keyring with these master keys. Without any, it stores contents in clear, but still opens those
-// that are encrypted with a root key that it knows.
+// NewKeyring returns a keyring with these master keys. Without any, it stores new contents unencrypted, but can
+// still decrypt contents whose root key it knows.
 func NewKeyring(masters ...*Master) *Keyring {
 	return &Keyring{masters: masters, roots: make(map[[rootIDSize]byte]*root), missing: make(map[string]bool), lost: make(chan struct{})}
 }
@@ -71,7 +73,7 @@ func (k *Keyring) Active() bool {
 	return k.active != nil
 }
 
-// NewDataKey returns the data key for a new configuration, nil if contents are stored in clear.
+// NewDataKey returns the data key for a new configuration, nil if contents are stored unencrypted.
 func (k *Keyring) NewDataKey(ctx context.Context) (*DataKey, error) {
 	if k == nil {
 		return nil, nil
@@ -115,7 +117,7 @@ func (k *Keyring) DataKey(name string) (*DataKey, error) {
 }
 
 // Seal encrypts a content with a new data key. It returns the text to store and the key's name. If contents are
-// stored in clear, the name is "" and the text is content.
+// stored unencrypted, the name is "" and the text is content.
 func (k *Keyring) Seal(ctx context.Context, content []byte) (key string, stored []byte, err error) {
 	d, err := k.NewDataKey(ctx)
 	if d == nil || err != nil {
@@ -124,7 +126,7 @@ func (k *Keyring) Seal(ctx context.Context, content []byte) (key string, stored 
 	return d.Name(), d.Seal(content), nil
 }
 
-// Open returns the clear content of a stored one. key is the name that Seal returned.
+// Open decrypts a stored content. key is the name that Seal returned.
 func (k *Keyring) Open(key string, stored []byte) ([]byte, error) {
 	if !IsSealed(key) {
 		return stored, nil
@@ -208,8 +210,8 @@ func (k *Keyring) NewRoot(createdMs int64) *Root {
 	return k.masters[0].wrap(newRoot(), createdMs)
 }
 
-// Rewrap returns a stored root key encrypted with the preferred master key. It returns r itself if that is the case
-// already.
+// Rewrap returns a stored root key encrypted with the preferred master key. It returns r itself if r already uses
+// that key.
 func (k *Keyring) Rewrap(r *Root) (*Root, error) {
 	id, err := r.id()
 	if err != nil {
@@ -241,7 +243,7 @@ func (k *Keyring) Err() error {
 // reason.
 func (k *Keyring) Lost() <-chan struct{} { return k.lost }
 
-// err is Err. k.mu must be held.
+// err is like Err, but the caller must hold k.mu.
 func (k *Keyring) err() error {
 	if len(k.missing) == 0 {
 		return nil

@@ -1,4 +1,4 @@
-// Package secret encrypts stored contents. Contents are in clear in memory and on their way to clients, and encrypted
+// Package secret encrypts stored contents. Contents are plaintext in memory and on their way to clients, and encrypted
 // everywhere else: in commands, databases, backups and snapshots.
 //
 // Domains that store contents encrypt them before they submit a command, and store the key's name beside the content:
@@ -12,7 +12,7 @@
 // root keys to be encrypted again, not the contents.
 //
 // Encrypting is deterministic: the same data key and content give the same text on every node, at any time. So
-// memory needs only the clear content and its data key, and checksums of rows can be computed again.
+// memory needs only the plaintext and its data key, and checksums of rows can be computed again.
 package secret
 
 import (
@@ -28,8 +28,8 @@ import (
 	"strings"
 )
 
-// Prefix begins the name of a data key in the column encrypted_data_key. The data key of a client that encrypted the
-// content itself follows the name; it can't begin with this prefix.
+// Prefix is the start of a data key's name in the column encrypted_data_key. If a client encrypted the content
+// itself, the client's data key follows the name. A client's key can't start with this prefix.
 const Prefix = "nacre:"
 
 const (
@@ -133,12 +133,12 @@ func (k *DataKey) Open(text []byte) ([]byte, error) {
 // encoding has no padding, so the content's length can be computed from the encoded length.
 var encoding = base64.RawStdEncoding
 
-// ErrClear is the error for a text that is not encrypted, although it has the name of a data key. Another program wrote
-// it to the database.
+// ErrClear is the error for a content that is unencrypted although its row names a data key. This happens if
+// another program wrote the content to the database.
 var ErrClear = errors.New("the content is not encrypted")
 
-// Size returns the length of a clear content. stored is the length of the stored one, and key the value of its column
-// encrypted_data_key.
+// Size returns the length of a content after decryption. stored is its stored length, and key is the value of its
+// column encrypted_data_key.
 func Size(key string, stored int64) int64 {
 	if !IsSealed(key) {
 		return stored
@@ -156,8 +156,8 @@ func Split(column string) (name, clientKey string) {
 	return column[:n], column[n:]
 }
 
-// MaxClientKey is the maximum length of a client's data key beside the name of a data key of this package. Contents with
-// a longer one are stored as the client encrypted them.
+// MaxClientKey is the maximum length of a client's data key that fits into the column next to the name of our data
+// key. Contents with a longer client key are stored with only the client's encryption.
 const MaxClientKey = 256 - nameSize
 
 // LooksSealed reports whether a text can be the result of DataKey.Seal.

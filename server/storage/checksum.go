@@ -66,8 +66,8 @@ var laterColumns = func() (list []string) {
 	return list
 }()
 
-// Nullable adds the value of a column that may be NULL. A later column is added with its name, and only if it
-// has a value, so that older rows keep their checksums.
+// Nullable adds the value of a column that may be NULL. A column in laterColumns is added with its name, and only
+// if it has a value, so that older rows keep their checksums.
 func (s *Checksum) Nullable(name string, v *string) {
 	if slices.Contains(laterColumns, name) {
 		if v == nil {

@@ -55,8 +55,8 @@ type Table[T any] struct {
 	Rows func(journal.Change) (before, after *T, ok bool)
 	// Change is the reverse of Rows.
 	Change func(before, after *T) journal.Change
-	// Stored returns a row as it is stored. It is nil if that is the row itself, as in all tables without encrypted
-	// contents. Rows that were read are in the stored form.
+	// Stored converts a row to its stored form. It is nil for tables without encrypted contents, whose rows need no
+	// conversion. Rows read from the database are already in the stored form.
 	Stored func(row *T) *T
 	// Content returns a row's content and its expected MD5, "" if unknown. It may be nil.
 	Content func(row *T) (content []byte, md5 string)

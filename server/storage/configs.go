@@ -218,8 +218,8 @@ func capacityTable(name, namespace, group string) Table[config.Capacity] {
 	}
 }
 
-// HistoryStep adds a row, encrypts one or trims the history. Steps must be executed in order, because a trim must not
-// affect rows that are added after it.
+// HistoryStep is one operation on the history: it adds a row, encrypts a row, or trims old rows. Steps must be
+// executed in order, because a trim must not affect rows that are added after it.
 type HistoryStep struct {
 	Row    *config.History
 	Sealed *config.History

@@ -19,7 +19,7 @@ type sizedRow struct {
 	Size int64
 }
 
-// size returns the length of the clear content.
+// size returns the length of the plaintext.
 func (r *sizedRow) size() int64 { return secret.Size(TextOf(r.Row.EncryptedDataKey), r.Size) }
 
 // sized lists the columns of a sizedRow. SQLite gets a content's length without reading it.
@@ -104,9 +104,9 @@ func replacing(db *gorm.DB, revision uint64) *gorm.DB {
 	return db.Where("(instr(ext_info, ?) > 0 OR instr(ext_info, ?) > 0)", was+",", was+"}").Order("revision DESC, nid")
 }
 
-// withNext converts rows, which are sorted from new to old, and sets Next of each row. This is the newer row
-// whose ext_info says that it replaced the row's revision or, if there is none, the next newer row of the
-// same canary or formal content. Set newer if the table may have rows that are newer than the given ones.
+// withNext converts rows, which are sorted newest first, and sets Next of each row. Next is the newer row whose
+// ext_info says that it replaced this row's revision. If there is none, it is the next newer row of the same canary
+// or formal content. Set newer if the table may have rows that are newer than the given ones.
 func withNext(tx *gorm.DB, key config.Key, rows []sizedRow, newer bool) ([]config.Revision, error) {
 	list := make([]config.Revision, len(rows))
 	next := make(map[string]*config.NextRow)
@@ -177,8 +177,8 @@ func (q Queries) HistoryAt(ctx context.Context, key config.Key, grayName string,
 		if next, err = first(after().Order("nid")); err != nil || next == nil || next.Was() == revision {
 			return err
 		}
-		// next doesn't say that it replaced the revision. Imported rows can come before the row that did, so
-		// search for that row.
+		// The row next is not the one that replaced the revision. Imported rows can precede that row, so search for
+		// it.
 		replaced, err := first(replacing(after(), revision))
 		next = cmp.Or(replaced, next)
 		return err

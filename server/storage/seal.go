@@ -25,7 +25,7 @@ func (q Queries) HistoryInClear(ctx context.Context, nid int64) (rows []*config.
 		if err := tx.Model(&HistoryRow{}).Select("coalesce(max(nid), 0)").Scan(&upTo).Error; err != nil {
 			return err
 		}
-		// Rows with the long data key of a client stay as they are; see secret.MaxClientKey.
+		// Skip rows whose client data key is too long to store next to ours; see secret.MaxClientKey.
 		var found []struct{ ID, Size int64 }
 		err := tx.Table("his_config_info").Select("nid AS id, length(content) AS size").
 			Where("nid > ? AND nid <= ? AND coalesce(encrypted_data_key, '') NOT LIKE ? AND length(coalesce(encrypted_data_key, '')) <= ?", nid, upTo, secret.Prefix+"%", secret.MaxClientKey).

@@ -7,14 +7,14 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// The default namespace has two tenant_ids in Nacos' tables. Versions 1 and 2 of Nacos write an empty one.
-// Version 3 writes 'public', and once copies the old rows. Nacre reads both. If a configuration has two rows,
-// it prefers an original to a copy, then the newer row, then the row with the tenant_id that it uses for new
+// The default namespace has two tenant_ids in Nacos' tables. Nacos 1 and 2 write an empty one. Nacos 3 writes
+// 'public', and copies the old rows in a one-time migration. Nacre reads both. If a configuration has two rows,
+// Nacre prefers an original to a copy, then the newer row, then the row with the tenant_id that it uses for new
 // rows. Updates and deletions apply to both rows. SQLite has only 'public'.
 const (
 	TenantOld = ""
 	TenantNew = resource.DefaultNamespace
-	// Copier is the src_user of version 3's copies.
+	// Copier is the src_user of the rows that Nacos 3 has copied.
 	Copier = "nacos_namespace_migrate"
 )
 

@@ -126,8 +126,8 @@ type Part struct {
 	Changes []journal.Change
 	// At is the position after the last group included.
 	At Place
-	// Last is true if there are no further changes. Otherwise some rows may already be newer than At, and Changes also
-	// has all root keys, with which these rows can be encrypted.
+	// Last is true if there are no further changes. Otherwise, some rows may already be newer than At. Changes then
+	// also contains all root keys, because these rows may be encrypted with a newer one.
 	Last bool
 }
 

@@ -208,8 +208,8 @@ type transaction struct {
 	// attempt identifies this attempt in the change log.
 	attempt []byte
 
-	// counted is the database's revision before this transaction, and countedBy the attempt that committed
-	// that revision. revision is the revision that this group gets.
+	// counted is the database's revision before this transaction, and countedBy identifies the attempt that
+	// committed it. revision is the revision of this group.
 	counted   uint64
 	countedBy string
 	revision  uint64

@@ -254,9 +254,8 @@ func (t *transaction) tenantOf(namespace string) string {
 }
 
 // copyRow sets id, tenant_id and src_user for an update of row i of a key. A key can have two rows (see
-// storage.TenantOld), and the update gives both the same time. If new rows get the tenant_id of Nacos 3,
-// copyRow marks the second row as a copy. Otherwise, that row could be preferred to the first one from then
-// on.
+// storage.TenantOld), and the update gives both the same time. If new rows get the tenant_id of Nacos 3, copyRow
+// marks the second row as a copy, so that the first row stays the preferred one.
 func (p *configPart) copyRow(i int, ref rowRef, id *int64, tenant, user *string) {
 	*id, *tenant = ref.id, ref.tenant
 	if i > 0 && p.t.tenant == storage.TenantNew {

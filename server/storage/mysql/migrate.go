@@ -336,8 +336,9 @@ func missingSteps(ctx context.Context, db querier, c *catalog) ([]mysqlStep, err
 	return slices.DeleteFunc(steps, func(s mysqlStep) bool { return slices.Contains(applied, s.version) && !s.createsRootKeys() }), err
 }
 
-// createsRootKeys reports whether the step creates the table of root keys. If a database was restored without it, the step is
-// applied again. The server then finds out whether contents need its former rows; see config.State.CheckKeys.
+// createsRootKeys reports whether the step creates the table of root keys. If a database was restored without that
+// table, the step is applied again. The server then checks whether any contents need the lost keys; see
+// config.State.CheckKeys.
 func (s *mysqlStep) createsRootKeys() bool {
 	return slices.ContainsFunc(s.statements, func(statement string) bool {
 		t := creates.FindStringSubmatch(statement)

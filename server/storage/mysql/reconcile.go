@@ -159,9 +159,9 @@ func (t *transaction) compareEntry(was, is *config.Entry) {
 	t.changes = append(t.changes, config.EntryChange{Before: was, After: is})
 }
 
-// rightMD5 returns the value that the md5 column of a row must have. For an encrypted content, this is has, because only a
-// node with the key can compute it. If another program replaced an encrypted content by a clear one, rightMD5 removes the
-// name of our data key from the column key.
+// rightMD5 returns the value that the md5 column of a row must have. For an encrypted content, it returns the
+// current value (has), because only a node with the key can compute the MD5. If another program replaced an
+// encrypted content with plaintext, rightMD5 also removes the name of our data key from *key.
 func rightMD5(key *string, content []byte, has string) string {
 	if secret.IsSealed(*key) {
 		if secret.LooksSealed(content) {

@@ -144,7 +144,7 @@ type table[T any] struct {
 	only string
 	// set lists the columns that an update sets.
 	set     []string
-	wanted  map[string]any // ids of the rows to load, by their text; loading follows the order of the texts
+	wanted  map[string]any // ids of the rows to load, keyed and ordered by their text form
 	found   map[storage.LogKey]*T
 	changed storage.Pairs[string, T]
 }
@@ -244,7 +244,7 @@ func (s *table[T]) hold(row *T, into journal.Domain) {
 	}
 }
 
-// add collects a change. Of a row that changes several times, only the first and the last state are kept.
+// add collects a change. If a row changes several times, only its first and last state are kept.
 func (s *table[T]) add(c journal.Change) (bool, error) {
 	before, after, ok := s.Rows(c)
 	if ok {

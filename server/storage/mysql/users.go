@@ -86,7 +86,7 @@ func (p *authPart) loadUsers(t *transaction) error {
 	if !p.anyUser || len(p.users.found) > 0 {
 		return nil
 	}
-	// Load the name of any user, even a disabled one: it shows that the server has already been set up.
+	// Load any one user, even a disabled one, because its existence shows that the server has already been set up.
 	var names []string
 	err := t.tx.Table("users").Limit(1).Pluck("username", &names).Error
 	for _, name := range names {

@@ -20,8 +20,8 @@ type contents[T any] struct {
 	changed storage.Pairs[int64, T]
 	row     func(*T) row
 	update  statement
-	// relist updates the same columns as update, and also the columns by which lists are filtered. relisted
-	// reports whether a change affects such a column. It is nil for a table without such columns.
+	// relist is like update, but also sets the columns that lists filter on. relisted reports whether a change
+	// affects such a column. It is nil for a table without such columns.
 	relist   statement
 	relisted func(before, after *T) bool
 }
@@ -41,7 +41,7 @@ func newContents[T any](t storage.Table[T], of func(*T) row, fixed, listed []str
 	return c
 }
 
-// setting returns the UPDATE statement for all columns except those in the parameter but.
+// setting returns an UPDATE statement that sets all columns except those listed in but.
 func (c *contents[T]) setting(but []string) statement {
 	s := statement{binds: make([]bool, len(c.all))}
 	var set []string

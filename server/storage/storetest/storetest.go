@@ -173,8 +173,8 @@ func (c *comparison) pair(rt *rapid.T, kind idKind, want, got int64) int64 {
 	return k
 }
 
-// outcomeText returns an outcome as comparable text. Of a fault, the text contains only kind and code,
-// because messages may differ.
+// outcomeText returns an outcome as comparable text. For a fault, the text contains only the kind and code, because
+// messages may differ.
 func outcomeText(o journal.Outcome) string {
 	f := func(f *fault.Error) string {
 		if f == nil {

@@ -87,10 +87,11 @@ type Node struct {
 	mu       sync.Mutex  // guards the fields below, and calls of Memory
 	position mysql.Place // the position in the database that memory reflects
 	newest   uint64      // revision of this node's last commit, which memory may not have reached yet
-	// heard is the highest revision reported by other nodes. It is reset when the database becomes available
-	// and when the value of refuses changes.
+	// heard is the highest revision reported by other nodes. It is reset when the database becomes available and
+	// when the field refuses changes.
 	heard uint64
-	// refuses means that the database is another one or has lost changes, so its revisions can't be compared.
+	// refuses means that the database was replaced or has lost changes, so its revisions can't be compared with
+	// this node's.
 	refuses bool
 	state   State
 }
@@ -490,9 +491,9 @@ func (n *Node) Run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// elsewhereEvery is the number of intervals between scans for external changes on nodes without duties (see
-// Config.Duties). These nodes must scan, too: if the node with the duties has already loaded a change, it
-// finds no difference, and doesn't record the change for the other nodes.
+// elsewhereEvery is the number of intervals between scans for external changes on nodes for which Config.Duties
+// returns false. These nodes must scan, too: if the main scanning node has already loaded a change, it finds no
+// difference, and doesn't record the change for the other nodes.
 const elsewhereEvery = 2
 
 // reconcile periodically looks for changes by other programs, until ctx ends. It records them in the change

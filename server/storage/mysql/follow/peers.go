@@ -85,8 +85,8 @@ func (n *Node) notify(ctx context.Context) error {
 			if n.peers != nil {
 				to = n.others()
 			}
-		// Notify only the missed nodes. A node that was reached before and has lost the database since would
-		// mistake the repetition for a newer change.
+		// Notify only the missed nodes. A node that was already notified and has since lost its database connection
+		// would mistake the repeat for a newer change.
 		case <-again:
 			for _, id := range n.others() {
 				if slices.Contains(missed, id) {
