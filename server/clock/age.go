@@ -30,8 +30,8 @@ func (a *Age) Pass(ran, retention time.Duration, newest int64) {
 }
 
 // Estimate derives an Age from the dates of existing items, for data without a stored Age. The function until
-// returns the number and the date of the newest item that isn't dated after ms. Dates are compared with the
-// latest date instead of now, because the clock may be ahead.
+// returns the number and date of the newest item dated at or before ms. Ages are measured from the newest item's
+// date instead of from now, because the clock may be ahead.
 func Estimate(now time.Time, retention time.Duration, until func(ms int64) (newest, dateMs int64, err error)) (*Age, error) {
 	a := &Age{}
 	at := now.UnixMilli()

@@ -2,12 +2,13 @@ package clock
 
 import "time"
 
-// Durations records since when keys have been in a state, on the monotonic clock. Use it to delay deletions until
-// the server has run for some time: a wrong wall clock must not delete data early. The zero value is not usable.
+// Durations tracks how long keys have been in some state, on the monotonic clock. Use it to delay deletions until
+// the server has run for some time, so that a wrong wall clock can't delete data early. The zero value is not
+// usable.
 type Durations[K comparable] map[K]time.Time
 
-// AtLeast updates d with all keys that are in the state now. It returns those that have been in it for at least the
-// duration minimum.
+// AtLeast updates d with all keys that are currently in the state, and returns those that have been in it for at
+// least minimum.
 func (d Durations[K]) AtLeast(minimum time.Duration, keys []K) []K {
 	now, before := Mono(), make(map[K]time.Time, len(d))
 	for k, since := range d {

@@ -41,7 +41,8 @@ type Member struct {
 	Host                                           string
 	Port, GRPCPort, PeerPort, RaftPort, GossipPort int
 	Version                                        string
-	// Level is the journal.Level of the member, which tells what commands it understands. It is 0 for the first release.
+	// Level is the member's journal.Level, which determines the commands that it understands. It is 0 for the first
+	// release.
 	Level int
 	// Cluster is the ID of its cluster, or "" if it has none yet.
 	Cluster string

@@ -96,8 +96,8 @@ func (n *Nodes) Audit(ctx context.Context, f audit.Filter, from string, limit in
 	return out, nil
 }
 
-// newestTime returns the time of the first remaining entry in a page. If none remains, all entries that may
-// follow the page are older than the returned time.
+// newestTime returns the time of the first remaining entry in a page. If the page is used up, it returns an upper
+// bound for the times of that node's following entries.
 func newestTime(p *audit.Page) int64 {
 	if len(p.Entries) > 0 {
 		return p.Entries[0].Ms

@@ -18,7 +18,7 @@ type Difference struct {
 	// Member is the damaged node, which may be this node itself. If there is no majority that identifies the
 	// damaged node, Member is a node that differs from this one.
 	Member
-	// Sure is set if a majority of the responding nodes agrees and differs from this member.
+	// Sure is set if a majority of the responding nodes agree with each other and differ from this member.
 	Sure bool `json:"sure"`
 	// Revision is a revision at which the configurations differ. SinceMs is when this was detected, in ms
 	// since 1970.

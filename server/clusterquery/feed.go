@@ -23,8 +23,8 @@ const (
 )
 
 type feedRequest struct {
-	// Since is the number of the last event that the reader has. If it is 0, the reader gets the events of the
-	// last AgeMs, which is how long its own feed has existed.
+	// Since is the number of the last event that the reader has received. If it is 0, the reader gets the events of
+	// the last AgeMs milliseconds, where AgeMs is the age of the reader's own feed.
 	Since uint64 `json:"since"`
 	AgeMs int64  `json:"ageMs,omitempty"`
 }

@@ -233,7 +233,7 @@ func checkConsistent(dir string, t *tail, m *mark, databaseIndex uint64) error {
 		if databaseIndex < m.DatabaseIndex {
 			return state("the database is at entry %d, but was at entry %d before; an older copy was restored", databaseIndex, m.DatabaseIndex)
 		}
-		covered = max(covered, m.Index) // the entries in between change nothing
+		covered = max(covered, m.Index) // the entries between m.DatabaseIndex and m.Index change nothing
 	}
 	if databaseIndex > lastKnown {
 		return state("the database is at entry %d, but %s ends at entry %d; an older copy was restored", databaseIndex, logFile, lastKnown)

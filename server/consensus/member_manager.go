@@ -273,8 +273,8 @@ func (m *memberManager) removeReplaced(ctx context.Context, r *raft.Raft) {
 	members := m.node.configuration()
 	timeouts := map[string]time.Duration{} // address of a reachable member → how long the previous node at that address must be unreachable
 	for _, s := range members {
-		// This node itself is skipped, because it doesn't know whether it has moved. If it replaced a node, the
-		// next leader removes that node.
+		// Only peers are considered, because this node doesn't know whether it has moved. If it replaced a node,
+		// the next leader removes that node.
 		if p, ok := m.peers.get(string(s.ID)); ok && elapsed(p.lastAnswer) < reachableWindow {
 			if address, ok := m.node.cfg.Cluster.AddressOf(string(s.ID)); ok && !m.node.cfg.Cluster.Moved(string(s.ID)) {
 				timeouts[address] = replacedMemberTimeout

@@ -9,7 +9,7 @@ type AuditRecord struct {
 	Action string
 	// User and IP identify who did it.
 	User, IP string
-	// Token is the name of the API token that was used. The audit log takes it from the context of commands, so
+	// Token is the name of the API token that was used. The audit log reads it from the command's context, so
 	// domains leave it empty.
 	Token string
 	// Namespace, Group and Name identify the object, for example a configuration, service, user or role.

@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Level tells other nodes which commands this version understands: all commands of this and lower levels. Increase it
+// Level is announced to other nodes: this version understands all commands of this and lower levels. Increase it
 // with each field in laterFields and with each new kind of command.
 const Level = 1
 
@@ -63,8 +63,8 @@ type Mixed struct {
 	Older func() string
 }
 
-// adapt removes the fields that older nodes ignore from a command. It returns an Unavailable fault if one of them
-// can't be left out. older has the addresses of these nodes.
+// adapt removes from a command the fields that older nodes would ignore. It returns an Unavailable fault if such a
+// field is required. older lists the addresses of the older nodes.
 func adapt(m protoreflect.Message, older string) (err error) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch feature, later := laterFields[f.FullName()]; {

@@ -33,8 +33,8 @@ const (
 	// maxExpireBatch is the maximum number of leases that one command ends.
 	maxExpireBatch = 1000
 	// followerDelay is how long followers wait for the leader to end an expired lease before they end it
-	// themselves. A leader that was started recently measures the lease from a later moment, and ends it
-	// later.
+	// themselves. This matters if the leader was started recently: its timer for the lease started late, so it
+	// would end the lease late.
 	followerDelay = 2 * time.Second
 	// expireRetryDelay is the retry delay of Run after a failed command.
 	expireRetryDelay = time.Second

@@ -35,8 +35,8 @@ type Feed struct {
 	Readers     int64
 }
 
-// Notifications has the statistics of notifications to webhooks, chats and mail. Delivered and Failed count attempts of
-// this node since the start. Pending is the number of messages that wait for their delivery on any node.
+// Notifications has the statistics of notifications to webhooks, chats and mail. Delivered and Failed count this
+// node's attempts since the start. Pending is the number of undelivered messages in the whole cluster.
 type Notifications struct {
 	Delivered, Failed uint64
 	Pending           int

@@ -97,8 +97,8 @@ func (n *nacosEnv) readAddresses() {
 func (n *nacosEnv) readCluster() {
 	members, variable := n.first("NACOS_SERVERS", "MEMBER_LIST")
 	members = strings.Join(strings.FieldsFunc(members, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;", r) }), ",")
-	// The Kubernetes manifests of Nacos have no list of members. Their peer finder asks DNS for the pods of a headless
-	// service, which the setting members can also name.
+	// The Kubernetes manifests of Nacos have no member list. Instead, their peer finder looks up the pods of a
+	// headless service in DNS. The setting members accepts the same DNS name.
 	if service, ofService := n.first("SERVICE_NAME"); members == "" && service != "" && n.env["POD_NAMESPACE"] != "" {
 		members = fmt.Sprintf("%s.%s.svc.%s", service, n.env["POD_NAMESPACE"], cmp.Or(n.env["DOMAIN_NAME"], "cluster.local"))
 		variable = ofService
@@ -137,8 +137,8 @@ func (n *nacosEnv) readStorage() {
 	switch strings.ToLower(platform) {
 	case "mysql":
 	case "derby", "":
-		// A Nacos cluster uses MySQL unless told otherwise. The host alone doesn't show that MySQL is meant, because
-		// Kubernetes sets it for any service called mysql, so the name of the database is required, too.
+		// A Nacos cluster uses MySQL by default. Require the database name as well as the host, because Kubernetes
+		// sets the host variable for any service called mysql.
 		if platform != "" || n.mode() != ModeCluster || strings.EqualFold(n.env["EMBEDDED_STORAGE"], "embedded") || host == "" || name == "" {
 			return
 		}
@@ -273,8 +273,8 @@ var unused = []struct {
 	{regexp.MustCompile(`^NACOS_CORE_PARAM_CHECK_ENABLED$`), "parameters are always checked"},
 }
 
-// understood are variables that need no note: they take effect, or Nacre does without them. An example of the latter is
-// PREFER_HOST_MODE, because a node finds its own name in the list of members.
+// understood matches variables that need no warning, because they take effect or Nacre doesn't need them. For
+// example, PREFER_HOST_MODE is not needed, because a node finds its own name in the member list.
 var understood = regexp.MustCompile(`^(NACOS_(SERVERS|APPLICATION_PORT|SERVER_PORT|SERVER_IP|CONSOLE_PORT|REPLICAS|AUTH_ENABLE|AUTH_TOKEN|CORE_AUTH_PLUGIN_NACOS_TOKEN_SECRET_KEY|CORE_AUTH_LDAP_\w+|VERSION|HOME)|PREFER_HOST_MODE)$`)
 
 // byKubernetes are variables that Kubernetes sets for services whose names begin with nacos.

@@ -15,16 +15,16 @@ const minNacosKey = 32
 // with them.
 var knownNacosKeys = []string{"SecretKey0123456789", "ThisIsMyCustomSecretKey"}
 
-// isKnownNacosKey reports whether a text, or what it is the Base64 form of, contains one of the knownNacosKeys.
+// isKnownNacosKey reports whether text contains one of the knownNacosKeys, either as is or after Base64 decoding.
 func isKnownNacosKey(text string) bool {
-	decoded, _ := decodeNacosKey(text) // if it isn't Base64, the part before the error
+	decoded, _ := decodeNacosKey(text) // on error, decoded has the bytes decoded so far
 	return slices.ContainsFunc(knownNacosKeys, func(known string) bool {
 		return strings.Contains(text, known) || strings.Contains(string(decoded), known)
 	})
 }
 
-// decodeNacosKey decodes a key as Nacos does, which ignores missing padding and a last character that stands for less than
-// a byte.
+// decodeNacosKey decodes a Base64 key as Nacos does: it ignores missing padding and a trailing character that
+// doesn't complete a byte.
 func decodeNacosKey(text string) ([]byte, error) {
 	text = strings.TrimRight(strings.TrimSpace(text), "=")
 	if len(text)%4 == 1 {

@@ -12,7 +12,8 @@ import (
 // nacos.core.auth.system.type.
 var systemTypes = []string{"NACOS_AUTH_SYSTEM_TYPE", "NACOS_CORE_AUTH_SYSTEM_TYPE", "nacos.core.auth.system.type"}
 
-// directBind is userDn as in Nacos 2.0 and earlier, which logged in with this pattern without a search.
+// directBind matches a userDn pattern of Nacos 2.0 and earlier, which bind with this pattern directly instead of
+// searching for the user.
 var directBind = regexp.MustCompile(`^([A-Za-z][\w-]*)=\{0\},(.+)$`)
 
 // ldapProperty returns the property nacos.core.auth.ldap.NAME from its variable.
@@ -21,7 +22,7 @@ func (n *nacosEnv) ldapProperty(name string) (value, variable string) {
 	return n.first(strings.ToUpper(strings.ReplaceAll(property, ".", "_")), property)
 }
 
-// readLDAP takes over the LDAP directory of Nacos.
+// readLDAP derives the LDAP settings from the variables of Nacos.
 func (n *nacosEnv) readLDAP() {
 	system, variable := n.first(systemTypes...)
 	if !strings.EqualFold(system, "ldap") || n.own("ldap-url") != "" {

@@ -103,7 +103,7 @@ type Settings struct {
 	ContextPath string
 	// Auth reports whether clients must log in.
 	Auth bool
-	// TwoFactor is the users who must use two-factor login in the console: off, admins or all.
+	// TwoFactor says which users must use two-factor login in the console: off, admins or all.
 	TwoFactor string
 	// OIDCIssuer is the URL of an OpenID Connect provider for single sign-on to the console, "" for none.
 	// OIDCClientID and OIDCClientSecret are this server's credentials there.
@@ -154,7 +154,7 @@ type Settings struct {
 
 	// MaxConfigSize is the maximum size of a configuration's content in bytes.
 	MaxConfigSize int64
-	// SecretKeys are the keys whose values are hidden from people, separated by commas.
+	// SecretKeys are the keys whose values are masked, separated by commas.
 	SecretKeys string
 	// HistoryRetention is the retention of the configuration history in days.
 	HistoryRetention int
@@ -214,8 +214,8 @@ type Settings struct {
 	ImportMaxZip int64
 	// ImportMaxUnpacked is the maximum unpacked size in bytes of an imported ZIP file.
 	ImportMaxUnpacked int64
-	// RebalanceSkew is how many percent the clients of a node may exceed the cluster average before the
-	// excess is redirected to other nodes, 0 to turn this off.
+	// RebalanceSkew is the percentage by which a node's client count may exceed the cluster average before the
+	// excess is redirected to other nodes. 0 disables rebalancing.
 	RebalanceSkew int
 	// ConsoleSessionIdle is the idle timeout of console sessions.
 	ConsoleSessionIdle time.Duration

@@ -3,8 +3,8 @@ package suggest
 
 import "iter"
 
-// Nearest returns the candidate that is most similar to name, or "" if none is. The longer the name, the more
-// typing errors it may have: one below 4 bytes, two below 8, else three.
+// Nearest returns the candidate that is most similar to name, or "" if none is similar. It allows one typo in names
+// shorter than 4 bytes, two in names shorter than 8 bytes, and three in longer ones.
 func Nearest(name string, candidates iter.Seq[string]) string {
 	best, limit := "", 3
 	switch {

@@ -107,8 +107,8 @@ func (c *Certificate) Problem() string {
 	return ""
 }
 
-// lateRenewal is how long before its expiry a certificate should have been renewed. For short-lived
-// certificates it is the last quarter of their lifetime.
+// lateRenewal is how long before its expiry a certificate should have been renewed. For short-lived certificates,
+// the last quarter of their lifetime applies instead.
 const lateRenewal = 21 * 24 * time.Hour
 
 // Due reports whether the renewal of the certificate is overdue.

@@ -130,8 +130,8 @@ func decodeFile(b []byte, f *savedSeries) error {
 	return nil
 }
 
-// load fills an empty ring with saved values. Metrics that were saved for a shorter time, or not at all, have
-// no values at the beginning.
+// load fills an empty ring with saved values. If a metric has fewer saved values than the others, or none, its
+// oldest values are marked as missing.
 func (s *Series) load(r *ring, values map[string][]Value) {
 	n := 0
 	for _, src := range s.sources {
