@@ -12,13 +12,13 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// hangUp decides what SIGHUP does. It stops a command, as its terminal has closed. A server reloads what it can, and stops in order where it was
-// started in a terminal that has closed.
+// hangUp handles SIGHUP. A server reloads what it can, or shuts down gracefully if the terminal it was started in
+// has closed. Any other command stops, because the signal means that its terminal has closed.
 type hangUp struct {
 	stop     context.CancelFunc
 	reload   chan struct{}
 	serving  atomic.Bool
-	terminal bool // whether the process was started in one
+	terminal bool // the process was started in a terminal
 }
 
 // hasTerminal reports whether the process has a controlling terminal.
@@ -31,8 +31,8 @@ func hasTerminal() bool {
 	return true
 }
 
-// handle handles signals until the process exits. When a terminal closes, both the shell and the kernel send
-// one.
+// handle handles signals until the process exits. When a terminal closes, SIGHUP arrives twice: from the shell and
+// from the kernel.
 func (h *hangUp) handle(signals <-chan os.Signal) {
 	for range signals {
 		if !h.serving.Load() || h.terminal && !hasTerminal() {
@@ -41,13 +41,13 @@ func (h *hangUp) handle(signals <-chan os.Signal) {
 		}
 		select {
 		case h.reload <- struct{}{}:
-		default: // one is pending
+		default: // a reload is already pending
 		}
 	}
 }
 
-// serve runs a server, which keeps running when the reader of its log exits. Other commands stop then, for
-// example in a pipe to head.
+// serve runs a server. It ignores SIGPIPE, so that the server keeps running when the process that reads its log
+// exits. Other commands stop on SIGPIPE, for example when piped to head.
 func (h *hangUp) serve(ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar) error {
 	signal.Ignore(syscall.SIGPIPE)
 	h.serving.Store(true)

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// A binary built with -tags profile serves Go's profiles on the address that NACRE_PROFILE_ADDR
-// names, for measuring; docs/performance.md says how.
+// A binary built with -tags profile serves Go's pprof endpoints on the address in NACRE_PROFILE_ADDR; see
+// docs/performance.md.
 func init() {
 	addr := os.Getenv("NACRE_PROFILE_ADDR")
 	if addr == "" {

@@ -58,8 +58,8 @@ func flagOrderHint(commands *kong.Node, args []string) string {
 	return ""
 }
 
-// subcommandHint returns advice if the second argument is almost the name of a subcommand, otherwise "". kong takes it for an
-// argument of the default subcommand.
+// subcommandHint returns advice if the second argument looks like a misspelled subcommand, otherwise "". kong
+// parses it as an argument of the default subcommand.
 func subcommandHint(commands *kong.Node, args []string) string {
 	if len(args) < 2 || strings.HasPrefix(args[1], "-") {
 		return ""
@@ -93,7 +93,7 @@ func clarifyError(err error) error {
 	return err
 }
 
-// usageHint tells how to get help for the command in args.
+// usageHint returns a hint on how to get help for the command in args.
 func usageHint(commands *kong.Node, args []string) string {
 	node, path := commands, "nacre"
 	for _, arg := range args {

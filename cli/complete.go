@@ -54,8 +54,8 @@ const (
 	completeFiles   = ":files"
 )
 
-// flagNames maps flags to the kind of names that complete their values. Arguments have their kind in the struct tag
-// complete.
+// flagNames maps each flag to the kind of name that is suggested for its value. Positional arguments declare this
+// kind in the struct tag "complete".
 var flagNames = map[string]string{"server": "context", "namespace": "namespace", "with": "namespace", "group": "group"}
 
 // completionTimeout limits how long a completion waits for the server.
@@ -91,7 +91,7 @@ func (c *completion) add(word, current, help string) {
 	}
 }
 
-// find follows the words to their command, and adds the candidates for the current word.
+// find walks the command tree along words, and adds the candidates for the current word.
 func (c *completion) find(node *kong.Node, words []string, current string) {
 	var open *kong.Flag // a flag whose value follows
 	position, onlyArgs := 0, false

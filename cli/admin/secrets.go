@@ -101,9 +101,9 @@ func (c *RotateCmd) Run(env *command.Env, server *client.Client) error {
 		return err
 	}
 	switch {
-	case s.MasterKey == "" || before.MasterKey == "": // contents are still stored in clear, or were until now
+	case s.MasterKey == "" || before.MasterKey == "": // encryption is off, or was off until now
 		return s.show(env.Stdout)
-	case s.MasterKey == before.MasterKey: // also if an earlier attempt was not confirmed by all nodes
+	case s.MasterKey == before.MasterKey: // same key, or a retry of a rotation that not all nodes confirmed
 		_, err := fmt.Fprintf(env.Stdout, "The master key %s is already in use on all nodes. You can remove former keys from them, but keep these for existing backups.\n"+
 			"To replace it, write the new key above it; see nacre secrets rotate --help.\n", s.MasterKey)
 		return err

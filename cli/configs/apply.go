@@ -48,7 +48,7 @@ A file .metadata.yml in the folder, as nacre export --metadata writes it, sets t
 Exit codes: 0 applied or nothing to do, 4 --dry-run found changes, 5 a configuration changed in the meantime and nothing was applied, 1 failed or not confirmed, 2 invalid usage.`
 }
 
-// Limits of one step. A step is one request, whose changes the server makes together or not at all.
+// Limits of one step. A step is one request, whose changes the server applies atomically.
 const (
 	stepChanges = 1000
 	stepBytes   = 8 << 20
@@ -77,7 +77,7 @@ type plannedChange struct {
 	diff     [2]diffSide
 }
 
-// pendingRequest is a request for approval that isn't closed.
+// pendingRequest is an open request for approval.
 type pendingRequest struct{ ID uint64 }
 
 // applyReport is the result of nacre apply as JSON.
@@ -92,8 +92,9 @@ type applyReport struct {
 	Skipped   []source.SkippedFile `json:"skipped"`
 }
 
-// applier is the state of one run of nacre apply. existing has the configurations on the server, and invalid the syntax
-// errors of the files. reused has those of the requests in the report that were open before.
+// applier is the state of one run of nacre apply. existing contains the configurations on the server, and invalid
+// the syntax errors in the files. reused contains the IDs of the requests for approval that were already open
+// before this run.
 type applier struct {
 	*ApplyCmd
 	env       *command.Env
@@ -238,8 +239,8 @@ func (r *applier) compare(i int) error {
 	return nil
 }
 
-// mayDiffer reports whether the attributes of a listed configuration may differ from the metadata. Lists don't have all of
-// them.
+// mayDiffer reports whether the attributes of a listed configuration may differ from the metadata. It can't always
+// be sure, because list rows don't contain all attributes.
 func (r *applier) mayDiffer(current *client.ConfigRow, given map[string]any) bool {
 	for name, value := range given {
 		var is any
@@ -263,8 +264,8 @@ func (r *applier) mayDiffer(current *client.ConfigRow, given map[string]any) boo
 	return false
 }
 
-// withMark returns the tags that a configuration gets: those of the metadata and, if it has it, the tag for --prune. The
-// order is that of the server if nothing else differs.
+// withMark returns the tags from the metadata, plus the tag for --prune if the configuration already has it. If
+// the result differs from the current tags only in order, it returns the current tags.
 func (r *applier) withMark(tags, current []string) []string {
 	if slices.Contains(current, r.Name) && !slices.Contains(tags, r.Name) {
 		tags = append(slices.Clone(tags), r.Name)
@@ -366,7 +367,7 @@ func (r *applier) finish() error {
 	}), err)
 }
 
-// show prints the plan for people.
+// show prints the plan as human-readable text.
 func (r *applier) show(w io.Writer) error {
 	fmt.Fprintf(w, "%s to namespace %s at %s\n", output.Printable(r.Dir), r.namespace, r.server.URL)
 	if r.src.Note != "" {

@@ -199,7 +199,7 @@ func (e *editSession) merge(text string, conflict error) (merged string, again b
 	result := diff.Merge([]byte(base), []byte(text), []byte(theirs.Content))
 	if len(result.Conflicts) == 0 {
 		fmt.Fprintf(e.env.Stderr, "%s was changed in the meantime. Your changes were merged with the new version.\n", e.key)
-		// The file is the text that the user continues with, or keeps.
+		// Save the merged text, because the user may continue to edit the file or keep it.
 		return string(result.Text), false, os.WriteFile(e.path, result.Text, 0o600)
 	}
 	conflict = command.Exit(command.ExitConflict, fmt.Errorf("someone else changed the same lines of %s; nothing was published", e.key))

@@ -33,7 +33,7 @@ type publication struct {
 	content    string
 	before     *client.Config // nil if the configuration doesn't exist
 	attributes map[string]any // attributes to set, by their names in the API; the others don't change
-	// The conditions; zero values mean none.
+	// Preconditions of the publish. A zero value means no precondition.
 	ifRevision uint64
 	ifMD5      string
 	create     bool
@@ -233,7 +233,7 @@ func (c *changeResult) report(env *command.Env, format *output.Flags) error {
 	return cmp.Or(format.Print(env.Stdout, c, func() error { return c.writeText(env.Stdout) }), c.syncError())
 }
 
-// writeText prints the result for people.
+// writeText prints the result as human-readable text.
 func (c *changeResult) writeText(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s%s %s", strings.ToUpper(c.Result[:1]), c.Result[1:], c.key())

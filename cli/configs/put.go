@@ -140,7 +140,8 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) map[str
 	return given
 }
 
-// typeOf returns the type that belongs to the extension of the data ID or, if it has none, of the file.
+// typeOf infers the type from the extension of the data ID. If that gives plain text, it uses the extension of the
+// file.
 func typeOf(dataID, file string) string {
 	if t := importexport.TypeOf(dataID); t != string(format.Text) {
 		return t

@@ -22,7 +22,8 @@ type ldapState struct {
 	}
 }
 
-// ldap checks whether the nodes can search users in the LDAP directory. It adds nothing if none has one.
+// ldap checks whether the nodes can search for users in the LDAP directory. It adds no finding if no node has LDAP
+// configured.
 func (e *checker) ldap(nodes []node) {
 	var failures, warnings, works []string
 	for _, n := range nodes {
@@ -55,7 +56,7 @@ func (e *checker) ldap(nodes []node) {
 		switch {
 		case last < 0 || !s.Checks[last].OK:
 			failures = append(failures, wrong...)
-		case len(wrong) > 0: // another server responded
+		case len(wrong) > 0: // a check failed, but another LDAP server responded
 			warnings = append(warnings, wrong...)
 		default:
 			works = append(works, name+strings.Join(right, ", "))

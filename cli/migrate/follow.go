@@ -94,7 +94,7 @@ func (c *FollowCmd) Run(env *command.Env) error {
 		compared: make(map[resource.ConfigKey]comparison), foreign: make(map[resource.ConfigKey]uint64),
 	}
 	if c.Once || c.DryRun {
-		if c.Everything { // the history first, so that it is older than the copies
+		if c.Everything { // copy the history first, so that it is older than the copied configurations
 			if f.extras, err = f.copyHistory(env.Context(), &archives); err != nil {
 				return err
 			}
@@ -170,7 +170,8 @@ type follower struct {
 	foreign map[resource.ConfigKey]uint64
 	report  *followReport
 	shown   []followDifference // differences that were last printed
-	// resumed has the namespaces that were compared since the start. started means that both servers have answered.
+	// resumed contains the namespaces that were compared since the command started. started means that both
+	// servers have responded.
 	resumed map[string]bool
 	started bool
 }
@@ -338,8 +339,8 @@ func (f *follower) followNamespace(ctx context.Context, namespace string, exists
 	for _, stamp := range there {
 		newest = max(newest, stamp.ModifiedMs)
 	}
-	// A configuration is settled if its last change is settleTime older than the newest one at the source: its
-	// next change then gets another time.
+	// A configuration is settled if its last change is at least settleTime older than the newest change at the
+	// source. Its next change is then certain to get a different timestamp.
 	isSettled := func(s sourceStamp) bool {
 		return s.ModifiedMs+settleTime.Milliseconds() <= newest || s.ModifiedMs == 0
 	}
@@ -472,7 +473,8 @@ func (s *sourceConfig) equals(to *client.Config) bool {
 		slices.Equal(slices.Sorted(slices.Values(s.tags())), slices.Sorted(slices.Values(to.Tags)))
 }
 
-// isDecrypted reports whether the source has decrypted the content, whose MD5 is that of the stored text.
+// isDecrypted reports whether the source returned the content decrypted. The MD5 then doesn't match the content,
+// because it is the MD5 of the stored, encrypted text.
 func (s *sourceConfig) isDecrypted() bool {
 	return s.EncryptedDataKey != "" && s.MD5 != "" && !strings.EqualFold(s.MD5, source.MD5([]byte(s.Content)))
 }

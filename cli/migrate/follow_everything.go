@@ -21,8 +21,9 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// extraCopier copies what the follower doesn't: history, canary releases, users, permissions, and persistent services. It sends
-// rows in the form of an archive, which the server adds unless it has others with the same names.
+// extraCopier copies what the follower doesn't: history, canary releases, users, permissions, and persistent
+// services. It sends them as archive rows. The server adds a row unless it already has a different one with the
+// same name.
 type extraCopier struct {
 	*archive.Importer
 	source *nacosSource
@@ -212,7 +213,8 @@ func (r *extraCopier) copyVersions(ctx context.Context) error {
 	return r.batch.Flush()
 }
 
-// copyTags copies the canary releases for tags. Nacos lists them nowhere, but the history names them.
+// copyTags copies the canary releases that select clients by tag. Nacos has no API that lists them, so their names
+// come from the history.
 func (r *extraCopier) copyTags(ctx context.Context) error {
 	for c, last := range r.changed {
 		if last.op() == "D" || c.name == "beta" {
@@ -275,7 +277,7 @@ func (r *extraCopier) copyAccounts(ctx context.Context) error {
 		}
 	}
 	for _, u := range users { // last, because --overwrite may revoke the permissions of the user who runs the command
-		if !strings.HasPrefix(u.Password, "$2") { // not a bcrypt hash but hidden
+		if !strings.HasPrefix(u.Password, "$2") { // Nacos hid the bcrypt hash
 			r.fail(backup.Users, u.Username, "Nacos doesn't return its password hash")
 			continue
 		}

@@ -65,7 +65,8 @@ func byOperator(v *client.VersionRow) string {
 	return " by " + v.Operator
 }
 
-// publish publishes a configuration, provided that to is still the state of this server.
+// publish publishes from on this server, on condition that the configuration here still has the revision of the
+// argument to. If to is nil, the configuration must not exist yet.
 func (f *follower) publish(ctx context.Context, k resource.ConfigKey, from *sourceConfig, to *client.Config) (revision uint64, err error) {
 	body := map[string]any{
 		"content": from.Content, "appName": from.AppName, "desc": from.Desc, "use": from.Use, "effect": from.Effect, "schema": from.Schema, "tags": from.tags(),

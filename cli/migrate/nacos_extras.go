@@ -32,7 +32,7 @@ func nacosPages[T any](ctx context.Context, s *nacosSource, path string, query u
 	return all, nil
 }
 
-// path returns the path for the API that the source has.
+// path returns v3 if the source has the v3 API, otherwise v1.
 func (s *nacosSource) path(v1, v3 string) string {
 	if s.v3 {
 		return v3
@@ -94,7 +94,7 @@ type sourceVersion struct {
 
 func (v *sourceVersion) at() int64 { return int64(cmp.Or(v.ModifyTime, v.LastModifiedTime)) }
 
-// op returns the change: I, U or D. Nacos pads it.
+// op returns the kind of change: I (insert), U (update) or D (delete). Nacos pads the value with spaces.
 func (v *sourceVersion) op() string { return strings.TrimSpace(v.OpType) }
 
 // versions returns the history of a configuration without contents, newest first.
@@ -140,7 +140,7 @@ func (s *nacosSource) beta(ctx context.Context, k resource.ConfigKey) (*sourceCa
 	return c, nil
 }
 
-// tagged returns what clients with a tag get. found is false if there is no release for the tag.
+// tagged returns the canary release that clients with a tag receive. found is false if there is none.
 func (s *nacosSource) tagged(ctx context.Context, k resource.ConfigKey, tag string) (content string, found bool, err error) {
 	if err := s.logIn(ctx); err != nil {
 		return "", false, err
@@ -161,7 +161,7 @@ func (s *nacosSource) tagged(ctx context.Context, k resource.ConfigKey, tag stri
 	return string(body), true, nil
 }
 
-// sourceService is a service with its settings and the persistent ones of its instances.
+// sourceService is a service with its settings and its persistent instances.
 type sourceService struct {
 	Name, GroupName string // from the list
 
@@ -181,7 +181,8 @@ type sourceCluster struct {
 		ExpectedResponseCode int
 		User, Pwd, Cmd       string
 	}
-	// Nacos 3 and earlier versions have different names for the port and whether to use that of the instance.
+	// The health check's port, and whether the check uses the instance's port instead. Each has one name in Nacos
+	// 3 and another in earlier versions.
 	HealthyCheckPort, DefaultCheckPort       int
 	UseInstancePortForCheck, UseIPPort4Check *bool
 }
@@ -212,7 +213,7 @@ func (s *nacosSource) services(ctx context.Context, namespace string) ([]*source
 			return nil, err
 		}
 		all = append(all, page.ServiceList...)
-		if len(page.ServiceList) == 0 || len(all) >= page.Count { // a page after the last one isn't empty
+		if len(page.ServiceList) == 0 || len(all) >= page.Count { // Nacos returns rows even past the last page
 			return all, nil
 		}
 	}

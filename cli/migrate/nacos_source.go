@@ -135,7 +135,7 @@ func (s *nacosSource) send(ctx context.Context, method, path string, query, form
 	return resp.StatusCode, body, nil
 }
 
-// LogIn requests a token if there is a password and no valid token.
+// logIn requests a token if there is a password and no valid token.
 func (s *nacosSource) logIn(ctx context.Context) error {
 	s.mu.Lock()
 	valid := s.password == "" || s.token != "" && clock.Mono().Before(s.expires)

@@ -38,8 +38,8 @@ func (g *boolFlagValue) Decode(ctx *kong.DecodeContext) error {
 	return nil
 }
 
-// settingFlags adds a flag for each setting to a command. kong requires a struct, which is generated from the
-// list in package settings.
+// settingFlags adds a flag for each setting to a command. kong requires a struct, so one is built from the list in
+// package settings.
 type settingFlags struct {
 	kong.Plugins
 	lines  []settings.Line

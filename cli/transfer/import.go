@@ -220,7 +220,7 @@ func (r *importer) listSkipped() {
 	if len(r.src.Skipped) == 0 {
 		return
 	}
-	// List a few files of each kind, so that a thousand links don't hide the one file that is too large.
+	// List a few files of each kind, so that a thousand symlinks don't hide the one file that is too large.
 	const ofKind = 5
 	counts, shown := make(map[string]int), 0
 	t := r.section("invalid", len(r.src.Skipped))

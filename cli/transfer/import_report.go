@@ -13,7 +13,7 @@ type importReport struct {
 	Source string `json:"source"`
 	Server string `json:"server"`
 	DryRun bool   `json:"dryRun"`
-	// Namespace, Configs and Skipped are missing with --everything, Kinds and Problems without it.
+	// With --everything, Namespace, Configs and Skipped are omitted. Without it, Kinds and Problems are omitted.
 	Namespace string               `json:"namespace,omitempty"`
 	Configs   []importOutcome      `json:"configs,omitempty"`
 	Skipped   []source.SkippedFile `json:"skipped,omitempty"`
@@ -33,7 +33,7 @@ type importOutcome struct {
 }
 
 // report prints the result unless it was already printed as text. err is the error that ended the import, which
-// takes precedence over an error of printing.
+// takes precedence over a print error.
 func (r *importer) report(out io.Writer, err error) error {
 	all := importReport{Source: r.Path, Server: r.server.URL, DryRun: r.DryRun, Namespace: r.Namespace, Configs: []importOutcome{}}
 	if r.plan == nil && err != nil {

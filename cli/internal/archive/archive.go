@@ -69,7 +69,7 @@ func Download(env *command.Env, server *client.Client, f *os.File) (*Summary, er
 type Summary struct {
 	Header   backup.Header
 	Revision uint64
-	// Counts are calculated with times in seconds, because some storage types are no more precise.
+	// Counts are calculated from times in whole seconds, because some storage types store only seconds.
 	Counts backup.Counts
 }
 

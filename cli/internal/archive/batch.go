@@ -17,7 +17,7 @@ type Batch struct {
 	sent   func(n int) // may be nil
 	lines  []backup.Line
 	size   int
-	second int64 // of the last history row
+	second int64 // time of the last history row, in seconds
 }
 
 // Add adds a row. second is the time of a history row in seconds.

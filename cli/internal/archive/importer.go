@@ -16,7 +16,7 @@ import (
 // Importer sends the rows of an archive to a server and counts the results.
 type Importer struct {
 	Env *command.Env
-	// Server must have a ticket.
+	// Server must have an open ticket; see client.Client.OpenTicket.
 	Server *client.Client
 	// File is the archive that SendAll reads.
 	File *os.File
@@ -43,7 +43,8 @@ func (m *Importer) WriteAndCompare(all *Summary) error {
 	return m.compare(all)
 }
 
-// NewBatch discards the results so far and returns a batch for new rows. With dry, the server only plans them.
+// NewBatch discards the results so far and returns a batch for new rows. If dry is set, the server only reports
+// what it would do with the rows.
 func (m *Importer) NewBatch(dry bool) *Batch {
 	m.states, m.existing, m.problems, m.rows = make(map[backup.Kind]map[string]int64), backup.Counts{}, nil, 0
 	return &Batch{m: m, dry: dry}

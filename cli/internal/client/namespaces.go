@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// NamespaceExists reports whether a namespace exists. The default namespace always does. Without a permission for
-// the namespace, it returns the server's refusal.
+// NamespaceExists reports whether a namespace exists. The default namespace always does. If the user has no
+// permission for the namespace, it returns the server's error.
 func (c *Client) NamespaceExists(ctx context.Context, id string) (bool, error) {
 	var ns struct{ ID string }
 	err := c.Get(ctx, "/namespaces/"+url.PathEscape(id), nil, &ns)

@@ -19,7 +19,7 @@ type terminal struct {
 	t    *testing.T
 	keys *os.File
 	Mu   sync.Mutex
-	out  bytes.Buffer // not yet awaited
+	out  bytes.Buffer // output that Await hasn't consumed yet
 	All  bytes.Buffer
 	Done chan int
 }
@@ -57,7 +57,8 @@ func (s *Shell) Attach(keys *os.File) *terminal {
 	return x
 }
 
-// Await waits until the command prints text, after the texts of earlier calls. It then types answer, unless it is "".
+// Await waits until the command prints text, skipping the output that earlier calls consumed. It then types resp,
+// unless that is "".
 func (x *terminal) Await(text, resp string) {
 	x.t.Helper()
 	for end := clock.Mono().Add(30 * time.Second); ; time.Sleep(2 * time.Millisecond) {

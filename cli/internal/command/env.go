@@ -1,4 +1,4 @@
-// Package command is what all commands share: their environment, questions to the user, and exit codes.
+// Package command contains what all commands share: their environment, prompts, and exit codes.
 package command
 
 import (
@@ -83,8 +83,8 @@ func (e *Env) Getenv(name string) string {
 	return ""
 }
 
-// Progress returns the Env for the text that a command prints while it runs. It discards standard output if the
-// result is printed as JSON or YAML at the end.
+// Progress returns an Env for printing progress messages. If the result is printed as JSON or YAML, the returned
+// Env discards standard output.
 func (e *Env) Progress(format output.Flags) *Env {
 	if format.IsText() {
 		return e

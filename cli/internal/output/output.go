@@ -16,10 +16,10 @@ type Flags struct {
 	Output string `short:"o" enum:"table,json,yaml" default:"table" placeholder:"FORMAT" help:"Output format: table, json or yaml."`
 }
 
-// IsText reports whether the output is text for people. Only then may a command print more than its result.
+// IsText reports whether the output is human-readable text. Only then may a command print more than its result.
 func (f *Flags) IsText() bool { return f.Output == "" || f.Output == "table" }
 
-// Print writes result to w as JSON, or as YAML with the same field names. For people, it calls text instead.
+// Print writes result to w as JSON, or as YAML with the same field names. For text output, it calls text instead.
 // Lists in result must not be nil, so that scripts get [] instead of null.
 func (f *Flags) Print(w io.Writer, result any, text func() error) error {
 	if f.IsText() {
@@ -87,7 +87,7 @@ func yamlNode(dec *json.Decoder) (*yaml.Node, error) {
 	case string:
 		n.SetString(v)
 		if strings.ContainsAny(v, "\r\u0085\u2028\u2029") {
-			n.Style = yaml.DoubleQuotedStyle // a block would turn these into other line breaks
+			n.Style = yaml.DoubleQuotedStyle // a block scalar would not preserve these line breaks
 		}
 	case json.Number:
 		n.Value = v.String()

@@ -127,9 +127,9 @@ func kindOf(m fs.FileMode) string {
 	return "device"
 }
 
-// chooseLayout determines the layout. An unpacked Nacos archive, in which every group has a folder, is recognized
-// by its metadata or by a folder DEFAULT_GROUP that contains files. Metadata that describes a file outside any folder is
-// from nacre export, whose folders have such files.
+// chooseLayout determines how file paths map to groups. An unpacked Nacos archive has a folder for every group. It
+// is recognized by its metadata or by a folder DEFAULT_GROUP that contains files. If the metadata describes a
+// top-level file, the folder comes from nacre export instead, and top-level files belong to DEFAULT_GROUP.
 func (r *folderScan) chooseLayout(rootGroup *string) error {
 	if rootGroup != nil {
 		if err := resource.CheckName(resource.FieldGroup, *rootGroup); err != nil {
@@ -178,8 +178,9 @@ func (r *folderScan) readMetadata(p string) error {
 	return nil
 }
 
-// describesRootFile reports whether the metadata lists a file outside any folder as a configuration of DEFAULT_GROUP. These
-// files may have been renamed or deleted since: then, the group has no folder either.
+// describesRootFile reports whether the metadata lists a top-level file as a configuration of DEFAULT_GROUP. Such
+// files may have been renamed or deleted since the export, so it also returns true if the metadata lists
+// DEFAULT_GROUP and that group has no folder.
 func (r *folderScan) describesRootFile() bool {
 	hasFolder := slices.ContainsFunc(r.paths, func(p string) bool { return strings.HasPrefix(p, resource.DefaultGroup+"/") })
 	if !hasFolder && r.metadata.HasGroup(resource.DefaultGroup) {
