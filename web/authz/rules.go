@@ -21,7 +21,7 @@ const (
 	permitted                // users with a permission for the action on the resource
 	partlyPermitted          // users with a permission for part of the resource; the handler checks each item
 	signedIn                 // any user; the handler does further checks. API tokens need write access if the action is auth.Write
-	owner                    // any user who has logged in, for changes to the own account. API tokens must permit administration
+	owner                    // any user, for changes to their own account; API tokens must permit administration
 	everyone
 )
 
@@ -192,7 +192,8 @@ func nacreListRule(kind auth.Kind, byDefault string) rule {
 
 const everywhere = "*"
 
-// changesNacre is the rule for /nacre/v1/changes: changes concern one namespace, but a change set can be read by its ID.
+// changesNacre is the rule for /nacre/v1/changes. A write concerns one namespace. A read selects a change set by
+// its ID, which may be in any namespace.
 func changesNacre(c *fiber.Ctx, p *nacos.Params) requirement {
 	if reads(c) {
 		return anyOf(auth.Configs)(c, p)

@@ -56,7 +56,7 @@ type Conn struct {
 	turn  uint32 // incremented by each Resume; guarded by the waiter
 
 	onClose          closeAction
-	preface          uint8 // number of bytes of h2 seen so far, or decided once the protocol is known
+	preface          uint8 // bytes of h2 seen so far; set to the constant "decided" once the protocol is known
 	idle             bool  // no byte of the next request has been read
 	big              bool  // served by the server with large buffers
 	linger           bool  // close only after the client has read the last response
@@ -176,7 +176,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 	}
 }
 
-// inspect inspects n bytes just read into p. It detects the HTTP/2 preface at the start of a connection, and
+// inspect checks the n bytes just read into p. It detects the HTTP/2 preface at the start of a connection, and
 // full buffers.
 func (c *Conn) inspect(p []byte, n int) (int, error) {
 	if c.preface != decided {

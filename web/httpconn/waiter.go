@@ -1,7 +1,7 @@
 package httpconn
 
-// turn returns the current turn of c. By comparing it later, watch detects whether c was resumed in the
-// meantime.
+// turn returns c.turn, which each Resume increments. By comparing it later, watch detects whether c was resumed in
+// the meantime.
 func (w *waiter) turn(c *Conn) uint32 {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -28,7 +28,7 @@ type piece struct {
 	bytes  [writeBuffer]byte
 	unsent []byte // part of bytes
 	both   [2][]byte
-	vector net.Buffers // slice of both, so that one system call can write them
+	vector net.Buffers // slice of the field both, so that one system call can write its two buffers
 }
 
 var pieces = sync.Pool{New: func() any { return new(piece) }}

@@ -22,7 +22,7 @@
 //		client.EndPoll(false)
 //		return answer(changed) // the Poll needs no cleanup
 //	}
-//	return parker.Park(c.Context(), poll, hold, func() { client.EndPoll(poll.Left()) })
+//	return parker.Park(c.Context(), poll, hold, func() { client.EndPoll(poll.ClientLeft()) })
 //
 // Fire may be called between Wait and Park, or while the connection is being taken over. The response is then
 // sent as soon as the poll is parked. A poll ends by exactly one of these: a change, the end of the hold

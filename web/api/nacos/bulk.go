@@ -187,7 +187,8 @@ func (d *Deps) SendExport(c *fiber.Ctx, contentType string, entries []*config.En
 	return SendZIP(c, d.Clock, d.Log, contentType, entries, form)
 }
 
-// ExportRecord describes an export for the audit log, without the user: the file can contain secrets in clear.
+// ExportRecord returns the audit record for an export; the caller adds the user. Exports are audited because the
+// file can contain plaintext secrets.
 func ExportRecord(entries []*config.Entry) journal.AuditRecord {
 	k := entries[0].Key
 	if len(entries) == 1 {

@@ -30,8 +30,8 @@ func (p *Params) CheckContent() error {
 const (
 	// escapedByAll are bytes that every encoder escapes, besides control characters and non-ASCII bytes.
 	escapedByAll = " \"<>\\^`{|}"
-	// escapedInValues are bytes that only encoders for whole URLs leave unescaped, such as JavaScript's
-	// encodeURI, which is the wrong function for a value.
+	// escapedInValues are bytes that encoders for a single value escape. Only encoders for whole URLs, such as
+	// JavaScript's encodeURI, leave them unescaped, and those are the wrong choice for a value.
 	escapedInValues = "=#"
 	// escapedInForms are bytes that encoders for query strings may leave unescaped (Spring's
 	// UriComponentsBuilder, axios), but encoders for forms rarely do.

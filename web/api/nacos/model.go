@@ -153,8 +153,8 @@ func (d *Deps) NamedConfigs(c *fiber.Ctx, namespace string) []NamedConfig {
 	return out
 }
 
-// EntriesOf returns the formal configurations of a namespace that the user may read, sorted by row ID. It
-// reads from memory only.
+// EntriesOf returns the formal (non-canary) configurations of a namespace that the user may read, sorted by row
+// ID. It reads from memory only.
 func (d *Deps) EntriesOf(c *fiber.Ctx, namespace string) []*config.Entry {
 	var all []*config.Entry
 	readable := d.ReadableConfigs(c, namespace)

@@ -32,7 +32,7 @@ func (p *Params) PublishRequest(c *fiber.Ctx, key config.Key) config.PublishRequ
 	if d.Type != "" {
 		d.Type = config.KnownType(d.Type)
 	}
-	for _, md5 := range []string{p.Text("casMd5"), headerText(c, "casMd5")} { // Nacos ignores the parameter
+	for _, md5 := range []string{p.Text("casMd5"), headerText(c, "casMd5")} { // Nacos reads only the header
 		if !Blank(md5) {
 			d.CASMD5 = md5
 		}
@@ -41,9 +41,8 @@ func (p *Params) PublishRequest(c *fiber.Ctx, key config.Key) config.PublishRequ
 	return d
 }
 
-// gray returns the canary release that a publish is for, or nil for the formal content. IP addresses, in the
-// header or the parameter betaIps, take precedence over the parameter tag, and the tag over a rule with
-// labels.
+// gray returns the canary release that a publish is for, or nil if it is for all clients. IP addresses, in the
+// header or the parameter betaIps, take precedence over the parameter tag, and the tag over a rule with labels.
 func (p *Params) gray(c *fiber.Ctx) *config.GrayTarget {
 	for _, ips := range []string{headerText(c, "betaIps"), p.Text("betaIps")} {
 		if !Blank(ips) {

@@ -57,7 +57,7 @@ func (d *Deps) ListConfigs(c *fiber.Ctx, f config.Filter) (config.Page[*config.E
 		namespace = ""
 	}
 	access := d.AccessOf(c)
-	if f.WithContent || f.Content != "" { // otherwise, the filter would tell whether a secret contains a text
+	if f.WithContent || f.Content != "" { // a content filter could reveal whether a secret contains a text
 		access = d.ClearAccessOf(c)
 	}
 	readable := access.ReadableConfigs(namespace)

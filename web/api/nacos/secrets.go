@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// HidesSecrets reports whether the handlers of a path hide secrets from users who may only view configurations: those of
-// Nacre's API and some of Nacos' that return no contents.
+// HidesSecrets reports whether the handlers of a path hide secrets from users who may only view configurations.
+// This is true for all paths of Nacre's API, and for some Nacos paths that return no content.
 func HidesSecrets(path string) bool {
 	if strings.HasPrefix(path, "/nacre/") {
 		return true
@@ -27,13 +27,14 @@ func (d *Deps) ReadsSecrets(c *fiber.Ctx, k config.Key) bool {
 	return d.ClearAccessOf(c).May(auth.Read, auth.OfConfig(k))
 }
 
-// SeesMD5s reports whether the user who sent a request gets the MD5s of a configuration, and may find out whether a content is
-// equal to it. Users who see the content without its secrets may not.
+// SeesMD5s reports whether the user who sent a request may get the real MD5s of a configuration, and may test
+// whether some content equals it. It is false for users who see the content only with its secrets hidden.
 func (d *Deps) SeesMD5s(c *fiber.Ctx, k config.Key) bool {
 	return d.ReadsSecrets(c, k) || !d.ClearAccessOf(c).May(auth.View, auth.OfConfig(k))
 }
 
-// ShownMD5 returns the MD5 of a content of k as the user who sent a request may see it; see config.Service.ShownMD5.
+// ShownMD5 returns md5, the MD5 of a version of k, or a substitute if the user who sent the request may not see
+// it; see config.Secrets.ShownMD5.
 func (d *Deps) ShownMD5(c *fiber.Ctx, k config.Key, md5 string) string {
 	if d.SeesMD5s(c, k) {
 		return md5
@@ -41,7 +42,8 @@ func (d *Deps) ShownMD5(c *fiber.Ctx, k config.Key, md5 string) string {
 	return d.Configs.Secrets.BlindMD5(md5)
 }
 
-// Shown returns a configuration as the user who sent the request may see it.
+// Shown returns a function that hides the secrets of a configuration if the user who sent the request may not see
+// them. It returns nil if the user may see all secrets.
 func (d *Deps) Shown(c *fiber.Ctx) func(config.Key, *config.Item) *config.Item {
 	access := d.ClearAccessOf(c)
 	if access.May(auth.Read, auth.All(auth.Configs)) {

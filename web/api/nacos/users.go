@@ -52,9 +52,9 @@ func OperatorOf(c *fiber.Ctx, claimed string) string {
 	return claimed
 }
 
-// AccessOf returns the permissions of the user who sent a request. If authentication is disabled, everything
-// is allowed. For paths that never return secrets to users without the action Read, the action View is enough. The
-// result may be kept after the request.
+// AccessOf returns the permissions of the user who sent a request. If authentication is disabled, everything is
+// allowed. On paths that hide secrets (see HidesSecrets), the permission View is enough for reading. The result
+// may be kept after the request.
 func (d *Deps) AccessOf(c *fiber.Ctx) auth.Access {
 	access := d.ClearAccessOf(c)
 	if HidesSecrets(c.Path()) {

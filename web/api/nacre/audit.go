@@ -137,7 +137,7 @@ func writeAudit(ctx context.Context, w *bufio.Writer, nodes *clusterquery.Nodes,
 	sheet, lines, unreached := csv.NewWriter(w), json.NewEncoder(w), make(map[string]auditLine)
 	write := func(l auditLine) {
 		if format != "csv" {
-			_ = lines.Encode(l) // errors are returned by the next flush, also those of sheet
+			_ = lines.Encode(l) // the next flush reports write errors, also for CSV
 			return
 		}
 		row := []string{

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// hideChecksums replaces the MD5s in an answer that the user may only see without secrets; see nacos.Deps.ShownMD5. out
-// is a pointer to the answer.
+// hideChecksums replaces the MD5s in a response with substitutes for configurations whose secrets the user may not
+// see; see nacos.Deps.ShownMD5. out is a pointer to the response.
 func (a *api) hideChecksums(c *fiber.Ctx, out any) {
 	if a.ClearAccessOf(c).May(auth.Read, auth.All(auth.Configs)) {
 		return
@@ -22,11 +22,12 @@ func (a *api) hideChecksums(c *fiber.Ctx, out any) {
 	eachChecksum(reflect.ValueOf(out), k, func(k config.Key, md5 string) string { return a.ShownMD5(c, k, md5) })
 }
 
-// answers is the package of the types whose fields may be changed. Others can belong to data that is in use.
+// answers is the import path of this package. eachChecksum only modifies structs declared here, because structs of
+// other packages may be shared with the server's live data.
 var answers = reflect.TypeFor[configBody]().PkgPath()
 
-// eachChecksum replaces the fields md5 and wantMd5 of all structs below v. k is the configuration to which they belong unless
-// a struct names another one.
+// eachChecksum recursively replaces the JSON fields md5 and wantMd5 in v. k is the configuration that they belong
+// to, unless a struct names another one.
 func eachChecksum(v reflect.Value, k config.Key, replace func(config.Key, string) string) {
 	switch v.Kind() {
 	case reflect.Pointer:

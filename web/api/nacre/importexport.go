@@ -115,7 +115,8 @@ func (a *api) planOne(c *fiber.Ctx, k config.Key, it planItem, seen map[config.K
 	}
 	row.MD5, row.Revision, row.State = existing.Formal.MD5, existing.Formal.Revision, planConflict
 	same := existing.Formal.MD5
-	if !a.SeesMD5s(c, k) { // the caller has the content with placeholders, and must not find out secrets with guesses
+	if !a.SeesMD5s(c, k) {
+		// Compare with the placeholder version. Otherwise the user could confirm guessed secrets.
 		same = config.MD5(a.Configs.Secrets.HideEntry(existing.Formal).Content)
 	}
 	if same == it.MD5 {
@@ -307,7 +308,7 @@ func (a *api) publishBatch(c *fiber.Ctx, by config.Actor, b *batch, policy confi
 	return aborted, nil
 }
 
-// formal returns the formal content of k, or nil if there is none.
+// formal returns the formal (non-canary) version of k, or nil if there is none.
 func (a *api) formal(k config.Key) *config.Entry {
 	if it := a.Configs.Item(k); it != nil {
 		return it.Formal
@@ -321,8 +322,8 @@ func same(e *config.Entry, d config.PublishRequest) bool {
 	return e != nil && e.Digest() == config.MD5(d.Content) && e.Differ(&d.Attributes)&^d.Keep == 0
 }
 
-// mayKnow reports whether the user may find out that a content is that of e. Users who see the content without its
-// secrets could otherwise guess these; they send it with placeholders.
+// mayKnow reports whether the user may learn that content equals the content of e. Users who may not see its
+// secrets must send it with placeholders. Otherwise they could use the comparison to confirm guessed secrets.
 func (a *api) mayKnow(c *fiber.Ctx, e *config.Entry, content []byte) bool {
 	return a.SeesMD5s(c, e.Key) || config.MD5(content) == config.MD5(a.Configs.Secrets.HideEntry(e).Content)
 }

@@ -39,7 +39,7 @@ func notifyTargetOf(t *notify.Target) notifyTargetBody {
 	}
 }
 
-// texts converts a list of texts to one that isn't nil.
+// texts converts list to a []string that is never nil.
 func texts[T ~string](list []T) []string {
 	out := make([]string, len(list))
 	for i, s := range list {

@@ -250,7 +250,7 @@ type validateBody struct {
 	Content string `json:"content"`
 	Type    string `json:"type" optional:"true" enum:"text,yaml,properties,json,toml,xml,html,unset" doc:"content type (default: detected)"`
 	DataID  string `json:"dataId" optional:"true" doc:"data ID, used to detect the type"`
-	// Namespace is empty if no validation rules are wanted.
+	// Namespace is empty to skip the validation rules.
 	Namespace string `json:"namespace" optional:"true" doc:"namespace: with dataId, also apply the validation rules for this configuration"`
 	Group     string `json:"group" optional:"true" doc:"group of the configuration (default: DEFAULT_GROUP)"`
 }

@@ -61,7 +61,7 @@ func seesRule(access auth.Access, r *rules.Rule) bool {
 }
 
 // allowRule returns a Denied fault unless the user may read and write everything that the rule applies to. The
-// permission to view isn't enough, because the conditions of a schema can find out hidden values step by step.
+// permission to view isn't enough, because a user could guess hidden values step by step with schema conditions.
 func (a rulesAPI) allowRule(c *fiber.Ctx, r *rules.Rule) error {
 	access := a.ClearAccessOf(c)
 	for _, k := range r.Scopes() {
@@ -250,7 +250,7 @@ var exampleReport = reportBody{Matching: 12, Checked: 12, Broken: 1, First: []br
 	Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "application.yml", Problems: 1, Line: 3, Path: "server.port", Text: "must be at most 65535",
 }}}
 
-// ruleOperations returns the operations on validation rules.
+// operations returns the operations on validation rules.
 func (a rulesAPI) operations() []endpoint.Endpoint {
 	faults := []int{http.StatusForbidden, http.StatusServiceUnavailable}
 	return []endpoint.Endpoint{

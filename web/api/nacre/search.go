@@ -18,7 +18,8 @@ import (
 
 const (
 	searchTimeout = 5 * time.Second
-	// enoughHidden is the number of results after the requested page at which a search that must hide secrets ends.
+	// enoughHidden limits a search that must hide secrets. It stops once it has found this many results beyond the
+	// requested page.
 	enoughHidden = 10_000
 )
 

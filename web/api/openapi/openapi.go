@@ -1,5 +1,5 @@
-// Package openapi describes an API once, by Go types with tags, and uses the description twice: to read requests, and to
-// write the OpenAPI document.
+// Package openapi describes an API with tagged Go types. The same description is used to parse requests and to
+// generate the OpenAPI document.
 package openapi
 
 import (
@@ -81,9 +81,10 @@ type mediaType struct {
 // API describes an API as a whole.
 type API struct {
 	Title, Version, Text string
-	// Prefix stands before the paths of all operations.
+	// Prefix is prepended to the paths of all operations.
 	Prefix string
-	// Tags are the first parts of paths that group operations. All others have the tag OtherTag.
+	// Tags group operations by the first segment of their path. Operations whose first segment isn't listed get
+	// OtherTag.
 	Tags     []string
 	OtherTag string
 	// Errors are the error responses by status.

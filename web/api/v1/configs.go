@@ -183,7 +183,7 @@ type allInfo struct {
 	ConfigTags *string `json:"configTags"`
 }
 
-// formal returns the formal configuration for a key, or nil if there is none.
+// formal returns the formal (non-canary) configuration for a key, or nil if there is none.
 func (a *api) formal(k config.Key) *config.Entry {
 	if it := a.Configs.Item(k); it != nil {
 		return it.Formal

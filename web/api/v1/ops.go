@@ -132,7 +132,7 @@ func notDerby(c *fiber.Ctx, _ *nacos.Params) error {
 	return sendJSON(c, fiber.StatusOK, nacos.RestOf(500, "The current storage mode is not Derby", nil))
 }
 
-// capacityRow is a quota. The effective default is shown instead of 0.
+// capacityRow is a quota. A limit of 0 is reported as the default that applies instead.
 type capacityRow struct {
 	ID           string  `json:"id"`
 	Quota        int64   `json:"quota"`

@@ -58,7 +58,7 @@ func (a *api) clientGet(c *fiber.Ctx) error {
 	return a.sendFormal(c, it.Formal)
 }
 
-// sendFormal responds with the formal content of a configuration.
+// sendFormal responds with the formal (non-canary) content of a configuration.
 func (a *api) sendFormal(c *fiber.Ctx, e *config.Entry) error {
 	body, keep := a.responses.get(e)
 	if body != nil {

@@ -1,4 +1,4 @@
-// Package endpoint ties the operations of Nacre's own API to their handlers. It also has the parameters and
+// Package endpoint binds the operations of Nacre's own API to their handlers. It also contains the parameters and
 // responses that several groups of operations share.
 package endpoint
 

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
-// api has the handlers.
+// api contains the handlers.
 type api struct{ *nacos.Deps }
 
 // serviceIn are the parameters that identify a service.
@@ -211,7 +211,7 @@ func (a api) instances(_ *fiber.Ctx, in *instancesIn) (*instancePage, error) {
 	return out, nil
 }
 
-// noteBody is an event of an instance.
+// noteBody is an event in the history of an instance.
 type noteBody struct {
 	AtMs   int64  `json:"atMs"`
 	What   string `json:"what" enum:"registered,reregistered,unhealthy,healthy,removed,probed,overridden,uncovered" doc:"probed: health check result; overridden: override set by an operator; uncovered: override removed"`
