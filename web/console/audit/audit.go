@@ -190,7 +190,7 @@ func (v *view) row(e *clusterquery.AuditEntry) views.Row {
 		State: map[string]components.State{audit.Done: {Kind: "good", Text: w.Success}, audit.Refused: {Kind: "bad", Text: w.DeniedResult}}[e.Result],
 	}
 	if strings.HasPrefix(e.Action, "emergency.") && e.Result == audit.Done {
-		r.State.Kind = "wait" // stands out
+		r.State.Kind = "wait" // highlight emergency actions
 	}
 	if r.State.Text == "" {
 		r.State = components.State{Kind: "wait", Text: w.Unconfirmed}

@@ -305,8 +305,8 @@ func (v *view) progress(j *addition) *views.Progress {
 	return l
 }
 
-// nodeProgress describes how far a node has joined. The last result reports whether the node has joined: it
-// must be a voter or, with MySQL storage, ready.
+// nodeProgress describes a node's progress in joining the cluster. The last result reports whether the node has
+// joined: it must be a voter or, with MySQL storage, ready.
 func (v *view) nodeProgress(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node]) (state components.State, why string, in bool) {
 	w, n := views.AddTextsIn(v.Words), &a.Value
 	voter := s.Here.Database == "" && slices.Contains(s.Voters, a.ID)

@@ -30,7 +30,7 @@ func (v *view) encryption() *cluster.Encryption {
 	return m
 }
 
-// rotateKey lets all nodes read the master key again and use the new one.
+// rotateKey makes all nodes reload the master key and use the new one.
 func (v *view) rotateKey() error {
 	w, before := cluster.EncryptionTextsIn(v.Words), v.Encryption.Status()
 	s, err := v.Encryption.Rotate(v.Ctx.UserContext(), v.Actor())

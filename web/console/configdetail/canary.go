@@ -122,7 +122,7 @@ func (v *view) canary(it *config.Item, g *config.Gray, rows []delivery.Listening
 	if it.Formal == nil {
 		m.Stop.Text, m.Stop.Unaffected, m.Promote.Unaffected = i18n.Fill(w.StopOnlyText, v.Count(sees)), w.StopOnlyStays, ""
 	}
-	if v.Requests.Requires(g.Key.Namespace) { // not needed for an approved content
+	if v.Requests.Requires(g.Key.Namespace) { // approved content can be promoted without a reason
 		m.Promote.Reason = confirm.Field(v.Request, g.Key.Namespace)
 	} else if v.IsProtected(g.Key.Namespace) {
 		m.Promote.RequiredText = v.NamespaceName(g.Key.Namespace)
@@ -220,7 +220,7 @@ func (v *view) widen() error {
 		return v.Done(page.ConfigURL(v.key, page.TabCanary), i18n.Fill(w.Widened, name), "")
 	}
 	undo := slices.Concat(page.KeyFields(v.key), before.Fields(), [][2]string{{"gray", name}, {"revision", strconv.FormatUint(revision, 10)}})
-	if v.IsProtected(v.key.Namespace) { // the user has just confirmed
+	if v.IsProtected(v.key.Namespace) { // undo needs no second confirmation
 		undo = append(undo, [2]string{"typed", v.NamespaceName(v.key.Namespace)})
 	}
 	return v.Done(page.ConfigURL(v.key, page.TabCanary), i18n.Fill(w.Widened, name), pathWiden, page.Fields(undo)...)

@@ -41,7 +41,8 @@ func (v *view) setSizes(list []config.Version) (map[string]int, error) {
 	return sizes, nil
 }
 
-// readableSet returns the changes of formal contents in a change set that the user may read, and the number of the others.
+// readableSet returns the changes in a change set that the user may read, and the number of those that the user
+// may not. It ignores changes of canaries.
 func (v *view) readableSet(id string) (list []config.Version, hidden int, err error) {
 	all, err := v.Configs.Versions.OfSet(v.Ctx.UserContext(), id)
 	all = slices.DeleteFunc(all, func(x config.Version) bool { return x.GrayName != "" })
@@ -49,7 +50,7 @@ func (v *view) readableSet(id string) (list []config.Version, hidden int, err er
 	return list, len(all) - len(list), err
 }
 
-// setRow returns the row above the configurations that were changed together with x.
+// setRow returns the header row for the change set that x belongs to.
 func (v *view) setRow(x *config.Version, n int) history.Change {
 	w := history.TextsIn(v.Words)
 	r := v.changeRow(x)
@@ -78,7 +79,7 @@ func (v *view) changeSet(status int, problem string) error {
 	}
 	first := &list[0]
 	n := len(list) + hidden
-	v.Namespace = first.Key.Namespace // the frame shows it
+	v.Namespace = first.Key.Namespace // shown in the page layout
 	m := history.Set{
 		Page: v.Frame(i18n.Fill(w.SetTitle, v.Count(n)), page.PathChanges), Texts: w, Title: i18n.Fill(w.SetTitle, v.Count(n)),
 		Text: v.Subject(first.User, first.IP), Time: v.Moment(first.AtMs),
@@ -127,7 +128,8 @@ func (v *view) changeSet(status int, problem string) error {
 	return v.RenderStatus(status, history.SetPage(m))
 }
 
-// setItem shows the change of one configuration. number is its position, from 1. left is the number of lines that the page may still contain.
+// setItem shows the change of one configuration. number is its position in the set, starting at 1. left is the
+// number of diff lines that still fit on the page.
 func (v *view) setItem(x *config.Version, number int, left *int) (item history.SetItem, err error) {
 	row := v.changeRow(x)
 	item = history.SetItem{Icon: row.Icon, Change: row.Change, Href: row.Href, DataID: row.DataID, Group: row.Group, Namespace: row.Namespace}

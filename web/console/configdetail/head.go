@@ -31,7 +31,7 @@ func routes(r *page.Router) {
 				return err
 			}
 			hides, err := r.Configs.Secrets.HidesVersions(r.Ctx.UserContext(), k)
-			r.Secrets.HideAll = hides || err != nil // pages with old versions report the error themselves
+			r.Secrets.HideAll = hides || err != nil // on error, hide all; pages with old versions report the error
 			return serve(&view{r, k})
 		}
 	}

@@ -36,7 +36,7 @@ func (v *view) reveal() error {
 	var err error
 	if name := v.Ctx.FormValue(fieldSecret); name != "" {
 		if of == ofVersion || of == ofCompare {
-			name = config.SecretKey(name) // the audit log must name all that the page shows
+			name = config.SecretKey(name) // comparisons reveal by key, so record the key in the audit log
 		}
 		err = v.Secrets.RevealOne(v.key, revision, name)
 	} else {
@@ -56,7 +56,7 @@ func (v *view) reveal() error {
 	return v.content()
 }
 
-// showSecrets shows a content with buttons that reveal single secrets. e is the configuration with its secrets.
+// showSecrets shows the content with a button to reveal each secret. e is the configuration with its secrets.
 func (v *view) showSecrets(m *views.Content, shown, e *config.Entry) {
 	own := *shown
 	var all []config.Secret
@@ -82,7 +82,8 @@ func (v *view) addKeyButtons(m *history.Comparison) {
 	}
 }
 
-// addReveal adds the button that reveals the secrets of the content or, if they are shown, the one that downloads them.
+// addReveal adds a button that reveals the secrets in the content. If they are already revealed, the button
+// downloads the content with its secrets instead.
 func (v *view) addReveal(m *views.Content, e *config.Entry) {
 	if !v.Secrets.Revealed {
 		m.Reveal = v.Secrets.RevealForm(v.key, pathReveal+page.KeyQuery(v.key), page.HasHidden(e.Content))
@@ -92,7 +93,8 @@ func (v *view) addReveal(m *views.Content, e *config.Entry) {
 	m.Reveal = &components.Reveal{Action: pathReveal + page.KeyQuery(v.key, "of", ofDownload, "get", "1"), CSRF: v.CSRF(), Text: components.SecretTextsIn(v.Words).Download}
 }
 
-// revealComparison returns the form that reveals the secrets in a comparison. The content has them hidden.
+// revealComparison returns the form that reveals the secrets in a comparison of contents, or nil if there are none
+// to reveal.
 func (v *view) revealComparison(of string, contents ...[]byte) *components.Reveal {
 	hidden := v.Secrets.HideAll
 	for _, c := range contents {

@@ -30,7 +30,8 @@ func (v *view) draftsURL() string {
 	return pathDrafts + "?" + url.Values{"ns": {v.Namespace}}.Encode()
 }
 
-// ownDrafts returns the user's drafts in the current namespace that the user may publish, the last saved first.
+// ownDrafts returns the user's drafts in the current namespace that the user may publish, most recently saved
+// first.
 func (v *view) ownDrafts() []draft.Info {
 	return slices.DeleteFunc(v.Drafts.Of(v.User.Name), func(d draft.Info) bool {
 		on := auth.OfConfig(d.Key)
@@ -42,7 +43,7 @@ func (v *view) ownDrafts() []draft.Info {
 type draftChange struct {
 	draft   *draft.Draft
 	request config.PublishRequest
-	before  []byte // published content as the page may show it
+	before  []byte // published content, with secrets hidden as required
 	problem string // reason why the draft can't be published on this page, "" if it can
 	// attributes describes the changed attributes, which the comparison of the contents doesn't show.
 	attributes []string
@@ -91,7 +92,8 @@ func (v *view) changeOf(d *draft.Draft) draftChange {
 	return c
 }
 
-// changedAttributes describes the attributes that differ from those of the published configuration, nil for a new one.
+// changedAttributes describes how after differs from the attributes of the published configuration now, which is
+// nil for a new configuration.
 func (v *view) changedAttributes(now *config.Entry, after *config.Attributes) (list []string) {
 	var before config.Attributes
 	if now != nil {
@@ -113,8 +115,8 @@ func (v *view) changedAttributes(now *config.Entry, after *config.Attributes) (l
 	return list
 }
 
-// withLineEnds returns a content with the line endings of the published one. Drafts have LF, because browsers normalize line
-// endings in forms.
+// withLineEnds converts content to the line endings of the published content. Drafts have LF, because browsers
+// normalize line endings in forms.
 func withLineEnds(content, published []byte) []byte {
 	n := bytes.Count(published, []byte("\r\n"))
 	if n == 0 || n != bytes.Count(published, []byte("\n")) || n != bytes.Count(published, []byte("\r")) {

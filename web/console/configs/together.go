@@ -45,7 +45,7 @@ func (v *view) asksApproval(requests []config.PublishRequest) bool {
 	return slices.ContainsFunc(requests, func(r config.PublishRequest) bool { return confirm.AsksApproval(v.Request, r.Key.Namespace) })
 }
 
-// askTogether opens one request for all changes.
+// askTogether opens one request for approval with all changes.
 func (v *view) askTogether(requests []config.PublishRequest) error {
 	items := make([]config.SetItem, len(requests))
 	for i := range requests {

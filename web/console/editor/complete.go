@@ -57,7 +57,8 @@ func (v *view) complete() error {
 	return v.JSON(fiber.StatusOK, fiber.Map{"typed": len(utf16.Encode([]rune(typed))), "options": list})
 }
 
-// describe describes the key at the offset in the form field at, in UTF-16 units.
+// describe returns the description of the key at a position in the content. The form field "at" contains the
+// offset in UTF-16 code units.
 func (v *view) describe() error {
 	k, content := v.checkedKey(), v.Ctx.FormValue("content")
 	at, err := strconv.Atoi(v.Ctx.FormValue("at"))

@@ -36,7 +36,7 @@ func (v *view) merge(wk *form, h *published) error {
 		theirs, _ := unixLines(h.content)
 		var base []byte
 		if began != nil {
-			base, _ = unixLines(v.Configs.Secrets.HideBody(wk.key, began)) // it can have been secret as a whole
+			base, _ = unixLines(v.Configs.Secrets.HideBody(wk.key, began)) // the whole base version may have been secret
 			v.addChanges(told, wk.base, h.revision, base, mine, theirs)
 			wk.Attributes = mergeAttributes(began.Attributes, wk.Attributes, h.Attributes)
 		} else {

@@ -111,7 +111,7 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 	}
 	h := v.publishedOf(wk.key, wk.gray)
 	if !wk.isStale(h) {
-		// The review would otherwise end with an error.
+		// Check the secrets now, so that the user gets the error in the editor and not after the review.
 		d := config.PublishRequest{Key: wk.key, Content: wk.publishedContent(), Attributes: wk.Attributes}
 		if err := cmp.Or(v.Configs.Secrets.PutBack(&d), v.Configs.Secrets.CheckReader(v.Ctx.UserContext(), &d)); err != nil && wk.gray == "" {
 			wrong.content = v.ErrorText(err)
@@ -139,8 +139,8 @@ type decision struct {
 	latest uint64
 	// Errors shown in the form.
 	problem, wrongComment, wrongTyped, wrongTarget, wrongTime string
-	// asks reports whether the changes become a request for approval. scheduled means that they need none, but are
-	// published at publishMs.
+	// asks reports whether the changes become a request for approval. scheduled means that they need no approval
+	// and are published at publishMs.
 	asks, scheduled bool
 	publishMs       int64
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// The editor works with placeholders for secrets. Publishing replaces them; see config.Service.PutBack.
+// The editor works with placeholders for secrets. Publishing replaces them; see config.Secrets.PutBack.
 
 const pathReveal = page.PathEdit + "/reveal"
 
@@ -24,8 +24,9 @@ func (v *view) revealSecrets() error {
 	return v.editPage()
 }
 
-// hideUnchanged replaces those secrets in the form that the published version has, too. The text can contain them after
-// Reveal. On the page that follows Reveal, it does the opposite.
+// hideUnchanged replaces the secrets in the form with placeholders if they equal those of the published version.
+// The form can contain plaintext secrets after the user revealed them. If this request reveals secrets, it does
+// the opposite and replaces the placeholders with the secrets.
 func (v *view) hideUnchanged(w *form) {
 	if !v.Secrets.Readable(w.key) {
 		return

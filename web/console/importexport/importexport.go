@@ -226,7 +226,8 @@ func (v *view) compare(ns string, it *importexport.Item) (comparison, *config.En
 		return isNew, nil, nil
 	}
 	same := held.Digest()
-	if !v.Secrets.Readable(k) { // the user has the content with placeholders, and must not find out secrets with guesses
+	if !v.Secrets.Readable(k) {
+		// Compare with the placeholder version. Otherwise the user could confirm guessed secrets.
 		same = config.MD5(v.Secrets.ForUse(held).Content)
 	}
 	if same == it.MD5 && (it.EncryptedDataKey == "" || held.EncryptedDataKey != "") {

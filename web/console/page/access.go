@@ -58,7 +58,7 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 				return r.answer(fault.New(fault.Denied, "%s", login.AccountTextsIn(r.Words).Required))
 			}
 			if write {
-				return s.SignIn(r) // keeps the form
+				return s.SignIn(r) // preserves the submitted form
 			}
 			return r.Redirect(PathTwoFactor)
 		}

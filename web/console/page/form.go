@@ -63,7 +63,8 @@ func SplitTags(text string) []string {
 	return list
 }
 
-// TimeField returns a field for a date and time in the user's time zone. Without scripts, it is UTC.
+// TimeField returns a field for a date and time in the user's time zone. Without JavaScript, the time is read as
+// UTC.
 func TimeField(c *fiber.Ctx, name, label string) components.Field {
 	return components.Field{Name: name, Label: label, Value: c.FormValue(name)}
 }

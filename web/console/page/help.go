@@ -49,7 +49,7 @@ var helpPages = map[string]string{
 	PathTwoFactor:                  "security.md#two-factor-login",
 }
 
-// Parts of the manual that cards of pages link to.
+// Parts of the manual that cards on console pages link to.
 const (
 	HelpTLS        = "connect.md#use-tls"
 	HelpBackup     = "backup.md"

@@ -26,7 +26,7 @@ type Request struct {
 	Session *auth.Session
 	Token   string
 
-	// Secrets hides what the page may not show of contents.
+	// Secrets hides the secrets in configuration content that the page shows.
 	Secrets Secrets
 
 	// File is sent instead of the page, nil for none.
@@ -95,7 +95,8 @@ func (r *Request) Audit(action, object string, err error) error {
 	return err
 }
 
-// AuditAs adds an action of the user to the audit log that needs more details than Audit has.
+// AuditAs is like Audit, for successful actions that need a more detailed record. It fills in the user and the IP
+// address.
 func (r *Request) AuditAs(d journal.AuditRecord) {
 	d.User, d.IP = r.User.Name, r.ClientIP(r.Ctx)
 	r.Note(journal.ByConsole, d, nil)

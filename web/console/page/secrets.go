@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 )
 
-// Secrets hides the secrets in the contents that a page shows, until Reveal. Everything that a page shows of a content
-// must come from its Hide methods. The package textview does so for all comparisons.
+// Secrets hides the secrets in configuration content until Reveal is called. Pages must pass all content that they
+// show through its Hide methods. Package textview does so for all comparisons.
 type Secrets struct {
 	request *Request
 	// Revealed means that the page shows secrets; see Reveal.
@@ -25,7 +25,8 @@ type Secrets struct {
 	Shown string
 }
 
-// Hide returns a content of the configuration k as the page may show it. typ is its type.
+// Hide returns the content of configuration k with its secrets hidden, unless they were revealed. typ is the content's
+// type.
 func (s *Secrets) Hide(k config.Key, typ string, content []byte) []byte {
 	if s.Revealed {
 		return content
@@ -33,7 +34,7 @@ func (s *Secrets) Hide(k config.Key, typ string, content []byte) []byte {
 	return s.request.Configs.Secrets.Hide(k, typ, content)
 }
 
-// HideGray returns the content of a canary of it as the page may show it.
+// HideGray is like Hide, for the content of canary g.
 func (s *Secrets) HideGray(it *config.Item, g *config.Gray) []byte {
 	if s.Revealed {
 		return g.Content
@@ -41,7 +42,7 @@ func (s *Secrets) HideGray(it *config.Item, g *config.Gray) []byte {
 	return s.request.Configs.Secrets.HideGray(it, g)
 }
 
-// HideEntry returns a configuration as the page may show it.
+// HideEntry is like Hide, for a configuration entry.
 func (s *Secrets) HideEntry(e *config.Entry) *config.Entry {
 	if s.Revealed || e == nil {
 		return e
@@ -49,7 +50,8 @@ func (s *Secrets) HideEntry(e *config.Entry) *config.Entry {
 	return s.request.Configs.Secrets.HideEntry(e)
 }
 
-// HidePair returns two contents as the page may compare them. typ is their type, "" if it is unknown.
+// HidePair hides the secrets in the two sides of a comparison, unless they were revealed. typ is their type, "" if
+// it is unknown.
 func (s *Secrets) HidePair(typ string, before, after []byte) (a, b []byte) {
 	if s.Revealed {
 		return before, after
@@ -66,13 +68,13 @@ func (s *Secrets) HidePair(typ string, before, after []byte) (a, b []byte) {
 	return a, b
 }
 
-// Readable reports whether the user may see the secrets of a configuration, after Reveal, and use them elsewhere.
+// Readable reports whether the user may reveal the secrets of a configuration, and export or copy them.
 func (s *Secrets) Readable(k config.Key) bool {
 	r := s.request
 	return !r.Settings.Auth && !r.User.Foreign() || r.Auth.May(r.User, auth.Read, auth.OfConfig(k))
 }
 
-// MD5 returns the MD5 of a content of k, or another checksum if the user may not see secrets.
+// MD5 returns md5, the MD5 of a version of k, or a substitute checksum if the user may not see the secrets of k.
 func (s *Secrets) MD5(k config.Key, md5 string) string {
 	if s.Readable(k) {
 		return md5
@@ -80,7 +82,7 @@ func (s *Secrets) MD5(k config.Key, md5 string) string {
 	return s.request.Configs.Secrets.BlindMD5(md5)
 }
 
-// ForUse returns a configuration for exports and copies to other places: with its secrets only if the user may read them.
+// ForUse returns e for an export or a copy. Its secrets are hidden unless the user may read them.
 func (s *Secrets) ForUse(e *config.Entry) *config.Entry {
 	if s.Readable(e.Key) {
 		return e
@@ -98,7 +100,7 @@ func (s *Secrets) RevealForm(k config.Key, action string, hidden bool) *componen
 	return &components.Reveal{Action: action, CSRF: r.CSRF(), Text: components.SecretTextsIn(r.Words).Reveal}
 }
 
-// HasHidden reports whether a content has placeholders for secrets.
+// HasHidden reports whether content has placeholders for secrets.
 func HasHidden(content []byte) bool { return config.HasHidden(content) }
 
 // Reveal lets the rest of this request show secrets of k, and records it in the audit log. revision is the version that
@@ -118,7 +120,7 @@ func (s *Secrets) RevealOne(k config.Key, revision uint64, name string) error {
 	return err
 }
 
-// record writes to the audit log that the user sees the secret with this name, or all if it is "".
+// record writes to the audit log that the user revealed the secret with this name, or all secrets if name is "".
 func (s *Secrets) record(k config.Key, revision uint64, name string) error {
 	r := s.request
 	d := journal.AuditRecord{Action: "config.reveal", User: r.User.Name, IP: r.ClientIP(r.Ctx), Namespace: k.Namespace, Group: k.Group, Name: k.DataID}

@@ -27,7 +27,8 @@ type Section struct {
 	// Needs hides the section in the navigation from users who can't read any resource of this kind, such as
 	// services. If Needs is "", nothing is hidden.
 	Needs auth.Kind
-	// Waiting returns the number of things that wait for the user. The navigation shows it. Nil means none.
+	// Waiting returns the number of items that need the user's attention, which the navigation shows. It may be
+	// nil.
 	Waiting func(*Request) int
 	Routes  func(*Router)
 }

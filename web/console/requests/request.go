@@ -27,7 +27,8 @@ import (
 // lateAfter is the delay after which a scheduled change counts as published late.
 const lateAfter = time.Minute
 
-// find returns the request that the browser asks for. It returns a NotFound fault if the user may not view it.
+// find returns the request for approval that the HTTP request names. It returns a NotFound fault if the user may
+// not view it.
 func (v *view) find() (*review.Request, error) {
 	id := v.Revision("id")
 	r := v.Requests.Get(id)
@@ -49,7 +50,7 @@ func (v *view) show() error {
 func (v *view) render(status int, r *review.Request, problem string) error {
 	w := views.TextsIn(v.Words)
 	number := strconv.FormatUint(r.ID, 10)
-	v.Namespace = r.Namespace // the frame shows it
+	v.Namespace = r.Namespace // shown in the page layout
 	m := views.Request{
 		Page: v.Frame(i18n.Fill(w.Heading, number), page.PathRequests), Texts: w, Heading: strings.TrimSuffix(i18n.Fill(w.Heading, number)+": "+r.Title, ": "),
 		Text: r.Author + " · " + v.NamespaceName(r.Namespace), Created: v.Moment(r.CreatedMs), State: stateOf(w, r.Status), Problem: problem,
@@ -81,7 +82,7 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 			return err
 		}
 		from = 0
-		if left <= 0 && item.Diff.Message == "" { // the page has enough lines; show a summary and where to find them
+		if left <= 0 && item.Diff.Message == "" { // the page is full: show a summary and a link to the diff
 			if item.Keys != nil {
 				item.Keys = &history.Keys{Summary: item.Keys.Summary}
 			}
@@ -105,8 +106,8 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 	return v.RenderStatus(status, views.RequestPage(m))
 }
 
-// position returns the configuration with which the page starts, from 1, and the line of its diff, from 0. Requests with many
-// changes need several pages.
+// position returns where the page starts: the number of the configuration (starting at 1) and the line in its diff
+// (starting at 0). Requests with many changes span several pages.
 func (v *view) position(r *review.Request) (number, line int) {
 	number, _ = strconv.Atoi(v.Value("change"))
 	if number < 1 || number > len(r.Items) {
@@ -116,7 +117,7 @@ func (v *view) position(r *review.Request) (number, line int) {
 	return number, max(line, 0)
 }
 
-// address returns the URL of the page that the browser shows.
+// address returns the URL of the current page of a request.
 func (v *view) address(r *review.Request) string {
 	number, line := v.position(r)
 	return positionURL(r, number, line)
@@ -129,7 +130,7 @@ func positionURL(r *review.Request, number, line int) string {
 	return fmt.Sprintf("%s&change=%d&from=%d", page.RequestURL(r.ID), number, line)
 }
 
-// continued replaces the diff of a configuration by a link to the page that starts there.
+// continued replaces the diff of a configuration with a link to the page that starts with this diff.
 func continued(w *views.Texts, r *review.Request, number, line int, item views.Item) views.Item {
 	item.Href = positionURL(r, number, line)
 	item.Diff = components.Diff{Left: item.Diff.Left, Right: item.Diff.Right, Message: w.MoreLines}

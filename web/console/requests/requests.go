@@ -34,8 +34,8 @@ func routes(r *page.Router) {
 
 type view struct{ *page.Request }
 
-// Values of the query parameter "show". Without it, the list has the requests that wait for the user or, if there are
-// none, all open ones.
+// Values of the query parameter "show". By default, the list shows the requests that the user can approve or, if
+// there are none, all open ones.
 const (
 	showWaiting = "waiting"
 	showMine    = "mine"

@@ -59,8 +59,8 @@ func (v *view) sees(r *schema.Rule) bool {
 	return slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return access.MaySome(auth.Read, auth.OfConfig(k)) })
 }
 
-// canChange reports whether the user may write everything that the rule applies to, and read it with its secrets. The
-// conditions of a schema could otherwise find out hidden values step by step.
+// canChange reports whether the user may write everything that the rule applies to, and read it with its secrets.
+// Otherwise a user could guess hidden values step by step with schema conditions.
 func (v *view) canChange(r *schema.Rule) bool {
 	return !slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return !v.CanWrite(auth.OfConfig(k)) || !v.Secrets.Readable(k) })
 }
@@ -158,7 +158,8 @@ const example = `{
 }
 `
 
-// show renders the page of a rule. problem is the reason why it wasn't saved, report is nil if there is none.
+// show renders the page of a rule. problem is the reason why the rule wasn't saved, "" for none. report may be
+// nil.
 func (v *view) show(status int, r *schema.Rule, problem string, report *schema.Report) error {
 	w, parts := views.TextsIn(v.Words), v.Words.Parts
 	heading, saved := w.NewTitle, v.Rules.Get(r.Name)

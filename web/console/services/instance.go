@@ -270,7 +270,8 @@ func (v *instanceView) clientName(by string) (name, href string) {
 	return withoutKind(by), ""
 }
 
-// withoutKind removes the suffix that marks the ID of an HTTP client as ephemeral or persistent. Its address remains.
+// withoutKind returns the address of an HTTP client: its ID without the suffix that marks it as ephemeral or
+// persistent.
 func withoutKind(clientID string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(clientID, "#true"), "#false")
 }
@@ -487,7 +488,8 @@ func (v *instanceView) removeInstance() error {
 	return v.Done(page.ServiceURL(page.PathService, k), i18n.Fill(v.Words.Services.Removed, id.Address()), pathInstanceUndo, undo...)
 }
 
-// beatTime formats a time limit of heartbeats exactly: in ms or seconds if it isn't a whole number of the next unit.
+// beatTime formats a heartbeat interval or timeout without rounding. It uses ms or seconds where a larger unit
+// would lose precision.
 func (v *instanceView) beatTime(ms int64) string {
 	d := time.Duration(ms) * time.Millisecond
 	switch {

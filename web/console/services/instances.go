@@ -288,7 +288,7 @@ func (v *instanceView) drainState(o *naming.Override) (text string, drained bool
 	}
 }
 
-// stays describes how many instances of a service keep serving requests without the given instances.
+// stays describes how many instances of a service would still serve requests if the given ones were taken offline.
 func (v *instanceView) stays(k naming.Key, without ...naming.InstanceID) (text string, count int) {
 	for _, i := range v.Naming.Instances(k, "") {
 		if i.Enabled && i.Healthy && !slices.Contains(without, i.Of()) {

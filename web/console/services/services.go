@@ -65,8 +65,8 @@ type view struct {
 	service naming.Summary // set by withService
 }
 
-// instanceView handles the pages and forms about instances: their list, which is a service's main page, the details of
-// one, and what operators override.
+// instanceView handles the pages and forms about instances: the instance list (a service's main page), the
+// instance details, and overrides.
 type instanceView struct{ *view }
 
 func instancePage(serve func(*instanceView) error) func(*view) error {

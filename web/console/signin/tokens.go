@@ -36,7 +36,8 @@ func tokenRoutes(account *page.Router) {
 	account.Post(page.PathTokens+"/revoke", on((*view).revokeToken))
 }
 
-// tokensURL returns the URL of the tokens of a user, everyone for those of all users.
+// tokensURL returns the URL of the page with a user's tokens. Pass the constant everyone for the tokens of all
+// users.
 func (v *view) tokensURL(user string) string {
 	if user == v.User.Name {
 		return page.PathTokens
@@ -44,7 +45,8 @@ func (v *view) tokensURL(user string) string {
 	return page.PathTokens + "?" + url.Values{"user": {user}}.Encode()
 }
 
-// tokens shows the user's API tokens, for administrators also those of others. created are the properties of a new token.
+// tokens shows the user's API tokens. Administrators can also view those of other users. created describes a token
+// that was just created, if any.
 func (v *view) tokens(created []components.Fact) error {
 	w, admin := login.AccountTextsIn(v.Words), v.IsAdmin()
 	whose := v.Value("user")

@@ -77,7 +77,7 @@ func (v *view) showTwoFactor(status int, m login.TwoFactor) error {
 	w := login.AccountTextsIn(v.Words)
 	m.Page, m.Texts, m.Tabs = v.Frame(w.TwoFactor, ""), w, v.accountTabs(page.PathTwoFactor)
 	if m.Required = v.Auth.TwoFactor.SetupRequired(v.User, v.Session); m.Required {
-		m.Tabs = nil // the other pages need a second factor
+		m.Tabs = nil // the other pages are blocked until a second factor is set up
 	}
 	m.SSO, m.On = v.User.Foreign(), v.Auth.TwoFactor.Enabled(v.User.Name)
 	m.Code = components.Field{Name: "code", Label: w.Code, Hint: w.CodeHint, Required: true, Autocomplete: "one-time-code", MaxLength: "40", Error: m.Code.Error}

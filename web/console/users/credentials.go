@@ -66,7 +66,7 @@ func (v *view) addCredentials(m *views.User, u *auth.User) {
 
 // disableTwoFactor turns two-factor login off for a user who has lost the device.
 func (v *view) disableTwoFactor(u *auth.User) error {
-	if u.Name == v.User.Name { // needs a code
+	if u.Name == v.User.Name { // turning it off for one's own account requires a code
 		return v.Redirect(page.PathAccount + "/two-factor")
 	}
 	if err := v.Auth.TwoFactor.Disable(v.Ctx.UserContext(), v.AuthActor(), u.Name, ""); err != nil {

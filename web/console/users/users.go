@@ -156,9 +156,8 @@ func (v *view) otherPassword(problem string) components.Field {
 	return f
 }
 
-// readPassword returns the password from the form, or generates one if the field is empty. It returns an
-// empty password if a login in between removed the password from the form. The caller then rejects the empty
-// password.
+// readPassword returns the password from the form, or generates one if the field is empty. If the user had to log
+// in again and the typed password was discarded, it returns an empty password, which the caller rejects.
 func (v *view) readPassword(user string) (password string, made *views.Secret) {
 	if password = v.Ctx.FormValue("password"); password != "" || v.Ctx.FormValue(page.PasswordTyped) != "" {
 		return password, nil

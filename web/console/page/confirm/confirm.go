@@ -1,5 +1,6 @@
-// Package confirm protects changes in important namespaces. Some require the user to type the name of the namespace.
-// Others require an approval: there, a change becomes a request unless the user gives a reason to publish without it.
+// Package confirm guards changes in important namespaces. In a protected namespace, the user must type its name.
+// In a namespace that requires approval, a change becomes a request for approval unless the user gives a reason to
+// bypass it.
 package confirm
 
 import (
@@ -32,7 +33,8 @@ func Field(r *page.Request, ns string) *components.Field {
 	return nil
 }
 
-// AddTo adds what confirms a change of configurations to a dialog.
+// AddTo adds the confirmation that a change in the namespace needs to dialog c: a reason field, or the namespace
+// name to type.
 func AddTo(r *page.Request, c *components.Confirm, ns string) {
 	if r.Requests.Requires(ns) {
 		c.Reason = reasonField(r, ns)
@@ -50,11 +52,12 @@ func reasonField(r *page.Request, ns string) *components.Field {
 	return &components.Field{Name: page.FieldReason, Label: w.Reason, Hint: w.ReasonHint, Value: r.Value(page.FieldReason), Autocomplete: "off", MaxLength: strconv.Itoa(config.MaxComment)}
 }
 
-// Given reports whether the user confirmed a change of configurations; see Field. Without a reason, a change that
-// requires an approval becomes a request, so it needs no confirmation.
+// Given reports whether the user confirmed a change of configurations; see Field. It is always true in a namespace
+// that requires approval, because a change without a reason only becomes a request there.
 func Given(r *page.Request, ns string) bool { return r.Requests.Requires(ns) || isTyped(r, ns) }
 
-// isTyped reports whether the user typed the name of a protected namespace. It is true for all others.
+// isTyped reports whether the user typed the name of a protected namespace. It is always true for an unprotected
+// namespace.
 func isTyped(r *page.Request, ns string) bool {
 	return !r.IsProtected(ns) || r.Ctx.FormValue("typed") == r.NamespaceName(ns)
 }

@@ -16,7 +16,7 @@ import (
 // Path is the URL path below which the console serves the manual.
 const Path = "/console/docs"
 
-// order is the order of the pages in the table of contents. Pages that it lacks follow, sorted by name.
+// order is the order of the pages in the table of contents. Unlisted pages come last, sorted by name.
 var order = []string{
 	"install", "migrate-from-nacos", "connect", "troubleshooting", "console", "cli", "services", "import", "approvals", "validation", "security", "clustering",
 	"mysql", "backup", "monitoring", "notifications", "configuration", "api", "compatibility", "performance", "architecture",

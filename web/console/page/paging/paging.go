@@ -1,4 +1,4 @@
-// Package paging sorts the lists of pages and splits them into pages.
+// Package paging sorts and paginates the lists in the console.
 package paging
 
 import (

@@ -51,7 +51,8 @@ type Options struct {
 	Type string
 	// Start is the line of the comparison at which the diff starts, from 0.
 	Start int
-	// Files is where people download what the page can't show in full. Without an address, it offers nothing.
+	// Files describes the downloads that are offered if the page can't show the whole diff. If Files.Address is
+	// empty, none are offered.
 	Files Files
 }
 
@@ -175,8 +176,8 @@ func LineNo(n int) string {
 	return strconv.Itoa(n)
 }
 
-// firstShown returns where the shown part of a line starts: at its beginning, or shortly before the first change if
-// changes would be cut off otherwise, as in JSON without line breaks.
+// firstShown returns the offset from which a line is shown. It is 0 unless truncating the line would cut off a
+// change, as in minified JSON. Then it is shortly before the first change.
 func firstShown(text string, l *diff.Line) int {
 	if n := len(l.Spans); n == 0 || l.Spans[n-1].To <= maxDiffLine {
 		return 0
@@ -350,7 +351,8 @@ func viewTabs(r *page.Request, address string) []components.Tab {
 	}
 }
 
-// Limit removes the folded lines of a diff on a page with several, and subtracts the other lines from left.
+// Limit is for pages with several diffs. It drops the folded lines of d, and subtracts the number of remaining
+// lines from the page's line budget, left.
 func Limit(d *components.Diff, left *int) {
 	for i := range d.Sections {
 		if s := &d.Sections[i]; s.FoldLabel != "" {

@@ -8,17 +8,18 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// Files are the downloads of a comparison: both contents and their differences, with hidden secrets like the page itself.
+// Files are the downloads of a comparison: the old content, the new content and the diff. Secrets are hidden in
+// them as on the page.
 type Files struct {
 	// Address is the URL of the page, with a query. Name is the data ID of the configuration.
 	Address, Name string
 	// Number distinguishes several comparisons on a page.
 	Number int
-	// Posts means that the page is the answer to a form, which must be sent again.
+	// Posts means that the page is the response to a form, so a download must submit that form again.
 	Posts bool
 }
 
-// Values of the query parameter "file". The number of the comparison follows them.
+// Values of the query parameter "file". Files.Number is appended to them.
 const (
 	fileOld  = "old"
 	fileNew  = "new"
@@ -40,8 +41,8 @@ func (f Files) requested(r *page.Request) string {
 // Requested reports whether the browser asks for a file of this comparison instead of the page.
 func (f Files) Requested(r *page.Request) bool { return f.requested(r) != "" }
 
-// Offer adds the links to the files to a diff. comparable means that the texts are short enough for a file with their
-// differences.
+// Offer adds the download links to a diff. The diff file is only offered if comparable is set, which means that
+// the texts are short enough to compare.
 func (f Files) Offer(r *page.Request, d *components.Diff, comparable bool) {
 	if f.Address == "" || r.Secrets.HideAll { // the files would contain only a placeholder, even if this page shows secrets
 		return
@@ -58,7 +59,7 @@ func (f Files) Offer(r *page.Request, d *components.Diff, comparable bool) {
 	add(fileNew, w.DownloadNew)
 }
 
-// send makes the response the file that the browser asks for, and reports whether it asks for one.
+// send responds with the requested file instead of the page. It returns false if no file was requested.
 func (f Files) send(r *page.Request, left, right []byte, comparable bool) bool {
 	switch kind := f.requested(r); {
 	case kind == "":

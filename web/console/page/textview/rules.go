@@ -26,13 +26,13 @@ func ScriptProblems(r *page.Request, list []format.Problem) []ScriptProblem {
 	return out
 }
 
-// RuleProblems returns the places where the content of a configuration breaks validation rules. own is its attribute
-// schema. It returns none if the user has no access to the configuration.
+// RuleProblems returns the violations of validation rules in the content of a configuration. own is the
+// configuration's "schema" attribute. It returns nil if the user has no access to the configuration.
 func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte) (list []format.Problem) {
 	if x := auth.OfConfig(k); !r.CanRead(x) && !r.CanWrite(x) {
 		return nil
 	}
-	if !r.Secrets.Readable(k) { // a schema of the user could find out hidden values
+	if !r.Secrets.Readable(k) { // with their own schema, users could guess hidden values
 		own = SchemaOf(r, k)
 	}
 	it := r.Configs.Item(k)
@@ -51,7 +51,7 @@ func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte
 	return list
 }
 
-// SchemaOf returns the attribute schema of a configuration, "" if it has none.
+// SchemaOf returns the "schema" attribute of a configuration, "" if it has none.
 func SchemaOf(r *page.Request, k config.Key) string {
 	if it := r.Configs.Item(k); it != nil && it.Formal != nil {
 		return it.Formal.Get(config.FieldSchema)
