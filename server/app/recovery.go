@@ -82,7 +82,9 @@ func resetOnMySQL(ctx context.Context, set settings.Settings, log *slog.Logger, 
 	j := s.audit.Around(directJournal{s.backend})
 	s.users.Use(j)
 	s.drafts.Use(j, s.backend)
-	return reset(s, func(r auth.Recovery) error { return s.users.Accounts.Recover(journal.WithSource(ctx, journal.ByCommand), r) })
+	return reset(s, func(r auth.Recovery) error {
+		return s.users.Accounts.Recover(journal.WithSource(ctx, journal.ByCommand), r)
+	})
 }
 
 // directJournal commits each command on its own, for a process that serves no clients.

@@ -11,21 +11,21 @@ import (
 )
 
 var messages = journal.Messages{
-	KindAddFirst: &authpb.AddFirst{},
-	KindSetPassword: &authpb.SetPassword{},
-	KindOpen: &authpb.Open{},
-	KindExtend: &authpb.Extend{},
-	KindEnd: &authpb.End{},
-	KindEndAll: &authpb.EndAll{},
-	KindSweep: &authpb.Sweep{},
-	KindAdopt: &authpb.Adopt{},
-	KindAddUser: &authpb.AddUser{},
-	KindRemoveUser: &authpb.RemoveUser{},
-	KindSetRole: &authpb.SetRole{},
-	KindPermit: &authpb.Permit{},
+	KindAddFirst:         &authpb.AddFirst{},
+	KindSetPassword:      &authpb.SetPassword{},
+	KindOpen:             &authpb.Open{},
+	KindExtend:           &authpb.Extend{},
+	KindEnd:              &authpb.End{},
+	KindEndAll:           &authpb.EndAll{},
+	KindSweep:            &authpb.Sweep{},
+	KindAdopt:            &authpb.Adopt{},
+	KindAddUser:          &authpb.AddUser{},
+	KindRemoveUser:       &authpb.RemoveUser{},
+	KindSetRole:          &authpb.SetRole{},
+	KindPermit:           &authpb.Permit{},
 	KindAdoptPermissions: &authpb.AdoptPermissions{},
-	KindAdmit: &authpb.Admit{},
-	KindSyncUser: &authpb.SyncUser{},
+	KindAdmit:            &authpb.Admit{},
+	KindSyncUser:         &authpb.SyncUser{},
 }
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.

@@ -181,9 +181,9 @@ func (s *State) All() []*Lock {
 
 var messages = journal.Messages{
 	KindAcquire: &lockpb.Acquire{},
-	KindRenew: &lockpb.Renew{},
+	KindRenew:   &lockpb.Renew{},
 	KindRelease: &lockpb.Release{},
-	KindExpire: &lockpb.Expire{},
+	KindExpire:  &lockpb.Expire{},
 }
 
 // Touches returns the keys of the rows needed to decide cmd. Storage types that load data on demand use it.

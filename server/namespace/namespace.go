@@ -140,7 +140,7 @@ var messages = journal.Messages{
 	KindCreate: &namespacepb.Create{},
 	KindUpdate: &namespacepb.Update{},
 	KindRemove: &namespacepb.Remove{},
-	KindAdopt: &namespacepb.Adopt{},
+	KindAdopt:  &namespacepb.Adopt{},
 }
 
 // Touches returns the ids of the rows needed to decide cmd. all reports whether the total number of rows is

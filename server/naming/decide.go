@@ -12,16 +12,16 @@ import (
 )
 
 var messages = journal.Messages{
-	KindRegister: &namingpb.Register{},
+	KindRegister:   &namingpb.Register{},
 	KindDeregister: &namingpb.Deregister{},
-	KindHealth: &namingpb.Health{},
-	KindDescribe: &namingpb.Describe{},
-	KindRemove: &namingpb.Remove{},
+	KindHealth:     &namingpb.Health{},
+	KindDescribe:   &namingpb.Describe{},
+	KindRemove:     &namingpb.Remove{},
 	KindSetCluster: &namingpb.SetCluster{},
-	KindOverride: &namingpb.Override{},
-	KindSweep: &namingpb.Sweep{},
-	KindSwitch: &namingpb.Switch{},
-	KindAdopt: &namingpb.Adopt{},
+	KindOverride:   &namingpb.Override{},
+	KindSweep:      &namingpb.Sweep{},
+	KindSwitch:     &namingpb.Switch{},
+	KindAdopt:      &namingpb.Adopt{},
 }
 
 // Decide executes cmd on the current state, and returns the outcome with the changed rows.

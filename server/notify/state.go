@@ -180,10 +180,10 @@ func valueOf[T any](s *State, name string) *T {
 }
 
 var messages = journal.Messages{
-	KindSave: &notifypb.Save{},
+	KindSave:   &notifypb.Save{},
 	KindRemove: &notifypb.Remove{},
 	KindRecord: &notifypb.Record{},
-	KindSend: &notifypb.Send{},
+	KindSend:   &notifypb.Send{},
 }
 
 // Touches returns the names of the rows that are needed to decide cmd. Storage types that load data on demand use it.

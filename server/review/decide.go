@@ -20,11 +20,11 @@ const (
 )
 
 var messages = journal.Messages{
-	KindOpen: &reviewpb.Open{},
-	KindAct: &reviewpb.Act{},
-	KindPolicy: &reviewpb.Policy{},
-	KindSweep: &reviewpb.Sweep{},
-	KindSeal: &reviewpb.Seal{},
+	KindOpen:    &reviewpb.Open{},
+	KindAct:     &reviewpb.Act{},
+	KindPolicy:  &reviewpb.Policy{},
+	KindSweep:   &reviewpb.Sweep{},
+	KindSeal:    &reviewpb.Seal{},
 	KindReserve: &reviewpb.Reserve{},
 }
 

@@ -85,8 +85,8 @@ func (s *State) All() []*Row {
 }
 
 var messages = journal.Messages{
-	KindCreate: &rootkeypb.Create{},
-	KindRotate: &rootkeypb.Rotate{},
+	KindCreate:   &rootkeypb.Create{},
+	KindRotate:   &rootkeypb.Rotate{},
 	KindProgress: &rootkeypb.Progress{},
 }
 

@@ -196,7 +196,7 @@ func (s *State) matching(k resource.ConfigKey) (found []active) {
 }
 
 var messages = journal.Messages{
-	KindSave: &schemapb.Save{},
+	KindSave:   &schemapb.Save{},
 	KindDelete: &schemapb.Delete{},
 }
 

@@ -63,8 +63,8 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 }
 
 var messages = journal.Messages{
-	KindCreate: &apitokenpb.Create{},
-	KindRevoke: &apitokenpb.Revoke{},
+	KindCreate:    &apitokenpb.Create{},
+	KindRevoke:    &apitokenpb.Revoke{},
 	KindRecordUse: &apitokenpb.RecordUse{},
 }
 

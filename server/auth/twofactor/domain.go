@@ -175,10 +175,10 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 }
 
 var messages = journal.Messages{
-	KindEnable: &twofactorpb.Enable{},
+	KindEnable:  &twofactorpb.Enable{},
 	KindUseCode: &twofactorpb.UseCode{},
 	KindDisable: &twofactorpb.Disable{},
-	KindSeal: &twofactorpb.Seal{},
+	KindSeal:    &twofactorpb.Seal{},
 	KindRequire: &twofactorpb.Require{},
 }
 
