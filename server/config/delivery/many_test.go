@@ -101,3 +101,35 @@ func TestWaitingForSyncEndsWithTheServer(t *testing.T) {
 		}
 	})
 }
+
+func TestLargeBacklogPostponesRetriesAndReports(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(0)
+		defer run(w)()
+		k := key("a")
+		w.set(k, "A")
+		const clients = 10_000 // postpones by 2 s
+		sessions := make([]*Session, clients)
+		var notified *owedCount
+		for i := range sessions {
+			sessions[i], notified = open(w, fmt.Sprint(i), "10.0.0.1")
+			listen(t, sessions[i], "A", k)
+		}
+		w.set(k, "B")
+		for _, s := range sessions {
+			s.Acked(k, s.TakePending(nil, 1)[0].Revision)
+		}
+		notified.n.Store(0)
+		check := func(after time.Duration, want bool) {
+			t.Helper()
+			time.Sleep(after)
+			synctest.Wait()
+			retried, reported := notified.n.Load() > 0, slices.Contains(w.kinds(), ClientBehind)
+			if retried != want || reported != want {
+				t.Errorf("retried: %v, reported: %v, want %v", retried, reported, want)
+			}
+		}
+		check(2700*time.Millisecond, false)
+		check(600*time.Millisecond, true)
+	})
+}

@@ -11,6 +11,9 @@ const (
 	// behindReportDelayMs is how long a client can be out of date before this is reported. For a client that
 	// was never in sync, initialReportDelayMs applies instead.
 	behindReportDelayMs, initialReportDelayMs = 1_000, 10_000
+	// graceEach postpones retries and reports for each pending change of any client, up to maxGrace. A large fleet
+	// needs seconds to fetch a change, and retries would slow it down further.
+	graceEach, maxGrace = 200 * time.Microsecond, 20 * time.Second
 	// A client is looping after loopThreshold listen requests with the same wrong MD5, each within
 	// loopMaxGapMs of the previous one. It no longer counts as looping when it hasn't sent a listen request
 	// for loopTimeoutMs.
@@ -30,7 +33,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 		idle := l.pending.Len() == 0 && l.pollClients.empty()
 		var tick <-chan time.Time
 		if !idle {
-			timer.Reset(scanInterval)
+			timer.Reset(max(scanInterval, l.grace()/10)) // scanning a large backlog is expensive
 			tick = timer.C
 		}
 		wake := l.wake
@@ -46,13 +49,20 @@ func (l *Ledger) Run(ctx context.Context) error {
 	}
 }
 
+// grace returns how long retries and reports are postponed. It is rounded down to scanInterval, so it is 0 below
+// 1,250 pending changes.
+func (l *Ledger) grace() time.Duration {
+	return min(time.Duration(l.behind.Load())*graceEach, maxGrace).Truncate(scanInterval)
+}
+
 // scan checks all sessions with pending changes and all idle polling clients once. It uses batch as a buffer
 // and returns it empty, for the next call.
 func (l *Ledger) scan(batch []*Session) []*Session {
 	now, wall := l.mono(), l.wall()
+	grace := l.grace()
 	batch = l.pending.AppendTo(batch[:0])
 	for i, s := range batch {
-		if s.requeueOverdue(now, wall) {
+		if s.requeueOverdue(now-int64(grace), wall-grace.Milliseconds()) {
 			s.notifier.Notify()
 		}
 		batch[i] = nil

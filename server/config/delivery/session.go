@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -419,19 +420,11 @@ func (s *Session) PushFailed(k config.Key, revision uint64) { s.recordPushResult
 
 func (s *Session) recordPushResult(k config.Key, revision uint64, ok bool) {
 	l := s.ledger
-	sh, hash := l.shard(k)
-	sh.mu.Lock()
-	t := sh.find(hash, k)
-	sh.mu.Unlock()
 	if ok {
 		l.acks.Add(1)
 	}
-	if t == nil {
-		return
-	}
-	s.mu.Lock()
+	e := s.lockAndFind(k)
 	defer s.mu.Unlock()
-	_, e := s.find(t)
 	if e == nil || s.closed {
 		return
 	}
@@ -444,6 +437,26 @@ func (s *Session) recordPushResult(k config.Key, revision uint64, ok bool) {
 	if e.flags&(behind|ready) == behind && e.revision == revision && s.notifier != nil {
 		e.due = l.mono() + int64(retryDelay(e.attempt))
 	}
+}
+
+// lockAndFind locks the session and returns its subscription to k, or nil. Sessions with few subscriptions don't
+// lock the key's shard, for which all clients that acknowledge one change would compete.
+func (s *Session) lockAndFind(k config.Key) *entry {
+	s.mu.Lock()
+	if s.index == nil {
+		if i := slices.IndexFunc(s.entries, func(e *entry) bool { return e.topic.key == k }); i >= 0 {
+			return s.entries[i]
+		}
+		return nil
+	}
+	s.mu.Unlock()
+	sh, hash := s.ledger.shard(k)
+	sh.mu.Lock()
+	t := sh.find(hash, k)
+	sh.mu.Unlock()
+	s.mu.Lock()
+	_, e := s.find(t)
+	return e
 }
 
 // relistenRetryDelay returns the delay after attempt n for a client that listened again with an old MD5.
