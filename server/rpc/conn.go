@@ -308,7 +308,7 @@ func (c *Conn) end() {
 	}
 	c.configs.end()
 	c.services.end()
-	if c.naming != nil && !c.srv.retainRegistrations(c) {
+	if c.naming != nil && !c.srv.moved.retain(c) {
 		c.naming.Close("the connection ended")
 	}
 	if c.Session != nil {

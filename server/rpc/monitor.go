@@ -2,11 +2,9 @@ package rpc
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
@@ -36,7 +34,7 @@ func (s *Server) monitor(ctx context.Context) {
 				c.expireQuestions(now)
 			}
 		}
-		s.closeMovedClients(now)
+		s.moved.closeExpired(now)
 		s.checkLinks(links, now)
 	}
 }
@@ -154,61 +152,4 @@ func (s *Server) Reload(keep int, ip, port string) int {
 		}
 	}
 	return n
-}
-
-const (
-	// moveTimeout is the maximum time between a client's agreement to move and its disconnect. If the
-	// client disconnects later, its instances are removed immediately.
-	moveTimeout = 30 * time.Second
-	// movedRetention is how long the instances of a moved client stay registered here. Java clients register
-	// again up to three seconds after they have connected to the other server, and subscribers must not lose
-	// the instances in the meantime. SDKs of other languages take longer; see naming.Session.HasUnmovedInstances.
-	movedRetention = 5 * time.Second
-)
-
-// Redirect asks a client to move to another server, like Reset. Unlike after Reset, the client's registrations
-// stay here for a while after it disconnects, so that it can register at the other server first.
-func (c *Conn) Redirect(ip, port string) {
-	c.Reset(ip, port, func(ok bool) {
-		if ok {
-			c.agreedToMoveAt.Store(c.srv.mono())
-		}
-	})
-}
-
-// movedClient holds the registrations of a client that moved to another server.
-type movedClient struct {
-	session *naming.Session
-	at      int64
-}
-
-// retainRegistrations keeps the registrations of c for a while if the client disconnected because it was
-// asked to move. Otherwise it returns false, and the caller must remove the registrations.
-func (s *Server) retainRegistrations(c *Conn) bool {
-	now, agreed := s.mono(), c.agreedToMoveAt.Load()
-	if agreed == 0 || now-agreed > int64(moveTimeout) {
-		return false
-	}
-	c.naming.MarkMoving()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.movedClients = append(s.movedClients, movedClient{c.naming, now})
-	return true
-}
-
-// closeMovedClients closes the naming sessions of moved clients after their retention time.
-func (s *Server) closeMovedClients(now int64) {
-	var over []movedClient
-	s.mu.Lock()
-	s.movedClients = slices.DeleteFunc(s.movedClients, func(g movedClient) bool {
-		expired := now-g.at >= int64(naming.ReturnTime) || now-g.at >= int64(movedRetention) && !g.session.HasUnmovedInstances()
-		if expired {
-			over = append(over, g)
-		}
-		return expired
-	})
-	s.mu.Unlock()
-	for _, g := range over {
-		g.session.Close("the client went to another server")
-	}
 }

@@ -11,14 +11,14 @@ func TestInstancesOfAClientThatWentStayWhileItIsAwaited(t *testing.T) {
 	r, _ := naming.New(naming.Config{Node: "n1"})
 	r.Copies()
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
-	s := &Server{}
+	var moved movedClients
 	for port, id := range []string{"answers", "silent"} {
 		c := r.Open(naming.Client{ID: id}, nil)
 		if err := c.Register(k, naming.Instance{IP: "127.0.0.1", Port: port + 1, Weight: 1, Healthy: true, Enabled: true}); err != nil {
 			t.Fatal(err)
 		}
 		c.MarkMoving()
-		s.movedClients = append(s.movedClients, movedClient{c, 0})
+		moved.clients = append(moved.clients, movedClient{c, 0})
 	}
 	for _, o := range r.Copies().Orphans() {
 		r.Copies().SetOrphanAlive(o, o.Addresses[0] == "127.0.0.1:1")
@@ -27,7 +27,7 @@ func TestInstancesOfAClientThatWentStayWhileItIsAwaited(t *testing.T) {
 		after time.Duration
 		left  int
 	}{{movedRetention - 1, 2}, {movedRetention, 1}, {30 * time.Second, 1}, {naming.ReturnTime, 0}} {
-		s.closeMovedClients(int64(at.after))
+		moved.closeExpired(int64(at.after))
 		if n := len(r.Instances(k, "")); n != at.left {
 			t.Errorf("after %s there are %d instances, want %d", at.after, n, at.left)
 		}

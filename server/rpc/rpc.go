@@ -93,6 +93,7 @@ type Server struct {
 	pushes    *pusher
 	bodies    *bodyCache
 	size      sizeGuard
+	moved     movedClients
 
 	configFuzzy  *fuzzyHandler[config.Key]
 	serviceFuzzy *fuzzyHandler[naming.Key]
@@ -104,8 +105,6 @@ type Server struct {
 	links  map[*link]struct{}
 	perIP  map[string]int
 	splits splits
-	// movedClients holds the registrations of clients that moved to another server.
-	movedClients []movedClient
 
 	sdks                                atomic.Int64
 	accepted, refused, requests, failed atomic.Uint64

@@ -1,0 +1,71 @@
+package rpc
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/nacre-server/nacre/server/naming"
+)
+
+const (
+	// moveTimeout is the maximum time between a client's agreement to move and its disconnect. If the
+	// client disconnects later, its instances are removed immediately.
+	moveTimeout = 30 * time.Second
+	// movedRetention is how long the instances of a moved client stay registered here. Java clients register
+	// again up to three seconds after they have connected to the other server, and subscribers must not lose
+	// the instances in the meantime. SDKs of other languages take longer; see naming.Session.HasUnmovedInstances.
+	movedRetention = 5 * time.Second
+)
+
+// Redirect asks a client to move to another server, like Reset. Unlike after Reset, the client's registrations
+// stay here for a while after it disconnects, so that it can register at the other server first.
+func (c *Conn) Redirect(ip, port string) {
+	c.Reset(ip, port, func(ok bool) {
+		if ok {
+			c.agreedToMoveAt.Store(c.srv.mono())
+		}
+	})
+}
+
+// movedClients holds the registrations of clients that moved to another server.
+type movedClients struct {
+	mu      sync.Mutex
+	clients []movedClient
+}
+
+type movedClient struct {
+	session *naming.Session
+	at      int64 // time of the disconnect, in ns of Server.mono
+}
+
+// retain keeps the registrations of c for a while if the client disconnected because it was
+// asked to move. Otherwise it returns false, and the caller must remove the registrations.
+func (m *movedClients) retain(c *Conn) bool {
+	now, agreed := c.srv.mono(), c.agreedToMoveAt.Load()
+	if agreed == 0 || now-agreed > int64(moveTimeout) {
+		return false
+	}
+	c.naming.MarkMoving()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.clients = append(m.clients, movedClient{c.naming, now})
+	return true
+}
+
+// closeExpired closes the naming sessions of moved clients after their retention time.
+func (m *movedClients) closeExpired(now int64) {
+	var over []movedClient
+	m.mu.Lock()
+	m.clients = slices.DeleteFunc(m.clients, func(g movedClient) bool {
+		expired := now-g.at >= int64(naming.ReturnTime) || now-g.at >= int64(movedRetention) && !g.session.HasUnmovedInstances()
+		if expired {
+			over = append(over, g)
+		}
+		return expired
+	})
+	m.mu.Unlock()
+	for _, g := range over {
+		g.session.Close("the client went to another server")
+	}
+}
