@@ -263,7 +263,6 @@ func TestFilesStayReadable(t *testing.T) {
 // that own a part of its state.
 func TestTypesHaveFewMethods(t *testing.T) {
 	const limit = 60
-	unsplit := []string{"server/rpc.Server", "web/console/page.Request"} // don't add to this list
 	methods := make(map[string]int)
 	for path, file := range sources(t, isProduct) {
 		if ast.IsGenerated(file.ast) {
@@ -277,7 +276,7 @@ func TestTypesHaveFewMethods(t *testing.T) {
 		}
 	}
 	for name, n := range methods {
-		if n > limit && !slices.Contains(unsplit, name) {
+		if n > limit {
 			t.Errorf("%s has %d methods, at most %d are allowed", name, n, limit)
 		}
 	}

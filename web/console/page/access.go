@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/views/users"
+	"github.com/nacre-server/nacre/web/origin"
 )
 
 // Access defines who can use a page.
@@ -47,7 +48,7 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 		r := s.newRequest(c)
 		write := r.IsWrite()
 		switch {
-		case write && !r.isSameOrigin():
+		case write && !origin.Own(&r.Ctx.Request().Header): // browsers that send no origin rely on the CSRF token
 			return r.RejectForm()
 		case access == Public:
 			return r.answer(serve(r))
@@ -120,11 +121,12 @@ func (r *Request) authorize(access Access) error {
 		err := fault.New(fault.Denied, "%s", i18n.Fill(users.TextsIn(r.Words).AdminsOnly, r.User.Name, auth.RoleAdmin)).WithCode(auth.CodeMayNot)
 		r.ReportDenied(err)
 		return err
-	case ConfigAccess:
-		return r.require(action, auth.OfConfig(config.Key{Namespace: r.formNamespace(), Group: r.Value("group"), DataID: r.Value("dataId")}))
-	case ServiceAccess:
-		group := cmp.Or(r.Value("group"), resource.DefaultGroup)
-		return r.require(action, auth.OfService(naming.Key{Namespace: r.formNamespace(), Group: group, Name: r.Value("name")}))
+	case ConfigAccess, ServiceAccess:
+		ns, group := cmp.Or(r.Value("ns"), resource.DefaultNamespace), r.Value("group")
+		if access == ConfigAccess {
+			return r.require(action, auth.OfConfig(config.Key{Namespace: ns, Group: group, DataID: r.Value("dataId")}))
+		}
+		return r.require(action, auth.OfService(naming.Key{Namespace: ns, Group: cmp.Or(group, resource.DefaultGroup), Name: r.Value("name")}))
 	}
 	return nil
 }
@@ -138,9 +140,6 @@ func (r *Request) canOpen(access Access) bool {
 func (r *Request) CanOpen(path string) bool {
 	return slices.ContainsFunc(r.sections, func(s *Section) bool { return s.Path == path && r.canOpen(s.Access) })
 }
-
-// formNamespace returns the namespace in the form or query.
-func (r *Request) formNamespace() string { return cmp.Or(r.Value("ns"), resource.DefaultNamespace) }
 
 // IsAdmin reports whether the user is an administrator, who may make all changes and see secrets such as
 // password hashes.

@@ -42,7 +42,7 @@ func (r *Request) SetFlash(f Flash) {
 	if !f.Fits() {
 		f.To, f.Undo = "", nil
 	}
-	cookie.Set(r.Ctx, cookieFlash, r.seal(f.encode()), time.Minute)
+	cookie.Set(r.Ctx, cookieFlash, seal(r.Token, f.encode()), time.Minute)
 }
 
 func (f *Flash) encode() string {
@@ -55,7 +55,7 @@ func (f *Flash) Fits() bool { return len(f.encode()) < 3500 }
 
 // seal signs text with the session's secret. The signature proves that this server created the undo form,
 // because other servers on the same host can set cookies too.
-func (r *Request) seal(text string) string { return text + "." + Derive(r.Token, "flash "+text) }
+func seal(secret, text string) string { return text + "." + Derive(secret, "flash "+text) }
 
 // toast returns the pending message and deletes it. Partial refreshes (HX-Request) can't show messages, so
 // for them toast returns nil and keeps the message for the next page.
@@ -67,7 +67,7 @@ func (r *Request) toast() *layout.Toast {
 	cookie.Set(r.Ctx, cookieFlash, "", -1)
 	text, _, _ := strings.Cut(sealed, ".")
 	b, err := base64.RawURLEncoding.DecodeString(text)
-	if err != nil || !Equal(sealed, r.seal(text)) {
+	if err != nil || !Equal(sealed, seal(r.Token, text)) {
 		return nil
 	}
 	var f Flash

@@ -7,13 +7,7 @@ import (
 	"crypto/subtle"
 	"encoding/base64"
 	"strings"
-
-	"github.com/nacre-server/nacre/web/origin"
 )
-
-// isSameOrigin reports whether a form was sent from a page of this server. It also returns true for browsers
-// that don't send the required headers. The CSRF token protects their requests.
-func (r *Request) isSameOrigin() bool { return origin.Own(&r.Ctx.Request().Header) }
 
 // CSRF returns the CSRF token for forms. Its signature lets the server recognize its own tokens after the
 // session has expired. The token is masked differently for each page. Otherwise, attackers could guess it
