@@ -120,17 +120,29 @@ func monitorAfter(s *Server, d time.Duration) { monitorAt(s, s.mono()+int64(d)) 
 // ago: use it for what must not have happened yet.
 func monitorAfterActivity(s *Server, d time.Duration) { monitorAt(s, recordActivity(s)+int64(d)) }
 
-// recordActivity marks all clients as active, and returns the time.
+// recordActivity notes a sign of life of every client, and more of each message that is not complete, and
+// returns when that was.
 func recordActivity(s *Server) int64 {
 	now := s.mono()
-	for _, l := range s.appendLinks(nil) {
+	for _, l := range s.allLinks() {
 		l.active.Store(now)
+		l.frames.mu.Lock()
+		l.frames.lastGrowth = now
+		l.frames.mu.Unlock()
 	}
 	return now
 }
 
 // monitorAt looks through the connections as if the time on Server.mono were now.
-func monitorAt(s *Server, now int64) { s.checkLinks(s.appendLinks(nil), now) }
+func monitorAt(s *Server, now int64) {
+	links := s.allLinks()
+	for _, l := range links {
+		if c := l.registered.Load(); c != nil {
+			c.expireQuestions(now)
+		}
+	}
+	s.checkLinks(links, now)
+}
 
 // until waits for a condition that says what is still wrong.
 func until(t testing.TB, what func() error) {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
@@ -48,18 +50,19 @@ func inMemory(tb testing.TB) *Server {
 }
 
 // sink is a stream that takes everything.
-type sink struct{ last []byte }
+type sink struct {
+	grpc.ServerStream
+	last []byte
+}
 
-func (s *sink) Send(message []byte) error {
-	s.last = message
+func (s *sink) SendMsg(m any) error {
+	s.last = m.(*outgoing).b
 	return nil
 }
 
-func (s *sink) End(error) {}
-
 // attached returns a connection that has no socket, of a client that introduced itself.
 func attached(s *Server, ip string) (*link, *Conn) {
-	l := &link{srv: s, conn: s.transport.NewConn(nil, nil), id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
+	l := &link{srv: s, id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
 	c := &Conn{srv: s, link: l, sdk: true, stream: &sink{}, Client: delivery.Client{ID: l.id, Transport: delivery.GRPC, IP: ip}}
 	c.Session = s.cfg.Ledger.Open(c.Client, c)
 	l.registered.Store(c)

@@ -579,8 +579,7 @@ func TestNothingIsLeftOfAThousandClients(t *testing.T) {
 	}
 	all.Wait()
 	registered(t, s, 0)
-	idleStacks := goleak.IgnoreAnyFunction("github.com/nacre-server/nacre/server/rpc/transport.newStack.func1")
-	until(t, func() error { return goleak.Find(before, idleStacks) })
+	until(t, func() error { return goleak.Find(before) })
 	if st := s.Stats(); st.Open != 0 || s.sdks.Load() != 0 || len(s.perIP) != 0 {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)
 	}
