@@ -2,6 +2,7 @@ package auth
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/fault"
@@ -98,6 +99,41 @@ func (a Access) ReadableConfigs(namespace string) func(resource.ConfigKey) bool 
 	}
 	covers, patterns := a.readablePatterns(a.needed(Read), Configs)
 	return func(k resource.ConfigKey) bool { return covers(k.Namespace) && OfConfig(k).matchesAny(patterns) }
+}
+
+// ReadablePrefixes returns texts that the Data IDs of all readable configurations in a group start with. They
+// are sorted, and none starts with another. The only one is "" if the permissions allow any start.
+func (a Access) ReadablePrefixes(namespace, group string) (prefixes []string) {
+	if a.service == nil {
+		return []string{""}
+	}
+	_, patterns := a.readablePatterns(a.needed(Read), Configs)
+	inGroup := Resource{Namespace: namespace, Group: group, Kind: Configs}.matchTarget(nil)
+	for _, p := range patterns {
+		if inGroup.matchedBy(p, true) {
+			prefixes = append(prefixes, dataIDPrefix(p))
+		}
+	}
+	slices.Sort(prefixes)
+	var shortest []string
+	for _, p := range prefixes {
+		if len(shortest) == 0 || !strings.HasPrefix(p, shortest[len(shortest)-1]) {
+			shortest = append(shortest, p)
+		}
+	}
+	return shortest
+}
+
+// dataIDPrefix returns the text that all Data IDs matching a permission's pattern start with. It is "" unless the
+// pattern has the usual three parts.
+func dataIDPrefix(pattern string) string {
+	if parts := strings.Split(pattern, ":"); len(parts) == 3 {
+		if name, ok := strings.CutPrefix(parts[2], string(Configs)+"/"); ok {
+			prefix, _, _ := strings.Cut(name, "*")
+			return prefix
+		}
+	}
+	return ""
 }
 
 // ReadableServices is like ReadableConfigs, for services.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"container/heap"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 
@@ -60,7 +61,7 @@ func (m *matcher) inNamespaces(list *rows) (spans []span) {
 const maxGroups = 1000
 
 // inGroups narrows the spans to the groups that can match. If exact is false, the caller must filter the
-// rows: the order isn't ByGroup, there are more than maxGroups groups, or Query.Keep accepts a part of a group.
+// rows: the order isn't ByGroup, there are more than maxGroups groups, or Query.Keep rejects some of the rows.
 func (m *matcher) inGroups(list *rows, spans []span) (in []span, exact bool) {
 	if m.q.Order != ByGroup {
 		return spans, false
@@ -76,12 +77,36 @@ func (m *matcher) inGroups(list *rows, spans []span) (in []span, exact bool) {
 				return cmp.Or(strings.Compare(r.key.Namespace, k.Namespace), strings.Compare(r.key.Group, k.Group)) > 0
 			}))
 			if kept := m.q.kept(k.Namespace, k.Group); kept != KeptNone && m.groups.fit(k.Group) {
-				in, exact = append(in, span{s.from, end}), exact && kept == KeptAll
+				for _, p := range m.q.prefixes(k, kept) {
+					if part := withPrefix(list, span{s.from, end}, p.Text); part.from < part.to {
+						in, exact = append(in, part), exact && p.All
+					}
+				}
 			}
 			s.from = end
 		}
 	}
 	return in, exact
+}
+
+// prefixes returns the starts of the Data IDs that Keep can accept in the group of k.
+func (q *Query) prefixes(k config.Key, kept Kept) []Prefix {
+	if kept == KeptSome && q.KeepPrefixes != nil {
+		return q.KeepPrefixes(k.Namespace, k.Group)
+	}
+	return []Prefix{{All: kept == KeptAll}}
+}
+
+// withPrefix narrows the rows of one group, which are sorted by Data ID, to those that start with prefix.
+func withPrefix(list *rows, group span, prefix string) span {
+	if prefix == "" {
+		return group
+	}
+	first := func(from int, found func(dataID string) bool) int {
+		return from + sort.Search(group.to-from, func(i int) bool { return found(list.at(from + i).key.DataID) })
+	}
+	from := first(group.from, func(id string) bool { return id >= prefix })
+	return span{from, first(from, func(id string) bool { return !strings.HasPrefix(id, prefix) })}
 }
 
 // pick returns a page of the rows in the spans, in the order of the query. from is the index of its first

@@ -23,6 +23,9 @@ type Query struct {
 	// KeepGroup, if set, returns how many configurations of a group Keep accepts, so that the search can skip
 	// or count them without calling Keep. The group "" means the whole namespace.
 	KeepGroup func(namespace, group string) Kept
+	// KeepPrefixes, if set, narrows down a group for which KeepGroup returns KeptSome: Keep accepts only Data IDs
+	// with one of these prefixes. They must be sorted, and none may start with another.
+	KeepPrefixes func(namespace, group string) []Prefix
 	// Shown, if set, returns a configuration as the user may see it. Searches in contents then find only what it has, except
 	// for the placeholders of secrets.
 	Shown func(config.Key, *config.Item) *config.Item
@@ -55,6 +58,12 @@ const (
 	KeptNone
 	KeptAll
 )
+
+// Prefix is the start of Data IDs. All reports whether Query.Keep accepts all of them.
+type Prefix struct {
+	Text string
+	All  bool
+}
 
 func (q *Query) kept(namespace, group string) Kept {
 	switch {

@@ -186,3 +186,39 @@ func TestTimeoutInTheFirstBlockIsNotAnEmptyResult(t *testing.T) {
 		t.Errorf("%d results, error %v", found.Total, err)
 	}
 }
+
+// TestPrefixesAvoidTheScan compares the pages of a user who may read some Data IDs with those that only Keep
+// filters.
+func TestPrefixesAvoidTheScan(t *testing.T) {
+	x, _ := grouped(8_000)
+	for _, tc := range []struct {
+		name       string
+		prefixes   []Prefix
+		mostChecks int64
+	}{
+		{"whole prefixes", []Prefix{{"service-000", true}, {"service-0071", true}, {"z", true}}, 0},
+		{"part of a prefix", []Prefix{{"a", true}, {"service-0003", false}, {"service-0079", true}}, 200},
+		{"no match", []Prefix{{"orders", false}}, 0},
+	} {
+		for order := range orderCount {
+			var checks atomic.Int64
+			q := Query{Within: "public", Order: order, Keep: func(k config.Key) bool {
+				checks.Add(1)
+				return slices.ContainsFunc(tc.prefixes, func(p Prefix) bool {
+					return strings.HasPrefix(k.DataID, p.Text) && (p.All || strings.HasSuffix(k.DataID, "7"))
+				})
+			}}
+			want, _ := x.Find(t.Context(), q, 2, 30)
+			checks.Store(0)
+			q.KeepGroup = func(string, string) Kept { return KeptSome }
+			q.KeepPrefixes = func(string, string) []Prefix { return tc.prefixes }
+			got, err := x.Find(t.Context(), q, 2, 30)
+			if err != nil || names(got) != names(want) || got.Total != want.Total {
+				t.Errorf("%s, order %d: %d results, page %s; want %d, %s; error %v", tc.name, order, got.Total, names(got), want.Total, names(want), err)
+			}
+			if n := checks.Load(); order == ByGroup && n > tc.mostChecks {
+				t.Errorf("%s: permission checked %d times, want at most %d", tc.name, n, tc.mostChecks)
+			}
+		}
+	}
+}

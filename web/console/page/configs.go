@@ -81,4 +81,12 @@ func (r *Request) KeepReadable(q *search.Query) {
 		}
 		return search.KeptNone
 	}
+	q.KeepPrefixes = func(ns, group string) (prefixes []search.Prefix) {
+		for _, text := range access.ReadablePrefixes(ns, group) {
+			// A permission that matches the text of this pattern covers every name that the pattern matches.
+			all := auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs, Name: text + "*"}
+			prefixes = append(prefixes, search.Prefix{Text: text, All: access.May(auth.Read, all)})
+		}
+		return prefixes
+	}
 }
