@@ -1,8 +1,10 @@
 package console_test
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/servertest"
@@ -93,6 +95,32 @@ func TestWritersChangeTheirNamespace(t *testing.T) {
 	if s.entry("prod", "shop", "new") != nil {
 		t.Error("imported to a namespace of others")
 	}
+}
+
+func TestListFollowsPermissionsForDataIDs(t *testing.T) {
+	_, user := withTeams(t)
+	for _, pattern := range []string{"dev:*:config/ord*", "dev:*:config/*ers", "dev:shop:config/orders"} {
+		reader := user(pattern, "r")
+		reader.get("/console/configs").is(200, "1 configuration", "orders").hides("stock").hides("cards")
+		reader.get("/console/configs?q=v").is(200, "1 of 1 configuration")
+	}
+}
+
+func TestListStopsCountingNamesThatMustBeCheckedOneByOne(t *testing.T) {
+	s, user := withTeams(t)
+	var publishers sync.WaitGroup
+	for p := range 110 {
+		publishers.Go(func() {
+			for i := range 100 {
+				s.publish("dev", "many", fmt.Sprintf("app-%d-%d.yml", p, i), "x", "alice")
+			}
+		})
+	}
+	publishers.Wait()
+	user("dev:*:config/app-*", "r").get("/console/configs").is(200, "11,000 configurations")
+	bySuffix := user("dev:*:config/*.yml", "r")
+	bySuffix.get("/console/configs").is(200, "+ configurations", "app-0-0.yml").hides("orders")
+	bySuffix.get("/console/configs?q=app-7-42.").is(200, "1 of 10,", "+ configurations")
 }
 
 func TestUsersOfOneGroupSeeAndChangeOnlyThat(t *testing.T) {

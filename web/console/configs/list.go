@@ -179,9 +179,7 @@ func (v *view) find(f filter, pageNo, size int) (search.Result, error) {
 	if q.Listener != "" {
 		q.HasListener, v.missing = v.Nodes.Listened(v.Ctx.UserContext(), q.Listener == search.ListenerBehind)
 	}
-	if f.String() != "" {
-		q.Enough = enoughResults
-	}
+	q.Enough = enoughResults
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
 	return v.Search.Find(ctx, q, pageNo, size)
@@ -198,7 +196,7 @@ func (v *view) namespaceIDs(name string) (ids []string) {
 }
 
 // countReadable returns the number of configurations that the user may read, in one or all namespaces.
-func (v *view) countReadable(all bool) (int64, error) {
+func (v *view) countReadable(all bool) (string, error) {
 	ns := v.Namespace
 	if all {
 		ns = ""
@@ -206,18 +204,27 @@ func (v *view) countReadable(all bool) (int64, error) {
 	switch {
 	case v.Access().ReadableConfigs(ns) != nil:
 		found, err := v.find(filter{all: all}, 1, 1)
-		return int64(found.Total), err
+		return v.total(found), err
 	case all:
-		return v.Configs.Stats().Configs, nil
+		return v.Words.Number(v.Configs.Stats().Configs), nil
 	}
-	return v.Configs.CountIn(ns), nil
+	return v.Words.Number(v.Configs.CountIn(ns)), nil
+}
+
+// total formats the number of results, with a + if the search stopped counting. Without a filter, that only happens
+// for permissions such as *.yml, which have to be checked name by name.
+func (v *view) total(r search.Result) string {
+	if r.More {
+		return v.Count(r.Total) + "+"
+	}
+	return v.Count(r.Total)
 }
 
 // addCount adds the number of results. If there are none, it suggests what to do.
 func (v *view) addCount(m *configs.List, f filter, result search.Result) error {
 	w, found := m.Texts, result.Total
 	searched := f.String()
-	among := int64(found)
+	var among string
 	if searched != "" {
 		var err error
 		if among, err = v.countReadable(f.all); err != nil {
@@ -230,13 +237,13 @@ func (v *view) addCount(m *configs.List, f filter, result search.Result) error {
 	case searched == "" && found == 0:
 		m.FirstSteps = v.firstSteps(m.NewHref)
 	case searched == "":
-		m.Count = i18n.Fill(w.Total, v.Count(found))
+		m.Count = i18n.Fill(w.Total, v.total(result))
 	case result.More:
-		m.Count = i18n.Fill(w.FoundMore, v.Count(found), v.Words.Number(among))
+		m.Count = i18n.Fill(w.FoundMore, v.Count(found), among)
 	case found == 1:
-		m.Count = i18n.Fill(w.FoundOne, v.Words.Number(among))
+		m.Count = i18n.Fill(w.FoundOne, among)
 	default:
-		m.Count = i18n.Fill(w.Found, v.Count(found), v.Words.Number(among))
+		m.Count = i18n.Fill(w.Found, v.Count(found), among)
 	}
 	if searched == "" || found > 0 {
 		return nil
