@@ -80,7 +80,8 @@ async function toBulk(page: Page, action: string): Promise<void> {
   await page.goto("/console/configs?ns=orders&q=part-1");
   for (const box of (await page.locator("input[name=row]").all()).slice(0, 3)) await box.check();
   await page.locator(`.bulk button[formaction*=${action}]`).click();
-  await page.waitForURL(new RegExp(`configs/${action}`));
+  if (action === "delete") await page.getByRole("dialog", { name: /3/ }).waitFor();
+  else await page.waitForURL(new RegExp(`configs/${action}`));
 }
 
 const pages: Visit[] = [

@@ -246,12 +246,15 @@ test("several are exported, cloned and deleted, and one deletion is undone", asy
   await page.goto("/console/configs?ns=public&q=service-00011");
   for (let i = 0; i < 3; i++) await rows(page).nth(i).getByRole("checkbox").check();
   await page.getByRole("button", { name: "Delete" }).click();
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Delete 3 configurations?");
+  const dialog = page.getByRole("dialog", { name: "Delete 3 configurations?" });
+  await expect(dialog.getByRole("listitem")).toHaveCount(3);
   await accessible(page);
-  const typed = page.getByRole("textbox", { name: /Type .* to confirm/ });
-  const word = /Type (.+) to confirm/.exec((await page.locator("label").filter({ hasText: "to confirm" }).textContent()) ?? "")?.[1]?.trim() ?? "";
-  await typed.fill(word);
-  await page.getByRole("button", { name: "Delete" }).click();
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("button", { name: "Delete" })).toBeFocused();
+  await page.keyboard.press("Enter");
+  await expect(dialog.getByRole("textbox", { name: "Type 3 to confirm" })).toBeFocused();
+  await page.keyboard.type("3");
+  await dialog.getByRole("button", { name: "Delete" }).click();
   await expect(page.locator("#toasts")).toContainText("Deleted 3 configurations");
   await expect(rows(page)).toHaveCount(7);
 

@@ -170,3 +170,20 @@ test("who sends heartbeats is among the clients, with a page that leads to what 
   await p.getByRole("link", { name: "of-a-client", exact: true }).click();
   await p.waitForURL(/\/console\/service\?.*of-a-client/);
 });
+
+test("taking the last instance of a production service offline is confirmed in a dialog", async ({ page: p }) => {
+  await server.addNamespace("prod", "Production");
+  for (const ip of ["10.0.0.1", "10.0.0.2"]) await register("payments", ip, { namespaceId: "prod" });
+  await p.goto(page("payments").replace("ns=public", "ns=prod"));
+  await p.getByRole("button", { name: "Take offline: 10.0.0.1:8080" }).click();
+  await expect(p.locator("#toasts")).toContainText("1 other instance");
+
+  await p.getByRole("button", { name: "Take offline: 10.0.0.2:8080" }).click();
+  const dialog = p.getByRole("dialog", { name: /10\.0\.0\.2:8080/ });
+  await expect(dialog.getByRole("textbox", { name: "Type Production to confirm" })).toBeFocused();
+  await accessible(p);
+  await p.keyboard.type("Production");
+  await p.keyboard.press("Enter");
+  await expect(p.locator("#toasts")).toContainText("10.0.0.2:8080");
+  await expect(p.getByRole("button", { name: /^Take offline: / })).toHaveCount(0);
+});

@@ -3,11 +3,13 @@ import "htmx.org";
 import { watchConnection } from "./connection.ts";
 import { bindKeys } from "./keys.ts";
 import { bindPalette } from "./palette.ts";
+import { bindConfirmations } from "./confirm.ts";
 import { enhance } from "./enhance.ts";
 import { watchLive } from "./live.ts";
 
 document.documentElement.classList.add("script");
 enhance(document);
+bindConfirmations();
 bindKeys();
 bindPalette();
 watchConnection();

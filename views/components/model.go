@@ -99,6 +99,8 @@ type Confirm struct {
 	NonDestructive                  bool
 	ID, Title, Text, Action, Button string
 	Unaffected, RequiredText        string
+	// Items are the names of the affected objects, if the title doesn't name them.
+	Items []string
 	// Reason is a field for the reason of the action, nil for none.
 	Reason *Field
 	Hidden [][2]string

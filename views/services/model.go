@@ -153,6 +153,8 @@ type Form struct {
 	Hidden       [][2]string
 	Problem      string
 	Fields       []FormField
+	// Confirms means that the handler may ask for confirmation; see confirm.WantsDialog.
+	Confirms bool
 }
 
 // FormField is part of a form: a single-line or multi-line field, a drop-down list, a checkbox, or the

@@ -123,6 +123,22 @@ func TestListStopsCountingNamesThatMustBeCheckedOneByOne(t *testing.T) {
 	bySuffix.get("/console/configs?q=app-7-42.").is(200, "1 of 10,", "+ configurations")
 }
 
+func TestAskingForTheDialogDeletesNothing(t *testing.T) {
+	s, user := withTeams(t)
+	shop := user("dev:shop:config/*", "rw")
+	ask := func(ids ...string) url.Values {
+		form := selection(ids...)
+		form.Set("dialog", "1")
+		return form
+	}
+	shop.post("/console/configs/delete", ask("shop/orders")).is(204)
+	shop.post("/console/configs/delete", ask("shop/orders", "shop/stock", "pay/cards")).
+		is(200, "Delete 2 configurations?", "orders · shop · dev-name · 0 clients", "1 of the selected configurations excluded").hides("cards")
+	if s.entry("dev", "shop", "orders") == nil || s.entry("dev", "shop", "stock") == nil {
+		t.Error("a configuration was deleted")
+	}
+}
+
 func TestUsersOfOneGroupSeeAndChangeOnlyThat(t *testing.T) {
 	s, user := withTeams(t)
 	shop := user("dev:shop:config/*", "rw")

@@ -130,6 +130,19 @@ func (v *view) selectionRow(k config.Key) configs.SelectedRow {
 	}
 }
 
+// deleteDialog returns the dialog with the content of the page that confirms a deletion.
+func (v *view) deleteDialog(m configs.Selection, typed string) components.Confirm {
+	c := components.Confirm{
+		Title: m.Title, Text: m.Texts.DeleteText, Unaffected: m.Omitted, Action: m.Action, Button: v.Words.Parts.Delete,
+		RequiredText: typed, Reason: m.Reason, Hidden: [][2]string{{"ns", m.NamespaceID}, {"back", m.Back}},
+	}
+	for _, row := range m.Rows {
+		c.Hidden = append(c.Hidden, [2]string{"row", row.ID})
+		c.Items = append(c.Items, i18n.Fill(m.Texts.DeleteItem, row.Name, row.Group, row.Namespace, row.Note))
+	}
+	return c
+}
+
 // deleteSelected deletes the selected configurations. To confirm, the user must type the number of
 // configurations if there are several, or the name of the namespace if it is protected.
 func (v *view) deleteSelected(keys []config.Key) error {
@@ -163,7 +176,13 @@ func (v *view) deleteSelected(keys []config.Key) error {
 			row.Note = v.Count(clients[i].Listeners)
 			m.Rows = append(m.Rows, row)
 		}
+		if confirm.WantsDialog(v.Request) {
+			return confirm.Dialog(v.Request, v.deleteDialog(m, typed))
+		}
 		return v.Render(configs.DeletePage(m))
+	}
+	if confirm.WantsDialog(v.Request) {
+		return confirm.NoDialog(v.Request)
 	}
 	if asks {
 		items := make([]config.SetItem, len(keys))

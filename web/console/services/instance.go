@@ -64,7 +64,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	}
 	button := func(do, text string) *views.Form {
 		fields := keyFields(k, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(k, id)})
-		return &views.Form{Action: pathInstances, CSRF: v.CSRF(), Button: text, Hidden: fields}
+		return &views.Form{Action: pathInstances, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
 	}
 	canWrite := v.canWrite(k)
 	if canWrite {

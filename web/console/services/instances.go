@@ -477,6 +477,9 @@ func (v *instanceView) changeInstances() error {
 			return v.confirmInstances(k, ids, do, back, typed, text)
 		}
 	}
+	if confirm.WantsDialog(v.Request) {
+		return confirm.NoDialog(v.Request)
+	}
 	for _, id := range ids {
 		if err := v.apply(k, id, do, over, wait); err != nil {
 			return err
@@ -485,7 +488,7 @@ func (v *instanceView) changeInstances() error {
 	return v.DoneWith(back, done)
 }
 
-// confirmInstances shows the form in which the user confirms an action by typing a text. stays says which
+// confirmInstances shows the dialog or page in which the user confirms an action by typing a text. stays says which
 // instances keep serving.
 func (v *instanceView) confirmInstances(k naming.Key, ids []naming.InstanceID, do, back, typed, stays string) error {
 	w, name := &v.Words.Services, ids[0].Address()
@@ -508,6 +511,13 @@ func (v *instanceView) confirmInstances(k naming.Key, ids []naming.InstanceID, d
 	}
 	for _, id := range ids {
 		hidden, m.Targets = append(hidden, [2]string{"row", instanceRowID(id)}), append(m.Targets, id.Address())
+	}
+	if confirm.WantsDialog(v.Request) {
+		c := components.Confirm{Title: title, Text: lead, Unaffected: stays, Action: pathInstances, Button: button, Hidden: hidden, RequiredText: typed}
+		if len(ids) > 1 {
+			c.Items = m.Targets
+		}
+		return confirm.Dialog(v.Request, c)
 	}
 	if m.Form.Hidden = hidden; v.Ctx.FormValue("typed") != "" {
 		m.Form.Problem = i18n.Fill(configs.TextsIn(v.Words).ConfirmMismatch, typed)

@@ -4,6 +4,7 @@
 package confirm
 
 import (
+	"net/http"
 	"strconv"
 	"strings"
 
@@ -16,6 +17,19 @@ import (
 	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
 )
+
+// WantsDialog reports whether a script asks for the confirmation of a form with the attribute data-confirms, before
+// it submits the form. The handler must then change nothing, and respond with Dialog or NoDialog.
+func WantsDialog(r *page.Request) bool { return r.Ctx.FormValue("dialog") != "" }
+
+// Dialog responds with the dialog that confirms a form.
+func Dialog(r *page.Request, c components.Confirm) error {
+	c.ID, c.CSRF, c.Words = "confirm-form", r.CSRF(), &r.Words.Parts
+	return r.Render(components.ConfirmDialog(c))
+}
+
+// NoDialog responds that a form needs no confirmation.
+func NoDialog(r *page.Request) error { return r.Ctx.SendStatus(http.StatusNoContent) }
 
 // TypedField returns the field in which the user must type the given text to confirm an action.
 func TypedField(r *page.Request, text string) *components.Field {

@@ -1,0 +1,54 @@
+// Confirmations that depend on what is selected. Before a form or button with data-confirms is submitted, the
+// server is asked for a dialog. Without scripts, it answers the submission with a page instead.
+import { enhance } from "./enhance.ts";
+
+let asking = false;
+
+/** Makes forms and buttons with data-confirms show the server's confirmation dialog, if there is one. */
+export function bindConfirmations(): void {
+  document.addEventListener("submit", (event) => {
+    const { target: form, submitter } = event;
+    if (!(form instanceof HTMLFormElement) || ![form, submitter].some((e) => e?.hasAttribute("data-confirms"))) return;
+    event.preventDefault();
+    if (asking) return;
+    asking = true;
+    const action = submitter?.getAttribute("formaction") ?? form.getAttribute("action") ?? "";
+    const fields = [...new FormData(form, submitter)].map(([name, value]): [string, string] => [name, typeof value === "string" ? value : ""]);
+    void fetchDialog(action, fields).then((dialog) => {
+      if (dialog) show(dialog, submitter);
+      else submit(action, fields);
+      // A second click must not repeat the action while the next page loads.
+      setTimeout(() => (asking = false), dialog ? 0 : 2_000);
+    });
+  }, { capture: true });
+}
+
+/** Returns the dialog, or null if none is needed. After an error it also returns null: the submission then shows it. */
+async function fetchDialog(action: string, fields: [string, string][]): Promise<HTMLDetailsElement | null> {
+  try {
+    const response = await fetch(action, { method: "POST", body: new URLSearchParams([...fields, ["dialog", "1"]]), redirect: "manual" });
+    if (response.status !== 200) return null;
+    return new DOMParser().parseFromString(await response.text(), "text/html").querySelector<HTMLDetailsElement>("body > details.sure");
+  } catch {
+    return null;
+  }
+}
+
+function show(details: HTMLDetailsElement, opener: HTMLElement | null): void {
+  details.querySelector("summary")?.setAttribute("hidden", "");
+  details.querySelector("dialog")?.addEventListener("close", () => {
+    details.remove();
+    opener?.focus();
+  });
+  details.open = true;
+  document.body.append(details);
+  enhance(document);
+}
+
+/** Submits a copy of the form, because a live update may have replaced the original in the meantime. */
+function submit(action: string, fields: [string, string][]): void {
+  const form = Object.assign(document.createElement("form"), { method: "post", action, hidden: true });
+  for (const [name, value] of fields) form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+  document.body.append(form);
+  form.submit();
+}
