@@ -16,7 +16,7 @@ func (s *Server) openAudit() (err error) {
 	}
 	s.audit, err = audit.Open(audit.Options{
 		Dir: filepath.Join(s.settings.DataDir, audit.Folder), Keep: time.Duration(s.settings.AuditRetention) * 24 * time.Hour, MaxSize: s.settings.AuditMaxSize,
-		Deeds: func(by string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord {
+		Records: func(by string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord {
 			return s.state.AuditRecords(by, cmd, out)
 		},
 		Clock: s.opts.Clock, Log: s.opts.Log,

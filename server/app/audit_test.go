@@ -70,7 +70,7 @@ func TestEveryCommandIsADeedOrLeftOutOnPurpose(t *testing.T) {
 				}
 			}
 			if left := slices.Contains(nobodys, kind); (len(all) == 0) != left {
-				t.Errorf("a command of kind %d is %d deeds", kind, len(all))
+				t.Errorf("a command of kind %d is %d records", kind, len(all))
 			}
 		}
 	}
@@ -166,7 +166,7 @@ func (published) Submit(context.Context, journal.Command) (journal.Result, error
 
 // BenchmarkAuditedPublish measures how much the audit log adds to a publish of 1 KiB.
 func BenchmarkAuditedPublish(b *testing.B) {
-	l, err := audit.Open(audit.Options{Dir: b.TempDir(), Clock: clock.System{}, MaxSize: 64 << 20, Deeds: allDomains().AuditRecords})
+	l, err := audit.Open(audit.Options{Dir: b.TempDir(), Clock: clock.System{}, MaxSize: 64 << 20, Records: allDomains().AuditRecords})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -47,10 +47,10 @@ type Options struct {
 	// deleted first. 0 means no limit.
 	Keep    time.Duration
 	MaxSize int64
-	// Deeds returns the audit records for a command, or none if no user submitted the command. It is called by the
+	// Records returns the audit records for a command, or none if no user submitted the command. It is called by the
 	// writing goroutine.
-	Deeds func(via string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord
-	Clock clock.Clock
+	Records func(via string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord
+	Clock   clock.Clock
 	// Log receives errors about writing the audit log. Default: they are discarded.
 	Log *slog.Logger
 

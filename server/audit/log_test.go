@@ -45,8 +45,8 @@ func open(t testing.TB, o Options) *Log {
 	if o.Clock == nil {
 		o.Clock = clock.System{}
 	}
-	if o.Deeds == nil {
-		o.Deeds = named
+	if o.Records == nil {
+		o.Records = named
 	}
 	l, err := Open(o)
 	if err != nil {

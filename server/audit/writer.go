@@ -63,9 +63,9 @@ func (w *writer) write(events []event) {
 			w.add(ev, ev.deed)
 			continue
 		}
-		deeds := w.opts.Deeds(ev.via, ev.cmd, ev.out)
-		for j := range deeds {
-			w.add(ev, &deeds[j])
+		records := w.opts.Records(ev.via, ev.cmd, ev.out)
+		for j := range records {
+			w.add(ev, &records[j])
 		}
 	}
 	if w.lost > 0 && len(w.buf) == 0 && !w.skipRetries {

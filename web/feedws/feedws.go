@@ -54,8 +54,8 @@ type Config struct {
 	// Unread is the maximum number of unacknowledged bytes per client. The default, 256 KiB, fits into the
 	// buffers of a connection, so that the close message can still be delivered.
 	Unread int
-	// Patience is how long a client may exceed the limit Unread. Default 15 s.
-	Patience time.Duration
+	// UnreadTimeout is how long a client may exceed the limit Unread. Default 15 s.
+	UnreadTimeout time.Duration
 	// PingEvery is the interval of pings. Default 20 s.
 	PingEvery time.Duration
 }
@@ -97,7 +97,7 @@ func Register(r fiber.Router, d Deps) {
 			*p = v
 		}
 	}
-	set(&d.Config.Patience, 15*time.Second)
+	set(&d.Config.UnreadTimeout, 15*time.Second)
 	set(&d.Config.PingEvery, 20*time.Second)
 	if d.Log == nil {
 		d.Log = slog.Default()
@@ -493,12 +493,12 @@ func (r *reader) finish() {
 }
 
 // room blocks until the client has acknowledged enough data. It returns an error if that takes longer than
-// Config.Patience.
+// Config.UnreadTimeout.
 func (r *reader) room() error {
 	if r.sent-r.acked <= int64(r.Config.Unread) {
 		return nil
 	}
-	late := time.NewTimer(r.Config.Patience)
+	late := time.NewTimer(r.Config.UnreadTimeout)
 	defer late.Stop()
 	for r.sent-r.acked > int64(r.Config.Unread) {
 		select {

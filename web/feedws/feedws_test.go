@@ -243,7 +243,9 @@ func TestAReaderWhoseFilterSelectsNothingIsToldWhereItIs(t *testing.T) {
 }
 
 func TestASlowReaderIsCutWithACodeThatSaysSo(t *testing.T) {
-	r := start(t, 1<<16, func(d *feedws.Deps) { d.Config = feedws.Config{Unread: 64 << 10, Patience: 300 * time.Millisecond} })
+	r := start(t, 1<<16, func(d *feedws.Deps) {
+		d.Config = feedws.Config{Unread: 64 << 10, UnreadTimeout: 300 * time.Millisecond}
+	})
 	c := r.dial(t, "")
 	other := r.dial(t, "?text=last")
 	for range 5000 {

@@ -57,7 +57,7 @@ type DB struct {
 	advanced chan struct{} // closed and replaced when written increases
 	err      error
 	closed   bool
-	hasty    bool // set by FailFast: Write returns an error instead of waiting
+	failFast bool // set by FailFast: Write returns an error instead of waiting
 	stats    Stats
 }
 
@@ -132,13 +132,13 @@ func (i *DB) Write(index uint64, changes []journal.Change) error {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	for i.err == nil && !i.closed && i.late() && !i.hasty {
+	for i.err == nil && !i.closed && i.late() && !i.failFast {
 		i.space.Wait()
 	}
 	switch {
 	case i.err != nil:
 		return i.err
-	case i.hasty && i.late():
+	case i.failFast && i.late():
 		return errHasty
 	case i.closed:
 		return errClosed
@@ -168,7 +168,7 @@ var errHasty = errors.New("the database is behind and the server no longer waits
 func (i *DB) FailFast() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.hasty = true
+	i.failFast = true
 	i.space.Broadcast()
 }
 

@@ -249,7 +249,7 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
 		case seen[d.Key]:
 			rows[i].Result, rows[i].Reason = importRefused, "duplicate entry in the list"
 			continue
-		case same(existing, d) && a.mayKnow(c, existing, sent):
+		case same(existing, d) && a.mayCompare(c, existing, sent):
 			rows[i].Result, rows[i].MD5 = importSame, config.MD5(d.Content)
 			continue
 		case in.Policy == "overwrite" && !in.AllowMissingKeys && importexport.LosesKey(existing, config.MD5(d.Content), d.EncryptedDataKey):
@@ -322,9 +322,9 @@ func same(e *config.Entry, d config.PublishRequest) bool {
 	return e != nil && e.Digest() == config.MD5(d.Content) && e.Differ(&d.Attributes)&^d.Keep == 0
 }
 
-// mayKnow reports whether the user may learn that content equals the content of e. Users who may not see its
+// mayCompare reports whether the user may learn that content equals the content of e. Users who may not see its
 // secrets must send it with placeholders. Otherwise they could use the comparison to confirm guessed secrets.
-func (a *api) mayKnow(c *fiber.Ctx, e *config.Entry, content []byte) bool {
+func (a *api) mayCompare(c *fiber.Ctx, e *config.Entry, content []byte) bool {
 	return a.SeesMD5s(c, e.Key) || config.MD5(content) == config.MD5(a.Configs.Secrets.HideEntry(e).Content)
 }
 

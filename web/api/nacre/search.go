@@ -18,9 +18,9 @@ import (
 
 const (
 	searchTimeout = 5 * time.Second
-	// enoughHidden limits a search that must hide secrets. It stops once it has found this many results beyond the
+	// maskedSearchLimit limits a search that must hide secrets. It stops once it has found this many results beyond the
 	// requested page.
-	enoughHidden = 10_000
+	maskedSearchLimit = 10_000
 )
 
 type searchIn struct {
@@ -76,7 +76,7 @@ func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
 	case a.ClearAccessOf(c).May(auth.Read, auth.Resource{Namespace: q.Within, Kind: auth.Configs}):
 		q.Shown = nil // the user sees all secrets in this namespace
 	case in.Q != "": // hiding the secrets of all matches would take too long
-		q.Enough = enoughHidden
+		q.Enough = maskedSearchLimit
 	}
 	ctx, cancel := context.WithTimeout(c.UserContext(), searchTimeout)
 	defer cancel()

@@ -102,7 +102,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 			m.Toggle = button(doOnline, w.TakeOnline)
 		}
 		if p := v.persistent(k, i); p != nil {
-			stays, _ := v.stays(k, id)
+			stays, _ := v.stillServing(k, id)
 			m.Remove = &components.Confirm{
 				ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: stays, Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
 				Hidden: keyFields(k, [2]string{"ip", id.IP}, [2]string{"port", strconv.Itoa(id.Port)}, [2]string{"cluster", id.Cluster}),

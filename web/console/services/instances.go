@@ -288,8 +288,8 @@ func (v *instanceView) drainState(o *naming.Override) (text string, drained bool
 	}
 }
 
-// stays describes how many instances of a service would still serve requests if the given ones were taken offline.
-func (v *instanceView) stays(k naming.Key, without ...naming.InstanceID) (text string, count int) {
+// stillServing describes how many instances of a service would still serve requests if the given ones were taken offline.
+func (v *instanceView) stillServing(k naming.Key, without ...naming.InstanceID) (text string, count int) {
 	for _, i := range v.Naming.Instances(k, "") {
 		if i.Enabled && i.Healthy && !slices.Contains(without, i.Of()) {
 			count++
@@ -465,7 +465,7 @@ func (v *instanceView) changeInstances() error {
 	}
 	if do == doOffline || do == doDrain {
 		typed := ""
-		text, left := v.stays(k, ids...)
+		text, left := v.stillServing(k, ids...)
 		done.Text += " " + text
 		switch {
 		case left == 0 && v.IsProtected(k.Namespace):
