@@ -44,6 +44,7 @@ func TestNewFilesAreTakenAndThoseThatDoNotFitAreNot(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
+		synctest.Wait() // for the reload that is due at the same instant
 		if shown() != first || !strings.Contains(c.Problem(), "must be a matching certificate and key") {
 			t.Fatalf("with the certificate alone: problem %q", c.Problem())
 		}
@@ -52,6 +53,7 @@ func TestNewFilesAreTakenAndThoseThatDoNotFitAreNot(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
+		synctest.Wait() // for the reload that is due at the same instant
 		if shown() == first || c.Problem() != "" {
 			t.Fatalf("with both the old one is shown; problem %q", c.Problem())
 		}
