@@ -24,7 +24,7 @@ test("what is published in the console is one line, which leads to what it chang
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/\/console\/audit(\?in=\w+)?$/);
   await expect(page.locator(".audit-logs")).toContainText("Verified");
-  await page.getByRole("searchbox", { name: "Configuration, service, user" }).fill("APP.txt");
+  await page.getByRole("searchbox", { name: "Resource" }).fill("APP.txt");
   await expect(rows(page)).toHaveCount(2);
   await page.getByRole("searchbox", { name: "User or address" }).fill("nacos");
   await expect(rows(page)).toHaveCount(1);
@@ -74,7 +74,7 @@ test("it can be read and filtered without script", async ({ browser, watch }) =>
   await server.publish("plain.txt", "x");
   await within(browser, watch, server, { javaScriptEnabled: false }, async (page) => {
     await page.goto("/console/audit");
-    await page.getByRole("searchbox", { name: "Configuration, service, user" }).fill("plain.txt");
+    await page.getByRole("searchbox", { name: "Resource" }).fill("plain.txt");
     await page.getByRole("button", { name: "Filter" }).click();
     await expect(rows(page)).toHaveCount(1);
   });
