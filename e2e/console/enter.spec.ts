@@ -73,6 +73,7 @@ test.describe("a server without an administrator", () => {
       await expect(other.getByRole("heading", { level: 1 })).toHaveText("This link has already been used");
       await expect(other.getByRole("link", { name: "Sign in" })).toBeVisible();
     });
+    watch.allow(/\/console\/standing/); // the open page polls while the server is down
     await fresh.restart();
     expect(fresh.setUpLink).toBe("");
     await page.reload();
