@@ -78,6 +78,8 @@ type Options struct {
 	NotifyInterval time.Duration
 	// Reload requests a reload of the files that can change at runtime. Nil means never.
 	Reload <-chan struct{}
+	// Trimmed, if not nil, is called after each attempt to trim the history. The first one follows the start.
+	Trimmed func()
 }
 
 // Server is one node. Its parts are connected and loaded, but not running until Run is called.
@@ -508,6 +510,9 @@ func (s *Server) logRetention() func(config.TrimResult, error) {
 				"why", "the server has not run for the retention period since then: it was stopped, its clock changed, or history was imported")
 		}
 		logged = t.Kept
+		if s.opts.Trimmed != nil {
+			s.opts.Trimmed()
+		}
 	}
 }
 

@@ -104,6 +104,9 @@ type Server struct {
 	srv  *app.Server
 	stop context.CancelFunc
 	done chan error
+	// trimmed is closed after the first trim of the history, and nil in a cluster. If that trim finds rows, it
+	// records their age, which takes a revision on MySQL. Tests that count revisions must not race with it.
+	trimmed chan struct{}
 }
 
 // Start starts a server on a free loopback port and waits until it is ready. It runs until the test ends. If
@@ -113,6 +116,13 @@ func Start(t testing.TB, opts ...Option) *Server {
 	s := start(t, opts...)
 	if err := s.waitReady(30 * time.Second); err != nil {
 		t.Fatal(err)
+	}
+	if s.trimmed != nil {
+		select {
+		case <-s.trimmed:
+		case <-time.After(30 * time.Second):
+			t.Fatal("the server did not trim its history within 30 s")
+		}
 	}
 	return s
 }
@@ -144,13 +154,21 @@ func start(t testing.TB, opts ...Option) *Server {
 		o.settings.DataDir = t.TempDir()
 	}
 	onMySQL(t, &o.settings)
+	var trimmed chan struct{}
+	if o.settings.Mode != settings.ModeCluster {
+		trimmed = make(chan struct{})
+		o.server.Trimmed = sync.OnceFunc(func() { close(trimmed) })
+	}
 	ctx, stop := context.WithCancel(context.Background())
 	srv, err := app.New(ctx, o.settings, o.server)
 	if err != nil {
 		stop()
 		t.Fatalf("starting a server: %v", err)
 	}
-	s := &Server{URL: "http://" + srv.Addr(), GRPC: srv.GRPCAddr(), DNS: srv.DNSAddr(), Dir: o.settings.DataDir, srv: srv, stop: stop, done: make(chan error, 1)}
+	s := &Server{
+		URL: "http://" + srv.Addr(), GRPC: srv.GRPCAddr(), DNS: srv.DNSAddr(), Dir: o.settings.DataDir,
+		srv: srv, stop: stop, done: make(chan error, 1), trimmed: trimmed,
+	}
 	go func() { s.done <- srv.Run(ctx) }()
 	t.Cleanup(func() {
 		if err := s.Stop(); err != nil {
