@@ -175,6 +175,8 @@ func install(dir string, options ...string) (*Server, error) {
 		}
 		args = []string{"--no-defaults", "--datadir=" + s.path("data"), "--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"}
 	}
+	// A starting server deletes all temporary tables in its tmpdir, including those of other servers.
+	args = append(args, "--tmpdir="+dir)
 	if out, err := exec.Command(installer, append(args, runAs()...)...).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%s: %w\n%s", installer, err, out)
 	}
