@@ -3,38 +3,51 @@ package naming
 import (
 	"fmt"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"sync"
 	"testing"
 	"time"
 )
 
-// ackingClient is a client that takes and confirms at once, and notes how old what it is told is.
+// ackingClient acknowledges each push at once, and records its revision and its delay.
 type ackingClient struct {
-	session *Session
-	ages    *ages
+	session   *Session
+	delays    *delays
+	revisions map[Key]uint64 // guarded by delays.mu
 }
 
-type ages struct {
-	mu   sync.Mutex
-	list []int64
+type delays struct {
+	mu sync.Mutex
+	ms []int64
 }
 
 func (p *ackingClient) Notify() {
 	var pushes [8]Push
 	now := p.session.registry.wall()
 	for _, x := range p.session.TakePending(pushes[:0], len(pushes)) {
-		p.ages.mu.Lock()
-		p.ages.list = append(p.ages.list, now-x.View.LastRefMs)
-		p.ages.mu.Unlock()
+		p.delays.mu.Lock()
+		p.delays.ms = append(p.delays.ms, now-x.View.LastRefMs)
+		p.revisions[x.View.Key] = max(p.revisions[x.View.Key], x.View.Revision)
+		p.delays.mu.Unlock()
 		p.session.Acked(x.View)
 	}
 }
 
-// TestAFleetThatChangesIsToldInTime changes 1 % of all instances each second, while their heartbeats come, and looks
-// how late subscribers are told and how much work it is.
-func TestAFleetThatChangesIsToldInTime(t *testing.T) {
+// inSync returns an error if the client lacks the latest view of a service.
+func (p *ackingClient) inSync(latest map[Key]uint64) error {
+	p.delays.mu.Lock()
+	defer p.delays.mu.Unlock()
+	for k, revision := range p.revisions {
+		if revision != latest[k] {
+			return fmt.Errorf("a subscriber of %v has revision %d, want %d", k, revision, latest[k])
+		}
+	}
+	return nil
+}
+
+// TestSubscribersOfChangingFleetGetLastChange changes 1 % of all instances each second, between heartbeats. It
+// logs the delay of the pushes and the CPU time.
+func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	clients, lasts := 10_000, 4*time.Second
 	if testing.Short() {
 		clients, lasts = 1_000, time.Second
@@ -42,14 +55,20 @@ func TestAFleetThatChangesIsToldInTime(t *testing.T) {
 	r, keys := populatedRegistry(t, clients, "http", Config{})
 	w := &testRegistry{Registry: r, t: t}
 	defer w.run()()
-	all := &ages{}
+	all := &delays{}
+	var subscribers []*ackingClient
 	for c := range clients / 2 {
-		p := &ackingClient{ages: all}
+		p := &ackingClient{delays: all, revisions: map[Key]uint64{}}
 		p.session = r.Open(Client{ID: fmt.Sprint(c)}, p)
+		subscribers = append(subscribers, p)
 		for n := range 10 {
-			if _, err := p.session.Subscribe(keys[(c*7+n*31)%len(keys)], ""); err != nil {
+			v, err := p.session.Subscribe(keys[(c*7+n*31)%len(keys)], "")
+			if err != nil {
 				t.Fatal(err)
 			}
+			all.mu.Lock()
+			p.revisions[v.Key] = max(p.revisions[v.Key], v.Revision)
+			all.mu.Unlock()
 		}
 	}
 	instances := clients * 10
@@ -76,24 +95,29 @@ func TestAFleetThatChangesIsToldInTime(t *testing.T) {
 		}
 		busy += time.Since(from)
 	}
+	// The counts alone can be zero while a change is between the list of changed services and the sessions.
 	eventually(t, func() error {
-		if s := r.Stats(); s.PendingClients != 0 || s.Dirty != 0 {
-			return fmt.Errorf("not all are told: %+v", s)
+		latest := map[Key]uint64{}
+		for _, k := range keys {
+			latest[k] = r.Lookup(k, Query{}).Revision
+		}
+		for _, p := range subscribers {
+			if err := p.inSync(latest); err != nil {
+				return err
+			}
+		}
+		if s := r.Stats(); s.PendingClients != 0 || s.Dirty != 0 || int(s.Instances) != instances || s.Unhealthy != 0 {
+			return fmt.Errorf("pushes are pending or instances are missing: %+v", s)
 		}
 		return nil
 	})
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	slices.Sort(all.list)
-	if len(all.list) == 0 {
-		t.Fatal("nobody was told")
+	slices.Sort(all.ms)
+	n := len(all.ms)
+	if n == 0 {
+		t.Fatal("no subscriber was notified")
 	}
-	p99 := all.list[len(all.list)*99/100]
-	s := r.Stats()
-	t.Logf("%d pushes in %v; told after %d ms (half), %d ms (99 %%), %d ms (last); %.1f %% of a core for changes and heartbeats", len(all.list),
-		lasts, all.list[len(all.list)/2], p99, all.list[len(all.list)-1], 100*busy.Seconds()/lasts.Seconds())
-	if s.PendingClients != 0 || s.Dirty != 0 || int(s.Instances) != instances || s.Unhealthy != 0 {
-		t.Errorf("%+v", s)
-	}
-	runtime.KeepAlive(r)
+	t.Logf("%d pushes in %v; delay p50 %d ms, p99 %d ms, maximum %d ms; %.1f %% of a core for changes and heartbeats",
+		n, lasts, all.ms[n/2], all.ms[n*99/100], all.ms[n-1], 100*busy.Seconds()/lasts.Seconds())
 }
