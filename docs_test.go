@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// TestEverySettingIsDocumented compares docs/configuration.md with the list of settings. What it wants
-// can be copied from its message.
+// TestEverySettingIsDocumented compares docs/configuration.md with the list of settings. The failure message
+// contains the expected text, ready to copy.
 func TestEverySettingIsDocumented(t *testing.T) {
 	b, err := os.ReadFile("docs/configuration.md")
 	if err != nil {
@@ -75,7 +75,7 @@ func readMarkdown(t *testing.T, path string) string {
 	return markdownFence.ReplaceAllString(string(b), "")
 }
 
-// hasAnchor reports whether a heading of page has this anchor, formed as GitHub does.
+// hasAnchor reports whether page has a heading with this GitHub-style anchor.
 func hasAnchor(page, anchor string) bool {
 	for _, m := range markdownHeading.FindAllStringSubmatch(page, -1) {
 		name := notInAnchors.ReplaceAllString(strings.ToLower(m[1]), "")
@@ -122,8 +122,8 @@ func TestTroubleshootingQuotesRealMessages(t *testing.T) {
 	}
 }
 
-// TestInstructionsNameTheGoVersion checks that the instructions for building name the Go version that go.mod requires.
-func TestInstructionsNameTheGoVersion(t *testing.T) {
+// TestBuildInstructionsMatchGoVersion checks that the instructions for building name the Go version that go.mod requires.
+func TestBuildInstructionsMatchGoVersion(t *testing.T) {
 	module, err := os.ReadFile("go.mod")
 	if err != nil {
 		t.Fatal(err)

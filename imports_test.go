@@ -17,7 +17,7 @@ import (
 	"testing"
 )
 
-// pkg is what `go list -json` says of a package.
+// pkg is a package in the output of `go list -json`.
 type pkg struct {
 	ImportPath                         string
 	Dir                                string
@@ -50,7 +50,7 @@ func packages(t *testing.T) []pkg {
 	}
 }
 
-// in reports whether the path of a package of ours is dir or below it.
+// in reports whether the import path is in or below one of the module's dirs.
 func in(path string, dirs ...string) bool {
 	for _, d := range dirs {
 		if full := strings.TrimSuffix(module+"/"+d, "/"); path == full || strings.HasPrefix(path, full+"/") {
@@ -60,10 +60,10 @@ func in(path string, dirs ...string) bool {
 	return false
 }
 
-// layer is a set of packages and what of ours they may import.
+// layer is a set of packages and the module's packages that they may import.
 type layer struct {
-	name string // the rule, as it completes "x imports y, but …"
-	// dirs are the packages and may those that they may import, each with what is below it.
+	name string // the rule, worded to complete "x imports y, but …"
+	// dirs lists the layer's packages and may the allowed imports. Both include subpackages.
 	dirs, may []string
 }
 
@@ -74,7 +74,7 @@ var (
 
 // journalDomains are the packages that implement journal.Domain. Each does so in its domain.go.
 func journalDomains() (all []string) {
-	files, _ := filepath.Glob("server/*/domain.go") // the pattern is right
+	files, _ := filepath.Glob("server/*/domain.go") // the pattern is valid
 	for _, f := range files {
 		if dir := filepath.ToSlash(filepath.Dir(f)); dir != "server/journal" {
 			all = append(all, dir)
@@ -83,7 +83,7 @@ func journalDomains() (all []string) {
 	return all
 }
 
-// strangers are layers of one package each, which know none of the others.
+// strangers returns one layer per package, so that none may import another.
 func strangers(dirs []string) (all []layer) {
 	for _, dir := range dirs {
 		all = append(all, layer{"domains know no other domain", []string{dir}, with(small, []string{dir})})
@@ -93,8 +93,8 @@ func strangers(dirs []string) (all []layer) {
 
 func with(lists ...[]string) []string { return slices.Concat(lists...) }
 
-// layers say who may import whom. The first that a package belongs to counts; one that belongs to
-// none fails the test, so that a new package is placed on purpose.
+// layers defines the allowed imports. A package belongs to the first layer that matches. A package without a
+// layer fails the test, so each new package must be assigned one.
 var layers = slices.Concat(strangers(domains), []layer{
 	{"small packages import nothing of ours but small ones", small, small},
 	{"approvals know the domains", []string{"server/approval"}, with(small, domains, []string{"server/approval"})},
@@ -120,10 +120,10 @@ var layers = slices.Concat(strangers(domains), []layer{
 	{"end-to-end tests", []string{"e2e"}, []string{""}},
 })
 
-func TestLayersImportOnlyWhatIsBelowThem(t *testing.T) {
+func TestLayersImportOnlyLowerLayers(t *testing.T) {
 	for _, p := range packages(t) {
 		if p.ImportPath == module || p.ImportPath == module+"/server/app" {
-			continue // they put the parts together
+			continue // they wire all layers together
 		}
 		i := slices.IndexFunc(layers, func(l layer) bool { return in(p.ImportPath, l.dirs...) })
 		if i < 0 {
@@ -138,7 +138,7 @@ func TestLayersImportOnlyWhatIsBelowThem(t *testing.T) {
 	}
 }
 
-// TestCommandFamiliesAreIndependent forbids that a package below cli imports a family of commands.
+// TestCommandFamiliesAreIndependent checks that no package below cli imports a command family.
 func TestCommandFamiliesAreIndependent(t *testing.T) {
 	for _, p := range packages(t) {
 		if p.ImportPath == module+"/cli" || in(p.ImportPath, "cli/internal/clitest") {
@@ -152,7 +152,7 @@ func TestCommandFamiliesAreIndependent(t *testing.T) {
 	}
 }
 
-// TestConsoleSectionsAreIndependent forbids that a section of the console imports another one.
+// TestConsoleSectionsAreIndependent checks that console sections don't import each other.
 func TestConsoleSectionsAreIndependent(t *testing.T) {
 	const console, shared = module + "/web/console/", module + "/web/console/page"
 	for _, p := range packages(t) {
@@ -174,7 +174,7 @@ func TestOnlyMainAndTestsImportTheApp(t *testing.T) {
 	}
 }
 
-// owners are the only packages that may import a library.
+// owners lists, for each library, the only packages that may import it.
 var owners = []struct {
 	library string
 	dirs    []string
@@ -246,8 +246,7 @@ func TestTimeComesFromTheClock(t *testing.T) {
 	}
 }
 
-// TestFilesStayReadable forbids files that nobody reads to the end.
-func TestFilesStayReadable(t *testing.T) {
+func TestFileLengthLimit(t *testing.T) {
 	const most = 600
 	for path, file := range sources(t, func(string) bool { return true }) {
 		if ast.IsGenerated(file.ast) {
@@ -307,7 +306,7 @@ type source struct {
 	set *token.FileSet
 }
 
-// sources parses every Go file of the tree that want accepts, by its path from the root.
+// sources parses the Go files that want accepts, keyed by path relative to the repository root.
 func sources(t *testing.T, want func(path string) bool) map[string]source {
 	t.Helper()
 	files := make(map[string]source)
@@ -335,7 +334,7 @@ func sources(t *testing.T, want func(path string) bool) map[string]source {
 	return files
 }
 
-// importName returns the name under which a file imports a package, "" when it doesn't.
+// importName returns the name under which f imports a package, or "" if it doesn't import it.
 func importName(f *ast.File, path string) string {
 	for _, i := range f.Imports {
 		if p, err := strconv.Unquote(i.Path.Value); err != nil || p != path {

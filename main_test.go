@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
-// asNacre holds the arguments of a process of this test that is to be nacre.
+// asNacre is the environment variable that makes the test binary run as nacre with the given arguments.
 const asNacre = "NACRE_TEST_ARGS"
 
 func TestMain(m *testing.M) {
@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func TestACommandWhoseTerminalClosesLeavesNoHalfFile(t *testing.T) {
+func TestSIGHUPDuringBackupLeavesNoPartialFile(t *testing.T) {
 	dir, under := t.TempDir(), make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/nacre/v1/archive" {
@@ -44,7 +44,7 @@ func TestACommandWhoseTerminalClosesLeavesNoHalfFile(t *testing.T) {
 	command.Env = append(os.Environ(), asNacre+"=backup --dir "+dir, "NACRE_SERVER="+server.URL, "NACRE_PASSWORD=x")
 	var said strings.Builder
 	command.Stderr = &said
-	heard := make(chan os.Signal, 1) // that it is heard here has the command begin with it, also where nohup ignores it
+	heard := make(chan os.Signal, 1) // handling SIGHUP here keeps the child from inheriting nohup's SIG_IGN
 	signal.Notify(heard, syscall.SIGHUP)
 	defer signal.Stop(heard)
 	if err := command.Start(); err != nil {
@@ -55,9 +55,9 @@ func TestACommandWhoseTerminalClosesLeavesNoHalfFile(t *testing.T) {
 	case <-time.After(30 * time.Second):
 		t.Fatal("no backup was asked for")
 	}
-	for range 2 { // as shell and system do
+	for range 2 { // both the shell and the kernel send one
 		if err := command.Process.Signal(syscall.SIGHUP); err != nil {
-			t.Log(err) // it has ended by now
+			t.Log(err) // the process has already exited
 		}
 	}
 	late := time.AfterFunc(30*time.Second, func() { _ = command.Process.Kill() })
@@ -71,7 +71,8 @@ func TestACommandWhoseTerminalClosesLeavesNoHalfFile(t *testing.T) {
 	}
 }
 
-// TestSIGHUPReloads runs a server, which must answer after the signal, read its certificate again, and stop in order.
+// TestSIGHUPReloads checks that after SIGHUP the server still responds, has reloaded its certificate and shuts
+// down cleanly.
 func TestSIGHUPReloads(t *testing.T) {
 	dir := t.TempDir()
 	pair := securetest.Files(t, 24*time.Hour)

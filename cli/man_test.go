@@ -34,7 +34,7 @@ func TestManPages(t *testing.T) {
 	}
 }
 
-func TestVersionHasThreeForms(t *testing.T) {
+func TestVersionCommandFlagAndJSON(t *testing.T) {
 	want := "nacre " + version.String() + "\n"
 	for _, arg := range []string{"version", "--version"} {
 		if code, stdout, stderr := clitest.Run(t, nil, arg); code != command.ExitOK || !strings.HasPrefix(stdout, want) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func TestEveryFileOfTheManifestIsServed(t *testing.T) {
+func TestAllManifestFilesAreServed(t *testing.T) {
 	if len(manifest) == 0 {
 		t.Fatal("the manifest is empty")
 	}
@@ -49,8 +49,8 @@ func TestOtherFilesAreNotServed(t *testing.T) {
 	}
 }
 
-// Stylesheets and scripts may name the namespaces of SVG and the like, which nothing is read from.
-func TestNothingIsLoadedFromElsewhere(t *testing.T) {
+// Stylesheets and scripts may contain XML namespace URLs, such as SVG's, which are never fetched.
+func TestAssetsLoadNoExternalResources(t *testing.T) {
 	loads := regexp.MustCompile(`(?:import|from|fetch|url)\s*\(?\s*["'` + "`" + `]?(?:https?:)?//`)
 	for name := range manifest {
 		b, _, _ := File(strings.TrimPrefix(URL(name), Prefix))
@@ -60,9 +60,9 @@ func TestNothingIsLoadedFromElsewhere(t *testing.T) {
 	}
 }
 
-// TestWhatABrowserLoadsIsSmall adds what a page of the console needs, and what the editor and the
-// charts need beside it, compressed as they are sent.
-func TestWhatABrowserLoadsIsSmall(t *testing.T) {
+// TestBundleSizeLimits limits the gzipped size of a console page's assets, and of what the editor and the charts
+// add to them.
+func TestBundleSizeLimits(t *testing.T) {
 	page := map[string]int{}
 	load(t, page, manifest["console.js"])
 	load(t, page, manifest["console.css"])
@@ -90,8 +90,8 @@ var (
 	lazy     = regexp.MustCompile(`import\("\./([^"]+)"\)`)
 )
 
-// load adds the file and those that it imports to sizes. What it imports later counts as well,
-// except the other entries, as these are counted for themselves.
+// load adds the gzipped sizes of file and its imports to sizes. Lazy imports count too, except for other entry
+// points, which are measured separately.
 func load(t *testing.T, sizes map[string]int, file string) {
 	t.Helper()
 	if _, done := sizes[file]; done {

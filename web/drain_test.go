@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// pollOnce polls on a connection of its own, and reports whether there was a whole answer.
+// pollOnce polls on a new connection and reports whether it got a complete response.
 func (r *rig) pollOnce() bool {
 	c, err := net.Dial("tcp", r.addr)
 	if err != nil {
@@ -29,8 +29,8 @@ func (r *rig) pollOnce() bool {
 	return err == nil && res.StatusCode == http.StatusOK && res.Close && len(body) == 0 && res.Header.Get("Content-Type") == "application/json;charset=UTF-8"
 }
 
-// Clients poll again as soon as they have an answer, for as long as the server listens.
-func TestAStopDoesNotWaitForClientsThatPollAgainAndAgain(t *testing.T) {
+// Clients poll again after each response for as long as the server accepts connections.
+func TestShutdownDoesNotWaitForRepollingClients(t *testing.T) {
 	r := start(t, func(c *Config) { c.Settings.DrainTimeout = 10 * time.Second })
 	const n = 500
 	var clients sync.WaitGroup

@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestNothingIsAnsweredFromAnEmptyMemory(t *testing.T) {
+func TestDataRoutesReturn503UntilStateIsLoaded(t *testing.T) {
 	r := start(t, func(c *Config) {
 		c.CanServe = func() error { return fault.New(fault.Unavailable, "the storage was not read yet") }
 	})

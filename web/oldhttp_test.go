@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// TestClientsOfHTTP10GetNoChunks reads answers as HTTP/1.0 has them: a length, or all until the connection ends.
-func TestClientsOfHTTP10GetNoChunks(t *testing.T) {
+// HTTP/1.0 responses must have a Content-Length or end by closing the connection.
+func TestHTTP10ResponsesAreNotChunked(t *testing.T) {
 	r := start(t, nil)
 	for name, tc := range map[string]struct{ request, status, body string }{
 		"a content":         {"GET /nacos/v1/cs/configs HTTP/1.0\r\n\r\n", "200", "content"},

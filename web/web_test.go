@@ -146,7 +146,7 @@ func (r *rig) do(t testing.TB, method, path string, body io.Reader, headers ...s
 
 const triple = "no-cache, no-store, max-age=0, must-revalidate|no-cache|0"
 
-func TestWhatNoHandlerAnswersIsAnsweredAsTheContainerDoes(t *testing.T) {
+func TestUnhandledRequestsGetNacosErrorPage(t *testing.T) {
 	r := start(t, nil)
 	for _, x := range []struct {
 		method, path string
@@ -196,7 +196,7 @@ func TestWhatNoHandlerAnswersIsAnsweredAsTheContainerDoes(t *testing.T) {
 	}
 }
 
-func TestHeadAndOptionsOnAPathThatHasGet(t *testing.T) {
+func TestHeadAndOptionsOnGetRoute(t *testing.T) {
 	r := start(t, nil)
 	resp, body := r.do(t, "HEAD", "/nacos/v1/cs/configs", nil)
 	if resp.StatusCode != 200 || body != "" || resp.ContentLength != 7 {
@@ -208,7 +208,7 @@ func TestHeadAndOptionsOnAPathThatHasGet(t *testing.T) {
 	}
 }
 
-func TestNacosPathsForbidCachingAndOthersDoAsTheyLike(t *testing.T) {
+func TestOnlyNacosPathsForbidCaching(t *testing.T) {
 	r := start(t, nil)
 	for path, want := range map[string]string{"/nacos/v1/cs/configs": triple, "/nacos/nope": triple, "/own": "max-age=5||"} {
 		resp, _ := r.do(t, "GET", path, nil)
@@ -219,7 +219,7 @@ func TestNacosPathsForbidCachingAndOthersDoAsTheyLike(t *testing.T) {
 	}
 }
 
-func TestABodyMayBeAsLargeAsTheLimitAndNoLarger(t *testing.T) {
+func TestBodySizeLimit(t *testing.T) {
 	r := start(t, func(c *Config) { c.Settings.MaxConfigSize, c.Settings.ImportMaxZip = 2<<20, 1<<20 })
 	limit := 7 << 20
 	if got := r.cfg.Settings.BodyLimit(); got != limit {
@@ -265,7 +265,7 @@ type zeros struct{}
 
 func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
-func TestLargeBodiesThatStopHalfWayGiveTheirRoomBack(t *testing.T) {
+func TestAbortedLargeBodiesReleaseMemoryBudget(t *testing.T) {
 	r := start(t, nil)
 	for range 3 {
 		c, _ := dial(t, r.addr)
@@ -287,7 +287,7 @@ func TestLargeBodiesThatStopHalfWayGiveTheirRoomBack(t *testing.T) {
 	}
 }
 
-func TestClientsThatLeaveBeforeTheServerAsksForTheBodyGiveTheirRoomBack(t *testing.T) {
+func TestDisconnectBefore100ContinueReleasesMemoryBudget(t *testing.T) {
 	r := start(t, nil)
 	for range 200 {
 		c, _ := dial(t, r.addr)
@@ -303,7 +303,7 @@ func TestClientsThatLeaveBeforeTheServerAsksForTheBodyGiveTheirRoomBack(t *testi
 	})
 }
 
-func TestHeadsAreLimitedBy431ThatNamesTheLimit(t *testing.T) {
+func TestOversizedHeaderReturns431WithLimit(t *testing.T) {
 	r := start(t, nil)
 	if resp, body := r.do(t, "GET", "/nacos/v1/cs/configs?content="+strings.Repeat("x", 500<<10), nil); resp.StatusCode != 200 || body != "content" {
 		t.Errorf("%d %q", resp.StatusCode, body)
@@ -318,7 +318,7 @@ func TestHeadsAreLimitedBy431ThatNamesTheLimit(t *testing.T) {
 	}
 }
 
-func TestHealthIsToldInWords(t *testing.T) {
+func TestHealthEndpointsReturnStatusText(t *testing.T) {
 	var reasons atomic.Pointer[[]string]
 	reasons.Store(&[]string{"no leader is known", "configurations are being loaded"})
 	r := start(t, func(c *Config) {
@@ -335,7 +335,7 @@ func TestHealthIsToldInWords(t *testing.T) {
 	}
 }
 
-func TestTheClientsAddressIsTheProxysWordOnlyForTrustedOnes(t *testing.T) {
+func TestForwardedClientIPRequiresTrustedProxy(t *testing.T) {
 	r := start(t, nil)
 	if _, body := r.do(t, "GET", "/ip", nil, "X-Forwarded-For", "1.2.3.4"); body != "127.0.0.1" {
 		t.Errorf("got %s", body)
@@ -346,7 +346,7 @@ func TestTheClientsAddressIsTheProxysWordOnlyForTrustedOnes(t *testing.T) {
 	}
 }
 
-func TestTheAccessLogIsSampledPreferringErrorsAndSaysWhatItLeftOut(t *testing.T) {
+func TestAccessLogSamplingPrefersErrorsAndReportsSkipped(t *testing.T) {
 	var b logs
 	a := newAccessLog(slog.New(slog.NewTextHandler(&b, nil)), settings.AccessSampled, 10)
 	at := time.Unix(1000, 0)
@@ -409,7 +409,7 @@ func TestRequestsAreLoggedWithoutTheirQueryAndCounted(t *testing.T) {
 	}
 }
 
-func TestShutdownAnswersPollsAtOnceAndLeavesNothing(t *testing.T) {
+func TestShutdownAnswersPollsAndLeaksNothing(t *testing.T) {
 	r := start(t, nil)
 	type client struct {
 		c  net.Conn
@@ -491,7 +491,7 @@ func eventually(t testing.TB, check func() error) {
 	}
 }
 
-func TestABrowserUsesTheAPIForNoOtherSite(t *testing.T) {
+func TestAPIRejectsCrossSiteBrowserRequests(t *testing.T) {
 	r := start(t, nil)
 	for _, x := range []struct {
 		name, method, path string
@@ -523,7 +523,7 @@ func TestABrowserUsesTheAPIForNoOtherSite(t *testing.T) {
 	}
 }
 
-func TestPagesTakeNoMorePairsThanAnybodyNeeds(t *testing.T) {
+func TestFieldAndCookieCountIsLimited(t *testing.T) {
 	r := start(t, nil)
 	many, few := strings.Repeat("a&", 10_001), strings.Repeat("a&", 9_999)
 	for _, x := range []struct {

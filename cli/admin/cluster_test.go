@@ -30,7 +30,7 @@ func TestClusterCommandsPrintServerResponses(t *testing.T) {
 	var asked string
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		if asked == "" { // how the cluster is afterwards is asked, too
+		if asked == "" { // record only the first request; the command then fetches the cluster state
 			asked = r.Method + " " + r.URL.Path + " " + strings.TrimSpace(string(body))
 		}
 		switch {

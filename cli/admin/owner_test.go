@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestRootActsAsTheOwnerOfADataFolder runs itself in another process, which changes its user.
-func TestRootActsAsTheOwnerOfADataFolder(t *testing.T) {
+// TestRootSwitchesToDataFolderOwner runs itself in a child process, because it changes the process's user.
+func TestRootSwitchesToDataFolderOwner(t *testing.T) {
 	const variable, owner = "NACRE_TEST_OWNED_DIR", 65534
 	if dir := os.Getenv(variable); dir != "" {
 		if err := errors.Join(actAsOwner(dir), os.WriteFile(filepath.Join(dir, "file"), nil, 0o600)); err != nil {
@@ -21,7 +21,7 @@ func TestRootActsAsTheOwnerOfADataFolder(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can change its user")
 	}
-	dir, err := os.MkdirTemp("/tmp", "nacre-owned-") // the folders above it are open to all users
+	dir, err := os.MkdirTemp("/tmp", "nacre-owned-") // all users can traverse its parent folders
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/ldap/ldaptest"
 )
 
-func TestLDAPTestShowsEachStepOfALogin(t *testing.T) {
+func TestLDAPTestShowsEachLoginStep(t *testing.T) {
 	d := ldaptest.Start(t)
 	environ := []string{
 		"NACRE_HTTP_ADDR=nonsense", "NACRE_LDAP_URL=" + d.URL, "NACRE_LDAP_START_TLS=on", "NACRE_LDAP_CA_FILE=" + d.CAFile, "NACRE_LDAP_BASE_DN=" + ldaptest.Base,

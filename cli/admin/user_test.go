@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestResetPasswordFindsTheDataLikeTheServer(t *testing.T) {
+func TestResetPasswordUsesServerStorageSettings(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "nacre.yml")
 	if err := os.WriteFile(file, []byte("data-dir: /srv/from-file\nhttp-addr: nonsense\n"), 0o600); err != nil {
 		t.Fatal(err)

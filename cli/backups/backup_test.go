@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestBackupsOfTheSameSecondGetDifferentNames(t *testing.T) {
+func TestBackupsInSameSecondGetUniqueNames(t *testing.T) {
 	dir := t.TempDir()
 	first := nextBackupName(dir, "nacre_backup_x_")
 	if err := os.WriteFile(first, nil, 0o600); err != nil {

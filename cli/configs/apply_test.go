@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// write writes the files of a folder; a file without content is removed.
+// write writes files into dir. Empty content removes the file.
 func write(t *testing.T, dir string, files map[string]string) {
 	t.Helper()
 	for name, content := range files {
@@ -29,7 +29,7 @@ func write(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-func TestApplyMakesANamespaceMatchAFolder(t *testing.T) {
+func TestApplySyncsNamespaceWithFolder(t *testing.T) {
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	s.Want(0, clitest.Words("put by-hand --content x"))
 	s.Want(0, clitest.Words("put orders/app.yaml --content port:1 --desc kept --type text"))
@@ -54,14 +54,14 @@ func TestApplyMakesANamespaceMatchAFolder(t *testing.T) {
 	s.Want(0, clitest.Words("get by-hand"))
 }
 
-func TestApplySetsTheAttributesOfTheMetadata(t *testing.T) {
+func TestApplySetsAttributesFromMetadata(t *testing.T) {
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	metadata := "metadata:\n- dataId: a\n  group: g\n  type: text\n  desc: exported\n  configTags: x\n"
 	write(t, dir, map[string]string{"g/a": "1", "g/b": "1", "g/c": "1", ".metadata.yml": metadata})
 	s.Want(0, []string{"apply", dir, "--prune"}, "Applied 3 changes.")
 	s.Want(0, clitest.Words("get g/a -o json"), `"desc": "exported"`, `"x"`, `"apply"`)
 	s.Want(0, []string{"apply", dir, "--prune"}, "3 configurations are unchanged")
-	s.Want(0, []string{"apply", dir}, "3 configurations are unchanged") // the tag for --prune stays
+	s.Want(0, []string{"apply", dir}, "3 configurations are unchanged") // the tag that --prune relies on is kept
 
 	// Attributes that the metadata doesn't list keep their values on the server.
 	s.Want(0, clitest.Words("put g/a --content 1 --desc mine --owner shop"))
@@ -95,7 +95,7 @@ func TestExportedMetadataIsApplied(t *testing.T) {
 	s.Want(0, []string{"apply", dir}, "create  DEFAULT_GROUP/renamed")
 }
 
-func TestApplyChangesAllOrNothing(t *testing.T) {
+func TestApplyIsAtomic(t *testing.T) {
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	write(t, dir, map[string]string{"a.json": "{}", "b.json": "{", "c": "c"})
 	s.Want(1, []string{"apply", dir}, "b.json is not valid json", "Nothing was changed")
@@ -116,7 +116,7 @@ func TestApplyChangesAllOrNothing(t *testing.T) {
 	}
 }
 
-func TestPruneDeletesNothingByAccident(t *testing.T) {
+func TestPruneKeepsSkippedFiles(t *testing.T) {
 	s, dir, other := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir(), t.TempDir()
 	write(t, dir, map[string]string{"a": "a", "b": "b", "c": "c"})
 	s.Want(0, []string{"apply", dir, "--prune"})
@@ -130,7 +130,7 @@ func TestPruneDeletesNothingByAccident(t *testing.T) {
 	s.Want(0, []string{"apply", other, "--prune", "--force"})
 	s.Want(0, clitest.Words("ls -q"), "public/DEFAULT_GROUP/x\n")
 
-	// Metadata that lists only folders makes files outside them skipped, but not deleted.
+	// If the metadata lists only files in folders, top-level files are skipped but not deleted.
 	write(t, other, map[string]string{"g/a": "1", "g/b": "1"})
 	s.Want(0, []string{"apply", other, "--prune"}, "Applied 2 changes.")
 	write(t, other, map[string]string{".metadata.yml": "metadata:\n- {dataId: a, group: g, type: text, desc: d}\n"})
@@ -138,7 +138,7 @@ func TestPruneDeletesNothingByAccident(t *testing.T) {
 	s.Want(0, clitest.Words("get x"), "x")
 }
 
-func TestApplyOfManyFilesTakesSeveralSteps(t *testing.T) {
+func TestApplySplitsManyFilesIntoBatches(t *testing.T) {
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	files := make(map[string]string)
 	for i := range 1100 {
@@ -147,7 +147,7 @@ func TestApplyOfManyFilesTakesSeveralSteps(t *testing.T) {
 	write(t, dir, files)
 	x := s.InTerminal("apply", dir)
 	x.Await("Apply 1100 changes to namespace public?", "")
-	s.Want(0, clitest.Words("put g6/f97 --content x")) // one of the last
+	s.Want(0, clitest.Words("put g6/f97 --content x")) // conflicts with the last batch
 	x.Await("[y/N]", "y")
 	x.Await("1000 of 1100 changes were applied", "")
 	x.Exit(1)
@@ -157,7 +157,7 @@ func TestApplyOfManyFilesTakesSeveralSteps(t *testing.T) {
 	}
 }
 
-func TestApplyRequestsTheSameChangesOnce(t *testing.T) {
+func TestApplyDoesNotOpenDuplicateRequests(t *testing.T) {
 	const password = "correct horse battery"
 	withAuth := servertest.With(func(s *settings.Settings) { s.Auth = true })
 	s, dir := clitest.NewShell(t, servertest.Start(t, servertest.AdminPassword(password), withAuth).URL), t.TempDir()
@@ -172,5 +172,5 @@ func TestApplyRequestsTheSameChangesOnce(t *testing.T) {
 	write(t, dir, map[string]string{"g/b": "2"})
 	s.Want(0, []string{"apply", dir, "--request"}, "Opened request 3.")
 	s.Want(0, clitest.Words("put g/a --content 3"))
-	s.Want(0, []string{"apply", dir, "--request"}, "Opened request 4.") // the others are outdated
+	s.Want(0, []string{"apply", dir, "--request"}, "Opened request 4.") // the earlier requests are out of date
 }

@@ -26,7 +26,7 @@ func TestGetAndPutKeepEveryByte(t *testing.T) {
 	}
 }
 
-func TestConfigurationsFromTheCommandLine(t *testing.T) {
+func TestConfigCommands(t *testing.T) {
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Stdin = "server:\n  port: 80\n"
 	s.Want(0, clitest.Words("put orders/app.yaml -m first --desc web --owner shop"), "Created public/orders/app.yaml, revision 1: 2 lines")
@@ -58,7 +58,7 @@ func TestConfigurationsFromTheCommandLine(t *testing.T) {
 	s.Want(0, clitest.Words("get orders/app.yaml"), "port: 80")
 }
 
-func TestErrorsOfConfigurationCommands(t *testing.T) {
+func TestConfigCommandErrors(t *testing.T) {
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Stdin = "a: 1\n"
 	s.Want(0, clitest.Words("put app.yaml"))

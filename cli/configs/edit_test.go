@@ -27,7 +27,7 @@ func editor(t *testing.T, script string) []string {
 	return []string{"PATH=" + os.Getenv("PATH"), "TERM=xterm", "EDITOR='" + path + "'"}
 }
 
-func TestEditShowsTheChangeAndPublishesIt(t *testing.T) {
+func TestEditShowsDiffAndPublishes(t *testing.T) {
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, []string{"put", "app.yaml", "--content", "port: 80\nhost: a"})
 	s.Environ = append(s.Environ, editor(t, `sed -i s/80/81/ "$1"; echo >>"$1"; case $1 in *app.yaml) ;; *) exit 1; esac`)...)
@@ -43,7 +43,7 @@ func TestEditShowsTheChangeAndPublishesIt(t *testing.T) {
 	s.Want(0, clitest.Words("edit app.yaml"), "Nothing was changed.")
 }
 
-func TestEditLosesNoText(t *testing.T) {
+func TestEditKeepsTextOnFailure(t *testing.T) {
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	t.Setenv("TMPDIR", t.TempDir())
 	s.Want(0, []string{"put", "app.yaml", "--content", "a: 1\nb: 1\nc: 1\nd: 1\n"})
@@ -79,12 +79,12 @@ func TestEditLosesNoText(t *testing.T) {
 	s.Want(1, clitest.Words("edit app.yaml"), `editor "no-such-editor" not found; set EDITOR`)
 }
 
-// closedOutput is a standard output whose reader has ended.
+// closedOutput simulates a stdout whose reader has exited.
 type closedOutput struct{}
 
 func (closedOutput) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
-func TestEditKeepsNoFileOfAPublishedText(t *testing.T) {
+func TestEditRemovesTempFileAfterPublish(t *testing.T) {
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	t.Setenv("TMPDIR", dir)
 	s.Environ = append(s.Environ, editor(t, `echo "a: 1" >"$1"`)...)
@@ -96,9 +96,9 @@ func TestEditKeepsNoFileOfAPublishedText(t *testing.T) {
 	s.Want(0, clitest.Words("get app.yaml"), "a: 1")
 }
 
-// TestInterruptsBelongToTheEditor runs nacre in a separate process, because Ctrl+C in a terminal interrupts both nacre
+// TestEditLeavesInterruptsToEditor runs nacre in a separate process, because Ctrl+C in a terminal interrupts both nacre
 // and the editor.
-func TestInterruptsBelongToTheEditor(t *testing.T) {
+func TestEditLeavesInterruptsToEditor(t *testing.T) {
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, []string{"put", "app.yaml", "--content", "port: 80\n"})
 	cmd := exec.Command(clitest.Executable(t), "edit", "app.yaml")

@@ -20,11 +20,11 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// fakeServer answers as a server does that has some ailments.
+// fakeServer simulates a server with configurable problems.
 type fakeServer struct {
 	ahead                time.Duration
 	disk, files, differs int
-	cluster              string // what it says of its cluster
+	cluster              string // cluster status to report
 	notReady             string
 	ldap                 string // result of its LDAP check, or denied
 }
@@ -35,7 +35,7 @@ func (p *fakeServer) start(t *testing.T) *httptest.Server {
 	return srv
 }
 
-// startSecure has it speak TLS alone, with HTTP/2 where SDKs look for gRPC.
+// startSecure serves TLS only, with HTTP/2 on the port where SDKs expect gRPC.
 func (p *fakeServer) startSecure(t *testing.T, host string) *httptest.Server {
 	t.Helper()
 	for range 100 {
@@ -133,7 +133,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 	}
 	rude := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {
-			panic(http.ErrAbortHandler) // it hangs up
+			panic(http.ErrAbortHandler) // close the connection
 		}
 	}))
 	defer rude.Close()
@@ -144,7 +144,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 }
 
 func TestDoctorUsesTLSForAllNodes(t *testing.T) {
-	second := (&fakeServer{disk: 5 << 30, files: 5000}).startSecure(t, "127.0.0.2") // of which the certificate says nothing
+	second := (&fakeServer{disk: 5 << 30, files: 5000}).startSecure(t, "127.0.0.2") // the certificate doesn't cover this address
 	first := &fakeServer{disk: 5 << 30, files: 5000}
 	at := first.startSecure(t, "127.0.0.1")
 	first.cluster = `{"self":"a","leader":"a","voters":2,"reached":2,"needed":2,"members":[{"id":"a","address":"10.0.0.1:8848","state":"UP"},{"id":"b","address":"` +
@@ -167,7 +167,7 @@ func TestDoctorDoesNotReportUnreadableFilesAsMissing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := os.Symlink("raft.db", filepath.Join(dir, "raft.db")); err != nil { // to itself
+	if err := os.Symlink("raft.db", filepath.Join(dir, "raft.db")); err != nil { // a symlink loop
 		t.Fatal(err)
 	}
 	looked := func() string {
@@ -178,7 +178,7 @@ func TestDoctorDoesNotReportUnreadableFilesAsMissing(t *testing.T) {
 		t.Error(out)
 	}
 	if os.Geteuid() == 0 {
-		return // who may look everywhere
+		return // root ignores file permissions
 	}
 	if err := os.Chmod(dir, 0); err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@ func withLogin() []servertest.Option {
 	return []servertest.Option{servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true })}
 }
 
-func TestLoginSavesATokenThatCommandsUse(t *testing.T) {
+func TestLoginSavesTokenForLaterCommands(t *testing.T) {
 	closed, open := servertest.Start(t, withLogin()...), servertest.Start(t)
 	home := t.TempDir()
 	s := &clitest.Shell{T: t, Environ: []string{"HOME=" + home}}
@@ -42,7 +42,7 @@ func TestLoginSavesATokenThatCommandsUse(t *testing.T) {
 	for _, command := range []string{"import . --namespace prod", "apply . -n prod", "diff --with prod"} {
 		guest.Want(1, append(clitest.Words(command), "--user", "guest"), `user "guest" may not read`)
 	}
-	s.Want(1, clitest.Words("doctor"), "logged in as nacos") // gRPC of test servers has another port
+	s.Want(1, clitest.Words("doctor"), "logged in as nacos") // test servers use a non-default gRPC port
 
 	file := filepath.Join(home, ".config/nacre/contexts.yml")
 	text, err := os.ReadFile(file)
@@ -83,7 +83,7 @@ func TestLoginSavesATokenThatCommandsUse(t *testing.T) {
 	s.Want(0, []string{"ls", "--server", open.URL})
 }
 
-func TestConcurrentLoginsKeepEachOther(t *testing.T) {
+func TestConcurrentLoginsSaveAllContexts(t *testing.T) {
 	server := servertest.Start(t)
 	s := &clitest.Shell{T: t, Environ: []string{"XDG_CONFIG_HOME=" + t.TempDir()}}
 	var all sync.WaitGroup
@@ -94,7 +94,7 @@ func TestConcurrentLoginsKeepEachOther(t *testing.T) {
 	s.Want(0, clitest.Words("context -o json"), `"a"`, `"b"`, `"c"`, `"d"`)
 }
 
-func TestLoginAsksForThePassword(t *testing.T) {
+func TestLoginPromptsForPassword(t *testing.T) {
 	server := servertest.Start(t, withLogin()...)
 	s := &clitest.Shell{T: t, Environ: []string{"HOME=" + t.TempDir()}}
 	x := s.InTerminal("login", server.URL)

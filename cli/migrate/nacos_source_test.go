@@ -46,7 +46,7 @@ func nacosMock(t *testing.T, routes map[string]string) *httptest.Server {
 	return s
 }
 
-func TestNacosSourceReadsRecordedAnswers(t *testing.T) {
+func TestNacosSourceReadsRecordedResponses(t *testing.T) {
 	a := resource.ConfigKey{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
 	for _, tc := range []struct {
 		name, password string

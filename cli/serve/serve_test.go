@@ -92,7 +92,7 @@ func TestConfigCheckShowsValuesAndTheirSource(t *testing.T) {
 	}
 }
 
-func TestServeReportsItsErrorInTheFormatOfTheLog(t *testing.T) {
+func TestServeReportsErrorInLogFormat(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "nacre.yaml")
 	if err := os.WriteFile(file, []byte("log-format: json\n"), 0o600); err != nil {
 		t.Fatal(err)

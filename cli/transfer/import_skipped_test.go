@@ -11,11 +11,11 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestSkippedFilesDecideTheExitCode(t *testing.T) {
+func TestSkippedFilesDetermineExitCode(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		files  map[string]string
-		there  bool // the good file is on the server already
+		there  bool // the valid file already exists on the server
 		args   []string
 		code   int
 		stderr string
@@ -45,7 +45,7 @@ func TestSkippedFilesDecideTheExitCode(t *testing.T) {
 	}
 }
 
-func TestAnUnpackedArchiveMayHaveAFolderAroundIt(t *testing.T) {
+func TestImportAcceptsUnpackedArchiveInWrapperFolder(t *testing.T) {
 	metadata := "metadata:\n- {dataId: b, group: g, type: json, desc: d}\n"
 	for name, c := range map[string]struct {
 		files map[string]string
@@ -79,7 +79,7 @@ func TestAnUnpackedArchiveMayHaveAFolderAroundIt(t *testing.T) {
 	}
 }
 
-func TestEncryptedConfigurationsAreMovedWithTheirKey(t *testing.T) {
+func TestExportAndImportKeepEncryptedDataKey(t *testing.T) {
 	b := newBackend(t)
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "cipher-kms-db.yaml"}
 	publish := func(content, key string) {
@@ -106,7 +106,7 @@ func TestEncryptedConfigurationsAreMovedWithTheirKey(t *testing.T) {
 	if code, out, stderr := b.run(t, "import", file, "--namespace", "dev", "--policy", "overwrite", "-y"); code != command.ExitOK || stderr != "" {
 		t.Fatal(out, stderr)
 	}
-	has("ciphertext 1", "key 1") // the lost key is back
+	has("ciphertext 1", "key 1") // the import restored the key
 	publish("ciphertext 2", "key 2")
 	code, out, stderr := b.run(t, "import", dir, "--namespace", "dev", "--policy", "overwrite", "-y")
 	if code != command.ExitFail || !strings.Contains(stderr, "has no data key") {

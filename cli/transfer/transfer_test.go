@@ -32,7 +32,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
 
-// backend is the real API over the real decisions, on a port of its own; nothing beneath is durable.
+// backend serves the real API and configuration logic on its own port, with in-memory storage.
 type backend struct {
 	config.Queries
 	url        string
@@ -208,7 +208,7 @@ func TestFolderRoundTrip(t *testing.T) {
 	contains(t, out, "written 0", "unchanged 8")
 }
 
-func TestConflictsNeedAPolicy(t *testing.T) {
+func TestImportConflictsRequirePolicy(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		args   []string
@@ -245,7 +245,7 @@ func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
 	b.put(t, "dev", "g", "old", "theirs")
 	dir := writeTree(t, map[string]string{"g/new": "ours", "g/old": "ours"})
 	b.before = func() {
-		// On behalf of somebody else, as the command of the import is about to be decided.
+		// Another user publishes just before the import's command is applied.
 		other, state := config.New(clock.System{}, config.Options{})
 		_ = state
 		other.Use(direct{b.held}, b)
@@ -265,7 +265,7 @@ func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
 	}
 }
 
-// direct decides without asking anybody.
+// direct is a journal that applies commands directly to the state.
 type direct struct{ state *config.State }
 
 func (d direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
@@ -297,7 +297,7 @@ func TestImportListsSkippedFiles(t *testing.T) {
 	}
 }
 
-func TestAZIPIsImportedWithItsAttributes(t *testing.T) {
+func TestImportZIPKeepsAttributes(t *testing.T) {
 	b := newBackend(t)
 	file := filepath.Join(t.TempDir(), "x.zip")
 	writeZIP(t, file, [][2]string{{"g/a.yaml", "a: 1\n"}, {"g/extra", "x"}, {"top", "x"}, {".metadata.yml", "metadata:\n- {appName: app, configTags: 'x,y', dataId: a.yaml, desc: d, group: g, type: json}\n- {dataId: gone, group: g, type: text}\n"}})
@@ -310,7 +310,7 @@ func TestAZIPIsImportedWithItsAttributes(t *testing.T) {
 	if e.Type != "json" || e.AppName != "app" || *e.Desc != "d" || config.JoinTags(e.Tags) != "x,y" {
 		t.Errorf("%+v", e)
 	}
-	// And out again, whole, and into another namespace.
+	// Export everything and import it into another namespace.
 	back := filepath.Join(t.TempDir(), "y.zip")
 	if code, out, stderr := b.run(t, "export", "--namespace", "dev", "--out", back); code != command.ExitOK {
 		t.Fatal(out, stderr)
@@ -350,7 +350,7 @@ func writeZIP(t *testing.T, path string, files [][2]string) {
 	}
 }
 
-func TestAnUnpackedZIPIsRecognised(t *testing.T) {
+func TestImportDetectsUnpackedZIP(t *testing.T) {
 	for name, extra := range map[string][2]string{
 		"by its metadata":             {".metadata.yml", "metadata:\n- {dataId: b, group: g, type: json, desc: d}\n"},
 		"by its older metadata":       {".meta.yml", "g.b.app=x\r\n"},
@@ -379,7 +379,7 @@ func TestAnUnpackedZIPIsRecognised(t *testing.T) {
 	}
 }
 
-func TestAnExportStaysInItsFolder(t *testing.T) {
+func TestExportDoesNotWriteOutsideTargetFolder(t *testing.T) {
 	b := newBackend(t)
 	for _, n := range [][2]string{{"g", "a:..:..:b"}, {"g", "x"}, {"g", "x:y"}, {"DEFAULT_GROUP", "etc"}, {"etc", "passwd"}, {"g", "link"}, {"g", "sub:file"}} {
 		b.put(t, "dev", n[0], n[1], "new")
@@ -411,7 +411,7 @@ func TestAnExportStaysInItsFolder(t *testing.T) {
 	}
 }
 
-func TestUsageOfImportAndExport(t *testing.T) {
+func TestImportAndExportUsage(t *testing.T) {
 	b := newBackend(t)
 	dir := writeTree(t, map[string]string{"g/a": "x"})
 	text := filepath.Join(dir, "g/a")
@@ -460,7 +460,7 @@ func TestUsageOfImportAndExport(t *testing.T) {
 	}
 }
 
-func TestManyFilesGoInBoundedRequests(t *testing.T) {
+func TestImportLimitsRequestSize(t *testing.T) {
 	b := newBackend(t)
 	files := make(map[string]string)
 	for i := range 350 {

@@ -27,7 +27,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
 
-// testFeed is the real feed behind the real API on a port of its own.
+// testFeed serves the real feed through the real API on its own port.
 type testFeed struct {
 	*feed.Feed
 	Addr string
@@ -63,7 +63,7 @@ func (h *testFeed) serve(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// breaking passes connections on to addr and cuts each after some bytes of the answers, in the midst of a line.
+// breaking proxies connections to addr and cuts each one mid-line after the given number of response bytes.
 func breaking(t *testing.T, addr string, after int64) (string, func() int) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -104,7 +104,7 @@ func breaking(t *testing.T, addr string, after int64) (string, func() int) {
 	}
 }
 
-// lines is an output that says when it has enough of them.
+// lines is a writer that closes full once it has received want lines.
 type lines struct {
 	mu   sync.Mutex
 	b    bytes.Buffer
@@ -132,7 +132,7 @@ func (l *lines) String() string {
 	return l.b.String()
 }
 
-// watched runs the command until it printed so many lines, and what it said on standard error.
+// watched runs the command until it has printed want lines, and returns its stdout and stderr.
 func watched(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr string) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -163,7 +163,7 @@ func watched(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr string
 	return out.String(), errOut.String()
 }
 
-func TestWatchPrintsEachOfTenThousandEventsOnceAcrossBrokenConnections(t *testing.T) {
+func TestWatchPrintsEventsExactlyOnceAcrossReconnects(t *testing.T) {
 	const n = 10_000
 	h := NewTestFeed(t, 0)
 	addr, cuts := breaking(t, h.Addr, 150_001)
@@ -240,7 +240,7 @@ func TestWatchFiltersAndReportsGaps(t *testing.T) {
 	}
 }
 
-// The number of the beginning came with the first connection, so what happened before the second is not missed.
+// The first connection delivers the starting sequence number, so no event is missed before the reconnect.
 func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 	h := NewTestFeed(t, 0)
 	stuck, err := net.Listen("tcp", "127.0.0.1:0")
@@ -250,7 +250,7 @@ func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	defer stuck.Close()
-	group.Go(func() { // the first connection gets a head and then nothing, the next ones the feed
+	group.Go(func() { // the first connection stalls after the headers; the second gets the feed
 		first, err := stuck.Accept()
 		if err != nil {
 			return
@@ -299,7 +299,7 @@ func FuzzServerSentEvents(f *testing.F) {
 	})
 }
 
-func TestServerSentEventsAreRead(t *testing.T) {
+func TestServerSentEventsAreParsed(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	r := newSSEReader(strings.NewReader("retry: 1\n\n: c\nid: 5\nevent: a\ndata: x\ndata:y\r\n\nid: 6\n\ndata: z\n\ndata: cut"), func() {})
 	for _, want := range []sseEvent{{"5", "a", "x\ny"}, {"6", "", ""}, {"6", "", "z"}} {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// A browser drops one line break after <textarea>, and takes the rest as it is.
-func TestATextareaHoldsItsValueExactly(t *testing.T) {
+// A browser drops one line break after <textarea> and keeps the rest unchanged.
+func TestTextareaPreservesValue(t *testing.T) {
 	for _, value := range []string{"", "a", "\na", "\n\na\n", " a ", "a\r\nb", "</textarea><script>", "\tx &amp; 世界\n"} {
 		var b strings.Builder
 		if err := Area(Field{Name: "content", Value: value}, "3").Render(t.Context(), &b); err != nil {

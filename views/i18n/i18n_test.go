@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestLanguageIsChosen(t *testing.T) {
+func TestLanguageSelection(t *testing.T) {
 	for _, tc := range []struct{ name, choice, accept, want string }{
 		{"nothing said", "", "", "en"},
 		{"English", "", "en-GB,en;q=0.9", "en"},
@@ -23,7 +23,7 @@ func TestLanguageIsChosen(t *testing.T) {
 	}
 }
 
-func TestFillChoosesTheFormOfWords(t *testing.T) {
+func TestFillChoosesPluralForm(t *testing.T) {
 	for _, tc := range []struct {
 		text   string
 		values []any
@@ -41,7 +41,7 @@ func TestFillChoosesTheFormOfWords(t *testing.T) {
 	}
 }
 
-func TestTimesAreWorded(t *testing.T) {
+func TestDurationFormatting(t *testing.T) {
 	en, zh := &english.Time, &chinese.Time
 	for _, tc := range []struct {
 		d            time.Duration

@@ -16,9 +16,9 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// TestChangesInAProtectedNamespaceNeedAnotherUser tries each way to change a configuration in a namespace that requires an
+// TestProtectedNamespaceRequiresApprovalByAnotherUser tries each way to change a configuration in a namespace that requires an
 // approval: as a user who may write there, as the author of a request, and without a login.
-func TestChangesInAProtectedNamespaceNeedAnotherUser(t *testing.T) {
+func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	s, _, _ := fenced(t)
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
 	k := config.Key{Namespace: "prod", Group: "g", DataID: "a"}

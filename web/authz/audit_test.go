@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// linesSince returns what the audit log has behind the line last, the newest first, and the number of its last line.
+// linesSince returns the audit entries after line last, newest first, and the number of the latest line.
 func linesSince(t *testing.T, s *servertest.Server, last uint64) ([]audit.Entry, uint64) {
 	t.Helper()
 	page, err := s.Audit().Find(t.Context(), audit.Filter{}, 0, 100)
@@ -33,15 +33,15 @@ func linesSince(t *testing.T, s *servertest.Server, last uint64) ([]audit.Entry,
 	return page.Entries[:n], last
 }
 
-// changesNothing are routes that take other methods than GET, but only tell something, or do what belongs to no person: heartbeats, and what
-// has no meaning here and is answered for who asks all the same.
+// changesNothing matches non-GET routes that aren't audited: queries, heartbeats, and no-ops that exist only for
+// compatibility.
 var changesNothing = regexp.MustCompile(`/(health/server|push/state|service/names|catalog/instances|instance/list|instance/beat|ops/localCache)$`)
 
-// failed finds answers that say so in their body alone, or that there was nothing to do.
+// failed matches response bodies that report an error or that nothing was updated.
 var failed = regexp.MustCompile(`"code":([1-9]\d{2,5}),|"updated":\[\]`)
 
-// TestEachChangeIsOneLineOfTheAuditLog goes through all routes: as an administrator, and as a user who may do nothing of it.
-func TestEachChangeIsOneLineOfTheAuditLog(t *testing.T) {
+// TestEachChangeWritesOneAuditEntry calls every route as an administrator and as a user without permissions.
+func TestEachChangeWritesOneAuditEntry(t *testing.T) {
 	s, _, _ := fenced(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {
@@ -49,7 +49,7 @@ func TestEachChangeIsOneLineOfTheAuditLog(t *testing.T) {
 	}
 	admin, guest := "Basic "+base64.StdEncoding.EncodeToString([]byte("nacos:"+password)), "Basic "+base64.StdEncoding.EncodeToString([]byte("guest:"+password))
 	config1, service := config.Key{Namespace: "dev", Group: "g", DataID: "a"}, naming.Key{Namespace: "dev", Group: "g", Name: "a"}
-	there := func() { // what the requests are about; what is there already is no fault
+	there := func() { // creates the objects that the requests use, ignoring those that exist
 		_, _ = s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: config1, Content: []byte("x")})
 		_ = s.Naming().RegisterPersistent(ctx, naming.Actor{}, service, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true})
 		if s.Users().User("dev") == nil {
@@ -84,7 +84,7 @@ func TestEachChangeIsOneLineOfTheAuditLog(t *testing.T) {
 		if status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented || slices.Contains(open, route) {
 			continue
 		}
-		if route == "PUT /nacos/v3/auth/user" { // the same refusal as that of v1, which is noted once in ten minutes
+		if route == "PUT /nacos/v3/auth/user" { // same denial as in v1, which is logged only once in ten minutes
 			continue
 		}
 		status, _ = askAs(t, s, guest, method, path, said)

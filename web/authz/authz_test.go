@@ -31,7 +31,7 @@ var open = []string{
 
 var part = regexp.MustCompile(`[:*][a-zA-Z]*`)
 
-// guarded are the routes of the APIs, with something in the place of what varies in a path.
+// guarded returns the API routes, with sample values for path parameters.
 func guarded(s *servertest.Server) []string {
 	var all []string
 	for _, route := range s.Routes() {
@@ -45,7 +45,7 @@ func guarded(s *servertest.Server) []string {
 	return slices.Compact(all)
 }
 
-func TestNothingLetsAnybodyInWithoutALogin(t *testing.T) {
+func TestProtectedRoutesRequireLogin(t *testing.T) {
 	s := start(t)
 	tricks := []struct {
 		name, value string
@@ -69,7 +69,7 @@ func TestNothingLetsAnybodyInWithoutALogin(t *testing.T) {
 	}
 }
 
-func TestPathsThatAreWrittenInOtherWaysLetNobodyIn(t *testing.T) {
+func TestPathVariantsDoNotBypassLogin(t *testing.T) {
 	s := start(t)
 	for _, path := range []string{
 		"/nacos/v1/cs/configs/", "//nacos/v1/cs/configs", "/nacos//v1/cs/configs", "/nacos/v1/cs/%63onfigs", "/nacos/v1/cs/configs;a=b", "/nacos/./v1/cs/configs",
@@ -98,7 +98,7 @@ func ask(t *testing.T, s *servertest.Server, method, path, header, value string,
 		t.Fatal(err)
 	}
 	defer res.Body.Close()
-	if _, err := io.Copy(io.Discard, res.Body); err != nil { // so that the connection serves the next one, too
+	if _, err := io.Copy(io.Discard, res.Body); err != nil { // drain the body so that the connection is reused
 		t.Error(err)
 	}
 	return res.StatusCode

@@ -17,7 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// readFeed returns the events that a user is sent from the first one on, up to the one about the configuration last.
+// readFeed returns the events that a user receives, from the start of the feed to the event for the
+// configuration "last".
 func readFeed(t *testing.T, s *servertest.Server, login string) (all []feed.Event) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -50,7 +51,7 @@ func readFeed(t *testing.T, s *servertest.Server, login string) (all []feed.Even
 	return nil
 }
 
-func TestTheFeedShowsWhatItsReaderMayRead(t *testing.T) {
+func TestFeedShowsOnlyReadableEvents(t *testing.T) {
 	s, _, _ := fenced(t)
 	locks := map[string]uint64{}
 	for key, user := range map[string]string{"of dev": "dev", "of nacos": "nacos"} {
@@ -102,7 +103,7 @@ func TestTheFeedShowsWhatItsReaderMayRead(t *testing.T) {
 	}
 }
 
-func TestTheFeedEndsWithItsUser(t *testing.T) {
+func TestFeedEndsWhenUserIsDeleted(t *testing.T) {
 	s, prod, _ := fenced(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
@@ -120,7 +121,7 @@ func TestTheFeedEndsWithItsUser(t *testing.T) {
 	if err := s.Users().Accounts.RemoveUser(ctx, by, "dev"); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil { // another one
+	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil { // a new user with the same name
 		t.Fatal(err)
 	}
 	if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: prod, Content: []byte("x")}); err != nil { // wakes the reader

@@ -11,8 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// TestCredentialsBesideThoseOfAProxy sends what browsers and SDKs send through a proxy that asks for a login of its own.
-func TestCredentialsBesideThoseOfAProxy(t *testing.T) {
+// TestCredentialsWorkAlongsideProxyAuth sends the requests of browsers and SDKs behind a proxy that requires its
+// own login.
+func TestCredentialsWorkAlongsideProxyAuth(t *testing.T) {
 	s := start(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {
@@ -71,7 +72,7 @@ func TestCredentialsBesideThoseOfAProxy(t *testing.T) {
 	}
 }
 
-func TestAuditNeedsALoginWhereNothingElseDoes(t *testing.T) {
+func TestAuditRequiresLoginEvenWithAuthDisabled(t *testing.T) {
 	s := servertest.Start(t, servertest.AdminPassword(password))
 	res, err := http.Get(s.URL + "/nacre/v1/audit")
 	if err != nil {

@@ -23,7 +23,7 @@ func loginOf(user string) string {
 	return "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+password))
 }
 
-// revoke leaves the user of fenced with a permission for the group open of its namespace alone.
+// revoke restricts the user created by fenced to the group "open" in the namespace dev.
 func revoke(t *testing.T, s *servertest.Server) {
 	t.Helper()
 	by := auth.Actor{User: "nacos"}
@@ -35,7 +35,7 @@ func revoke(t *testing.T, s *servertest.Server) {
 	}
 }
 
-func TestLongPollDoesNotTellOfChangesThatMayNotBeRead(t *testing.T) {
+func TestLongPollHidesUnreadableChanges(t *testing.T) {
 	s, _, _ := fenced(t)
 	for _, take := range []bool{false, true} {
 		form := url.Values{"Listening-Configs": {"a\x02g\x02\x02dev\x01b\x02open\x02\x02dev\x01"}}
@@ -81,7 +81,7 @@ func TestLongPollDoesNotTellOfChangesThatMayNotBeRead(t *testing.T) {
 	}
 }
 
-func TestDatagramsStopWithThePermission(t *testing.T) {
+func TestUDPPushStopsWhenPermissionIsRevoked(t *testing.T) {
 	s, _, _ := fenced(t)
 	conn, err := net.ListenPacket("udp4", "127.0.0.1:0")
 	if err != nil {
@@ -123,7 +123,7 @@ func TestDatagramsStopWithThePermission(t *testing.T) {
 
 func wireID(id int64) string { return strconv.FormatInt(id, 10) }
 
-// send sends a body as it is: JSON where it begins so, else a form.
+// send sends body unchanged, as JSON if it looks like JSON and as a form otherwise.
 func send(t *testing.T, s *servertest.Server, login, method, target, body string) (int, string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, s.URL+target, strings.NewReader(body))

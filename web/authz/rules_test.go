@@ -18,7 +18,8 @@ import (
 
 const secret = "nobody of dev may see this"
 
-// fenced starts a server with a user who may do everything in the namespace dev, and something in the namespace prod.
+// fenced starts a server with a user who has full access to the namespace dev only. The namespaces prod and
+// public each contain a configuration and a service.
 func fenced(t *testing.T) (s *servertest.Server, prod config.Key, service naming.Key) {
 	s = start(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
@@ -42,7 +43,8 @@ func fenced(t *testing.T) (s *servertest.Server, prod config.Key, service naming
 	return s, prod, service
 }
 
-// spellings are the parameters of requests that name the same thing in every way that there is, each part once in the permitted namespace and once not.
+// spellings returns request parameters that select the namespace in every possible way, mixing permitted and
+// forbidden namespaces.
 func spellings() (all []url.Values) {
 	base := url.Values{
 		"dataId": {"a"}, "group": {"g"}, "groupName": {"g"}, "serviceName": {"a"}, "pageNo": {"1"}, "pageSize": {"10"}, "ip": {"10.0.0.1"}, "port": {"80"}, "ephemeral": {"false"},
@@ -73,7 +75,7 @@ func spellings() (all []url.Values) {
 	return all
 }
 
-func TestWhoMayDoEverythingInOneNamespaceReachesNoOther(t *testing.T) {
+func TestNamespaceWriterCannotAccessOtherNamespaces(t *testing.T) {
 	s, prod, service := fenced(t)
 	before := s.Configs().Revision()
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
@@ -110,10 +112,10 @@ func TestWhoMayDoEverythingInOneNamespaceReachesNoOther(t *testing.T) {
 	}
 }
 
-// anyMethodReads finds paths that Nacos answers in the same way whatever the method.
+// anyMethodReads matches paths that Nacos treats as reads regardless of the method.
 var anyMethodReads = regexp.MustCompile(`/ns/(service/names|catalog/instances|instance/statuses|instance/statuses/x)$|/console/ns/instance/list$`)
 
-func TestWhoMayReadEverythingChangesNothing(t *testing.T) {
+func TestReadOnlyUserCannotWrite(t *testing.T) {
 	s, prod, service := fenced(t)
 	by := auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(t.Context(), by, "viewer", password, "viewers"); err != nil {
@@ -124,13 +126,13 @@ func TestWhoMayReadEverythingChangesNothing(t *testing.T) {
 	}
 	before := s.Configs().Revision()
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("viewer:"+password))
-	harmless := map[string]bool{ // they change nothing, or what belongs to nobody else
+	harmless := map[string]bool{ // these change nothing, or only the user's own data
 		"POST /nacos/v1/cs/configs/listener": true, "PUT /nacos/v1/auth/users": true, "PUT /nacos/v3/auth/user": true, "POST /nacre/v1/validate": true,
 	}
 	for _, route := range guarded(s) {
 		method, path, _ := strings.Cut(route, " ")
 		status, _ := askAs(t, s, login, method, path, spellings()[7])
-		if r := s.Configs().Revision(); r != before && !strings.HasSuffix(path, "/capacity") { // who asks for a quota makes it, as in Nacos
+		if r := s.Configs().Revision(); r != before && !strings.HasSuffix(path, "/capacity") { // reading a quota creates it, as in Nacos
 			t.Errorf("%s changes something: %d", route, status)
 		}
 		before = s.Configs().Revision()
@@ -144,7 +146,7 @@ func TestWhoMayReadEverythingChangesNothing(t *testing.T) {
 	}
 }
 
-func TestAPartOfAKeyThatIsThereTwiceIsRefused(t *testing.T) {
+func TestRepeatedKeyParameterIsRejected(t *testing.T) {
 	s, _, _ := fenced(t)
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	if status, body := askAs(t, s, login, http.MethodGet, "/nacos/v1/cs/configs", url.Values{"tenant": {"dev", "prod"}, "dataId": {"a"}, "group": {"g"}}); status != 400 || !strings.Contains(body, "twice") {
@@ -152,7 +154,7 @@ func TestAPartOfAKeyThatIsThereTwiceIsRefused(t *testing.T) {
 	}
 }
 
-// askAs sends parameters where the method has them: in the query, and, but for a GET, in a form instead.
+// askAs sends the parameters in the query for GET and DELETE, and as a form otherwise.
 func askAs(t *testing.T, s *servertest.Server, login, method, path string, said url.Values) (int, string) {
 	t.Helper()
 	target, body := s.URL+path, io.Reader(nil)
@@ -181,7 +183,7 @@ func askAs(t *testing.T, s *servertest.Server, login, method, path string, said 
 	return res.StatusCode, string(text)
 }
 
-func TestThePermissionOfANamespaceCountsInOurOwnAPI(t *testing.T) {
+func TestNativeAPIEnforcesNamespacePermissions(t *testing.T) {
 	s, prod, _ := fenced(t)
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	put := func(query, content string) int {
@@ -191,7 +193,7 @@ func TestThePermissionOfANamespaceCountsInOurOwnAPI(t *testing.T) {
 			t.Fatal(err)
 		}
 		req.Header.Set("Authorization", login)
-		req.Header.Set("Content-Type", "application/x-www-form-urlencoded") // as curl -d says
+		req.Header.Set("Content-Type", "application/x-www-form-urlencoded") // the default of curl -d
 		res, err := http.DefaultTransport.RoundTrip(req)
 		if err != nil {
 			t.Fatal(err)

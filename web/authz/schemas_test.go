@@ -26,7 +26,7 @@ func TestRulesFollowPermissions(t *testing.T) {
 		{"dev", "PUT", "/x", body("*"), 403, "", ""},
 		{"dev", "PUT", "/x", body("dev*"), 403, "", ""},
 		{"dev", "POST", "", body("prod"), 403, "", "matching"},
-		{"dev", "PUT", "/prod", body("dev"), 403, "", ""}, // would take it away from prod
+		{"dev", "PUT", "/prod", body("dev"), 403, "", ""}, // would remove the rule from prod
 		{"dev", "DELETE", "/prod", "", 403, "", ""},
 		{"dev", "GET", "/prod", "", 404, "", ""},
 		{"dev", "GET", "", "", 200, `"total":2`, `"name":"prod"`},
@@ -37,7 +37,7 @@ func TestRulesFollowPermissions(t *testing.T) {
 			t.Errorf("%s %s %s %s: %d %s", tt.user, tt.method, tt.target, tt.body, status, answer)
 		}
 	}
-	// A schema with a pattern would tell a user who may not see a password how it starts.
+	// A schema with a pattern could reveal the prefix of a password that the user may not see.
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "viewer", password, "viewers"); err != nil {
 		t.Fatal(err)

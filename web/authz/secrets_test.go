@@ -30,7 +30,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	}
 	const hidden = "hunter2"
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
-	var digests []string // with which the secret could be guessed
+	var digests []string // hashes that would help to guess the secret
 	for _, note := range []string{"first", "marked"} {
 		d := config.PublishRequest{Key: k, Content: []byte("db:\n  password: " + hidden + "\n  port: 1\nnote: " + note + "\n"), Attributes: config.Attributes{Type: "yaml"}}
 		if _, err := s.Configs().Publish(ctx, config.Actor{}, d); err != nil {
@@ -158,7 +158,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 			t.Errorf("%s is answered with %d %s", body, status, answer)
 		}
 	}
-	// Without the tag, the versions from before it would be readable.
+	// Removing the tag would expose the versions published before it was added.
 	former := config.Key{Namespace: "dev", Group: "g", DataID: "former"}
 	first, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: former, Content: []byte(hidden)})
 	if err != nil {

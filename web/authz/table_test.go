@@ -125,7 +125,7 @@ var ofDev = []struct {
 	{request: "DELETE /nacos/v1/cs/configs?delType=ids&ids=ID", writes: true},
 }
 
-func TestUsersOfOneNamespaceSeeAndChangeItAlone(t *testing.T) {
+func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 	s, _, _ := fenced(t)
 	ids := marked(t, s)
 	by := auth.Actor{User: "nacos"}

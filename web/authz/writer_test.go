@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// upload sends a ZIP with the files, as a form of a browser does.
+// upload uploads a ZIP of the files as a multipart form.
 func upload(t *testing.T, s *servertest.Server, login, target string, files ...string) (int, string) {
 	t.Helper()
 	var archive, body bytes.Buffer
@@ -56,7 +56,7 @@ func upload(t *testing.T, s *servertest.Server, login, target string, files ...s
 	return res.StatusCode, string(text)
 }
 
-func TestWritersOfANamespaceImportArchives(t *testing.T) {
+func TestNamespaceWritersCanImportArchives(t *testing.T) {
 	s, _, _ := fenced(t)
 	if status, body := send(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", "customNamespaceId=dev&namespaceName=dev"); status != http.StatusOK {
 		t.Fatal(status, body)
@@ -74,7 +74,7 @@ func TestWritersOfANamespaceImportArchives(t *testing.T) {
 			t.Errorf("%sprod is answered with %d %s", path, status, body)
 		}
 	}
-	revoke(t, s) // the group open is left
+	revoke(t, s) // only the group "open" remains
 	for i, path := range paths {
 		name := string(rune('p'+i)) + ".txt"
 		status, body := upload(t, s, devLogin, path+"dev", "g/"+name, "open/"+name)
@@ -86,7 +86,7 @@ func TestWritersOfANamespaceImportArchives(t *testing.T) {
 	}
 }
 
-func TestWritersOfANamespacePromoteVariants(t *testing.T) {
+func TestNamespaceWritersCanPromoteCanaries(t *testing.T) {
 	s, prod, _ := fenced(t)
 	own := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	for _, k := range []config.Key{own, prod} {

@@ -9,8 +9,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 )
 
-func TestForwardedAddressesCountOnlyFromTrustedProxies(t *testing.T) {
-	// A request that fiber tests comes from 0.0.0.0.
+func TestForwardedAddressRequiresTrustedProxy(t *testing.T) {
+	// Fiber's test requests come from 0.0.0.0.
 	for _, x := range []struct {
 		name      string
 		trusted   []string
@@ -65,7 +65,7 @@ func TestForwardedAddressesCountOnlyFromTrustedProxies(t *testing.T) {
 	}
 }
 
-func TestAProxyThatIsNoAddressIsRefused(t *testing.T) {
+func TestInvalidProxyAddressIsRejected(t *testing.T) {
 	if _, err := Parse([]string{"10.0.0.1", "proxy.local"}); err == nil {
 		t.Fatal("accepted")
 	}

@@ -106,7 +106,7 @@ func TestListFollowsPermissionsForDataIDs(t *testing.T) {
 	}
 }
 
-func TestListStopsCountingNamesThatMustBeCheckedOneByOne(t *testing.T) {
+func TestListCapsCountForPerNamePermissions(t *testing.T) {
 	s, user := withTeams(t)
 	var publishers sync.WaitGroup
 	for p := range 110 {
@@ -123,7 +123,7 @@ func TestListStopsCountingNamesThatMustBeCheckedOneByOne(t *testing.T) {
 	bySuffix.get("/console/configs?q=app-7-42.").is(200, "1 of 10,", "+ configurations")
 }
 
-func TestAskingForTheDialogDeletesNothing(t *testing.T) {
+func TestOpeningDeleteDialogDeletesNothing(t *testing.T) {
 	s, user := withTeams(t)
 	shop := user("dev:shop:config/*", "rw")
 	ask := func(ids ...string) url.Values {
@@ -139,7 +139,7 @@ func TestAskingForTheDialogDeletesNothing(t *testing.T) {
 	}
 }
 
-func TestUsersOfOneGroupSeeAndChangeOnlyThat(t *testing.T) {
+func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
 	s, user := withTeams(t)
 	shop := user("dev:shop:config/*", "rw")
 	shop.get("/console/configs").is(200, "2 configurations", "orders", "stock", "New configuration").hides("cards")

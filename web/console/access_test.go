@@ -22,7 +22,7 @@ import (
 
 func withAuth(set *settings.Settings) { set.Auth = true }
 
-func TestUsersAreForAdministrators(t *testing.T) {
+func TestUserManagementRequiresAdmin(t *testing.T) {
 	s := newSite(t)
 	s.tryLogin(s.reader(t), password).is(303)
 	s.get("/console/find?q=nac").is(200).hides(`"users"`)
@@ -109,7 +109,7 @@ func TestNamespaceIsRemembered(t *testing.T) {
 	}
 }
 
-func TestTheFeedEndsWithTheRightToLook(t *testing.T) {
+func TestFeedEndsWhenPermissionIsRevoked(t *testing.T) {
 	s := signedIn(t, servertest.With(withAuth))
 	s.post("/console/users", url.Values{"name": {"viewer"}, "password": {password}, "role": {"viewers"}}).is(303)
 	viewer := s.another(t)
@@ -124,7 +124,7 @@ func TestTheFeedEndsWithTheRightToLook(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	req.SetBasicAuth("viewer", password) // as nacre watch comes
+	req.SetBasicAuth("viewer", password) // authenticate like nacre watch
 	stream, err := s.another(t).client.Do(req)
 	if err != nil || stream.StatusCode != http.StatusOK {
 		t.Fatalf("a program with a login: %v, %v", stream, err)

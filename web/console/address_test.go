@@ -12,11 +12,11 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// rooted finds attributes whose value is a path from the root.
+// rooted matches attributes whose value is an absolute path.
 var rooted = regexp.MustCompile(`([a-z-]+)="(/[^"/][^"]*|/)"`)
 
-// TestEveryLinkIsBelowThePrefix reads all pages that link to each other where a proxy serves the console below a path.
-func TestEveryLinkIsBelowThePrefix(t *testing.T) {
+// TestAllLinksUsePathPrefix crawls the console while it is served under a path prefix.
+func TestAllLinksUsePathPrefix(t *testing.T) {
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.PathPrefix = "/tools/nacre" }))
 	s.publish("public", "g", "app.yml", "a: 1", "anna")
 	s.url += "/tools/nacre"
@@ -52,7 +52,7 @@ func TestEveryLinkIsBelowThePrefix(t *testing.T) {
 	}
 }
 
-func TestConsoleOfItsOwnAddress(t *testing.T) {
+func TestConsoleOnSeparateAddress(t *testing.T) {
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.ConsoleAddr = "127.0.0.1:0" }))
 	s.get("/").is(http.StatusOK, "The console is available at")
 	s.get("/nacos/").is(http.StatusOK, "The console is available at")
@@ -75,7 +75,7 @@ func TestConsoleOfItsOwnAddress(t *testing.T) {
 	}
 }
 
-func TestProviderSendsBackBelowThePrefix(t *testing.T) {
+func TestSSORedirectURIUsesPathPrefix(t *testing.T) {
 	p := newProvider(t)
 	s := newSite(t, servertest.With(func(set *settings.Settings) {
 		set.OIDCIssuer, set.OIDCClientID, set.PathPrefix = p.URL, "nacre", "/tools"

@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestTheAuditPageSaysWhoChangedWhat(t *testing.T) {
+func TestAuditPageListsChanges(t *testing.T) {
 	dir := t.TempDir()
 	s := signedIn(t, servertest.InDir(dir))
 	s.namespace("dev", "Development")
@@ -68,7 +68,7 @@ func TestTheAuditPageSaysWhoChangedWhat(t *testing.T) {
 	s.get("/console/audit").is(200, "Tampered", "was changed or replaced")
 }
 
-func TestTheAuditLogIsForAdministrators(t *testing.T) {
+func TestAuditPageRequiresAdmin(t *testing.T) {
 	s := newSite(t)
 	s.tryLogin(s.reader(t), password).is(303)
 	if a := s.get("/").is(200); strings.Contains(a.body, "/console/audit") {
@@ -87,7 +87,7 @@ func TestTheAuditLogIsForAdministrators(t *testing.T) {
 	}
 }
 
-func TestWithoutAnAuditLogThePageSaysSo(t *testing.T) {
+func TestAuditPageReportsDisabledLog(t *testing.T) {
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.Audit = false }))
 	s.publish("dev", "g", "app.yaml", "a: 1", "alice")
 	s.get("/console/audit").is(200, "Not verified", "the audit log is disabled").hides("alice")

@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 )
 
-// unzip returns the files of an answer that is a ZIP.
+// unzip returns the files in a ZIP response.
 func (a answer) unzip() map[string]string {
 	a.t.Helper()
 	a.is(200)
@@ -41,7 +41,7 @@ func (a answer) unzip() map[string]string {
 	return files
 }
 
-func TestABackupHasEverything(t *testing.T) {
+func TestBackupContainsAllData(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "a.yaml", "port: 8080", "")
 	s.get("/console/cluster").is(200, "Download backup", "nacre restore FILE")
@@ -68,7 +68,7 @@ func TestABackupHasEverything(t *testing.T) {
 	}
 }
 
-// reader adds a user who is no administrator, with the same password.
+// reader adds a non-admin user with the administrator's password.
 func (s *site) reader(t *testing.T) string {
 	t.Helper()
 	u := auth.User{Name: "reader", Hash: s.Users().User(admin).Hash, Roles: []string{"readers"}, CreatedMs: 1, ModifiedMs: 1}
@@ -78,8 +78,8 @@ func (s *site) reader(t *testing.T) string {
 	return u.Name
 }
 
-// A database that was taken over has users whom Nacos let read only.
-func TestOnlyAdministratorsChangeThings(t *testing.T) {
+// A database imported from Nacos can contain read-only users.
+func TestChangesRequireAdmin(t *testing.T) {
 	s := newSite(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish(k.Namespace, k.Group, k.DataID, "x", "")
@@ -99,7 +99,7 @@ func TestOnlyAdministratorsChangeThings(t *testing.T) {
 	s.post("/console/logout", nil).is(303)
 }
 
-func TestOnlyAdministratorsTakeThingsHome(t *testing.T) {
+func TestBackupAndSupportBundleRequireAdmin(t *testing.T) {
 	s := newSite(t)
 	reader := s.reader(t)
 	for _, path := range []string{"/console/cluster/backup", "/console/cluster/support"} {
@@ -113,7 +113,7 @@ func TestOnlyAdministratorsTakeThingsHome(t *testing.T) {
 	}
 }
 
-func TestTheSupportBundleHasNoSecrets(t *testing.T) {
+func TestSupportBundleHasNoSecrets(t *testing.T) {
 	const dsn = "nacre:of-the-database@tcp(10.0.0.1:3306)/nacre"
 	s := signedIn(t, servertest.With(func(s *settings.Settings) { s.MySQLDSN, s.ClusterKey = dsn, "the key of a cluster" }))
 	s.publish("public", "g", "a", "what is configured", "")
@@ -147,7 +147,7 @@ func TestTheSupportBundleHasNoSecrets(t *testing.T) {
 	}
 }
 
-func TestTheSupportBundleNamesNodesThatDoNotAnswer(t *testing.T) {
+func TestSupportBundleListsUnreachableNodes(t *testing.T) {
 	_, sites := nodes(t)
 	all := sites[0].get("/console/cluster/support").unzip()
 	if got := strings.Count(all["nodes.txt"], "  answered"); got != 3 || len(all) != 1+3*6 {
@@ -168,7 +168,7 @@ func TestTheSupportBundleNamesNodesThatDoNotAnswer(t *testing.T) {
 	}
 }
 
-func TestAPageThatIsOnlyOpenKeepsNoSessionAlive(t *testing.T) {
+func TestIdlePageDoesNotExtendSession(t *testing.T) {
 	const idle = 5 * time.Second
 	s := newSite(t, servertest.With(func(s *settings.Settings) { s.ConsoleSessionIdle = idle }))
 	s.clock.stop()
@@ -187,7 +187,8 @@ func TestAPageThatIsOnlyOpenKeepsNoSessionAlive(t *testing.T) {
 	used.get("/console/account").is(200)
 }
 
-// awaitSession waits until a session of the administrator lives until end, as one that was used now: it is extended a moment later.
+// awaitSession waits until one of the administrator's sessions expires at end. Sessions are extended
+// asynchronously after use.
 func (s *site) awaitSession(end time.Time) {
 	s.t.Helper()
 	lasts := func(n auth.Session) bool { return n.ExpiresMs == end.UnixMilli() }

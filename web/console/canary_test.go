@@ -97,7 +97,7 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	}
 }
 
-func TestCanaryOfAnotherKindIsNotOverwrittenByWidening(t *testing.T) {
+func TestWideningDoesNotOverwriteOtherCanaryKind(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}})
@@ -123,7 +123,7 @@ func TestCanaryConfirmationsNameTheClientsThatChange(t *testing.T) {
 	s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "1 client returns to the published version", "2 of 3 subscribed clients receive this version", "The replaced version")
 }
 
-func TestWideningInAProductionNamespaceAsksForItsName(t *testing.T) {
+func TestWideningInProductionRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "live")
 	k := config.Key{Namespace: "prod", Group: "DEFAULT_GROUP", DataID: "a.txt"}

@@ -37,7 +37,7 @@ func TestChangesAreListedByDayAndUser(t *testing.T) {
 	shop.get("/console/changes?ns=prod").is(403)
 }
 
-func TestChangesAreReadPageByPage(t *testing.T) {
+func TestChangesArePaginated(t *testing.T) {
 	s := signedIn(t)
 	for i := range 230 {
 		s.publish("public", "g", fmt.Sprintf("item-%03d", i), "x", "alice")
@@ -59,8 +59,8 @@ func TestChangesAreReadPageByPage(t *testing.T) {
 	}
 }
 
-// TestAChangeIsUndoneFromItsDifference rolls back an older change in four steps: changes, change, undo, restore.
-func TestAChangeIsUndoneFromItsDifference(t *testing.T) {
+// TestChangeCanBeUndoneFromDiffPage rolls back an older change in four steps: changes, change, undo, restore.
+func TestChangeCanBeUndoneFromDiffPage(t *testing.T) {
 	s := teams(t)
 	k := config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}
 	s.publish(k.Namespace, k.Group, k.DataID, "port: 3\n", "bob")
@@ -119,7 +119,7 @@ func TestSpringProfilesAreMatched(t *testing.T) {
 	}
 }
 
-func TestTheTextIsThereBeforeTheEditor(t *testing.T) {
+func TestEditPageFocusesTextAndPreloadsEditor(t *testing.T) {
 	s := teams(t)
 	a := s.get("/console/config/edit"+shopKey).is(200, "port: 2")
 	if !regexp.MustCompile(`<textarea[^>]* autofocus`).MatchString(a.body) {
@@ -137,9 +137,9 @@ func TestTheTextIsThereBeforeTheEditor(t *testing.T) {
 	}
 }
 
-// TestConfigurationsChangedTogetherAreOneChange reverts a change of two configurations in one step, unless one of them has
+// TestChangeSetIsRevertedAsOneChange reverts a change of two configurations in one step, unless one of them has
 // changed since.
-func TestConfigurationsChangedTogetherAreOneChange(t *testing.T) {
+func TestChangeSetIsRevertedAsOneChange(t *testing.T) {
 	s := teams(t)
 	shop, pay := config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}, config.Key{Namespace: "dev", Group: "pay", DataID: "app.yml"}
 	before := s.content(shop)

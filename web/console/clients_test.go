@@ -36,7 +36,7 @@ func (s *site) connects(c delivery.Client) *listener {
 	return l
 }
 
-// listens makes the client listen to k and report content as the content that it has.
+// listens subscribes the client to k and reports content as its cached content.
 func (l *listener) listens(k config.Key, content string) {
 	l.t.Helper()
 	if _, err := l.Listen([]delivery.Watch{{Key: k, MD5: config.MD5([]byte(content))}}); err != nil {
@@ -84,7 +84,7 @@ func two(t *testing.T) (s *site, slow *listener, revision uint64) {
 	return s, slow, revision
 }
 
-func TestThePageOfListenersShowsHowEachStands(t *testing.T) {
+func TestListenersPageShowsSyncState(t *testing.T) {
 	s, slow, _ := two(t)
 	a := s.get(listenersOf).is(200, "1 of 2 in sync", "1 out of date, longest for 42 s", "10.0.0.1:5001", "orders", "Java 3.1.0", "zone=east",
 		"10.0.0.2:5002", "172.16.0.2", "Pending for 42 s", config.MD5([]byte("a: 1"))[:8], config.MD5([]byte("a: 2"))[:8], "Never", "Notify 1 client")
@@ -115,7 +115,7 @@ func TestThePageOfListenersShowsHowEachStands(t *testing.T) {
 	}
 }
 
-func TestAfterAPublishTheBarSaysHowLongItTook(t *testing.T) {
+func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
 	s, slow, revision := two(t)
 	after := listenersOf + "&published=" + number(revision)
 	s.get(after).is(200, "1 of 2 in sync", "Revision "+number(revision)+" was published 42 s ago.")
@@ -131,7 +131,7 @@ func TestAfterAPublishTheBarSaysHowLongItTook(t *testing.T) {
 	s.get("/console/config/clients?ns=public&group=g&dataId=nobody&published=1").is(200, "No subscribed clients.", "No subscribed clients")
 }
 
-func TestWhoIsBehindIsToldAgainByAButton(t *testing.T) {
+func TestStaleClientsCanBeNotifiedAgain(t *testing.T) {
 	s, slow, _ := two(t)
 	form := url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"app.yaml"}, "back": {listenersOf + "&state=behind"}}
 	select {
@@ -156,7 +156,7 @@ func TestWhoIsBehindIsToldAgainByAButton(t *testing.T) {
 	s.another(t).post("/console/config/clients/again", form).is(http.StatusUnauthorized, "Sign in")
 }
 
-func TestListenersAreWrittenAsATable(t *testing.T) {
+func TestListenersExportAsCSV(t *testing.T) {
 	s, _, revision := two(t)
 	a := s.get("/console/config/clients.csv?ns=public&group=g&dataId=app.yaml")
 	if a.StatusCode != 200 || !strings.HasPrefix(a.Header.Get("Content-Type"), "text/csv") || !strings.Contains(a.Header.Get("Content-Disposition"), "app.yaml-clients.csv") {
@@ -177,7 +177,7 @@ func TestListenersAreWrittenAsATable(t *testing.T) {
 	}
 }
 
-func TestAllClientsAndEachOfThem(t *testing.T) {
+func TestClientListAndDetailPages(t *testing.T) {
 	s, slow, _ := two(t)
 	s.get("/console/clients").is(200, "gRPC clients 2", "Out of date 1", "10.0.0.1:5001", "10.0.0.2:5002", "1 out of date", "In sync")
 	s.get("/console/clients?state=behind").is(200, "10.0.0.2:5002").hides("10.0.0.1:5001")
@@ -193,7 +193,7 @@ func TestAllClientsAndEachOfThem(t *testing.T) {
 	empty.get("/console/clients", "Accept-Language", "zh-CN").is(200, "没有已连接的客户端")
 }
 
-func TestWhatClientsSayOfThemselvesIsShownAsItIs(t *testing.T) {
+func TestClientSuppliedTextIsEscaped(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	const evil = `<img src=x onerror=alert(1)>`
@@ -206,7 +206,7 @@ func TestWhatClientsSayOfThemselvesIsShownAsItIs(t *testing.T) {
 	}
 }
 
-func TestWhoSendsHeartbeatsOrIsToldOverUDPIsListedAndHasAPage(t *testing.T) {
+func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 	s, _, _ := two(t)
 	s.registers("orders", "10.0.0.1", 80)
 	s.registers("orders", "10.0.0.9", 81)
@@ -260,7 +260,7 @@ func TestWhoSendsHeartbeatsOrIsToldOverUDPIsListedAndHasAPage(t *testing.T) {
 	s.get("/console/clients?state=behind&transport=http").is(200, "No matching clients")
 }
 
-func TestPagesOfClientsGoOnFromTheLedgerIntoTheRegistry(t *testing.T) {
+func TestClientPaginationSpansConfigAndNamingClients(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	for i := range 60 {

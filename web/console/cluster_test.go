@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-func TestTheClusterPageShowsThisNode(t *testing.T) {
+func TestClusterPageShowsLocalNode(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "a", "x", "")
 	s.get("/console/cluster").is(200, "Single node", "Leader", "Applied index", strings.TrimPrefix(s.URL, "http://"), s.GRPC, "Fsync p99", "Snapshot None", "Revision 1", "Configurations 1", "Uptime")
@@ -23,7 +23,7 @@ func TestTheClusterPageShowsThisNode(t *testing.T) {
 
 var chartURLs = regexp.MustCompile(`data-chart="([^"]+)"`)
 
-func TestEachChartReadsFiguresThatThereAre(t *testing.T) {
+func TestChartsUseExistingMetrics(t *testing.T) {
 	s := signedIn(t)
 	for _, page := range []string{"/?range=24h", "/console/cluster?range=1h", "/?range=never"} {
 		urls := chartURLs.FindAllStringSubmatch(s.get(page).is(200).body, -1)
@@ -51,7 +51,7 @@ func TestEachChartReadsFiguresThatThereAre(t *testing.T) {
 	}
 }
 
-func TestTheFiguresOfTheOverviewAreThoseOfTheServer(t *testing.T) {
+func TestOverviewCountsMatchServer(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "dev")
 	for i := range 3 {
@@ -74,12 +74,12 @@ func TestTheFiguresOfTheOverviewAreThoseOfTheServer(t *testing.T) {
 	s.get("/").is(200, "Out of date 1").hides("for over a minute")
 	s.later(2 * time.Minute)
 	s.get("/").is(200, "Out of date 1 1 for over a minute")
-	s.later(24 * time.Hour) // sessions have ended by then
+	s.later(24 * time.Hour) // long enough for sessions to expire
 	s.login()
 	s.get("/").is(200, "Changed in 24 h 0", "1 day ago")
 }
 
-func TestAPartThatIsReadAnewLeavesWhatAnotherPageIsToSay(t *testing.T) {
+func TestPartialRefreshDoesNotConsumeFlashMessage(t *testing.T) {
 	s := signedIn(t)
 	done := s.post("/console/namespaces", url.Values{"id": {"dev"}, "name": {"Development"}})
 	if a := s.get("/", "HX-Request", "true"); strings.Contains(a.body, "Created Development") {

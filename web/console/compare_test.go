@@ -15,7 +15,7 @@ var (
 	textarea = regexp.MustCompile(`(?s)<textarea name="content"[^>]*>\n?(.*?)</textarea>`)
 )
 
-// filled is what a browser sends of the forms of a page as they stand.
+// filled returns the values that a browser would submit for the page's unmodified forms.
 func filled(a answer) url.Values {
 	f := url.Values{}
 	for _, m := range inputs.FindAllStringSubmatch(a.body, -1) {
@@ -29,7 +29,7 @@ func filled(a answer) url.Values {
 	return f
 }
 
-// twoNamespaces has a test and a production that differ in all ways.
+// twoNamespaces returns a site with a development and a production namespace that differ in every possible way.
 func twoNamespaces(t *testing.T) *site {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
@@ -51,11 +51,11 @@ func TestNamespacesAreCompared(t *testing.T) {
 	s.get("/console/compare?from=dev&ns=live&q=ORD").is(200, "orders.yaml").hides("new.json")
 	s.get("/console/compare?from=live&ns=dev").is(200, "Only in Development", "Copy to Development")
 	s.get("/console/compare?from=dev&ns=live&q=nothing").is(200, "No matching configurations")
-	s.get("/console/compare?from=dev&ns=dev").is(200, "Source") // another one is chosen
+	s.get("/console/compare?from=dev&ns=dev").is(200, "Source") // a different namespace is selected
 	signedIn(t).get("/console/compare").is(200, "Only one namespace")
 }
 
-func TestOneNamespaceTakesWhatItLacksAndKeepsItsValues(t *testing.T) {
+func TestCompareCopiesMissingLinesAndKeepsValues(t *testing.T) {
 	s := twoNamespaces(t)
 	const lines = "/console/compare/lines"
 	page := s.get(lines+"?from=dev&ns=live&group=g&dataId=orders.yaml").is(200, "Select the lines that Live takes from Development")
@@ -87,7 +87,7 @@ func TestOneNamespaceTakesWhatItLacksAndKeepsItsValues(t *testing.T) {
 	s.get(of("cipher")).is(200, "Encrypted content").hides("Review result")
 }
 
-func TestAConfigurationThatIsMissingIsTakenAsAWhole(t *testing.T) {
+func TestCompareCopiesMissingConfig(t *testing.T) {
 	s := twoNamespaces(t)
 	form := filled(s.get("/console/compare/lines?from=dev&ns=live&group=g&dataId=new.json").is(200, "takes from Development"))
 	s.post("/console/compare/lines", form).is(200, "Review new.json", "1 key added")

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 )
 
-func TestTheConnectPageHasTheAddressesOfThisServer(t *testing.T) {
+func TestConnectPageShowsServerAddresses(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	_, http, _ := net.SplitHostPort(strings.TrimPrefix(s.URL, "http://"))
@@ -44,7 +44,7 @@ func TestTheConnectPageHasTheAddressesOfThisServer(t *testing.T) {
 	s.get("/console/connect", "Accept-Language", "zh-CN").is(200, "接入应用", "已连接 1 个")
 }
 
-func TestWhatIsNoNameDoesNotGetIntoCode(t *testing.T) {
+func TestConnectSnippetsRejectInvalidNames(t *testing.T) {
 	s := signedIn(t)
 	for _, query := range []string{"dataId=a%27%3Brm", "group=%24(x)", "dataId=a%0Ab"} {
 		a := s.get("/console/connect?"+query).is(400, "hello.properties")

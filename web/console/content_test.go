@@ -16,7 +16,7 @@ import (
 
 var shownContent = regexp.MustCompile(`(?s)<pre class="code lines"[^>]*>(.*?)</pre>`)
 
-func TestAContentIsShownLineByLine(t *testing.T) {
+func TestContentIsShownLineByLine(t *testing.T) {
 	s := signedIn(t)
 	for name, content := range map[string]string{
 		"plain": "one\ntwo\n", "blank lines": "\n\n\nfour", "without an end": "one", "CRLF": "one\r\ntwo\r\n", "markup": "<b>&amp;</b>\n", "Chinese": "名称: 张三\n", "tabs": "\tx\n \n",
@@ -44,7 +44,7 @@ func TestAContentIsShownLineByLine(t *testing.T) {
 	}
 }
 
-func TestOfALargeContentTheFirstPartIsShown(t *testing.T) {
+func TestLargeContentIsTruncated(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "long", strings.Repeat("名", 500_000), "")
 	s.get("/console/config?group=g&dataId=long").is(200, "Showing the first 1 line (1.4 MiB in total)")
@@ -55,7 +55,7 @@ func TestOfALargeContentTheFirstPartIsShown(t *testing.T) {
 	}
 }
 
-func TestWhatApplicationsStumbleOverIsNamed(t *testing.T) {
+func TestContentPageShowsSyntaxErrors(t *testing.T) {
 	s := signedIn(t)
 	s.describe("public", "g", "broken.yaml", "a: 1\nb: [1, 2\nc: 3\n", "yaml", "")
 	s.describe("public", "g", "right.yaml", "a: 1\n", "yaml", "")
@@ -67,7 +67,7 @@ func TestWhatApplicationsStumbleOverIsNamed(t *testing.T) {
 	s.get("/console/config?group=g&dataId=plain").is(200).hides("stumble")
 }
 
-func TestVariantsAreMentionedWhereTheContentIs(t *testing.T) {
+func TestContentPageMentionsCanaries(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish("public", "g", "a", "for all", "")
@@ -86,14 +86,14 @@ func TestVariantsAreMentionedWhereTheContentIs(t *testing.T) {
 	s.get("/console/config?group=g&dataId=only").is(404)
 }
 
-func TestAnIllegalNameIsRefusedInWords(t *testing.T) {
+func TestInvalidNameShowsError(t *testing.T) {
 	s := signedIn(t)
 	for _, q := range []string{"group=g", "group=&dataId=a", "group=g&dataId=" + url.QueryEscape("a b"), "group=g&dataId=a&ns=" + strings.Repeat("n", 200)} {
 		s.get("/console/config?" + q).is(400)
 	}
 }
 
-func TestSnippetsHaveThisServersAddresses(t *testing.T) {
+func TestSnippetsUseServerAddresses(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.publish("dev", "orders", "order.yaml", "a: 1\n", "")

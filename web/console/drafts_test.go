@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// TestDraftsArePublishedTogether edits two configurations and publishes them as one change, which another user's change of one
-// of them prevents.
+// TestDraftsArePublishedTogether edits two configurations and publishes them as one change. The publish fails if
+// another user has changed one of them.
 func TestDraftsArePublishedTogether(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")

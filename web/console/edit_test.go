@@ -22,7 +22,7 @@ const (
 	reviewPath = "/console/config/review"
 )
 
-// keyIn names a configuration of the default namespace and group in a query.
+// keyIn returns the query for a configuration in the default namespace and group.
 func keyIn(dataID string, more ...string) string {
 	q := url.Values{"ns": {"public"}, "group": {"DEFAULT_GROUP"}, "dataId": {dataID}}
 	for i := 0; i+1 < len(more); i += 2 {
@@ -31,7 +31,8 @@ func keyIn(dataID string, more ...string) string {
 	return "?" + q.Encode()
 }
 
-// form returns what a browser would send of the form of the page that goes to action, with changes: names and values.
+// form returns the values that a browser would submit for the form with this action. changes are name-value
+// pairs that override them.
 func (a answer) form(action string, changes ...string) url.Values {
 	a.t.Helper()
 	page, err := html.Parse(strings.NewReader(a.body))
@@ -117,7 +118,7 @@ func (s *site) held(dataID string) *config.Entry {
 	return it.Formal
 }
 
-func TestAConfigurationIsWrittenReviewedAndPublishedWithoutScript(t *testing.T) {
+func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").is(http.StatusOK, "New configuration").form(reviewPath, "dataId", "a.yaml", "content", "x: 1\r\ny: é\r\n", "desc", "what for", "tags", "one, two，three", "app", "shop")
 	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml", "2 keys added", "No subscribed clients", "2 lines added", "YAML")
@@ -135,7 +136,7 @@ func TestAConfigurationIsWrittenReviewedAndPublishedWithoutScript(t *testing.T) 
 	s.get(editPath+keyIn("a.yaml")).is(http.StatusOK, "Edit a.yaml").hides("Draft saved")
 }
 
-func TestWhatIsWrongStandsBesideItsFieldAndNothingTypedIsLost(t *testing.T) {
+func TestEditorShowsFieldErrorsAndKeepsInput(t *testing.T) {
 	s := signedIn(t)
 	begin := s.get(newPath + "?ns=public")
 	for _, tc := range []struct {
@@ -173,13 +174,13 @@ func TestWhatIsWrongStandsBesideItsFieldAndNothingTypedIsLost(t *testing.T) {
 	}
 }
 
-func TestAContentThatIsTooLargeIsRefusedInWords(t *testing.T) {
+func TestOversizedContentShowsError(t *testing.T) {
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").form(reviewPath, "dataId", "a.txt", "content", strings.Repeat("x", 10<<20+1))
 	s.postParts(reviewPath, form, nil).is(http.StatusBadRequest, "the limit is 10.0 MiB")
 }
 
-func TestLineEndsAndEveryCharacterComeThrough(t *testing.T) {
+func TestEditorPreservesLineEndingsAndCharacters(t *testing.T) {
 	s := signedIn(t)
 	for name, tc := range map[string]struct{ before, says, after string }{
 		"lf.txt":    {"a\nb\n", "", "a\nb\nmore"},
@@ -198,13 +199,13 @@ func TestLineEndsAndEveryCharacterComeThrough(t *testing.T) {
 	}
 }
 
-func TestWhatABrowserWouldChangeIsNotOfferedForEditing(t *testing.T) {
+func TestContentWithNULIsNotEditable(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "nul", "a\x00b", "alice")
 	s.get(editPath+keyIn("nul")).is(http.StatusOK, "Cannot edit this content", "Back to configuration")
 }
 
-func TestWhatLooksLikeAnotherTypeIsSaid(t *testing.T) {
+func TestEditorWarnsAboutTypeMismatch(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
 	s.get(editPath+keyIn("a.yaml")).is(http.StatusOK, "The content looks like YAML, but the type is Text")
@@ -212,7 +213,7 @@ func TestWhatLooksLikeAnotherTypeIsSaid(t *testing.T) {
 	s.get(editPath + keyIn("a.txt")).hides("It looks like")
 }
 
-func TestAttributesThatTheFormDoesNotHaveStay(t *testing.T) {
+func TestEditorKeepsAttributesMissingFromForm(t *testing.T) {
 	s := signedIn(t)
 	use, effect, schema := "use", "effect", "schema"
 	s.publishAs("alice", config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}, Content: []byte("cipher"), Attributes: config.Attributes{Type: "unset", Use: &use, Effect: &effect, Schema: &schema, EncryptedDataKey: "secret"}})
@@ -225,7 +226,7 @@ func TestAttributesThatTheFormDoesNotHaveStay(t *testing.T) {
 	}
 }
 
-func TestTheEditorIsAnsweredWhileOneTypes(t *testing.T) {
+func TestEditorCheckAndFormatEndpoints(t *testing.T) {
 	s := signedIn(t)
 	ask := func(query string, form url.Values, header ...string) (out struct {
 		Type, Name string
@@ -259,7 +260,7 @@ func TestTheEditorIsAnsweredWhileOneTypes(t *testing.T) {
 	s.post("/console/layout", url.Values{"type": {"text"}, "content": {`x`}}).is(http.StatusBadRequest, "Formatting is not available for this type")
 }
 
-func TestWithoutScriptTheServerLaysOut(t *testing.T) {
+func TestFormatWorksWithoutJavaScript(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.json", `{"a":1}`, "alice")
 	form := s.get(editPath+keyIn("a.json")).form(reviewPath, "type", "json", "do", "layout")
@@ -270,7 +271,7 @@ func TestWithoutScriptTheServerLaysOut(t *testing.T) {
 	s.postParts(reviewPath, form, nil).is(http.StatusBadRequest, "Could not format the content")
 }
 
-func TestDraftsAreKeptOfferedAndLetGo(t *testing.T) {
+func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "x: 1\n", "alice")
 	at := "/console/draft" + keyIn("a.yaml", "base", uintText(s.held("a.yaml").Revision))
@@ -305,7 +306,7 @@ func TestDraftsAreKeptOfferedAndLetGo(t *testing.T) {
 	s.get(newPath+"?ns=public").hides("Unpublished drafts", "new.yaml")
 }
 
-func TestADraftThatIsWhatIsPublishedIsNone(t *testing.T) {
+func TestDraftEqualToPublishedContentIsDiscarded(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
 	at := "/console/draft" + keyIn("a.txt", "base", uintText(s.held("a.txt").Revision))
@@ -314,7 +315,7 @@ func TestADraftThatIsWhatIsPublishedIsNone(t *testing.T) {
 	s.get(editPath + keyIn("a.txt")).hides("Draft saved")
 }
 
-func TestThePageTellsWhatOthersDoMeanwhile(t *testing.T) {
+func TestEditorReportsConcurrentChanges(t *testing.T) {
 	s := signedIn(t)
 	was := s.publish("public", "DEFAULT_GROUP", "a", "1", "alice")
 	at := editPath + "/others" + keyIn("a", "base", uintText(was))
@@ -327,7 +328,7 @@ func TestThePageTellsWhatOthersDoMeanwhile(t *testing.T) {
 	s.get(at).is(http.StatusOK, "has been deleted")
 }
 
-func TestEveryProblemIsWordedInChinese(t *testing.T) {
+func TestAllSyntaxProblemsHaveChineseText(t *testing.T) {
 	verbs := regexp.MustCompile(`%[sd]`)
 	chinese := i18n.For("zh-CN", "")
 	for code, english := range format.Texts() {

@@ -23,7 +23,7 @@ func sessionOf(a answer) *http.Cookie {
 	return nil
 }
 
-func TestTheSetUpLinkMakesTheFirstAdministratorOnce(t *testing.T) {
+func TestSetupLinkCreatesFirstAdminOnce(t *testing.T) {
 	s := newSiteWith(t)
 	link := s.log.wait(t, setUpLink)
 	s.get("/").is(200, "No administrator exists yet").hides(link)
@@ -66,13 +66,13 @@ func TestTheSetUpLinkMakesTheFirstAdministratorOnce(t *testing.T) {
 	other.post(link, url.Values{"entry": {entry}, "username": {"eve"}, "password": {password}, "again": {password}}).is(410)
 }
 
-func TestAServerThatHasAnAdministratorOffersNoSetUp(t *testing.T) {
+func TestSetupIsUnavailableOnceAdminExists(t *testing.T) {
 	s := newSite(t)
 	s.get("/console/setup/x").is(410)
 	s.get("/").is(200, "Sign in").hides("No administrator exists yet")
 }
 
-func TestTheSessionsCookieIsForThisServerAlone(t *testing.T) {
+func TestSessionCookieAttributes(t *testing.T) {
 	s := newSite(t)
 	k := sessionOf(s.tryLogin(admin, password))
 	if k == nil || !k.HttpOnly || k.SameSite != http.SameSiteStrictMode || k.Path != "/" || k.Domain != "" || k.Secure || len(k.Value) < 26 {
@@ -80,7 +80,7 @@ func TestTheSessionsCookieIsForThisServerAlone(t *testing.T) {
 	}
 }
 
-func TestLoginLeadsBackAndNowhereElse(t *testing.T) {
+func TestLoginRedirectsOnlyToLocalPages(t *testing.T) {
 	s := newSite(t)
 	to := s.get("/console/configs?q=a&ns=dev").Header.Get("Location")
 	if want := "/console/login?back=" + url.QueryEscape("/console/configs?ns=dev&q=a"); to != want {
@@ -98,7 +98,7 @@ func TestLoginLeadsBackAndNowhereElse(t *testing.T) {
 	}
 }
 
-func TestWrongPasswordsLockANameWhetherItExistsOrNot(t *testing.T) {
+func TestFailedLoginsLockKnownAndUnknownUsers(t *testing.T) {
 	s := newSite(t)
 	said := map[string][]string{}
 	for _, user := range []string{admin, "nobody"} {
@@ -114,21 +114,21 @@ func TestWrongPasswordsLockANameWhetherItExistsOrNot(t *testing.T) {
 		t.Errorf("%q", a)
 	}
 	a := s.tryLogin(admin, password).is(429)
-	if left, err := strconv.Atoi(a.Header.Get("Retry-After")); err != nil || left > 60 || left < 20 { // hashing takes its time on a busy machine
+	if left, err := strconv.Atoi(a.Header.Get("Retry-After")); err != nil || left > 60 || left < 20 { // hashing is slow on a busy machine
 		t.Errorf("Retry-After: %q", a.Header.Get("Retry-After"))
 	}
 	s.later(61 * time.Second)
 	s.tryLogin(admin, password).is(303)
 }
 
-func TestALogoutEndsTheSessionAtOnce(t *testing.T) {
+func TestLogoutEndsSessionImmediately(t *testing.T) {
 	s := signedIn(t)
 	k := s.cookies()
 	s.follow(s.post("/console/logout", nil)).is(200, "Sign in", "signed out")
 	s.get("/console/account", "Cookie", k).is(303)
 }
 
-func TestSessionsEndFromAnotherBrowserAndByTime(t *testing.T) {
+func TestSessionsCanBeRevokedAndExpire(t *testing.T) {
 	s := signedIn(t)
 	other := s.another(t)
 	other.login()
@@ -141,7 +141,7 @@ func TestSessionsEndFromAnotherBrowserAndByTime(t *testing.T) {
 	s.get("/console/find", "Accept", "application/json").is(401)
 }
 
-func TestASessionOutlivesARestart(t *testing.T) {
+func TestSessionSurvivesRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := signedIn(t, servertest.InDir(dir))
 	k := s.cookies()
@@ -154,7 +154,7 @@ func TestASessionOutlivesARestart(t *testing.T) {
 
 func port(u string) string { return u[strings.LastIndexByte(u, ':')+1:] }
 
-func TestAFormOfAnotherPageIsRefused(t *testing.T) {
+func TestFormsRequireCSRFTokenAndSameOrigin(t *testing.T) {
 	s := signedIn(t)
 	other := s.another(t)
 	other.login()
@@ -177,12 +177,12 @@ func TestAFormOfAnotherPageIsRefused(t *testing.T) {
 			s.post("/console/logout", form(tc.csrf), tc.header...).is(403)
 		})
 	}
-	other.get("/console/account").is(200) // nothing was ended
+	other.get("/console/account").is(200) // the session is still valid
 	s.post("/console/account/end", form(s.csrf), "Origin", s.url, "Sec-Fetch-Site", "same-origin").is(303)
 	other.get("/console/account").is(303)
 }
 
-func TestALoginOfAnotherSiteIsRefused(t *testing.T) {
+func TestCrossSiteLoginIsRejected(t *testing.T) {
 	s := newSite(t)
 	s.post("/console/login", url.Values{"username": {admin}, "password": {password}}).is(403)
 	entry := first(entryField, s.get("/console/login").body)
@@ -192,7 +192,7 @@ func TestALoginOfAnotherSiteIsRefused(t *testing.T) {
 	s.post("/console/login", form, "Origin", s.url).is(303)
 }
 
-func TestAPasswordIsChangedByWhoKnowsTheOldOne(t *testing.T) {
+func TestPasswordChangeRequiresOldPassword(t *testing.T) {
 	const next = "battery staple horse 9"
 	s := signedIn(t)
 	other := s.another(t)

@@ -23,7 +23,7 @@ import (
 
 func number(n uint64) string { return strconv.FormatUint(n, 10) }
 
-func TestTheFeedIsAPageWithoutScript(t *testing.T) {
+func TestFeedPageWorksWithoutJavaScript(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.publish("dev", "g", "first", "1", "")
@@ -53,7 +53,7 @@ func TestTheFeedIsAPageWithoutScript(t *testing.T) {
 	s.get("/console/feed", "Accept-Language", "zh-CN").is(200, "alice 发布了 app.yaml", "来自 10.0.0.9 的用户 发布了 first")
 }
 
-func TestEveryKindOfEventIsWorded(t *testing.T) {
+func TestEveryEventKindHasText(t *testing.T) {
 	for _, lang := range []string{"en", "zh-CN"} {
 		kinds := eventview.Kinds(feedviews.TextsIn(i18n.For(lang, "")))
 		for _, k := range feed.Kinds {
@@ -64,7 +64,7 @@ func TestEveryKindOfEventIsWorded(t *testing.T) {
 	}
 }
 
-func TestSocketSendsTheRowsOfThePage(t *testing.T) {
+func TestFeedSocketSendsRenderedRows(t *testing.T) {
 	s := signedIn(t)
 	c, _, err := s.dial("?rows=zh-CN&kind=config")
 	if err != nil {
@@ -88,7 +88,7 @@ func TestSocketSendsTheRowsOfThePage(t *testing.T) {
 	}
 }
 
-func TestWhatEventsTellIsShownAsItIs(t *testing.T) {
+func TestEventTextIsEscaped(t *testing.T) {
 	s := signedIn(t)
 	const evil = `<img src=x onerror=alert(1)>`
 	s.publishAs(evil, config.PublishRequest{Key: appKey, Content: []byte("x"), Note: config.Note{Comment: evil}})
@@ -97,12 +97,12 @@ func TestWhatEventsTellIsShownAsItIs(t *testing.T) {
 	}
 }
 
-// dial opens the feed's socket as a page of b does.
+// dial opens the feed's WebSocket with the cookies and origin of b.
 func (b *browser) dial(query ...string) (*websocket.Conn, *http.Response, error) {
 	return websocket.DefaultDialer.Dial("ws"+strings.TrimPrefix(b.url, "http")+feedws.Path+strings.Join(query, ""), http.Header{"Origin": {b.url}, "Cookie": {b.cookies()}})
 }
 
-func TestTheSocketOfAPageEndsWithItsSession(t *testing.T) {
+func TestFeedSocketEndsWithSession(t *testing.T) {
 	s := signedIn(t)
 	c, _, err := s.dial()
 	if err != nil {
@@ -137,7 +137,7 @@ func TestTheSocketOfAPageEndsWithItsSession(t *testing.T) {
 	}
 }
 
-func TestTheStreamOfAPageEndsWithItsSession(t *testing.T) {
+func TestFeedStreamEndsWithSession(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "a", "1", "alice")
 	res, err := s.client.Get(s.url + "/nacre/v1/feed?since=0&kind=config")

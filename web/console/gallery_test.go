@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/views/gallery"
 )
 
-func TestTheGalleryIsServedWhereItIsAskedFor(t *testing.T) {
+func TestGalleryIsServedOnlyWhenEnabled(t *testing.T) {
 	signedIn(t).get("/console/gallery").is(404)
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.ConsoleGallery = true }))
 	for _, state := range append([]string{"", "no such state"}, gallery.Frames...) {

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 )
 
-// keyOf is the query and form of a configuration.
+// keyOf returns the query or form parameters that identify a configuration.
 func keyOf(k config.Key, more ...string) url.Values {
 	q := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}}
 	for i := 0; i+1 < len(more); i += 2 {
@@ -39,7 +39,7 @@ func (s *site) remove(k config.Key) uint64 {
 
 func revision(n uint64) string { return strconv.FormatUint(n, 10) }
 
-func TestTheTimeLineSaysWhatWhoWhenAndWhy(t *testing.T) {
+func TestHistoryShowsChangeUserTimeAndComment(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	s.publish("public", "g", "a.yaml", "a: 1\nb: 2\n", "")
@@ -53,7 +53,7 @@ func TestTheTimeLineSaysWhatWhoWhenAndWhy(t *testing.T) {
 	s.get("/console/config/history?group=g").is(400)
 }
 
-func TestALongHistoryIsReadPageByPage(t *testing.T) {
+func TestHistoryIsPaginated(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for i := range 61 {
@@ -77,7 +77,7 @@ func TestALongHistoryIsReadPageByPage(t *testing.T) {
 	}
 }
 
-func TestAnyTwoRevisionsAreCompared(t *testing.T) {
+func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.properties"}
 	one := s.publish("public", "g", "a.properties", "port=1\nold=x\n", "")
@@ -95,7 +95,7 @@ func TestAnyTwoRevisionsAreCompared(t *testing.T) {
 	s.get("/console/config/version?" + keyOf(k, "v", "x").Encode()).is(404)
 }
 
-func TestRestoringShowsFirstWhatItChangesAndMakesANewRevision(t *testing.T) {
+func TestRestoreShowsPreviewAndCreatesRevision(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	one := s.publish("public", "g", "a", "one", "")
@@ -127,7 +127,7 @@ func TestRestoringShowsFirstWhatItChangesAndMakesANewRevision(t *testing.T) {
 	s.post(page, keyOf(k, "v", "77")).is(404)
 }
 
-func TestInProductionRestoringAsksForTheName(t *testing.T) {
+func TestRestoreInProductionRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	k := config.Key{Namespace: "p1", Group: "g", DataID: "a"}
@@ -143,7 +143,7 @@ func TestInProductionRestoringAsksForTheName(t *testing.T) {
 	}
 }
 
-func TestWhatWasDeletedIsListedFoundAndRestored(t *testing.T) {
+func TestDeletedConfigsAreListedSearchedAndRestored(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "gone"}
 	s.get("/console/deleted").is(200, "No deleted configurations")

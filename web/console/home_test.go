@@ -10,12 +10,12 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestAnEmptyServerTeachesTheFirstSteps(t *testing.T) {
+func TestEmptyServerShowsFirstSteps(t *testing.T) {
 	s := signedIn(t)
 	s.get("/").is(200, "Publish your first configuration", "curl -X POST '"+s.URL+"/nacos/v1/cs/configs'", "dbf12b66557ab8279207d20196a53405")
 }
 
-func TestThePageIsAlsoWhereNacosHasIt(t *testing.T) {
+func TestHomePageIsServedAtNacosPath(t *testing.T) {
 	s := signedIn(t)
 	want := text(s.get("/").body)
 	for _, path := range []string{"/nacos", "/nacos/", "/nacos/index.html"} {
@@ -45,14 +45,14 @@ func TestLatestChangesAreShownNewestFirst(t *testing.T) {
 	}
 }
 
-func TestAnInsecureServerShowsABanner(t *testing.T) {
+func TestInsecureServerShowsBanner(t *testing.T) {
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.Insecure = true }))
 	if a := s.get("/"); !strings.Contains(a.body, "anyone who can reach 127.0.0.1:0 can read and change all configurations") {
 		t.Error(a.body)
 	}
 }
 
-func TestWithOldAPIsOffTheStepsUseTheNewOne(t *testing.T) {
+func TestFirstStepsUseNewAPIWhenLegacyAPIsAreDisabled(t *testing.T) {
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.APICompatClient = false }))
 	s.get("/").is(200, "/nacos/v3/admin/cs/config").hides("/nacos/v1/")
 }
@@ -71,7 +71,7 @@ func TestLanguageFollowsTheBrowserAndTheURL(t *testing.T) {
 	}
 }
 
-func TestACommandNeverHoldsAHostThatAShellWouldTakeForMore(t *testing.T) {
+func TestCommandsOmitShellUnsafeHost(t *testing.T) {
 	s := newSite(t)
 	for host, want := range map[string]string{
 		"nacre.example:9000": "http://nacre.example:9000/nacos",
@@ -88,7 +88,7 @@ func TestACommandNeverHoldsAHostThatAShellWouldTakeForMore(t *testing.T) {
 	}
 }
 
-func TestNothingButThisServerMayBeLoaded(t *testing.T) {
+func TestCSPAllowsOnlySameOrigin(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "a", "x", "")
 	a := s.get("/")

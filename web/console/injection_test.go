@@ -12,18 +12,18 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 )
 
-// markupTricks are texts that would be more than text in a page that does not escape them.
+// markupTricks are payloads that inject markup into a page that doesn't escape them.
 var markupTricks = []string{
 	`<img src=x onerror=alert(1)>`, `"><svg/onload=alert(1)>`, `'><script>alert(1)</script>`, `</textarea><script>alert(1)</script>`, `</title><script>alert(1)</script>`,
 	`javascript:alert(1)`, `" autofocus onfocus=alert(1) x="`, `{{constructor.constructor('alert(1)')()}}`, `<!--`, `]]><script>alert(1)</script>`, "\u202e<b>right to left", "\x00\xff<i>",
 }
 
-// alive are the beginnings of those tricks where they would work, and of attributes that run scripts.
+// alive are fragments that indicate an unescaped payload or an attribute that runs a script.
 var alive = []string{
 	"<img src=x", "<svg/onload", "<script>", "<b>right", "<i>", "<!--", `" autofocus onfocus`, ` href="javascript:`, ` src="javascript:`, `action="javascript:`, `hx-get="javascript:`, ` href="data:`, `" onerror=`, `" onload=`, `" onclick=`, `" hx-on`,
 }
 
-// harmless fails the test when a page has markup of a text in it.
+// harmless fails the test if the response is a server error or contains injected markup.
 func (a answer) harmless() {
 	a.t.Helper()
 	if a.StatusCode >= 500 {
@@ -40,10 +40,12 @@ func (a answer) harmless() {
 	}
 }
 
-// keyNames are parameters that decide which page it is: a wrong one hides what others do.
+// keyNames are the parameters that select the page. An invalid one would mask the effect of the other
+// parameters.
 var keyNames = []string{"ns", "group", "dataId", "id", "v", "from", "gray", "row", "base"}
 
-// tricky calls use with parameters that are wrong: each alone with the worst values, and all others together with each value.
+// tricky calls use with hostile parameters: first one at a time with the worst values, then all names together
+// and all keyNames together with each value.
 func tricky(names []string, with func() url.Values, use func(name, value string, q url.Values)) {
 	worst := []string{markupTricks[0], "\x00\xff<i>"}
 	values := append([]string{"-1", "18446744073709551615", "9223372036854775807", "184467440737095518", "1e9", "%", strings.Repeat("x", 5000), "\r\nSet-Cookie: a=b"}, markupTricks...)
@@ -68,7 +70,7 @@ func tricky(names []string, with func() url.Values, use func(name, value string,
 	}
 }
 
-func TestNoParameterBecomesMarkupOrAnError(t *testing.T) {
+func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	first := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
@@ -100,7 +102,7 @@ func TestNoParameterBecomesMarkupOrAnError(t *testing.T) {
 	}
 }
 
-func TestNoFieldOfAFormBecomesMarkupOrAnError(t *testing.T) {
+func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
@@ -108,7 +110,7 @@ func TestNoFieldOfAFormBecomesMarkupOrAnError(t *testing.T) {
 	with := func() url.Values {
 		f := ofConfig(k)
 		f.Set("content", "a: 1")
-		f.Set("typed", "no") // where it is asked for, nothing is removed that other forms need
+		f.Set("typed", "no") // fail confirmations, so nothing that later forms need is deleted
 		f.Set("base", fmt.Sprint(revision))
 		return f
 	}
@@ -162,14 +164,14 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 			t.Errorf("a raw content is %s, %v", kind, raw.Header)
 		}
 	}
-	// What the browser calls itself stands on the page of sessions.
+	// The User-Agent is shown on the sessions page.
 	b := s.another(t)
 	entry := first(entryField, b.get("/console/login").body)
 	b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}}, "User-Agent", markupTricks[0]).is(303)
 	s.get("/console/account").is(200, markupTricks[0]).harmless()
 }
 
-func TestNoAddressPutsMoreIntoACommandThanANamespace(t *testing.T) {
+func TestNamespaceParameterCannotInjectIntoCommands(t *testing.T) {
 	s := signedIn(t)
 	for _, ns := range []string{"'; rm -rf ~; '", "$(id)", "`id`", "a b", "a\nb", "a%0ab", "a&b", "\xff", strings.Repeat("n", 300)} {
 		for _, path := range []string{"/console/configs", "/console/connect", "/console/transfer", "/console/deleted", "/console/feed", "/console/config/new"} {

@@ -12,13 +12,13 @@ import (
 
 var laidField = regexp.MustCompile(`name="laid" value="([^"]+)"`)
 
-// laid is what the form of an instance's page says that it was filled in over.
+// laid returns the hidden form field that identifies the override shown on an instance's page.
 func (s *site) laid(page string) string {
 	s.t.Helper()
 	return first(laidField, s.get(page).body)
 }
 
-func TestAFormThatWasOpenBringsNothingBackThatSomebodyTookOffline(t *testing.T) {
+func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
@@ -37,10 +37,10 @@ func TestAFormThatWasOpenBringsNothingBackThatSomebodyTookOffline(t *testing.T) 
 	if s.seen(ordersKey, id.IP) != nil {
 		t.Fatal("it is online again")
 	}
-	of.Set("laid", first(laidField, a.body)) // the person saw it, and applies it all the same
+	of.Set("laid", first(laidField, a.body)) // the user has seen the conflict and submits anyway
 	s.follow(s.post("/console/instance", of)).is(200, "2 · registered as 1")
 
-	// Who asks over the APIs of Nacos often has no name.
+	// Callers of the Nacos APIs are often anonymous.
 	if err := s.Naming().Overrides.Set(t.Context(), naming.Actor{IP: "10.0.0.7"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestHeartbeatTimesAreNotRounded(t *testing.T) {
 		is(200, "Every 2,500 ms; unhealthy after 150 s, removed after 10 min")
 }
 
-func TestWhatCannotBeTakenBackAtOnceIsAskedForAndSaid(t *testing.T) {
+func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	form, ip := ofService(ordersKey, "do", "offline"), func(i int) string { return fmt.Sprintf("10.0.0.%d", i) }
 	for i := range 60 {
@@ -96,7 +96,7 @@ func TestWhatCannotBeTakenBackAtOnceIsAskedForAndSaid(t *testing.T) {
 	}
 }
 
-func TestAnInstanceOfProductionIsTakenOfflineWhenItsNamespaceIsTyped(t *testing.T) {
+func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "production")
 	k := naming.Key{Namespace: "prod", Group: "DEFAULT_GROUP", Name: "orders"}
@@ -125,7 +125,7 @@ func TestAnInstanceOfProductionIsTakenOfflineWhenItsNamespaceIsTyped(t *testing.
 	}
 }
 
-func TestAnActionAndItsUndoKeepTheFilter(t *testing.T) {
+func TestActionAndUndoKeepFilter(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80)
 	s.registers("orders", "10.0.0.2", 80)
@@ -141,7 +141,7 @@ func TestAnActionAndItsUndoKeepTheFilter(t *testing.T) {
 	}
 }
 
-func TestAPageAfterTheLastShowsTheLast(t *testing.T) {
+func TestPageNumberPastEndShowsLastPage(t *testing.T) {
 	s, _, _ := two(t)
 	s.registers("orders", "10.0.0.1", 80)
 	c := s.Naming().Open(naming.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000"}, &watcher{owed: make(chan struct{}, 1)})
@@ -162,7 +162,7 @@ func TestAPageAfterTheLastShowsTheLast(t *testing.T) {
 	}
 }
 
-func TestAnOpenPageOfAServiceLearnsThatItIsGone(t *testing.T) {
+func TestOpenServicePageReportsRemovedService(t *testing.T) {
 	s := signedIn(t)
 	a := s.get(pageOf("/console/service", ofService(ordersKey, "text", "x"))).is(404, "Service not found")
 	for _, want := range []string{`<div id="service-state"></div>`, `<div id="live" hx-get="/console/service?group=DEFAULT_GROUP&amp;name=orders&amp;ns=public&amp;text=x"`} {
@@ -172,7 +172,7 @@ func TestAnOpenPageOfAServiceLearnsThatItIsGone(t *testing.T) {
 	}
 }
 
-func TestTheTileOfUnhealthyInstancesLeadsToWhereTheyAre(t *testing.T) {
+func TestUnhealthyInstancesTileLinksToTheirServices(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.registers("well", "10.0.0.1", 80)

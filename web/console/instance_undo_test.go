@@ -2,7 +2,7 @@ package console_test
 
 import "testing"
 
-func TestUndoOfTakeOnlineBringsTheDrainBack(t *testing.T) {
+func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 	for _, do := range []string{"online", "clear", "offline"} {
 		t.Run(do, func(t *testing.T) {
 			s := signedIn(t)
@@ -39,7 +39,7 @@ func TestUndoOfTakeOnlineBringsTheDrainBack(t *testing.T) {
 	})
 }
 
-func TestAnIPv6InstanceIsFoundByTheAddressThatThePageShows(t *testing.T) {
+func TestIPv6InstanceIsFoundByDisplayedAddress(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "fd00::1", 80)
 	for _, text := range []string{"[fd00::1]:80", "fd00::1", "fd00"} {
@@ -51,7 +51,7 @@ func TestAnIPv6InstanceIsFoundByTheAddressThatThePageShows(t *testing.T) {
 	s.get(pageOf("/console/service", ofService(k))).is(200, "[fd00::2]:80").hides("[[")
 }
 
-func TestUndoOfARemovalBringsTheSameInstanceBack(t *testing.T) {
+func TestUndoRemovalRestoresInstance(t *testing.T) {
 	s := signedIn(t)
 	s.registers("db", "127.0.0.1", 30899, "ephemeral", "false", "healthy", "false")
 	k := ordersKey

@@ -17,7 +17,7 @@ func codeOf(page, id string) string {
 	return html.UnescapeString(first(regexp.MustCompile(`(?s)id="`+id+`-code"[^>]*><code>(.*?)</code>`), page))
 }
 
-func TestANodeIsAddedAndAnotherOneReplaced(t *testing.T) {
+func TestAddAndReplaceNode(t *testing.T) {
 	c, sites := nodes(t)
 	lead := c.Leader()
 	s, old := sites[lead], sites[(lead+1)%3]
@@ -54,7 +54,7 @@ func TestANodeIsAddedAndAnotherOneReplaced(t *testing.T) {
 	s.shows(replace+"&at="+at, "The old node is no longer a member")
 }
 
-func TestANodeThatIsGoneIsReplacedAtItsAddress(t *testing.T) {
+func TestDeadNodeIsReplacedAtSameAddress(t *testing.T) {
 	c, sites := nodes(t)
 	lead := c.Leader()
 	s, gone := sites[lead], sites[(lead+1)%3]
@@ -72,7 +72,7 @@ func TestANodeThatIsGoneIsReplacedAtItsAddress(t *testing.T) {
 	s.get("/console/cluster/backup").is(503) // without a quorum, the data may be out of date
 }
 
-func TestAServerAloneTellsHowItBecomesACluster(t *testing.T) {
+func TestStandaloneServerExplainsClusterSetup(t *testing.T) {
 	s := signedIn(t)
 	s.get("/console/cluster").is(200, "Create cluster").hides("Replace")
 	s.get("/console/cluster/add").is(200, "Create a cluster", "nacre cluster new-key", "Other machines cannot reach a loopback address")

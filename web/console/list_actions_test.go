@@ -79,7 +79,7 @@ func TestListIsFilteredWithoutOperators(t *testing.T) {
 	}
 }
 
-// preview posts a form and adds the fields of the answer, with the rows that are ticked.
+// preview posts a form and adds the fields and selected rows of the response to it.
 func (b *browser) preview(path string, form url.Values) answer {
 	b.t.Helper()
 	a := b.post(path, form).is(200)

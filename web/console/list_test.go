@@ -27,7 +27,7 @@ func rowOf(ns, group, dataID string) string {
 	return url.Values{"ns": {ns}, "group": {group}, "dataId": {dataID}}.Encode()
 }
 
-func TestTheListFindsByNameContentKeyAndAttribute(t *testing.T) {
+func TestListSearchesNameContentKeyAndAttributes(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.describe("public", "orders", "order.yaml", "spring:\n  redis:\n    host: cache-1\n", "yaml", "Where orders are", "core")
@@ -60,7 +60,7 @@ func TestTheListFindsByNameContentKeyAndAttribute(t *testing.T) {
 	}
 }
 
-func TestTheListIsPagedAtAHundred(t *testing.T) {
+func TestListShows100RowsPerPage(t *testing.T) {
 	s := signedIn(t)
 	for i := range 205 {
 		s.publish("public", "g", fmt.Sprintf("c%03d", i), "x", "")
@@ -74,7 +74,7 @@ func TestTheListIsPagedAtAHundred(t *testing.T) {
 	s.get("/console/configs?page=3&q=c2").is(200, "1–5 of 5", "c204")
 }
 
-func TestASearchAsOneTypesHasTheAddressOfTheSamePage(t *testing.T) {
+func TestLiveSearchUpdatesPageURL(t *testing.T) {
 	s := signedIn(t)
 	a := s.get("/console/configs?ns=public&q=a+b&all=1", "HX-Request", "true").is(200, "No matches").hides("Overview")
 	if got := a.Header.Get("HX-Replace-Url"); got != "/console/configs?all=1&ns=public&q=a+b" {
@@ -83,7 +83,7 @@ func TestASearchAsOneTypesHasTheAddressOfTheSamePage(t *testing.T) {
 	s.get("/console/configs?ns=public&q=group:", "HX-Request", "true").is(200, "group:")
 }
 
-func TestColumnsAreAPersonsOwnChoice(t *testing.T) {
+func TestListColumnsAreSelectable(t *testing.T) {
 	s := signedIn(t)
 	s.describe("public", "g", "a", "x", "yaml", "a description")
 	s.get("/console/configs").is(200, "a description", "just now").hides("No subscribers") // columns without values are hidden
@@ -91,13 +91,13 @@ func TestColumnsAreAPersonsOwnChoice(t *testing.T) {
 	s.follow(s.get("/console/configs/columns?col=size&col=bogus", "Referer", s.URL+"/console/configs?ns=public&q=a").to("/console/configs?ns=public&q=a")).is(200, "1 B").hides("a description", "just now")
 }
 
-func TestAnEmptyNamespaceTeachesHowToBegin(t *testing.T) {
+func TestEmptyNamespaceShowsFirstSteps(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.get("/console/configs?ns=dev").is(200, "No configurations in Development", "curl -X POST '"+s.URL+"/nacos/v1/cs/configs'", "tenant=dev&", "Connect application", "Import ZIP")
 }
 
-func TestNothingThatAPersonWroteIsMarkup(t *testing.T) {
+func TestListEscapesUserInput(t *testing.T) {
 	const evil = `"'><img src=x onerror=alert(1)><script>alert(1)</script>`
 	s := signedIn(t)
 	s.namespace("dev", evil)
@@ -114,7 +114,7 @@ func TestNothingThatAPersonWroteIsMarkup(t *testing.T) {
 	}
 }
 
-func TestSeveralAreDeletedWhenTheirNumberWasTyped(t *testing.T) {
+func TestBulkDeleteRequiresTypedCount(t *testing.T) {
 	s := signedIn(t)
 	for _, name := range []string{"a", "b", "c"} {
 		s.publish("public", "g", name, "x", "")
@@ -137,7 +137,7 @@ func TestSeveralAreDeletedWhenTheirNumberWasTyped(t *testing.T) {
 	s.get("/console/configs/delete").to("/console/configs?ns=public")
 }
 
-func TestOneIsDeletedAndUndone(t *testing.T) {
+func TestDeleteCanBeUndone(t *testing.T) {
 	s := signedIn(t)
 	s.describe("public", "g", "a", "held\n", "yaml", "kept")
 	key := url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a"}}
@@ -157,7 +157,7 @@ func TestOneIsDeletedAndUndone(t *testing.T) {
 	s.follow(s.post("/console/config/delete", key)).is(200)
 }
 
-func TestInProductionTheNamespaceIsTyped(t *testing.T) {
+func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	s.publish("p1", "g", "a", "x", "")
@@ -170,7 +170,7 @@ func TestInProductionTheNamespaceIsTyped(t *testing.T) {
 	s.post("/console/config/delete", key).is(303)
 }
 
-func TestTheSelectedAreExported(t *testing.T) {
+func TestSelectedConfigsAreExported(t *testing.T) {
 	s := signedIn(t)
 	s.describe("public", "g", "a", "one", "yaml", "kept", "core")
 	s.publish("public", "g", "b", "two", "")
@@ -189,7 +189,7 @@ func TestTheSelectedAreExported(t *testing.T) {
 	}
 }
 
-func TestClonesShowFirstWhatTheyChange(t *testing.T) {
+func TestCloneShowsPreview(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.namespace("prod", "Production")
@@ -228,7 +228,7 @@ func TestClonesShowFirstWhatTheyChange(t *testing.T) {
 	s.post("/console/configs/clone", form).is(400, "Type Production to confirm")
 }
 
-func TestTagsAreChangedOfSeveralAtOnce(t *testing.T) {
+func TestBulkTagChange(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "Production")
 	s.describe("public", "g", "a", "one\n", "yaml", "kept", "core", "old")
@@ -266,7 +266,7 @@ func (s *site) entry(ns, group, dataID string) *config.Entry {
 	return nil
 }
 
-func TestThePaletteFindsConfigurationsAndNamespaces(t *testing.T) {
+func TestPaletteFindsConfigsAndNamespaces(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.publish("dev", "orders", "order-service.yaml", "x", "")
@@ -305,7 +305,7 @@ func (s *site) listens(id, ns, group, dataID, md5 string) {
 	}
 }
 
-func TestTheListSaysWhoHasTheNewest(t *testing.T) {
+func TestListShowsSubscriberSyncState(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "idle", "x", "")
 	s.publish("public", "g", "fresh", "x", "")

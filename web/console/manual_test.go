@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/manual"
 )
 
-func TestHeadingsOfTheManualCanBeLinkedTo(t *testing.T) {
+func TestManualHeadingsHaveAnchors(t *testing.T) {
 	s, heading := signedIn(t), regexp.MustCompile(`<h\d (id="[^"]+")`)
 	for _, p := range manual.Pages() {
 		body := s.get(manual.Path+"/"+p.Name).is(http.StatusOK, p.Title).body

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestTwoChangesOfOneConfigurationAreBroughtTogether(t *testing.T) {
+func TestConcurrentEditsAreMerged(t *testing.T) {
 	const before, theirs, mine = "a: 1\nb: 2\nc: 3\nd: 4\n", "a: 10\nb: 2\nc: 3\nd: 4\n", "a: 1\r\nb: 2\r\nc: 3\r\nd: 40\r\n"
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", before, "alice")
@@ -28,7 +28,7 @@ func TestTwoChangesOfOneConfigurationAreBroughtTogether(t *testing.T) {
 	}
 }
 
-func TestWhatBothChangedIsDecidedByThePerson(t *testing.T) {
+func TestMergeConflictsAreResolvedByUser(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
 	opened := s.get(editPath + keyIn("a.yaml")).form(reviewPath)
@@ -44,7 +44,7 @@ func TestWhatBothChangedIsDecidedByThePerson(t *testing.T) {
 	s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml")
 }
 
-func TestAChangeBetweenReviewAndPublishIsNotOverwritten(t *testing.T) {
+func TestChangeAfterReviewIsNotOverwritten(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	review := s.reviewed("a.txt", "content", "mine\r\n").form(publishPath)
@@ -55,7 +55,7 @@ func TestAChangeBetweenReviewAndPublishIsNotOverwritten(t *testing.T) {
 	}
 }
 
-func TestWhatIsNewDoesNotTakeThePlaceOfWhatAppearedMeanwhile(t *testing.T) {
+func TestCreateDoesNotOverwriteConcurrentlyCreatedConfig(t *testing.T) {
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").form(reviewPath, "dataId", "a.txt", "content", "same\r\nmine\r\n")
 	review := s.postParts(reviewPath, form, nil).form(publishPath)
@@ -66,7 +66,7 @@ func TestWhatIsNewDoesNotTakeThePlaceOfWhatAppearedMeanwhile(t *testing.T) {
 	}
 }
 
-func TestWhatWasDeletedMeanwhileCanBePublishedAnew(t *testing.T) {
+func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	form := s.get(editPath+keyIn("a.txt")).form(reviewPath, "content", "mine\r\n")
@@ -81,7 +81,7 @@ func TestWhatWasDeletedMeanwhileCanBePublishedAnew(t *testing.T) {
 	}
 }
 
-func TestAttributesAreBroughtTogetherToo(t *testing.T) {
+func TestAttributesAreMerged(t *testing.T) {
 	s := signedIn(t)
 	desc := "first"
 	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, Content: []byte("one\n"), Attributes: config.Attributes{Desc: &desc, Tags: []string{"x"}}}

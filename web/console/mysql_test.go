@@ -9,14 +9,14 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-func TestTheOverviewIsThereThoughTheDatabaseHangs(t *testing.T) {
+func TestOverviewLoadsWhileDatabaseHangs(t *testing.T) {
 	db := mariadbtest.New(t)
 	s := signedIn(t, servertest.OnMySQL(db.Database(t)))
 	s.publish("public", "g", "kept", "x", "alice")
 	s.get("/").is(200)
 	db.Pause(t)
 	defer db.Resume(t)
-	s.later(2 * time.Minute) // so that what was counted is too old
+	s.later(2 * time.Minute) // expire the cached counts
 	begun := time.Now()
 	ends := make(chan time.Duration, 5)
 	for range cap(ends) {
@@ -32,7 +32,7 @@ func TestTheOverviewIsThereThoughTheDatabaseHangs(t *testing.T) {
 	}
 }
 
-func TestTheConsoleSaysWhichDatabaseThereIsAndWhenItIsGone(t *testing.T) {
+func TestConsoleShowsDatabaseAndOutage(t *testing.T) {
 	db := mariadbtest.New(t)
 	s := signedIn(t, servertest.OnMySQL(db.Database(t)))
 	s.publish("public", "g", "kept", "x", "alice")

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestNamespacesAreMadeChangedAndRemoved(t *testing.T) {
+func TestCreateUpdateAndDeleteNamespace(t *testing.T) {
 	s := signedIn(t)
 	form := func(id, name, desc string) url.Values { return url.Values{"id": {id}, "name": {name}, "desc": {desc}} }
 	s.follow(s.post("/console/namespaces", form("dev", " Development ", "for <b>us</b>"))).is(200, "Development", "dev", "for <b>us</b>")
@@ -46,7 +46,7 @@ func TestNamespacesAreMadeChangedAndRemoved(t *testing.T) {
 	s.post("/console/namespaces/remove", url.Values{"id": {"nobody"}}).is(404)
 }
 
-func TestANamespaceWithServicesIsNotRemoved(t *testing.T) {
+func TestNamespaceWithServicesCannotBeDeleted(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.registers("orders", "10.0.0.1", 80, "namespaceId", "dev")
@@ -55,7 +55,7 @@ func TestANamespaceWithServicesIsNotRemoved(t *testing.T) {
 	s.post("/console/namespaces/remove", url.Values{"id": {"dev"}}).is(409, "Development: "+held)
 }
 
-func TestANamespaceOfProductionIsRemovedByWhoTypesItsName(t *testing.T) {
+func TestDeletingProductionNamespaceRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("p1", "prod, Frankfurt")
 	s.post("/console/namespaces/remove", url.Values{"id": {"p1"}, "typed": {"prod"}}).is(400, "Type prod, Frankfurt to confirm")
@@ -63,7 +63,7 @@ func TestANamespaceOfProductionIsRemovedByWhoTypesItsName(t *testing.T) {
 	s.follow(s.post("/console/namespaces/remove", url.Values{"id": {"p1"}, "typed": {"prod, Frankfurt"}})).is(200).hides("PROD")
 }
 
-func TestManyNamespacesAreListedByPagesAndFiltered(t *testing.T) {
+func TestNamespacesArePaginatedAndFiltered(t *testing.T) {
 	s := signedIn(t)
 	for i := range 205 {
 		s.namespace(fmt.Sprintf("team-%03d", i), fmt.Sprintf("Team %03d 团队", i))
@@ -88,7 +88,7 @@ func TestManyNamespacesAreListedByPagesAndFiltered(t *testing.T) {
 	}
 }
 
-func TestTheNumberOfNamespacesHasALimitThatIsSaid(t *testing.T) {
+func TestNamespaceLimitIsReported(t *testing.T) {
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.MaxNamespaces = 1 }))
 	s.namespace("one", "one")
 	s.post("/console/namespaces", url.Values{"id": {"two"}, "name": {"two"}}).is(429, "Raise the setting max-namespaces")

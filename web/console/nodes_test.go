@@ -137,7 +137,7 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 	sites[0].post("/console/cluster/remove", url.Values{"id": {"nobody"}}).is(404)
 }
 
-func TestRemovingAMemberThatLeavesTooFewWantsItsName(t *testing.T) {
+func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 	c, sites := nodes(t)
 	lead := c.Leader()
 	gone, left := sites[(lead+1)%3], sites[(lead+2)%3]
@@ -155,7 +155,7 @@ func TestRemovingAMemberThatLeavesTooFewWantsItsName(t *testing.T) {
 	s.shows("/console/cluster", "2 of 2 members up, fault tolerance 0")
 }
 
-func TestTheClusterPageOfNodesOnOneDatabaseSaysNothingOfALog(t *testing.T) {
+func TestClusterPageOmitsLogWithSharedDatabase(t *testing.T) {
 	c, sites := nodes(t, servertest.OnMySQL(mariadbtest.New(t).Database(t)))
 	s := sites[0]
 	s.shows("/console/cluster", "3 of 3 members up, database", "Matches this node at revision", "Connectivity")
@@ -171,7 +171,7 @@ func TestTheClusterPageOfNodesOnOneDatabaseSaysNothingOfALog(t *testing.T) {
 	s.get("/console/cluster/add?replace="+id).is(200, "is down. Start a new node with the same database").hides("replaces it automatically")
 }
 
-func TestOpenPagesLearnThatTheirNodeIsReadOnly(t *testing.T) {
+func TestOpenPagesDetectReadOnlyNode(t *testing.T) {
 	_, sites := nodes(t)
 	stranger := sites[0].another(t) // the status is available without a login
 	if a := stranger.get("/console/standing"); a.StatusCode != http.StatusOK || a.body != "" {
@@ -189,7 +189,7 @@ func TestOpenPagesLearnThatTheirNodeIsReadOnly(t *testing.T) {
 	}
 }
 
-func TestPagesOfTheRegistrySayWhatTheyCannotKnowOrDo(t *testing.T) {
+func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 	_, sites := nodes(t)
 	s, k := sites[0], naming.Key{Namespace: "public", Group: "g", Name: "db"}
 	s.post("/console/services/new", ofService(k, "kind", "persistent")).is(303)

@@ -51,7 +51,7 @@ func TestOverviewShowsOnlyReadableResources(t *testing.T) {
 	}
 }
 
-func TestFiguresLinkToWhatTheyCount(t *testing.T) {
+func TestOverviewCountsLinkToTheirLists(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "dev")
 	s.publish("dev", "g", "old.yaml", "x", "")

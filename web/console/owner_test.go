@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// ownerOf returns the owner of a configuration, "" if there is none.
+// ownerOf returns the owner of a configuration, or "" if it has none.
 func (s *site) ownerOf(ns, group, dataID string) string {
 	s.t.Helper()
 	e := s.entry(ns, group, dataID)
@@ -86,7 +86,7 @@ func TestDraftKeepsOwner(t *testing.T) {
 	}
 }
 
-func TestListHasOwnerColumnIfARowHasOne(t *testing.T) {
+func TestListShowsOwnerColumnOnlyWhenUsed(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "free", "x", "")
 	const header = `>Owner</th>`
@@ -137,7 +137,7 @@ func TestCopiesKeepOwner(t *testing.T) {
 	}
 }
 
-func TestOwnerOfServiceIsEditedShownAndFound(t *testing.T) {
+func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80)
 	s.registers("stock", "10.0.0.2", 80)

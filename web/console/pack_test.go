@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestTextIsPackedForWhoTakesIt(t *testing.T) {
+func TestResponsesAreGzippedWhenAccepted(t *testing.T) {
 	s := signedIn(t)
 	for range 2 {
 		s.publish("public", "g", "a", strings.Repeat("key: value\n", 2000), "")

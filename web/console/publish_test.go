@@ -34,7 +34,7 @@ func (s *site) listen(id, ip, app, dataID string) {
 	}
 }
 
-func TestAReviewTellsWhatChangesAndWhomItReaches(t *testing.T) {
+func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.properties", "a=1\nb=2\nc=3\n", "alice")
 	s.listen("1", "10.0.0.2", "shop", "a.properties")
@@ -57,7 +57,7 @@ func TestAReviewTellsWhatChangesAndWhomItReaches(t *testing.T) {
 	}
 }
 
-func TestNothingIsPublishedWhenNothingWouldChange(t *testing.T) {
+func TestUnchangedConfigIsNotPublished(t *testing.T) {
 	s := signedIn(t)
 	was := s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	s.reviewed("a.txt").is(http.StatusOK, "No changes")
@@ -68,7 +68,7 @@ func TestNothingIsPublishedWhenNothingWouldChange(t *testing.T) {
 	}
 }
 
-func TestAPublishIsUndoneFromWhereItLeads(t *testing.T) {
+func TestPublishCanBeUndoneFromResultPage(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	page := s.follow(s.published("a.txt", "content", "two\r\n")).is(http.StatusOK)
@@ -84,7 +84,7 @@ func TestAPublishIsUndoneFromWhereItLeads(t *testing.T) {
 	}
 }
 
-func TestInAProductionNamespaceTheNameIsTyped(t *testing.T) {
+func TestPublishInProductionRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "live")
 	form := s.get(newPath+"?ns=prod").form(reviewPath, "dataId", "a.txt", "content", "x")
@@ -99,7 +99,7 @@ func TestInAProductionNamespaceTheNameIsTyped(t *testing.T) {
 	}
 }
 
-func TestADecisionThatIsNotRightIsShownAgain(t *testing.T) {
+func TestInvalidPublishFormIsShownAgain(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
 	review := s.reviewed("a.txt", "content", "two")
@@ -136,7 +136,7 @@ func (s *site) gray(dataID, name string) *config.Gray {
 	return s.Configs().Item(config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID}).Gray(name)
 }
 
-func TestACanaryBeginsIsChangedPromotedAndStopped(t *testing.T) {
+func TestCanaryIsStartedChangedPromotedAndStopped(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	s.listen("1", "10.0.0.2", "shop", "a.txt")
@@ -181,7 +181,7 @@ func TestACanaryBeginsIsChangedPromotedAndStopped(t *testing.T) {
 	}
 }
 
-func TestAVariantByTagKeepsItsRule(t *testing.T) {
+func TestTagCanaryKeepsItsRule(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("tagged"), Gray: &config.GrayTarget{Name: "tag_blue", Rule: canary.TagRule("blue")}})
@@ -195,7 +195,7 @@ func TestAVariantByTagKeepsItsRule(t *testing.T) {
 	s.get(editPath + keyIn("a.txt", "gray", "tag_blue")).to(canaryPath + keyIn("a.txt"))
 }
 
-func TestACanaryDoesNotTakeThePlaceOfOneThatNobodySaw(t *testing.T) {
+func TestCanaryDoesNotOverwriteConcurrentCanary(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")

@@ -11,9 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// TestAColleagueApprovesAChange follows a change of a protected namespace from the editor through comments and the approval
+// TestChangeIsApprovedByAnotherUser follows a change of a protected namespace from the editor through comments and the approval
 // to its publish, and tries to approve it as its author.
-func TestAColleagueApprovesAChange(t *testing.T) {
+func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	s := teams(t)
 	alice, bob := s.member(t, "alice", "prod:*:*", "rw"), s.member(t, "bob", "prod:*:*", "rw")
 	s.get("/console/namespaces/edit?id=prod").is(200, "Require approval")
@@ -63,7 +63,7 @@ func TestAColleagueApprovesAChange(t *testing.T) {
 		t.Errorf("published was %q", got)
 	}
 
-	// Deleting and restoring ask for an approval, too, and an administrator can bypass it with a reason.
+	// Deleting and restoring also require approval. An administrator can bypass it by giving a reason.
 	alice.follow(alice.post("/console/config/delete", fields("ns", "prod", "group", "shop", "dataId", "app.yml"))).is(200, "Request 2", "Deletes")
 	edit = filled(s.get("/console/config/edit" + key))
 	edit.Set("content", "port: 4\n")
@@ -132,7 +132,7 @@ func TestReviewersSeeAllOfALargeRequest(t *testing.T) {
 			t.Errorf("the page has no link with %s", link)
 		}
 	}
-	// What the page doesn't show is in files, with hidden secrets.
+	// Truncated content can be downloaded, with secrets masked.
 	s.get(at+"&change=3&from=0").is(200, "Long lines are shortened", "Download diff").hides("end of the line")
 	s.get(at+"&change=3&from=0&file=new3").is(200, "end of the line")
 	file := s.get(at+"&file=diff1").is(200, "+end of the first", "((hidden))").hides("hunter22")

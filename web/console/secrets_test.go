@@ -111,7 +111,7 @@ func TestPagesHideSecrets(t *testing.T) {
 		if strings.Contains(edit.body, "((hidden") {
 			t.Error("the editor still has placeholders")
 		}
-		// What the editor sends after that shows no unchanged secret again.
+		// The review page masks unchanged secrets, even after the editor has revealed them.
 		content := string(s.Configs().Item(k).Formal.Content)
 		s.post("/console/config/review", fields("ns", "dev", "group", "shop", "dataId", "app.yml", "type", "yaml", "base", version(s.Configs().Item(k).Formal.Revision),
 			"content", strings.Replace(content, "port: 2", "port: 5", 1))).is(200, "port: 5").hides(secret)

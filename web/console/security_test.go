@@ -24,7 +24,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// routes returns the paths of the console that take a method.
+// routes returns the console paths that accept method.
 func routes(t *testing.T, method string) (paths []string) {
 	t.Helper()
 	app := fiber.New()
@@ -40,12 +40,12 @@ func routes(t *testing.T, method string) (paths []string) {
 	return paths
 }
 
-// ofConfig are the parameters that name a configuration.
+// ofConfig returns the parameters that identify a configuration.
 func ofConfig(k config.Key) url.Values {
 	return url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}, "row": {url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}}.Encode()}}
 }
 
-func TestNoFormIsTakenWithoutTheTokenOfItsSession(t *testing.T) {
+func TestAllFormsRequireCSRFToken(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "kept"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
@@ -150,7 +150,7 @@ func TestPagesArePrivate(t *testing.T) {
 	}
 }
 
-func TestCookiesAreOfOneServer(t *testing.T) {
+func TestSessionCookieNameDependsOnPortAndScheme(t *testing.T) {
 	s := newSite(t)
 	for _, tc := range []struct {
 		name, host, proto, cookie string
@@ -184,14 +184,14 @@ func TestCookiesAreOfOneServer(t *testing.T) {
 				t.Error("the token is in an address")
 			}
 			b.get("/console/account", "X-Forwarded-Proto", tc.proto, "Cookie", k.Name+"="+k.Value).is(200)
-			if tc.secure { // over plain HTTP it is no session
+			if tc.secure { // the cookie is not accepted over plain HTTP
 				b.get("/console/account", "Cookie", k.Name+"="+k.Value).is(303)
 			}
 		})
 	}
 }
 
-func TestTwoServersOfOneHostDoNotSignEachOtherOut(t *testing.T) {
+func TestServersOnSameHostKeepSeparateSessions(t *testing.T) {
 	a, b := newSite(t), newSite(t)
 	b.client.Jar = a.client.Jar // cookies go to all ports of a host
 	form := func(s *site) url.Values {
@@ -204,7 +204,7 @@ func TestTwoServersOfOneHostDoNotSignEachOtherOut(t *testing.T) {
 	b.get("/console/account").is(200)
 }
 
-func TestALoginBeginsANewSessionAndEndsTheOneBefore(t *testing.T) {
+func TestLoginReplacesPreviousSession(t *testing.T) {
 	s := newSite(t)
 	fixed := strings.Repeat("A", 26)
 	name := "nacre_session_" + port(s.url)
@@ -227,7 +227,7 @@ func TestALoginBeginsANewSessionAndEndsTheOneBefore(t *testing.T) {
 	s.get("/console/account", "Cookie", after.Name+"="+after.Value).is(200)
 }
 
-func TestOfTwoBrowsersWithTheLinkOneMakesTheAdministrator(t *testing.T) {
+func TestSetupLinkWorksForOnlyOneBrowser(t *testing.T) {
 	s := newSiteWith(t)
 	link := s.log.wait(t, setUpLink)
 	const n = 6
@@ -259,7 +259,7 @@ func TestOfTwoBrowsersWithTheLinkOneMakesTheAdministrator(t *testing.T) {
 	}
 }
 
-func TestNobodyIsSentElsewhere(t *testing.T) {
+func TestNoOpenRedirects(t *testing.T) {
 	s := signedIn(t)
 	for _, back := range []string{"https://evil.example/", "//evil.example", `/\evil.example`, `\\evil.example`, "javascript:alert(1)", "/\t/evil.example", "///evil.example", "/console/configs\r\nX: y", "http:evil.example", "%2f%2fevil.example", "@evil.example"} {
 		for _, path := range []string{"/console/prefs?theme=dark&back=", "/console/login?back=", "/console/configs/columns?col=size&back="} {
@@ -276,7 +276,7 @@ func TestNobodyIsSentElsewhere(t *testing.T) {
 	}
 }
 
-func TestWhatAPageSaysOfTheActionBeforeIsOfItsSession(t *testing.T) {
+func TestFlashMessageIsBoundToSession(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "a", "x", "")
 	done := s.post("/console/config/delete", url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a"}}).is(303)
@@ -307,7 +307,7 @@ func TestWhatAPageSaysOfTheActionBeforeIsOfItsSession(t *testing.T) {
 	}
 }
 
-// carried returns the hidden fields of the page's own form.
+// carried returns the hidden fields in the page's main element.
 func (a answer) carried() url.Values {
 	out := url.Values{}
 	for _, m := range regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)"`).FindAllStringSubmatch(a.body[strings.Index(a.body, "<main"):], -1) {
@@ -316,7 +316,7 @@ func (a answer) carried() url.Values {
 	return out
 }
 
-func TestWhatWasDoneToSelectedRowsIsDoneAfterTheLogin(t *testing.T) {
+func TestBulkActionResumesAfterLogin(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80)
 	s.registers("orders", "10.0.0.2", 80)
@@ -334,7 +334,7 @@ func TestWhatWasDoneToSelectedRowsIsDoneAfterTheLogin(t *testing.T) {
 	}
 }
 
-func TestLoginPagesLackTheSecretsOfNotifications(t *testing.T) {
+func TestLoginPageOmitsNotificationSecrets(t *testing.T) {
 	s := signedIn(t)
 	form := url.Values{"name": {"ops"}, "url": {"http://127.0.0.1/hunter2"}, "key": {"hunter2"}, "csrf": {s.csrf}}
 	s.post("/console/logout", nil).is(303)
@@ -344,7 +344,7 @@ func TestLoginPagesLackTheSecretsOfNotifications(t *testing.T) {
 	}
 }
 
-func TestWhatWasTypedIsNotLostWhenTheSessionEnds(t *testing.T) {
+func TestFormInputSurvivesSessionExpiry(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.txt"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "old", admin)
@@ -384,7 +384,7 @@ func TestWhatWasTypedIsNotLostWhenTheSessionEnds(t *testing.T) {
 	}
 }
 
-func TestAFormOfTheSessionBeforeIsOfferedAgainToItsOwnBrowserAlone(t *testing.T) {
+func TestFormFromPreviousSessionIsOfferedOnlyToSameOrigin(t *testing.T) {
 	s := signedIn(t)
 	stale := s.csrf
 	s.post("/console/logout", nil).is(303)
@@ -398,7 +398,8 @@ func TestAFormOfTheSessionBeforeIsOfferedAgainToItsOwnBrowserAlone(t *testing.T)
 	s.post("/console/namespaces", form, "Origin", "https://evil.example").is(403).hides("Submit again")
 	s.post("/console/namespaces", form, "Sec-Fetch-Site", "cross-site").is(403).hides("Submit again")
 	s.get("/console/namespaces").is(200).hides("kept name")
-	// A login carries nothing to where the console is not, nothing of strangers, who could have it make large answers, and no passwords.
+	// The login doesn't carry forms for targets outside the console, forms without a valid token (anyone could use
+	// them to force large responses), or passwords.
 	for to, token := range map[string]string{
 		"https://evil.example/console/": stale, "//evil/console/": stale, "/nacos/v1/cs/configs": stale, "/console": stale, "/console/namespaces": "", "/console/configs": stale[:len(stale)-1], "/console/config": "." + stale,
 	} {
@@ -429,7 +430,7 @@ func TestAFormOfTheSessionBeforeIsOfferedAgainToItsOwnBrowserAlone(t *testing.T)
 	}
 }
 
-func TestATokenLooksDifferentOnEachPageAndWorksOnAll(t *testing.T) {
+func TestCSRFTokenVariesPerPageAndWorksOnAll(t *testing.T) {
 	s := signedIn(t)
 	seen := map[string]bool{}
 	for i := range 5 {
@@ -445,7 +446,7 @@ func TestATokenLooksDifferentOnEachPageAndWorksOnAll(t *testing.T) {
 	}
 }
 
-func TestPagesThatWereOpenOverARestartWorkOn(t *testing.T) {
+func TestOpenPagesWorkAfterRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := signedIn(t, servertest.InDir(dir))
 	token, k := s.csrf, s.cookies()
@@ -458,7 +459,7 @@ func TestPagesThatWereOpenOverARestartWorkOn(t *testing.T) {
 	again.post("/console/namespaces", form).is(401, "Sign in")
 }
 
-func TestOfTwoSubmitsOneCounts(t *testing.T) {
+func TestDuplicateSubmitsApplyOnce(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.txt"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "old", admin)
@@ -481,7 +482,7 @@ func TestOfTwoSubmitsOneCounts(t *testing.T) {
 	}
 }
 
-func TestTheLargestContentCanBePublishedByAForm(t *testing.T) {
+func TestFormPublishesMaximumSizeContent(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "large.txt"}
 	line := strings.Repeat("x", 15)
@@ -493,7 +494,7 @@ func TestTheLargestContentCanBePublishedByAForm(t *testing.T) {
 	if it := s.Configs().Item(k); it == nil || string(it.Formal.Content) != content {
 		t.Error("another content is published")
 	}
-	form.Set("content", strings.Repeat("\r\n", 6<<20)+"x") // a comparison would take a gigabyte
+	form.Set("content", strings.Repeat("\r\n", 6<<20)+"x") // a diff would need a gigabyte
 	form.Set("base", fmt.Sprint(s.Configs().Item(k).Formal.Revision))
 	s.postParts("/console/config/review", form, nil).is(200, "more than 1,000,000 lines")
 	form.Set("content", strings.ReplaceAll(content, "\n", "\r\n")+"x")
@@ -501,7 +502,7 @@ func TestTheLargestContentCanBePublishedByAForm(t *testing.T) {
 	s.postParts("/console/config/review", form, nil).is(400)
 }
 
-func TestFormsMadeToBreakAreRefused(t *testing.T) {
+func TestMalformedFormsAreRejected(t *testing.T) {
 	s := signedIn(t)
 	part := func(name string) string {
 		return "--b\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\nx\r\n"
@@ -533,7 +534,7 @@ func TestFormsMadeToBreakAreRefused(t *testing.T) {
 	s.get("/console/account").is(200)
 }
 
-func TestErrorsTellNothingOfTheInside(t *testing.T) {
+func TestErrorsDoNotLeakInternals(t *testing.T) {
 	s := signedIn(t)
 	inside := regexp.MustCompile(`(?i)goroutine|\.go:\d|sqlite|gorm|` + regexp.QuoteMeta(s.Dir) + `|panic|fiber|fasthttp|/root/|/home/`)
 	for _, a := range []answer{
@@ -551,7 +552,7 @@ func TestErrorsTellNothingOfTheInside(t *testing.T) {
 	}
 }
 
-func TestTheAPIIsNoWayInForOtherSites(t *testing.T) {
+func TestAPIRejectsCrossSiteRequests(t *testing.T) {
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.APICompatClient = true }))
 	form := url.Values{"dataId": {"a"}, "group": {"g"}, "content": {"evil"}}
 	for _, path := range []string{"/nacos/v1/cs/configs", "/nacos/v2/cs/config", "/nacos/v3/admin/cs/config", "/nacre/v1/configs"} {
@@ -566,7 +567,7 @@ func TestTheAPIIsNoWayInForOtherSites(t *testing.T) {
 	s.post("/nacos/v1/cs/configs", form, "Sec-Fetch-Site", "same-origin", "Origin", s.url).is(200)
 }
 
-func TestALinkOfAnotherSiteLeadsWhoIsSignedInToThePage(t *testing.T) {
+func TestCrossSiteLinkReachesPageWhenSignedIn(t *testing.T) {
 	s := signedIn(t)
 	k, stranger := s.cookies(), s.another(t)
 	for name, header := range map[string][]string{

@@ -26,7 +26,7 @@ func (a answer) order(texts ...string) {
 	}
 }
 
-func TestServicesOfAllNamespacesAreCounted(t *testing.T) {
+func TestServicesAreCountedInAllNamespaces(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.registers("well", "10.0.0.1", 80)
@@ -39,7 +39,7 @@ func TestServicesOfAllNamespacesAreCounted(t *testing.T) {
 	s.get("/console/services?all=1&show=unhealthy").is(http.StatusOK, "3 unhealthy instances in 2 services", "ill", "worse").hides("well", "away")
 }
 
-func TestListsOfServicesAreSorted(t *testing.T) {
+func TestServiceListsAreSorted(t *testing.T) {
 	s := signedIn(t)
 	for i, name := range []string{"a", "b", "b", "c", "c", "c"} {
 		s.registers(name+"-service", fmt.Sprintf("10.0.0.%d", i), 80, "weight", fmt.Sprint(10-i))

@@ -16,7 +16,7 @@ import (
 
 var ordersKey = naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
-// registers registers an instance as a client of v1 does. More are names and values.
+// registers registers an instance through the v1 API. more holds name-value pairs.
 func (s *site) registers(service, ip string, port int, more ...string) {
 	s.t.Helper()
 	form := url.Values{"serviceName": {service}, "ip": {ip}, "port": {fmt.Sprint(port)}}
@@ -33,7 +33,7 @@ func (s *site) registers(service, ip string, port int, more ...string) {
 	}
 }
 
-// ofService are the parameters that name a service, with more names and values.
+// ofService returns the parameters that identify a service, plus the name-value pairs in more.
 func ofService(k naming.Key, more ...string) url.Values {
 	q := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "name": {k.Name}}
 	for i := 0; i+1 < len(more); i += 2 {
@@ -48,7 +48,7 @@ func rowOfInstance(ip string, port int, cluster string) string {
 	return url.Values{"ip": {ip}, "port": {fmt.Sprint(port)}, "cluster": {cluster}}.Encode()
 }
 
-// seen returns the instance as clients find it, nil when they don't.
+// seen returns the instance as clients see it, or nil if they don't.
 func (s *site) seen(k naming.Key, ip string) *naming.Instance {
 	for _, i := range s.Naming().Lookup(k, naming.Query{}).Hosts {
 		if i.IP == ip {
@@ -58,7 +58,7 @@ func (s *site) seen(k naming.Key, ip string) *naming.Instance {
 	return nil
 }
 
-// undoes sends the form of the toast that a page shows.
+// undoes submits the undo form in the page's toast.
 func (s *site) undoes(page answer) answer {
 	s.t.Helper()
 	at := strings.Index(page.body, `id="toasts"`)
@@ -107,7 +107,7 @@ func TestServicesAreListedAndFiltered(t *testing.T) {
 	}
 }
 
-func TestInstancesAreTakenOfflineAndStaySo(t *testing.T) {
+func TestOfflineInstancesStayOffline(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80, "weight", "2", "metadata", `{"zone":"east"}`)
 	s.registers("orders", "10.0.0.2", 80, "clusterName", "HZ")
@@ -152,7 +152,7 @@ func TestInstancesAreTakenOfflineAndStaySo(t *testing.T) {
 	s.post("/console/service/instances", url.Values{"csrf": {"x"}}).is(403)
 }
 
-func TestAnInstanceThatRegistersAsOfflineIsOverruled(t *testing.T) {
+func TestInstanceRegisteredOfflineCanBeOverridden(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80, "enabled", "false")
 	s.follow(s.post("/console/service/instances", ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "online"))).is(200, "Take offline")
@@ -161,7 +161,7 @@ func TestAnInstanceThatRegistersAsOfflineIsOverruled(t *testing.T) {
 	}
 }
 
-func TestWhatLiesOverAnInstanceIsTypedAppliedAndTakenBack(t *testing.T) {
+func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80, "metadata", `{"zone":"east"}`)
 	of := ofService(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
@@ -178,7 +178,7 @@ func TestWhatLiesOverAnInstanceIsTypedAppliedAndTakenBack(t *testing.T) {
 	}
 	s.get(one, "Accept-Language", "zh-CN").is(200, "权重 0.5, 元数据 3 项", "手动修改")
 	s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("registered as 1")
-	s.undoes(page) // of the first change: nothing lay over it before
+	s.undoes(page) // undo the first change, which leaves no override
 	s.get(one).is(200, "No overrides", "Override removed")
 	for name, tc := range map[string]struct{ weight, metadata, says string }{
 		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000."},
@@ -202,7 +202,7 @@ func TestWhatLiesOverAnInstanceIsTypedAppliedAndTakenBack(t *testing.T) {
 	s.get(one).is(404, "Removed just now", "removed")
 }
 
-func TestAnInstanceIsDrainedByAButton(t *testing.T) {
+func TestDrainButtonDrainsInstance(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80)
 	of := ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "600", "wait", "30")
@@ -225,7 +225,7 @@ func TestAnInstanceIsDrainedByAButton(t *testing.T) {
 	s.post("/console/service/instances", of).is(400, "whole numbers")
 }
 
-func TestADrainGoesOnThoughTheWeightIsChanged(t *testing.T) {
+func TestDrainContinuesAfterWeightChange(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
@@ -249,7 +249,7 @@ func TestADrainGoesOnThoughTheWeightIsChanged(t *testing.T) {
 	}
 }
 
-func TestAPersistentInstanceIsAddedAndRemovedByHand(t *testing.T) {
+func TestAddAndRemovePersistentInstance(t *testing.T) {
 	s := signedIn(t)
 	k := naming.Key{Namespace: "public", Group: "g", Name: "mysql"}
 	s.get(pageOf("/console/service", ofService(k))).is(404, "Service not found", "Create service")
@@ -277,7 +277,7 @@ func TestAPersistentInstanceIsAddedAndRemovedByHand(t *testing.T) {
 	s.post("/console/service/add", ofService(ordersKey, "ip", "10.0.0.1", "port", "3306")).is(400, "This service has ephemeral instances")
 }
 
-func TestAServiceOfProductionIsDeletedWhenItsNameIsTyped(t *testing.T) {
+func TestDeletingProductionServiceRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "production")
 	k := naming.Key{Namespace: "prod", Group: "g", Name: "orders"}
@@ -287,7 +287,7 @@ func TestAServiceOfProductionIsDeletedWhenItsNameIsTyped(t *testing.T) {
 	s.post("/console/service/delete", ofService(k, "typed", "production")).is(303)
 }
 
-func TestSettingsOfAServiceAndItsClusters(t *testing.T) {
+func TestServiceAndClusterSettings(t *testing.T) {
 	s := signedIn(t)
 	s.registers("orders", "10.0.0.1", 3306, "ephemeral", "false")
 	settings := pageOf("/console/service/settings", ofService(ordersKey))
@@ -318,7 +318,7 @@ func TestSettingsOfAServiceAndItsClusters(t *testing.T) {
 	s.get(pageOf("/console/service", ofService(ordersKey))).is(200, "Protection active")
 }
 
-// watcher is a client of the registry that does what the test says.
+// watcher is a naming client that the test controls.
 type watcher struct{ owed chan struct{} }
 
 func (w *watcher) Notify() {
@@ -328,7 +328,7 @@ func (w *watcher) Notify() {
 	}
 }
 
-func TestSubscribersAndTheOnePageOfAClient(t *testing.T) {
+func TestSubscriberListAndClientPage(t *testing.T) {
 	s := signedIn(t)
 	s.get("/console/services").is(200)
 	s.registers("orders", "10.0.0.1", 80)
@@ -365,7 +365,7 @@ func TestSubscribersAndTheOnePageOfAClient(t *testing.T) {
 	s.get(pageOf("/console/service/subscribers", ofService(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "No subscribers")
 }
 
-func TestPagesOfServicesShowWhatClientsSayAsItIs(t *testing.T) {
+func TestServicePagesEscapeClientInput(t *testing.T) {
 	s := signedIn(t)
 	const evil = `<img/src=x/onerror=alert(1)>`
 	k := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: evil + `"><script>`}

@@ -36,8 +36,9 @@ func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 	}
 }
 
-// Entra ID leaves out the groups of an account that is in more than 200, and names an endpoint of Microsoft Graph instead.
-func TestRolesStayWhereTheProviderLeavesOutGroups(t *testing.T) {
+// For an account in more than 200 groups, Entra ID omits the groups and refers to a Microsoft Graph endpoint
+// instead.
+func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
 	p := newProvider(t)
 	p.info = map[string]any{}
 	s := siteWith(t, p)

@@ -22,14 +22,14 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// provider is an OpenID Connect provider at which whoever comes is signed in already, as claims says.
+// provider is a mock OpenID Connect provider that treats every visitor as signed in with the given claims.
 type provider struct {
 	*httptest.Server
 	key    *rsa.PrivateKey
 	claims jwt.MapClaims
-	info   map[string]any // what UserInfo says; nil where there is no such endpoint
-	asked  url.Values     // what the last browser came with
-	broken string         // what is not as it should be
+	info   map[string]any // UserInfo response; nil disables the endpoint
+	asked  url.Values     // query of the last authorization request
+	broken string         // claim to make invalid
 }
 
 func newProvider(t *testing.T) *provider {
@@ -94,14 +94,14 @@ func newProvider(t *testing.T) *provider {
 	return p
 }
 
-// siteWith is a server whose people may sign in at p.
+// siteWith starts a server that uses p for single sign-on.
 func siteWith(t *testing.T, p *provider) *site {
 	return newSite(t, servertest.With(func(s *settings.Settings) {
 		s.OIDCIssuer, s.OIDCClientID, s.OIDCClientSecret, s.OIDCRoles = p.URL, "nacre", "secret", []string{"operators=ROLE_ADMIN", "shop=shop-reader"}
 	}))
 }
 
-// through follows a browser to the provider and back, and returns what it is answered then.
+// through follows the redirects to the provider and back, and returns the final response.
 func (b *browser) through(t *testing.T, p *provider, from string) answer {
 	t.Helper()
 	to := b.get(from).is(303).Header.Get("Location")
@@ -119,7 +119,7 @@ func (b *browser) through(t *testing.T, p *provider, from string) answer {
 	return b.get(back.RequestURI())
 }
 
-// further reads the page that the answer has the browser go on to.
+// further follows the Refresh header of a response.
 func (b *browser) further(a answer) answer {
 	b.t.Helper()
 	_, to, ok := strings.Cut(a.is(200).Header.Get("Refresh"), "url=")
@@ -129,7 +129,7 @@ func (b *browser) further(a answer) answer {
 	return b.get(to)
 }
 
-func TestPeopleSignInAtTheProviderAndHaveTheRolesOfTheirGroups(t *testing.T) {
+func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 	p := newProvider(t)
 	s := siteWith(t, p)
 	s.get("/console/login?back=/console/users").is(200, "Single sign-on")
@@ -141,7 +141,7 @@ func TestPeopleSignInAtTheProviderAndHaveTheRolesOfTheirGroups(t *testing.T) {
 		t.Errorf("asked is for %q", scope)
 	}
 
-	// Who is no longer in a group loses its role with the next login, and keeps what was given here.
+	// A user removed from a group loses its role at the next login, but keeps roles assigned in Nacre.
 	if _, err := s.Users().Accounts.SetRole(t.Context(), auth.Actor{User: admin}, "given-here", false, "ann@example.com"); err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func TestPeopleSignInAtTheProviderAndHaveTheRolesOfTheirGroups(t *testing.T) {
 	}
 }
 
-func TestWhoIsNotVouchedForDoesNotComeIn(t *testing.T) {
+func TestSSORejectsInvalidLogins(t *testing.T) {
 	p := newProvider(t)
 	s := siteWith(t, p)
 	const sso = "/console/login/sso"
@@ -184,14 +184,14 @@ func TestWhoIsNotVouchedForDoesNotComeIn(t *testing.T) {
 	}
 	state := to.Query().Get("state")
 	s.get("/console/login/sso/return?code=the+code&state="+state[:8]+"another").is(403, "try again")
-	to, _ = url.Parse(s.get(sso).is(303).Header.Get("Location")) // as before
+	to, _ = url.Parse(s.get(sso).is(303).Header.Get("Location")) // parsed successfully above
 	s.get("/console/login/sso/return?error=access_denied&error_description=not+today&state="+to.Query().Get("state")).is(403, "access_denied not today")
 	s.get(sso + "?back=https://elsewhere.example/").is(303)
 	p.Close()
 	siteWith(t, p).get(sso).is(503, "is unreachable or its response is invalid")
 }
 
-func TestWhatIsBegunInTwoTabsIsEndedInBoth(t *testing.T) {
+func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann"}
 	s := siteWith(t, p)
@@ -207,7 +207,7 @@ func TestWhatIsBegunInTwoTabsIsEndedInBoth(t *testing.T) {
 	}
 }
 
-func TestAPersonOfTheProviderHasNoPasswordToSetAndCanBeSignedOut(t *testing.T) {
+func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWith(t, p)
@@ -222,7 +222,7 @@ func TestAPersonOfTheProviderHasNoPasswordToSetAndCanBeSignedOut(t *testing.T) {
 	ann.get("/console/account").is(303)
 }
 
-func TestAFormIsKeptWhileItsWriterSignsInElsewhere(t *testing.T) {
+func TestFormSurvivesSSOLoginInAnotherTab(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWith(t, p)

@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
-// started returns the settings with which a command of a page starts a server.
+// started returns the server settings that result from a command shown on a page.
 func started(t *testing.T, command, environ string) (got settings.Settings) {
 	t.Helper()
 	words, err := exec.CommandContext(t.Context(), "sh", "-c", "nacre() { printf '%s\\0' \"$@\"; }\n"+command).Output()
@@ -36,7 +36,7 @@ func started(t *testing.T, command, environ string) (got settings.Settings) {
 	return got
 }
 
-func TestTheCommandsOfAPageStartServersLikeThisOne(t *testing.T) {
+func TestAddNodeCommandsKeepServerSettings(t *testing.T) {
 	const key = "the key of a cluster in a test"
 	files := securetest.Files(t, 365*24*time.Hour)
 	s := newSite(t, servertest.With(func(s *settings.Settings) {

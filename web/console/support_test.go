@@ -29,14 +29,14 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))
 }
 
-// admin and password are those of the administrator of each site.
+// admin and password are the administrator's credentials on every site.
 const admin, password = "nacos", "correct horse battery"
 
-// shifted is the machine's clock, which tests can put forward and stop.
+// shifted is a system clock that tests can advance and stop.
 type shifted struct {
 	clock.System
 	by    atomic.Int64
-	still atomic.Pointer[time.Time] // when it was stopped
+	still atomic.Pointer[time.Time] // the time at which it was stopped
 }
 
 func (c *shifted) Now() time.Time {
@@ -47,13 +47,13 @@ func (c *shifted) Now() time.Time {
 	return now.Add(time.Duration(c.by.Load()))
 }
 
-// stop lets time pass only where a test puts the clock forward.
+// stop freezes the clock, so that only the test advances it.
 func (c *shifted) stop() {
 	now := c.System.Now()
 	c.still.Store(&now)
 }
 
-// site is a running server and a browser that looks at it.
+// site is a running server with a browser.
 type site struct {
 	*servertest.Server
 	*browser
@@ -71,12 +71,12 @@ func newSiteWith(t *testing.T, opts ...servertest.Option) *site {
 	t.Helper()
 	s := &site{clock: &shifted{}, log: newLines()}
 	s.Server = servertest.Start(t, append([]servertest.Option{servertest.OnClock(s.clock), servertest.LogTo(s.log)}, opts...)...)
-	s.log.wait(t, regexp.MustCompile(`^(serving) `)) // the administrator is there from then on
+	s.log.wait(t, regexp.MustCompile(`^(serving) `)) // the administrator exists from this point
 	s.browser = s.another(t)
 	return s
 }
 
-// signedIn starts a server, and its browser is the administrator's.
+// signedIn starts a server and signs its browser in as the administrator.
 func signedIn(t *testing.T, opts ...servertest.Option) *site {
 	t.Helper()
 	s := newSite(t, opts...)
@@ -84,7 +84,7 @@ func signedIn(t *testing.T, opts ...servertest.Option) *site {
 	return s
 }
 
-// another returns one more browser, with its own cookies.
+// another returns a new browser with its own cookies.
 func (s *site) another(t *testing.T) *browser {
 	jar, err := cookiejar.New(nil)
 	if err != nil {
@@ -98,10 +98,10 @@ func (s *site) another(t *testing.T) *browser {
 	}}
 }
 
-// later puts the server's clock forward.
+// later advances the server's clock.
 func (s *site) later(d time.Duration) { s.clock.by.Add(int64(d)) }
 
-// publish publishes without the console, and returns the revision.
+// publish publishes directly, bypassing the console, and returns the revision.
 func (s *site) publish(ns, group, dataID, content, user string) uint64 {
 	s.t.Helper()
 	return s.publishAs(user, config.PublishRequest{Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, Content: []byte(content)})
@@ -135,11 +135,11 @@ type browser struct {
 	url    string
 	client *http.Client
 	csrf   string
-	// host is what the browser calls the server, "" for its address.
+	// host overrides the Host header if it is not empty.
 	host string
 }
 
-// answer is what a browser got.
+// answer is a response with its body.
 type answer struct {
 	*http.Response
 	body string
@@ -158,7 +158,7 @@ func first(re *regexp.Regexp, s string) string {
 	return ""
 }
 
-// tryLogin sends the login form as the page has it.
+// tryLogin loads and submits the login form.
 func (b *browser) tryLogin(user, pw string) answer {
 	b.t.Helper()
 	entry := first(entryField, b.get("/console/login").body)
@@ -176,7 +176,7 @@ func (b *browser) login() {
 	}
 }
 
-// cookies returns what the browser sends of cookies.
+// cookies returns the browser's Cookie header.
 func (b *browser) cookies() string {
 	u, err := url.Parse(b.url)
 	if err != nil {
@@ -189,7 +189,7 @@ func (b *browser) cookies() string {
 	return strings.Join(all, "; ")
 }
 
-// get reads a page. Header are names and values.
+// get requests a page. header holds name-value pairs.
 func (b *browser) get(path string, header ...string) answer {
 	b.t.Helper()
 	return b.send("GET", path, "", nil, header...)
@@ -205,7 +205,7 @@ func (b *browser) post(path string, form url.Values, header ...string) answer {
 	return b.send("POST", path, "application/x-www-form-urlencoded", strings.NewReader(sent.Encode()), header...)
 }
 
-// postParts sends a form as multipart/form-data; files are name of the field to content.
+// postParts sends a form as multipart/form-data. files maps field names to file contents.
 func (b *browser) postParts(path string, form url.Values, files map[string][]byte, header ...string) answer {
 	b.t.Helper()
 	var body bytes.Buffer
@@ -263,7 +263,7 @@ func (b *browser) send(method, path, contentType string, body io.Reader, header 
 	return answer{Response: res, body: string(content), t: b.t}
 }
 
-// follow reads the page that an answer sends to.
+// follow follows a redirect.
 func (b *browser) follow(a answer) answer {
 	b.t.Helper()
 	if a.StatusCode != http.StatusSeeOther {
@@ -272,7 +272,7 @@ func (b *browser) follow(a answer) answer {
 	return b.get(a.Header.Get("Location"))
 }
 
-// to fails the test unless the answer sends on to path.
+// to fails the test unless the response redirects to path.
 func (a answer) to(path string) answer {
 	a.t.Helper()
 	if got := a.Header.Get("Location"); a.StatusCode != http.StatusSeeOther || got != path {
@@ -281,7 +281,7 @@ func (a answer) to(path string) answer {
 	return a
 }
 
-// is fails the test unless the answer has this status and shows, whatever its markup, all texts.
+// is fails the test unless the response has this status and contains all texts, ignoring markup.
 func (a answer) is(status int, texts ...string) answer {
 	a.t.Helper()
 	if a.StatusCode != status {
@@ -296,7 +296,7 @@ func (a answer) is(status int, texts ...string) answer {
 	return a
 }
 
-// hides fails the test when the answer shows one of the texts.
+// hides fails the test if the response shows any of the texts.
 func (a answer) hides(texts ...string) answer {
 	a.t.Helper()
 	shown := text(a.body)
@@ -314,7 +314,7 @@ var (
 	blanks = regexp.MustCompile(`\s+`)
 )
 
-// text is what a page shows in its main part, without markup and with single spaces.
+// text returns the text of a page's main element, without markup and with whitespace collapsed.
 func text(page string) string {
 	if m := main.FindString(page); m != "" {
 		page = m
@@ -323,7 +323,7 @@ func text(page string) string {
 	return strings.TrimSpace(blanks.ReplaceAllString(html.UnescapeString(markup.ReplaceAllString(page, " ")), " "))
 }
 
-// lines keeps what a server logs.
+// lines collects the server's log lines.
 type lines struct {
 	mu    sync.Mutex
 	held  []string
@@ -352,7 +352,7 @@ func (l *lines) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// wait returns what the first group of re has in the first line that matches, once there is one.
+// wait waits for a log line that matches re and returns the first capture group.
 func (l *lines) wait(t *testing.T, re *regexp.Regexp) string {
 	t.Helper()
 	for end := time.After(30 * time.Second); ; {

@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/nacre-server/nacre/views/i18n"
-	_ "github.com/nacre-server/nacre/web/console" // which has all sections
+	_ "github.com/nacre-server/nacre/web/console" // imports all sections
 )
 
 var verbs = regexp.MustCompile(`%.`)
@@ -35,7 +35,7 @@ func TestTextsAreCompleteInEveryLanguage(t *testing.T) {
 	}
 }
 
-// latinTerms are the texts that Chinese users know in Latin letters.
+// latinTerms are the texts that stay in Latin script in the Chinese translation.
 var latinTerms = map[string]bool{
 	"Data ID": true, "Group": true, "Leader": true, "Follower": true, "Candidate": true, "p50": true, "p99": true, "HTTP": true, "gRPC": true, "TLS": true, "SDK": true, "JSON Schema": true,
 }
@@ -60,7 +60,7 @@ func compareTexts(t *testing.T, lang string, first, other reflect.Value, path st
 	}
 }
 
-// hasLetters reports whether a text has more than punctuation between its values.
+// hasLetters reports whether text contains letters outside its format verbs.
 func hasLetters(text string) bool {
 	return strings.ContainsFunc(verbs.ReplaceAllString(text, ""), unicode.IsLetter)
 }

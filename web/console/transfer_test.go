@@ -62,7 +62,7 @@ func hidden(a answer) url.Values {
 	return f
 }
 
-func TestAnImportShowsFirstWhatItWouldChange(t *testing.T) {
+func TestImportShowsPreview(t *testing.T) {
 	s := signedIn(t)
 	same := s.publish("public", "g", "same", "x", "")
 	other := s.publish("public", "g", "other", "old=1\n", "alice")
@@ -101,7 +101,7 @@ func TestAnImportShowsFirstWhatItWouldChange(t *testing.T) {
 	s.follow(s.upload("public", file[:len(file):len(file)])).is(200, "New 1", "Unchanged 3")
 }
 
-func TestAnImportKeepsWhatIsThereUnlessToldAndWhatChangedMeanwhile(t *testing.T) {
+func TestImportKeepsExistingAndConcurrentlyChangedConfigs(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish("public", "g", "a", "old", "")
@@ -121,7 +121,7 @@ func TestAnImportKeepsWhatIsThereUnlessToldAndWhatChangedMeanwhile(t *testing.T)
 	s.follow(s.upload("public", zipOf(t, [2]string{"g/a", "newer"}))).is(200, "Nothing to import")
 }
 
-func TestAnImportIntoProductionAsksForTheName(t *testing.T) {
+func TestImportIntoProductionRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	dry := s.follow(s.upload("p1", zipOf(t, [2]string{"g/a", "1"}, [2]string{"g/b", "2"}))).is(200, "Type Production to confirm")
@@ -136,7 +136,7 @@ func TestAnImportIntoProductionAsksForTheName(t *testing.T) {
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1 configuration")
 }
 
-func TestFilesThatCannotBeImportedAreRefusedInWords(t *testing.T) {
+func TestInvalidImportFilesShowError(t *testing.T) {
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.ImportMaxZip, set.ImportMaxUnpacked = 64<<10, 1<<20 }))
 	bomb := zipOf(t, [2]string{"g/a", strings.Repeat("a", 1<<20)}, [2]string{"g/b", strings.Repeat("b", 1<<20)})
 	ok := zipOf(t, [2]string{"g/a", strings.Repeat("abc", 1000)})
@@ -167,7 +167,7 @@ func TestFilesThatCannotBeImportedAreRefusedInWords(t *testing.T) {
 	s.get(where).is(410)
 }
 
-func TestManyConfigurationsAreImportedAtOnce(t *testing.T) {
+func TestLargeImport(t *testing.T) {
 	s := signedIn(t)
 	var entries [][2]string
 	for i := range 2500 {
@@ -197,7 +197,7 @@ func TestManyConfigurationsAreImportedAtOnce(t *testing.T) {
 	}
 }
 
-func TestAnExportHasWhatIsSelectedAndIsImportedAgain(t *testing.T) {
+func TestExportContainsSelectionAndCanBeImported(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	desc := "words"
@@ -217,7 +217,7 @@ func TestAnExportHasWhatIsSelectedAndIsImportedAgain(t *testing.T) {
 	}
 }
 
-func TestAnImportReplacesEncryptedConfigurationsWithoutTheirKeyOnlyWhenTicked(t *testing.T) {
+func TestImportWithoutDataKeyOverwritesEncryptedConfigOnlyIfSelected(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "cipher-a"}
 	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("old"), Attributes: config.Attributes{EncryptedDataKey: "key"}})

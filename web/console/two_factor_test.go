@@ -12,15 +12,15 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// TestTwoFactorLoginCanBeRequired checks that users without a second factor can only set one up, and that their
-// applications continue.
+// TestTwoFactorLoginCanBeRequired checks that users without a second factor can do nothing but set one up, and
+// that their applications keep working.
 func TestTwoFactorLoginCanBeRequired(t *testing.T) {
 	s := signedIn(t, servertest.With(withAuth))
 	s.later(time.Second)
 	s.get("/console/users").is(200, "Two-factor login", "Required for administrators")
 	s.post("/console/users/two-factor/policy", fields("who", "none")).is(400)
 	s.post("/console/users/two-factor/policy", fields("who", "admins")).is(303)
-	s.get("/console/configs").is(200) // open sessions continue
+	s.get("/console/configs").is(200) // existing sessions stay valid
 	s.get("/console/audit?action=twofactor").is(200, "Changed who must use two-factor login", "admins")
 	s.member(t, "ann", "*:*:*", "r").get("/console/configs").is(200)
 
@@ -35,7 +35,7 @@ func TestTwoFactorLoginCanBeRequired(t *testing.T) {
 	b.get("/nacre/v1/audit").is(401)
 	s.later(time.Second)
 	s.post("/console/users/two-factor/policy", fields("who", "all")).is(303)
-	b.get("/console/configs").is(303) // another policy doesn't release the session
+	b.get("/console/configs").is(303) // changing the policy doesn't unlock the session
 	s.get("/console/configs").is(200)
 	setUp := b.get("/console/account/two-factor").is(200, "requires two-factor login").hides("/console/configs")
 	b.csrf = first(csrfField, setUp.body)

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/auth"
 )
 
-// fields is a form of names and values.
+// fields builds a form from name-value pairs.
 func fields(pairs ...string) url.Values {
 	f := url.Values{}
 	for i := 0; i < len(pairs); i += 2 {
@@ -22,7 +22,7 @@ func fields(pairs ...string) url.Values {
 
 var madeUp = regexp.MustCompile(`data-copy-text="([a-z2-7]{5}(?:-[a-z2-7]{5}){3})"`)
 
-func TestUsersAreMadeAndRemoved(t *testing.T) {
+func TestCreateAndDeleteUsers(t *testing.T) {
 	s := signedIn(t)
 	s.get("/console/users").is(200, "nacos you", "ROLE_ADMIN", "1 active")
 	s.follow(s.post("/console/users", fields("name", " shop ", "password", password, "roles", auth.RoleAdmin, "role", "reader"))).is(200, "shop", "reader")
@@ -66,7 +66,7 @@ func TestUsersAreMadeAndRemoved(t *testing.T) {
 	s.follow(s.post("/console/users/remove", fields("user", "shop"))).is(200).hides("shop")
 }
 
-func TestAPasswordIsReset(t *testing.T) {
+func TestPasswordReset(t *testing.T) {
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "password", password)).is(303)
 	shop := s.another(t)
@@ -81,7 +81,7 @@ func TestAPasswordIsReset(t *testing.T) {
 	s.another(t).tryLogin(admin, password).is(303)
 }
 
-func TestRolesAreGivenAndTaken(t *testing.T) {
+func TestRolesAreGrantedAndRevoked(t *testing.T) {
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop")).is(200)
 	s.get("/console/users/user?user=shop").is(200, "No roles")
@@ -109,7 +109,7 @@ func TestRolesAreGivenAndTaken(t *testing.T) {
 	s.post("/console/users/role/remove", fields("role", auth.RoleAdmin)).is(409)
 }
 
-func TestPermissionsAreMadeOfPatterns(t *testing.T) {
+func TestPermissionsUsePatterns(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.post("/console/users", fields("name", "shop", "role", "reader")).is(200)
@@ -148,7 +148,7 @@ func TestPermissionsAreMadeOfPatterns(t *testing.T) {
 	s.post("/console/users/permit", fields("role", "nobodys", "resource", "dev:*:*", "action", "r")).is(404, "Assign this role to a user")
 }
 
-func TestWhoCanDoWhat(t *testing.T) {
+func TestPermissionCheckPage(t *testing.T) {
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "role", "reader")).is(200)
 	s.post("/console/users/permit", fields("role", "reader", "resource", "dev:*:config/*", "action", "r")).is(303)
@@ -166,7 +166,7 @@ func TestWhoCanDoWhat(t *testing.T) {
 	ask("user", "", "action", "w").is(200, "Users with access: 1").hides("reader")
 }
 
-func TestManyUsersAndRolesAreListedByPages(t *testing.T) {
+func TestUsersAndRolesArePaginated(t *testing.T) {
 	s := signedIn(t)
 	roles := make([]string, 100)
 	for i := range roles {
@@ -184,7 +184,7 @@ func TestManyUsersAndRolesAreListedByPages(t *testing.T) {
 	}
 }
 
-func TestAPasswordThatWasTypedIsNotReplacedWhenTheSessionEnds(t *testing.T) {
+func TestPasswordMustBeReenteredAfterSessionExpiry(t *testing.T) {
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "password", password)).is(303)
 	before := s.Users().User("shop").Hash
@@ -200,7 +200,7 @@ func TestAPasswordThatWasTypedIsNotReplacedWhenTheSessionEnds(t *testing.T) {
 	}
 }
 
-func TestDraftsEndWithTheirUser(t *testing.T) {
+func TestDraftsAreDeletedWithTheirUser(t *testing.T) {
 	s := signedIn(t)
 	add := func(password string) *browser {
 		t.Helper()

@@ -20,7 +20,7 @@ import (
 	"github.com/nacre-server/nacre/web/feedws"
 )
 
-// The rig's server is fasthttp's own, which looks after its workers every ten seconds and writes the date every second.
+// The tests use the standard fasthttp server, whose worker cleanup and Date header goroutines outlive it.
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))
@@ -32,7 +32,7 @@ type rig struct {
 	stop context.CancelFunc
 }
 
-// start serves the feed on a port of its own, with Fiber alone.
+// start serves the feed on its own port from a bare Fiber app.
 func start(t *testing.T, size int, change ...func(*feedws.Deps)) *rig {
 	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
@@ -110,7 +110,7 @@ func closed(t *testing.T, c *websocket.Conn, code int, reason string) {
 	}
 }
 
-func TestTenThousandEventsAcrossReconnectsComeExactlyOnce(t *testing.T) {
+func TestEventsArriveExactlyOnceAcrossReconnects(t *testing.T) {
 	r := start(t, 1<<16)
 	const events = 10_000
 	first := r.feed.Last() + 1
@@ -125,7 +125,7 @@ func TestTenThousandEventsAcrossReconnectsComeExactlyOnce(t *testing.T) {
 	at := first - 1
 	for conns := 0; at < first+events-1; conns++ {
 		c := r.dial(t, fmt.Sprintf("?since=%d", at))
-		for range 5 { // messages, then the connection is lost
+		for range 5 { // read five messages, then drop the connection
 			m := read(t, c)
 			if m.Type != "events" {
 				t.Fatalf("%+v", m)
@@ -146,7 +146,7 @@ func TestTenThousandEventsAcrossReconnectsComeExactlyOnce(t *testing.T) {
 	}
 }
 
-func TestTheServerFilters(t *testing.T) {
+func TestServerFiltersEvents(t *testing.T) {
 	r := start(t, 100)
 	c := r.dial(t, "?namespace=dev&kind=config&text=shop")
 	for _, e := range []feed.Event{
@@ -163,7 +163,7 @@ func TestTheServerFilters(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	go func() { // until the filter counts
+	go func() { // append events until the new filter takes effect
 		for ctx.Err() == nil {
 			r.feed.Append(feed.Event{Kind: feed.ClientConnected})
 			time.Sleep(5 * time.Millisecond)
@@ -183,7 +183,7 @@ func waitFor(t *testing.T, ok func() bool) {
 	}
 }
 
-func TestAPauseHoldsBackAndLosesNothing(t *testing.T) {
+func TestPauseDelaysEventsWithoutLoss(t *testing.T) {
 	r := start(t, 100)
 	c := r.dial(t, "")
 	say := func(what string) {
@@ -203,7 +203,7 @@ func TestAPauseHoldsBackAndLosesNothing(t *testing.T) {
 	}
 }
 
-func TestWhoCameTooLateIsToldHowManyAreMissing(t *testing.T) {
+func TestLateReaderReceivesMissedCount(t *testing.T) {
 	r := start(t, 10)
 	at := r.feed.Last()
 	for range 25 {
@@ -218,15 +218,15 @@ func TestWhoCameTooLateIsToldHowManyAreMissing(t *testing.T) {
 	}
 }
 
-func TestAReaderWhoseFilterSelectsNothingIsToldWhereItIs(t *testing.T) {
+func TestReaderWithoutMatchesReceivesPosition(t *testing.T) {
 	r := start(t, 10, func(d *feedws.Deps) { d.Config = feedws.Config{PingEvery: 2 * time.Second} })
 	c := r.dial(t, "?kind=config")
 	at := uint64(0)
-	for range 3 { // more in all than are held
+	for range 3 { // more events in total than the feed retains
 		for range 5 {
 			r.feed.Append(feed.Event{Kind: feed.ServerState})
 		}
-		for at < r.feed.Last() { // it may be said on the way, too
+		for at < r.feed.Last() { // intermediate positions may be reported too
 			m := read(t, c)
 			if m.Type != "at" || m.Next <= at {
 				t.Fatalf("%+v after %d", m, at)
@@ -242,7 +242,7 @@ func TestAReaderWhoseFilterSelectsNothingIsToldWhereItIs(t *testing.T) {
 	}
 }
 
-func TestASlowReaderIsCutWithACodeThatSaysSo(t *testing.T) {
+func TestSlowReaderIsClosedWithStatusCode(t *testing.T) {
 	r := start(t, 1<<16, func(d *feedws.Deps) {
 		d.Config = feedws.Config{Unread: 64 << 10, UnreadTimeout: 300 * time.Millisecond}
 	})
@@ -260,7 +260,7 @@ func TestASlowReaderIsCutWithACodeThatSaysSo(t *testing.T) {
 	}
 }
 
-func TestTheServersStopIsSaid(t *testing.T) {
+func TestShutdownIsAnnouncedToReaders(t *testing.T) {
 	r := start(t, 10)
 	c := r.dial(t, "")
 	r.stop()
@@ -268,7 +268,7 @@ func TestTheServersStopIsSaid(t *testing.T) {
 	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
 }
 
-func TestWhatIsNotTakenIsRefusedBeforeTheUpgrade(t *testing.T) {
+func TestInvalidRequestsAreRejectedBeforeUpgrade(t *testing.T) {
 	r := start(t, 10, func(d *feedws.Deps) {
 		d.Permit = func(c *fiber.Ctx) (feed.Reader, error) {
 			if c.Get("X-Token") == "bad" {
@@ -309,7 +309,7 @@ func TestWhatIsNotTakenIsRefusedBeforeTheUpgrade(t *testing.T) {
 	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
 }
 
-func TestReadersAreBounded(t *testing.T) {
+func TestReaderCountIsLimited(t *testing.T) {
 	r := start(t, 10)
 	var leave []func()
 	for !r.feed.Full() {

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/web/feedws"
 )
 
-func TestAReaderThatPausedIsToldHowMuchWaits(t *testing.T) {
+func TestPausedReaderReceivesPendingCount(t *testing.T) {
 	r := start(t, 5000)
 	c := r.dial(t, "?kind=config")
 	say := func(w map[string]string) {
@@ -40,13 +40,13 @@ func TestAReaderThatPausedIsToldHowMuchWaits(t *testing.T) {
 		}
 	}
 	say(map[string]string{"type": "pause"})
-	for m := (message{}); m.Type != "held"; m = read(t, c) { // until then it was not taken
+	for m := (message{}); m.Type != "held"; m = read(t, c) { // wait until the pause takes effect
 		happen(1, feed.ConfigPublished)
 	}
 	happen(5, feed.ClientGone)
 	happen(7, feed.ConfigPublished)
 	held(8, false)
-	say(map[string]string{"type": "filter", "kinds": "client"}) // counts from anew
+	say(map[string]string{"type": "filter", "kinds": "client"}) // restarts the count
 	held(5, false)
 	happen(1200, feed.ClientGone)
 	held(1000, true)
@@ -59,7 +59,7 @@ func TestAReaderThatPausedIsToldHowMuchWaits(t *testing.T) {
 	}
 }
 
-func TestAReaderWhoMayNoLongerReadIsSentNothingMore(t *testing.T) {
+func TestRevokedReaderReceivesNoMoreEvents(t *testing.T) {
 	var may atomic.Bool
 	may.Store(true)
 	r := start(t, 100, func(d *feedws.Deps) {

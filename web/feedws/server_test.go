@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/web/feedws"
 )
 
-// dialServer connects to a whole server.
+// dialServer connects to the feed of a full server.
 func dialServer(t *testing.T, s *servertest.Server, query string) *websocket.Conn {
 	t.Helper()
 	r := &rig{addr: strings.TrimPrefix(s.URL, "http://")}
@@ -33,7 +33,7 @@ func publish(t *testing.T, s *servertest.Server, dataID string) {
 	}
 }
 
-func TestAServerTellsItsPublishesAndItsStop(t *testing.T) {
+func TestServerSendsPublishAndShutdownEvents(t *testing.T) {
 	s := servertest.Start(t)
 	all, configs := dialServer(t, s, "?since=0"), dialServer(t, s, "?kind=config")
 	if m := read(t, all); len(m.Events) != 1 || m.Events[0].Kind != feed.ServerState || m.Events[0].Text != "ready" {
@@ -60,7 +60,7 @@ func TestAServerTellsItsPublishesAndItsStop(t *testing.T) {
 	}
 }
 
-func TestAReaderThatIsGoneDoesNotHoldUpTheStop(t *testing.T) {
+func TestStuckReaderDoesNotBlockShutdown(t *testing.T) {
 	s := servertest.Start(t)
 	for range 20 {
 		c := dialServer(t, s, "?since=0")
@@ -78,7 +78,7 @@ func TestAReaderThatIsGoneDoesNotHoldUpTheStop(t *testing.T) {
 	stuck.Close()
 }
 
-func TestTheHandshakeOfAServerIsChecked(t *testing.T) {
+func TestServerValidatesHandshake(t *testing.T) {
 	s := servertest.Start(t)
 	host := strings.TrimPrefix(s.URL, "http://")
 	_, res, err := websocket.DefaultDialer.Dial("ws://"+host+feedws.Path, http.Header{"Origin": {"https://evil.example"}})
@@ -101,7 +101,7 @@ func TestTheHandshakeOfAServerIsChecked(t *testing.T) {
 	}
 }
 
-// FuzzBytes sends what is no WebSocket over an upgraded connection, as a client might.
+// FuzzBytes sends arbitrary bytes over an upgraded WebSocket connection.
 func FuzzBytes(f *testing.F) {
 	f.Add([]byte("\x81\x85\x00\x00\x00\x00{\"a\":"))
 	f.Add([]byte("\x88\x80\x00\x00\x00\x00"))
@@ -119,7 +119,7 @@ func FuzzBytes(f *testing.F) {
 	})
 }
 
-// raw sends a request and returns the first line of the answer.
+// raw sends a raw request and returns the status line.
 func raw(t *testing.T, host, request string) string {
 	t.Helper()
 	c, err := net.Dial("tcp", host)

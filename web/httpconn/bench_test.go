@@ -12,7 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// plain is fasthttp's own server, to compare with.
+// plain starts the standard fasthttp server as a baseline.
 func plain(b *testing.B) string {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -70,8 +70,8 @@ func BenchmarkRequest(b *testing.B) {
 	}
 }
 
-// BenchmarkMemoryPerIdleConnection reports what a connection costs that had a request, in heap and stacks,
-// after it was given up; with large, its request had a head of 100 KiB.
+// BenchmarkMemoryPerIdleConnection reports the heap and stack memory of a connection that was released after one
+// request. In the "large" case, that request had 100 KiB of headers.
 func BenchmarkMemoryPerIdleConnection(b *testing.B) {
 	for name, size := range map[string]int{"small": 200, "large": 100 << 10} {
 		b.Run(name, func(b *testing.B) {
@@ -102,7 +102,7 @@ func BenchmarkMemoryPerIdleConnection(b *testing.B) {
 					}
 					return nil
 				})
-				// The client's half is counted too.
+				// This includes the client side of the connection.
 				b.ReportMetric((memory()-before)/n, "B/connection")
 				for _, c := range conns {
 					c.Close()

@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))
 }
 
-// echo answers with the length of the head's header X and of the body.
+// echo responds with the lengths of the X header and of the body.
 func echo(ctx *fasthttp.RequestCtx) {
 	if string(ctx.Path()) == "/slow" {
 		time.Sleep(50 * time.Millisecond)
@@ -124,7 +124,7 @@ func answerOf(t testing.TB, r *bufio.Reader) (int, string) {
 	return resp.StatusCode, string(b)
 }
 
-func TestHeadsOfManySizesAreServedHoweverTheyArrive(t *testing.T) {
+func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
 	s := start(t, nil)
 	sizes := []int{1 << 10, 16281, 16383, 16384, 16385, 17 << 10, 100 << 10, 500 << 10, 512<<10 - 1}
 	ways := map[string]func(t *testing.T, c net.Conn, b string){
@@ -150,7 +150,7 @@ func TestHeadsOfManySizesAreServedHoweverTheyArrive(t *testing.T) {
 				c, r := dial(t, s.addr)
 				small, ns := head("/a", 100)
 				big, nb := head("/b", size)
-				// On a fresh connection, after a small one, and pipelined with small ones around it.
+				// Send it on a new connection, after a small request, and pipelined between small requests.
 				for range 2 {
 					send(t, c, big)
 					if code, body := answerOf(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /b", nb) {
@@ -178,7 +178,7 @@ func TestHeadsOfManySizesAreServedHoweverTheyArrive(t *testing.T) {
 	}
 }
 
-func TestALargeHeadMayHaveABodyAndFollowOne(t *testing.T) {
+func TestLargeHeaderWorksBeforeAndAfterBody(t *testing.T) {
 	s := start(t, nil)
 	c, r := dial(t, s.addr)
 	for _, body := range []int{1, 16 << 10, 20 << 10, 300 << 10} {
@@ -195,7 +195,7 @@ func TestALargeHeadMayHaveABodyAndFollowOne(t *testing.T) {
 	}
 }
 
-func TestAHeadAboveTheLimitIsRefusedWith431(t *testing.T) {
+func TestOversizedHeaderReturns431(t *testing.T) {
 	s := start(t, nil)
 	for _, size := range []int{512<<10 + 1, 600 << 10, 3 << 20} {
 		c, r := dial(t, s.addr)
@@ -210,7 +210,7 @@ func TestAHeadAboveTheLimitIsRefusedWith431(t *testing.T) {
 	}
 }
 
-func TestABodyAboveTheLimitIsRefusedThoughTheClientSendsOn(t *testing.T) {
+func TestOversizedBodyIsRejectedWhileClientKeepsSending(t *testing.T) {
 	s := start(t, func(c *Config) { c.MaxBody = 1 << 20 })
 	c, r := dial(t, s.addr)
 	fmt.Fprintf(c, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n", 20<<20)
@@ -220,7 +220,7 @@ func TestABodyAboveTheLimitIsRefusedThoughTheClientSendsOn(t *testing.T) {
 	}
 }
 
-func TestTooManyLargeHeadsAtOnceAreRefusedWith503(t *testing.T) {
+func TestTooManyConcurrentLargeHeadersReturn503(t *testing.T) {
 	release := make(chan struct{})
 	s := start(t, func(c *Config) {
 		c.MaxLargeHeads = 2
@@ -256,7 +256,7 @@ func TestTooManyLargeHeadsAtOnceAreRefusedWith503(t *testing.T) {
 	}
 }
 
-func TestHTTP2IsRefusedOrHandedOverWithItsPreface(t *testing.T) {
+func TestHTTP2IsRejectedOrHandedOverWithPreface(t *testing.T) {
 	preface := "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nframes"
 	send := func(c net.Conn, pieces bool) {
 		for i := 0; pieces && i < len(preface); i++ {
@@ -295,7 +295,7 @@ func TestHTTP2IsRefusedOrHandedOverWithItsPreface(t *testing.T) {
 	}
 }
 
-func TestAnIdleConnectionIsGivenUpAndServedAgainAndInTheEndClosed(t *testing.T) {
+func TestIdleConnectionIsReleasedReusedAndClosed(t *testing.T) {
 	t.Parallel()
 	s := start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = 4 * time.Second })
 	c, r := dial(t, s.addr)
@@ -317,7 +317,7 @@ func TestAnIdleConnectionIsGivenUpAndServedAgainAndInTheEndClosed(t *testing.T) 
 	}
 }
 
-func TestShutdownLetsARequestEndAndClosesTheRest(t *testing.T) {
+func TestShutdownFinishesActiveRequestAndClosesIdleConnections(t *testing.T) {
 	entered, release := make(chan struct{}), make(chan struct{})
 	s, err := New(Config{ErrorHandler: onError, TLS: overTLS.forServer(), Handler: func(ctx *fasthttp.RequestCtx) {
 		if string(ctx.Path()) == "/wait" {
@@ -344,7 +344,7 @@ func TestShutdownLetsARequestEndAndClosesTheRest(t *testing.T) {
 	down := make(chan error, 1)
 	go func() { down <- s.Shutdown(context.Background()) }()
 	ended := map[string]net.Conn{"fresh": fresh, "kept": kept}
-	if overTLS != nil { // its client speaks first, and may so be cut off
+	if overTLS != nil { // a TLS client sends first, so it may get a reset instead of EOF
 		delete(ended, "fresh")
 	}
 	for name, c := range ended {
@@ -364,7 +364,7 @@ func TestShutdownLetsARequestEndAndClosesTheRest(t *testing.T) {
 	}
 }
 
-func TestShutdownCutsOffWhatDoesNotEnd(t *testing.T) {
+func TestShutdownAbortsStuckRequests(t *testing.T) {
 	s, err := New(Config{ErrorHandler: onError, TLS: overTLS.forServer(), Handler: echo})
 	if err != nil {
 		t.Fatal(err)
@@ -376,7 +376,7 @@ func TestShutdownCutsOffWhatDoesNotEnd(t *testing.T) {
 	_, _ = io.WriteString(c, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\nExpect: 100-continue\r\n\r\n")
 	const goOn = "HTTP/1.1 100 Continue\r\n\r\n"
 	told := make([]byte, len(goOn))
-	if _, err := io.ReadFull(r, told); err != nil || string(told) != goOn { // then the request is under way
+	if _, err := io.ReadFull(r, told); err != nil || string(told) != goOn { // the request is now in flight
 		t.Fatalf("told %q, %v", told, err)
 	}
 	_, _ = io.WriteString(c, "half")
@@ -393,7 +393,7 @@ func TestShutdownCutsOffWhatDoesNotEnd(t *testing.T) {
 	}
 }
 
-func TestAHeadThatDribblesTooSlowlyIsEndedWith408(t *testing.T) {
+func TestSlowHeaderReturns408(t *testing.T) {
 	s := start(t, func(c *Config) { c.HeadTimeout = 60 * time.Millisecond })
 	c, r := dial(t, s.addr)
 	begin := time.Now()
@@ -413,7 +413,7 @@ func TestAHeadThatDribblesTooSlowlyIsEndedWith408(t *testing.T) {
 	}
 }
 
-func TestATrailerThatIsTooLargeIsNoHead(t *testing.T) {
+func TestOversizedTrailerIsRejected(t *testing.T) {
 	s := start(t, nil)
 	c, r := dial(t, s.addr)
 	go func() {
@@ -424,7 +424,7 @@ func TestATrailerThatIsTooLargeIsNoHead(t *testing.T) {
 	}
 }
 
-func TestAHijackedConnectionIsClosedByItsHandlersEndOrByShutdown(t *testing.T) {
+func TestHijackedConnectionClosesOnHandlerReturnOrShutdown(t *testing.T) {
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			ctx.Hijack(func(c net.Conn) {
@@ -472,7 +472,7 @@ type taker struct {
 func (o *taker) Detached()     { close(o.got) }
 func (o *taker) Disconnected() { o.gone.Add(1) }
 
-func TestADetachedConnectionIsAnsweredByItsOwnerAndServedAgain(t *testing.T) {
+func TestDetachedConnectionIsAnsweredByOwnerAndReused(t *testing.T) {
 	owners := make(chan *taker, 100)
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
@@ -534,7 +534,7 @@ func TestADetachedConnectionIsAnsweredByItsOwnerAndServedAgain(t *testing.T) {
 	o.c.Abort()
 }
 
-func TestManyConnectionsAtOnceAreServed(t *testing.T) {
+func TestManyConcurrentConnections(t *testing.T) {
 	s := start(t, nil)
 	var wg sync.WaitGroup
 	for range 300 {

@@ -10,7 +10,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-func TestABodyMayBeSlowButNotStandStill(t *testing.T) {
+func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 	t.Parallel()
 	s := start(t, func(c *Config) {
 		c.Stall = 2 * time.Second
@@ -41,7 +41,7 @@ func TestABodyMayBeSlowButNotStandStill(t *testing.T) {
 	}
 }
 
-func TestABodyThatDribblesIsEnded(t *testing.T) {
+func TestTricklingBodyTimesOut(t *testing.T) {
 	t.Parallel()
 	s := start(t, func(c *Config) {
 		c.Stall, c.Grace, c.Pace = 10*time.Second, 2*time.Second, 1000
@@ -70,7 +70,7 @@ func TestABodyThatDribblesIsEnded(t *testing.T) {
 	}
 }
 
-func TestAHijackedConnectionMayBeSilentForLongerThanABody(t *testing.T) {
+func TestHijackedConnectionHasNoBodyTimeout(t *testing.T) {
 	s := start(t, func(c *Config) {
 		c.Stall = 100 * time.Millisecond
 		c.Handler = func(ctx *fasthttp.RequestCtx) {

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
-// overTLS has start and dial speak TLS, nil for none.
+// overTLS makes start and dial use TLS if it is not nil.
 var overTLS *ends
 
 type ends struct{ server, client *tls.Config }
@@ -26,7 +26,7 @@ func (e *ends) forServer() *tls.Config {
 	return e.server
 }
 
-// useTLS makes them do so until the test ends.
+// useTLS sets overTLS until the test ends.
 func useTLS(t *testing.T) {
 	files := securetest.Files(t, time.Hour)
 	c, err := tlsconf.Load(files.Cert, files.Key)
@@ -37,23 +37,23 @@ func useTLS(t *testing.T) {
 	t.Cleanup(func() { overTLS = nil })
 }
 
-// TestAllThatIsSoOverTLS has the other tests of this package once more: a connection must wait, be handed over and be answered by others as well
-// when it is encrypted.
-func TestAllThatIsSoOverTLS(t *testing.T) {
+// TestServerOverTLS reruns the package's tests over TLS: waiting, hijacking and detaching must also work on
+// encrypted connections.
+func TestServerOverTLS(t *testing.T) {
 	useTLS(t)
 	for name, test := range map[string]func(*testing.T){
-		"heads":           TestHeadsOfManySizesAreServedHoweverTheyArrive,
-		"a large head":    TestALargeHeadMayHaveABodyAndFollowOne,
-		"too large":       TestAHeadAboveTheLimitIsRefusedWith431,
-		"a large body":    TestABodyAboveTheLimitIsRefusedThoughTheClientSendsOn,
-		"HTTP/2":          TestHTTP2IsRefusedOrHandedOverWithItsPreface,
-		"idle":            TestAnIdleConnectionIsGivenUpAndServedAgainAndInTheEndClosed,
-		"shutdown":        TestShutdownLetsARequestEndAndClosesTheRest,
-		"cut off":         TestShutdownCutsOffWhatDoesNotEnd,
-		"dribbles":        TestAHeadThatDribblesTooSlowlyIsEndedWith408,
-		"hijacked":        TestAHijackedConnectionIsClosedByItsHandlersEndOrByShutdown,
-		"detached":        TestADetachedConnectionIsAnsweredByItsOwnerAndServedAgain,
-		"many":            TestManyConnectionsAtOnceAreServed,
+		"heads":           TestHeadersOfAnySizeAndFragmentationAreServed,
+		"a large head":    TestLargeHeaderWorksBeforeAndAfterBody,
+		"too large":       TestOversizedHeaderReturns431,
+		"a large body":    TestOversizedBodyIsRejectedWhileClientKeepsSending,
+		"HTTP/2":          TestHTTP2IsRejectedOrHandedOverWithPreface,
+		"idle":            TestIdleConnectionIsReleasedReusedAndClosed,
+		"shutdown":        TestShutdownFinishesActiveRequestAndClosesIdleConnections,
+		"cut off":         TestShutdownAbortsStuckRequests,
+		"dribbles":        TestSlowHeaderReturns408,
+		"hijacked":        TestHijackedConnectionClosesOnHandlerReturnOrShutdown,
+		"detached":        TestDetachedConnectionIsAnsweredByOwnerAndReused,
+		"many":            TestManyConcurrentConnections,
 		"a large answer":  testALargeAnswer,
 		"without it, too": testPlainBesideTLS,
 	} {

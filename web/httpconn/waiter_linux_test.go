@@ -8,9 +8,9 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// The goroutine that hears of events may stand still between finding that the next request came early, and saying that only the end of
-// the connection matters from there on. By then that request may be served, and the connection wait for the one after it.
-func TestALateWordOfAnEarlyRequestDoesNotMakeAConnectionDeaf(t *testing.T) {
+// The event goroutine can be delayed between seeing a pipelined request and switching to watch only for a
+// disconnect. By then that request may have been served, and the connection may be waiting for the next one.
+func TestLateEventForPipelinedRequestDoesNotStallConnection(t *testing.T) {
 	owners := make(chan *taker, 1)
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
@@ -29,7 +29,7 @@ func TestALateWordOfAnEarlyRequestDoesNotMakeAConnectionDeaf(t *testing.T) {
 	_, _ = io.WriteString(c, park)
 	o := <-owners
 	<-o.got
-	eventually(t, func() error { // until it is watched
+	eventually(t, func() error { // wait until the connection is watched
 		s.waiter.mu.Lock()
 		defer s.waiter.mu.Unlock()
 		if o.c.owner == nil {

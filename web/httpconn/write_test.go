@@ -25,7 +25,7 @@ func sized(ctx *fasthttp.RequestCtx) {
 	ctx.SetBodyString(bodyOf(n))
 }
 
-// bodyOf returns n bytes, no two parts of them alike.
+// bodyOf returns n bytes without a repeating pattern.
 func bodyOf(n int) string { return numbers()[:n] }
 
 var numbers = sync.OnceValue(func() string {
@@ -37,10 +37,10 @@ var numbers = sync.OnceValue(func() string {
 	return string(b)
 })
 
-func TestAnswersOfAllSizesArriveWhole(t *testing.T) {
+func TestResponsesOfAllSizesArriveIntact(t *testing.T) {
 	s := start(t, func(c *Config) { c.Handler = sized })
 	sizes := []int{0, 1, 9000, 2 * writeBuffer, 100_000, 3 << 20}
-	for n := writeBuffer - 300; n <= writeBuffer+10; n++ { // among them those that fill the buffer with their head exactly
+	for n := writeBuffer - 300; n <= writeBuffer+10; n++ { // includes sizes where header and body fill the buffer exactly
 		sizes = append(sizes, n)
 	}
 	request := func(n int, more string) string {
@@ -77,7 +77,7 @@ func TestAnswersOfAllSizesArriveWhole(t *testing.T) {
 	}
 }
 
-func TestAnAnswerAboveTheBufferLeavesInOnePiece(t *testing.T) {
+func TestResponseLargerThanBufferIsSentInOneWrite(t *testing.T) {
 	s := start(t, func(c *Config) { c.Handler = sized })
 	c, _ := dial(t, s.addr)
 	b := make([]byte, 64<<10)
@@ -90,7 +90,7 @@ func TestAnAnswerAboveTheBufferLeavesInOnePiece(t *testing.T) {
 	}
 }
 
-func TestTheHeadAloneIsNotHeld(t *testing.T) {
+func TestHEADResponseWithLargeHeaderIsFlushed(t *testing.T) {
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			ctx.Response.Header.Set("X", strings.Repeat("x", 2*writeBuffer))
@@ -108,7 +108,7 @@ func TestTheHeadAloneIsNotHeld(t *testing.T) {
 }
 
 // A stream's reader gets each part when it is written, not when the next one comes.
-func TestPartsOfAStreamAreNotHeld(t *testing.T) {
+func TestStreamChunksAreFlushed(t *testing.T) {
 	read := make(chan struct{})
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
@@ -148,7 +148,7 @@ func TestPartsOfAStreamAreNotHeld(t *testing.T) {
 	}
 }
 
-func TestAClientThatReadsNothingHoldsNobodyUp(t *testing.T) {
+func TestStalledClientDoesNotBlockOthers(t *testing.T) {
 	endless := make([]byte, 50<<20)
 	s := start(t, func(c *Config) { c.Handler = func(ctx *fasthttp.RequestCtx) { ctx.Response.SetBodyRaw(endless) } })
 	c, _ := dial(t, s.addr)

@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/web/httpconn"
 )
 
-// Clients poll again as soon as they have an answer: a drain that waited for these polls, too, would last as long as there are clients.
-func TestADrainDoesNotWaitForPollsThatComeMeanwhile(t *testing.T) {
+// Clients poll again after each response, so a drain that waited for new polls would never finish.
+func TestDrainDoesNotWaitForNewPolls(t *testing.T) {
 	p := New(Config{Writers: 1})
 	busy, free := make(chan struct{}), make(chan struct{})
 	ended := make(chan struct{}, 9)
@@ -43,7 +43,7 @@ func TestADrainDoesNotWaitForPollsThatComeMeanwhile(t *testing.T) {
 	go func() { served <- srv.Serve(ln) }()
 	first, firstR := dial(t, ln.Addr().String())
 	_, _ = io.WriteString(first, poll(time.Second, ""))
-	<-busy // the only writer is at the answer
+	<-busy // the only writer is now busy with the response
 	go func() { drained <- p.Drain(context.Background()) }()
 	eventually(t, func() error {
 		p.mu.Lock()

@@ -29,7 +29,8 @@ func TestMain(m *testing.M) {
 
 var key = resource.ConfigKey{Namespace: "public", Group: "g", DataID: "d"}
 
-// rig is a server whose every request is a long poll, held for the time in the query, and fired by test.
+// rig is a server that treats each request as a long poll. The query sets the hold time, and the test fires the
+// polls.
 type rig struct {
 	*Parker
 	srv   *httpconn.Server
@@ -116,7 +117,7 @@ func (r *rig) awaitHolding(t testing.TB, n int) {
 	})
 }
 
-// awaitEnded waits for the ends, which come after the answers.
+// awaitEnded waits until n polls have ended, which happens after their responses are sent.
 func (r *rig) awaitEnded(t testing.TB, n int64) {
 	t.Helper()
 	eventually(t, func() error {
@@ -176,7 +177,7 @@ func eventually(t testing.TB, check func() error) {
 	}
 }
 
-func TestAPollIsAnsweredByAChangeAndTheConnectionPollsAgain(t *testing.T) {
+func TestChangeAnswersPollAndConnectionIsReused(t *testing.T) {
 	r := newRig(t, Config{})
 	c, br := dial(t, r.addr)
 	for range 50 {
@@ -200,7 +201,7 @@ func TestAPollIsAnsweredByAChangeAndTheConnectionPollsAgain(t *testing.T) {
 	}
 }
 
-func TestAPollThatIsFiredBeforeItIsParkedIsAnswered(t *testing.T) {
+func TestPollFiredBeforeParkIsAnswered(t *testing.T) {
 	r := newRig(t, Config{})
 	r.early.Store(true)
 	c, br := dial(t, r.addr)
@@ -211,7 +212,7 @@ func TestAPollThatIsFiredBeforeItIsParkedIsAnswered(t *testing.T) {
 	r.awaitEnded(t, 50)
 }
 
-func TestAPollEndsEmptyAfterItsHoldTime(t *testing.T) {
+func TestPollReturnsEmptyAfterHoldTime(t *testing.T) {
 	r := newRig(t, Config{})
 	c, br := dial(t, r.addr)
 	long, longR := dial(t, r.addr)
@@ -229,7 +230,7 @@ func TestAPollEndsEmptyAfterItsHoldTime(t *testing.T) {
 	mustRead(t, br, 200, "")
 }
 
-func TestRequestsThatAreSentWhileAPollWaitsAreAnsweredAfterIt(t *testing.T) {
+func TestPipelinedRequestsAreAnsweredAfterPoll(t *testing.T) {
 	r := newRig(t, Config{})
 	for _, pieces := range []bool{false, true} {
 		c, br := dial(t, r.addr)
@@ -243,7 +244,7 @@ func TestRequestsThatAreSentWhileAPollWaitsAreAnsweredAfterIt(t *testing.T) {
 		for _, want := range []string{"d", "", ""} {
 			mustRead(t, br, 200, want)
 		}
-		// And it is still noticed when such a client goes.
+		// A disconnect of such a client is still detected.
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 		r.awaitHolding(t, 1)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
@@ -252,7 +253,7 @@ func TestRequestsThatAreSentWhileAPollWaitsAreAnsweredAfterIt(t *testing.T) {
 	}
 }
 
-func TestAClientThatWantsItsConnectionClosedGetsThat(t *testing.T) {
+func TestPollHonorsConnectionClose(t *testing.T) {
 	r := newRig(t, Config{})
 	for _, req := range []string{
 		poll(time.Minute, "Connection: close\r\n"),
@@ -271,7 +272,7 @@ func TestAClientThatWantsItsConnectionClosedGetsThat(t *testing.T) {
 	}
 }
 
-func TestAClientThatGoesAwayFreesItsPoll(t *testing.T) {
+func TestDisconnectFreesPoll(t *testing.T) {
 	r := newRig(t, Config{})
 	var list []net.Conn
 	for range 50 {
@@ -282,7 +283,7 @@ func TestAClientThatGoesAwayFreesItsPoll(t *testing.T) {
 	r.awaitHolding(t, 50)
 	for i, c := range list {
 		if i%2 == 0 {
-			_ = c.(*net.TCPConn).SetLinger(0) // a reset
+			_ = c.(*net.TCPConn).SetLinger(0) // close with a TCP reset
 		}
 		c.Close()
 	}
@@ -296,7 +297,7 @@ func TestAClientThatGoesAwayFreesItsPoll(t *testing.T) {
 	r.fire() // too late
 }
 
-func TestPollsBeyondTheLimitAreRefused(t *testing.T) {
+func TestPollsOverLimitAreRejected(t *testing.T) {
 	r := newRig(t, Config{MaxWaiting: 2})
 	for range 2 {
 		c, _ := dial(t, r.addr)
@@ -313,10 +314,10 @@ func TestPollsBeyondTheLimitAreRefused(t *testing.T) {
 	r.awaitEnded(t, 4)
 }
 
-func TestAClientThatReadsNothingDelaysNobody(t *testing.T) {
+func TestStalledClientDoesNotDelayOtherPolls(t *testing.T) {
 	const slow = 5 * time.Second
 	r := newRig(t, Config{SlowWrite: slow, MaxSlow: 4, Writers: 1})
-	r.size.Store(20 << 20) // more than a socket takes
+	r.size.Store(20 << 20) // larger than the socket buffers
 	for range 8 {
 		c, _ := dial(t, r.addr)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
@@ -345,7 +346,7 @@ func TestAClientThatReadsNothingDelaysNobody(t *testing.T) {
 		}
 		return nil
 	})
-	// One that does read gets all of it.
+	// A client that does read receives the whole response.
 	r.size.Store(20 << 20)
 	_, _ = io.WriteString(c, poll(time.Minute, ""))
 	r.awaitHolding(t, 1)
@@ -359,7 +360,7 @@ func TestAClientThatReadsNothingDelaysNobody(t *testing.T) {
 	mustRead(t, br, 200, "")
 }
 
-func TestADrainAnswersAllAtOnceAndNewOnesToo(t *testing.T) {
+func TestDrainAnswersWaitingAndNewPolls(t *testing.T) {
 	r := newRig(t, Config{})
 	type client struct {
 		c  net.Conn
@@ -391,8 +392,8 @@ func TestADrainAnswersAllAtOnceAndNewOnesToo(t *testing.T) {
 	mustRead(t, lateR, 200, "")
 }
 
-// Two thousand clients poll again and again while changes, ends of hold times and goodbyes mix.
-func TestThousandsOfClientsPollAgainAndAgain(t *testing.T) {
+// Two thousand clients poll repeatedly while changes, timeouts and disconnects interleave.
+func TestThousandsOfClientsPollRepeatedly(t *testing.T) {
 	r := newRig(t, Config{})
 	const clients, rounds = 2000, 4
 	var wg sync.WaitGroup
@@ -456,7 +457,7 @@ func TestThousandsOfClientsPollAgainAndAgain(t *testing.T) {
 	})
 }
 
-func TestPollsAreHeldInOrderOfTheirEnd(t *testing.T) {
+func TestHoldHeapOrdersByDeadline(t *testing.T) {
 	var h holdHeap
 	var list []*Poll
 	for i := range 1000 {
@@ -484,7 +485,7 @@ func TestPollsAreHeldInOrderOfTheirEnd(t *testing.T) {
 	}
 }
 
-func TestAPollOnAnotherConnectionIsAnErrorAndEnded(t *testing.T) {
+func TestParkFailsOnUnsupportedConnection(t *testing.T) {
 	p := New(Config{})
 	defer p.Close()
 	n := 0

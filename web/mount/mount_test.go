@@ -6,7 +6,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-func TestPathsOfClientsLeadToRoutes(t *testing.T) {
+func TestRequestPathsMapToRoutes(t *testing.T) {
 	for _, tc := range []struct {
 		name, prefix, context, forwarded, asked, route, base string
 	}{
@@ -78,7 +78,7 @@ func TestPathsOfClientsLeadToRoutes(t *testing.T) {
 	}
 }
 
-func TestForwardedPrefixCountsFromTrustedProxiesOnly(t *testing.T) {
+func TestForwardedPrefixRequiresTrustedProxy(t *testing.T) {
 	var ctx fasthttp.RequestCtx
 	ctx.Request.SetRequestURI("/")
 	ctx.Request.Header.Set("X-Forwarded-Prefix", "/a")
@@ -88,7 +88,7 @@ func TestForwardedPrefixCountsFromTrustedProxiesOnly(t *testing.T) {
 	}
 }
 
-func TestAnswersNameThePathsOfTheClient(t *testing.T) {
+func TestRedirectHeadersGetPrefix(t *testing.T) {
 	p := New(Config{Prefix: "/a", ContextPath: Context})
 	for name, tc := range map[string]struct{ value, want string }{
 		"Location":       {"/console/login?back=%2Fconsole", "/a/console/login?back=%2Fconsole"},
@@ -107,7 +107,7 @@ func TestAnswersNameThePathsOfTheClient(t *testing.T) {
 	}
 }
 
-func TestRefererIsThePageOfTheRoute(t *testing.T) {
+func TestPrefixIsStrippedFromReferer(t *testing.T) {
 	for from, want := range map[string]string{
 		"https://host/a/console/configs?q=1": "https://host/console/configs?q=1", "https://host/a": "https://host/", "https://host/ab": "https://host/ab", "https://host": "https://host",
 	} {
@@ -121,7 +121,7 @@ func TestRefererIsThePageOfTheRoute(t *testing.T) {
 	}
 }
 
-func TestLinksOfPages(t *testing.T) {
+func TestHTMLLinksGetPrefix(t *testing.T) {
 	for page, want := range map[string]string{
 		`<a href="/console">`:                       `<a href="/a/console">`,
 		`<a class="x" href="/">/</a>`:               `<a class="x" href="/a/">/</a>`,

@@ -6,7 +6,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-func TestPagesOfOtherSitesAreTold(t *testing.T) {
+func TestCrossSiteRequestsAreDetected(t *testing.T) {
 	for name, tc := range map[string]struct {
 		header        map[string]string
 		own, harmless bool
@@ -45,7 +45,7 @@ func TestPagesOfOtherSitesAreTold(t *testing.T) {
 	}
 }
 
-func TestAGetThatChangesSomethingIsNoLink(t *testing.T) {
+func TestOwnGetRejectsCrossSiteLinks(t *testing.T) {
 	for name, tc := range map[string]struct {
 		header map[string]string
 		own    bool

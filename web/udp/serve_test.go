@@ -16,8 +16,9 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// TestAClientOfTheServerIsTold goes all the way: a list over HTTP, an instance that comes, a datagram.
-func TestAClientOfTheServerIsTold(t *testing.T) {
+// TestServerPushesChangesOverUDP is an end-to-end test: list over HTTP, register an instance, receive the
+// datagram.
+func TestServerPushesChangesOverUDP(t *testing.T) {
 	for mode, wants := range map[string]bool{settings.UDPSource: true, settings.UDPClaimed: false, settings.UDPOff: false} {
 		t.Run(mode, func(t *testing.T) {
 			defer http.DefaultClient.CloseIdleConnections()
@@ -40,7 +41,7 @@ func TestAClientOfTheServerIsTold(t *testing.T) {
 				}
 				res.Body.Close()
 			}
-			// A claim of another loopback address, where nobody listens.
+			// The client reports a different loopback address, on which nothing listens.
 			ask("/nacos/v1/ns/instance/list?serviceName=one&clientIP=CLAIMED&udpPort=", "127.0.0.2")
 			ask("/nacos/v2/ns/instance/list?serviceName=two&ip=CLAIMED&port=", "127.0.0.2")
 			found := len(s.Naming().Queries.Subscribers(serviceKey("one"))) + len(s.Naming().Queries.Subscribers(serviceKey("two")))
@@ -56,7 +57,7 @@ func TestAClientOfTheServerIsTold(t *testing.T) {
 			}
 			if !wants {
 				if mode == settings.UDPClaimed {
-					until(t, func() bool { return s.Naming().Stats().Pushes >= 2 }) // they went elsewhere
+					until(t, func() bool { return s.Naming().Stats().Pushes >= 2 }) // the pushes went to the reported address
 				}
 				return
 			}

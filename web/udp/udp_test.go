@@ -75,7 +75,7 @@ func (w *testPusher) register(name string, i naming.Instance) {
 	}
 }
 
-// until waits until what is expected is so.
+// until waits until so returns true.
 func (w *testPusher) until(what string, so func() bool) {
 	w.t.Helper()
 	for deadline := time.Now().Add(patient); !so(); time.Sleep(time.Millisecond) {
@@ -85,7 +85,7 @@ func (w *testPusher) until(what string, so func() bool) {
 	}
 }
 
-// datagram is a datagram as a client reads it.
+// datagram is a push as a client decodes it.
 type datagram struct {
 	raw    []byte
 	from   net.Addr
@@ -161,7 +161,7 @@ func ack(number uint64) string {
 	return fmt.Sprintf(`{"type":"push-ack","lastRefTime":"%d","data":""}`, number)
 }
 
-func TestAChangeIsToldAndAcknowledged(t *testing.T) {
+func TestChangeIsPushedAndAcknowledged(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "")
@@ -182,7 +182,7 @@ func TestAChangeIsToldAndAcknowledged(t *testing.T) {
 	if s := w.Queries.Subscribers(key("s")); !s[0].InSync || s[0].AckedMs == 0 {
 		t.Errorf("%+v", s)
 	}
-	// Libraries may write the number as one.
+	// Client libraries may send lastRefTime as a JSON number.
 	w.register("s", host(81))
 	again := l.read()
 	if again.Number == x.Number || len(again.info.Hosts) != 2 || again.info.LastRefTime <= x.info.LastRefTime {
@@ -192,7 +192,7 @@ func TestAChangeIsToldAndAcknowledged(t *testing.T) {
 	w.until("acknowledged", func() bool { return w.Stats().Acks == 2 })
 }
 
-func TestALargeViewIsCompressed(t *testing.T) {
+func TestLargeViewIsCompressed(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "")
@@ -208,7 +208,7 @@ func TestALargeViewIsCompressed(t *testing.T) {
 	if x.raw[0] != 0x1f || len(x.info.Hosts) != 1000 || len(x.raw) > len(x.Data)/10 {
 		t.Errorf("%d bytes for %d, %d hosts", len(x.raw), len(x.Data), len(x.info.Hosts))
 	}
-	// A smaller one after it, as what compresses is used again.
+	// Follow with a smaller view, because the compressor is reused.
 	if err := session.RegisterBatch(key("s"), hosts[:5]); err != nil {
 		t.Fatal(err)
 	}
@@ -217,13 +217,13 @@ func TestALargeViewIsCompressed(t *testing.T) {
 	}
 }
 
-func TestALostDatagramIsSentAgain(t *testing.T) {
+func TestLostDatagramIsResent(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "")
 	w.register("s", host(80))
-	first := l.read() // and lost on its way
-	w.ask(l, "s", "") // asking again acknowledges nothing: libraries may throw away that answer
+	first := l.read() // treat this one as lost
+	w.ask(l, "s", "") // polling is not an ack: clients may discard the response
 	second := l.read()
 	if !bytes.Equal(first.raw, second.raw) {
 		t.Errorf("%s after %s", second.raw, first.raw)
@@ -235,7 +235,7 @@ func TestALostDatagramIsSentAgain(t *testing.T) {
 	}
 }
 
-func TestOnlyTheRightAcknowledgementCounts(t *testing.T) {
+func TestInvalidAcksAreIgnored(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l, stranger, other := w.listener(), w.listener(), w.listener()
 	w.ask(l, "s", "")
@@ -244,7 +244,7 @@ func TestOnlyTheRightAcknowledgementCounts(t *testing.T) {
 	w.register("t", host(80))
 	x, y := l.read(), other.read()
 	stranger.say(x.from, ack(x.Number))
-	other.say(x.from, ack(x.Number)) // told, but not of this
+	other.say(x.from, ack(x.Number)) // a subscriber, but not the recipient of this push
 	for _, text := range []string{
 		"", "{}", "null", "[]", "\x00\xff", strings.Repeat("[", 60_000), ack(x.Number + 1), ack(0), `{"type":"push-ack"}`, `{"type":"push-ack","lastRefTime":null}`,
 		`{"type":"push-ack","lastRefTime":"-1"}`, `{"type":"push-ack","lastRefTime":"99999999999999999999"}`, `{"type":"push-ack","lastRefTime":["` + strconv.FormatUint(x.Number, 10) + `"]}`,
@@ -253,7 +253,7 @@ func TestOnlyTheRightAcknowledgementCounts(t *testing.T) {
 		l.say(x.from, text)
 	}
 	other.say(y.from, ack(y.Number))
-	other.say(y.from, ack(y.Number)) // once more
+	other.say(y.from, ack(y.Number)) // duplicate ack
 	w.until("the one is acknowledged", func() bool { return w.Queries.Subscribers(key("t"))[0].InSync })
 	if s := w.Queries.Subscribers(key("s")); s[0].InSync || w.Stats().Acks != 1 {
 		t.Fatalf("%+v, %+v", s, w.Stats())
@@ -265,7 +265,7 @@ func TestOnlyTheRightAcknowledgementCounts(t *testing.T) {
 	}
 }
 
-func TestALateAcknowledgementOfSomethingOlderDoesNotCount(t *testing.T) {
+func TestAckOfOlderPushIsIgnored(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "")
@@ -287,7 +287,7 @@ func TestALateAcknowledgementOfSomethingOlderDoesNotCount(t *testing.T) {
 	w.until("acknowledged", func() bool { return w.Queries.Subscribers(key("s"))[0].InSync })
 }
 
-func TestWhoDoesNotAskAnyMoreIsForgotten(t *testing.T) {
+func TestSubscriptionExpiresWithoutPolling(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l, other := w.listener(), w.listener()
 	w.ask(l, "s", "")
@@ -313,7 +313,7 @@ func TestWhoDoesNotAskAnyMoreIsForgotten(t *testing.T) {
 		t.Errorf("%d are left", n)
 	}
 	w.push.mu.Unlock()
-	// It comes again.
+	// The client subscribes again.
 	w.ask(l, "t", "")
 	w.register("t", host(81))
 	if x := l.read(); len(x.info.Hosts) != 2 {
@@ -321,12 +321,12 @@ func TestWhoDoesNotAskAnyMoreIsForgotten(t *testing.T) {
 	}
 }
 
-func TestWhereDatagramsGo(t *testing.T) {
+func TestPushTargetAddress(t *testing.T) {
 	for _, tc := range []struct {
 		name            string
 		source, claimed string
 		port            int
-		source2, trust  string // where they go, and where claims are believed
+		source2, trust  string // expected target without and with trust in the reported address
 	}{
 		{"to who asks, whatever it says", "10.0.0.1", "10.0.0.2", 5000, "10.0.0.1:5000", "10.0.0.2:5000"},
 		{"without a claim", "10.0.0.1", "", 5000, "10.0.0.1:5000", "10.0.0.1:5000"},
@@ -351,12 +351,12 @@ func TestWhereDatagramsGo(t *testing.T) {
 	}
 }
 
-func TestWhatFitsInNoDatagramIsNotSent(t *testing.T) {
+func TestOversizedPushIsNotSent(t *testing.T) {
 	w := newWorld(t, naming.Config{MaxMetadata: 1 << 20}, false)
 	l, short := w.listener(), w.listener()
 	w.ask(l, "s", "")
 	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", Port: short.port, Agent: "Nacos-Go-Client:v1.1.4"}, key("s"), "")
-	noise := func(n int) naming.Instance { // what can't be compressed
+	noise := func(n int) naming.Instance { // an instance with incompressible metadata
 		b := make([]byte, n)
 		for i := range b {
 			b[i] = byte('!' + rand.IntN(90))
@@ -366,7 +366,7 @@ func TestWhatFitsInNoDatagramIsNotSent(t *testing.T) {
 		return i
 	}
 	w.register("s", noise(8_000))
-	x := l.read() // 64 KiB are read by the one, 4 KiB by the other
+	x := l.read() // l accepts 64 KiB, short only 4 KiB
 	if len(x.raw) < maxDatagramOfGo {
 		t.Fatalf("%d bytes prove nothing", len(x.raw))
 	}
@@ -385,13 +385,13 @@ func TestWhatFitsInNoDatagramIsNotSent(t *testing.T) {
 	w.until("nothing is owed", func() bool { return w.Stats().PendingClients == 0 })
 }
 
-func TestALimitTellsNobodyMore(t *testing.T) {
+func TestSubscriptionLimitsAreEnforced(t *testing.T) {
 	w := newWorld(t, naming.Config{MaxSubscribed: 1, MaxSubscriptions: 2}, false)
 	l, other, third := w.listener(), w.listener(), w.listener()
 	w.ask(l, "s", "")
-	w.ask(l, "t", "") // one too many of the client
+	w.ask(l, "t", "") // exceeds the per-client limit
 	w.ask(other, "s", "")
-	w.ask(third, "s", "") // one too many in all
+	w.ask(third, "s", "") // exceeds the total limit
 	if s := w.Stats(); s.Subscriptions != 2 || s.UDPClients != 2 {
 		t.Errorf("%+v", s)
 	}
@@ -402,7 +402,7 @@ func TestALimitTellsNobodyMore(t *testing.T) {
 	}
 }
 
-func TestOtherClustersTakeThePlaceOfTheOnesBefore(t *testing.T) {
+func TestNewClusterFilterReplacesPrevious(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "a")
@@ -418,14 +418,14 @@ func TestOtherClustersTakeThePlaceOfTheOnesBefore(t *testing.T) {
 	}
 }
 
-func TestAClientWhoseSessionWasClosedSubscribesAnew(t *testing.T) {
+func TestClientResubscribesAfterSessionClose(t *testing.T) {
 	w := newWorld(t, naming.Config{}, false)
 	l := w.listener()
 	w.ask(l, "s", "")
 	if !w.CloseClient(fmt.Sprintf("127.0.0.1:%d#udp", l.port), "an operator") {
 		t.Fatal("no such client")
 	}
-	w.ask(l, "s", "") // finds out
+	w.ask(l, "s", "") // detects the closed session
 	w.ask(l, "s", "")
 	w.register("s", host(80))
 	l.read()
@@ -434,9 +434,9 @@ func TestAClientWhoseSessionWasClosedSubscribesAnew(t *testing.T) {
 	}
 }
 
-// TestManyAtOnce has clients that ask, listen, acknowledge some and go away, while services change. In the
-// end each has seen the last state of what it asks for.
-func TestManyAtOnce(t *testing.T) {
+// TestConcurrentClientsReceiveLatestState has clients subscribe, acknowledge some pushes and leave while
+// services change. In the end, each client must have seen the latest state of its services.
+func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 	w := newWorld(t, naming.Config{Delay: 5 * time.Millisecond}, false)
 	const clients, services, changes = 20, 10, 50
 	var all sync.WaitGroup
@@ -486,7 +486,7 @@ func TestManyAtOnce(t *testing.T) {
 	}
 }
 
-// FuzzAck sends anything as an acknowledgement: only what has the type and the number confirms.
+// FuzzAck sends arbitrary bytes as an ack. Only a message with the right type and number may confirm a push.
 func FuzzAck(f *testing.F) {
 	registry, _ := naming.New(naming.Config{Clock: clock.System{}})
 	p := New(Config{Registry: registry, Log: slog.New(slog.DiscardHandler)})

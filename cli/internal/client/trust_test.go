@@ -62,7 +62,7 @@ func TestClientCommandsTrustCACert(t *testing.T) {
 	}
 }
 
-func TestRefusedLoginsNameFlagAndVariable(t *testing.T) {
+func TestAuthErrorsMentionFlagAndEnvVar(t *testing.T) {
 	status := http.StatusUnauthorized
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)

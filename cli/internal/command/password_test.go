@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestPasswordIsTheFirstLineOfStandardInput(t *testing.T) {
+func TestPasswordIsFirstLineOfStdin(t *testing.T) {
 	for in, want := range map[string]string{
 		"correct horse":               "correct horse",
 		"correct horse\n":             "correct horse",

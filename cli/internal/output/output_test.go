@@ -63,8 +63,8 @@ more:
 	}
 }
 
-// TestYAMLOutputKeepsEveryText uses strings that a YAML parser could take for numbers, comments or line breaks.
-func TestYAMLOutputKeepsEveryText(t *testing.T) {
+// TestYAMLOutputRoundTripsStrings uses strings that a YAML parser could take for numbers, comments or line breaks.
+func TestYAMLOutputRoundTripsStrings(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := strings.ToValidUTF8(rapid.OneOf(rapid.String(), rapid.StringMatching("[ \\t\\r\\n:#'\"|>~a0-9.\\-\u0085\u2028\\x00-\\x1f\u007f]{0,12}")).Draw(t, "text"), "")
 		in, _ := json.Marshal(map[string]string{text: text})

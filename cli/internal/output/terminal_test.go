@@ -17,7 +17,7 @@ func TestProgressBarRequiresTerminal(t *testing.T) {
 	b = &ProgressBar{out: &out, label: "importing", total: 4, shown: -1}
 	b.draw()
 	b.Add(2)
-	b.Add(0) // nothing new: nothing is drawn
+	b.Add(0) // no progress, so no redraw
 	b.Add(2)
 	b.End()
 	frames := strings.Split(out.String(), "\r")

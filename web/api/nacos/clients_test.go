@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// askable are clients of which none answers within its 3 s unless it has something to say.
+// askable simulates n connected clients. A client for which says returns "" times out after 3 s.
 type askable struct {
 	n     int
 	says  func(id string) string
@@ -45,7 +45,7 @@ func (a *askable) QueryCache(ctx context.Context, id string, _ config.Key) (json
 	return nil, fault.New(fault.Unavailable, "silence")
 }
 
-func TestAskingManyClientsTakesSecondsAndBoundedMemory(t *testing.T) {
+func TestClientMetricsBoundsTimeAndMemory(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		says  func(id string) string

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// realContents are what people keep in configurations.
+// realContents are typical configuration contents.
 var realContents = map[string]string{
 	"a word":                "HelloWorld",
 	"a path":                "/data/shop/files",
@@ -38,7 +38,7 @@ var realContents = map[string]string{
 	"base64":                "aGVsbG8gd29ybGQ=",
 }
 
-// encoders write a value as libraries do.
+// encoders mimic the URL encoding of various client libraries.
 var encoders = map[string]struct {
 	encode func(string) string
 	query  bool // for query strings only
@@ -63,7 +63,7 @@ func keeping(chars, space string) func(string) string {
 	}
 }
 
-// published returns the content that a publish with these parameters stores, or why it is refused.
+// published returns the content that a publish with these parameters would store, or the error.
 func published(t *testing.T, parameters string, form bool) (string, error) {
 	t.Helper()
 	var p Params
@@ -85,15 +85,15 @@ func published(t *testing.T, parameters string, form bool) (string, error) {
 	return content, nil
 }
 
-// What was encoded is taken as it is, whatever other parameters a client or a proxy adds.
-func TestEncodedContentIsTaken(t *testing.T) {
+// Encoded content is stored unchanged, regardless of extra parameters added by a client or proxy.
+func TestEncodedContentIsAccepted(t *testing.T) {
 	more := []string{"", "&", "&type=yaml&appName=&username=u&password=p", "&traceId=7", "&sign=a%2Bb%3D&ts=1&x=y", "&_=1735000000&a-b.c=d"}
 	for name, e := range encoders {
 		for what, content := range realContents {
 			for _, after := range more {
 				parameters := "dataId=a&group=g&content=" + e.encode(content) + after
 				if name == "only what must be" && strings.Trim(after, "&") != "" && !strings.Contains(content, "&") {
-					continue // that the next parameter is none of the content can't be seen
+					continue // the next parameter is indistinguishable from unencoded content
 				}
 				for _, form := range []bool{true, false} {
 					if form && e.query {
@@ -108,8 +108,8 @@ func TestEncodedContentIsTaken(t *testing.T) {
 	}
 }
 
-// What was not encoded is stored as it was meant or refused with the way to do it, and never damaged.
-func TestUnencodedContentIsWholeOrRefused(t *testing.T) {
+// Unencoded content is either stored intact or rejected with a hint on how to encode it. It is never corrupted.
+func TestUnencodedContentIsStoredIntactOrRejected(t *testing.T) {
 	refused := 0
 	for what, content := range realContents {
 		for _, parameters := range []string{
@@ -134,7 +134,7 @@ func TestUnencodedContentIsWholeOrRefused(t *testing.T) {
 	}
 }
 
-func TestRefusalOfUnencodedContentNamesTheCause(t *testing.T) {
+func TestUnencodedContentErrorNamesCause(t *testing.T) {
 	for _, tc := range []struct{ parameters, want string }{
 		{"dataId=u&group=g&content=jdbc:mysql://db/x?a=1&rewriteBatchedStatements=true", `it would end before "&rewriteBatchedStatements=true"`},
 		{"content=from: 2026-01-02T03:04:05+08:00&dataId=a&group=g", "each '+' in it would become a space"},
@@ -149,8 +149,8 @@ func TestRefusalOfUnencodedContentNamesTheCause(t *testing.T) {
 	}
 }
 
-// Requests that clients really send, though not by encoding a whole value.
-func TestContentFromURLParsersAndScriptsIsTaken(t *testing.T) {
+// Real clients send these requests, in which the value is only partly encoded.
+func TestPartiallyEncodedContentIsAccepted(t *testing.T) {
 	for what, tc := range map[string]struct {
 		sent, want string
 		form       bool
@@ -168,8 +168,8 @@ func TestContentFromURLParsersAndScriptsIsTaken(t *testing.T) {
 	}
 }
 
-// The time must not grow with the square of the parameters: this would take minutes.
-func TestManyParametersAfterContentAreCheckedOnce(t *testing.T) {
+// With quadratic complexity, this would take minutes.
+func TestManyParametersAfterContentTakeLinearTime(t *testing.T) {
 	if _, err := published(t, "dataId=a&group=g&content=hello"+strings.Repeat("&password=1", 200_000), true); err != nil {
 		t.Error(err)
 	}

@@ -21,7 +21,7 @@ func TestClientEventsAreShownToReadersOfTheirNamespace(t *testing.T) {
 	}{
 		{feed.Event{Kind: feed.ClientConnected, ClientID: "1720000000000_10.0.0.7_51234", Namespace: "dev"}, map[string]bool{"dev": true, "all": true}},
 		{feed.Event{Kind: feed.ClientConnected, ClientID: "1720000000000_10.0.0.7_51234"}, map[string]bool{"public": true, "all": true}},
-		{feed.Event{Kind: feed.ClientConnected, ClientID: "poll_7"}, map[string]bool{"all": true}}, // it doesn't say its namespace
+		{feed.Event{Kind: feed.ClientConnected, ClientID: "poll_7"}, map[string]bool{"all": true}}, // this event has no namespace
 	} {
 		for _, user := range []string{"public", "dev", "all"} {
 			e := tt.event

@@ -6,7 +6,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestARowOfHistoryShowsWhatNacosHasThere(t *testing.T) {
+func TestExtInfoOmitsInternalField(t *testing.T) {
 	for held, filter := range map[string]string{
 		"":                             "",
 		`{"type":"text"}`:              `{"type":"text"}`,

@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-func TestMetadataIsJSONOrPairs(t *testing.T) {
+func TestMetadataAcceptsJSONOrPairs(t *testing.T) {
 	for _, tc := range []struct {
 		name, text string
 		want       map[string]string
@@ -94,7 +94,7 @@ func shape(b BeatInfo) string {
 	return string(text)
 }
 
-// FuzzMetadata compares the reader of metadata with the standard library.
+// FuzzMetadata compares the metadata parser with the standard library.
 func FuzzMetadata(f *testing.F) {
 	for _, s := range []string{`{"a":"b","c":1,"d":null,"e":true}`, `{"b":1,"a":2}`, `{"a":1e5}`, `{"a":-}`, `{"":""}`, `{"a":"\n"}`, ` { } `, `{"a":"b"}x`, `{"a":0,"a":null}`} {
 		f.Add(s)
@@ -121,7 +121,7 @@ func FuzzMetadata(f *testing.F) {
 	})
 }
 
-// decodedMetadata is metadataOf for what encoding/json made of an object.
+// decodedMetadata is the reference for metadataOf. It takes an object decoded by encoding/json.
 func decodedMetadata(decoded map[string]any) (naming.Metadata, bool) {
 	m := make(map[string]string, len(decoded))
 	for key, v := range decoded {
@@ -150,7 +150,7 @@ func decodedText(v any) (text string, there, ok bool) {
 	return "", false, false
 }
 
-// decodedBeat is Beat by encoding/json.
+// decodedBeat is the reference for Beat, implemented with encoding/json.
 func decodedBeat(text string) (b BeatInfo, ok bool) {
 	var fields map[string]any
 	d := json.NewDecoder(strings.NewReader(text))
@@ -176,7 +176,8 @@ func decodedBeat(text string) (b BeatInfo, ok bool) {
 	return b, true
 }
 
-// FuzzSelectorParameter reads a selector, and reads again what is shown of it: they are one, sent plainly or encoded once more.
+// FuzzSelectorParameter checks that a parsed selector survives a round trip through its rendered form, both
+// plain and URL-encoded.
 func FuzzSelectorParameter(f *testing.F) {
 	for _, s := range []string{
 		`{"type":"none"}`, `{"type":"label","expression":"CONSUMER.label.A = PROVIDER.label.A & CONSUMER.label.B = PROVIDER.label.B"}`, `{"type":"nope"}`, "%7B%22type%22%3A%22none%22%7D",
@@ -186,7 +187,7 @@ func FuzzSelectorParameter(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		if len(text) > maxSelector/8 {
-			return // shown, it may be longer than one may be
+			return // the rendered form could exceed the length limit
 		}
 		s, err := SelectorOf(text)
 		if err == nil {
@@ -211,7 +212,7 @@ func FuzzSelectorParameter(f *testing.F) {
 	})
 }
 
-func TestNumbersAreWrittenAsJavaWritesThem(t *testing.T) {
+func TestNumbersAreFormattedLikeJava(t *testing.T) {
 	for f, filter := range map[float64]string{0: "0.0", 1: "1.0", 2.5: "2.5", 10_000: "10000.0", 0.1: "0.1"} {
 		if got := Decimal(f).String(); got != filter {
 			t.Errorf("%v is %s, want %s", f, got, filter)
@@ -222,7 +223,7 @@ func TestNumbersAreWrittenAsJavaWritesThem(t *testing.T) {
 	}
 }
 
-func TestOnlyLibrariesThatUnderstandAPushSubscribe(t *testing.T) {
+func TestOnlyPushCapableClientsSubscribe(t *testing.T) {
 	type told struct {
 		UDPClient
 		k        naming.Key
@@ -261,7 +262,7 @@ func TestOnlyLibrariesThatUnderstandAPushSubscribe(t *testing.T) {
 	}
 }
 
-func TestVersionsAreComparedNumberByNumber(t *testing.T) {
+func TestVersionsAreComparedNumerically(t *testing.T) {
 	for _, tc := range []struct {
 		version, minimum string
 		older            bool
@@ -293,7 +294,7 @@ func TestGroupedNames(t *testing.T) {
 	}
 }
 
-func TestPagesOfAnyNumbers(t *testing.T) {
+func TestPageOfListHandlesAnyPageAndSize(t *testing.T) {
 	all := []int{1, 2, 3}
 	rapid.Check(t, func(t *rapid.T) {
 		page, size := rapid.Int().Draw(t, "page"), rapid.Int().Draw(t, "size")

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestParametersAreThoseOfQueryAndBody(t *testing.T) {
+func TestParametersComeFromQueryAndBody(t *testing.T) {
 	for _, tc := range []struct {
 		name, method, query, contentType, body string
 		want                                   map[string]string
@@ -91,7 +91,7 @@ func parsed(t *testing.T, req *http.Request) map[string]string {
 	return got
 }
 
-func TestFirstIsWhatAServletSees(t *testing.T) {
+func TestFirstReturnsFirstOfRepeatedValues(t *testing.T) {
 	var p Params
 	p.ParseText([]byte("a=1&a=2"))
 	if v, _ := p.First("a"); v != "1" {
@@ -102,7 +102,7 @@ func TestFirstIsWhatAServletSees(t *testing.T) {
 	}
 }
 
-func TestManyParametersSpillOver(t *testing.T) {
+func TestParamsKeepsManyParameters(t *testing.T) {
 	var b strings.Builder
 	for i := range 100 {
 		b.WriteString("k" + string(rune('a'+i%26)) + "=" + strings.Repeat("x", i) + "&")
@@ -134,7 +134,7 @@ func TestParsingAPlainQueryDoesNotAllocate(t *testing.T) {
 	}
 }
 
-// FuzzForm compares the parser with the standard library's where both take the same input.
+// FuzzForm compares the parser with the standard library on input that both accept.
 func FuzzForm(f *testing.F) {
 	for _, s := range []string{"a=1&b=%E4%B8%AD&", "a=%zz", "%41=%42&a+b=c+d", "&&==&a", "Listening-Configs=a%02b%02%01&", "a=%", "\xff=\x00"} {
 		f.Add(s)

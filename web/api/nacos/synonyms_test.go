@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestNamesOfAllVersionsMeanTheSame(t *testing.T) {
+func TestParameterSynonymsAcrossAPIVersions(t *testing.T) {
 	for _, tc := range []struct{ name, query, ask, want, refusal string }{
 		{name: "the namespace of v2 in v1", query: "namespaceId=dev", ask: "tenant", want: "dev"},
 		{name: "the namespace of v1 in v3", query: "tenant=dev", ask: "namespaceId", want: "dev"},

@@ -16,8 +16,8 @@ import (
 
 const auditPassword = "correct horse battery staple"
 
-func TestTheAuditLogIsReadByAdministrators(t *testing.T) {
-	s := servertest.Start(t, servertest.AdminPassword(auditPassword)) // which asks nobody else to log in
+func TestAdminsCanReadAuditLog(t *testing.T) {
+	s := servertest.Start(t, servertest.AdminPassword(auditPassword)) // authentication stays off for other routes
 	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", auditPassword); err != nil {
 		t.Fatal(err)
 	}

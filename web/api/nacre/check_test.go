@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-func TestContentsAreCheckedBeforeTheyArePublished(t *testing.T) {
+func TestContentCanBeCheckedBeforePublish(t *testing.T) {
 	s := servertest.Start(t)
 	large, _ := json.Marshal(map[string]string{"content": "a: [" + strings.Repeat("b, ", 300_000) + "\n", "type": "yaml"})
 	const at = "/nacre/v1/validate"

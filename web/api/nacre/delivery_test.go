@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-// asyncClient is one that takes every change at once and listens again with what it is to see.
+// asyncClient acknowledges each push immediately and listens again with the new MD5.
 type asyncClient struct {
 	notified chan struct{}
 	session  *delivery.Session
@@ -93,7 +93,7 @@ func TestDelivery(t *testing.T) {
 	})
 }
 
-func TestAPublishWaitsForThoseWhoListen(t *testing.T) {
+func TestPublishWaitsForListeners(t *testing.T) {
 	s := servertest.Start(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
 	follower := &asyncClient{notified: make(chan struct{}, 1)}
@@ -126,8 +126,8 @@ func TestAPublishWaitsForThoseWhoListen(t *testing.T) {
 	})
 }
 
-// TestAPollIsInTheLedger lets a real long poll wait, be answered, and come back.
-func TestAPollIsInTheLedger(t *testing.T) {
+// TestLongPollAppearsInDeliveryStatus follows a real long poll as it waits, is answered and polls again.
+func TestLongPollAppearsInDeliveryStatus(t *testing.T) {
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/DEFAULT_GROUP/a": "one"})
 	client := &http.Client{}
@@ -178,7 +178,7 @@ type deliveryRow struct {
 	Connected bool
 }
 
-// eventually waits until the one listener of a is in that state, and returns it.
+// eventually waits until the only listener of configuration "a" has the given state, and returns it.
 func eventually(t *testing.T, s *servertest.Server, state string, connected bool) deliveryRow {
 	t.Helper()
 	var last string

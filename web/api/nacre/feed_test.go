@@ -22,14 +22,13 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-// serverEvent is one server-sent event.
 type serverEvent struct {
 	id   uint64
 	name string
 	data string
 }
 
-// event returns what the data say.
+// event decodes the data field.
 func (s serverEvent) event(t *testing.T) feed.Event {
 	t.Helper()
 	var e feed.Event
@@ -44,7 +43,7 @@ type follower struct {
 	t    *testing.T
 	body io.Closer
 	in   *bufio.Reader
-	// at is where the stream was when it began.
+	// at is the feed position at which the stream started.
 	at uint64
 }
 
@@ -72,7 +71,7 @@ func follow(t *testing.T, url, query string, header ...string) *follower {
 	return f
 }
 
-// next returns the next event, one without data included.
+// next returns the next event, even if it has no data.
 func (f *follower) next() serverEvent {
 	f.t.Helper()
 	s, err := f.read()
@@ -113,7 +112,7 @@ func put(t *testing.T, s *servertest.Server, query, content string) {
 	}
 }
 
-func TestTheFeedTellsWhatHappens(t *testing.T) {
+func TestFeedStreamsEvents(t *testing.T) {
 	s := servertest.Start(t)
 	f := follow(t, s.URL, "?kind=config,gray,client")
 	put(t, s, "dataId=a&operator=alice", "x")
@@ -151,7 +150,7 @@ func TestTheFeedTellsWhatHappens(t *testing.T) {
 	}
 }
 
-func TestTenThousandEventsOfTheFeedComeOnceEachAcrossConnections(t *testing.T) {
+func TestFeedDeliversEventsExactlyOnceAcrossReconnects(t *testing.T) {
 	s := servertest.Start(t)
 	const n = 10_000
 	f := follow(t, s.URL, "?kind=config")
@@ -190,7 +189,7 @@ func TestTenThousandEventsOfTheFeedComeOnceEachAcrossConnections(t *testing.T) {
 			}
 		}
 		f.body.Close()
-		switch from := strconv.FormatUint(at, 10); conns % 2 { // as a script, or as a browser that comes back
+		switch from := strconv.FormatUint(at, 10); conns % 2 { // resume like a script or like a reconnecting browser
 		case 0:
 			f = follow(t, s.URL, "?kind=config&since="+from)
 		default:
@@ -202,7 +201,7 @@ func TestTenThousandEventsOfTheFeedComeOnceEachAcrossConnections(t *testing.T) {
 	}
 }
 
-func TestTheFeedSaysNothingOfWhatWasBeforeAStart(t *testing.T) {
+func TestFeedReportsGapAfterRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := servertest.Start(t, servertest.InDir(dir))
 	for i := range 20 {
@@ -240,7 +239,7 @@ func TestTheFeedSaysNothingOfWhatWasBeforeAStart(t *testing.T) {
 	}
 }
 
-func TestTheFeedRefusesWhatItDoesNotKnow(t *testing.T) {
+func TestFeedRejectsInvalidParameters(t *testing.T) {
 	s := servertest.Start(t)
 	for query, part := range map[string]string{
 		"?since=x": "since", "?since=-1": "since", "?kind=confg": "confg", "?kinds=config": "kinds", "?text=" + strings.Repeat("x", 300): "text",
@@ -251,7 +250,7 @@ func TestTheFeedRefusesWhatItDoesNotKnow(t *testing.T) {
 	}
 }
 
-func TestTheFeedTellsOfAClientThatFallsBehindAndCatchesUp(t *testing.T) {
+func TestFeedReportsStaleAndRecoveredClient(t *testing.T) {
 	s := servertest.Start(t)
 	put(t, s, "dataId=a", "x")
 	key := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
@@ -288,7 +287,7 @@ func TestTheFeedTellsOfAClientThatFallsBehindAndCatchesUp(t *testing.T) {
 	}
 }
 
-func TestAReaderOfTheFeedThatIsStuckDoesNotHoldUpTheStop(t *testing.T) {
+func TestStuckFeedReaderDoesNotBlockShutdown(t *testing.T) {
 	s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.DrainTimeout = time.Minute }))
 	c, err := net.Dial("tcp", strings.TrimPrefix(s.URL, "http://"))
 	if err != nil {
@@ -302,7 +301,7 @@ func TestAReaderOfTheFeedThatIsStuckDoesNotHoldUpTheStop(t *testing.T) {
 	if _, err := c.Read(make([]byte, 16)); err != nil {
 		t.Fatal(err)
 	}
-	for i := range 200 { // more than the buffers of a connection hold
+	for i := range 200 { // enough to fill the socket buffers
 		drafts := make([]config.PublishRequest, 100)
 		for j := range drafts {
 			drafts[j] = config.PublishRequest{Key: config.Key{Namespace: "public", Group: strings.Repeat("g", 100), DataID: fmt.Sprintf("%s.%d.%d", strings.Repeat("d", 200), i, j)}, Content: []byte("x")}

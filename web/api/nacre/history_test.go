@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestTheFeedTellsOfNamespacesAndWhy(t *testing.T) {
+func TestFeedReportsNamespaceChangesAndComments(t *testing.T) {
 	s := servertest.Start(t)
 	f := follow(t, s.URL, "?kind=namespace,config")
 	for _, one := range []struct {
@@ -29,7 +29,7 @@ func TestTheFeedTellsOfNamespacesAndWhy(t *testing.T) {
 		got := f.next().event(t)
 		one.want.Seq, one.want.AtMs, one.want.IP = got.Seq, got.AtMs, "127.0.0.1"
 		if storage() == settings.StorageMySQL && got.Revision > 0 {
-			one.want.Revision = 3 // there the namespaces count, too
+			one.want.Revision = 3 // on MySQL, namespace changes increase the revision too
 		}
 		if got != one.want {
 			t.Errorf("%s %s: told %+v, want %+v", one.method, one.path, got, one.want)

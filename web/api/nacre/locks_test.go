@@ -42,7 +42,7 @@ func TestLocks(t *testing.T) {
 		{Name: "waiting has an end, too", Method: "POST", Path: at, Body: `{"key":"a","owner":"w1","waitMs":60001}`, Status: 400, Has: []string{"maximum wait time for a lock is 1m0s"}},
 	})
 
-	// What depends on the token.
+	// The remaining scenarios need the lock's token.
 	l, _ := s.Locks().Get("jobs/night")
 	token := fmt.Sprint(l.Token)
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
@@ -55,7 +55,7 @@ func TestLocks(t *testing.T) {
 	}
 }
 
-// acquire asks for a lock and returns the status and, where it was acquired, the token.
+// acquire requests a lock and returns the status and, on success, the token.
 func acquire(url, body string) (status int, token uint64, err error) {
 	res, err := http.Post(url+"/nacre/v1/locks", "application/json", strings.NewReader(body))
 	if err != nil {
@@ -70,7 +70,7 @@ func acquire(url, body string) (status int, token uint64, err error) {
 	return res.StatusCode, l.Token, json.Unmarshal(b, &l)
 }
 
-func TestARequestWaitsForALock(t *testing.T) {
+func TestAcquireWaitsForHeldLock(t *testing.T) {
 	s := servertest.Start(t)
 	by := lock.Actor{IP: "10.0.0.1"}
 	first, err := s.Locks().Acquire(t.Context(), by, lock.Request{Key: "a", Owner: "first", Lease: time.Minute})

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-// register registers an instance as a client of v1 does.
+// register registers an instance through the v1 API.
 func register(t *testing.T, base, query string) {
 	t.Helper()
 	if status, body := call(t, "POST", base+"/nacos/v1/ns/instance?"+query, ""); status != http.StatusOK {
@@ -60,7 +60,7 @@ func TestServicesAndInstances(t *testing.T) {
 	})
 }
 
-func TestWhyAnInstanceIsAsItIs(t *testing.T) {
+func TestInstanceEventsOverridesAndDrain(t *testing.T) {
 	s := servertest.Start(t)
 	register(t, s.URL, "serviceName=orders&ip=10.0.0.7&port=8080")
 	const one = "service=orders&ip=10.0.0.7&port=8080"
@@ -96,7 +96,7 @@ func TestWhyAnInstanceIsAsItIs(t *testing.T) {
 	})
 }
 
-func TestPrometheusFindsTargets(t *testing.T) {
+func TestPrometheusServiceDiscovery(t *testing.T) {
 	s := servertest.Start(t)
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.7&port=8080&weight=2.5&metadata=%7B%22zone%22%3A%22a%22%2C%22metrics.path%22%3A%22%2Fm%22%2C%22metrics-path%22%3A%22%2Fn%22%7D")
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.8&port=8080&healthy=false")

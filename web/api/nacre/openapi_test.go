@@ -37,7 +37,7 @@ func operationsOf(doc map[string]any) map[string]map[string]any {
 }
 
 // The methods of each path are compared on a running server, see TestEveryMethodIsDocumented.
-func TestEveryPathIsDocumentedAndEveryDocumentedPathExists(t *testing.T) {
+func TestRoutesMatchDocumentedPaths(t *testing.T) {
 	app := fiber.New()
 	Register(app, Deps{Version: "test"})
 	routes := make(map[string]bool)
@@ -59,7 +59,7 @@ func TestEveryPathIsDocumentedAndEveryDocumentedPathExists(t *testing.T) {
 	}
 }
 
-// braces writes a Fiber path as the document does.
+// braces converts a Fiber path to OpenAPI syntax.
 func braces(path string) string {
 	parts := strings.Split(path, "/")
 	for i, p := range parts {
@@ -70,7 +70,7 @@ func braces(path string) string {
 	return strings.Join(parts, "/")
 }
 
-func TestTheDocumentIsSound(t *testing.T) {
+func TestOpenAPIDocumentIsValid(t *testing.T) {
 	doc := document1(t)
 	if doc["openapi"] != "3.1.0" {
 		t.Errorf("openapi is %v", doc["openapi"])
@@ -128,7 +128,7 @@ func checkRefs(t *testing.T, doc map[string]any, at any) {
 	}
 }
 
-func TestExamplesFitTheirSchemas(t *testing.T) {
+func TestExamplesMatchSchemas(t *testing.T) {
 	doc := document1(t)
 	n := 0
 	check := func(where string, response map[string]any) {
@@ -157,8 +157,8 @@ func TestExamplesFitTheirSchemas(t *testing.T) {
 	}
 }
 
-// TestEveryDocumentedParameterIsRead looks into the source of each operation's handler, and of the
-// methods of its input that it calls, for every field of the input.
+// TestEveryDocumentedParameterIsRead checks in the source that each input field is read by the operation's
+// handler or by an input method that the handler calls.
 func TestEveryDocumentedParameterIsRead(t *testing.T) {
 	funcs := sourceOf(t)
 	for _, o := range operations(&api{}) {
@@ -170,7 +170,7 @@ func TestEveryDocumentedParameterIsRead(t *testing.T) {
 		read := fieldsRead(fn, inputName(fn), funcs)
 		if _, ok := reflect.New(o.In).Interface().(interface {
 			fresh(*api, *fiber.Ctx) error
-		}); ok { // it is called for each operation that has it, before its handler
+		}); ok { // fresh runs before the handler if the input implements it
 			maps.Copy(read, fieldsRead(funcs["fresh"], "in", funcs))
 		}
 		for _, f := range reflect.VisibleFields(o.In) {
@@ -203,7 +203,7 @@ func sourceOf(t *testing.T) map[string]*ast.FuncDecl {
 	return funcs
 }
 
-// inputName returns the name of the last parameter of a handler, "" when it has none.
+// inputName returns the name of a handler's last parameter, or "" if it has none.
 func inputName(fn *ast.FuncDecl) string {
 	params := fn.Type.Params.List
 	names := params[len(params)-1].Names
@@ -213,7 +213,7 @@ func inputName(fn *ast.FuncDecl) string {
 	return names[0].Name
 }
 
-// fieldsRead returns which fields of the variable input fn reads, itself or by a method of it.
+// fieldsRead returns the fields of the variable input that fn reads, directly or through its methods.
 func fieldsRead(fn *ast.FuncDecl, input string, funcs map[string]*ast.FuncDecl) map[string]bool {
 	read := make(map[string]bool)
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
@@ -231,7 +231,7 @@ func fieldsRead(fn *ast.FuncDecl, input string, funcs map[string]*ast.FuncDecl) 
 				read[name] = true
 			}
 		}
-		if sel.Sel.Name == "namespaceIn" { // handed on as a whole
+		if sel.Sel.Name == "namespaceIn" { // receives the whole input
 			read["ID"] = true
 		}
 		return true
@@ -239,7 +239,7 @@ func fieldsRead(fn *ast.FuncDecl, input string, funcs map[string]*ast.FuncDecl) 
 	return read
 }
 
-func TestExamplesHaveTheTypesOfAnswers(t *testing.T) {
+func TestExamplesHaveResponseTypes(t *testing.T) {
 	for _, o := range operations(&api{}) {
 		if o.Out != nil && o.Example == nil {
 			t.Errorf("%s has no example", o.ID)

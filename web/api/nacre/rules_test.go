@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-// portRule has a port from 1 to 65535 and a log level.
+// portRule requires server.port to be between 1 and 65535.
 const portRule = `{"type":"object","properties":{"server":{"type":"object","required":["port"],"properties":{"port":{"type":"integer","minimum":1,"maximum":65535}}}}}`
 
 func ruleJSON(more string) string {
@@ -19,8 +19,8 @@ func ruleJSON(more string) string {
 	return `{"namespaces":["public"],"dataId":"app*.yml","schema":` + string(text) + more + `}`
 }
 
-// TestRulesRefuseContentsInAllAPIs publishes invalid contents in every way that programs have.
-func TestRulesRefuseContentsInAllAPIs(t *testing.T) {
+// TestRulesRejectInvalidContentInAllAPIs publishes invalid content through every API.
+func TestRulesRejectInvalidContentInAllAPIs(t *testing.T) {
 	s := servertest.Start(t)
 	const at, good, bad = "/nacre/v1/schemas/ports", "server: {port: 80}", "# shop\nserver:\n  port: 80800\n"
 	const because = "app.yml breaks the validation rule ports: line 3, server.port: must be at most 65535"

@@ -87,7 +87,7 @@ func TestConfigurations(t *testing.T) {
 	})
 }
 
-func TestTooLargeContentIsRefusedWithTheLimit(t *testing.T) {
+func TestOversizedContentErrorNamesLimit(t *testing.T) {
 	s := servertest.Start(t)
 	body, _ := json.Marshal(map[string]string{"content": strings.Repeat("x", 10<<20+1)})
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
@@ -116,7 +116,7 @@ func TestLists(t *testing.T) {
 	})
 }
 
-func TestChangesAreMadeTogetherOrNotAtAll(t *testing.T) {
+func TestChangeSetIsAtomic(t *testing.T) {
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/held": "hello world", "dev/g/old": "x"})
 	post := func(changes string) (string, string) {
@@ -210,7 +210,7 @@ func TestImports(t *testing.T) {
 	})
 }
 
-func TestAnImportOfManyIsPublishedInBatches(t *testing.T) {
+func TestLargeImportIsPublishedInBatches(t *testing.T) {
 	s := servertest.Start(t)
 	var items, want []string
 	for i := range 700 {
@@ -240,7 +240,7 @@ func TestHistory(t *testing.T) {
 	})
 }
 
-func TestPast(t *testing.T) {
+func TestVersionsRestoreAndPromote(t *testing.T) {
 	s := servertest.Start(t)
 	const keyParams = "?namespace=dev&group=g&dataId=a"
 	const put, restore, promote = "/nacre/v1/config" + keyParams + "&operator=alice", "/nacre/v1/restore" + keyParams, "/nacre/v1/promote" + keyParams
@@ -308,7 +308,7 @@ func TestNamespaces(t *testing.T) {
 	})
 }
 
-func TestAnExportIsAZIPWithMetadata(t *testing.T) {
+func TestExportIsZIPWithMetadata(t *testing.T) {
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/a.yaml": "a: 1", "dev/h/b": "b", "public/g/c": "c"})
 	names := func(want ...string) func(*testing.T, []byte) {
@@ -338,7 +338,7 @@ func TestAnExportIsAZIPWithMetadata(t *testing.T) {
 	})
 }
 
-func TestStatusCountsWhatIsHeld(t *testing.T) {
+func TestStatusReportsCounts(t *testing.T) {
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/a": "12345", "dev/g/b": "123"})
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
@@ -367,8 +367,8 @@ func TestEveryMethodIsDocumented(t *testing.T) {
 	}
 }
 
-// TestAnswersFitTheDocument checks that real responses match the schemas in the OpenAPI document that the server returns.
-func TestAnswersFitTheDocument(t *testing.T) {
+// TestResponsesMatchOpenAPIDocument checks that real responses match the schemas in the OpenAPI document that the server returns.
+func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 	s, c := servertest.Start(t), servertest.Cluster(t, 2)
 	const inCluster, asAdmin = "in a cluster: ", "as an administrator: "
 	if _, err := s.Users().Setup.AddFirst(t.Context(), "nacos", auditPassword); err != nil {

@@ -18,7 +18,7 @@ func TestSearches(t *testing.T) {
 		"dev/g/app.yaml": "spring:\n  redis:\n    host: Cache-1\n", "dev/g/b.json": `{"a": "redis"}`, "prod/g/app.yaml": "x: 1", "public/g/c": "数据库 redis",
 	})
 	const at = "/nacre/v1/search"
-	revision := fmt.Sprintf(`"revision":%d,`, s.Configs().Revision()) // the server's own commands count, too
+	revision := fmt.Sprintf(`"revision":%d,`, s.Configs().Revision()) // includes the server's own commands
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
 		{Name: "nothing asked finds all, of all namespaces", Method: "GET", Path: at, Has: []string{`"total":4,`, revision, `"hits":[]`}},
 		{Name: "a word", Method: "GET", Path: at + "?q=REDIS", Has: []string{`"total":3,`, `{"field":"content","variant":"","line":2,"path":"spring.redis","before":"","match":"redis","after":":"}`}},
@@ -71,7 +71,7 @@ func TestSeries(t *testing.T) {
 	t.Fatal("no figures: " + last)
 }
 
-func TestHowLongChangesTakeIsMeasured(t *testing.T) {
+func TestChangeDurationMetric(t *testing.T) {
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "1", "public/g/b": "2"})
 	if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, "", config.Note{}); err != nil {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Validate returns what is wrong with value, JSON as decoded into any, by a schema of doc. It knows
-// what the document uses of JSON schema, and refuses a schema that uses more.
+// Validate checks a decoded JSON value against the schema s of doc. It supports only the JSON Schema keywords
+// that the document uses, and rejects schemas with any others.
 func Validate(doc map[string]any, s map[string]any, value any) error {
 	return (&validator{doc}).check("$", s, value)
 }
@@ -135,7 +135,7 @@ func resolve(doc map[string]any, ref string) (map[string]any, error) {
 	return at.(map[string]any), nil
 }
 
-// Decoded returns the document as JSON has it.
+// Decoded decodes the document into generic JSON values.
 func Decoded(doc []byte) (map[string]any, error) {
 	var m map[string]any
 	err := json.Unmarshal(doc, &m)

@@ -24,7 +24,7 @@ type everything struct {
 	Header   string   `header:"X-Head" doc:"x"`
 }
 
-// decoded reads a query with the header X-Head.
+// decoded decodes a request with the given query and X-Head header.
 func decoded(query, header string) (everything, error) {
 	app := fiber.New()
 	ctx := &fasthttp.RequestCtx{}
@@ -39,7 +39,7 @@ func decoded(query, header string) (everything, error) {
 	return in, err
 }
 
-func TestParametersAreReadOrRefusedByName(t *testing.T) {
+func TestParameterDecodingAndErrors(t *testing.T) {
 	in, err := decoded("text=a+b%C3%A9&required=x&word=b&number=3&big=-5&unsigned=8&flag=true&words=a,b&words=c&numbers=1,,2", "head")
 	if err != nil || in.Text != "a bé" || in.Word != "b" || in.Number != 3 || in.Big != -5 || in.Unsigned != 8 || !in.Flag ||
 		strings.Join(in.Words, " ") != "a b c" || len(in.Numbers) != 2 || in.Header != "head" {
@@ -68,7 +68,7 @@ func TestParametersAreReadOrRefusedByName(t *testing.T) {
 	}
 }
 
-func TestBodiesAreReadOrRefusedInWords(t *testing.T) {
+func TestBodyDecodingAndErrors(t *testing.T) {
 	for body, want := range map[string]string{
 		"":                                      "the request body is required and must be a JSON object",
 		" \n":                                   "the request body is required and must be a JSON object",

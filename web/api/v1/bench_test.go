@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/v1"
 )
 
-// serve runs a handler on one request over and over.
+// serve runs the app's handler repeatedly on the same request.
 func serve(b *testing.B, app *fiber.App, uri string, want int) {
 	h := app.Handler()
 	var ctx fasthttp.RequestCtx
@@ -31,8 +31,7 @@ func serve(b *testing.B, app *fiber.App, uri string, want int) {
 	}
 }
 
-// BenchmarkGet is a read through the handler, against a bare handler that returns the same bytes and
-// headers.
+// BenchmarkGet compares a read through the handler with a bare handler that returns the same body and headers.
 func BenchmarkGet(b *testing.B) {
 	content := make([]byte, 1024)
 	for i := range content {

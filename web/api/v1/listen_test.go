@@ -16,12 +16,12 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-// entry is one entry of a listening string.
+// entry builds one entry of a Listening-Configs value.
 func entry(words ...string) string { return strings.Join(words, "\x02") + "\x01" }
 
 func md5(text string) string { return config.MD5([]byte(text)) }
 
-func TestPollsThatAreAnsweredAtOnce(t *testing.T) {
+func TestPollsAnsweredImmediately(t *testing.T) {
 	s := start(t, nil)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "one", "dev/g/b": "one"})
 	same := entry("a", "g", md5("one"))
@@ -84,13 +84,13 @@ func TestTenThousandKeysInOnePoll(t *testing.T) {
 		}}})
 }
 
-// polls starts polls and knows how many must be waiting.
+// polls starts long polls and tracks how many should be waiting.
 type polls struct {
 	*servertest.Server
 	n int64
 }
 
-// settle waits until as many polls wait as must: one that was answered is forgotten a moment later.
+// settle waits until the expected number of polls is waiting. An answered poll is removed with a short delay.
 func (s *polls) settle(t *testing.T) {
 	t.Helper()
 	eventually(t, func() error {
@@ -101,7 +101,7 @@ func (s *polls) settle(t *testing.T) {
 	})
 }
 
-// wait polls in the background and returns where the answer comes.
+// wait starts a poll in the background and returns a channel for its response.
 func (s *polls) wait(t *testing.T, listening string, header map[string]string) <-chan string {
 	t.Helper()
 	s.settle(t)
@@ -147,7 +147,7 @@ func eventually(t *testing.T, check func() error) {
 	t.Fatal(err)
 }
 
-// answered checks the answer of a poll that waited.
+// answered checks the response to a poll started by wait.
 func (s *polls) answered(t *testing.T, out <-chan string, want string) {
 	t.Helper()
 	select {
@@ -161,7 +161,7 @@ func (s *polls) answered(t *testing.T, out <-chan string, want string) {
 	}
 }
 
-func TestPollsThatWait(t *testing.T) {
+func TestPollsWaitForChanges(t *testing.T) {
 	s := &polls{Server: start(t, nil)}
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "one", "dev/g/b": "one"})
 	publish := func(ns, id, text string, gray *config.GrayTarget) {
@@ -175,7 +175,7 @@ func TestPollsThatWait(t *testing.T) {
 		plain := s.wait(t, entry("a", "g", md5("one"))+entry("b", "g", md5("one"), "dev"), nil)
 		blank := s.wait(t, entry("a", "g", md5("one"), ""), nil)
 		public := s.wait(t, entry("a", "g", md5("one"), "public")+entry("none", "g", ""), nil)
-		publish("public", "a", "one", nil) // the same content tells nobody
+		publish("public", "a", "one", nil) // unchanged content notifies no listener
 		publish("public", "a", "two", nil)
 		s.answered(t, plain, "200 a%02g%01\n")
 		s.answered(t, blank, "200 a%02g%01\n")
@@ -217,7 +217,7 @@ func TestPollsThatWait(t *testing.T) {
 			t.Helper()
 			run(t, s.Server, []scenario{{Name: "read by " + ip, Method: "GET", Path: configs + "?dataId=a&group=g", Header: map[string]string{"X-Forwarded-For": ip}, Want: want}})
 		}
-		// At 30 %, few gets the canary. At 60 %, it keeps it, and more gets it, too.
+		// The client few is in the canary at both 30% and 60%, the client more only at 60%.
 		var few, more, none string
 		for i := range 250 {
 			switch c := (canary.Client{IP: fmt.Sprintf("10.0.7.%d", i)}); {

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-func TestListenerQueriesKnowClientsOfGRPCAsWell(t *testing.T) {
+func TestListenerQueriesIncludeGRPCClients(t *testing.T) {
 	s := start(t, nil)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "one"})
 	for id, md5s := range map[string]string{"1": md5("one"), "2": md5("old")} {
@@ -32,7 +32,7 @@ func TestListenerQueriesKnowClientsOfGRPCAsWell(t *testing.T) {
 	})
 }
 
-func TestClientsAreAskedWhatTheyHold(t *testing.T) {
+func TestClientMetricsQueriesClientCache(t *testing.T) {
 	s := start(t, nil)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()

@@ -27,7 +27,7 @@ func TestHoldTime(t *testing.T) {
 	}
 }
 
-func TestClientsThatReadHeaders(t *testing.T) {
+func TestReadsHeadersByClientVersion(t *testing.T) {
 	for version, want := range map[string]bool{
 		"": true, "1.4.8": true, "2.0.3": true, "2.0.4": false, "2.1": false, "3": false, "3.1.0-SNAPSHOT": false, "Nacos-Go-Client:v2": true, "2.0": true,
 	} {
@@ -37,8 +37,8 @@ func TestClientsThatReadHeaders(t *testing.T) {
 	}
 }
 
-// FuzzListening checks what is read of a listening string: nothing that could not be asked for, no
-// key twice, and an answer that a client reads back as the same keys.
+// FuzzListening checks that parsing Listening-Configs yields only valid, unique keys, and that a client decodes
+// the response to the same keys.
 func FuzzListening(f *testing.F) {
 	for _, s := range []string{
 		"a\x02g\x02m\x01", "a\x02g\x02m\x02t\x01", "a\x02g\x02\x02\x01b\x02g\x02m\x02public\x01", "a\x02g\x01", "\x01", "a%02g%02m%01", "a\x02g\x02m\x01tail",

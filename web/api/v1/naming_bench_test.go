@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// BenchmarkNaming measures what clients call all the time.
+// BenchmarkNaming measures the most frequent client requests.
 func BenchmarkNaming(b *testing.B) {
 	registry, _ := naming.New(naming.Config{Clock: clock.System{}})
 	app := fiber.New(fiber.Config{DisableStartupMessage: true, Immutable: true})

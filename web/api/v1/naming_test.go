@@ -16,12 +16,12 @@ const (
 	plainText  = "text/plain;charset=UTF-8"
 )
 
-// instance is a form about an instance of the service s at 10.0.0.1:80.
+// instance returns the form for the instance 10.0.0.1:80 of service s.
 func instance(more ...string) url.Values {
 	return form(append([]string{"serviceName", "s", "ip", "10.0.0.1", "port", "80"}, more...)...)
 }
 
-// atPort is instance with another port.
+// atPort is like instance, with a different port.
 func atPort(port string, more ...string) url.Values {
 	return form(append([]string{"serviceName", "s", "ip", "10.0.0.1", "port", port}, more...)...)
 }
@@ -44,7 +44,7 @@ func read(name, path string, has ...string) scenario {
 	return scenario{Name: name, Method: "GET", Path: path, Has: has}
 }
 
-func TestRegisteringAnInstance(t *testing.T) {
+func TestRegisterInstance(t *testing.T) {
 	s := start(t, nil)
 	list := instanceAt + "/list?serviceName=s"
 	wrong := func(name string, f url.Values, want string) scenario {
@@ -101,7 +101,7 @@ func TestRegisteringAnInstance(t *testing.T) {
 	})
 }
 
-func TestDeregisteringAnInstance(t *testing.T) {
+func TestDeregisterInstance(t *testing.T) {
 	s := start(t, nil)
 	list := instanceAt + "/list?serviceName=s"
 	run(t, s, []scenario{
@@ -158,7 +158,7 @@ func TestHeartbeats(t *testing.T) {
 	})
 }
 
-func TestWhatIsLaidOverInstances(t *testing.T) {
+func TestInstanceOverrides(t *testing.T) {
 	s := start(t, nil)
 	at := instanceAt + "?serviceName=s&ip=10.0.0.1&port=80"
 	detail := func(name, weight, metadata string) scenario {
@@ -240,7 +240,7 @@ func TestServices(t *testing.T) {
 	})
 }
 
-func TestListsOfServices(t *testing.T) {
+func TestServiceLists(t *testing.T) {
 	s := start(t, nil)
 	var list []scenario
 	for _, name := range []string{"b", "a", "c"} {
@@ -300,7 +300,7 @@ func isEmpty(t *testing.T, body []byte) {
 	}
 }
 
-func TestOperatingTheRegistry(t *testing.T) {
+func TestOperatorSwitchesAndMetrics(t *testing.T) {
 	s := start(t, nil)
 	switches := func(name string, has ...string) scenario {
 		return read(name, "/nacos/v1/ns/operator/switches", has...)
@@ -361,7 +361,7 @@ func TestOperatingTheRegistry(t *testing.T) {
 	})
 }
 
-func TestPrometheusFindsTargetsWhereNacosHasThem(t *testing.T) {
+func TestPrometheusDiscoveryAtNacosPaths(t *testing.T) {
 	s := start(t, nil)
 	one := `{"targets":["10.0.0.1:80"],"labels":{"__meta_clusterName":"c1","a_b_c":"1"}}`
 	two := `{"targets":["10.0.0.2:81"],"labels":{"__meta_clusterName":"DEFAULT"}}`
@@ -377,7 +377,7 @@ func TestPrometheusFindsTargetsWhereNacosHasThem(t *testing.T) {
 	})
 }
 
-func TestOldPathsOfNamingCanBeSwitchedOff(t *testing.T) {
+func TestLegacyNamingAPICanBeDisabled(t *testing.T) {
 	s := start(t, func(s *settings.Settings) {
 		s.APICompatClient, s.APICompatAdmin, s.APICompatConsole = false, false, false
 	})
@@ -391,7 +391,7 @@ func TestOldPathsOfNamingCanBeSwitchedOff(t *testing.T) {
 	})
 }
 
-func TestWhatIsTooLargeIsRefusedBeforeItIsRead(t *testing.T) {
+func TestOversizedParametersAreRejected(t *testing.T) {
 	s := start(t, nil)
 	long := func(n int) string { return strings.Repeat("x", n) }
 	nulls := strings.Repeat(`"a":1,"b":null,`, 50_000)
@@ -412,8 +412,9 @@ func TestWhatIsTooLargeIsRefusedBeforeItIsRead(t *testing.T) {
 	})
 }
 
-// What an application says of itself goes with it, so that the next one at its address does not inherit it.
-func TestWhatIsLaidOverAnInstanceIsBrief(t *testing.T) {
+// An override that an application sets ends with its instance, so the next instance at that address doesn't
+// inherit it.
+func TestOverridesFromV1APIEndWithInstance(t *testing.T) {
 	s := start(t, nil)
 	run(t, s, []scenario{
 		done("one", "POST", instanceAt, instance()), done("another", "POST", instanceAt, atPort("81")), done("a third", "POST", instanceAt, atPort("82")),
@@ -432,7 +433,7 @@ func TestWhatIsLaidOverAnInstanceIsBrief(t *testing.T) {
 	}
 }
 
-func TestANamespaceWithInstancesIsNotRemoved(t *testing.T) {
+func TestNamespaceWithInstancesCannotBeDeleted(t *testing.T) {
 	s := start(t, nil)
 	const says = "namespace dev is in use: it has 1 services with 1 instances"
 	const namespaces = "/nacos/v1/console/namespaces"

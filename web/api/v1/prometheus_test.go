@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-func TestLabelsOfAnInstance(t *testing.T) {
+func TestInstanceLabels(t *testing.T) {
 	for _, x := range []struct {
 		name           string
 		metadata, want map[string]string
@@ -31,7 +31,7 @@ func TestLabelsOfAnInstance(t *testing.T) {
 	}
 }
 
-func TestLabelNamesAreValidWhateverTheMetadata(t *testing.T) {
+func TestLabelNamesAreValidForAnyMetadata(t *testing.T) {
 	valid := regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
 	rapid.Check(t, func(t *rapid.T) {
 		m := rapid.MapOf(rapid.String(), rapid.String()).Draw(t, "metadata")

@@ -35,7 +35,7 @@ func form(pairs ...string) url.Values {
 	return v
 }
 
-// content is a publish of g/a.yaml.
+// content returns the form that publishes g/a.yaml.
 func content(text string, more ...string) url.Values {
 	return form(append([]string{"dataId", "a.yaml", "group", "g", "content", text}, more...)...)
 }
@@ -360,7 +360,7 @@ func TestConsole(t *testing.T) {
 	})
 }
 
-func TestSwitchedOff(t *testing.T) {
+func TestLegacyAPICanBeDisabled(t *testing.T) {
 	s := start(t, func(s *settings.Settings) {
 		s.APICompatClient, s.APICompatAdmin, s.APICompatConsole = false, false, false
 	})

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// listed is how many names an answer of the server has in the list of that name, and how many it counts.
+// listed requests path and returns the number of names in the response and the total that it reports.
 func listed(t *testing.T, s *servertest.Server, path string) (names, count int) {
 	t.Helper()
 	res, err := http.Get(s.URL + path)
@@ -35,7 +35,7 @@ func listed(t *testing.T, s *servertest.Server, path string) (names, count int) 
 }
 
 // Dubbo and Spring Cloud ask for the first page of 2³¹−1 names, nacos-sync for page 0.
-func TestAClientMayAskForTheNamesOfAllServices(t *testing.T) {
+func TestClientCanListAllServiceNames(t *testing.T) {
 	s := start(t, nil)
 	const n = 10_001
 	for i := range n {

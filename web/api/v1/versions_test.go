@@ -9,12 +9,12 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// publishPaths are those of a publish in all versions of Nacos' API.
+// publishPaths are the publish endpoints of all Nacos API versions.
 var publishPaths = []string{configs, "/nacos/v2/cs/config", "/nacos/v3/admin/cs/config", "/nacos/v3/console/cs/config"}
 
-// Scripts are moved from one version to another, or written from the documents of another: a name that is ignored would publish into, or
+// Scripts often mix parameter names from different API versions. Ignoring such a name would publish to, or
 // delete from, the default namespace.
-func TestParametersOfAllVersionsWorkInAll(t *testing.T) {
+func TestParameterNamesWorkInAllAPIVersions(t *testing.T) {
 	s := start(t, nil)
 	for _, path := range publishPaths {
 		var list []scenario
@@ -40,7 +40,7 @@ func TestParametersOfAllVersionsWorkInAll(t *testing.T) {
 	})
 }
 
-func TestPublishForAddressesInAnyForm(t *testing.T) {
+func TestCanaryPublishAcceptsAllTargetFormats(t *testing.T) {
 	s := start(t, nil)
 	const beta = "+public/g/a.yaml#beta"
 	for _, path := range publishPaths {
@@ -61,7 +61,7 @@ func TestPublishForAddressesInAnyForm(t *testing.T) {
 	}
 }
 
-func TestPublishSaysWhatIsWrongWithTheForm(t *testing.T) {
+func TestPublishExplainsMalformedForm(t *testing.T) {
 	s := start(t, nil)
 	var b bytes.Buffer
 	w := multipart.NewWriter(&b)

@@ -116,7 +116,7 @@ func TestServices(t *testing.T) {
 	})
 }
 
-func TestOldPathsOfNamingCanBeSwitchedOff(t *testing.T) {
+func TestLegacyNamingAPICanBeDisabled(t *testing.T) {
 	s := start(t, func(s *settings.Settings) { s.APICompatAdmin, s.APICompatConsole = false, false })
 	run(t, s, []scenario{
 		{Name: "for administrators", Method: "GET", Path: instanceAt + "/list?serviceName=s", Status: 410, Has: []string{"GET ${contextPath:nacos}/v3/admin/ns/instance/list"}},

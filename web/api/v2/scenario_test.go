@@ -31,7 +31,7 @@ func form(pairs ...string) url.Values {
 	return v
 }
 
-// content is a publish of g/a.yaml.
+// content returns the form that publishes g/a.yaml.
 func content(text string, more ...string) url.Values {
 	return form(append([]string{"dataId", "a.yaml", "group", "g", "content", text}, more...)...)
 }
@@ -178,7 +178,7 @@ func TestConsole(t *testing.T) {
 	})
 }
 
-func TestSwitchedOff(t *testing.T) {
+func TestLegacyAPICanBeDisabled(t *testing.T) {
 	s := start(t, func(s *settings.Settings) { s.APICompatAdmin, s.APICompatConsole = false, false })
 	run(t, s, []scenario{
 		{Name: "configurations", Method: "GET", Path: path + name, Status: http.StatusGone, Has: []string{"`GET ${contextPath:nacos}/v3/admin/cs/config`", "nacos.core.api.compatibility.admin.enabled=true"}},

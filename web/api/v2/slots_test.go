@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestFewSearchesRunAndFewWait(t *testing.T) {
+func TestSearchConcurrencyAndQueueAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlots()
 		var running []func()

@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// memory is a journal that decides at once.
+// memory is a journal that applies commands immediately.
 type memory struct{ state *config.State }
 
 func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
@@ -25,7 +25,7 @@ func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, 
 	return journal.Result{Outcome: out}, err
 }
 
-// BenchmarkClientGet compares the hot path with a bare handler that answers the same bytes.
+// BenchmarkClientGet compares the hot path with a bare handler that returns the same bytes.
 func BenchmarkClientGet(b *testing.B) {
 	s, state := config.New(clock.System{}, config.Options{})
 	s.Use(memory{state}, nil)

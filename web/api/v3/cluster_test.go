@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// sent returns the answer to a request with a JSON body.
+// sent sends a request with a JSON body and returns the status and response body.
 func sent(t *testing.T, method, address, body string) string {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, address, strings.NewReader(body))
@@ -26,7 +26,7 @@ func sent(t *testing.T, method, address, body string) string {
 	return res.Status[:3] + " " + string(b[:n])
 }
 
-func TestWhatOperatorsAskOfTheMembersOfANodeAlone(t *testing.T) {
+func TestClusterOperationsOnStandaloneServer(t *testing.T) {
 	s := servertest.Start(t)
 	own := strings.TrimPrefix(s.URL, "http://")
 	for _, tc := range []struct{ name, method, path, body, want string }{

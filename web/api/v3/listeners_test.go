@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
-func TestListenerQueriesKnowClientsOfGRPCAsWell(t *testing.T) {
+func TestListenerQueriesIncludeGRPCClients(t *testing.T) {
 	s := servertest.Start(t)
 	c := s.Delivery().Open(delivery.Client{ID: "1", Transport: delivery.GRPC, IP: "10.9.8.1"}, apitest.SilentClient{})
 	defer c.Close()

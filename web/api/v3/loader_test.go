@@ -32,7 +32,7 @@ func do(t *testing.T, method, address string) (int, string) {
 	return res.StatusCode, string(b)
 }
 
-func TestConnectedClientsAreShownAskedAndSentAway(t *testing.T) {
+func TestLoaderListsAndRedirectsClients(t *testing.T) {
 	s := servertest.Start(t)
 	resets := make(chan rpctest.Message, 10)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
@@ -90,7 +90,7 @@ func TestConnectedClientsAreShownAskedAndSentAway(t *testing.T) {
 			if status, _ := do(t, change, base+"/reloadCurrent?count=1"); status != 200 {
 				t.Error(status)
 			}
-			// What a page of another site has a browser send, as a picture or a link.
+			// Requests that another site can trigger in a browser, for example with an image or a link.
 			for _, from := range []string{"", "cross-site"} {
 				req, err := http.NewRequestWithContext(t.Context(), change, base+"/reloadCurrent?count=0", nil)
 				if err != nil {
@@ -133,7 +133,7 @@ func TestConnectedClientsAreShownAskedAndSentAway(t *testing.T) {
 	}
 }
 
-func TestClientsAreAskedWhatTheyHold(t *testing.T) {
+func TestClientMetricsQueriesClientCache(t *testing.T) {
 	s := servertest.Start(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()

@@ -22,7 +22,7 @@ import (
 	v3 "github.com/nacre-server/nacre/web/api/v3"
 )
 
-// memory is a journal that decides at once.
+// memory is a journal that applies commands immediately.
 type memory struct{ state *naming.State }
 
 func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
@@ -30,8 +30,8 @@ func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, 
 	return journal.Result{Outcome: out}, err
 }
 
-// FuzzNaming sends any parameters to any path of naming: no answer says that something is wrong with the server, and what is
-// labelled as JSON is JSON.
+// FuzzNaming sends arbitrary parameters to all naming routes. No response may report a server fault, and
+// responses labeled as JSON must be valid JSON.
 func FuzzNaming(f *testing.F) {
 	registry, state := naming.New(naming.Config{Clock: clock.System{}, MaxInstances: 1000, MaxServices: 1000})
 	registry.Use(memory{state})

@@ -27,7 +27,7 @@ func wrong(name, method, path string, f url.Values, status int, want string) sce
 	return scenario{Name: name, Method: method, Path: path, Form: f, Status: status, Want: want}
 }
 
-// host is an instance as it is shown.
+// host returns the expected JSON of an instance.
 func host(ip, cluster, weight, metadata, end string) string {
 	return `{"ip":"` + ip + `","port":80,"weight":` + weight + `,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"` + cluster + `","serviceName":"DEFAULT_GROUP@@s","metadata":` + metadata +
 		`,"instanceHeartBeatInterval":5000,"instanceHeartBeatTimeOut":15000,"ipDeleteTimeout":30000` + end + `}`
@@ -37,7 +37,7 @@ func data(v string) string { return `{"code":0,"message":"success","data":` + v 
 
 const simple = `,"instanceIdGenerator":"simple"`
 
-func TestClientsOfTheRegistry(t *testing.T) {
+func TestNamingClientAPI(t *testing.T) {
 	s := servertest.Start(t, servertest.With(trusting))
 	list := clientNs + "/list?serviceName=s"
 	apitest.Run(t, s.URL, s.Configs(), []scenario{
@@ -62,7 +62,7 @@ func TestClientsOfTheRegistry(t *testing.T) {
 	})
 }
 
-func TestAdministratorsOfTheRegistry(t *testing.T) {
+func TestNamingAdminAPI(t *testing.T) {
 	s := servertest.Start(t, servertest.With(trusting))
 	at := adminNs + "/instance"
 	absent := refused(30000, "server error", "service DEFAULT_GROUP@@none is not found!")

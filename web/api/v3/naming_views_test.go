@@ -17,8 +17,9 @@ import (
 	"github.com/nacre-server/nacre/web/api/v3"
 )
 
-// TestAConnectionIsShownByEveryVersion asks all versions for a client with a connection, and for one that is told over UDP.
-func TestAConnectionIsShownByEveryVersion(t *testing.T) {
+// TestAllAPIVersionsShowClientConnection queries each API version for a connected client and for a UDP
+// subscriber.
+func TestAllAPIVersionsShowClientConnection(t *testing.T) {
 	registry, _ := naming.New(naming.Config{Clock: clock.System{}})
 	key := naming.Key{Namespace: "dev", Group: "g", Name: "s"}
 	java := registry.Open(naming.Client{ID: "1_10.0.0.9_50000", IP: "10.0.0.9", Remote: "10.0.0.9:50000", App: "shop", SDK: "Nacos-Java-Client:v2.3.2"}, nil)

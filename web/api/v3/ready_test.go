@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-func TestAServerThatIsNotReadySaysSoOnEveryPath(t *testing.T) {
+func TestAllReadinessPathsReportNotReady(t *testing.T) {
 	app := fiber.New()
 	Register(app, Deps{Deps: nacos.Deps{
 		Clock: clock.System{}, Ready: func() error { return fault.New(fault.Unavailable, "no leader is known") },

@@ -52,7 +52,7 @@ func invalid(data string) string { return refused(20002, "parameter validate err
 
 func trusting(s *settings.Settings) { s.TrustedProxies = []string{"127.0.0.1"} }
 
-func TestClientsRead(t *testing.T) {
+func TestClientAPIReadsConfig(t *testing.T) {
 	s := servertest.Start(t, servertest.With(trusting))
 	odd := "quote \" backslash \\ tab \t line\r\n control \x01 é 中 \U0001F600 \u2028"
 	quoted, _ := json.Marshal(odd)
@@ -73,7 +73,7 @@ func TestClientsRead(t *testing.T) {
 		{Name: "no dataId", Method: "GET", Path: client + "?groupName=a&dataId=%20", Status: 400, Want: "caused: Required parameter 'dataId' type String is not present;"},
 		{Name: "an illegal dataId", Method: "GET", Path: client + "?groupName=g&dataId=a%20b", Status: 400, Want: illegal},
 		{Name: "publish", Method: "POST", Path: adminConfig, Form: form("dataId", "a.yaml", "groupName", "g", "content", "hello world", "type", "yaml", "encryptedDataKey", "k"), Want: ok, Published: []string{"+public/g/a.yaml"}},
-		read(hello), read(hello), read(hello), // as it is; then kept; then from what was kept
+		read(hello), read(hello), read(hello), // uncached, filling the cache, from the cache
 		{Name: "the default namespace by its id", Method: "GET", Path: client + name + "&namespaceId=public", Want: hello},
 		{Name: "another namespace", Method: "GET", Path: client + name + "&namespaceId=dev", Want: clientAbsent},
 		{Name: "publish again", Method: "POST", Path: adminConfig, Form: form("dataId", "a.yaml", "groupName", "g", "content", odd), Want: ok, Published: []string{"~public/g/a.yaml"}},
@@ -95,7 +95,7 @@ func TestClientsRead(t *testing.T) {
 	})
 }
 
-func TestAdministratorsPublish(t *testing.T) {
+func TestAdminAPIPublishesConfig(t *testing.T) {
 	s := servertest.Start(t)
 	with := func(pairs ...string) url.Values {
 		return form(append([]string{"dataId", "a.yaml", "groupName", "g", "content", "x"}, pairs...)...)
@@ -175,7 +175,7 @@ func TestListsAndSearches(t *testing.T) {
 	})
 }
 
-func TestHistoryRowsAreForWhoNamesTheConfiguration(t *testing.T) {
+func TestHistoryEntryRequiresMatchingKey(t *testing.T) {
 	s := servertest.Start(t)
 	for _, c := range []string{"one", "two"} {
 		if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "alice"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}, Content: []byte(c)}); err != nil {
@@ -200,7 +200,7 @@ func TestHistoryRowsAreForWhoNamesTheConfiguration(t *testing.T) {
 	}
 }
 
-// archive returns a multipart body with a ZIP of the entries, name by name.
+// archive returns a multipart body with a ZIP file of the entries.
 func archive(t *testing.T, entries ...string) (body, contentType string) {
 	t.Helper()
 	var z, b bytes.Buffer
@@ -395,8 +395,7 @@ func TestStateHealthAndOperations(t *testing.T) {
 	})
 }
 
-// TestListenersAreSeen holds a long poll and asks who listens.
-func TestListenersAreSeen(t *testing.T) {
+func TestListenerQueryShowsLongPoll(t *testing.T) {
 	s := servertest.Start(t, servertest.With(trusting))
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "hello world"})
 	const md5 = "5eb63bbbe01eeed093cb22bb8f5acdc3"

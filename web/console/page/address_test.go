@@ -13,7 +13,7 @@ func FuzzLocalPathStaysOnHost(f *testing.F) {
 	here := &url.URL{Scheme: "http", Host: "here"}
 	f.Fuzz(func(t *testing.T, path string) {
 		to := LocalPath(path)
-		// Browsers leave out control characters, and take a backslash for a slash.
+		// Browsers drop control characters and treat a backslash as a slash.
 		read := strings.ReplaceAll(strings.Map(func(r rune) rune {
 			if r < ' ' {
 				return -1

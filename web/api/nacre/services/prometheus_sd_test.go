@@ -13,7 +13,7 @@ import (
 
 var labelName = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
 
-func TestTargetsAreJSONWhateverTheMetadata(t *testing.T) {
+func TestTargetsAreValidJSONForAnyMetadata(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.OneOf(rapid.String(), rapid.StringMatching(`[a-b._"\\-]{1,3}`), rapid.Map(rapid.SliceOf(rapid.Byte()), func(b []byte) string { return string(b) }))
 		pairs := rapid.MapOf(text, text).Draw(t, "metadata")

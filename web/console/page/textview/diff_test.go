@@ -15,14 +15,13 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// newRequest returns a request with a query.
 func newRequest(query string) *page.Request {
 	ctx := fiber.New().AcquireCtx(&fasthttp.RequestCtx{})
 	ctx.Request().SetRequestURI("/?" + query)
 	return &page.Request{Ctx: ctx, Secrets: page.Secrets{Revealed: true}, Format: page.Format{Words: i18n.All[0]}}
 }
 
-// shown puts together what a side of the rows shows, with its line numbers checked.
+// shown returns the lines on one side of a diff and checks their line numbers.
 func shown(t *rapid.T, d components.Diff, left bool) []string {
 	var lines []string
 	for _, p := range d.Sections {
@@ -52,7 +51,7 @@ func shown(t *rapid.T, d components.Diff, left bool) []string {
 	return lines
 }
 
-// linesOf are the lines of a text as a page shows them.
+// linesOf splits a text into the lines that a page shows.
 func linesOf(s string) []string {
 	if s == "" {
 		return nil
@@ -64,7 +63,7 @@ func linesOf(s string) []string {
 	return lines
 }
 
-func TestDifferenceShowsBothTexts(t *testing.T) {
+func TestDiffShowsBothTexts(t *testing.T) {
 	line := rapid.SampledFrom([]string{"", "a", "b", "key: value", "key: other", "\tx", "键: 值", "é🚀", "a\r", "  spaced  ", "}", "x=1", "x=2"})
 	text := rapid.Custom(func(t *rapid.T) string {
 		s := strings.Join(rapid.SliceOfN(line, 0, 40).Draw(t, "lines"), "\n")
@@ -103,7 +102,7 @@ func TestDifferenceShowsBothTexts(t *testing.T) {
 	}
 }
 
-func TestDifferenceMarksInvisibleChanges(t *testing.T) {
+func TestDiffMarksInvisibleChanges(t *testing.T) {
 	r := newRequest("")
 	for _, tc := range []struct{ name, a, b, left, right string }{
 		{"a line break at the end", "x", "x\n", r.Words.Parts.NoLineBreak, ""},
@@ -127,7 +126,7 @@ func TestDifferenceMarksInvisibleChanges(t *testing.T) {
 	}
 }
 
-func TestLargeDifferenceIsTruncated(t *testing.T) {
+func TestLargeDiffIsTruncated(t *testing.T) {
 	r := newRequest("")
 	d := Difference(r, Side{Content: []byte(strings.Repeat("a\n", 3*MaxDiffRows))}, Side{Content: []byte(strings.Repeat("b\n", 3*MaxDiffRows))})
 	rows := 0
