@@ -35,9 +35,9 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 )
 
-// TestEveryCommandIsADeedOrLeftOutOnPurpose fails if a new kind of command isn't recorded in the audit log. The kinds in
-// nobodys are left out on purpose.
-func TestEveryCommandIsADeedOrLeftOutOnPurpose(t *testing.T) {
+// TestEveryCommandKindIsAuditedOrExempt fails if a new kind of command isn't recorded in the audit log,
+// unless it is listed as exempt.
+func TestEveryCommandKindIsAuditedOrExempt(t *testing.T) {
 	nobodys := []journal.Kind{config.KindTrimHistory, config.KindSeal, rootkey.KindCreate, rootkey.KindProgress, auth.KindExtend, auth.KindSweep, naming.KindSweep, lock.KindAcquire, lock.KindRenew, notify.KindRecord, lock.KindExpire, apitoken.KindRecordUse, twofactor.KindUseCode, twofactor.KindSeal, review.KindSweep, review.KindSeal, review.KindReserve}
 	bodies := map[journal.Kind]proto.Message{ // these write one audit record per item, so they need an item
 		config.KindPublishMany: &configpb.PublishMany{Items: []*configpb.Publish{{}}}, config.KindRemoveMany: &configpb.RemoveMany{Items: []*configpb.Remove{{}}},
@@ -64,7 +64,8 @@ func TestEveryCommandIsADeedOrLeftOutOnPurpose(t *testing.T) {
 			}
 			all := domains.AuditRecords(journal.ByConsole, journal.Command{Kind: kind, Body: body}, nil)
 			for i := range all {
-				// Without a content, records of changes to canaries and requests have other actions than in use.
+				// These commands are empty, so canary and review commands get action names that never occur
+				// in practice.
 				if a := all[i].Action; a != "" && a != "request." && a != "config.promote" {
 					requireName(t, a)
 				}
@@ -76,7 +77,8 @@ func TestEveryCommandIsADeedOrLeftOutOnPurpose(t *testing.T) {
 	}
 }
 
-// requireName fails if the console has no text for an action in the audit log. Its filter lists the actions with texts.
+// requireName fails if the console has no label for an audit action. The console's filter only lists actions
+// that have one.
 func requireName(t *testing.T, action string) {
 	t.Helper()
 	for _, w := range i18n.All {
@@ -118,7 +120,7 @@ func TestActionsOutsideCommandsHaveTexts(t *testing.T) {
 			t.Errorf("the action %q was not found in the code", action)
 		}
 	}
-	delete(found, audit.ActionFile) // the page leaves it out
+	delete(found, audit.ActionFile) // the audit page doesn't show it
 	for action := range found {
 		requireName(t, action)
 	}
@@ -145,7 +147,7 @@ func TestEachKindOfCommandHasOneDomain(t *testing.T) {
 	}
 }
 
-// actorAnywhere returns the body of a command of the service registry that has only an actor.
+// actorAnywhere returns the body of a naming command that contains only an actor.
 func actorAnywhere(kind journal.Kind) []byte {
 	by := &namingpb.Actor{User: "ann"}
 	m := map[journal.Kind]proto.Message{

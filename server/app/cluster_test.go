@@ -11,8 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/cluster/link"
 )
 
-// TestWhoWaitsIsNotGreetedByANodeThatRefusesToStart has nodes wait in the queue of raft's port when that is closed.
-func TestWhoWaitsIsNotGreetedByANodeThatRefusesToStart(t *testing.T) {
+// TestClosedRaftPortSkipsQueuedHandshakes closes the raft port while connections are queued on it.
+// The node has no identity yet, so it must not start a handshake with them.
+func TestClosedRaftPortSkipsQueuedHandshakes(t *testing.T) {
 	l, err := link.New(link.Config{Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Self: func() link.Identity {
 		t.Error("it was asked who it is before it knows")
 		return link.Identity{}

@@ -15,7 +15,7 @@ import (
 // dnsInterval is how often the server checks whether it can answer.
 const dnsInterval = 100 * time.Millisecond
 
-// lateBackend has nothing yet.
+// lateBackend is a backend that reports "loading" until ready is set.
 type lateBackend struct {
 	backend
 	ready atomic.Bool
@@ -31,7 +31,7 @@ func (k *lateBackend) Ready() error {
 func (*lateBackend) Removed() bool                 { return false }
 func (*lateBackend) CanServe() (can, settled bool) { return false, false }
 
-// TestDNSPortIsClosedWhileLoading has resolvers ask another node, which a SERVFAIL does not.
+// A closed port makes resolvers try another node; a SERVFAIL response would not.
 func TestDNSPortIsClosedWhileLoading(t *testing.T) {
 	k := &lateBackend{}
 	addr, err := dns.Reserve("127.0.0.1:0")

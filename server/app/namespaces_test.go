@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// Clients use namespaces that nobody created. People must see them, and can name and delete them.
+// Clients can use a namespace without creating it. It must be listed, and users can rename and delete it.
 func TestUsedNamespacesAreListedAndManaged(t *testing.T) {
 	srv := servertest.Start(t)
 	call := func(method, path, body string) string {

@@ -21,7 +21,7 @@ func built(t *testing.T) *Server {
 	return srv
 }
 
-func TestAServerToldToStopBeforeItServesStopsWithoutAnError(t *testing.T) {
+func TestRunWithCanceledContextReturnsNil(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	for range 3 {
@@ -31,9 +31,9 @@ func TestAServerToldToStopBeforeItServesStopsWithoutAnError(t *testing.T) {
 	}
 }
 
-func TestAServerWhoseJournalCantStartEndsWithTheReason(t *testing.T) {
+func TestRunFailsWhenJournalCannotStart(t *testing.T) {
 	srv := built(t)
-	if err := srv.backend.(*embedded).Node.Close(); err != nil { // raft can't write then
+	if err := srv.backend.(*embedded).Node.Close(); err != nil { // makes raft's writes fail
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)

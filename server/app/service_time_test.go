@@ -14,11 +14,12 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// SDKs ignore a list of instances whose lastRefTime is not later than that of the list before.
+// SDKs ignore an instance list unless its lastRefTime is later than that of the previous list.
 func TestLastRefTimeNeverGoesBack(t *testing.T) {
 	dir, now := t.TempDir(), clock.NewFixed(time.Now())
 	last, port := int64(0), 0
-	// call returns the lastRefTime of the service, which must have grown.
+	// list checks that the service's lastRefTime has not decreased or, if grown is set, that it has
+	// increased.
 	list := func(url, service string, grown bool) {
 		t.Helper()
 		res, err := http.Get(url + "/nacos/v1/ns/instance/list?serviceName=" + service)
@@ -50,7 +51,7 @@ func TestLastRefTimeNeverGoesBack(t *testing.T) {
 		now.Add(-time.Hour)
 		list(srv.URL, "missing", false)
 		now.Add(time.Hour)
-		// A server that is killed leaves the file behind as it is now.
+		// Wait until the time is on disk before stopping: a killed server gets no chance to write it.
 		for end := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
 			b, _ := os.ReadFile(filepath.Join(dir, "naming.time"))
 			if ms, _ := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); ms >= last {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhatOneSignsInWithIsHidden(t *testing.T) {
+func TestRedactorHidesCredentials(t *testing.T) {
 	hide := redactor([]string{"a key of the cluster", "", "s3cret"})
 	for text, want := range map[string]string{
 		`msg="can't join with a key of the cluster"`:                                                       `msg="can't join with ********"`,

@@ -23,7 +23,7 @@ import (
 	"github.com/nacre-server/nacre/server/notify"
 )
 
-// draw returns a row of any kind.
+// draw generates a random row of a random kind.
 func draw(rt *rapid.T) journal.Change {
 	text := rapid.String()
 	opt := func(name string) *string {
@@ -131,7 +131,7 @@ func readAll(file []byte) (rows []journal.Change, r *Reader, err error) {
 	}
 }
 
-func TestWhatIsReadIsWhatWasWritten(t *testing.T) {
+func TestArchiveRoundTrip(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		rows := make([]journal.Change, rapid.IntRange(0, 8).Draw(rt, "rows"))
 		counts := Counts{}
@@ -152,7 +152,7 @@ func TestWhatIsReadIsWhatWasWritten(t *testing.T) {
 		if diff := cmp.Diff(counts, r.Counts()); diff != "" || r.Revision != 42 || r.Header.MadeMs != 7 {
 			rt.Fatal(diff, r.Revision, r.Header)
 		}
-		// None of its beginnings is taken for a whole one.
+		// A truncated archive is rejected, wherever it is cut.
 		cut := rapid.IntRange(0, len(file)-1).Draw(rt, "cut")
 		if _, _, err := readAll(file[:cut]); fault.KindOf(err) != fault.Invalid {
 			rt.Fatalf("cut off at %d of %d: %v", cut, len(file), err)
@@ -160,7 +160,7 @@ func TestWhatIsReadIsWhatWasWritten(t *testing.T) {
 	})
 }
 
-func TestADigestTellsRowsApartButNotHowTheyAreNumbered(t *testing.T) {
+func TestDigestIgnoresIDAndRevision(t *testing.T) {
 	entry := func(change func(*config.Entry)) Digest {
 		e := &config.Entry{Key: config.Key{Namespace: "n", Group: "g", DataID: "d"}, Content: []byte("x"), MD5: config.MD5([]byte("x")), ModifiedMs: 1234}
 		change(e)

@@ -9,7 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// checkFormed says whether all nodes belong to one cluster that was begun once.
+// checkFormed checks that all nodes belong to the same cluster and that Bootstrap was called the given number
+// of times.
 func checkFormed(begun int, nodes ...*node) error {
 	id, n := nodes[0].group.ClusterID(), 0
 	for _, o := range nodes {
@@ -26,7 +27,7 @@ func checkFormed(begun int, nodes ...*node) error {
 	return nil
 }
 
-func TestFreshNodesBeginOneClusterTogether(t *testing.T) {
+func TestFreshNodesBootstrapOneCluster(t *testing.T) {
 	var w testCluster
 	a, b, c := w.start(t, "a", options{}), w.start(t, "b", options{}), w.start(t, "c", options{})
 	writeMemberLists(t, []*node{a, b, c}, a, b, c)
@@ -47,7 +48,7 @@ func TestFreshNodesBeginOneClusterTogether(t *testing.T) {
 	eventually(t, func() error { return checkFormed(1, a, b, c, d) })
 }
 
-func TestNobodyBeginsAClusterWhileAListedMemberIsAway(t *testing.T) {
+func TestBootstrapWaitsForListedMembers(t *testing.T) {
 	var w testCluster
 	a, b, c := w.start(t, "a", options{}), w.start(t, "b", options{}), w.start(t, "c", options{})
 	c.stop()
@@ -65,7 +66,7 @@ func TestNobodyBeginsAClusterWhileAListedMemberIsAway(t *testing.T) {
 	eventually(t, func() error { return checkFormed(1, a, b) })
 }
 
-func TestAClusterOfOneBeginsOnlyWhenSaidSo(t *testing.T) {
+func TestSingleNodeBootstrapRequiresClusterSizeOne(t *testing.T) {
 	var w testCluster
 	a, b := w.start(t, "a", options{}), w.start(t, "b", options{size: 1})
 	writeMemberLists(t, []*node{a}, a)
@@ -79,7 +80,7 @@ func TestAClusterOfOneBeginsOnlyWhenSaidSo(t *testing.T) {
 	})
 }
 
-func TestAClusterWaitsForItsSize(t *testing.T) {
+func TestBootstrapWaitsForClusterSize(t *testing.T) {
 	var w testCluster
 	a, b := w.start(t, "a", options{size: 3}), w.start(t, "b", options{size: 3})
 	writeMemberLists(t, []*node{a, b}, a, b)
@@ -94,7 +95,7 @@ func TestAClusterWaitsForItsSize(t *testing.T) {
 	eventually(t, func() error { return checkFormed(1, a, b, c) })
 }
 
-func TestAFreshNodeJoinsTheClusterThatIsThere(t *testing.T) {
+func TestFreshNodeJoinsExistingCluster(t *testing.T) {
 	var w testCluster
 	a, z := w.start(t, "a", options{}), w.start(t, "z", options{cluster: "1"})
 	z.group.refuses = fault.New(fault.Unavailable, "there is no leader")
@@ -111,7 +112,7 @@ func TestAFreshNodeJoinsTheClusterThatIsThere(t *testing.T) {
 	eventually(t, func() error { return checkFormed(0, a, z) })
 }
 
-func TestAGrantIsGivenToOneAskerAtATime(t *testing.T) {
+func TestBootstrapGrantIsExclusive(t *testing.T) {
 	var w testCluster
 	a := w.start(t, "a", options{})
 	grant := a.bootstrapper.Handlers()["cluster/grant"]
@@ -133,9 +134,9 @@ func TestAGrantIsGivenToOneAskerAtATime(t *testing.T) {
 	}
 }
 
-// TestANodeLearnsItsClustersIDAlsoAfterItsJournal has the one that begins a cluster be quicker with its journal
-// than gossip is with its id.
-func TestANodeLearnsItsClustersIDAlsoAfterItsJournal(t *testing.T) {
+// TestNodeAdoptsClusterIDAfterReceivingLog covers a node that receives raft entries before gossip has
+// delivered the cluster ID.
+func TestNodeAdoptsClusterIDAfterReceivingLog(t *testing.T) {
 	var w testCluster
 	a, z := w.start(t, "a", options{}), w.start(t, "z", options{cluster: "1"})
 	a.group.mu.Lock()

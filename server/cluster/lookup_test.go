@@ -18,7 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestListsAreReadAsNacosWritesThem(t *testing.T) {
+func TestParseListReadsNacosFormat(t *testing.T) {
 	got, err := ParseList(strings.NewReader(`#2026-11-24T10:00:00
 10.0.0.1
 10.0.0.2:8849 # the second
@@ -37,7 +37,7 @@ nacre-2.nacre, [2001:db8::1]:9000
 	}
 }
 
-func TestMembersAsTheyAreTyped(t *testing.T) {
+func TestParseListToleratesHandEditedInput(t *testing.T) {
 	own := []Entry{{"10.0.0.1", 8858, 9859}, {"10.0.0.2", 8858, 9859}}
 	for _, tc := range []struct{ name, text, said string }{
 		{name: "no port", text: "10.0.0.1\n10.0.0.2"},
@@ -64,7 +64,7 @@ func TestMembersAsTheyAreTyped(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoMemberIsNamed(t *testing.T) {
+func TestParseListReportsInvalidEntries(t *testing.T) {
 	for _, text := range []string{"a:b", "a:70000", "a:0", "::::", "a b", "grpc://a:80", "http://", ":8848", "a:1?peer_port=x", strings.Repeat("a", 300)} {
 		got, err := ParseList(strings.NewReader("10.0.0.1\n"+text), 0)
 		if err == nil || len(got) != 1 {
@@ -73,7 +73,7 @@ func TestWhatIsNoMemberIsNamed(t *testing.T) {
 	}
 }
 
-func TestAChangeOfTheFileIsNoticed(t *testing.T) {
+func TestLookupReloadsChangedFile(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "cluster.conf")
 	l := NewLookup(LookupConfig{File: file, List: []Entry{{"10.0.0.9", 1, 2}}})
@@ -111,7 +111,7 @@ func TestAChangeOfTheFileIsNoticed(t *testing.T) {
 		t.Fatal(err)
 	}
 	replace("10.0.0.1\n10.0.0.2\n10.0.0.3\n", 4)
-	eventually(t, func() error { // one is told just after the entries are new
+	eventually(t, func() error { // the callback runs just after the entries are updated
 		if n := changes.Load(); n != 3 {
 			return fmt.Errorf("%d changes were told", n)
 		}
@@ -119,7 +119,7 @@ func TestAChangeOfTheFileIsNoticed(t *testing.T) {
 	})
 }
 
-func TestAnAddressServerIsAsked(t *testing.T) {
+func TestLookupQueriesAddressServer(t *testing.T) {
 	var status atomic.Int64
 	status.Store(200)
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -151,7 +151,7 @@ func FuzzList(f *testing.F) {
 	})
 }
 
-func TestANodeIsKnownByTheAddressThatOthersReach(t *testing.T) {
+func TestGuessHostPrefersListedAddress(t *testing.T) {
 	own := localIPs()
 	if len(own) == 0 {
 		t.Skip("this machine has no address but loopback's")
@@ -170,7 +170,7 @@ func TestANodeIsKnownByTheAddressThatOthersReach(t *testing.T) {
 			t.Errorf("%s: %s, want %s", tt.name, got, tt.want)
 		}
 	}
-	// Nothing is sent there; without a route to it there is nothing to learn.
+	// sourceAddrFor only looks up the route and sends nothing. It returns "" if there is no route.
 	if from := sourceAddrFor(t.Context(), []Entry{{Host: "198.51.100.1", Port: 8848, PeerPort: 9849}}); from != "" && !slices.ContainsFunc(own, net.ParseIP(from).Equal) {
 		t.Errorf("what others see is %q, not one of %v", from, own)
 	}

@@ -26,7 +26,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const testKey = "a key that is long enough"
 
-// group is a raft group without raft: nodes that are joined to one hold its cluster id.
+// group is a fake raft group that only tracks the cluster ID and the bootstrap state.
 type group struct {
 	mu         sync.Mutex
 	fresh      bool
@@ -74,7 +74,6 @@ func (g *group) Join(_ context.Context, id string) error {
 	return nil
 }
 
-// testCluster is the nodes of a test.
 type testCluster struct {
 	mu    sync.Mutex
 	nodes []*node
@@ -87,7 +86,7 @@ func (w *testCluster) node(id string) *node {
 	return w.nodes[i]
 }
 
-// node is a member with real sockets and a group that is none.
+// node is a cluster member with real sockets and a fake raft group.
 type node struct {
 	id           string
 	conf         string // the path of its cluster.conf
@@ -119,13 +118,12 @@ func (l *logBuffer) String() string {
 	return l.b.String()
 }
 
-// options change a node.
 type options struct {
 	key, cluster, dir string
 	size              int
 }
 
-// start runs a node until the test ends. writeMemberLists determines the member list.
+// start runs a node until the test ends. Use writeMemberLists to set its member list.
 func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	t.Helper()
 	if o.key == "" {
@@ -190,7 +188,7 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 				return
 			}
 			if !leave {
-				_ = n.members.Close() // gossip is gone, and took no leave
+				_ = n.members.Close() // stop gossip without announcing a leave
 			}
 			cancel()
 			peers.Close()
@@ -202,7 +200,7 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	return n
 }
 
-// writeMemberLists writes the cluster.conf of every node.
+// writeMemberLists writes entries to the cluster.conf of each of the given nodes.
 func writeMemberLists(t *testing.T, who []*node, entries ...*node) {
 	t.Helper()
 	var text strings.Builder
@@ -217,7 +215,7 @@ func writeMemberLists(t *testing.T, who []*node, entries ...*node) {
 	}
 }
 
-// eventually waits until check finds nothing wrong.
+// eventually polls until check returns nil.
 func eventually(t *testing.T, check func() error) {
 	t.Helper()
 	var err error
@@ -229,7 +227,7 @@ func eventually(t *testing.T, check func() error) {
 	t.Fatal(err)
 }
 
-// checkStates says whether a node sees the others in these states.
+// checkStates checks that n sees exactly these peers, in these states.
 func (n *node) checkStates(want map[string]State) error {
 	got := map[string]State{}
 	for _, m := range n.members.All() {

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/event"
 )
 
-func TestNodesThatAreListedFindEachOtherAndNoticeWhoIsGone(t *testing.T) {
+func TestListedNodesDiscoverEachOtherAndDetectFailures(t *testing.T) {
 	var w testCluster
 	a, b, c := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"}), w.start(t, "c", options{cluster: "1"})
 	changes := event.Subscribe(&a.members.Changes, Change.ID)
@@ -40,7 +40,7 @@ func TestNodesThatAreListedFindEachOtherAndNoticeWhoIsGone(t *testing.T) {
 	}
 }
 
-func TestOneListedNodeLeadsToTheOthers(t *testing.T) {
+func TestOneSeedDiscoversAllMembers(t *testing.T) {
 	var w testCluster
 	a, b, c := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"}), w.start(t, "c", options{cluster: "1"})
 	writeMemberLists(t, []*node{b}, a)
@@ -50,7 +50,7 @@ func TestOneListedNodeLeadsToTheOthers(t *testing.T) {
 	})
 }
 
-func TestANodeThatStartsAgainIsAnotherRunAtItsNewAddress(t *testing.T) {
+func TestRestartedNodeHasNewRunAndAddress(t *testing.T) {
 	var w testCluster
 	a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"})
 	writeMemberLists(t, []*node{a, b}, a)
@@ -59,7 +59,7 @@ func TestANodeThatStartsAgainIsAnotherRunAtItsNewAddress(t *testing.T) {
 	})
 	before, _ := a.members.Get("b")
 	b.kill()
-	again := w.start(t, "b", options{cluster: "1", dir: b.dir}) // its list still names a
+	again := w.start(t, "b", options{cluster: "1", dir: b.dir}) // its member list still contains node a
 	eventually(t, func() error {
 		now, _ := a.members.Get("b")
 		if now.State != Up || now.Run == before.Run || now.Port == before.Port || now.Addr() != again.members.Self().Addr() {
@@ -69,7 +69,7 @@ func TestANodeThatStartsAgainIsAnotherRunAtItsNewAddress(t *testing.T) {
 	})
 }
 
-func TestMembersThatWereSeenAreFoundAgainThoughNobodyListsThem(t *testing.T) {
+func TestUnlistedMembersAreRememberedAcrossRestart(t *testing.T) {
 	var w testCluster
 	a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"})
 	writeMemberLists(t, []*node{b}, a)
@@ -80,7 +80,7 @@ func TestMembersThatWereSeenAreFoundAgainThoughNobodyListsThem(t *testing.T) {
 	eventually(t, func() error { return again.checkStates(map[string]State{"a": Up}) })
 }
 
-func TestANodeWithAnotherKeyOrOfAnotherClusterIsIsolated(t *testing.T) {
+func TestNodeWithWrongKeyOrClusterIsIsolated(t *testing.T) {
 	for name, c := range map[string]struct {
 		o   options
 		why string
@@ -113,7 +113,7 @@ func TestANodeWithAnotherKeyOrOfAnotherClusterIsIsolated(t *testing.T) {
 	}
 }
 
-func TestForgottenMembersAreGone(t *testing.T) {
+func TestForgetRemovesOnlyDownMembers(t *testing.T) {
 	var w testCluster
 	a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"})
 	writeMemberLists(t, []*node{b}, a)
@@ -130,7 +130,7 @@ func TestForgottenMembersAreGone(t *testing.T) {
 	}
 }
 
-func TestOwnersAreSpreadAndMoveOnlyWithTheirNode(t *testing.T) {
+func TestOwnershipIsBalancedAndStable(t *testing.T) {
 	m := &Members{published: map[string]Member{}, self: Member{ID: "a", State: Up}, order: []string{"b", "c", "d"}}
 	for _, id := range m.order {
 		m.published[id] = Member{ID: id, State: Up}

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// auditClock is that of the audit logs of all nodes.
+// auditClock is shared by the audit logs of all nodes.
 var auditClock = clock.NewFixed(time.Unix(1e9, 0))
 
 // auditLog returns a log that runs until the test ends.
@@ -36,7 +36,7 @@ func auditLog(t *testing.T) *audit.Log {
 	return l
 }
 
-func TestTheAuditLogsOfAllNodesAreOne(t *testing.T) {
+func TestAuditMergesLogsOfAllNodes(t *testing.T) {
 	w, nodes := nodesOf(t, 3)
 	for i := range 300 {
 		auditClock.Add(time.Second)

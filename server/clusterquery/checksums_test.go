@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestNodesThatHaveNotTheSameAreFoundWithinTenSeconds(t *testing.T) {
+func TestChecksumMismatchIsDetectedAndCleared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, nodes := nodesOf(t, 3)
 		for _, n := range nodes {
@@ -45,8 +45,8 @@ func TestNodesThatHaveNotTheSameAreFoundWithinTenSeconds(t *testing.T) {
 	})
 }
 
-func TestTheNodeIsNamedThatAMajorityIsAgainst(t *testing.T) {
-	at := func(sums ...uint64) (out []config.Sums) { // 0 for a node that has none at the common revision
+func TestChecksumMismatchBlamesMinority(t *testing.T) {
+	at := func(sums ...uint64) (out []config.Sums) { // 0: no checksum at the common revision
 		for i, s := range sums {
 			x := config.Sums{Now: config.Sum{Revision: 9, Sum: s}}
 			if s == 0 {
@@ -60,7 +60,7 @@ func TestTheNodeIsNamedThatAMajorityIsAgainst(t *testing.T) {
 		name string
 		sums []config.Sums
 		cut  int
-		want string // as the first node sees it
+		want string // as reported by the first node
 	}{
 		{"all have the same", at(1, 1, 1), 0, ""},
 		{"this one is damaged", at(2, 1, 1), 0, "node0! "},

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 type network struct {
 	mu    sync.Mutex
 	nodes map[string]*node
-	// cut has the IDs of nodes that can't be reached, hung those of nodes that never respond.
+	// cut contains the IDs of unreachable nodes, hung the IDs of nodes that never respond.
 	cut, hung map[string]bool
 	calls     map[string]int
 }
@@ -118,7 +118,7 @@ func nodesOf(t *testing.T, count int) (*network, []*node) {
 	return w, list
 }
 
-// connectListener connects a client to n that listens to aKey and has the content with this MD5.
+// connectListener connects a client to n and subscribes it to aKey with the given MD5.
 func (n *node) connectListener(t *testing.T, id, md5 string) *delivery.Session {
 	t.Helper()
 	s := n.ledger.Open(delivery.Client{ID: id, App: id, Transport: delivery.GRPC, IP: "10.1.1.1", Remote: "10.1.1.1:1"}, silent{})
@@ -139,7 +139,7 @@ func rowsOf(x Listeners) (out string) {
 	return strings.TrimSpace(out)
 }
 
-func TestListenersOfAllNodesAreOneList(t *testing.T) {
+func TestListenersMergesAllNodes(t *testing.T) {
 	_, nodes := nodesOf(t, 3)
 	nodes[0].connectListener(t, "c", "new")
 	nodes[1].connectListener(t, "b", "old")
@@ -181,7 +181,7 @@ func TestListenersOfAllNodesAreOneList(t *testing.T) {
 	}
 }
 
-func TestManyRowsComeInPartsAndNoneIsLostOrTwice(t *testing.T) {
+func TestPaginationReturnsEachRowOnce(t *testing.T) {
 	w, nodes := nodesOf(t, 2)
 	const each = 2*maxRows + 7
 	for i := range each {
@@ -221,7 +221,7 @@ func TestManyRowsComeInPartsAndNoneIsLostOrTwice(t *testing.T) {
 	}
 }
 
-func TestWhatAClientHasToDoWithServicesIsToldByItsNode(t *testing.T) {
+func TestClientServicesAreVisibleFromAllNodes(t *testing.T) {
 	w, nodes := nodesOf(t, 3)
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
 	nodes[1].connectListener(t, "shop", "new")
@@ -270,7 +270,7 @@ func TestWhatAClientHasToDoWithServicesIsToldByItsNode(t *testing.T) {
 	}
 }
 
-func TestAClientThatIsBehindWithServicesAloneIsBehindOnEveryNode(t *testing.T) {
+func TestClientWithPendingServicePushIsStaleOnAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, nodes := nodesOf(t, 2)
 		k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
@@ -304,7 +304,7 @@ func TestAClientThatIsBehindWithServicesAloneIsBehindOnEveryNode(t *testing.T) {
 	})
 }
 
-func TestANodeThatCannotBeReachedIsNamed(t *testing.T) {
+func TestUnreachableNodeIsReportedAsMissing(t *testing.T) {
 	w, nodes := nodesOf(t, 3)
 	nodes[0].connectListener(t, "a", "new")
 	nodes[2].connectListener(t, "b", "new")
@@ -315,7 +315,7 @@ func TestANodeThatCannotBeReachedIsNamed(t *testing.T) {
 	}
 }
 
-func TestANodeThatHangsIsWaitedForOnceAndThenBriefly(t *testing.T) {
+func TestUnresponsiveNodeGetsShorterTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, nodes := nodesOf(t, 3)
 		w.set(w.hung, "id1", true)
@@ -343,7 +343,7 @@ func TestANodeThatHangsIsWaitedForOnceAndThenBriefly(t *testing.T) {
 	})
 }
 
-func TestANodeAloneAsksNobody(t *testing.T) {
+func TestSingleNodeMakesNoPeerCalls(t *testing.T) {
 	w, nodes := nodesOf(t, 1)
 	nodes[0].connectListener(t, "a", "old")
 	if x := nodes[0].Listeners(t.Context(), aKey, delivery.ListenerFilter{}, 1, 10); rowsOf(x) != "a@node0" || x.All.Behind != 1 {
@@ -359,7 +359,7 @@ func TestANodeAloneAsksNobody(t *testing.T) {
 	}
 }
 
-func TestNodesSayWhomTheyReachAndSinceWhen(t *testing.T) {
+func TestLocalNodeReportsPeerReachability(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, nodes := nodesOf(t, 3)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -379,7 +379,7 @@ func TestNodesSayWhomTheyReachAndSinceWhen(t *testing.T) {
 	})
 }
 
-func TestTheFeedHasWhatHappensOnOtherNodesOnceAndInOrder(t *testing.T) {
+func TestFeedReceivesPeerEventsOnceAndInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, nodes := nodesOf(t, 2)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -420,7 +420,7 @@ func TestTheFeedHasWhatHappensOnOtherNodesOnceAndInOrder(t *testing.T) {
 	})
 }
 
-func TestTheFeedHasWhatHappenedOnAnotherNodeBeforeItWasReachedAndSinceItsOwnStart(t *testing.T) {
+func TestFeedBackfillsPeerEventsSinceLocalStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, nodes := nodesOf(t, 2)
 		tells := func(id string) {
@@ -459,7 +459,7 @@ func TestTheFeedHasWhatHappenedOnAnotherNodeBeforeItWasReachedAndSinceItsOwnStar
 	})
 }
 
-func TestANodeThatIsNoMemberForAMomentIsReadOnFromWhereItWas(t *testing.T) {
+func TestFeedResumesAfterPeerLeavesAndRejoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, nodes := nodesOf(t, 2)
 		others, away := nodes[0].Others, atomic.Bool{}
@@ -493,7 +493,7 @@ func TestANodeThatIsNoMemberForAMomentIsReadOnFromWhereItWas(t *testing.T) {
 	})
 }
 
-func TestClientsMoveFromTheFullestNodeToTheEmptiest(t *testing.T) {
+func TestBalanceMovesClientsToLeastLoadedNodes(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		sdks  []int

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 )
 
-func TestAPublishWaitsForTheClientsOfAllNodes(t *testing.T) {
+func TestWaitSyncCoversClientsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, nodes := nodesOf(t, 3)
 		nodes[0].connectListener(t, "a", "new")
@@ -31,7 +31,7 @@ func TestAPublishWaitsForTheClientsOfAllNodes(t *testing.T) {
 			t.Errorf("with one that has it after 2.3 s: %+v after %s", x, took)
 		}
 
-		nodes[1].revision.Store(4) // it has not got the change, so what its clients have is what was before
+		nodes[1].revision.Store(4) // the node hasn't applied the change, so its clients are stale
 		if x, took := waits(500 * time.Millisecond); x.InSync != 2 || x.Listeners != 3 || took != 500*time.Millisecond {
 			t.Errorf("with a node that is behind: %+v after %s", x, took)
 		}
@@ -49,7 +49,7 @@ func TestAPublishWaitsForTheClientsOfAllNodes(t *testing.T) {
 	})
 }
 
-func TestAListOfListenersWaitsForANodeThatIsBehind(t *testing.T) {
+func TestListenersWaitsForLaggingNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, nodes := nodesOf(t, 2)
 		nodes[1].connectListener(t, "b", "new")

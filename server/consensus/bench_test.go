@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// BenchmarkPublish measures commands of 1 KiB through the group, raft and the log, each durable.
+// BenchmarkPublish measures durable writes of 1 KiB commands through group commit, raft and the log.
 func BenchmarkPublish(b *testing.B) {
 	for _, workers := range []int{1, 32, 256} {
 		b.Run(fmt.Sprintf("%dWorkers", workers), func(b *testing.B) {
@@ -47,8 +47,8 @@ func BenchmarkPublish(b *testing.B) {
 	}
 }
 
-// BenchmarkPublishInCluster is the same with three nodes in one process, written to on the leader, on a
-// follower, or on all.
+// BenchmarkPublishInCluster is BenchmarkPublish with three nodes in one process. It writes to the leader, to
+// a follower, or to all nodes.
 func BenchmarkPublishInCluster(b *testing.B) {
 	for _, on := range []string{"Leader", "Follower", "All"} {
 		for _, workers := range []int{1, 32, 256} {
@@ -86,7 +86,8 @@ func BenchmarkPublishInCluster(b *testing.B) {
 	}
 }
 
-// BenchmarkFailover cuts the leader off, once an op, and measures the time to the next write that a follower acknowledges.
+// BenchmarkFailover isolates the leader in each iteration and measures the time until a follower acknowledges
+// the next write.
 func BenchmarkFailover(b *testing.B) {
 	c := newCluster(b, 3, nil)
 	var took []time.Duration
@@ -108,7 +109,7 @@ func BenchmarkFailover(b *testing.B) {
 	b.ReportMetric(float64(took[len(took)*99/100].Milliseconds()), "ms-p99")
 }
 
-// BenchmarkStoreLogs measures one entry of the given size, durable.
+// BenchmarkStoreLogs measures the durable write of one entry, for several sizes.
 func BenchmarkStoreLogs(b *testing.B) {
 	for _, size := range []int{1 << 10, 32 << 10, 256 << 10, 4 << 20} {
 		b.Run(fmt.Sprintf("%dKiB", size>>10), func(b *testing.B) {

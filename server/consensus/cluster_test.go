@@ -13,15 +13,14 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// member is a node of a cluster of a test, which can be stopped, killed and started again.
+// member is a node of a test cluster. It can be stopped, killed and restarted.
 type member struct {
 	*running
 	id, dir string
-	crash   func()        // ends Run at once
-	leaving chan struct{} // closed when it is to stop
+	crash   func()        // cancels Run immediately
+	leaving chan struct{} // closed when the node starts to shut down
 }
 
-// group is a cluster of a test.
 type testCluster struct {
 	t       testing.TB
 	network *network
@@ -29,7 +28,7 @@ type testCluster struct {
 	members []*member
 }
 
-// useProductionTimeouts has a node refuse as early as in production.
+// useProductionTimeouts restores the default enqueue and confirm timeouts.
 func useProductionTimeouts(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = 0, 0 }
 
 func newCluster(t testing.TB, nodes int, adjust func(*Config)) *testCluster {
@@ -64,7 +63,7 @@ func (c *testCluster) start(dir string) *member {
 	id, stream := c.identify(dir)
 	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: callsOf{c.network, id}}
 	cfg.Logger = cfg.Logger.With("node", id[:6])
-	cfg.EnqueueTimeout, cfg.ConfirmTimeout = 20*time.Second, 20*time.Second // a pause of the machine is no refusal
+	cfg.EnqueueTimeout, cfg.ConfirmTimeout = 20*time.Second, 20*time.Second // tolerate stalls of the test machine
 	if c.adjust != nil {
 		c.adjust(&cfg)
 	}
@@ -109,7 +108,7 @@ func (c *testCluster) start(dir string) *member {
 	return m
 }
 
-// identify returns the id of the node on dir, made if need be, and a stream for it.
+// identify returns the ID of the node in dir, creating one if needed, and a stream for that node.
 func (c *testCluster) identify(dir string) (string, *testStream) {
 	c.t.Helper()
 	s, err := openLog(dir, logOptions{clock: testClock})
@@ -124,7 +123,7 @@ func (c *testCluster) identify(dir string) (string, *testStream) {
 	return id, c.network.listen(c.t, id)
 }
 
-// kill cuts a node off from all others and stops it, so that it can't say good-bye.
+// kill isolates a node and then stops it, so that it can't hand over leadership or notify its peers.
 func (c *testCluster) kill(m *member) {
 	c.network.isolate(m.id, true)
 	c.network.mu.Lock()
@@ -135,7 +134,7 @@ func (c *testCluster) kill(m *member) {
 	c.network.isolate(m.id, false)
 }
 
-// restart starts a node that was stopped, on its folder and a new port.
+// restart starts a stopped node with its previous data folder and a new port.
 func (c *testCluster) restart(m *member) *member {
 	c.t.Helper()
 	i := slices.Index(c.members, m)
@@ -154,7 +153,7 @@ func (c *testCluster) ready(members ...*member) {
 	}
 }
 
-// leader waits for the one that all of the given members take for the leader, and that does so itself.
+// leader waits until the given members agree on a leader among them, and returns it.
 func (c *testCluster) leader(among ...*member) *member {
 	c.t.Helper()
 	var found *member
@@ -185,7 +184,7 @@ func (c *testCluster) followers(leader *member) []*member {
 	return others
 }
 
-// waitEqual waits until all members hold the same commands in memory and image, and returns them.
+// waitEqual waits until all members have the same commands in memory and in the database, and returns them.
 func (c *testCluster) waitEqual(members ...*member) []uint64 {
 	c.t.Helper()
 	var first []uint64
@@ -204,7 +203,7 @@ func (c *testCluster) waitEqual(members ...*member) []uint64 {
 	return first
 }
 
-// checkExactlyOnce fails the test when a command is there twice or one of those acknowledged is not.
+// checkExactlyOnce fails the test if a command was applied twice or an acknowledged command is missing.
 func checkExactlyOnce(t testing.TB, held []uint64, acknowledged map[uint64]bool) {
 	t.Helper()
 	seen := map[uint64]bool{}
@@ -221,7 +220,7 @@ func checkExactlyOnce(t testing.TB, held []uint64, acknowledged map[uint64]bool)
 	}
 }
 
-func TestThreeNodesApplyWhatIsWrittenOnAnyOfThem(t *testing.T) {
+func TestWritesOnAnyNodeAreReplicated(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	acknowledged := map[uint64]bool{}
@@ -230,7 +229,7 @@ func TestThreeNodesApplyWhatIsWrittenOnAnyOfThem(t *testing.T) {
 			t.Errorf("node %d belongs to cluster %q", i, id)
 		}
 		m.publish(t, uint64(i)*100, uint64(i)*100+50, 100)
-		// What a node acknowledged is applied on it.
+		// A node applies a write before it acknowledges it.
 		if held := m.ledger.applied(); held[len(held)-1] != uint64(i)*100+49 {
 			t.Errorf("node %d holds %d commands, the last is %d", i, len(held), held[len(held)-1])
 		}
@@ -241,7 +240,7 @@ func TestThreeNodesApplyWhatIsWrittenOnAnyOfThem(t *testing.T) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-func TestWritesGoOnWhenTheLeaderIsKilledAndNoneIsLostOrDoubled(t *testing.T) {
+func TestLeaderFailureAppliesWritesExactlyOnce(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, useProductionTimeouts)
 	w := c.write(c.members...)

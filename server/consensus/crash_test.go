@@ -19,8 +19,8 @@ import (
 
 const childDir, childFirst = "NACRE_REPLICA_CHILD", "NACRE_REPLICA_FIRST"
 
-// runChild is a node in a process of its own: it publishes without end and writes the number of each
-// command that was acknowledged as a line to standard output.
+// runChild runs a node in a child process. It publishes forever and prints the number of each acknowledged
+// command to standard output, one per line.
 func runChild(dir string) {
 	fail := func(err error) {
 		fmt.Fprintln(os.Stderr, err)
@@ -62,8 +62,8 @@ func runChild(dir string) {
 	select {}
 }
 
-// crash runs a child on dir and lets it end by itself, or kills it when it has acknowledged as many
-// commands as kill says. It returns the numbers that were acknowledged, and what it said at the end.
+// crash runs a child process on dir until it exits, or kills it after it has acknowledged kill commands. It
+// returns the numbers of the acknowledged commands and the child's standard error.
 func crash(t *testing.T, dir string, first uint64, kill int, env ...string) (acknowledged []uint64, said string) {
 	t.Helper()
 	child := exec.Command(os.Args[0])
@@ -82,7 +82,7 @@ func crash(t *testing.T, dir string, first uint64, kill int, env ...string) (ack
 	for lines.Scan() {
 		id, err := strconv.ParseUint(lines.Text(), 10, 64)
 		if err != nil {
-			break // the last line is cut
+			break // the last line may be truncated
 		}
 		if acknowledged = append(acknowledged, id); len(acknowledged) == kill {
 			_ = child.Process.Kill()
@@ -95,8 +95,8 @@ func crash(t *testing.T, dir string, first uint64, kill int, env ...string) (ack
 	return acknowledged, stderr.String()
 }
 
-// recoverCommands opens the folder again and returns what it holds, of which none may be there twice and
-// no acknowledged one missing.
+// recoverCommands restarts the node in dir and checks that no command was applied twice and no acknowledged
+// command is missing. It returns the highest command number.
 func recoverCommands(t *testing.T, dir string, acknowledged map[uint64]bool) (last uint64) {
 	t.Helper()
 	n := start(t, dir, func(c *Config) { c.SnapshotBytes = 300 << 10; c.TrailingEntries = 2 })
@@ -120,7 +120,7 @@ func recoverCommands(t *testing.T, dir string, acknowledged map[uint64]bool) (la
 	return last
 }
 
-func TestNothingAcknowledgedIsLostWhenTheProcessIsKilled(t *testing.T) {
+func TestAcknowledgedWritesSurviveKill(t *testing.T) {
 	t.Parallel()
 	dir, acknowledged, last, rounds := t.TempDir(), map[uint64]bool{}, uint64(0), repetitions(60)
 	r := rand.New(rand.NewPCG(3, 4))

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestNothingAcknowledgedIsLostWhereverTheProcessEnds ends the process at each named place.
-func TestNothingAcknowledgedIsLostWhereverTheProcessEnds(t *testing.T) {
+func TestAcknowledgedWritesSurviveExitAtEachFailpoint(t *testing.T) {
 	for _, name := range []string{"before-log-write", "after-log-write", "before-image-write", "mid-snapshot", "before-log-trim"} {
 		t.Run(name, func(t *testing.T) {
 			dir, acknowledged, last := t.TempDir(), map[uint64]bool{}, uint64(0)

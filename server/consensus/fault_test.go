@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// childFault makes a child's write with this number fail as a failed fsync does.
+// childFault is the environment variable that makes the child's nth log write fail like a failed fsync.
 const childFault = "NACRE_REPLICA_FAILING_WRITE"
 
 func (n *Node) failWrite(at int64, err error) {
@@ -31,7 +31,7 @@ func (n *Node) failWrite(at int64, err error) {
 	}
 }
 
-func TestAFailedFsyncEndsTheProcessAndLosesNothing(t *testing.T) {
+func TestFailedFsyncExitsWithoutDataLoss(t *testing.T) {
 	dir, acknowledged, last := t.TempDir(), map[uint64]bool{}, uint64(0)
 	for _, at := range []int{1, 4, 5, 20, 60} {
 		ids, stderr := crash(t, dir, last+1, -1, fmt.Sprintf("%s=%d", childFault, at))
@@ -48,7 +48,7 @@ func TestAFailedFsyncEndsTheProcessAndLosesNothing(t *testing.T) {
 	}
 }
 
-func TestNothingIsAppliedOrAnsweredBeforeItIsOnDisk(t *testing.T) {
+func TestWriteIsDurableBeforeApplyAndAcknowledge(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
 	n.publish(t, 0, 3, 10)
 	began, goOn := make(chan struct{}), make(chan struct{})
@@ -79,7 +79,7 @@ func TestNothingIsAppliedOrAnsweredBeforeItIsOnDisk(t *testing.T) {
 	equal(t, n.ledger.applied(), 0, 4)
 }
 
-func TestASlowDiskGivesAnAnswerInTime(t *testing.T) {
+func TestCommitTimesOutOnSlowDisk(t *testing.T) {
 	n := start(t, t.TempDir(), func(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = 50*time.Millisecond, 100*time.Millisecond })
 	goOn := make(chan struct{})
 	n.log.mu.Lock()
@@ -100,9 +100,9 @@ func TestASlowDiskGivesAnAnswerInTime(t *testing.T) {
 	})
 }
 
-func TestTheLogsRoomHasItsPlaceOnTheDisk(t *testing.T) {
+func TestLogFileIsNotSparse(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
-	n.publish(t, 0, 200, 50_000) // more than the first room
+	n.publish(t, 0, 200, 50_000) // more than the initial allocation
 	var info syscall.Stat_t
 	if err := syscall.Stat(n.log.path, &info); err != nil {
 		t.Fatal(err)
@@ -112,7 +112,7 @@ func TestTheLogsRoomHasItsPlaceOnTheDisk(t *testing.T) {
 	}
 }
 
-// fill lets a log find no room on its disk for as long as full is true.
+// fill simulates a full disk for the log while full is true.
 func fill(s *logStore) (full *atomic.Bool) {
 	full = new(atomic.Bool)
 	full.Store(true)
@@ -127,7 +127,7 @@ func fill(s *logStore) (full *atomic.Bool) {
 	return full
 }
 
-func TestAFullDiskRefusesWritesInWordsAndTakesThemAgainLater(t *testing.T) {
+func TestFullDiskRejectsWritesUntilSpaceIsFreed(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
 	full := fill(n.log)
 	next := uint64(0)
@@ -163,7 +163,7 @@ func TestAFullDiskRefusesWritesInWordsAndTakesThemAgainLater(t *testing.T) {
 	eventually(t, n.Ready)
 }
 
-func TestAWriteWithoutALeaderIsRefusedAtOnce(t *testing.T) {
+func TestCommitWithoutLeaderFailsFast(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
 	if err := n.raft.Load().Shutdown().Error(); err != nil {
 		t.Fatal(err)
@@ -180,7 +180,7 @@ func TestAWriteWithoutALeaderIsRefusedAtOnce(t *testing.T) {
 	}
 }
 
-func TestAnImageThatCantBeMadeDurableEndsTheNodeBeforeTheLogIsTrimmed(t *testing.T) {
+func TestFailedSyncStopsNodeBeforeLogTrim(t *testing.T) {
 	died := make(chan error, 16)
 	n := start(t, t.TempDir(), func(c *Config) {
 		small(c)

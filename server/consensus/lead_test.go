@@ -18,18 +18,18 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// onDisk has commit end the transactions of a node's log.
+// onDisk replaces the function that commits the transactions of the node's log.
 func (m *member) onDisk(commit func(*bbolt.Tx) error) {
 	m.log.mu.Lock()
 	defer m.log.mu.Unlock()
 	m.log.commit = commit
 }
 
-// blockDisk has a disk of the node take no write until release is called.
+// blockDisk blocks writes to the node's log, or to its database, until release is called.
 func (m *member) blockDisk(t testing.TB, image bool) (release func()) {
 	goOn := make(chan struct{})
 	release = sync.OnceFunc(func() { close(goOn) })
-	t.Cleanup(release) // before the nodes are stopped
+	t.Cleanup(release) // runs before the nodes are stopped
 	if !image {
 		m.onDisk(func(tx *bbolt.Tx) error { <-goOn; return tx.Commit() })
 		return release
@@ -40,7 +40,7 @@ func (m *member) blockDisk(t testing.TB, image bool) (release func()) {
 	return release
 }
 
-// onEachDisk runs a test with the disk of the log, and with that of the database.
+// onEachDisk runs test twice: for the log's disk and for the database's disk.
 func onEachDisk(t *testing.T, test func(t *testing.T, image bool)) {
 	for name, image := range map[string]bool{"log": false, "database": true} {
 		t.Run(name, func(t *testing.T) {
@@ -50,7 +50,7 @@ func onEachDisk(t *testing.T, test func(t *testing.T, image bool)) {
 	}
 }
 
-func TestANewLeaderThatIsSlowToBeginIsReadyAllTheSame(t *testing.T) {
+func TestNewLeaderBecomesReadyAfterSlowFirstWrite(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	old := c.leader(c.members...)
@@ -65,7 +65,7 @@ func TestANewLeaderThatIsSlowToBeginIsReadyAllTheSame(t *testing.T) {
 		})
 	}
 	c.kill(old)
-	within(t, 8*time.Second, func() error { // nobody writes anything meanwhile
+	within(t, 8*time.Second, func() error { // must succeed without any further writes
 		for _, m := range rest {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			err := errors.Join(m.Ready(), m.Strong(ctx))
@@ -78,7 +78,7 @@ func TestANewLeaderThatIsSlowToBeginIsReadyAllTheSame(t *testing.T) {
 	})
 }
 
-func TestALeaderWhoseDiskHangsIsReplaced(t *testing.T) { onEachDisk(t, leaderHangs) }
+func TestLeaderWithStalledDiskIsReplaced(t *testing.T) { onEachDisk(t, leaderHangs) }
 
 func leaderHangs(t *testing.T, image bool) {
 	c := newCluster(t, 3, useProductionTimeouts)
@@ -109,7 +109,7 @@ func leaderHangs(t *testing.T, image bool) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-func TestANodeWhoseDiskHangsSaysSo(t *testing.T) { onEachDisk(t, followerHangs) }
+func TestFollowerWithStalledDiskIsNotReady(t *testing.T) { onEachDisk(t, followerHangs) }
 
 func followerHangs(t *testing.T, image bool) {
 	c := newCluster(t, 3, nil)
@@ -127,8 +127,9 @@ func followerHangs(t *testing.T, image bool) {
 	within(t, 30*time.Second, m.Ready)
 }
 
-// It answers the leader's heartbeats, and no write of its own is under way for long: each is refused at once.
-func TestAFollowerWithoutRoomForItsLogSaysSo(t *testing.T) {
+// A full disk doesn't look like a stall: the follower still answers heartbeats, and its writes fail
+// immediately instead of hanging.
+func TestFollowerWithFullLogDiskIsNotReady(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
@@ -146,8 +147,8 @@ func TestAFollowerWithoutRoomForItsLogSaysSo(t *testing.T) {
 	c.waitEqual(c.members...)
 }
 
-// A node whose disk is full must end all the same: the log has what the database has not.
-func TestANodeWhoseDatabaseIsFullEnds(t *testing.T) {
+// Shutdown must not wait for disk space: entries that are missing from the database are still in the log.
+func TestNodeStopsWhenDatabaseDiskIsFull(t *testing.T) {
 	t.Parallel()
 	r := start(t, t.TempDir(), nil)
 	r.ledger.mu.Lock()
@@ -174,8 +175,8 @@ func TestANodeWhoseDatabaseIsFullEnds(t *testing.T) {
 	<-stuck
 }
 
-// The entry that opens its term is never applied, and raft may answer nobody who waits for that.
-func TestANodeThatCameToLeadWithAFullDatabaseEnds(t *testing.T) {
+// The first entry of the new term is never applied, and raft may never answer a caller that waits for it.
+func TestNewLeaderStopsWhenDatabaseDiskIsFull(t *testing.T) {
 	t.Parallel()
 	for range 4 {
 		c := newCluster(t, 3, nil)
@@ -203,8 +204,8 @@ func TestANodeThatCameToLeadWithAFullDatabaseEnds(t *testing.T) {
 	}
 }
 
-// What the log has is applied first, and that may wait for the disk.
-func TestANodeThatStartsOnAFullDiskEnds(t *testing.T) {
+// At startup the node replays its log, which can block on a full disk.
+func TestNodeStopsDuringReplayOnFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	r := start(t, dir, nil)
@@ -234,13 +235,13 @@ func TestANodeThatStartsOnAFullDiskEnds(t *testing.T) {
 	}
 }
 
-func TestTheLeadIsNotHandedToOneThatIsDown(t *testing.T) {
+func TestTransferRejectsDownNode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
 	down := c.followers(leader)[0]
 	c.kill(down)
-	leader.publish(t, 0, 10, 10) // what it does not have
+	leader.publish(t, 0, 10, 10) // entries that the killed node misses
 	for range 3 {
 		if err := leader.Transfer(context.Background(), down.id); fault.KindOf(err) != fault.Conflict {
 			t.Errorf("got %v", err)
@@ -249,15 +250,16 @@ func TestTheLeadIsNotHandedToOneThatIsDown(t *testing.T) {
 	leader.publish(t, 10, 20, 10)
 }
 
-func TestTheLeaderOfThreeCanBeRemoved(t *testing.T) {
+func TestLeaderCanRemoveItself(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
-	eventually(t, func() error { return leader.Remove(context.Background(), leader.id, false) }) // a handover has half a second only
+	// Retry, because a leadership transfer times out after 500 ms.
+	eventually(t, func() error { return leader.Remove(context.Background(), leader.id, false) })
 	c.leader(c.followers(leader)...)
 }
 
-func TestWhoWaitsForALeaderIsRefusedInTimeHoweverManyDo(t *testing.T) {
+func TestWritesWithoutLeaderDoNotQueueTimeouts(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, useProductionTimeouts)
 	alone := c.followers(c.leader(c.members...))[0]
@@ -274,7 +276,7 @@ func TestWhoWaitsForALeaderIsRefusedInTimeHoweverManyDo(t *testing.T) {
 			_, err := alone.group.Submit(context.Background(), command(uint64(id), 10))
 			ends <- end{time.Since(begin), err}
 		}()
-		time.Sleep(150 * time.Millisecond) // so that they come in several groups
+		time.Sleep(150 * time.Millisecond) // spread the writes over several groups
 	}
 	for range cap(ends) {
 		if e := <-ends; fault.KindOf(e.err) != fault.Unavailable || e.took > 6*time.Second {
@@ -283,7 +285,7 @@ func TestWhoWaitsForALeaderIsRefusedInTimeHoweverManyDo(t *testing.T) {
 	}
 }
 
-func TestOneThatIsLateStaysAMemberThoughAnotherHasItsAddressNow(t *testing.T) {
+func TestDownMemberIsKeptWhenPeerTakesItsAddress(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
@@ -301,13 +303,13 @@ func TestOneThatIsLateStaysAMemberThoughAnotherHasItsAddressNow(t *testing.T) {
 		leader.members.peers.mu.Lock()
 		defer leader.members.peers.mu.Unlock()
 		p := leader.members.peers.known[late.id]
-		p.lastAnswer, p.firstContact = ago, ago // it is long gone
+		p.lastAnswer, p.firstContact = ago, ago // unreachable for a long time
 		leader.members.peers.known[late.id] = p
 		leader.members.peers.addresses[late.id], _ = c.network.addressOf(moved.id)
 		return leader.members.peers.addresses[late.id], p.lastAnswer
 	}
 	c.network.mu.Lock()
-	delete(c.network.where, late.id) // nobody knows where it is
+	delete(c.network.where, late.id) // its address is unknown
 	c.network.mu.Unlock()
 	for range 6 {
 		at()
@@ -316,7 +318,8 @@ func TestOneThatIsLateStaysAMemberThoughAnotherHasItsAddressNow(t *testing.T) {
 	if !leader.IsMember(late.id) {
 		t.Fatal("it was removed, though it is only late")
 	}
-	// Were the other one new, it would have taken its place.
+	// If the node at that address were new, it would count as a replacement and the old member would be
+	// removed.
 	c.network.mu.Lock()
 	delete(c.network.moved, moved.id)
 	c.network.mu.Unlock()

@@ -18,19 +18,19 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// sample is a log file with what it must yield.
+// sample is a log file and its expected contents.
 type sample struct {
 	name   string
 	file   []byte
-	stale  []byte // the file some transactions earlier
+	stale  []byte // the same file, a few transactions earlier
 	live   []int64
 	first  uint64
 	want   []*raft.Log
 	stable map[string][]byte
 }
 
-// samples are logs of different shapes: as new; small entries, trimmed, with pages no longer used;
-// entries of many parts; and one that is deep enough to have branch pages above branch pages.
+// samples returns logs of different shapes: empty, trimmed with free pages, with multi-part entries, and with
+// several levels of branch pages.
 func samples(t testing.TB) []sample {
 	return []sample{
 		makeSample(t, "an empty log", 0, nil, 0),
@@ -90,7 +90,7 @@ func makeSample(t testing.TB, name string, entries uint64, size func(uint64) int
 	return c
 }
 
-// usedPages returns the log's file without the room after its last page in use.
+// usedPages returns the log file without the preallocated space after its last used page.
 func usedPages(t testing.TB, s *logStore) []byte {
 	t.Helper()
 	b, err := os.ReadFile(s.path)
@@ -101,8 +101,8 @@ func usedPages(t testing.TB, s *logStore) []byte {
 	return b
 }
 
-// check opens the mutated file b: it must be refused with the file's name and a place in it, or hold
-// everything, and then work.
+// check opens the mutated file b. Either it is rejected with the file name and an offset, or it has all
+// expected contents and accepts further writes.
 func (c *sample) check(dir string, b []byte) (refused bool, err error) {
 	path := filepath.Join(dir, logFile)
 	if err := os.WriteFile(path, b, 0o600); err != nil {
@@ -119,7 +119,7 @@ func (c *sample) check(dir string, b []byte) (refused bool, err error) {
 		return true, nil
 	}
 	defer s.Close()
-	s.extend = func(f *os.File, _, size int64) error { return f.Truncate(size) } // quicker
+	s.extend = func(f *os.File, _, size int64) error { return f.Truncate(size) } // faster
 	if err := sameLog(s, c.first, c.want); err != nil {
 		return false, err
 	}
@@ -128,7 +128,7 @@ func (c *sample) check(dir string, b []byte) (refused bool, err error) {
 	if !maps.EqualFunc(got, c.stable, bytes.Equal) {
 		return false, fmt.Errorf("the stable store holds %q instead of %q", got, c.stable)
 	}
-	// What was accepted must go on working: pages that count as free are written to.
+	// An accepted file must stay usable. These writes reuse pages that are marked as free.
 	next := c.first + uint64(len(c.want))
 	for i := range uint64(3) {
 		if err := s.StoreLog(entry(next+i, 100, 20_000, 0)); err != nil {
@@ -143,7 +143,7 @@ func (c *sample) check(dir string, b []byte) (refused bool, err error) {
 	return false, errors.Join(sameLog(s, next+1, want), failed)
 }
 
-// mutate returns a damaged copy of the file and says what was done.
+// mutate returns a corrupted copy of the file and a description of the corruption.
 func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 	b := slices.Clone(c.file)
 	page := func() int64 {
@@ -152,7 +152,7 @@ func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 		}
 		return int64(r.IntN(len(b)/4096)) * 4096
 	}
-	at := func() int { // mostly where the structure is
+	at := func() int { // biased toward page headers
 		p := page()
 		switch r.IntN(3) {
 		case 0:
@@ -195,14 +195,14 @@ func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 		return append(b, b[n:]...), fmt.Sprintf("the last %d bytes doubled", len(b)-n)
 	case 9:
 		p := page()
-		// A meta page that went back is the same as a crash just before it was written. No other page
-		// can tell them apart, only the image, which then holds more than the log (see agree).
+		// A stale meta page looks like a crash just before that page was written. The log can't detect it;
+		// only the database can, by being ahead of the log (see checkConsistent).
 		if p < 2*4096 || p+4096 > int64(len(c.stale)) {
 			return c.mutate(r)
 		}
 		copy(b[p:p+4096], c.stale[p:])
 		return b, fmt.Sprintf("page %d as it was earlier", p/4096)
-	case 10: // a plausible number in the place of another
+	case 10: // replace a number with another plausible one
 		n := at() &^ 3
 		binary.LittleEndian.PutUint32(b[n:], r.Uint32N(uint32(len(b)/4096)+3))
 		return b, fmt.Sprintf("a small number at %d", n)
@@ -215,7 +215,7 @@ func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 	}
 }
 
-func TestAMutilatedLogIsRefusedOrWhole(t *testing.T) {
+func TestCorruptLogIsRejectedOrIntact(t *testing.T) {
 	t.Parallel()
 	each := repetitions(1000)
 	for _, c := range samples(t) {
@@ -248,9 +248,9 @@ func TestAMutilatedLogIsRefusedOrWhole(t *testing.T) {
 	}
 }
 
-// TestEveryBitOfALivePageMatters flips each bit of a small file once, in memory: the check alone must
-// refuse it or find the same.
-func TestEveryBitOfALivePageMatters(t *testing.T) {
+// TestVerifyCatchesEveryHarmfulBitFlip flips each bit of a small file's live pages, in memory. verify must either
+// reject the file or return the same result as before.
+func TestVerifyCatchesEveryHarmfulBitFlip(t *testing.T) {
 	t.Parallel()
 	c := makeSample(t, "small", 20, func(i uint64) int { return int(i) * 5 }, 10)
 	whole, err := verify("x", bytes.NewReader(c.file), int64(len(c.file)), nil)
@@ -277,10 +277,10 @@ func TestEveryBitOfALivePageMatters(t *testing.T) {
 	t.Logf("%d of %d flips refused, the others change nothing that is read", refused, len(c.live)*4096*8)
 }
 
-// TestAWriteThatACrashTearsIsAsIfItHadNotBegun takes a file before and after each of many
-// transactions and puts between them what a crash can leave: any sectors of the new pages, the file
-// grown or not, and the new meta page only when all else is there.
-func TestAWriteThatACrashTearsIsAsIfItHadNotBegun(t *testing.T) {
+// TestTornWriteIsRolledBack simulates crashes during many transactions. A crash leaves any
+// subset of the new sectors, in a file that may or may not have grown. The new meta page is only present once
+// everything else has been written.
+func TestTornWriteIsRolledBack(t *testing.T) {
 	t.Parallel()
 	dir := fastDir(t)
 	s := newLog(t, dir)
@@ -341,7 +341,7 @@ func TestAWriteThatACrashTearsIsAsIfItHadNotBegun(t *testing.T) {
 	}
 }
 
-func TestRefusalsNameThePlaceAndTheRemedy(t *testing.T) {
+func TestCorruptErrorReportsOffsetAndRemedy(t *testing.T) {
 	c := makeSample(t, "small", 40, func(i uint64) int { return 100 }, 0)
 	zero := int64(0)
 	if byteOrder.Uint64(c.file[64:]) < byteOrder.Uint64(c.file[4096+64:]) {

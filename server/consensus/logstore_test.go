@@ -34,8 +34,8 @@ func newLog(t testing.TB, dir string) *logStore {
 	return s
 }
 
-// fastDir is a folder in memory where there is one: for tests that open and write files thousands of
-// times and are not about durability.
+// fastDir returns a temporary folder, in memory if possible. Use it for tests that write files thousands of
+// times and don't test durability.
 func fastDir(t testing.TB) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("/dev/shm", "nacre-test-")
@@ -46,7 +46,7 @@ func fastDir(t testing.TB) string {
 	return dir
 }
 
-// entry makes an entry whose content follows from its index and term.
+// entry returns a log entry with pseudo-random content derived from its index and term.
 func entry(index, term uint64, size, extensions int) *raft.Log {
 	r := rand.New(rand.NewPCG(index, term))
 	b := make([]byte, size+extensions)
@@ -69,7 +69,7 @@ func sameEntry(a, b *raft.Log) error {
 	return nil
 }
 
-// sameLog says how what s holds differs from the entries from first on.
+// sameLog checks that s contains exactly the entries in want, starting at index first.
 func sameLog(s *logStore, first uint64, want []*raft.Log) error {
 	gotFirst, _ := s.FirstIndex()
 	gotLast, _ := s.LastIndex()
@@ -94,7 +94,7 @@ func sameLog(s *logStore, first uint64, want []*raft.Log) error {
 	return nil
 }
 
-func TestEntriesOfAllSizesComeBackAsTheyWere(t *testing.T) {
+func TestLogRoundTripsEntriesOfAllSizes(t *testing.T) {
 	t.Parallel()
 	dir := fastDir(t)
 	s := newLog(t, dir)
@@ -121,7 +121,7 @@ func TestEntriesOfAllSizesComeBackAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestEntriesMustFollowOneAnother(t *testing.T) {
+func TestLogRequiresConsecutiveIndexes(t *testing.T) {
 	s := newLog(t, fastDir(t))
 	if err := s.StoreLog(entry(7, 1, 10, 0)); err != nil {
 		t.Fatalf("an empty log refuses to start at 7: %v", err)
@@ -139,7 +139,7 @@ func TestEntriesMustFollowOneAnother(t *testing.T) {
 	}
 }
 
-func TestNothingIsTrimmedThatTheImageDoesNotHoldDurably(t *testing.T) {
+func TestTrimStopsAtDurableIndex(t *testing.T) {
 	s := newLog(t, fastDir(t))
 	var all []*raft.Log
 	for i := range uint64(100) {
@@ -163,9 +163,9 @@ func TestNothingIsTrimmedThatTheImageDoesNotHoldDurably(t *testing.T) {
 	}
 }
 
-// TestTheLogBehavesAsAListOfEntries compares random operations with a plain slice, and opens the file
-// again, and so checks it, at random moments.
-func TestTheLogBehavesAsAListOfEntries(t *testing.T) {
+// TestLogMatchesSliceModel applies random operations to the log and to a plain slice and compares
+// them. It also reopens the file at random, which verifies it.
+func TestLogMatchesSliceModel(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(r *rapid.T) {
 		dir, err := os.MkdirTemp(fastDir(t), "")
@@ -212,7 +212,7 @@ func TestTheLogBehavesAsAListOfEntries(t *testing.T) {
 				want, first = want[n:], first+uint64(n)
 			},
 			"cut": func(r *rapid.T) {
-				// As raft does on a follower: what is cut was not applied, so the image does not hold it.
+				// Like raft on a follower, truncate only entries that haven't been applied to the database.
 				n := rapid.IntRange(0, len(want)).Draw(r, "count")
 				last := first + uint64(len(want)) - 1
 				if n == 0 || last-uint64(n) < s.durable.Load() {
@@ -246,7 +246,7 @@ func TestTheLogBehavesAsAListOfEntries(t *testing.T) {
 	})
 }
 
-func TestAFailedWriteEndsTheNodeAndIsNeverTriedAgain(t *testing.T) {
+func TestFailedLogWriteIsFatalAndNotRetried(t *testing.T) {
 	dir := fastDir(t)
 	o := testLogOptions(t)
 	var causes []error
@@ -282,7 +282,7 @@ func TestAFailedWriteEndsTheNodeAndIsNeverTriedAgain(t *testing.T) {
 	}
 }
 
-func TestAPanicOfBboltEndsTheNode(t *testing.T) {
+func TestBboltPanicIsFatal(t *testing.T) {
 	o := testLogOptions(t)
 	var cause error
 	o.fail = func(err error) { cause = err }
@@ -297,7 +297,7 @@ func TestAPanicOfBboltEndsTheNode(t *testing.T) {
 	}
 }
 
-func TestAFullDiskRefusesEntriesAndKeepsTheRestGoing(t *testing.T) {
+func TestFullDiskRejectsEntriesButAllowsVotesAndTrims(t *testing.T) {
 	s := newLog(t, fastDir(t))
 	full := true
 	s.extend = func(f *os.File, from, size int64) error {
@@ -333,7 +333,7 @@ func TestAFullDiskRefusesEntriesAndKeepsTheRestGoing(t *testing.T) {
 	}
 }
 
-func TestReadersAndATrimDontDisturbAWriter(t *testing.T) {
+func TestConcurrentReadWriteAndTrim(t *testing.T) {
 	t.Parallel()
 	s := newLog(t, fastDir(t))
 	var wg sync.WaitGroup
@@ -394,7 +394,7 @@ func TestReadersAndATrimDontDisturbAWriter(t *testing.T) {
 	}
 }
 
-func TestAHalfMadeLogFileIsMadeAnew(t *testing.T) {
+func TestPartiallyCreatedLogFileIsRecreated(t *testing.T) {
 	dir := fastDir(t)
 	if err := os.WriteFile(filepath.Join(dir, logFile+".new"), make([]byte, 5000), 0o600); err != nil {
 		t.Fatal(err)
@@ -404,7 +404,7 @@ func TestAHalfMadeLogFileIsMadeAnew(t *testing.T) {
 	}
 }
 
-func TestRecentEntriesAreThoseOfTheLog(t *testing.T) {
+func TestRecentEntryCacheMatchesLog(t *testing.T) {
 	s := newLog(t, t.TempDir())
 	s.recent.limit = 1000
 	check := func(want map[uint64]string, held int) {
@@ -431,7 +431,7 @@ func TestRecentEntriesAreThoseOfTheLog(t *testing.T) {
 	}
 	store(1, "a", "b", "c")
 	check(map[uint64]string{1: "a", 2: "b", 3: "c"}, 3)
-	if err := s.DeleteRange(2, 3); err != nil { // a new leader says otherwise
+	if err := s.DeleteRange(2, 3); err != nil { // a new leader overwrites these entries
 		t.Fatal(err)
 	}
 	if err := s.GetLog(2, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {

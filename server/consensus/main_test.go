@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	if dir := os.Getenv(childDir); dir != "" {
 		runChild(dir)
 	}
-	// raft answers nobody whose entry was committed and not applied when it stopped.
+	// raft never answers a proposal that was committed but not yet applied when it shut down.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/nacre-server/nacre/server/consensus.(*Node).propose"))
 }
 
@@ -34,32 +34,33 @@ type outcome struct{}
 
 func (outcome) Err() error { return nil }
 
-// change says that the image must hold the command with this number.
+// change is the database write for the command with this number.
 type change struct{ id uint64 }
 
 func (change) Size() int { return 0 }
 
-// ledger is an applier and an image in one: both note the numbers of the commands, in order. The
-// image keeps them in a file, written behind, as of the last Sync or every so many writes.
+// ledger is a fake applier and database. Both record the command numbers in order. The database saves them to
+// a file on Sync and after every lag writes.
 type ledger struct {
 	path string
-	// lag is how many writes the file is behind at most without a Sync. 0: only Sync writes it.
+	// lag is the number of writes after which the file is saved without a Sync. If it is 0, only Sync saves
+	// it.
 	lag int
 
 	mu      sync.Mutex
-	memory  []uint64 // what was applied
-	index   uint64   // of the last write
-	rows    []uint64 // what the image holds
+	memory  []uint64 // applied commands
+	index   uint64   // index of the last write
+	rows    []uint64 // commands in the database
 	behind  int
 	durable uint64
 	syncs   int
 	syncErr error
-	slow    time.Duration // that making a copy, checking one, and syncing take
-	full    chan struct{} // not nil while the disk has no room
-	hasty   chan struct{} // closed by Hasten
+	slow    time.Duration // delay of Copy, Verify and Sync
+	full    chan struct{} // non-nil while the disk is full
+	hasty   chan struct{} // closed by FailFast
 	copies  int
 	copyErr error
-	damaged bool // what memory does not hold, and with it every copy
+	damaged bool // the database and its copies fail verification
 }
 
 type ledgerFile struct {
@@ -219,7 +220,7 @@ func (l *ledger) Replace(ctx context.Context, path string) error {
 	return l.load()
 }
 
-// applied returns a copy of what memory holds.
+// applied returns a copy of the applied command numbers.
 func (l *ledger) applied() []uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -232,7 +233,7 @@ func command(id uint64, size int) journal.Command {
 
 func quiet() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 
-// running is a node with its ledger, and a group of commands before it.
+// running is a started node with its ledger and the journal.Group that submits to it.
 type running struct {
 	*Node
 	ledger *ledger
@@ -286,8 +287,7 @@ func start(t testing.TB, dir string, adjust func(*Config)) *running {
 	return r
 }
 
-// repetitions is how often a test repeats what it does: with -short, as where the race detector makes all of
-// it slow, a quarter.
+// repetitions returns times, or a quarter of it with -short, which is used with the slow race detector.
 func repetitions(times int) int {
 	if testing.Short() {
 		return times / 4

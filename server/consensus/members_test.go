@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-func TestAnEmptyNodeJoinsBySnapshotAndGetsAVote(t *testing.T) {
+func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, small)
 	for i := range uint64(600) {
@@ -46,7 +46,7 @@ func TestAnEmptyNodeJoinsBySnapshotAndGetsAVote(t *testing.T) {
 	c.adjust = func(cfg *Config) {
 		small(cfg)
 		cfg.Reload = func() error {
-			for range 200 { // why it is not ready is looked at meanwhile
+			for range 200 { // poll the readiness error while the snapshot is loading
 				time.Sleep(watchInterval)
 				if loading = c.members[3].Ready(); loading != nil && strings.Contains(loading.Error(), loads) {
 					break
@@ -92,7 +92,7 @@ func TestAnEmptyNodeJoinsBySnapshotAndGetsAVote(t *testing.T) {
 	}
 }
 
-func TestANodeThatLagsBehindTheLogGetsASnapshotAndGoesOn(t *testing.T) {
+func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, small)
 	leader := c.leader(c.members...)
@@ -120,13 +120,14 @@ func TestANodeThatLagsBehindTheLogGetsASnapshotAndGoesOn(t *testing.T) {
 	}
 }
 
-func TestTheLeadIsHandedOverOnDemandAndAtStop(t *testing.T) {
+func TestLeadershipTransfersOnRequestAndOnStop(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	w := c.write(c.members...)
 	leader := c.leader(c.members...)
 	others := c.followers(leader)
-	eventually(t, func() error { return others[0].Transfer(context.Background(), others[1].id) }) // it has half a second only
+	// Retry, because a leadership transfer times out after 500 ms.
+	eventually(t, func() error { return others[0].Transfer(context.Background(), others[1].id) })
 	if now := c.leader(c.members...); now != others[1] {
 		t.Errorf("node %s leads", now.id)
 	}
@@ -144,14 +145,14 @@ func TestTheLeadIsHandedOverOnDemandAndAtStop(t *testing.T) {
 		t.Error("no leader")
 	}
 	eventually(t, w.more(50))
-	if n := w.failed(); n > 20 { // those of the node that was stopped
+	if n := w.failed(); n > 20 { // writes on the stopped node may fail
 		t.Errorf("%d writes had no answer", n)
 	}
 	acknowledged := w.end()
 	checkExactlyOnce(t, c.waitEqual(rest...), acknowledged)
 }
 
-func TestAllNodesComeBackWithNewAddresses(t *testing.T) {
+func TestClusterRestartsWithNewAddresses(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	w := c.write(c.members...)
@@ -181,7 +182,7 @@ func TestAllNodesComeBackWithNewAddresses(t *testing.T) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-func TestARemovalThatWouldLeaveNoMajorityIsRefused(t *testing.T) {
+func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
@@ -218,7 +219,7 @@ func TestARemovalThatWouldLeaveNoMajorityIsRefused(t *testing.T) {
 		return nil
 	})
 	eventually(t, reached(others[0].id, true))
-	// A leader that is removed hands over first; the last one can't be removed.
+	// A leader transfers leadership before it is removed. The last member can't be removed.
 	eventually(t, func() error { return leader.Remove(ctx, leader.id, false) })
 	last := c.leader(others[0])
 	last.publish(t, 10, 20, 10)
@@ -228,7 +229,7 @@ func TestARemovalThatWouldLeaveNoMajorityIsRefused(t *testing.T) {
 	}
 }
 
-func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
+func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
@@ -239,7 +240,7 @@ func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
 	c.network.mu.Lock()
 	delete(c.network.where, gone.id)
 	c.network.mu.Unlock()
-	// It has the old one's address, as far as the others can tell.
+	// Make the new node appear at the old node's address.
 	for _, m := range c.members {
 		m.members.peers.mu.Lock()
 		m.members.peers.addresses[gone.id], _ = c.network.addressOf(fresh.id)
@@ -249,7 +250,7 @@ func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.members[slices.Index(c.members, gone)] = fresh
-	// Soon, as the old one counts for the majority until then.
+	// The old member must be removed quickly, because it counts toward the quorum until then.
 	within(t, replacedMemberTimeout-time.Second, func() error {
 		servers := leader.Servers()
 		for _, s := range servers {
@@ -263,7 +264,7 @@ func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
 	equal(t, c.waitEqual(c.members...), 0, 20)
 }
 
-func TestAFolderThatWasPutBackFromAnOlderCopyIsRefused(t *testing.T) {
+func TestRolledBackDataFolderIsRejected(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
@@ -298,7 +299,7 @@ func TestAFolderThatWasPutBackFromAnOlderCopyIsRefused(t *testing.T) {
 	if err := errors.Join(n.Close(), stream.Close()); err != nil {
 		t.Error(err)
 	}
-	// One that starts while nobody is reached hears of it from the leader.
+	// A node that reaches no peer at startup learns of the rollback from the leader.
 	cfg.Cluster.Stream = c.network.listen(t, id)
 	died := make(chan error, 1)
 	cfg.Fatal = func(err error) { died <- err }
@@ -316,11 +317,11 @@ func TestAFolderThatWasPutBackFromAnOlderCopyIsRefused(t *testing.T) {
 	if err := errors.Join(n.Close(), cfg.Cluster.Stream.Close()); err != nil {
 		t.Error(err)
 	}
-	c.ready(c.restart(m)) // the newer one is taken
+	c.ready(c.restart(m)) // the current folder is accepted
 	equal(t, c.waitEqual(c.members...), 0, 20)
 }
 
-func TestANodeGoesOnAloneWhenTheOthersAreLost(t *testing.T) {
+func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	c.members[1].publish(t, 0, 30, 100)
@@ -331,7 +332,7 @@ func TestANodeGoesOnAloneWhenTheOthersAreLost(t *testing.T) {
 	}
 	l := openLedger(t, filepath.Join(m.dir, "image.json"))
 	last := m.log.tail.Load().last
-	for range 2 { // it changes nothing
+	for range 2 { // LastEntry is read-only
 		if term, index, err := LastEntry(testConfig(t, m.dir, l)); err != nil || index != last || term == 0 {
 			t.Errorf("it holds all up to term %d, entry %d, %v; the log ends with %d", term, index, err, last)
 		}
@@ -353,11 +354,11 @@ func TestANodeGoesOnAloneWhenTheOthersAreLost(t *testing.T) {
 	m.publish(t, 30, 40, 100)
 	equal(t, m.ledger.applied(), 0, 40)
 	m.stop()
-	// As a group of one, too.
+	// The folder also works in standalone mode.
 	equal(t, start(t, m.dir, nil).ledger.applied(), 0, 40)
 }
 
-func TestAGroupOfOneGrowsIntoACluster(t *testing.T) {
+func TestStandaloneNodeGrowsIntoCluster(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0, nil)
 	dir := t.TempDir()
@@ -389,9 +390,9 @@ func TestAGroupOfOneGrowsIntoACluster(t *testing.T) {
 	equal(t, c.waitEqual(c.members...), 0, 50)
 }
 
-// The same commands, in groups as they come, through three nodes at once, one of which is killed and
-// replays: all hold the same, in the same order, down to the bytes of their images.
-func TestAllNodesDecideAlike(t *testing.T) {
+// Three nodes accept writes concurrently while followers are killed and replay their logs. All databases must
+// end up with the same commands in the same order.
+func TestAllNodesApplyCommandsInSameOrder(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	r := rand.New(rand.NewPCG(5, 6))
@@ -427,7 +428,7 @@ func TestAllNodesDecideAlike(t *testing.T) {
 	}
 }
 
-func TestEntriesThatAreNotTheCallersOwnAreRefused(t *testing.T) {
+func TestForwardedEntryWithWrongOriginIsRejected(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
 	n := c.members[0]
@@ -443,7 +444,7 @@ func TestEntriesThatAreNotTheCallersOwnAreRefused(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	// One for another term is refused, and where it slips in, it changes nothing.
+	// An entry for another term is rejected. If it reaches the log anyway, it has no effect.
 	stale := journal.EncodeEntry(journal.Origin{Node: "a", Seq: 1, Term: term + 1}, group)
 	b, err := n.serveApply(context.Background(), "a", stale)
 	var a accepted

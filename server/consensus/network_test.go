@@ -15,19 +15,20 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// network connects the nodes of a test: real sockets for raft, calls by function for the rest. A link
-// that is cut in one direction holds back what is sent, as TCP does over a cable that is pulled.
+// network connects the test nodes: raft uses real sockets, other calls are function calls. A link can be cut
+// in one direction; it then blocks traffic, like TCP on an unplugged cable.
 type network struct {
 	mu    sync.Mutex
 	where map[string]string // id → raft address
-	moved map[string]bool   // those that were elsewhere before
+	moved map[string]bool   // nodes whose address has changed
 	up    map[string]map[string]Handler
 	cuts  map[[2]string]bool
-	// calls counts those that were begun, by method.
+	// calls counts the started calls by method.
 	calls map[string]int
-	// on, when set, is asked before a call reaches its handler, and after it with the answer.
+	// on, if set, runs before a call's handler and again after it, with answered set. An error fails the
+	// call.
 	on func(from, to, method string, answered bool) error
-	// big is the largest body seen.
+	// big is the size of the largest request body so far.
 	big atomic.Int64
 }
 
@@ -42,7 +43,7 @@ func (w *network) cut(from, to string, off bool) {
 	w.cuts[[2]string{from, to}] = off
 }
 
-// isolate cuts or heals all that goes from and to a node.
+// isolate cuts or heals all links to and from a node.
 func (w *network) isolate(id string, off bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -57,7 +58,7 @@ func (w *network) isCut(from, to string) bool {
 	return w.cuts[[2]string{from, to}]
 }
 
-// hold waits while the direction is cut, at most until stop says so.
+// hold blocks while the direction is cut, or until stop returns an error.
 func (w *network) hold(from, to string, stop func() error) error {
 	for w.isCut(from, to) {
 		if err := stop(); err != nil {
@@ -75,7 +76,7 @@ func (w *network) addressOf(id string) (string, bool) {
 	return address, ok
 }
 
-// movedFor is hasMoved as a node knows it: not of itself.
+// movedFor returns hasMoved from the view of node self, which never reports itself as moved.
 func (w *network) movedFor(self string) func(string) bool {
 	return func(id string) bool { return id != self && w.hasMoved(id) }
 }
@@ -92,7 +93,7 @@ func (w *network) count(method string) int {
 	return w.calls[method]
 }
 
-// callsOf are one node's Peers.
+// callsOf implements Peers for one node.
 type callsOf struct {
 	w  *network
 	id string
@@ -133,7 +134,7 @@ func (c callsOf) Call(ctx context.Context, to, method string, body []byte) ([]by
 	return b, err
 }
 
-// testStream is one node's Stream. Whoever dials says its id first.
+// testStream implements Stream for one node. The dialer sends its ID first.
 type testStream struct {
 	net.Listener
 	w  *network
@@ -198,7 +199,7 @@ type testConn struct {
 	w        *network
 	from, to string
 	closed   atomic.Bool
-	deadline atomic.Int64 // of writes
+	deadline atomic.Int64 // write deadline
 }
 
 func (c *testConn) Write(b []byte) (int, error) {

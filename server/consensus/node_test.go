@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-func TestANodeStartsOnAnEmptyFolderAndKeepsWhatItAcknowledged(t *testing.T) {
+func TestNodeKeepsWritesAndIDAcrossRestart(t *testing.T) {
 	dir := t.TempDir()
 	begin := time.Now()
 	n := start(t, dir, nil)
@@ -38,7 +38,7 @@ func TestANodeStartsOnAnEmptyFolderAndKeepsWhatItAcknowledged(t *testing.T) {
 	}
 }
 
-func TestAGroupThatIsNotOfThisProtocolIsRefusedBeforeRun(t *testing.T) {
+func TestCommitAndReadyFailBeforeRun(t *testing.T) {
 	dir := t.TempDir()
 	l := openLedger(t, filepath.Join(dir, "image.json"))
 	n, err := New(testConfig(t, dir, l))
@@ -54,7 +54,7 @@ func TestAGroupThatIsNotOfThisProtocolIsRefusedBeforeRun(t *testing.T) {
 	}
 }
 
-func TestTwoNodesCantShareAFolder(t *testing.T) {
+func TestDataFolderIsLocked(t *testing.T) {
 	dir := t.TempDir()
 	start(t, dir, nil)
 	_, err := New(testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
@@ -63,7 +63,7 @@ func TestTwoNodesCantShareAFolder(t *testing.T) {
 	}
 }
 
-func TestFilesOfANodeAreItsOwnersAlone(t *testing.T) {
+func TestNodeFilesAreOwnerOnly(t *testing.T) {
 	dir := t.TempDir()
 	start(t, dir, nil)
 	for _, name := range []string{nodeFile, logFile, lockFile} {
@@ -74,7 +74,7 @@ func TestFilesOfANodeAreItsOwnersAlone(t *testing.T) {
 	}
 }
 
-func TestTheNodesIdentitySurvivesALostFileAndRefusesAForeignOne(t *testing.T) {
+func TestNodeFileIsRestoredIfLostAndRejectedIfInvalid(t *testing.T) {
 	dir := t.TempDir()
 	n := start(t, dir, nil)
 	id := n.ID()
@@ -106,24 +106,24 @@ func TestTheNodesIdentitySurvivesALostFileAndRefusesAForeignOne(t *testing.T) {
 	}
 }
 
-func TestAFirstStartThatEndedBetweenTermAndFirstEntryIsFinishedByTheNext(t *testing.T) {
+func TestInterruptedBootstrapCompletesOnNextStart(t *testing.T) {
 	dir := t.TempDir()
 	n, err := New(testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Raft notes the term before it writes the entry that names the members.
+	// Raft stores the term before it writes the initial configuration entry.
 	if err := errors.Join(n.log.SetUint64(keyTerm, 1), n.Close()); err != nil {
 		t.Fatal(err)
 	}
 	start(t, dir, nil).publish(t, 0, 3, 10)
 }
 
-func TestWaitReadyOfAReadyNodeSurvivesAContextThatHasEnded(t *testing.T) {
+func TestWaitReadyIgnoresCanceledContextWhenReady(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
-	for range 100 { // either end of the wait may be seen first
+	for range 100 { // select chooses randomly between ready cases
 		if err := n.WaitReady(ended); err != nil {
 			t.Fatal(err)
 		}

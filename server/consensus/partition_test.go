@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestALeaderThatIsCutOffStepsDownAndNeitherAcknowledgesNorReads(t *testing.T) {
+func TestIsolatedLeaderRejectsWritesAndStrongReads(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, useProductionTimeouts)
 	w := c.write(c.members...)
@@ -55,13 +55,14 @@ func TestALeaderThatIsCutOffStepsDownAndNeitherAcknowledgesNorReads(t *testing.T
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-func TestAOneWayCutBringsNoElections(t *testing.T) {
+func TestOneWayPartitionCausesNoElection(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	w := c.write(c.members...)
 	for _, back := range []bool{false, true} {
 		err := c.cutOneWay(w, back)
-		for retry := 2; err != nil && retry > 0; retry-- { // a pause of the machine brings elections, too
+		// Retry, because a stall of the test machine can also cause an election.
+		for retry := 2; err != nil && retry > 0; retry-- {
 			err = c.cutOneWay(w, back)
 		}
 		if err != nil {
@@ -72,8 +73,8 @@ func TestAOneWayCutBringsNoElections(t *testing.T) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-// cutOneWay cuts the way from the leader to another node, or the one back, for a while. It returns an error
-// when there was an election.
+// cutOneWay temporarily cuts the link from the leader to a follower or, if back is set, the reverse link. It
+// returns an error if that caused an election.
 func (c *testCluster) cutOneWay(w *writers, back bool) error {
 	c.t.Helper()
 	leader := c.leader(c.members...)
@@ -97,15 +98,14 @@ func (c *testCluster) cutOneWay(w *writers, back bool) error {
 	return nil
 }
 
-// An answer to a forwarded group that is lost must not have it written again, and one that never came
-// to the leader must not be taken for written.
-func TestAForwardedGroupIsWrittenOnceWhateverIsLostOnTheWay(t *testing.T) {
+// A lost response must not cause a duplicate write, and a lost request must not be reported as written.
+func TestForwardedWriteIsAppliedAtMostOnce(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, useProductionTimeouts)
 	leader := c.leader(c.members...)
 	from := c.followers(leader)[0]
 	for name, tt := range map[string]struct {
-		answered, late bool // what is lost: the call, or its answer
+		answered, late bool // answered: lose the response instead of the request
 	}{"the answer is lost": {answered: true}, "the call is lost": {}} {
 		t.Run(name, func(t *testing.T) {
 			lost := 0
@@ -124,7 +124,7 @@ func TestAForwardedGroupIsWrittenOnceWhateverIsLostOnTheWay(t *testing.T) {
 			c.network.on = nil
 			c.network.mu.Unlock()
 			switch {
-			case tt.answered && err != nil: // it applied it itself, which is the proof
+			case tt.answered && err != nil: // the follower applied the entry, so it knows the write succeeded
 				t.Errorf("it says %v", err)
 			case !tt.answered && (fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), "is unknown")):
 				t.Errorf("it says %v", err)
@@ -135,14 +135,15 @@ func TestAForwardedGroupIsWrittenOnceWhateverIsLostOnTheWay(t *testing.T) {
 	}
 }
 
-func TestAGroupThatNeverCameToADeadLeaderIsTriedAgainWithTheNextOne(t *testing.T) {
+func TestWriteForwardedToDeadLeaderIsRetried(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
 	rest := c.followers(leader)
 	c.network.isolate(leader.id, true)
 	begin := time.Now()
-	// Nobody has noticed yet: the group goes to the old leader, and its answer is never heard of.
+	// The failure hasn't been detected yet, so the write is forwarded to the old leader, which never
+	// responds.
 	rest[0].publish(t, 1, 2, 10)
 	t.Logf("it was acknowledged after %s", time.Since(begin))
 	c.network.isolate(leader.id, false)
@@ -151,7 +152,7 @@ func TestAGroupThatNeverCameToADeadLeaderIsTriedAgainWithTheNextOne(t *testing.T
 	}
 }
 
-func TestAStrongReadSeesWhatAnyNodeHasAcknowledged(t *testing.T) {
+func TestStrongReadSeesAllAcknowledgedWrites(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	for id := range uint64(60) {
@@ -166,9 +167,9 @@ func TestAStrongReadSeesWhatAnyNodeHasAcknowledged(t *testing.T) {
 	}
 }
 
-// A leader that was stopped for a while finds answers in its sockets that are older than the lead of
-// another one. They must not make it believe that it still leads.
-func TestAStoppedLeaderDoesNotBelieveOldAnswers(t *testing.T) {
+// A paused leader may read buffered responses from before another node was elected. It must not take them as
+// proof that it is still the leader.
+func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, useProductionTimeouts)
 	old := c.leader(c.members...)
@@ -177,13 +178,13 @@ func TestAStoppedLeaderDoesNotBelieveOldAnswers(t *testing.T) {
 	c.network.mu.Lock()
 	c.network.on = func(from, _, method string, answered bool) error {
 		if from == old.id && method == methodTerm && answered {
-			<-held // the answer of before lies in the socket
+			<-held // delay the response until it is stale
 		}
 		return nil
 	}
 	c.network.mu.Unlock()
 	read := make(chan error, 2)
-	go func() { read <- old.Strong(context.Background()) }() // a read of before
+	go func() { read <- old.Strong(context.Background()) }() // starts before the partition
 	eventually(t, func() error {
 		if c.network.count(methodTerm) < 2 {
 			return fmt.Errorf("the leader has not asked yet")
@@ -193,7 +194,7 @@ func TestAStoppedLeaderDoesNotBelieveOldAnswers(t *testing.T) {
 	c.network.isolate(old.id, true)
 	leader := c.leader(rest...)
 	leader.publish(t, 1, 2, 10)
-	go func() { read <- old.Strong(context.Background()) }() // a read of after
+	go func() { read <- old.Strong(context.Background()) }() // starts after the new leader's write
 	close(held)
 	for range 2 {
 		if err := <-read; err == nil && len(old.ledger.applied()) == 0 {
@@ -208,9 +209,9 @@ func TestAStoppedLeaderDoesNotBelieveOldAnswers(t *testing.T) {
 	equal(t, old.ledger.applied(), 1, 2)
 }
 
-// Raft tries a node that does not answer ever more rarely, at last every ten seconds. So that one that
-// is back hears at once, its entries wait here instead; and no longer than they are wanted.
-func TestEntriesForANodeThatIsAwayWaitUntilItAnswers(t *testing.T) {
+// Raft backs off from an unreachable node for up to ten seconds. The transport blocks replication instead, so
+// that it resumes as soon as the node is back. The wait also ends if the node is removed or the term is over.
+func TestReplicationWaitsForUnreachableNode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
@@ -251,7 +252,9 @@ func TestEntriesForANodeThatIsAwayWaitUntilItAnswers(t *testing.T) {
 	eventually(t, over(done))
 	c.waitEqual(c.members...)
 	done = wait()
-	eventually(t, func() error { return leader.Remove(context.Background(), away.id, false) }) // when it has reached the third one
+	// Retry until the leader has reached the third node.
+	eventually(t, func() error { return leader.Remove(context.Background(), away.id, false) })
 	eventually(t, over(done))
-	leader.net.awaitAnswer(raft.ServerID(away.id), leader.raft.Load().CurrentTerm()-1) // of a term that is over
+	// Must not block for a past term.
+	leader.net.awaitAnswer(raft.ServerID(away.id), leader.raft.Load().CurrentTerm()-1)
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// logRecorder is a log that a test reads while it is written.
+// logRecorder collects log output and is safe for concurrent use.
 type logRecorder struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -32,7 +32,7 @@ func (l *logRecorder) String() string {
 	return l.b.String()
 }
 
-// waitFor returns an error until what is in the log.
+// waitFor returns a check that fails until the log contains the given text.
 func (l *logRecorder) waitFor(what string) func() error {
 	return func() error {
 		if !strings.Contains(l.String(), what) {
@@ -42,7 +42,8 @@ func (l *logRecorder) waitFor(what string) func() error {
 	}
 }
 
-// newTrimmedCluster returns a cluster of one whose log was trimmed, so that who joins needs a snapshot, and its log.
+// newTrimmedCluster returns a single-node cluster and its log output. Its raft log is trimmed, so a joining
+// node needs a snapshot.
 func newTrimmedCluster(t *testing.T) (*testCluster, *logRecorder) {
 	t.Helper()
 	out := &logRecorder{}
@@ -61,7 +62,7 @@ func newTrimmedCluster(t *testing.T) (*testCluster, *logRecorder) {
 	return c, out
 }
 
-// join starts an empty node and has the cluster take it in.
+// join starts an empty node and adds it to the cluster.
 func (c *testCluster) join(adjust func(*Node)) *member {
 	c.t.Helper()
 	fresh := c.start(c.t.TempDir())
@@ -76,7 +77,7 @@ func (c *testCluster) join(adjust func(*Node)) *member {
 	return fresh
 }
 
-func TestANodeThatIsSentADamagedDatabaseGoesOnAndTheSenderFindsItsDamage(t *testing.T) {
+func TestCorruptSnapshotIsRejectedAndReportedBySender(t *testing.T) {
 	t.Parallel()
 	c, out := newTrimmedCluster(t)
 	l := c.members[0].ledger
@@ -91,13 +92,14 @@ func TestANodeThatIsSentADamagedDatabaseGoesOnAndTheSenderFindsItsDamage(t *test
 	if m := fresh.snaps.mark(); m != nil {
 		t.Errorf("the damaged snapshot was kept: %+v", m)
 	}
-	fresh = c.restart(func() *member { fresh.stop(); return fresh }()) // a start does not fail for it
+	// The rejected snapshot must not prevent a restart.
+	fresh = c.restart(func() *member { fresh.stop(); return fresh }())
 	damage(false)
 	c.ready(fresh)
 	equal(t, c.waitEqual(c.members...), 0, 600)
 }
 
-func TestANodeThatStopsWhileItPutsASnapshotInPlaceEndsWithoutAnError(t *testing.T) {
+func TestStopDuringSnapshotRestoreIsNotFatal(t *testing.T) {
 	meta, b := snapshotOf(t, 50)
 	l := openLedger(t, filepath.Join(t.TempDir(), "image.json"))
 	cfg := testConfig(t, t.TempDir(), l) // its Fatal panics
@@ -121,7 +123,7 @@ func TestANodeThatStopsWhileItPutsASnapshotInPlaceEndsWithoutAnError(t *testing.
 	equal(t, l.applied(), 0, 50)
 }
 
-func TestANodeWithoutRoomForASnapshotGoesOnAndTakesItWhenThereIsRoom(t *testing.T) {
+func TestSnapshotInstallWaitsForDiskSpace(t *testing.T) {
 	t.Parallel()
 	c, out := newTrimmedCluster(t)
 	var free atomic.Uint64
@@ -132,8 +134,9 @@ func TestANodeWithoutRoomForASnapshotGoesOnAndTakesItWhenThereIsRoom(t *testing.
 	equal(t, c.waitEqual(c.members...), 0, 600)
 }
 
-// What a node needs after its snapshot is trimmed many times over while it checks that.
-func TestANodeJoinsWhileMuchIsWritten(t *testing.T) {
+// While the node verifies its snapshot, the leader trims its log many times. It must keep the entries that
+// follow the snapshot.
+func TestNodeJoinsUnderWriteLoad(t *testing.T) {
 	t.Parallel()
 	c, out := newTrimmedCluster(t)
 	leader := c.members[0]

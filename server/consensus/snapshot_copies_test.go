@@ -15,21 +15,21 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// copied returns how often the image was copied.
+// copied returns how often the database was copied.
 func (l *ledger) copied() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.copies
 }
 
-// failCopies has every copy fail with err, or none.
+// failCopies makes every Copy return err. Pass nil to let it succeed again.
 func (l *ledger) failCopies(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.copyErr = err
 }
 
-func TestACopyThatFailsIsTriedAgainMoreAndMoreRarely(t *testing.T) {
+func TestFailedSnapshotCopyBacksOff(t *testing.T) {
 	t.Parallel()
 	c, _ := newTrimmedCluster(t)
 	l := c.members[0].ledger
@@ -44,7 +44,7 @@ func TestACopyThatFailsIsTriedAgainMoreAndMoreRarely(t *testing.T) {
 	equal(t, c.waitEqual(c.members...), 0, 600)
 }
 
-func TestACopyIsKeptForANodeThatTakesNoSnapshot(t *testing.T) {
+func TestSnapshotCopyIsReusedAfterRejection(t *testing.T) {
 	t.Parallel()
 	c, _ := newTrimmedCluster(t)
 	leader := c.members[0]
@@ -80,7 +80,7 @@ func TestACopyIsKeptForANodeThatTakesNoSnapshot(t *testing.T) {
 	})
 }
 
-func TestNothingIsCopiedAgainForANodeThatIsAway(t *testing.T) {
+func TestSnapshotIsNotRecopiedForUnreachableNode(t *testing.T) {
 	t.Parallel()
 	c, _ := newTrimmedCluster(t)
 	leader := c.members[0]
@@ -103,7 +103,8 @@ func TestNothingIsCopiedAgainForANodeThatIsAway(t *testing.T) {
 	fresh.stop()
 	c.network.mu.Lock()
 	refuse := func(context.Context, string, []byte) ([]byte, error) { return nil, refusal }
-	c.network.up[fresh.id] = map[string]Handler{methodSnapshot: refuse} // at once, so that the test need not wait for the next try
+	// Reject immediately, so that the test doesn't wait for the next retry.
+	c.network.up[fresh.id] = map[string]Handler{methodSnapshot: refuse}
 	c.network.mu.Unlock()
 	eventually(t, func() error {
 		if !leader.net.isUnreachable(raft.ServerID(fresh.id)) {
@@ -113,7 +114,8 @@ func TestNothingIsCopiedAgainForANodeThatIsAway(t *testing.T) {
 	})
 	before := leader.ledger.copied()
 	next := uint64(600)
-	for begin := time.Now(); time.Since(begin) < 6*time.Second; next += 50 { // the mark moves, so that the copy is too old each time
+	// Advance the snapshot mark, so that the copy is stale at every retry.
+	for begin := time.Now(); time.Since(begin) < 6*time.Second; next += 50 {
 		leader.publish(t, next, next+50, 20000)
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -128,9 +130,9 @@ func TestNothingIsCopiedAgainForANodeThatIsAway(t *testing.T) {
 	equal(t, c.waitEqual(c.members...), 0, next)
 }
 
-// TestANodeThatTakesNoSnapshotDelaysNoOther has one without room refuse copy after copy, as much is written,
-// and another one join meanwhile.
-func TestANodeThatTakesNoSnapshotDelaysNoOther(t *testing.T) {
+// TestSnapshotBackoffDoesNotDelayOtherNodes joins a node while another one, whose disk is full, keeps
+// rejecting snapshots under write load.
+func TestSnapshotBackoffDoesNotDelayOtherNodes(t *testing.T) {
 	t.Parallel()
 	c, _ := newTrimmedCluster(t)
 	leader := c.members[0]
@@ -144,7 +146,7 @@ func TestANodeThatTakesNoSnapshotDelaysNoOther(t *testing.T) {
 		}
 		return nil
 	})
-	leader.net.mu.Lock() // it goes on refusing for long
+	leader.net.mu.Lock() // set the full node's backoff to the maximum
 	o := leader.net.declined[raft.ServerID(full.id)]
 	o.pause = maxCopyPause
 	leader.net.declined[raft.ServerID(full.id)] = o
@@ -154,9 +156,9 @@ func TestANodeThatTakesNoSnapshotDelaysNoOther(t *testing.T) {
 	c.ready(c.join(func(*Node) {}))
 }
 
-// TestALeaderThatDiesAsItSendsASnapshotDoesNotHinderTheNext has the only other node need one to vote for what
-// is written.
-func TestALeaderThatDiesAsItSendsASnapshotDoesNotHinderTheNext(t *testing.T) {
+// TestNewLeaderPreemptsUnfinishedSnapshotTransfer covers a leader that dies while sending a
+// snapshot. The next leader may need the receiving node for its quorum.
+func TestNewLeaderPreemptsUnfinishedSnapshotTransfer(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
 	chunk := func(from string, what byte, transfer uint64) error {
 		request, err := json.Marshal(raft.InstallSnapshotRequest{RPCHeader: raft.RPCHeader{ID: []byte(from)}, Size: 100})
@@ -172,7 +174,7 @@ func TestALeaderThatDiesAsItSendsASnapshotDoesNotHinderTheNext(t *testing.T) {
 	if err := chunk("b", chunkBegin, 2); !errors.Is(err, errOtherTransfer) {
 		t.Errorf("one that does not lead begins a transfer beside another: %v", err)
 	}
-	if err := chunk(n.id, chunkBegin, 3); err != nil { // as a node alone this one leads
+	if err := chunk(n.id, chunkBegin, 3); err != nil { // a single node is its own leader
 		t.Errorf("the leader can't begin: %v", err)
 	}
 }

@@ -30,7 +30,7 @@ func eventually(t testing.TB, check func() error) {
 	within(t, 10*time.Second, check)
 }
 
-// within polls until check returns nil, at most for as long as limit.
+// within polls until check returns nil, and fails the test after limit.
 func within(t testing.TB, limit time.Duration, check func() error) {
 	t.Helper()
 	deadline := time.After(limit)
@@ -49,7 +49,7 @@ func within(t testing.TB, limit time.Duration, check func() error) {
 	}
 }
 
-func TestTheLogIsTrimmedUnderLoadAndANodeStartsFromWhatIsLeft(t *testing.T) {
+func TestNodeRestartsFromTrimmedLog(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	next := uint64(0)
@@ -76,7 +76,7 @@ func TestTheLogIsTrimmedUnderLoadAndANodeStartsFromWhatIsLeft(t *testing.T) {
 	equal(t, start(t, dir, small).ledger.applied(), 0, next)
 }
 
-func TestAnEntryThatTheImageHoldsIsNotAppliedTwice(t *testing.T) {
+func TestReplaySkipsEntriesAlreadyInDatabase(t *testing.T) {
 	dir := t.TempDir()
 	n := start(t, dir, nil)
 	n.publish(t, 0, 50, 10)
@@ -85,14 +85,14 @@ func TestAnEntryThatTheImageHoldsIsNotAppliedTwice(t *testing.T) {
 	}
 	n.publish(t, 50, 60, 10)
 	n.stop()
-	n = start(t, dir, nil) // loads 50 from the image, replays 10
+	n = start(t, dir, nil) // loads 50 from the database, replays 10
 	if got := len(n.ledger.rows); got != 60 {
 		t.Errorf("the image holds %d rows", got)
 	}
 	equal(t, n.ledger.applied(), 0, 60)
 }
 
-func TestFilesThatDontBelongTogetherAreRefused(t *testing.T) {
+func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
 	t.Parallel()
 	build := func(t *testing.T) (dir string, early map[string][]byte) {
 		dir, early = t.TempDir(), map[string][]byte{}
@@ -145,7 +145,7 @@ func TestFilesThatDontBelongTogetherAreRefused(t *testing.T) {
 	}
 }
 
-func TestAnImageThatIsLostBeforeAnythingWasTrimmedIsMadeAgainFromTheLog(t *testing.T) {
+func TestLostDatabaseIsRebuiltFromUntrimmedLog(t *testing.T) {
 	dir := t.TempDir()
 	n := start(t, dir, func(c *Config) { c.Database.(*ledger).lag = 10 })
 	n.publish(t, 0, 100, 10)
@@ -156,7 +156,7 @@ func TestAnImageThatIsLostBeforeAnythingWasTrimmedIsMadeAgainFromTheLog(t *testi
 	equal(t, start(t, dir, nil).ledger.applied(), 0, 100)
 }
 
-func TestAnOutOfDateAgreementIsFound(t *testing.T) {
+func TestCheckConsistent(t *testing.T) {
 	at := func(first, last uint64) *tail { return &tail{first: first, last: last} }
 	for _, tt := range []struct {
 		name  string
@@ -211,7 +211,7 @@ func snapshotOf(t *testing.T, count uint64) (*raft.SnapshotMeta, []byte) {
 	return meta, b
 }
 
-// arrive has n admit a snapshot that was received, and returns what raft is handed of it.
+// arrive has n verify a received snapshot and returns the data that is passed on to raft.
 func arrive(t *testing.T, n *Node, snapshot []byte) ([]byte, error) {
 	t.Helper()
 	f, err := os.CreateTemp(n.snaps.dir, "incoming-")
@@ -228,7 +228,7 @@ func arrive(t *testing.T, n *Node, snapshot []byte) ([]byte, error) {
 	return json.Marshal(a)
 }
 
-// receive has n keep a snapshot that was received, as raft does before it has it put in the image's place.
+// receive stores a received snapshot on n, as raft does before it restores the snapshot.
 func receive(t *testing.T, n *Node, meta *raft.SnapshotMeta, index uint64, snapshot []byte) {
 	t.Helper()
 	arrival, err := arrive(t, n, snapshot)
@@ -247,7 +247,7 @@ func receive(t *testing.T, n *Node, meta *raft.SnapshotMeta, index uint64, snaps
 	}
 }
 
-func TestASnapshotThatIsReceivedReplacesTheImageAndMemory(t *testing.T) {
+func TestReceivedSnapshotReplacesDatabaseAndMemory(t *testing.T) {
 	meta, b := snapshotOf(t, 500)
 	dir := t.TempDir()
 	reloads := 0
@@ -274,7 +274,7 @@ func TestASnapshotThatIsReceivedReplacesTheImageAndMemory(t *testing.T) {
 	}
 }
 
-func TestASnapshotReceivedJustBeforeACrashIsPutInPlaceAtStart(t *testing.T) {
+func TestSnapshotReceivedBeforeCrashIsRestoredAtStart(t *testing.T) {
 	meta, b := snapshotOf(t, 500)
 	dir := t.TempDir()
 	n := start(t, dir, nil)
@@ -297,7 +297,7 @@ func TestASnapshotReceivedJustBeforeACrashIsPutInPlaceAtStart(t *testing.T) {
 	if err := retry.Close(); err != nil {
 		t.Fatal(err)
 	}
-	// The members in the snapshot are another node's, so that no leader is found; the data is whole.
+	// The snapshot has another node's membership, so no leader can be elected. Only check the data.
 	l = openLedger(t, filepath.Join(dir, "image.json"))
 	retry = mustNew(t, testConfig(t, dir, l))
 	equal(t, l.applied(), 0, 500)
@@ -306,7 +306,7 @@ func TestASnapshotReceivedJustBeforeACrashIsPutInPlaceAtStart(t *testing.T) {
 	}
 }
 
-func TestACrashBetweenASnapshotInPlaceAndTheMarkOfItIsNoHindrance(t *testing.T) {
+func TestRecoversFromCrashBetweenRestoreAndMarkUpdate(t *testing.T) {
 	meta, b := snapshotOf(t, 50)
 	l := openLedger(t, filepath.Join(t.TempDir(), "image.json"))
 	cfg := testConfig(t, t.TempDir(), l)
@@ -333,7 +333,7 @@ func mustNew(t *testing.T, cfg Config) *Node {
 	return n
 }
 
-func TestADamagedSnapshotIsNotTaken(t *testing.T) {
+func TestCorruptSnapshotIsRejected(t *testing.T) {
 	_, b := snapshotOf(t, 50)
 	dir := t.TempDir()
 	n := mustNew(t, testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
@@ -361,7 +361,7 @@ func TestADamagedSnapshotIsNotTaken(t *testing.T) {
 	}
 }
 
-func TestAGroupThatCantBeDecodedEndsTheNode(t *testing.T) {
+func TestUndecodableEntryIsFatal(t *testing.T) {
 	dir := t.TempDir()
 	died := make(chan error, 1)
 	l := openLedger(t, filepath.Join(dir, "image.json"))
@@ -380,7 +380,7 @@ func TestAGroupThatCantBeDecodedEndsTheNode(t *testing.T) {
 	}
 }
 
-func TestASnapshotThatWasBeingSentWhenTheProcessEndedDoesNotHinderTheNextStart(t *testing.T) {
+func TestLeftoverSnapshotCopyIsRemovedAtStart(t *testing.T) {
 	dir := t.TempDir()
 	n := start(t, dir, nil)
 	n.publish(t, 0, 10, 100)
@@ -406,9 +406,8 @@ func TestASnapshotThatWasBeingSentWhenTheProcessEndedDoesNotHinderTheNextStart(t
 	}
 }
 
-// A leader copies its database when it sends a snapshot, which may be further by then than the mark of the
-// snapshot says.
-func TestARecoveredNodeGoesOnBehindWhatItsSnapshotHeld(t *testing.T) {
+// A leader copies its database when it sends a snapshot, so the copy may be ahead of the snapshot's index.
+func TestRecoverSingleWithDatabaseAheadOfSnapshotIndex(t *testing.T) {
 	meta, b := snapshotOf(t, 500)
 	dir := t.TempDir()
 	n := start(t, dir, nil)
@@ -428,7 +427,7 @@ func TestARecoveredNodeGoesOnBehindWhatItsSnapshotHeld(t *testing.T) {
 	equal(t, n.ledger.applied(), 0, 510)
 }
 
-func TestASnapshotThatIsOlderThanTheLastIsRefused(t *testing.T) {
+func TestOlderSnapshotMarkIsRejected(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
 	n.publish(t, 0, 10, 10)
 	if err := n.snaps.storeMark(mark{ID: "2-8", Index: 8, Term: 2}); err != nil {

@@ -12,7 +12,7 @@ import (
 
 var testClock = clock.System{}
 
-// writers publish on all members without end, and keep what was acknowledged.
+// writers publish continuously on the members and record which commands were acknowledged.
 type writers struct {
 	c    *testCluster
 	next atomic.Uint64
@@ -71,7 +71,7 @@ func (w *writers) run(m *member) {
 	}
 }
 
-// more returns a check that so many more commands were acknowledged than now.
+// more returns a check that passes once count further commands have been acknowledged.
 func (w *writers) more(count int) func() error {
 	w.mu.Lock()
 	want := len(w.acknowledged) + count

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-// runCluster runs f with three nodes, in a bubble where time passes by itself.
+// runCluster runs f with three nodes in a synctest bubble, so sleeps take no real time.
 func runCluster(t *testing.T, f func(t *testing.T, g *testCluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2", "n3")
@@ -21,7 +21,7 @@ func runCluster(t *testing.T, f func(t *testing.T, g *testCluster)) {
 	})
 }
 
-func TestAChangeIsOnAllNodesSoon(t *testing.T) {
+func TestChangeReplicatesToAllNodes(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		c := g.nodes["n1"].connect("c1")
@@ -39,7 +39,7 @@ func TestAChangeIsOnAllNodesSoon(t *testing.T) {
 	})
 }
 
-func TestChangesGoTogether(t *testing.T) {
+func TestChangesAreBatched(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		before := g.count()
 		for n := range 100 {
@@ -55,9 +55,9 @@ func TestChangesGoTogether(t *testing.T) {
 	})
 }
 
-// TestAllNodesComeToTheSameOverABadNet lets clients come, change and go on three nodes whose messages are lost, late,
-// doubled and in another order, and then looks at rest.
-func TestAllNodesComeToTheSameOverABadNet(t *testing.T) {
+// TestNodesConvergeOverUnreliableNetwork registers and deregisters clients on three nodes while messages are
+// lost, delayed, duplicated and reordered. It then heals the network and compares the nodes.
+func TestNodesConvergeOverUnreliableNetwork(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		g.mu.Lock()
 		g.loss, g.doubled, g.delay = 0.3, 0.3, time.Second
@@ -111,7 +111,7 @@ func TestAllNodesComeToTheSameOverABadNet(t *testing.T) {
 	})
 }
 
-func TestClientsOfANodeThatDiesAreMissedNowhereWhileTheyComeBack(t *testing.T) {
+func TestInstancesOfDeadNodeStayWhileClientsReconnect(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		for n := range 20 {
@@ -122,7 +122,7 @@ func TestClientsOfANodeThatDiesAreMissedNowhereWhileTheyComeBack(t *testing.T) {
 		g.kill("n1")
 		time.Sleep(3 * time.Second)
 		g.setVisible("n1", false, "n2", "n3")
-		for n := range 10 { // half of them come to other nodes, one after the other
+		for n := range 10 { // half of the clients reconnect to other nodes, one at a time
 			other := g.nodes[g.order[1+n%2]]
 			other.register(other.connect(fmt.Sprint("again", n)), k, n)
 			g.expect(k, all)
@@ -134,7 +134,7 @@ func TestClientsOfANodeThatDiesAreMissedNowhereWhileTheyComeBack(t *testing.T) {
 	})
 }
 
-func TestANodeThatWasOutOfSightForAMomentKeepsItsClients(t *testing.T) {
+func TestBriefOutageKeepsInstances(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		g.nodes["n1"].register(g.nodes["n1"].connect("c1"), k, 1)
@@ -147,20 +147,20 @@ func TestANodeThatWasOutOfSightForAMomentKeepsItsClients(t *testing.T) {
 	})
 }
 
-func TestAMessageThatIsLostIsSentAgain(t *testing.T) {
+func TestLostMessageIsRetried(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
-		time.Sleep(4500 * time.Millisecond) // what comes after the next comparison
+		time.Sleep(4500 * time.Millisecond) // just after the next comparison
 		g.split("n1")
 		g.nodes["n1"].register(g.nodes["n1"].connect("c1"), k, 1)
 		time.Sleep(100 * time.Millisecond)
 		g.split()
-		time.Sleep(4200 * time.Millisecond) // and before the one after that
+		time.Sleep(4200 * time.Millisecond) // ends before the following comparison
 		g.expect(k, "1 ")
 	})
 }
 
-func TestANodeThatStartsKnowsAllBeforeItServes(t *testing.T) {
+func TestStartingNodeLoadsAllInstancesBeforeReady(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		for n := range 9 {
@@ -168,7 +168,7 @@ func TestANodeThatStartsKnowsAllBeforeItServes(t *testing.T) {
 			w.register(w.connect(fmt.Sprint("c", n)), k, n)
 		}
 		time.Sleep(time.Second)
-		g.kill("n3") // and is back before anybody noticed: its clients may come back, too
+		g.kill("n3") // restarts before the failure is detected; its clients may reconnect
 		n := g.start("n3")
 		<-n.sync.Ready()
 		g.expect(k, "0 1 2 3 4 5 6 7 8 ")
@@ -178,7 +178,7 @@ func TestANodeThatStartsKnowsAllBeforeItServes(t *testing.T) {
 	})
 }
 
-func TestNodesThatStartTogetherAskTheOneThatKnows(t *testing.T) {
+func TestNodesStartingTogetherLoadFromRunningPeer(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		for n := range 9 {
@@ -195,7 +195,7 @@ func TestNodesThatStartTogetherAskTheOneThatKnows(t *testing.T) {
 	})
 }
 
-func TestANodeThatStartsAloneServes(t *testing.T) {
+func TestNodeBecomesReadyWithoutReachablePeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2")
 		n := g.start("n1")
@@ -205,7 +205,7 @@ func TestANodeThatStartsAloneServes(t *testing.T) {
 		}
 		g.split("n1")
 		start := time.Now()
-		n = g.start("n2") // sees n1 up, which does not answer
+		n = g.start("n2") // sees n1 as up, but n1 doesn't respond
 		<-n.sync.Ready()
 		if d := time.Since(start); d != 10*time.Second {
 			t.Errorf("it waited for %v", d)
@@ -214,7 +214,7 @@ func TestANodeThatStartsAloneServes(t *testing.T) {
 	})
 }
 
-func TestAPartitionThatHealsLeavesNoTrace(t *testing.T) {
+func TestNodesConvergeAfterPartitionHeals(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		a, b := g.nodes["n1"], g.nodes["n2"]
@@ -252,8 +252,7 @@ func TestAPartitionThatHealsLeavesNoTrace(t *testing.T) {
 	})
 }
 
-// TestTwoThatDoNotReachEachOtherHearOfEachOther cuts one pair of three: the third tells.
-func TestTwoThatDoNotReachEachOtherHearOfEachOther(t *testing.T) {
+func TestPartitionedPairSyncsThroughThirdNode(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		g.mu.Lock()
@@ -262,7 +261,7 @@ func TestTwoThatDoNotReachEachOtherHearOfEachOther(t *testing.T) {
 		c, other := g.nodes["n1"].connect("c1"), g.nodes["n3"].connect("c3")
 		g.nodes["n1"].register(c, k, 1)
 		g.nodes["n3"].register(other, k, 3)
-		time.Sleep(5 * time.Second) // both can't tell each other, and ask the third at once
+		time.Sleep(5 * time.Second) // both pushes fail, so both nodes query the third
 		g.expect(k, "1 3 ")
 		other.Close("test")
 		c.Close("test")
@@ -271,9 +270,9 @@ func TestTwoThatDoNotReachEachOtherHearOfEachOther(t *testing.T) {
 	})
 }
 
-// TestOneThatIsNotToldHearsOfAChangeFromAThird has only one of the two that do not reach each other have something to
-// tell, at any time between two comparisons.
-func TestOneThatIsNotToldHearsOfAChangeFromAThird(t *testing.T) {
+// TestOneSidedChangeSyncsThroughThirdNode changes only one node of a partitioned pair, at different
+// times between two comparisons.
+func TestOneSidedChangeSyncsThroughThirdNode(t *testing.T) {
 	for phase := range 10 {
 		runCluster(t, func(t *testing.T, g *testCluster) {
 			k := key("orders")
@@ -288,7 +287,7 @@ func TestOneThatIsNotToldHearsOfAChangeFromAThird(t *testing.T) {
 	}
 }
 
-func TestHeartbeatsGoOnWhateverNodeDies(t *testing.T) {
+func TestHeartbeatsSurviveNodeFailure(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		all := ""
@@ -347,7 +346,7 @@ func TestHeartbeatsGoOnWhateverNodeDies(t *testing.T) {
 	})
 }
 
-func TestAllNodesStartAnewAndAllClientsAreBack(t *testing.T) {
+func TestClientsReregisterAfterFullClusterRestart(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		const clients = 2000
 		k := key("orders")
@@ -383,7 +382,7 @@ func TestAllNodesStartAnewAndAllClientsAreBack(t *testing.T) {
 	})
 }
 
-func TestNoMessageIsTooLarge(t *testing.T) {
+func TestMessagesStayWithinSizeLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size = 5000
 		g := newTestCluster(t, "n1", "n2")
@@ -423,7 +422,7 @@ func TestNoMessageIsTooLarge(t *testing.T) {
 	})
 }
 
-// startHeartbeats is twenty clients that send heartbeats to nodes, each to the one that home says.
+// startHeartbeats sends one heartbeat for each of 20 clients, in the background, to the node chosen by home.
 func (g *testCluster) startHeartbeats(k naming.Key, home func(n int) string) {
 	for n := range 20 {
 		w := g.nodes[home(n)]
@@ -435,8 +434,8 @@ func (g *testCluster) startHeartbeats(k naming.Key, home func(n int) string) {
 	}
 }
 
-// runAndCheck lets the twenty beat every two seconds until they did for so many, with what happens meanwhile,
-// and says when some node that shown returns true for lacks one of them.
+// runAndCheck sends heartbeats every two seconds for the given number of seconds, and runs the scheduled
+// events at their second. It fails if a node selected by shown is ever missing an instance.
 func (g *testCluster) runAndCheck(k naming.Key, seconds int, home func(n int) string, happens map[int]func(), shown func(id string) bool) {
 	g.t.Helper()
 	all := ""
@@ -464,9 +463,9 @@ func (g *testCluster) runAndCheck(k naming.Key, seconds int, home func(n int) st
 
 func everywhere(string) bool { return true }
 
-// TestARumourThatANodeIsDownLosesNoHeartbeat has two nodes believe for a while that the third is down, which it is
-// not: its clients are taken over, and handed back.
-func TestARumourThatANodeIsDownLosesNoHeartbeat(t *testing.T) {
+// TestFalseFailureDetectionLosesNoHeartbeat makes two nodes wrongly consider the third one down for a while.
+// They take over its clients and then hand them back.
+func TestFalseFailureDetectionLosesNoHeartbeat(t *testing.T) {
 	for _, n := range []struct{ first, second int }{{1, 1}, {2, 2}, {2, 5}, {3, 1}, {5, 9}, {12, 12}, {1, 6}} {
 		t.Run(fmt.Sprintf("for %d and %d s", n.first, n.second), func(t *testing.T) {
 			runCluster(t, func(t *testing.T, g *testCluster) {
@@ -483,9 +482,9 @@ func TestARumourThatANodeIsDownLosesNoHeartbeat(t *testing.T) {
 	}
 }
 
-// TestHeartbeatsGoOnElsewhereWhileANodeIsCutOff cuts a node off, whose clients come to the others; it goes on owning
-// them, and what nobody else does.
-func TestHeartbeatsGoOnElsewhereWhileANodeIsCutOff(t *testing.T) {
+// TestHeartbeatsFailOverDuringPartition isolates a node and moves its clients to the other nodes. The
+// isolated node considers itself the owner of all clients in the meantime.
+func TestHeartbeatsFailOverDuringPartition(t *testing.T) {
 	for _, seconds := range []int{3, 7, 12, 20, 35, 60} {
 		t.Run(fmt.Sprintf("for %d s", seconds), func(t *testing.T) {
 			runCluster(t, func(t *testing.T, g *testCluster) {

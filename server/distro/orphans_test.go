@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-func TestClientsOfADeadNodeStayWhileTheyAnswer(t *testing.T) {
+func TestOrphanedInstancesStayWhileReachable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2", "n3")
 		g.reach = make(map[string]Reachability)
@@ -31,7 +31,7 @@ func TestClientsOfADeadNodeStayWhileTheyAnswer(t *testing.T) {
 		g.setReachability(dies, Unreachable)
 		time.Sleep(probeOrphansInterval + 2*checkInterval)
 		g.expect(k, "1 3 5 ")
-		g.kill("n2") // one that starts meanwhile keeps them, too
+		g.kill("n2") // a node that restarts in the meantime keeps them too
 		<-g.start("n2").sync.Ready()
 		time.Sleep(10 * time.Second)
 		g.expect(k, "1 3 5 ")
@@ -42,7 +42,7 @@ func TestClientsOfADeadNodeStayWhileTheyAnswer(t *testing.T) {
 	})
 }
 
-func TestAClientOfManyInstancesIsAskedByAFew(t *testing.T) {
+func TestOrphanProbeSamplesFewAddressesPerClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2")
 		g.reach = make(map[string]Reachability)
@@ -50,7 +50,7 @@ func TestAClientOfManyInstancesIsAskedByAFew(t *testing.T) {
 		defer g.end()
 		batch := make([]naming.Instance, 1000)
 		for n := range batch {
-			batch[n] = at(n) // the first has no port
+			batch[n] = at(n) // the first instance has port 0
 		}
 		if err := g.nodes["n1"].connect("gateway").RegisterBatch(key("orders"), batch); err != nil {
 			t.Fatal(err)

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// TestANodeThatStartsAnewIsNotToldOfWhoLeftMeanwhile has a client of a node that is killed come to another and end
-// there, before anybody notices the first death: the killed node, when it is back, must not take what the client had
-// there for what goes on.
-func TestANodeThatStartsAnewIsNotToldOfWhoLeftMeanwhile(t *testing.T) {
+// TestRestartedNodeDoesNotReviveDisconnectedClient kills a node. Before the failure is detected, its client
+// reconnects to another node and then disconnects. When the killed node restarts, the client's old
+// registration must not reappear.
+func TestRestartedNodeDoesNotReviveDisconnectedClient(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		g.nodes["n1"].register(g.nodes["n1"].connect("c"), k, 1)
@@ -27,10 +27,10 @@ func TestANodeThatStartsAnewIsNotToldOfWhoLeftMeanwhile(t *testing.T) {
 	})
 }
 
-// TestThatANodeStartsMayBeHeardLate has that be heard when others know clients of the run already: it must not be
-// taken for the end of that run. What a client has there would give way to what it had elsewhere, and be missing once
-// that is gone.
-func TestThatANodeStartsMayBeHeardLate(t *testing.T) {
+// TestLateStartAnnouncementDoesNotEndCurrentRun delivers a node's start announcement when its peers already know clients
+// of that run. If they treated the run as ended, a client's older registration on another node would win, and
+// the instance would disappear when that connection closes.
+func TestLateStartAnnouncementDoesNotEndCurrentRun(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")
 		before := g.nodes["n3"].connect("before")

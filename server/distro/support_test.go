@@ -21,8 +21,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// testCluster is nodes that call each other through memory, by which messages may be lost, late, doubled and in
-// another order.
+// testCluster connects nodes through an in-memory network that can lose, delay, duplicate and reorder
+// messages.
 type testCluster struct {
 	t       testing.TB
 	mu      sync.Mutex
@@ -30,16 +30,16 @@ type testCluster struct {
 	nodes   map[string]*node
 	order   []string
 	cut     map[[2]string]bool // from, to
-	loss    float64            // of messages, and of answers
+	loss    float64            // probability of losing a request or a response
 	doubled float64
-	delay   time.Duration // at the most
+	delay   time.Duration // maximum
 	largest int
 	calls   int
 	late    sync.WaitGroup
-	reach   map[string]Reachability // of instances by their addresses; where it is nil nobody connects to them
+	reach   map[string]Reachability // probe results by address; nil disables probing
 }
 
-// node is one of them. It sees as up what see says.
+// node is a member of a testCluster. setVisible controls which peers it considers up.
 type node struct {
 	*naming.Registry
 	cluster *testCluster
@@ -56,7 +56,7 @@ func newTestCluster(t testing.TB, ids ...string) *testCluster {
 	return g
 }
 
-// start starts a node, anew when it was there. Others see it at once.
+// start starts or restarts a node. Its peers see it as up immediately.
 func (g *testCluster) start(id string) *node {
 	g.t.Helper()
 	n := &node{cluster: g, id: id, up: true, alive: make(map[string]bool), changed: make(chan struct{}, 1)}
@@ -94,7 +94,7 @@ func (g *testCluster) startAll() {
 	}
 }
 
-// kill ends a node at once. Nobody is told.
+// kill stops a node immediately, without notifying its peers.
 func (g *testCluster) kill(id string) {
 	g.mu.Lock()
 	n := g.nodes[id]
@@ -103,7 +103,7 @@ func (g *testCluster) kill(id string) {
 	n.stop()
 }
 
-// end ends all nodes.
+// end stops all nodes and waits for messages in flight.
 func (g *testCluster) end() {
 	for _, n := range g.nodes {
 		if n.up {
@@ -113,7 +113,7 @@ func (g *testCluster) end() {
 	g.late.Wait()
 }
 
-// setVisible has nodes see whether others are up.
+// setVisible sets whether the nodes in by consider node id up.
 func (g *testCluster) setVisible(id string, up bool, by ...string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -126,14 +126,15 @@ func (g *testCluster) setVisible(id string, up bool, by ...string) {
 	}
 }
 
-// setReachability sets what nodes find that connect to the instance of a port.
+// setReachability sets the probe result for the instance with this port.
 func (g *testCluster) setReachability(port int, r Reachability) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.reach[fmt.Sprint("10.0.0.1:", port)] = r
 }
 
-// split cuts the nodes into two parts, or with no part joins them. No node notices before see says so.
+// split partitions the given nodes from the rest. Without arguments it heals all links. Nodes don't detect
+// either change until setVisible is called.
 func (g *testCluster) split(part ...string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -154,7 +155,7 @@ func (n *node) nudge() {
 	}
 }
 
-// Self, Alive, Owner and Changed make a node its own Members.
+// Self, Alive, Owner and Changed implement Members.
 func (n *node) Self() string { return n.id }
 
 func (n *node) Alive() (list []string) {
@@ -183,7 +184,7 @@ func (n *node) Changed() <-chan struct{} { return n.changed }
 
 var errLost = errors.New("no answer")
 
-// Call makes a node its own Peers.
+// Call implements Peers.
 func (n *node) Call(ctx context.Context, to, method string, body []byte) ([]byte, error) {
 	g := n.cluster
 	if !g.deliver(ctx, n.id, to) {
@@ -222,7 +223,7 @@ func (n *node) Call(ctx context.Context, to, method string, body []byte) ([]byte
 	return b, err
 }
 
-// deliver lets a message take its time; it reports whether it arrives.
+// deliver waits for the simulated network delay and reports whether the message arrives.
 func (g *testCluster) deliver(ctx context.Context, from, to string) bool {
 	if !pause(ctx, g.randomDelay(0)) {
 		return false
@@ -232,7 +233,7 @@ func (g *testCluster) deliver(ctx context.Context, from, to string) bool {
 	return !g.cut[[2]string{from, to}] && g.random.Float64() >= g.loss
 }
 
-// randomDelay returns a time of at most most, 0 for the delay of messages.
+// randomDelay returns a random duration up to the given limit, or up to the network delay if the limit is 0.
 func (g *testCluster) randomDelay(most time.Duration) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -271,7 +272,7 @@ func (n *node) register(s *naming.Session, k naming.Key, port int) {
 	}
 }
 
-// ports returns what a node shows of a service as text.
+// ports lists the ports of a service's instances on this node. Unhealthy instances are followed by "-".
 func (n *node) ports(k naming.Key) string {
 	var b strings.Builder
 	for _, h := range n.Lookup(k, naming.Query{}).Hosts {
@@ -284,7 +285,7 @@ func (n *node) ports(k naming.Key) string {
 	return b.String()
 }
 
-// expect checks what the nodes that are up show of a service.
+// expect checks that every running node lists these ports for the service.
 func (g *testCluster) expect(k naming.Key, want string) {
 	g.t.Helper()
 	for _, id := range g.order {

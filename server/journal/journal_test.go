@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestEntriesComeBackAsTheyWere(t *testing.T) {
+func TestEntryRoundTrip(t *testing.T) {
 	for _, o := range []Origin{{}, {Node: "a", Term: 1}, {Node: strings.Repeat("n", maxNode), Run: 1 << 63, Seq: 300, Term: 1 << 40}} {
 		for _, group := range [][]Command{
 			nil,
@@ -31,7 +31,7 @@ func TestEntriesComeBackAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestAnEntryOfBeforeThereWereOriginsIsStillRead(t *testing.T) {
+func TestDecodeEntryReadsLegacyFormatWithoutOrigin(t *testing.T) {
 	origin, group, err := DecodeEntry([]byte{1, 100, 2, 'h', 'i', 7, 0})
 	if want := []Command{{Kind: 100, Body: []byte("hi")}, {Kind: 7, Body: []byte{}}}; err != nil || origin != (Origin{}) || !reflect.DeepEqual(group, want) {
 		t.Errorf("got %v %v, %v", origin, group, err)
@@ -59,7 +59,7 @@ type number uint64
 
 func (number) Err() error { return nil }
 
-// counter is a Committer that answers each command with its own body's number.
+// counter is a Committer that returns the number in each command's body as its outcome.
 type counter struct {
 	mu     sync.Mutex
 	groups [][]Command
@@ -128,7 +128,7 @@ func TestEachSubmitterGetsItsOwnResult(t *testing.T) {
 	}
 }
 
-func TestCommandsGatherWhileOneGroupIsOnItsWay(t *testing.T) {
+func TestCommandsAreBatchedDuringCommit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &counter{hold: make(chan struct{})}
 		g := NewGroup(c, GroupConfig{MaxBytes: 8 * 10, MaxWaiting: 30})
@@ -158,7 +158,7 @@ func TestCommandsGatherWhileOneGroupIsOnItsWay(t *testing.T) {
 	})
 }
 
-func TestADeadlineSaysThatTheEndIsNotKnown(t *testing.T) {
+func TestSubmitIsUnavailableOnTimeoutAndAfterStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &counter{hold: make(chan struct{})}
 		g := NewGroup(c, GroupConfig{})
@@ -177,7 +177,7 @@ func TestADeadlineSaysThatTheEndIsNotKnown(t *testing.T) {
 	})
 }
 
-func TestAFailedGroupFailsEachOfItsCommands(t *testing.T) {
+func TestFailedCommitFailsItsCommands(t *testing.T) {
 	c := &counter{err: fault.New(fault.Unavailable, "no leader")}
 	g := NewGroup(c, GroupConfig{})
 	stop := run(t, g)

@@ -2,7 +2,7 @@ package memory
 
 import "testing"
 
-func TestRoomOfTheCollector(t *testing.T) {
+func TestGCPercent(t *testing.T) {
 	for _, tt := range []struct {
 		live uint64
 		want int

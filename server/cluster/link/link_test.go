@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// logRecorder keeps what was logged.
+// logRecorder collects log output and is safe for concurrent use.
 type logRecorder struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -54,7 +54,7 @@ func node(t *testing.T, key, id, cluster string) (*Link, *logRecorder) {
 	return l, said
 }
 
-// listen accepts for l until the test ends; what comes in is answered with the peer's id.
+// listen accepts connections for l until the test ends and answers each with the peer's ID.
 func listen(t *testing.T, l *Link) string {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -118,10 +118,10 @@ func TestNodesOfOneClusterConnect(t *testing.T) {
 	}
 }
 
-func TestARefusedNodeIsNamedInBothLogs(t *testing.T) {
+func TestRejectedConnectionIsLoggedOnBothSides(t *testing.T) {
 	for name, c := range map[string]struct {
 		myKey, theirKey, mine, theirs string
-		here, there                   string // what each log says
+		here, there                   string // expected in the dialer's and the listener's log
 	}{
 		"another key":           {key, other, "c1", "c1", "different cluster key", "cluster keys differ"},
 		"another cluster":       {key, key, "c1", "c2", "node n2 belongs to cluster c1, node n1 to cluster c2", "node n2 belongs to cluster c1, node n1 to cluster c2"},
@@ -133,7 +133,7 @@ func TestARefusedNodeIsNamedInBothLogs(t *testing.T) {
 			server, there := node(t, c.theirKey, "n1", c.theirs)
 			client, here := node(t, c.myKey, "n2", c.mine)
 			addr := listen(t, server)
-			for range 3 { // it is said once only
+			for range 3 { // repeated failures are logged only once
 				conn, err := client.Dial(t.Context(), addr)
 				if err == nil {
 					conn.Close()
@@ -164,7 +164,7 @@ func eventually(t *testing.T, get func() string, want string) {
 	t.Fatalf("%q does not contain %q", get(), want)
 }
 
-func TestACopiedFolderIsRefused(t *testing.T) {
+func TestDuplicateNodeIDIsRejected(t *testing.T) {
 	server, _ := node(t, key, "n1", "c1")
 	client, _ := node(t, key, "n1", "c1")
 	_, err := client.Dial(t.Context(), listen(t, server))
@@ -173,7 +173,7 @@ func TestACopiedFolderIsRefused(t *testing.T) {
 	}
 }
 
-func TestANodeKnowsItsOwnAddress(t *testing.T) {
+func TestDialingSelfReturnsErrSelf(t *testing.T) {
 	l, said := node(t, key, "n1", "")
 	if _, err := l.Dial(t.Context(), listen(t, l)); !errors.Is(err, ErrSelf) {
 		t.Fatalf("got %v", err)
@@ -196,7 +196,7 @@ func (f *failing) Accept() (net.Conn, error) {
 	return f.Listener.Accept()
 }
 
-func TestNodesConnectAgainWhenThereWereTooManyOpenFiles(t *testing.T) {
+func TestListenerRecoversFromTooManyOpenFiles(t *testing.T) {
 	a, said := node(t, key, "a", "c1")
 	b, _ := node(t, key, "b", "c1")
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -217,10 +217,10 @@ func TestNodesConnectAgainWhenThereWereTooManyOpenFiles(t *testing.T) {
 	eventually(t, said.String, "too many open files")
 }
 
-func TestOneThatSaysNothingHoldsUpNobody(t *testing.T) {
+func TestSilentConnectionsDoNotBlockHandshakes(t *testing.T) {
 	server, _ := node(t, key, "n1", "c1")
 	addr := listen(t, server)
-	for range 2 * maxHandshakes { // some are hung up on
+	for range 2 * maxHandshakes { // more than the listener keeps open
 		silent, err := net.Dial("tcp", addr)
 		if err != nil {
 			t.Fatal(err)
@@ -242,8 +242,8 @@ func TestOneThatSaysNothingHoldsUpNobody(t *testing.T) {
 	conn.Close()
 }
 
-func TestDialEndsWithItsContext(t *testing.T) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0") // accepts nothing
+func TestDialHonorsContextDeadline(t *testing.T) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0") // never accepts
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +256,7 @@ func TestDialEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestOneThatHangsUpIsNotRefused(t *testing.T) {
+func TestPeerDisconnectIsUnavailableNotDenied(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -279,13 +279,13 @@ func TestOneThatHangsUpIsNotRefused(t *testing.T) {
 	}
 }
 
-func TestAShortKeyIsRefused(t *testing.T) {
+func TestNewRejectsShortKey(t *testing.T) {
 	if _, err := New(Config{Key: []byte("fifteen letters")}); err == nil {
 		t.Fatal("it was taken")
 	}
 }
 
-// FuzzHello reads what strangers may send.
+// FuzzHello parses handshake messages from unauthenticated peers.
 func FuzzHello(f *testing.F) {
 	var b bytes.Buffer
 	_ = writeHello(&b, hello{Version: version, Node: "n1", Run: "r"})
