@@ -56,10 +56,10 @@ test: ## run all Go tests, those of concurrent packages also with the race detec
 	scripts/gotest.sh -timeout 20m $(LONG) ./...
 
 # ALONE are the tests of package servertest with standalone servers. Tests with clusters select their storage themselves.
-ALONE := Everything|Import|TenThousand|LocksOutlive
+ALONE := Everything|Import|TenThousand|LocksSurvive
 
 # ONLY_MARIADB are slow storage tests that hardly depend on the database, so they run on MariaDB only.
-ONLY_MARIADB := Killed|Paused|Large|Packet|ReadOnly|Seldom|ReturnsLittle|LockedByIndex|EveryVersion|ImageHolds|MemoryHolds
+ONLY_MARIADB := Killed|Paused|Large|Packet|ReadOnly|StatementCount|FewBytes|LockedByIndex|EveryVersion|SQLiteMatches|MemoryMatches
 
 test-mysql: ## test protocols and storage on MariaDB (or the server named by NACRE_TEST_MYSQLD), and storage on MySQL
 	scripts/setup.sh test

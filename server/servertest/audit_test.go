@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestTheAuditLogsOfAClusterAreOne asks each node for what was done on all, with one that is gone.
-func TestTheAuditLogsOfAClusterAreOne(t *testing.T) {
+// TestAuditAPIMergesLogsOfAllNodes reads the audit log from each node, and again after one node has stopped.
+func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
 	const password = "correct horse battery staple"
 	c := Cluster(t, 3)
 	eventually(t, func() error {
@@ -59,7 +59,7 @@ func TestTheAuditLogsOfAClusterAreOne(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, l := range a.Lines { // the newest first, each from the node that took it
+	for i, l := range a.Lines { // newest first, each from the node that handled the request
 		if s := c.Nodes[2-i]; l.Name != fmt.Sprint("by-", 2-i) || "http://"+l.Node != s.URL || l.Via != "v1" {
 			t.Errorf("line %d is %+v", i, l)
 		}

@@ -17,15 +17,16 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// poll asks a server for changes of the configuration a, of which the client has content, as clients of Nacos 1 do.
+// poll long-polls configuration "a" like a Nacos 1 client that has the given content.
 func poll(t *testing.T, s *Server, content string) (status int, body string) {
 	t.Helper()
 	return ask(t, "POST", s.URL+"/nacos/v1/cs/configs/listener", fmt.Sprintf("Listening-Configs=a%%02g%%02%x%%01", md5.Sum([]byte(content))),
 		"Content-Type", "application/x-www-form-urlencoded", "Long-Pulling-Timeout", "60000")
 }
 
-// Clients of Nacos 1 go to another server only when one refuses them: a node that is cut off would tell them that nothing changed.
-func TestWhoPollsTheLastNodeOfThreeIsSentAway(t *testing.T) {
+// Nacos 1 clients only switch servers after an error. A node without quorum must reject their polls, or they
+// would never learn of changes.
+func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 	c := Cluster(t, 3)
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
@@ -62,7 +63,7 @@ func TestWhoPollsTheLastNodeOfThreeIsSentAway(t *testing.T) {
 	if err := last.holds(t, "a", "before"); err != nil {
 		t.Error(err)
 	}
-	eventually(t, func() error { // there may be no other node
+	eventually(t, func() error { // polls work again later, as there may be no other node
 		if status, body := poll(t, last, "other"); status != http.StatusOK || !strings.Contains(body, "a%02g") {
 			return fmt.Errorf("%d %s", status, body)
 		}
@@ -70,7 +71,7 @@ func TestWhoPollsTheLastNodeOfThreeIsSentAway(t *testing.T) {
 	})
 }
 
-// cable carries connections to a database until it is cut.
+// cable is a TCP proxy for a database. It forwards connections until Cut is called.
 type cable struct {
 	net.Listener
 	to  string
@@ -124,7 +125,7 @@ func (c *cable) hold(conns ...net.Conn) bool {
 	return !c.cut
 }
 
-// Cut ends all connections, and those that come.
+// Cut closes all current and future connections.
 func (c *cable) Cut() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -134,8 +135,9 @@ func (c *cable) Cut() {
 	}
 }
 
-// While others commit what it can't read, a node that lost its database sends clients to them.
-func TestANodeThatAloneLosesTheDatabaseSendsClientsAway(t *testing.T) {
+// A node that lost its database connection redirects its clients, but only once another node commits a change
+// that it can't read.
+func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	_, rest, _ := strings.Cut(dsn, "@tcp(")
 	addr, _, _ := strings.Cut(rest, ")")
@@ -148,7 +150,7 @@ func TestANodeThatAloneLosesTheDatabaseSendsClientsAway(t *testing.T) {
 	c.WaitReady()
 	well.mustPublish(t, "a", "before")
 	eventually(t, func() error { return cut.holds(t, "a", "before") })
-	eventually(t, func() error { // who tells of changes tells those that it knows
+	eventually(t, func() error { // a node only notifies the members it knows
 		if _, body := ask(t, "GET", well.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"UP"`) != 2 {
 			return fmt.Errorf("it shows %s", body)
 		}

@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 )
 
-func TestABackupBringsBackEverythingAsItWas(t *testing.T) {
+func TestBackupRestoresEverything(t *testing.T) {
 	s := furnished(t)
 	path := filepath.Join(t.TempDir(), "all.gz")
 	if out, code := nacre(t, s, admin, "backup", path); code != 0 || !strings.Contains(out, path+": ") || !strings.Contains(out, "at revision") {
@@ -70,7 +70,7 @@ func TestABackupBringsBackEverythingAsItWas(t *testing.T) {
 	for row := range strings.SplitSeq(rowsOf(t, export(t, s, admin)), "\n") {
 		now[row] = true
 	}
-	number := regexp.MustCompile(`"revision":\d+`) // what is put back gets a new one
+	number := regexp.MustCompile(`"revision":\d+`) // restored rows get a new revision
 	for row := range now {
 		now[number.ReplaceAllString(row, "")] = true
 	}
@@ -89,7 +89,7 @@ func TestABackupBringsBackEverythingAsItWas(t *testing.T) {
 	}
 }
 
-// front is an address at which a server is reached. It gives an answer when then has returned.
+// front is a reverse proxy for a server. It calls then, if set, before it returns each response.
 type front struct {
 	to   atomic.Pointer[Server]
 	then func(*http.Request)
@@ -113,7 +113,7 @@ func (f *front) start(t *testing.T) *Server {
 	return &Server{URL: s.URL}
 }
 
-func TestARestoreTakesAsLongAsWhoIsAsked(t *testing.T) {
+func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
 	s := furnished(t)
 	path := filepath.Join(t.TempDir(), "all.gz")
 	if out, code := nacre(t, s, admin, "backup", path); code != 0 {
@@ -137,7 +137,8 @@ func TestARestoreTakesAsLongAsWhoIsAsked(t *testing.T) {
 			}
 			return
 		}
-		// The ticket ends while a person thinks, and again while much is removed.
+		// Revoke the ticket, as if it had expired during the confirmation prompt and again during the
+		// deletes.
 		if r.URL.Path == "/nacre/v1/archive" || r.URL.Path == "/nacre/v1/config" {
 			if status, body := ask(t, http.MethodDelete, s.URL+"/nacre/v1/archive/tickets", "", "Nacre-Ticket", r.Header.Get("Nacre-Ticket")); status != http.StatusOK {
 				t.Errorf("%d %s", status, body)
@@ -162,7 +163,7 @@ func TestARestoreTakesAsLongAsWhoIsAsked(t *testing.T) {
 	}
 }
 
-func TestBackupsOfServersWithOneAddressStayApart(t *testing.T) {
+func TestBackupKeepSeparatesServersWithSameAddress(t *testing.T) {
 	all, dir := &front{}, t.TempDir()
 	at := all.start(t)
 	for range 2 {
@@ -170,7 +171,7 @@ func TestBackupsOfServersWithOneAddressStayApart(t *testing.T) {
 		s.waitAdmin(t)
 		all.to.Store(s)
 		for range 2 {
-			// Two of one server may come within a second, in which the first stays.
+			// A second backup within the same second has the same file name and is refused.
 			if out, code := nacre(t, at, "NACRE_PASSWORD="+loginPassword, "backup", "--dir", dir, "--keep", "1"); code != 0 && !strings.Contains(out, "never overwrite") {
 				t.Errorf("%d\n%s", code, out)
 			}
@@ -181,7 +182,7 @@ func TestBackupsOfServersWithOneAddressStayApart(t *testing.T) {
 	}
 }
 
-func TestANodeThatIsCutOffTakesNoBackups(t *testing.T) {
+func TestBackupFailsWithoutQuorum(t *testing.T) {
 	c, dir := Cluster(t, 3, AdminPassword(loginPassword)), t.TempDir()
 	s := c.Nodes[0]
 	s.waitAdmin(t)
@@ -190,7 +191,7 @@ func TestANodeThatIsCutOffTakesNoBackups(t *testing.T) {
 	}
 	for _, n := range c.Nodes[1:] {
 		if err := n.Stop(); err != nil {
-			t.Log(err) // nobody is left to hand over to
+			t.Log(err) // no node is left to take over leadership
 		}
 	}
 	if out, code := nacre(t, s, admin, "backup", "--dir", dir, "--keep", "1"); code != 1 {
@@ -198,7 +199,7 @@ func TestANodeThatIsCutOffTakesNoBackups(t *testing.T) {
 	}
 }
 
-func TestOldBackupsOfAServerAreRemoved(t *testing.T) {
+func TestBackupKeepPrunesOldBackups(t *testing.T) {
 	s, dir := furnished(t), t.TempDir()
 	out, code := nacre(t, s, admin, "backup", "--dir", dir)
 	first := regexp.MustCompile(`(nacre_backup_127\.0\.0\.1-\d+-[0-9a-f]{12}_)\d{8}T\d{6}Z\.gz`).FindStringSubmatch(out)

@@ -36,7 +36,7 @@ func read(s *Server, dataID string) (string, error) {
 	return string(b), err
 }
 
-// everywhere waits until every node that runs answers content for dataID.
+// everywhere waits until every running node returns content for dataID.
 func everywhere(t *testing.T, c *Nodes, dataID, content string) {
 	t.Helper()
 	eventually(t, func() error {
@@ -63,7 +63,7 @@ func eventually(t *testing.T, check func() error) {
 	t.Fatal(err)
 }
 
-func TestThreeNodesAreOneServer(t *testing.T) {
+func TestClusterServesWritesAcrossRestarts(t *testing.T) {
 	c := Cluster(t, 3)
 	for i, s := range c.Nodes {
 		id := fmt.Sprintf("by-%d", i)
@@ -76,7 +76,7 @@ func TestThreeNodesAreOneServer(t *testing.T) {
 		everywhere(t, c, id, "v1")
 	}
 
-	// The leader goes, and comes back at other addresses.
+	// Stop the leader and restart it with new addresses.
 	led := c.Leader()
 	if err := c.Nodes[led].Stop(); err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func TestThreeNodesAreOneServer(t *testing.T) {
 	}
 	everywhere(t, c, "back", "yes")
 
-	// All go, and come back at other addresses.
+	// Stop all nodes and restart them with new addresses.
 	c.stopAll()
 	for i := range c.Nodes {
 		c.Restart(i)

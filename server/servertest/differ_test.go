@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// figure returns the line of /metrics that begins with name.
+// figure returns the first line of /metrics that starts with name.
 func (s *Server) figure(t *testing.T, name string) string {
 	t.Helper()
 	_, body := ask(t, "GET", s.URL+"/metrics", "")
@@ -24,7 +24,7 @@ func (s *Server) figure(t *testing.T, name string) string {
 	return ""
 }
 
-// agree waits until all nodes have compared what they have with each other, and says which do not agree.
+// agree waits until every node reaches both peers and all have the same configuration checksums.
 func agree(t *testing.T, c *Nodes) {
 	t.Helper()
 	for i, s := range c.Nodes {
@@ -44,7 +44,7 @@ func agree(t *testing.T, c *Nodes) {
 	}
 }
 
-func TestNodesFindThatTheyHaveTheSameConfigurations(t *testing.T) {
+func TestConfigChecksumsMatchOnAllNodes(t *testing.T) {
 	for name, opts := range map[string]func(*testing.T) []Option{
 		"embedded": func(*testing.T) []Option { return nil },
 		"on MySQL": func(t *testing.T) []Option { return []Option{OnMySQL(mariadbtest.Shared(t).Database(t))} },
@@ -66,7 +66,7 @@ func TestNodesFindThatTheyHaveTheSameConfigurations(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.Nodes[(away+1)%3].mustPublish(t, "c3", "while one is away")
-			c.Restart(away) // it loads from what is stored, and catches up
+			c.Restart(away) // loads its stored data, then catches up
 			c.List()
 			c.WaitReady()
 			agree(t, c)
@@ -74,7 +74,7 @@ func TestNodesFindThatTheyHaveTheSameConfigurations(t *testing.T) {
 	}
 }
 
-func TestAPublishWaitsForListenersOnAllNodes(t *testing.T) {
+func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for i, s := range c.Nodes {
@@ -84,7 +84,7 @@ func TestAPublishWaitsForListenersOnAllNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		if i == 2 {
-			continue // it never takes what it is told
+			continue // this client never acknowledges a change
 		}
 		go func() {
 			for {
@@ -107,7 +107,7 @@ func TestAPublishWaitsForListenersOnAllNodes(t *testing.T) {
 	}
 }
 
-// tells is sent to when a client is owed something.
+// tells receives a value when a client has pending deliveries.
 type tells chan struct{}
 
 // Notify implements delivery.Notifier.

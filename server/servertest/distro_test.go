@@ -19,7 +19,7 @@ func at(port int) naming.Instance {
 	return naming.Instance{IP: "10.0.0.1", Port: port, Weight: 1, Healthy: true, Enabled: true}
 }
 
-// connect registers an instance as a connection of a node does.
+// connect opens a client session on s and registers an instance of orders.
 func connect(t *testing.T, s *Server, id string, port int) *naming.Session {
 	t.Helper()
 	c := s.Naming().Open(naming.Client{ID: id, IP: "10.0.0.1"}, nil)
@@ -29,7 +29,7 @@ func connect(t *testing.T, s *Server, id string, port int) *naming.Session {
 	return c
 }
 
-// shows returns an error where a node that runs does not show those ports.
+// shows checks that every running node lists healthy instances with exactly these ports.
 func shows(c *Nodes, ports ...int) error {
 	for i, s := range c.Nodes {
 		if s.stop == nil {
@@ -49,7 +49,8 @@ func shows(c *Nodes, ports ...int) error {
 func over(s *Server, method, path string, port int) (string, error) {
 	form := url.Values{
 		"serviceName": {"orders"}, "ip": {"10.0.0.1"}, "port": {fmt.Sprint(port)},
-		"metadata": {`{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}`}, // a slow machine sends too few
+		// Don't expire on a slow machine.
+		"metadata": {`{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}`},
 	}
 	req, err := http.NewRequest(method, s.URL+path+"?"+form.Encode(), nil)
 	if err != nil {
@@ -67,11 +68,11 @@ func over(s *Server, method, path string, port int) (string, error) {
 	return string(b), err
 }
 
-func TestInstancesAreOnAllNodes(t *testing.T) {
+func TestInstancesReplicateToAllNodes(t *testing.T) {
 	c := Cluster(t, 3)
 	first := connect(t, c.Nodes[0], "first", 1)
 	connect(t, c.Nodes[1], "second", 2)
-	for port := 3; port < 9; port++ { // each has its owner, whichever node it comes to
+	for port := 3; port < 9; port++ { // any node forwards the request to the owner
 		if _, err := over(c.Nodes[port%3], http.MethodPost, "/nacos/v1/ns/instance", port); err != nil {
 			t.Fatal(err)
 		}
@@ -88,7 +89,8 @@ func TestInstancesAreOnAllNodes(t *testing.T) {
 	first.Close("test")
 	eventually(t, func() error { return shows(c, 2, 3, 5, 6, 7, 8) })
 
-	// A node stops. Its clients are shown until they come to another, and once.
+	// When a node stops, its instances stay listed. They are not duplicated when a client reconnects to
+	// another node.
 	if err := c.Nodes[1].Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +108,7 @@ func TestInstancesAreOnAllNodes(t *testing.T) {
 		return shows(c, 2, 3, 5, 6, 7, 8)
 	})
 
-	// It comes back, and knows all when it is ready.
+	// A restarted node has all instances as soon as it is ready.
 	c.Restart(1)
 	c.List()
 	c.WaitReady()

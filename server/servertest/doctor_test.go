@@ -11,12 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestTheDoctorSaysWhatIsWrong(t *testing.T) {
+func TestDoctorReportsProblems(t *testing.T) {
 	s := furnished(t)
 	found := func(out, state, what string) bool {
 		return regexp.MustCompile(`(?m)^  ` + state + ` +` + what + `  `).MatchString(out)
 	}
-	// A server of a test has gRPC on a free port, not where SDKs look for it.
+	// Test servers use a random gRPC port, not the one that SDKs expect.
 	out, code := nacre(t, s, "X=", "doctor", "--data-dir", s.Dir)
 	if code != 1 || !found(out, "error", "gRPC") || strings.Count(out, "  error ") != 1 || !strings.Contains(out, "in use by a server") {
 		t.Errorf("%d\n%s", code, out)
@@ -46,7 +46,7 @@ func TestTheDoctorSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestTheDoctorSaysThatTLSIsAskedFor(t *testing.T) {
+func TestDoctorReportsRequiredTLS(t *testing.T) {
 	s, _, _, _ := withTLS(t, true)
 	out, code := nacre(t, s, "NACRE_PASSWORD="+loginPassword, "doctor")
 	if code != 1 || !strings.Contains(out, "this server requires TLS: use https://") || strings.Count(out, "  error ") != 1 {
@@ -54,14 +54,14 @@ func TestTheDoctorSaysThatTLSIsAskedFor(t *testing.T) {
 	}
 }
 
-func TestTheDoctorAsksAllNodes(t *testing.T) {
+func TestDoctorChecksAllNodes(t *testing.T) {
 	c := Cluster(t, 3, AdminPassword("correct horse battery"), With(func(s *settings.Settings) { s.Auth = true }))
 	c.Nodes[0].waitAdmin(t)
 	s := c.Nodes[0]
 	if out, code := nacre(t, s, "X=", "doctor"); code != 1 || !strings.Contains(out, "login required") {
 		t.Errorf("without a password: %d\n%s", code, out)
 	}
-	eventually(t, func() error { // who leads since a moment ago has not heard of all yet
+	eventually(t, func() error { // a new leader may not have reached all nodes yet
 		out, _ := nacre(t, s, admin, "doctor")
 		for _, says := range []string{"logged in as nacos", "Of 3 voters, 3 are up", "all nodes run version", "in sync", "all nodes have the same"} {
 			if !strings.Contains(out, says) {
@@ -72,7 +72,7 @@ func TestTheDoctorAsksAllNodes(t *testing.T) {
 	})
 	for _, n := range c.Nodes[1:] {
 		if err := n.Stop(); err != nil {
-			t.Log(err) // nobody is left to hand over to
+			t.Log(err) // no node is left to take over leadership
 		}
 	}
 	eventually(t, func() error {

@@ -44,8 +44,8 @@ type storedSecrets struct {
 	factor  string // the secret of the user's authenticator app
 }
 
-// storeSecrets opens a request for approval with a marked content, sets up an authenticator app for the user nacos, and saves a
-// notification target whose URL is marked.
+// storeSecrets opens an approval request whose content contains marked, sets up an authenticator app for the
+// user nacos, and saves a notification target whose URL contains marked.
 func storeSecrets(t *testing.T, s *Server) storedSecrets {
 	t.Helper()
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
@@ -67,7 +67,7 @@ func storeSecrets(t *testing.T, s *Server) storedSecrets {
 	return storedSecrets{r.ID, secret}
 }
 
-// checkSecrets uses what storeSecrets has stored.
+// checkSecrets checks that the secrets from storeSecrets are still usable.
 func checkSecrets(t *testing.T, s *Server, x storedSecrets) {
 	t.Helper()
 	r := s.Requests().Get(x.request)
@@ -83,7 +83,7 @@ func checkSecrets(t *testing.T, s *Server, x storedSecrets) {
 	}
 }
 
-// awaitEncryption waits until everything is encrypted, also the notification target.
+// awaitEncryption waits until everything is encrypted, including the notification target.
 func awaitEncryption(t *testing.T, s *Server) {
 	t.Helper()
 	waitFor(t, func() string {
@@ -112,7 +112,8 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	// inDatabase reports whether the rows of the database contain a text. A copy has no remains of former rows.
+	// inDatabase reports whether any database row contains text. It searches a copy, which has no leftovers
+	// of deleted rows.
 	inDatabase := func(text string) bool {
 		t.Helper()
 		db, err := sqlite.Open(t.Context(), sqlite.Config{Path: filepath.Join(dir, "nacre.db")})
@@ -161,8 +162,8 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 	checkMarked(t, s)
 }
 
-// TestMySQLNeedsItsRootKeys turns encryption on for a database, and then restores it without its root keys.
-func TestMySQLNeedsItsRootKeys(t *testing.T) {
+// TestMySQLStartFailsWithoutRootKeys enables encryption for a database and then deletes its root keys.
+func TestMySQLStartFailsWithoutRootKeys(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn), AdminPassword(loginPassword))
 	publishMarked(t, s)

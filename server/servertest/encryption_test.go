@@ -62,8 +62,8 @@ func inClear(t *testing.T, dir, text string) (files []string) {
 	return files
 }
 
-// publishMarked publishes marked contents in all ways that are stored: a publish over HTTP, an update, which adds history, a
-// canary, and a deleted configuration. It also saves a draft, unless there is one.
+// publishMarked writes marked to every place that stores content: a configuration, its history, a canary and
+// a deleted configuration. It also saves a draft, unless one exists.
 func publishMarked(t *testing.T, s *Server) {
 	t.Helper()
 	by := config.Actor{User: "alice"}
@@ -92,7 +92,7 @@ func publishMarked(t *testing.T, s *Server) {
 	}
 }
 
-// checkMarked reads what publishMarked has published.
+// checkMarked checks that the content from publishMarked can be read back.
 func checkMarked(t *testing.T, s *Server) {
 	t.Helper()
 	if _, text := get(t, s.URL+"/nacos/v1/cs/configs?dataId=app.yaml&group=g"); text != "password: "+marked {
@@ -146,7 +146,7 @@ func waitFor(t *testing.T, what func() string) {
 	}
 }
 
-func TestContentsAreInNoFile(t *testing.T) {
+func TestEncryptionLeavesNoPlaintextOnDisk(t *testing.T) {
 	dir, log := t.TempDir(), new(bytes.Buffer)
 	debug := slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})
 	s := Start(t, InDir(dir), withMaster(masterA), AdminPassword("correct horse battery"), LogTo(debug))
@@ -182,9 +182,9 @@ func TestContentsAreInNoFile(t *testing.T) {
 	}
 }
 
-// TestContentsForThePluginAES publishes what Nacos' client plugin decrypts, in clear and encrypted, and reads it as each kind
-// of client.
-func TestContentsForThePluginAES(t *testing.T) {
+// TestAESPluginCompatibility publishes a configuration for the Nacos AES client plugin, as plaintext and as
+// ciphertext, and reads it with each kind of client.
+func TestAESPluginCompatibility(t *testing.T) {
 	dir := t.TempDir()
 	s := Start(t, InDir(dir))
 	const content = "password: " + marked
@@ -201,7 +201,7 @@ func TestContentsForThePluginAES(t *testing.T) {
 		}
 		_ = res.Body.Close()
 	}
-	// delivered returns what the API of clients with the plugin answers: cipher text and key.
+	// delivered returns the ciphertext and data key that a client with the plugin receives.
 	delivered := func() (text, key string) {
 		t.Helper()
 		var answer struct {
@@ -252,7 +252,7 @@ func TestContentsForThePluginAES(t *testing.T) {
 			t.Errorf("publishing a canary with the expected MD5 %q: %v", seen, err)
 		}
 	}
-	// An HTTP client polls with the MD5 of what it got.
+	// An HTTP client polls with the MD5 of the plaintext.
 	listening := k.DataID + "\x02DEFAULT_GROUP\x02" + config.MD5([]byte("edited: 1")) + "\x01"
 	res, err := http.PostForm(s.URL+"/nacos/v1/cs/configs/listener", url.Values{"Listening-Configs": {listening}})
 	if err != nil {
@@ -398,7 +398,7 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 		return ""
 	})
 
-	// A new node applies the log from its start, but has only the new key.
+	// A new node replays the whole log, but has only the new key.
 	first = masterB
 	added := c.Add()
 	c.WaitReady()
@@ -411,8 +411,8 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 	checkMarked(t, added)
 }
 
-// TestMySQLHasNoContentsInClear turns encryption on for a filled database, which two servers share.
-func TestMySQLHasNoContentsInClear(t *testing.T) {
+// TestMySQLStoresNoPlaintext enables encryption for a populated database that two servers share.
+func TestMySQLStoresNoPlaintext(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn))
 	publishMarked(t, s)

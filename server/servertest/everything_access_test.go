@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// access is what furnishAccess has created.
+// access contains the credentials that furnishAccess created.
 type access struct{ token, factor string }
 
 // furnishAccess creates the user anna with an API token and a second factor, a notification target, a namespace that requires
@@ -60,7 +60,7 @@ func furnishAccess(t *testing.T, s *Server) (a access) {
 	return a
 }
 
-// ask1 requests a change of a configuration.
+// ask1 opens an approval request for one configuration change.
 func ask1(t *testing.T, s *Server) (*review.Request, error) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "requested"}
 	return s.Requests().Ask(t.Context(), config.Actor{User: "alice"}, &approval.Draft{
@@ -68,9 +68,9 @@ func ask1(t *testing.T, s *Server) (*review.Request, error) {
 	})
 }
 
-// TestAccessMovesToAnotherServer restores credentials, notification targets and approvals on servers with a master key, with
-// none, and with another user of the same name.
-func TestAccessMovesToAnotherServer(t *testing.T) {
+// TestRestoreMovesCredentialsAndPolicies restores credentials, notification targets and approval policies on a new
+// server, and imports them on one that has a different user with the same name.
+func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	from := Start(t, withMaster(masterA), AdminPassword(loginPassword))
 	a := furnishAccess(t, from)
 	password := "NACRE_PASSWORD=" + loginPassword
@@ -102,7 +102,7 @@ func TestAccessMovesToAnotherServer(t *testing.T) {
 		t.Errorf("the next request is %+v, %v; the history refers to request 1", r, err)
 	}
 
-	// A changed secret of a target counts as a difference, even though archives contain it encrypted.
+	// Restore detects a changed target secret, even though the archive stores it encrypted.
 	if _, err := to.Notify().Save(t.Context(), notify.Actor{}, *to.Notify().Target("chat"), notify.Secrets{URL: "http://127.0.0.1:9/other"}, false); err != nil {
 		t.Fatal(err)
 	}
@@ -113,7 +113,7 @@ func TestAccessMovesToAnotherServer(t *testing.T) {
 		t.Errorf("the notification target still has %q", x.URL)
 	}
 
-	// The credentials of another anna are not hers.
+	// A different user with the same name must not get anna's credentials.
 	other := Start(t, withMaster(masterA), AdminPassword(loginPassword))
 	if err := other.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "anna", "an entirely different one", "dev"); err != nil {
 		t.Fatal(err)

@@ -28,14 +28,14 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// links is a log that keeps the secret of the link at which the first administrator is made.
+// links is a log handler that captures the token of the setup link for the first administrator.
 type links struct {
 	mu    sync.Mutex
 	token string
 	made  bool
 }
 
-// await waits until the log has the link, or says that the administrator was made.
+// await waits until the setup link or the creation of the administrator is logged.
 func (l *links) await(t *testing.T) (token string) {
 	t.Helper()
 	eventually(t, func() error {
@@ -73,7 +73,7 @@ func (l *links) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// nacre runs the command line against a server and returns what it printed and its exit code.
+// nacre runs a CLI command against a server and returns its output and exit code.
 func nacre(t *testing.T, s *Server, secret string, args ...string) (string, int) {
 	t.Helper()
 	var out bytes.Buffer
@@ -83,7 +83,7 @@ func nacre(t *testing.T, s *Server, secret string, args ...string) (string, int)
 
 const admin = "NACRE_PASSWORD=correct horse battery"
 
-// furnished starts a server with some of everything.
+// furnished starts a server with sample data of every kind.
 func furnished(t *testing.T) *Server {
 	t.Helper()
 	log := &links{}
@@ -156,7 +156,7 @@ func furnished(t *testing.T) *Server {
 	return s
 }
 
-// rowsOf returns the rows of an archive, those of history in their order.
+// rowsOf returns the rows of an archive, sorted. History rows keep their original order.
 func rowsOf(t *testing.T, path string) string {
 	t.Helper()
 	f, err := os.Open(path)
@@ -175,7 +175,7 @@ func rowsOf(t *testing.T, path string) string {
 	_, rest, _ := strings.Cut(string(text), "\n")
 	lines := strings.Split(rest, "\n")
 	lines = lines[:len(lines)-2]
-	// Of one kind each storage has an order of its own; that of history counts.
+	// Row order depends on the storage engine. It only matters for history.
 	slices.SortStableFunc(lines, func(a, b string) int {
 		if past := `{"kind":"history"`; strings.HasPrefix(a, past) && strings.HasPrefix(b, past) {
 			return 0
@@ -194,7 +194,8 @@ func export(t *testing.T, s *Server, secret string) string {
 	return path
 }
 
-// fresh starts an empty server without an administrator and returns what lets one in.
+// fresh starts an empty server without an administrator. It also returns the environment variable with the
+// setup token.
 func fresh(t *testing.T, opts ...Option) (*Server, string) {
 	t.Helper()
 	log := &links{}
@@ -206,7 +207,7 @@ func TestEverythingMovesToAnotherServer(t *testing.T) {
 	from := furnished(t)
 	path := export(t, from, admin)
 	for _, kind := range backup.Kinds {
-		if kind == backup.RootKeys { // only with a master key; see TestContentsAreInNoFile
+		if kind == backup.RootKeys { // only with a master key; see TestEncryptionLeavesNoPlaintextOnDisk
 			continue
 		}
 		if !strings.Contains(rowsOf(t, path), fmt.Sprintf(`{"kind":%q,`, kind)) {
@@ -231,7 +232,7 @@ func TestEverythingMovesToAnotherServer(t *testing.T) {
 	if got, err := read(to, "app7.yaml"); err != nil || got != "a: 7\n" {
 		t.Errorf("the server serves %q, %v", got, err)
 	}
-	// What was moved is there after a restart, and is told from what is new.
+	// The imported data survives a restart, and later changes are detected as conflicts.
 	dir := to.Dir
 	if err := to.Stop(); err != nil {
 		t.Fatal(err)
@@ -260,7 +261,7 @@ func TestEverythingMovesToAnotherServer(t *testing.T) {
 	}
 }
 
-// asNacosWrote returns an archive with the same rows, those of history without what Nacos does not write.
+// asNacosWrote returns a copy of an archive whose history rows lack the fields that Nacos doesn't write.
 func asNacosWrote(t *testing.T, path string) string {
 	t.Helper()
 	in, err := os.Open(path)
@@ -302,7 +303,7 @@ func asNacosWrote(t *testing.T, path string) string {
 	return out.Name()
 }
 
-func TestWhatASecondImportReplacedCanBeRestored(t *testing.T) {
+func TestVersionFromSecondImportCanBeRestored(t *testing.T) {
 	from := furnished(t)
 	to, secret := fresh(t)
 	if out, code := nacre(t, to, secret, "import", "--everything", export(t, from, admin)); code != 0 {
@@ -332,19 +333,19 @@ func TestWhatASecondImportReplacedCanBeRestored(t *testing.T) {
 	}
 }
 
-func TestEverythingMovesToAClusterAndIsOnAllItsNodes(t *testing.T) {
+func TestEverythingMovesToAllClusterNodes(t *testing.T) {
 	path := export(t, furnished(t), admin)
 	log := &links{}
 	c := Cluster(t, 3, AdminPassword("another horse battery"), LogTo(log))
 	c.WaitReady()
 	log.await(t)
-	c.Nodes[1].waitAdmin(t) // whom another node made
+	c.Nodes[1].waitAdmin(t) // another node may have created it
 	out, code := nacre(t, c.Nodes[1], "NACRE_PASSWORD=another horse battery", "import", "--everything", "--policy", "overwrite", path)
 	if code != 0 {
 		t.Fatalf("import: %d\n%s", code, out)
 	}
 	for i, s := range c.Nodes {
-		eventually(t, func() error { // users come last
+		eventually(t, func() error { // users are imported last
 			if s.srv.Users().User("nacos").Hash != c.Nodes[1].srv.Users().User("nacos").Hash {
 				return fmt.Errorf("node %d has not applied all of it", i)
 			}
@@ -356,7 +357,8 @@ func TestEverythingMovesToAClusterAndIsOnAllItsNodes(t *testing.T) {
 	}
 }
 
-// TestEverythingMovesIntoMySQLAndBack goes from a data folder to a database, in which most times are whole seconds, and from there to a data folder.
+// TestEverythingMovesIntoMySQLAndBack moves data from embedded storage to MySQL, which stores most times in
+// whole seconds, and back.
 func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
 	first := furnished(t)
 	path := export(t, first, admin)
@@ -390,7 +392,7 @@ func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
 	}
 }
 
-func TestAnImportOfEverythingIsRefusedInWords(t *testing.T) {
+func TestImportEverythingExplainsErrors(t *testing.T) {
 	s, secret := fresh(t)
 	path := export(t, furnished(t), admin)
 	whole, err := os.ReadFile(path)
@@ -436,7 +438,8 @@ func TestAnImportOfEverythingIsRefusedInWords(t *testing.T) {
 	}
 }
 
-// TestTenThousandConfigurationsMove is about what is bounded: requests, commands and answers. It is told how long it took.
+// TestTenThousandConfigurationsMove exports and imports more data than fits into one request, command or
+// response. It logs how long each step took.
 func TestTenThousandConfigurationsMove(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes seconds")
@@ -472,12 +475,12 @@ func TestTenThousandConfigurationsMove(t *testing.T) {
 	t.Logf("exported in %v, imported in %v\n%s", exported.Sub(begin), imported.Sub(exported), out)
 }
 
-func TestAnImportOfEverythingThatIsInterruptedGoesOn(t *testing.T) {
+func TestInterruptedImportCanBeResumed(t *testing.T) {
 	path := export(t, furnished(t), admin)
 	to, secret := fresh(t)
 	begun, stop := context.WithCancel(t.Context())
 	defer stop()
-	// Interrupted when the first configurations arrive, wherever that is.
+	// Cancel the import as soon as the first configurations arrive.
 	go func() {
 		eventually(t, func() error {
 			if to.Configs().Stats().Configs == 0 {
@@ -491,7 +494,7 @@ func TestAnImportOfEverythingThatIsInterruptedGoesOn(t *testing.T) {
 	cli.Main(begun, []string{"import", "--everything", path}, cli.Env{Stdout: &out, Stderr: &out, Environ: []string{"NACRE_SERVER=" + to.URL, secret}})
 	again, code := nacre(t, to, secret, "import", "--everything", path)
 	if code != 0 && strings.Contains(again, "this link has already been used") {
-		again, code = nacre(t, to, admin, "import", "--everything", path) // the users had arrived
+		again, code = nacre(t, to, admin, "import", "--everything", path) // the users were already imported
 	}
 	if code != 0 {
 		t.Fatalf("after an interrupted import\n%s\nanother one: %d\n%s", out.String(), code, again)

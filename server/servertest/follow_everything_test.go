@@ -23,7 +23,7 @@ func withUsers(t *testing.T, address string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Recorded from Nacos 3.1. The password is that of annaPassword.
+	// Recorded from Nacos 3.1. The hash is for annaPassword.
 	const page = `{"totalCount":1,"pageNumber":1,"pagesAvailable":1,"pageItems":[{"username":"anna","password":"$2a$10$x9Gpv58AA5EFh.BTut7RjORJ9ZDT.f/lsv8HDseCv044Iv/tg1IUC"}]}`
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.ModifyResponse = func(res *http.Response) error {
@@ -51,7 +51,7 @@ func withUsers(t *testing.T, address string) string {
 
 const annaPassword = "Quite-long-pass-9"
 
-func TestFollowCopiesEverythingElse(t *testing.T) {
+func TestFollowEverythingCopiesAllKinds(t *testing.T) {
 	for name, address := range map[string]func(*testing.T, *Server) string{
 		"API v3": func(_ *testing.T, s *Server) string { return s.URL },
 		"API v1": asNacos2,

@@ -157,8 +157,8 @@ func TestFollowCopiesFromNacos(t *testing.T) {
 	}
 }
 
-// TestFollowDeletesNothingThatChanged changes a configuration while the command checks whether to delete it.
-func TestFollowDeletesNothingThatChanged(t *testing.T) {
+// TestFollowDoesNotDeleteLocallyChangedConfig changes a configuration while the command checks whether to delete it.
+func TestFollowDoesNotDeleteLocallyChangedConfig(t *testing.T) {
 	from, to := Start(t), Start(t)
 	target, err := url.Parse(from.URL)
 	if err != nil {
@@ -192,8 +192,8 @@ func TestFollowDeletesNothingThatChanged(t *testing.T) {
 	}
 }
 
-// TestFollowUntilTheSwitch moves running clients from one server to the other while configurations change.
-func TestFollowUntilTheSwitch(t *testing.T) {
+// TestFollowCutoverLosesNoChange moves running clients from one server to the other while configurations change.
+func TestFollowCutoverLosesNoChange(t *testing.T) {
 	from, to := Start(t), Start(t)
 	front := httptest.NewServer(nil) // the address that the clients know
 	defer front.Close()
@@ -228,7 +228,7 @@ func TestFollowUntilTheSwitch(t *testing.T) {
 		return nil
 	})
 
-	// A client that has an older value when its connection moves must learn the new one.
+	// A client that is stale at the cutover must still get the new value.
 	from.mustPublish(t, "a", "last at Nacos")
 	stop()
 	if code := <-ended; code != cli.ExitOK {
@@ -292,7 +292,7 @@ func TestFollowReadsOnlyWhatChanges(t *testing.T) {
 		ended <- cli.Main(ctx, []string{"migrate", "follow", counted.URL, "--server", to.URL, "--interval=100ms"}, cli.Env{Stdout: t.Output(), Stderr: t.Output()})
 	}()
 	calm, since := int64(0), int64(0)
-	eventually(t, func() error { // wait until no recent changes are left, which are read repeatedly
+	eventually(t, func() error { // wait until reads stop; recent changes are read repeatedly
 		if n := reads.Load(); n != calm {
 			calm, since = n, lists.Load()
 		}

@@ -27,7 +27,8 @@ func grpcClients(t *testing.T, s *Server) map[string]*rpctest.Client {
 	return clients
 }
 
-// answeredFromMemory checks what clients are told while nothing can be written: the configuration a of the group g holds "before".
+// answeredFromMemory checks that reads and ephemeral registrations still work while publishes fail with
+// refusal. Configuration "a" in group "g" must contain "before".
 func answeredFromMemory(t *testing.T, when string, clients map[string]*rpctest.Client, refusal string) {
 	t.Helper()
 	for _, call := range []struct{ module, ask, body, want string }{
@@ -43,7 +44,7 @@ func answeredFromMemory(t *testing.T, when string, clients map[string]*rpctest.C
 	}
 }
 
-func TestTheLastNodeOfThreeAnswersFromMemoryAndSendsClientsAway(t *testing.T) {
+func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	c := Cluster(t, 3)
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
@@ -68,7 +69,7 @@ func TestTheLastNodeOfThreeAnswersFromMemoryAndSendsClientsAway(t *testing.T) {
 			t.Errorf("the client for %s ended with %v", module, err)
 		}
 	}
-	eventually(t, func() error { // first they are to look for another node
+	eventually(t, func() error { // clients are rejected at first, so that they try another node
 		client, err := rpctest.Dial(t.Context(), last.GRPC, rpctest.Options{})
 		if err == nil {
 			client.Close()

@@ -10,8 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// TestAFileThatTheDatabaseCannotHoldIsReportedAndTheOthersAreImported is about the tables of Nacos 2, whose utf8 has no emoji.
-func TestAFileThatTheDatabaseCannotHoldIsReportedAndTheOthersAreImported(t *testing.T) {
+// TestImportReportsUnstorableFileAndContinues uses Nacos 2 tables, whose utf8
+// character set can't store emoji.
+func TestImportReportsUnstorableFileAndContinues(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn))
 	db, err := sql.Open("mysql", dsn)

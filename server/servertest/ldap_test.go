@@ -25,7 +25,8 @@ import (
 
 const ldapPassword = ldaptest.Password
 
-// withLDAP lets the users of d log in. Those of the group staff are readers, those of sales administrators.
+// withLDAP enables login for the users of d. The group staff maps to the role readers, sales to
+// administrators.
 func withLDAP(d *ldaptest.Server) Option {
 	return With(func(s *settings.Settings) {
 		s.Auth, s.LDAPURL, s.LDAPStartTLS, s.LDAPCAFile, s.LDAPBaseDN = true, []string{d.URL}, true, d.CAFile, ldaptest.Base
@@ -82,7 +83,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Errorf("gRPC: %v, %v", m, err)
 	}
 
-	// Local users come first, also those with the name of an LDAP user, who is another one.
+	// Local users take precedence. An LDAP user with the same name is a separate account.
 	for password, want := range map[string]string{"another long password": "ben", ldapPassword: "LDAP_ben"} {
 		token, err := users.Logins.WithPassword(t.Context(), "ben", password, "10.0.0.1", "")
 		must(err)
@@ -104,7 +105,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// Roles follow the groups, and those assigned here stay, even if they are those of a group.
+	// Roles follow the LDAP groups. Manually assigned roles are kept, even if a group maps to the same role.
 	_, err = users.Accounts.SetRole(t.Context(), root, "by-hand", false, "LDAP_anna")
 	must(err)
 	_, err = users.Accounts.SetRole(t.Context(), root, "readers", false, "LDAP_ben")
@@ -124,7 +125,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Error("anna still reads everything")
 	}
 
-	// Who leaves the directory loses access, and has it again after coming back.
+	// A user who is deleted from the directory loses access, and regains it when recreated.
 	anna := "dn: uid=anna,ou=people,dc=example,dc=com\n"
 	d.Modify(anna + "changetype: delete\n")
 	check(nil)
@@ -143,7 +144,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Errorf("anna is back: %v, %s", err, rolesOf("LDAP_anna"))
 	}
 
-	// Without the directory, local users and applications that logged in before aren't affected.
+	// A directory outage doesn't affect local users or applications that have logged in before.
 	d.Stop()
 	c.Add(time.Hour)
 	begin := time.Now()
@@ -174,7 +175,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Error("carl is no administrator")
 	}
 
-	// Guesses lock the name, however it is written.
+	// Failed logins lock the account, regardless of how the name is spelled.
 	for _, name := range []string{"carl", "Carl", "CARL", "LDAP_carl", "caRL"} {
 		_, _ = users.Logins.WithPassword(t.Context(), name, "a guess", "10.0.0.2", "")
 	}
@@ -241,7 +242,8 @@ func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 		t.Fatalf("import: %d\n%s", code, out)
 	}
 	serves(embedded)
-	// An application's user that was created again by hand keeps its token, too, unless it was deleted here.
+	// A Nacos token also works for a user who was recreated manually, unless that user was deleted on this
+	// server.
 	root := auth.Actor{User: "nacos"}
 	if err := embedded.Users().Accounts.AddUser(t.Context(), root, "shop", "another long password", auth.RoleAdmin); err != nil {
 		t.Fatal(err)
@@ -251,8 +253,7 @@ func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 	}
 }
 
-// TestLDAPUsersLogInAtEachNode checks that a user who is created at one node can use the others at once.
-func TestLDAPUsersLogInAtEachNode(t *testing.T) {
+func TestLDAPTokensWorkOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3, AdminPassword(loginPassword), withLDAP(ldaptest.Start(t)))
 	for i, s := range c.Nodes {
 		name := []string{"anna", "ben", "carl"}[i]

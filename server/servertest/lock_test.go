@@ -23,7 +23,7 @@ func (s *Server) lock(t *testing.T, key, owner string, lease, wait time.Duration
 	return l
 }
 
-// mustNotLock fails when the lock is not held by somebody else.
+// mustNotLock checks that the lock can't be acquired because another owner holds it.
 func (s *Server) mustNotLock(t *testing.T, key string) {
 	t.Helper()
 	if l, err := s.Locks().Acquire(t.Context(), holder, lock.Request{Key: key, Owner: "another", Lease: time.Minute}); fault.CodeOf(err) != lock.CodeHeld {
@@ -31,7 +31,7 @@ func (s *Server) mustNotLock(t *testing.T, key string) {
 	}
 }
 
-func TestLocksOutliveARestart(t *testing.T) {
+func TestLocksSurviveRestart(t *testing.T) {
 	now := clock.NewFixed(time.Now())
 	s := Start(t, OnClock(now))
 	held, gone := s.lock(t, "held", "w1", time.Minute, 0), s.lock(t, "gone", "w1", time.Minute, 0)
@@ -44,7 +44,7 @@ func TestLocksOutliveARestart(t *testing.T) {
 
 	back := time.Hour
 	if os.Getenv(StorageEnv) == settings.StorageMySQL {
-		back = 20 * time.Second // a server whose clock differs more from the database's doesn't start
+		back = 20 * time.Second // the server won't start with a larger clock skew to the database
 	}
 	now.Add(-back)
 	s = Start(t, InDir(s.Dir), OnClock(now))
@@ -60,7 +60,7 @@ func TestLocksOutliveARestart(t *testing.T) {
 	}
 }
 
-func TestLocksAreOneOnAllNodesAndOutliveTheLeader(t *testing.T) {
+func TestLocksAreClusterWideAndSurviveLeaderChange(t *testing.T) {
 	c := Cluster(t, 3)
 	led := c.Leader()
 	at := func(i int) *Server { return c.Nodes[(led+i)%3] }
@@ -70,7 +70,7 @@ func TestLocksAreOneOnAllNodesAndOutliveTheLeader(t *testing.T) {
 		at(i).mustNotLock(t, "job")
 	}
 
-	// Who waits on one node hears of a release on another.
+	// A waiter on one node gets the lock when it is released on another.
 	first := at(1).lock(t, "turns", "w1", time.Minute, 0)
 	got := make(chan error, 1)
 	go func() {
@@ -103,7 +103,7 @@ func TestLocksAreOneOnAllNodesAndOutliveTheLeader(t *testing.T) {
 	if l, err := at(2).Locks().Renew(t.Context(), "job", held.Token, time.Minute); err != nil || l.Token != held.Token {
 		t.Errorf("after the leader went, the holder can't renew: %+v, %v", l, err)
 	}
-	// The new leader ends leases that began under the old one.
+	// The new leader expires leases that were granted by the old one.
 	eventually(t, func() error {
 		for i := 1; i < 3; i++ {
 			if l, ok := at(i).Locks().Get("short"); ok {

@@ -15,7 +15,7 @@ const loginPassword = "correct horse battery"
 
 func asking(on bool) Option { return With(func(s *settings.Settings) { s.Auth = on }) }
 
-// login returns what a login is answered with, which must let in.
+// login logs in and returns the token and its TTL. It fails the test if the login is rejected.
 func (s *Server) login(t *testing.T, form string) (granted struct {
 	Token string `json:"accessToken"`
 	TTL   int    `json:"tokenTtl"`
@@ -28,14 +28,14 @@ func (s *Server) login(t *testing.T, form string) (granted struct {
 	return granted
 }
 
-func TestWhoWaitsForTheFirstStartCanLogIn(t *testing.T) {
+func TestAdminCanLogInRightAfterFirstStart(t *testing.T) {
 	Start(t, AdminPassword(loginPassword), asking(true)).login(t, loginForm)
 }
 
-func TestWhoLoggedInBeforeLoginsWereAskedForIsLetIn(t *testing.T) {
+func TestValidLoginTokenSurvivesEnablingAuth(t *testing.T) {
 	s := Start(t, AdminPassword(loginPassword))
 	known, unknown := s.login(t, loginForm), s.login(t, "username=nobody&password=nothing")
-	if unknown.TTL > 600 || known.TTL > 600 { // some applications keep what they got until its time is over, though it is refused
+	if unknown.TTL > 600 || known.TTL > 600 { // some clients reuse a rejected token until it expires
 		t.Errorf("logins that count for nothing yet are to be repeated only after %d s and %d s", known.TTL, unknown.TTL)
 	}
 	if err := s.Stop(); err != nil {
@@ -49,7 +49,7 @@ func TestWhoLoggedInBeforeLoginsWereAskedForIsLetIn(t *testing.T) {
 	}
 }
 
-func TestNodesOnOneDatabaseTakeEachOthersTokens(t *testing.T) {
+func TestNodesOnSameDatabaseShareTokens(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, b := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), asking(true)), Start(t, OnMySQL(dsn), asking(true))
 	token := a.login(t, loginForm).Token
@@ -58,7 +58,7 @@ func TestNodesOnOneDatabaseTakeEachOthersTokens(t *testing.T) {
 	}
 }
 
-func TestTokensOutliveThatANodeGetsAClusterKey(t *testing.T) {
+func TestTokensSurviveAddingClusterKey(t *testing.T) {
 	s := Start(t, AdminPassword(loginPassword), asking(true))
 	token := s.login(t, loginForm).Token
 	if err := s.Stop(); err != nil {

@@ -39,7 +39,7 @@ func (s *Server) holds(t *testing.T, dataID, content string) error {
 	return nil
 }
 
-func TestOnMySQLEverythingIsThereAfterARestart(t *testing.T) {
+func TestMySQLKeepsEverythingAcrossRestart(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	dir := t.TempDir()
 	s := Start(t, OnMySQL(dsn), InDir(dir))
@@ -62,7 +62,7 @@ func TestOnMySQLEverythingIsThereAfterARestart(t *testing.T) {
 		if err := s.holds(t, "a", "one"); err != nil {
 			t.Error(err)
 		}
-		// The first start that finds history notes its age, which takes one revision.
+		// The first start with existing history records its age, which uses one revision.
 		if got := s.Configs().Revision(); got != revision && got != revision+1 {
 			t.Errorf("revision %d, after %d", got, revision)
 		}
@@ -83,8 +83,8 @@ func TestOnMySQLEverythingIsThereAfterARestart(t *testing.T) {
 	look(Start(t, OnMySQL(dsn))) // another folder on the same database
 }
 
-// TestNodesOnOneDatabaseFollowEachOther lets two nodes write what the other one writes too.
-func TestNodesOnOneDatabaseFollowEachOther(t *testing.T) {
+// TestNodesOnSameDatabaseConverge has two nodes write to the same keys concurrently.
+func TestNodesOnSameDatabaseConverge(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	nodes := []*Server{Start(t, OnMySQL(dsn)), Start(t, OnMySQL(dsn))}
 	var writers sync.WaitGroup
@@ -139,7 +139,7 @@ func (s *Server) readyz(t *testing.T) (int, string) {
 	return ask(t, "GET", s.URL+"/readyz", "")
 }
 
-func TestADatabaseThatGoesAwayTakesWritesAlone(t *testing.T) {
+func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
 	db := mariadbtest.New(t)
 	s := Start(t, OnMySQL(db.Database(t)))
 	s.mustPublish(t, "a", "before")
@@ -180,7 +180,7 @@ func TestADatabaseThatGoesAwayTakesWritesAlone(t *testing.T) {
 	}
 }
 
-func TestAServerWhoseDatabaseIsAwayStartsAndWaits(t *testing.T) {
+func TestServerWaitsForDatabaseAtStartup(t *testing.T) {
 	db := mariadbtest.New(t)
 	dsn := db.Database(t)
 	s := Start(t, OnMySQL(dsn))
@@ -195,7 +195,7 @@ func TestAServerWhoseDatabaseIsAwayStartsAndWaits(t *testing.T) {
 	if err := late.srv.Ready(); err == nil || !strings.Contains(err.Error(), "waiting for its database") {
 		t.Errorf("it says %v", err)
 	}
-	// It has nothing, which is not the same as that there is nothing: SDKs drop their copy of what does not exist.
+	// The server must answer 503 instead of 404 before it has loaded: SDKs delete their cached copy on a 404.
 	for _, path := range []string{"/nacos/v1/cs/configs?dataId=a&group=g", "/nacos/v2/cs/config?dataId=a&group=g", "/nacos/v3/client/cs/config?dataId=a&groupName=g",
 		"/nacre/v1/config?dataId=a&group=g", "/nacos/v1/ns/instance/list?serviceName=s"} {
 		if status, body := ask(t, "GET", late.URL+path, ""); status != http.StatusServiceUnavailable || !strings.Contains(body, "waiting for its database") {
@@ -219,7 +219,7 @@ func TestAServerWhoseDatabaseIsAwayStartsAndWaits(t *testing.T) {
 	}
 }
 
-func TestADSNOrADatabaseThatIsNotRightIsRefused(t *testing.T) {
+func TestStartRejectsInvalidDSNOrWrongDatabase(t *testing.T) {
 	db := mariadbtest.Shared(t)
 	dir := t.TempDir()
 	first := Start(t, OnMySQL(db.Database(t)), InDir(dir))
@@ -242,8 +242,9 @@ func TestADSNOrADatabaseThatIsNotRightIsRefused(t *testing.T) {
 	}
 }
 
-// Each of two nodes that can't talk to each other, as they have other keys, does what one does for all. Neither knows the clients of the other.
-func TestNodesThatAreCutOffDropNothingThatLiesOverInstances(t *testing.T) {
+// The two nodes have different cluster keys, so they can't connect and both act as leader. Neither knows the
+// other's clients, so neither may sweep instance overrides.
+func TestPartitionedNodesDoNotSweepOverrides(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	c := Cluster(t, 1, OnMySQL(dsn))
 	a := c.Nodes[0]
@@ -273,7 +274,7 @@ func sweeps(s *Server, want bool) error {
 	return nil
 }
 
-func TestThreeNodesOnMySQLAreOneServer(t *testing.T) {
+func TestMySQLClusterSharesStateAndFailsOver(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	c := Cluster(t, 3, OnMySQL(dsn))
 	for i, s := range c.Nodes {
@@ -292,14 +293,14 @@ func TestThreeNodesOnMySQLAreOneServer(t *testing.T) {
 				return nil
 			})
 		}
-		eventually(t, func() error { // who is there is told by gossip
+		eventually(t, func() error { // membership spreads by gossip
 			if _, body := ask(t, "GET", s.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"role":"member"`) != 3 || strings.Contains(body, `"DOWN"`) {
 				return fmt.Errorf("node %d shows %s", n, body)
 			}
 			return nil
 		})
 	}
-	// What one node does for all another does when that is gone.
+	// When the leader stops, another node takes over.
 	first := c.Leader()
 	if err := c.Nodes[first].Stop(); err != nil {
 		t.Fatal(err)
@@ -321,7 +322,7 @@ func TestThreeNodesOnMySQLAreOneServer(t *testing.T) {
 	c.Restart(first)
 	c.List()
 	c.WaitReady()
-	// Who asks a node that says it is ready must not hear that there is nobody.
+	// A node that reports ready must already know all instances.
 	if _, body := ask(t, "GET", c.Nodes[first].URL+"/nacos/v1/ns/instance/list?serviceName=late", ""); !strings.Contains(body, `"port":99`) {
 		t.Errorf("a node that has just started does not know an instance: %s", body)
 	}

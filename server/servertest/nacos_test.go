@@ -21,8 +21,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// nacosDatabase creates a database like that of a former Nacos server of a version, with configurations, their history,
-// a namespace, users and permissions.
+// nacosDatabase creates a database as the given Nacos version would have left it, with configurations,
+// history, a namespace, users and permissions.
 func nacosDatabase(t *testing.T, version string) (dsn string) {
 	t.Helper()
 	dsn = mariadbtest.Shared(t).Database(t)
@@ -127,8 +127,8 @@ func TestNacosExportIsImported(t *testing.T) {
 	to.has(t, "dev", "a.yaml", "x: 2", "of the shop")
 }
 
-// TestTokensOfNacosStayValid checks the tokens that SDKs got before the move, which have neither a type in their header
-// nor the time when the user was created.
+// TestTokensOfNacosStayValid checks tokens that Nacos issued before the migration. They have no "typ" header
+// and no claim for the user's creation time.
 func TestTokensOfNacosStayValid(t *testing.T) {
 	dsn := nacosDatabase(t, "2.5")
 	for _, method := range []*jwt.SigningMethodHMAC{jwt.SigningMethodHS256, jwt.SigningMethodHS512} {

@@ -73,9 +73,9 @@ type silentClient struct{}
 
 func (silentClient) Notify() {}
 
-// TestAClusterSendsEachNotificationOnce has changes on all nodes, a client that misses one, unhealthy instances, and a
-// leader that goes and comes back.
-func TestAClusterSendsEachNotificationOnce(t *testing.T) {
+// TestClusterSendsEachNotificationOnce covers changes on several nodes, a stale client, unhealthy instances
+// and a leader restart.
+func TestClusterSendsEachNotificationOnce(t *testing.T) {
 	ctx, h := t.Context(), newHook(t)
 	c := Cluster(t, 3, NotifyInterval(200*time.Millisecond))
 	led := c.Leader()
@@ -124,7 +124,7 @@ func TestAClusterSendsEachNotificationOnce(t *testing.T) {
 		t.Errorf("unhealthy instances %+v", e)
 	}
 
-	// The leader goes. The next one reports that, and nothing again.
+	// Stop the leader. The new leader reports that, but doesn't repeat earlier notifications.
 	address := c.Nodes[led].Members().Self().Addr()
 	if err := c.Nodes[led].Stop(); err != nil {
 		t.Fatal(err)
@@ -153,7 +153,7 @@ func TestAClusterSendsEachNotificationOnce(t *testing.T) {
 	}
 }
 
-func TestExpiringCertificatesAreNotifiedUntilTheyAreRenewed(t *testing.T) {
+func TestCertificateExpiryAlertEndsOnRenewal(t *testing.T) {
 	h, files := newHook(t), securetest.Files(t, 5*24*time.Hour)
 	s := Start(t, NotifyInterval(100*time.Millisecond), With(func(o *settings.Settings) { o.TLSCertFile, o.TLSKeyFile = files.Cert, files.Key }))
 	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.CertificateExpiring}, Language: "en"}

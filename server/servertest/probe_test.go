@@ -13,12 +13,12 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-func TestNodesShareTheProbesAndTakeThemOver(t *testing.T) {
+func TestProbesAreDistributedAndFailOver(t *testing.T) {
 	t.Run("with the state in the log", func(t *testing.T) { shareProbes(t) })
 	t.Run("with the state in MySQL", func(t *testing.T) { shareProbes(t, OnMySQL(mariadbtest.Shared(t).Database(t))) })
 }
 
-// allUp returns an error where a node does not see all others take requests.
+// allUp checks that every node sees all members as up.
 func (c *Nodes) allUp() error {
 	for i, s := range c.Nodes {
 		for _, m := range s.Members().All() {
@@ -32,7 +32,7 @@ func (c *Nodes) allUp() error {
 
 func shareProbes(t *testing.T, opts ...Option) {
 	c := Cluster(t, 3, opts...)
-	eventually(t, c.allUp) // until then who probes what changes
+	eventually(t, c.allUp) // probe ownership changes until all nodes are up
 	const count = 60
 	lns := make([]net.Listener, count)
 	ids := make([]naming.InstanceID, count)
@@ -48,7 +48,8 @@ func shareProbes(t *testing.T, opts ...Option) {
 			t.Fatal(err)
 		}
 	}
-	// Who probes an instance owns its address, and has a result among what happened to it. So may one that took the owner for down for a moment.
+	// A node probes an instance if it owns the address and has a probe result. A result alone isn't enough: a
+	// node that briefly considered the owner down may have one too.
 	probes := func(node, i int) bool {
 		m := c.Nodes[node].Members()
 		return m.Owner(lns[i].Addr().String()) == m.Self().ID &&
@@ -72,7 +73,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 				return fmt.Errorf("nobody probes instance %d", i)
 			}
 		}
-		if slices.Contains(share, 0) { // by chance once in 10 billion times
+		if slices.Contains(share, 0) { // happens by chance about once in 10 billion runs
 			return fmt.Errorf("nodes probe %v instances", share)
 		}
 		return nil
@@ -85,7 +86,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 		}
 		return list
 	}
-	// What a node probed that is gone, the others find out, and all of them see it.
+	// The remaining nodes take over the stopped node's probes, and all of them see the results.
 	gone := c.Leader()
 	if err := c.Nodes[gone].Stop(); err != nil {
 		t.Fatal(err)
@@ -110,7 +111,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 	})
 }
 
-func TestWhatANodeAloneKnowsOfAClientIsToldByAll(t *testing.T) {
+func TestClientDetailsAreAvailableFromAllNodes(t *testing.T) {
 	c := Cluster(t, 3)
 	sub := connect(t, c.Nodes[0], "shop", 1)
 	payments := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "payments"}
@@ -128,7 +129,7 @@ func TestWhatANodeAloneKnowsOfAClientIsToldByAll(t *testing.T) {
 			if _, body := ask(t, "GET", s.URL+"/nacos/v2/ns/client/publish/list?clientId=shop", ""); !strings.Contains(body, `"serviceName":"orders"`) {
 				return fmt.Errorf("it registered %s", body)
 			}
-			// The node that hears the heartbeats of an instance is one of the three.
+			// Only one node receives the instance's heartbeats, but every node must report them.
 			if _, body := ask(t, "GET", s.URL+"/nacre/v1/naming/instances/events?service=orders&ip=10.0.0.1&port=7", ""); !strings.Contains(body, `"lastBeatMs":1`) {
 				return fmt.Errorf("it is as it is because %s", body)
 			}

@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
+func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 	c := Cluster(t, 3)
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
@@ -26,7 +26,7 @@ func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Nodes[wiped] = c.start(With(func(s *settings.Settings) {
-		s.HTTPAddr = was.Addr() // at the same place
+		s.HTTPAddr = was.Addr() // same address as before
 		s.RaftAddr, s.PeerAddr = was.RaftAddr(), was.PeerAddr()
 		s.GRPCAddr, s.GossipAddr = "127.0.0.1:0", "127.0.0.1:0"
 	}))
@@ -48,7 +48,7 @@ func TestAWipedNodeComesBackAsANewOneAndTheOldOneIsRemoved(t *testing.T) {
 	})
 }
 
-func TestOneNodeGoesOnAloneWhenTheOthersAreLost(t *testing.T) {
+func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	c := Cluster(t, 3)
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestOneNodeGoesOnAloneWhenTheOthersAreLost(t *testing.T) {
 	}
 	everywhere(t, c, "kept", "v")
 
-	// One of the others is refused with its old data.
+	// A former member that still has its old data is rejected.
 	old := c.Restart(2)
 	eventually(t, func() error {
 		for _, m := range old.Members().All() {
@@ -85,14 +85,14 @@ func TestOneNodeGoesOnAloneWhenTheOthersAreLost(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// With an empty folder it joins.
+	// It can join with an empty data folder.
 	c.Nodes[2] = c.start()
 	c.List()
 	c.WaitReady()
 	everywhere(t, c, "alone", "v")
 }
 
-func TestANodeThatWasRemovedServesNobodyAndIsNotCounted(t *testing.T) {
+func TestRemovedNodeStopsServing(t *testing.T) {
 	c := Cluster(t, 3)
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
@@ -120,8 +120,8 @@ func TestANodeThatWasRemovedServesNobodyAndIsNotCounted(t *testing.T) {
 	})
 }
 
-// Its clients would read what was, for as long as they stay.
-func TestANodeThatComesUpWithoutAMajoritySendsClientsAway(t *testing.T) {
+// Otherwise its clients would read stale data for as long as they stay connected.
+func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	c := Cluster(t, 3)
 	c.Nodes[0].mustPublish(t, "a", "before")
 	everywhere(t, c, "a", "before")

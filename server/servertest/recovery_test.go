@@ -30,7 +30,7 @@ func resetPassword(t *testing.T, s *Server, name string, admin bool) (string, er
 	return app.ResetPassword(t.Context(), set, slog.New(slog.DiscardHandler), name, admin, false, func(string) (string, error) { return newPassword, nil })
 }
 
-// mayLogIn checks which of the two passwords of a user is accepted.
+// mayLogIn checks that the user can log in with accepted but not with rejected.
 func mayLogIn(t *testing.T, s *Server, name, accepted, rejected string) {
 	t.Helper()
 	if _, err := s.Users().Logins.WithPassword(t.Context(), name, accepted, "127.0.0.1", "test"); err != nil {
@@ -132,7 +132,7 @@ func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
 	if _, err := resetPassword(t, c.Nodes[stopped], "nacos", false); err != nil {
 		t.Fatal(err)
 	}
-	c.Nodes[(stopped+1)%3].mustPublish(t, "meanwhile", "v") // the log goes on without the stopped node
+	c.Nodes[(stopped+1)%3].mustPublish(t, "meanwhile", "v") // the log advances without the stopped node
 	c.Restart(stopped)
 	c.List()
 	c.WaitReady()

@@ -14,9 +14,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// TestScheduledRequestsArePublishedOnceWhoeverLeads stops the leader while it publishes a request: after the changes were
-// made, but before the request says so.
-func TestScheduledRequestsArePublishedOnceWhoeverLeads(t *testing.T) {
+// TestScheduledRequestsArePublishedOnceAfterFailover stops the leader in the middle of publishing a request:
+// the changes are written, but the request is not yet marked as published.
+func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	c := Cluster(t, 3)
 	leader := c.Leader()
 	s, k := c.Nodes[leader], config.Key{Namespace: "public", Group: "g", DataID: "a"}
@@ -97,7 +97,8 @@ func TestOutdatedCanariesAreNotPublished(t *testing.T) {
 	}
 }
 
-// TestScheduledChangesNeedTheirAuthorsPermission takes the permission of an author away, and then deletes the author.
+// TestScheduledChangesNeedTheirAuthorsPermission revokes the author's permission, and then deletes the
+// author.
 func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
 	s, k := Start(t), config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
@@ -143,9 +144,9 @@ func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
 	}
 }
 
-// TestRequestsNoticeChangesWhileNoServerRan lets another program, such as Nacos, change the base of a request in the database.
-// The revision stays the same then.
-func TestRequestsNoticeChangesWhileNoServerRan(t *testing.T) {
+// TestRequestBecomesStaleAfterOfflineDatabaseChange has another program, such as Nacos, edit the configuration that a
+// request is based on. Such an edit doesn't change the revision.
+func TestRequestBecomesStaleAfterOfflineDatabaseChange(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	s, k := Start(t, OnMySQL(dsn)), config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.mustPublish(t, k.DataID, "first")

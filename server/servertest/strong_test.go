@@ -68,8 +68,9 @@ func TestStrongReadsAndConditionsSeeWhatAnyNodeAcknowledged(t *testing.T) {
 	}
 }
 
-// A node that has not heard of an override, or can't, must not say that there is none to take away: the instance would stay offline.
-func TestAnOverrideThatANodeDoesNotKnowIsTakenAwayOrThatIsRefused(t *testing.T) {
+// A node that hasn't applied an override yet must not report that there is none to delete, or the instance
+// would stay offline.
+func TestDeleteOverrideIsStronglyConsistent(t *testing.T) {
 	c := Cluster(t, 3)
 	of := "/nacre/v1/naming/%s?namespace=public&group=DEFAULT_GROUP&service=orders&ip=10.0.0.1&port=1"
 	connect(t, c.Nodes[0], "shop", 1)
@@ -95,10 +96,11 @@ func TestAnOverrideThatANodeDoesNotKnowIsTakenAwayOrThatIsRefused(t *testing.T) 
 	}
 }
 
-// configReads are reads of configurations through every API, in a cluster that has some. Each knows a strong read, by header or by parameter.
+// configReads lists the configuration reads of every API. Each supports strong consistency through a header
+// or a query parameter.
 var configReads = []struct {
 	path   string
-	strong string // the parameter, "" for the header
+	strong string // the query parameter, or "" to use the header
 }{
 	{"/nacos/v1/cs/configs?dataId=a&group=g", ""},
 	{"/nacos/v1/cs/configs?search=accurate&dataId=a&group=g&pageNo=1&pageSize=10", ""},
@@ -114,7 +116,7 @@ var configReads = []struct {
 	{"/nacre/v1/export?dataId=a", "&consistency=strong"},
 }
 
-// reads asks for one of configReads and returns its status, how stale it may be by the header, and how long it took.
+// reads requests configReads[i] and returns the status, the Nacre-Staleness-Ms header and the duration.
 func (s *Server) reads(t *testing.T, i int, strong bool) (status int, staleness string, took time.Duration) {
 	t.Helper()
 	r := configReads[i]
@@ -139,14 +141,14 @@ func (s *Server) reads(t *testing.T, i int, strong bool) (status int, staleness 
 	return res.StatusCode, res.Header.Get("Nacre-Staleness-Ms"), time.Since(start)
 }
 
-func TestEveryReadOfConfigurationsTellsHowOldItMayBe(t *testing.T) {
+func TestConfigReadsReportStaleness(t *testing.T) {
 	alone := Start(t)
 	alone.mustPublish(t, "a", "x")
-	shared := os.Getenv(StorageEnv) == settings.StorageMySQL // others may write to its database
+	shared := os.Getenv(StorageEnv) == settings.StorageMySQL // other servers may write to its database
 	c := Cluster(t, 3)
 	c.Nodes[0].mustPublish(t, "a", "x")
 	everywhere(t, c, "a", "x")
-	for _, s := range c.Nodes { // it is asked for the first time once the node is ready
+	for _, s := range c.Nodes { // staleness is first measured after the node becomes ready
 		eventually(t, func() error {
 			if _, stale, _ := s.reads(t, 0, false); stale == "unknown" {
 				return errors.New("a node does not find out how old what it has may be")

@@ -17,7 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
-// withTLS starts a server with a certificate, and returns what it is asked with over TLS.
+// withTLS starts a server with a certificate. It returns the server, its HTTPS URL, a client that trusts it,
+// and the certificate files.
 func withTLS(t *testing.T, only bool) (*Server, string, *http.Client, securetest.Pair) {
 	t.Helper()
 	files := securetest.Files(t, 365*24*time.Hour)
@@ -56,14 +57,14 @@ func post(t *testing.T, c *http.Client, url string, form url.Values, header ...s
 	return res.StatusCode, string(b)
 }
 
-func TestApplicationsAreServedOverTLSWhereTheyAreWithoutIt(t *testing.T) {
+func TestTLSAndPlaintextShareSamePorts(t *testing.T) {
 	s, secure, client, files := withTLS(t, false)
 	config := url.Values{"dataId": {"a"}, "group": {"g"}, "content": {"one"}}
 	if status, body := post(t, client, secure+"/nacos/v1/cs/configs", config); status != http.StatusOK || body != "true" {
 		t.Fatalf("a publish is answered %d %s", status, body)
 	}
 
-	// Those who wait hear of a change, encrypted or not, and go on with the same connection.
+	// Long polls are notified of a change both with and without TLS.
 	waiting := url.Values{"Listening-Configs": {fmt.Sprintf("a\x02g\x02%x\x01", md5.Sum([]byte("one")))}}
 	told := make(chan string, 2)
 	for base, c := range map[string]*http.Client{secure: client, s.URL: http.DefaultClient} {
@@ -105,7 +106,7 @@ func TestApplicationsAreServedOverTLSWhereTheyAreWithoutIt(t *testing.T) {
 	}
 }
 
-func TestWhereTLSIsAskedForNothingElseIsServed(t *testing.T) {
+func TestTLSOnlyRejectsPlaintext(t *testing.T) {
 	s, secure, client, files := withTLS(t, true)
 	for _, c := range []struct {
 		url    string
@@ -147,7 +148,7 @@ func TestWhereTLSIsAskedForNothingElseIsServed(t *testing.T) {
 	}
 }
 
-func TestOverTLSTheConsolesCookiesAreSecure(t *testing.T) {
+func TestConsoleCookiesAreSecureOverTLS(t *testing.T) {
 	_, secure, client, _ := withTLS(t, false)
 	res, err := client.Get(secure + "/console/login")
 	if err != nil {

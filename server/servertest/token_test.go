@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// TestRevokedTokensEndOnAllNodes uses a token on each node, by HTTP, gRPC and the feed, and revokes it on another one.
-func TestRevokedTokensEndOnAllNodes(t *testing.T) {
+// TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, by HTTP, gRPC and the feed, and revokes it on another one.
+func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3, With(func(s *settings.Settings) { s.Auth = true }))
 	users, ctx := c.Nodes[0].Users(), t.Context()
 	if _, err := users.Setup.AddFirst(ctx, "nacos", "correct horse battery staple"); err != nil {

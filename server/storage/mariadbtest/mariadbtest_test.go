@@ -10,7 +10,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(Main(m)) }
 
-func TestAKilledServerComesBackWithItsDatabases(t *testing.T) {
+func TestServerKillRestartPauseResume(t *testing.T) {
 	s := New(t)
 	dsn := s.Database(t)
 	db, err := sql.Open("mysql", dsn)
@@ -43,7 +43,7 @@ func TestAKilledServerComesBackWithItsDatabases(t *testing.T) {
 	}
 }
 
-func TestTheSharedServerIsStartedOnce(t *testing.T) {
+func TestSharedServerStartsOnce(t *testing.T) {
 	a, b := Shared(t), Shared(t)
 	if a != b {
 		t.Error("two servers")

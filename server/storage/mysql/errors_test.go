@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestRefusedConnectionsSayWhatToChange(t *testing.T) {
+func TestConnectionErrorsSuggestFix(t *testing.T) {
 	m := &DB{name: "nacos at db:3306", database: "nacos"}
 	for _, tt := range []struct {
 		name string

@@ -18,7 +18,7 @@ func kib(n int) string {
 	return (s + strings.Repeat("some.setting.of.a.service=true\n", 40))[:1024]
 }
 
-// BenchmarkWrite publishes 1 KiB over some keys, in groups of 64 commands, as fast as the database takes it.
+// BenchmarkWrite measures the database's throughput for 1 KiB publishes in groups of 64.
 func BenchmarkWrite(b *testing.B) {
 	for _, keys := range []int{300, 100_000} {
 		b.Run(fmt.Sprintf("keys=%d", keys), func(b *testing.B) {
@@ -99,7 +99,7 @@ func BenchmarkVerifyHistory(b *testing.B) {
 	}
 }
 
-// BenchmarkQueries asks 100,000 configurations of 1 KiB.
+// BenchmarkQueries runs queries on 100,000 configurations of 1 KiB.
 func BenchmarkQueries(b *testing.B) {
 	i, m := openImage(b, Config{}), newMachine()
 	fill(b, i, m, 100_000)

@@ -28,16 +28,16 @@ import (
 
 const pageSize = 4096
 
-// wreck is a database to be damaged: its files as a crash would leave them, and what it held.
+// wreck contains the files of a database as a crash would leave them, and its expected states.
 type wreck struct {
 	file, wal []byte
-	older     []byte // the file as it was some transactions before
-	// durable is the index that Sync answered; states are the dumps by index.
+	older     []byte // the same file, a few transactions earlier
+	// durable is the last index that Sync returned. states contains the hash of the dump at each index.
 	durable uint64
 	states  map[uint64][32]byte
 }
 
-// makeWreck writes a small database with rows in each table, most of it synced, the rest in the log.
+// makeWreck writes a small database with rows in each table. Most are synced; the rest are only in the WAL.
 func makeWreck(t *testing.T) *wreck {
 	w := &wreck{states: make(map[uint64][32]byte)}
 	path := filepath.Join(scratch(t), "nacre.db")
@@ -106,7 +106,7 @@ func read(t testing.TB, path string) []byte {
 	return b
 }
 
-// scratch returns a folder in memory, where the machine has one: thousands of databases are made in it.
+// scratch returns a temporary folder, in memory if possible, because the tests create thousands of databases.
 func scratch(t testing.TB) string {
 	dir, err := os.MkdirTemp("/dev/shm", "nacre-test-*")
 	if err != nil {
@@ -116,7 +116,7 @@ func scratch(t testing.TB) string {
 	return dir
 }
 
-// mutations damage a copy of the files; a nil file is a lost one. Each names what it did.
+// mutations each corrupt a copy of the files and return a description. A nil file stands for a missing one.
 var mutations = []func(r *rand.Rand, w *wreck, file, wal []byte) (what string, f, l []byte){
 	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
 		at, bit := r.IntN(len(file)), r.IntN(8)
@@ -194,8 +194,8 @@ func keep(r *rand.Rand, wal []byte) []byte {
 	return wal
 }
 
-// try opens the damaged files and verifies all of them. It returns the error that refused them, or a
-// failure when they were taken and are not one of the states that may be.
+// try opens and verifies the corrupted files. It returns refused if they were rejected, and failure if they
+// were accepted but don't match a valid state.
 func (w *wreck) try(path string, file, wal []byte) (refused, failure error) {
 	if err := removeDatabase(path); err != nil {
 		return nil, err
@@ -237,8 +237,8 @@ func (w *wreck) try(path string, file, wal []byte) (refused, failure error) {
 	return nil, nil
 }
 
-// TestADamagedDatabaseIsRefusedOrWhole damages the files in 3,000 ways.
-func TestADamagedDatabaseIsRefusedOrWhole(t *testing.T) {
+// TestCorruptDatabaseIsRejectedOrIntact corrupts the files in 3,000 ways.
+func TestCorruptDatabaseIsRejectedOrIntact(t *testing.T) {
 	w := makeWreck(t)
 	if refused, failure := w.try(filepath.Join(scratch(t), "whole.db"), w.file, w.wal); refused != nil || failure != nil {
 		t.Fatalf("undamaged: refused %v, failure %v", refused, failure)

@@ -19,7 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// loaded is what memory gets from a database.
+// loaded returns the in-memory state loaded from a database.
 func loaded(t interface {
 	Helper()
 	Fatal(...any)
@@ -35,7 +35,7 @@ func loaded(t interface {
 }
 
 var alike = []cmp.Option{
-	cmp.Comparer(bytes.Equal), // contents byte by byte would take seconds
+	cmp.Comparer(bytes.Equal), // cmp's default would take seconds
 	cmp.FilterValues(func(a, b []string) bool { return len(a) == 0 && len(b) == 0 }, cmp.Comparer(func(_, _ []string) bool { return true })),
 	cmp.FilterValues(func(a, b []*config.History) bool { return len(a) == 0 && len(b) == 0 }, cmp.Comparer(func(_, _ []*config.History) bool { return true })),
 	cmp.FilterValues(func(a, b []*config.Gray) bool { return len(a) == 0 && len(b) == 0 }, cmp.Comparer(func(_, _ []*config.Gray) bool { return true })),
@@ -50,7 +50,7 @@ func items(s *config.State) map[config.Key]*config.Item {
 	return all
 }
 
-// differences compares two nodes' memory.
+// differences returns a diff of the in-memory state of two machines.
 func differences(a, b *machine) string {
 	return cmp.Diff(items(a.configs), items(b.configs), alike...) +
 		cmp.Diff(a.namespaces.All(), b.namespaces.All(), alike...) +
@@ -63,7 +63,7 @@ func quotas(m *machine) []*config.Capacity {
 	return []*config.Capacity{m.configs.Capacity("dev", ""), m.configs.Capacity("", "g"), m.configs.Capacity("", "")}
 }
 
-// history reads all rows from the database, oldest first.
+// rowsOfHistory reads all history rows, oldest first.
 func rowsOfHistory(t interface {
 	Helper()
 	Fatal(...any)
@@ -80,7 +80,7 @@ func rowsOfHistory(t interface {
 	return all
 }
 
-func TestImageHoldsWhatMemoryDecided(t *testing.T) {
+func TestDatabaseMatchesMemory(t *testing.T) {
 	dir := t.TempDir()
 	n := 0
 	rapid.Check(t, func(t *rapid.T) {
@@ -141,7 +141,7 @@ func copyFiles(t interface {
 	}
 }
 
-func TestReplayAfterCrashGivesTheSameImage(t *testing.T) {
+func TestReplayAfterCrashGivesSameDatabase(t *testing.T) {
 	dir := t.TempDir()
 	rapid.Check(t, func(t *rapid.T) {
 		paths := []string{filepath.Join(dir, "a.db"), filepath.Join(dir, "b.db")}
@@ -174,7 +174,7 @@ func TestReplayAfterCrashGivesTheSameImage(t *testing.T) {
 				t.Fatal(err)
 			}
 			if n == crash {
-				// Some groups are in the file, some in its log, some only queued.
+				// At the crash, the last group is either in the main file, in the WAL or only queued.
 				if rapid.Bool().Draw(t, "synced") {
 					if _, err := a.Sync(context.Background(), index); err != nil {
 						t.Fatal(err)
@@ -217,7 +217,7 @@ func TestReplayAfterCrashGivesTheSameImage(t *testing.T) {
 	})
 }
 
-func TestACopyHoldsOneMomentAndCanReplaceAnImage(t *testing.T) {
+func TestCopyCanReplaceDatabase(t *testing.T) {
 	ctx := soon(t)
 	a, m := openImage(t, Config{}), newMachine()
 	fill(t, a, m, 300)
@@ -242,7 +242,7 @@ func TestACopyHoldsOneMomentAndCanReplaceAnImage(t *testing.T) {
 	if d := cmp.Diff(dump(t, a), dump(t, b)); d != "" {
 		t.Fatal(d)
 	}
-	// Both go on from there.
+	// Both databases accept further writes and stay equal.
 	next, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(7), "changed", 5))})
 	for _, i := range []*DB{a, b} {
 		if err := i.Write(next, changes); err != nil {
@@ -257,7 +257,7 @@ func TestACopyHoldsOneMomentAndCanReplaceAnImage(t *testing.T) {
 	}
 }
 
-func TestReplaceRefusesADamagedCopyAndKeepsTheImage(t *testing.T) {
+func TestVerifyRejectsCorruptCopy(t *testing.T) {
 	ctx := soon(t)
 	a, m := openImage(t, Config{}), newMachine()
 	fill(t, a, m, 100)
@@ -283,7 +283,7 @@ func TestReplaceRefusesADamagedCopyAndKeepsTheImage(t *testing.T) {
 	}
 }
 
-func TestASchemaFromALaterVersionIsRefused(t *testing.T) {
+func TestOpenRejectsNewerSchema(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, err := Open(soon(t), Config{Path: path})
 	if err != nil {
@@ -301,7 +301,7 @@ func TestASchemaFromALaterVersionIsRefused(t *testing.T) {
 	}
 }
 
-func TestAnEmptyOrLostFileIsNotTakenForANewNodes(t *testing.T) {
+func TestOpenRejectsTruncatedOrMissingFile(t *testing.T) {
 	for name, damage := range map[string]func(path string) error{
 		"an empty file": func(path string) error { return os.Truncate(path, 0) },
 		"only the log": func(path string) error {
@@ -329,7 +329,7 @@ func TestAnEmptyOrLostFileIsNotTakenForANewNodes(t *testing.T) {
 	}
 }
 
-func TestWaitForHurriesTheWriter(t *testing.T) {
+func TestWaitForFlushesQueuedWrites(t *testing.T) {
 	i := openImage(t, Config{Gather: time.Hour, MaxBehind: time.Hour})
 	if err := i.Write(1, nil); err != nil {
 		t.Fatal(err)
@@ -339,7 +339,7 @@ func TestWaitForHurriesTheWriter(t *testing.T) {
 	}
 }
 
-func TestWaitForEndsWithItsContext(t *testing.T) {
+func TestWaitForHonorsContextDeadline(t *testing.T) {
 	i := openImage(t, Config{})
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Millisecond)
 	defer cancel()
@@ -348,7 +348,7 @@ func TestWaitForEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestCloseWritesWhatIsQueued(t *testing.T) {
+func TestCloseFlushesQueuedWrites(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, err := Open(soon(t), Config{Path: path, Gather: time.Hour})
 	if err != nil {
@@ -368,11 +368,11 @@ func TestCloseWritesWhatIsQueued(t *testing.T) {
 	}
 }
 
-func TestAFullQueueMakesWriteWait(t *testing.T) {
+func TestWriteBlocksWhenQueueIsFull(t *testing.T) {
 	i := openImage(t, Config{MaxBehindBytes: 1000, Gather: time.Hour, MaxBehind: time.Hour})
 	m := newMachine()
 	for n := range 50 {
-		// Each of them fills the queue, so each but the first waits for the one before.
+		// Each write fills the queue, so it must wait for the previous one.
 		index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(n), kib(n), 1))})
 		if err := i.Write(index, changes); err != nil {
 			t.Fatal(err)
@@ -383,7 +383,7 @@ func TestAFullQueueMakesWriteWait(t *testing.T) {
 	}
 }
 
-func TestAFailedWriteIsFatal(t *testing.T) {
+func TestFailedWriteIsFatal(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, err := Open(soon(t), Config{Path: path})
 	if err != nil {
@@ -391,7 +391,7 @@ func TestAFailedWriteIsFatal(t *testing.T) {
 	}
 	defer func() { _ = i.Close() }()
 	e := &config.Entry{ID: 5, Key: filler(1), Content: []byte("x")}
-	// The image has no row 5, so it is not what memory takes it for.
+	// Row 5 doesn't exist, so this update looks like a divergence from memory.
 	if err := i.Write(1, []journal.Change{config.EntryChange{Before: e, After: e}}); err != nil {
 		t.Fatal(err)
 	}
@@ -410,7 +410,7 @@ func TestAFailedWriteIsFatal(t *testing.T) {
 	}
 }
 
-func TestTheLogIsMovedIntoTheFileWhenLong(t *testing.T) {
+func TestLargeWALTriggersCheckpoint(t *testing.T) {
 	i := openImage(t, Config{CheckpointPages: 50})
 	fill(t, i, newMachine(), 3000)
 	for i.Stats().Checkpoints == 0 {

@@ -9,8 +9,8 @@ import (
 	"strconv"
 )
 
-// Dump writes all rows of all tables to w as text, sorted, one line a row: two images that hold the
-// same give the same bytes. It sees all that was handed over before the call.
+// Dump writes all tables to w as sorted text, one row per line, so equal databases give equal output. It
+// includes all writes that were queued before the call.
 func (i *DB) Dump(ctx context.Context, w io.Writer) error {
 	if err := i.waitForHanded(ctx); err != nil {
 		return err

@@ -29,13 +29,13 @@ func faulty(t testing.TB, cfg Config) (*DB, *diskfault.Disk) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = i.Close() // it may have failed on purpose
+		_ = i.Close() // may return an injected error
 		closeDisk()
 	})
 	return i, d
 }
 
-func TestAFailedSyncIsFatal(t *testing.T) {
+func TestFailedSyncIsFatal(t *testing.T) {
 	i, d := faulty(t, Config{})
 	fill(t, i, newMachine(), 100)
 	d.Fail(diskfault.Sync, 0)
@@ -43,7 +43,7 @@ func TestAFailedSyncIsFatal(t *testing.T) {
 		t.Fatalf("index %d was said to be durable after a failed fsync", index)
 	}
 	<-i.Failed()
-	// What the system forgot of a failed fsync is not made durable by another one.
+	// The kernel may drop dirty pages after a failed fsync, so a retry must not report success.
 	if _, err := i.Sync(soon(t), 1); err == nil {
 		t.Fatal("a second Sync went well")
 	}
@@ -52,7 +52,7 @@ func TestAFailedSyncIsFatal(t *testing.T) {
 	}
 }
 
-func TestAFailedSyncBehindTheAnswersIsFatal(t *testing.T) {
+func TestFailedBackgroundSyncIsFatal(t *testing.T) {
 	i, d := faulty(t, Config{CheckpointPages: 20})
 	d.Fail(diskfault.Sync, 0)
 	m := newMachine()
@@ -65,11 +65,12 @@ func TestAFailedSyncBehindTheAnswersIsFatal(t *testing.T) {
 	<-i.Failed()
 }
 
-func TestAfterAFailedWriteTheFileHoldsWholeTransactions(t *testing.T) {
+func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 	for n := range 40 {
 		i, d := faulty(t, Config{CheckpointPages: 30})
 		d.Fail(diskfault.Write, n*5)
-		// A write may fail after its transaction stood in the file: what each index looks like is told by one without faults.
+		// A write can fail after its transaction has reached the file. A second database without faults
+		// provides the expected state for every index.
 		whole := openImage(t, Config{})
 		m, states := newMachine(), map[uint64][32]byte{0: state(t, whole)}
 		var durable uint64
@@ -78,7 +79,7 @@ func TestAfterAFailedWriteTheFileHoldsWholeTransactions(t *testing.T) {
 			if err := whole.Write(index, changes); err != nil {
 				t.Fatal(err)
 			}
-			states[index] = state(t, whole) // waits for what was written
+			states[index] = state(t, whole) // waits for the write
 			if i.Write(index, changes) != nil || i.WaitFor(context.Background(), index) != nil {
 				break
 			}
@@ -89,7 +90,7 @@ func TestAfterAFailedWriteTheFileHoldsWholeTransactions(t *testing.T) {
 			}
 		}
 		<-i.Failed()
-		// The node ends; what the next one finds:
+		// Reopen a copy of the files, as a restart would.
 		next := filepath.Join(scratch(t), "nacre.db")
 		copyFiles(t, i.cfg.Path, next)
 		again := openImage(t, Config{Path: next})
@@ -102,8 +103,9 @@ func TestAfterAFailedWriteTheFileHoldsWholeTransactions(t *testing.T) {
 	}
 }
 
-// TestAFullDiskIsWaitedFor fills the disk at any write: nothing is refused or lost when there is room again.
-func TestAFullDiskIsWaitedFor(t *testing.T) {
+// TestWritesResumeAfterFullDisk fills the disk at different writes. No write may fail or be lost once space is
+// freed.
+func TestWritesResumeAfterFullDisk(t *testing.T) {
 	for n := range 12 {
 		i, d := faulty(t, Config{CheckpointPages: 30})
 		whole := openImage(t, Config{})
@@ -137,8 +139,7 @@ func TestAFullDiskIsWaitedFor(t *testing.T) {
 	}
 }
 
-// TestAnImageOnAFullDiskCanBeClosed says that closing does not wait for room.
-func TestAnImageOnAFullDiskCanBeClosed(t *testing.T) {
+func TestCloseDoesNotWaitForDiskSpace(t *testing.T) {
 	i, d := faulty(t, Config{})
 	d.Fill(0)
 	m := newMachine()
@@ -151,7 +152,7 @@ func TestAnImageOnAFullDiskCanBeClosed(t *testing.T) {
 	}
 }
 
-func TestAQueryOnADiskThatCannotBeReadIsUnavailable(t *testing.T) {
+func TestQueryIsUnavailableOnReadError(t *testing.T) {
 	i, d := faulty(t, Config{})
 	fill(t, i, newMachine(), 3000)
 	if _, err := i.Sync(soon(t), 1); err != nil {
@@ -163,9 +164,9 @@ func TestAQueryOnADiskThatCannotBeReadIsUnavailable(t *testing.T) {
 	}
 }
 
-// TestALossOfPowerLosesNothingDurable cuts the power at any moment: whatever part of what was not
-// synced is on the disk, the database opens, with all that Sync had answered for.
-func TestALossOfPowerLosesNothingDurable(t *testing.T) {
+// TestSyncedWritesSurvivePowerLoss simulates power loss at random points. Whichever unsynced writes reach
+// the disk, the database must open and contain everything that Sync confirmed.
+func TestSyncedWritesSurvivePowerLoss(t *testing.T) {
 	lost := filepath.Join(scratch(t), "lost")
 	older := 0
 	for run := range 12 {

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/lock/lockpb"
 )
 
-func TestLocksAreReadAsTheyWereWritten(t *testing.T) {
+func TestLocksRoundTrip(t *testing.T) {
 	i := openImage(t, Config{Path: filepath.Join(t.TempDir(), "nacre.db")})
 	memory, index := lock.NewState(), uint64(0)
 	write := func(group ...journal.Command) {

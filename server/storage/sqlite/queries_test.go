@@ -20,7 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// put publishes to both the machine and the database.
+// put applies publishes to the machine and writes the changes to the database.
 func put(t testing.TB, i *DB, m *machine, publishes ...*configpb.Publish) {
 	t.Helper()
 	var group []journal.Command
@@ -36,7 +36,7 @@ func key(namespace, group, dataID string) config.Key {
 	return config.Key{Namespace: namespace, Group: group, DataID: dataID}
 }
 
-func TestListSelectsAsNacosDoes(t *testing.T) {
+func TestListFiltersLikeNacos(t *testing.T) {
 	i, m := openImage(t, Config{}), newMachine()
 	app := "shop"
 	all := []*configpb.Publish{
@@ -129,7 +129,7 @@ func TestListSelectsAsNacosDoes(t *testing.T) {
 	}
 }
 
-func TestAListedConfigurationIsWholeAndHasContentOnlyWhenAsked(t *testing.T) {
+func TestListReturnsContentOnlyOnRequest(t *testing.T) {
 	i, m := openImage(t, Config{}), newMachine()
 	p := publish(key("public", "G", "a"), "content", 12345)
 	desc := "what it is for"
@@ -150,7 +150,7 @@ func TestAListedConfigurationIsWholeAndHasContentOnlyWhenAsked(t *testing.T) {
 	}
 }
 
-func TestAPageBeyondTheEndIsEmptyAndHasTheTotal(t *testing.T) {
+func TestPagePastEndIsEmptyWithTotal(t *testing.T) {
 	i, m := openImage(t, Config{}), newMachine()
 	fill(t, i, m, 30)
 	for _, number := range []int{4, 9, math.MaxInt} {
@@ -164,7 +164,7 @@ func TestAPageBeyondTheEndIsEmptyAndHasTheTotal(t *testing.T) {
 	}
 }
 
-func TestTheTotalOfManyIsCounted(t *testing.T) {
+func TestListCountsTotalBeyondLookAhead(t *testing.T) {
 	i, m := openImage(t, Config{}), newMachine()
 	fill(t, i, m, 3*storage.LookAhead)
 	for _, number := range []int{1, 2, 100, 290, 300} {
@@ -175,7 +175,7 @@ func TestTheTotalOfManyIsCounted(t *testing.T) {
 	}
 }
 
-func TestTooMuchToSearchForIsRefused(t *testing.T) {
+func TestListRejectsOversizedFilter(t *testing.T) {
 	i := openImage(t, Config{})
 	for _, f := range []config.Filter{{Content: strings.Repeat("x", storage.MaxPattern+1)}, {IDs: make([]int64, storage.MaxIDs+1)}} {
 		if _, err := i.List(soon(t), f); fault.KindOf(err) != fault.Invalid {
@@ -184,7 +184,7 @@ func TestTooMuchToSearchForIsRefused(t *testing.T) {
 	}
 }
 
-func TestQueriesBeyondTheirNumberAreRefused(t *testing.T) {
+func TestConcurrentQueriesAreLimited(t *testing.T) {
 	i := openImage(t, Config{MaxQueries: 1})
 	_, done, err := i.session(soon(t), false)
 	if err != nil {
@@ -201,7 +201,7 @@ func TestQueriesBeyondTheirNumberAreRefused(t *testing.T) {
 	}
 }
 
-func TestAQueryEndsWithItsContext(t *testing.T) {
+func TestQueryHonorsCanceledContext(t *testing.T) {
 	i := openImage(t, Config{})
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -210,7 +210,7 @@ func TestAQueryEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestHistoryIsReadByKeyRowAndConfiguration(t *testing.T) {
+func TestHistoryQueries(t *testing.T) {
 	ctx, i, m := soon(t), openImage(t, Config{}), newMachine()
 	a, b := key("public", "G", "a"), key("public", "G", "b")
 	gray := publish(a, "gray", 3)
@@ -219,14 +219,15 @@ func TestHistoryIsReadByKeyRowAndConfiguration(t *testing.T) {
 	app := "shop"
 	last := publish(a, "two", 4)
 	last.Attributes.AppName = &app
-	put(t, i, m, publish(a, "one", 1), publish(b, "other", 2), gray, last) // rows 1 to 4; a is 1, b 2, the variant 3
+	// Rows 1 to 4; IDs: a 1, b 2, the canary 3.
+	put(t, i, m, publish(a, "one", 1), publish(b, "other", 2), gray, last)
 	id := func(k config.Key) *configpb.Key {
 		return &configpb.Key{Namespace: k.Namespace, Group: k.Group, DataId: k.DataID}
 	}
 	if err := i.Write(m.apply(t, []journal.Command{command(config.KindRemove, &configpb.Remove{Key: id(b), AtMs: 5})})); err != nil { // row 5
 		t.Fatal(err)
 	}
-	put(t, i, m, publish(b, "again", 6), publish(a, "three", 7)) // rows 6 and 7; b is 4
+	put(t, i, m, publish(b, "again", 6), publish(a, "three", 7)) // rows 6 and 7; b gets ID 4
 
 	nids := func(h config.Page[*config.History], err error) string {
 		if err != nil {
@@ -329,8 +330,8 @@ func TestOnlyStarsAreWildcards(t *testing.T) {
 	})
 }
 
-// FuzzSearch asks for anything that a client may send: never an error but a refusal, and what is
-// found is what the pattern says.
+// FuzzSearch checks that arbitrary filters are either rejected as invalid or run without error, and that
+// content searches agree with MatchPattern.
 func FuzzSearch(f *testing.F) {
 	for _, p := range []string{"", "*", "a*", "%_%", "*\x00*", "\xff", "\\", "'", "*--*"} {
 		f.Add(p, p)

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-// deciding is a journal that decides at once and writes what changed into a database.
+// deciding is a journal that applies each command immediately and writes its changes to a database.
 type deciding struct {
 	t     *testing.T
 	state *naming.State
@@ -30,7 +30,7 @@ func (d *deciding) Submit(_ context.Context, cmd journal.Command) (journal.Resul
 	return journal.Result{Index: d.index, Outcome: out}, d.image.Write(d.index, changes)
 }
 
-// registryIn returns what a database keeps of the registry.
+// registryIn loads the naming state from a database.
 func registryIn(t *testing.T, i *DB) *naming.State {
 	t.Helper()
 	s := naming.NewState()
@@ -40,7 +40,7 @@ func registryIn(t *testing.T, i *DB) *naming.State {
 	return s
 }
 
-func TestWhatTheRegistryKeepsIsReadAsItWasWritten(t *testing.T) {
+func TestRegistryRoundTrip(t *testing.T) {
 	dir := t.TempDir()
 	i := openImage(t, Config{Path: dir + "/nacre.db"})
 	r, state := naming.New(naming.Config{Clock: clock.NewFixed(time.UnixMilli(1_700_000_000_000))})

@@ -28,7 +28,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// machine decides commands as a node does and remembers every row of history as the model of the database.
+// machine applies commands like a node. It also keeps all history rows, as a model to compare the database
+// with.
 type machine struct {
 	journal.Domains
 	configs    *config.State
@@ -125,7 +126,7 @@ func anyOptional(t *rapid.T, label string) *string {
 	return nil
 }
 
-// valid makes s fit a protobuf string; contents need not be valid.
+// valid replaces invalid UTF-8, which protobuf strings don't allow.
 func valid(s string) string { return string(bytes.ToValidUTF8([]byte(s), []byte("?"))) }
 
 func anyPublish(t *rapid.T) *configpb.Publish {
@@ -189,7 +190,7 @@ func anyCommand(t *rapid.T) journal.Command {
 	return command(config.KindPublish, anyPublish(t))
 }
 
-// anyOfPeople draws a command of users, sessions or drafts.
+// anyOfPeople generates a random user, session, permission or draft command.
 func anyOfPeople(t *rapid.T, at int64) journal.Command {
 	user := rapid.SampledFrom([]string{"u", "v"}).Draw(t, "user")
 	id := rapid.SampledFrom([]string{"s", "t"}).Draw(t, "session")
@@ -248,7 +249,7 @@ func dump(t interface {
 	return b.String()
 }
 
-// filler makes n distinct keys for tests of size.
+// filler returns a distinct key for each i, for tests that need many keys.
 func filler(i int) config.Key {
 	return config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: fmt.Sprintf("com.example.service-%06d.yaml", i)}
 }

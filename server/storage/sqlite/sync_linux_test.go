@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// lockCheckpoints holds the lock that SQLite takes for a checkpoint, as another process would, and
-// returns what gives it back.
+// lockCheckpoints takes SQLite's checkpoint lock, as another process would, and returns a function that
+// releases it.
 func lockCheckpoints(t *testing.T, path string) (unlock func()) {
 	t.Helper()
 	f, err := os.OpenFile(path+"-shm", os.O_RDWR, 0)
@@ -24,8 +24,8 @@ func lockCheckpoints(t *testing.T, path string) (unlock func()) {
 	}
 	t.Cleanup(func() { _ = f.Close() })
 	set := func(kind int16) {
-		// Byte 121 of the file is the lock, by SQLite's documentation of the WAL index. A lock of an open
-		// file stands against those of the process that opened it.
+		// Byte 121 of the WAL index is the checkpoint lock, as documented by SQLite. An open file description
+		// (OFD) lock also conflicts with the locks of this process.
 		if err := unix.FcntlFlock(f.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: kind, Start: 121, Len: 1}); err != nil {
 			t.Fatal(err)
 		}
@@ -34,7 +34,7 @@ func lockCheckpoints(t *testing.T, path string) (unlock func()) {
 	return func() { set(unix.F_UNLCK) }
 }
 
-func TestACheckpointThatAnotherProcessHoldsUpDoesNotCountAsDurable(t *testing.T) {
+func TestSyncFailsWhileCheckpointIsBlocked(t *testing.T) {
 	cfg := Config{Path: filepath.Join(t.TempDir(), "nacre.db")}
 	i := openImage(t, cfg)
 	index, changes := newMachine().apply(t, []journal.Command{command(config.KindPublish, publish(filler(1), "x", 1))})
@@ -56,7 +56,7 @@ func TestACheckpointThatAnotherProcessHoldsUpDoesNotCountAsDurable(t *testing.T)
 	}
 }
 
-func TestSyncOfAClosedImageSaysSo(t *testing.T) {
+func TestSyncFailsAfterClose(t *testing.T) {
 	i := openImage(t, Config{})
 	if err := i.Close(); err != nil {
 		t.Fatal(err)

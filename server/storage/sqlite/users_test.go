@@ -27,7 +27,7 @@ func draftOf(dataID, content string) journal.Command {
 	})
 }
 
-func TestADraftIsReadAsItWasSaved(t *testing.T) {
+func TestDraftRoundTrip(t *testing.T) {
 	i, m := openImage(t, Config{}), newMachine()
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	if d, err := i.Draft(soon(t), "admin", key); d != nil || err != nil {
@@ -45,7 +45,7 @@ func TestADraftIsReadAsItWasSaved(t *testing.T) {
 	}
 }
 
-func TestAChangedDraftIsFound(t *testing.T) {
+func TestCorruptDraftIsDetected(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, m := openImage(t, Config{Path: path}), newMachine()
 	if err := i.Write(m.apply(t, []journal.Command{draftOf("a", "text")})); err != nil {
@@ -75,7 +75,7 @@ func TestAChangedDraftIsFound(t *testing.T) {
 	}
 }
 
-func TestADatabaseOfBeforeUsersIsBroughtUpToDate(t *testing.T) {
+func TestOpenMigratesFirstSchemaVersion(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	db, err := sql.Open("sqlite3", path)
 	if err != nil {

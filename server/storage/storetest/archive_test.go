@@ -22,7 +22,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// moved is some of everything, as another server has it.
+// moved returns sample rows of many kinds, as exported by another server.
 func moved() []journal.Change {
 	desc, blank := "of the shop", ""
 	key := func(i int) config.Key {
@@ -44,7 +44,7 @@ func moved() []journal.Change {
 			CreatedMs: e.ModifiedMs, ModifiedMs: e.ModifiedMs, Revision: e.Revision,
 		}})
 	}
-	// Two that another program made within a second, and one of a variant that is no more.
+	// Two identical rows that another program wrote within one second, and a row of a deleted canary.
 	again := &config.History{Key: key(1), Content: []byte("x"), MD5: config.MD5([]byte("x")), Op: config.OpUpdate, PublishType: config.PublishFormal, ConfigID: 1, CreatedMs: 1_700_000_001_000, ModifiedMs: 1_700_000_001_000}
 	gone := &config.History{Key: key(1), Content: []byte("y"), MD5: config.MD5([]byte("y")), Op: config.OpUpdate, PublishType: config.PublishGray, GrayName: "tag_gone", ModifiedMs: 1_700_000_001_000, CreatedMs: 1_700_000_001_000, Revision: 1900}
 	past = append(past, config.HistoryAdded{Row: again}, config.HistoryAdded{Row: again}, config.HistoryAdded{Row: gone})
@@ -68,7 +68,7 @@ func moved() []journal.Change {
 	return append(rows, backup.UserRow{After: &auth.User{Name: "nacos", Hash: "$2a$10$hash", Roles: []string{auth.RoleAdmin, "dev"}, CreatedMs: 8, ModifiedMs: 9}})
 }
 
-// linesOf returns rows as an archive has them, and their counts.
+// linesOf returns the archive lines for rows, and their counts.
 func linesOf(t *testing.T, rows []journal.Change) (lines []backup.Line, counts backup.Counts) {
 	t.Helper()
 	var file bytes.Buffer
@@ -108,8 +108,9 @@ func linesIn(t *testing.T, file io.Reader) (lines []backup.Line, counts backup.C
 	}
 }
 
-// TestEverythingMovesIntoMySQLAndOutOfIt takes an archive over as a server on MySQL does, twice, and makes one of what is there then.
-func TestEverythingMovesIntoMySQLAndOutOfIt(t *testing.T) {
+// TestMySQLImportExportRoundTrip imports an archive twice, exports the result and compares it with
+// the original.
+func TestMySQLImportExportRoundTrip(t *testing.T) {
 	configs, cs := config.New(clock.System{}, config.Options{})
 	spaces, ns := namespace.New(clock.System{}, namespace.Options{})
 	users, us := auth.New(clock.System{}, auth.Options{})
@@ -162,7 +163,7 @@ func TestEverythingMovesIntoMySQLAndOutOfIt(t *testing.T) {
 	}
 }
 
-// configsOn returns configurations that are kept in a database, as a server has them.
+// configsOn returns a configuration service backed by the MySQL database at dsn.
 func configsOn(t *testing.T, dsn string) (*config.Service, *mysql.DB) {
 	t.Helper()
 	configs, cs := config.New(clock.System{}, config.Options{})
@@ -179,7 +180,7 @@ func configsOn(t *testing.T, dsn string) (*config.Service, *mysql.DB) {
 	return configs, m
 }
 
-func TestAQuotaThatIsReplacedIsTheSameAfterARestart(t *testing.T) {
+func TestReplacedQuotaKeepsImportedCreationTime(t *testing.T) {
 	configs, m := configsOn(t, mariadbtest.Shared(t).Database(t))
 	for _, created := range []int64{1_600_000_000_000, 1_700_000_000_000} {
 		for _, c := range []config.Capacity{{Namespace: "dev", Quota: 7}, {Group: "g", Quota: 7}} {

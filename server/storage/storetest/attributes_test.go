@@ -18,7 +18,7 @@ func attributesOf(s *config.Service, k config.Key) string {
 	return e.Type + " " + desc + " " + config.JoinTags(e.Tags)
 }
 
-func TestAttributesThatAPublishLeavesOutStay(t *testing.T) {
+func TestPublishKeepsOmittedAttributes(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 		main, empty := "main", ""
@@ -44,8 +44,8 @@ func TestAttributesThatAPublishLeavesOutStay(t *testing.T) {
 	})
 }
 
-// Servers before took tags with commas, which history has as several.
-func TestVersionsWithTagsThatHaveCommasCanBeRestored(t *testing.T) {
+// Older versions accepted commas in tags. History stores such a tag as several tags.
+func TestRestoreSplitsTagsWithCommas(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "t.yaml"}
 		tags := []string{"eu,prod", "a,b", "c,d"}
@@ -53,7 +53,7 @@ func TestVersionsWithTagsThatHaveCommasCanBeRestored(t *testing.T) {
 		if _, err := n.Publish(t.Context(), config.Actor{}, d); err == nil {
 			t.Fatal("a tag with a comma was taken")
 		}
-		d.Note.Kind = config.NoteClone // takes them as they are held
+		d.Note.Kind = config.NoteClone // a clone accepts tags as they are
 		out, err := n.Publish(t.Context(), config.Actor{}, d)
 		if err != nil {
 			t.Fatal(err)
@@ -70,7 +70,7 @@ func TestVersionsWithTagsThatHaveCommasCanBeRestored(t *testing.T) {
 	})
 }
 
-func TestTakenOverDatabaseStoresOwners(t *testing.T) {
+func TestNacosDatabaseStoresOwners(t *testing.T) {
 	for _, version := range []string{"1.4", "2.1", "2.5"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// BenchmarkCommit measures publishes of 1 KiB over 10,000 configurations that are there, by how many go
-// in one transaction. MariaDB flushes its log with each.
+// BenchmarkCommit measures 1 KiB publishes to 10,000 existing configurations, for several transaction sizes.
+// MariaDB flushes its log on every commit.
 func BenchmarkCommit(b *testing.B) {
 	content := strings.Repeat("0123456789abcdef", 64)
 	for _, size := range []int{1, 8, 32, 256} {
@@ -29,7 +29,7 @@ func BenchmarkCommit(b *testing.B) {
 				group := make([]journal.Command, n)
 				for i := range group {
 					at++
-					// Neighbours in a group are not neighbours in the index.
+					// Spread the keys of a group across the index.
 					k := config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprintf("id%d", at*7919%configs)}
 					group[i] = publish(b, k, fmt.Sprintf("%d %s", at, content), "")
 				}
@@ -51,7 +51,7 @@ func BenchmarkCommit(b *testing.B) {
 	}
 }
 
-// BenchmarkReconcile is a scan of 100,000 configurations of 1 KiB that finds nothing.
+// BenchmarkReconcile scans 100,000 unchanged configurations of 1 KiB.
 func BenchmarkReconcile(b *testing.B) {
 	m, err := mysql.Open(b.Context(), mariadbtest.Shared(b).Database(b), mysql.Options{WriteTimeout: time.Minute})
 	if err != nil {

@@ -11,12 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// A member of a Galera cluster shows an older state than others have shown until its session asks it to wait.
-func TestSessionsAskGaleraToShowWhatOthersCommitted(t *testing.T) {
+// A Galera node can return stale data unless the session sets wsrep_sync_wait.
+func TestSessionsSetGaleraSyncWait(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	want := int64(1)
 	if err := openSQL(t, dsn).QueryRow("SHOW VARIABLES LIKE 'wsrep_sync_wait'").Scan(new(string), new(int)); errors.Is(err, sql.ErrNoRows) {
-		want = 0 // MySQL without Galera refuses to set it
+		want = 0 // MySQL without Galera doesn't have the variable
 	} else if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func TestSessionsAskGaleraToShowWhatOthersCommitted(t *testing.T) {
 	if _, err := m.Queries().History(t.Context(), public("a"), "", 1, 10); err != nil {
 		t.Fatal(err)
 	}
-	// The first session asks which variables there are.
+	// The first session only detects which variables exist.
 	if n := sessions.Load() - 1; n < 2 || waiting.Load() != n*want {
 		t.Errorf("%d of %d sessions wait for others", waiting.Load(), n)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// exported returns what an export of everything has of a configuration: its content, and its history.
+// exported returns the rows that a full export contains for a configuration: its content and its history.
 func exported(t *testing.T, n *node, k config.Key) (content, past []journal.Change) {
 	t.Helper()
 	page, err := n.Queries.History(t.Context(), k, "", 1, 100)
@@ -29,14 +29,15 @@ func exported(t *testing.T, n *node, k config.Key) (content, past []journal.Chan
 	return content, past
 }
 
-// Two servers number their changes alike. After an import each version is still what its change made, and is restored as such.
-func TestImportedHistoryIsNotMistakenForOurs(t *testing.T) {
+// Two servers use the same revision numbers. After an import, each version must still show and restore its
+// own content.
+func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
 	for _, tt := range []struct {
 		name    string
 		replace bool
-		removed bool // here, before the import
+		removed bool // deleted locally before the import
 		later   []string
-		want    []string // "" is what history can't tell
+		want    []string // "" means that the content is unknown
 	}{
 		{name: "skip", want: []string{"", "A3", "A2", "A1", "B3", "B2", "B1"}},
 		{name: "overwrite", replace: true, want: []string{"", "A3", "A2", "A1", "A4", "B3", "B2", "B1"}},
@@ -112,8 +113,8 @@ func TestImportedHistoryIsNotMistakenForOurs(t *testing.T) {
 	}
 }
 
-// What is held may have no row, and a higher revision than all rows.
-func TestPagesOfVersionsEnd(t *testing.T) {
+// The current version may have no history row, and a higher revision than any row.
+func TestVersionPaginationTerminates(t *testing.T) {
 	for _, revision := range []uint64{1, 2, 5000} {
 		n := imageOnly(t)
 		k := public("a")
@@ -146,7 +147,7 @@ func TestPagesOfVersionsEnd(t *testing.T) {
 	}
 }
 
-// imageOnly is a node on SQLite, for what both databases do alike.
+// imageOnly returns a node on SQLite, for tests that don't depend on the storage engine.
 func imageOnly(t *testing.T) *node {
 	n, done := imageNode(t, t.TempDir()+"/image.db")
 	t.Cleanup(done)

@@ -18,7 +18,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
-// drawCredential draws a command of API tokens or second factors; few ids, so that commands meet each other.
+// drawCredential generates a random API token or two-factor command. It uses few IDs so that commands
+// collide.
 func drawCredential(rt *rapid.T) journal.Command {
 	pick := func(label string, from ...string) string { return rapid.SampledFrom(from).Draw(rt, label) }
 	id, user, at := pick("id", "a", "b", "c"), pick("user", "alice", "Alice", "ä"), rapid.Int64Range(1, 5).Draw(rt, "at")
@@ -64,9 +65,9 @@ func (c credentials) rows() []any {
 	return []any{who, since, c.factors.AdminsRequiredMs(), c.tokens.All(""), c.factors.Get("alice"), c.factors.Get("Alice"), c.factors.Get("ä")}
 }
 
-// TestCredentialsAreStoredAsInMemory executes the same commands in memory and on MariaDB, follows the changes, writes them to
+// TestStoredCredentialsMatchMemory executes the same commands in memory and on MariaDB, follows the changes, writes them to
 // SQLite, and compares all of them.
-func TestCredentialsAreStoredAsInMemory(t *testing.T) {
+func TestStoredCredentialsMatchMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	open(t, dsn, mysql.Options{})

@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// alone is a Journal that commits each command by itself.
+// alone is a Journal that commits each command in its own group.
 type alone struct{ journal.Committer }
 
 func (a alone) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
@@ -29,8 +29,8 @@ func (a alone) Submit(ctx context.Context, cmd journal.Command) (journal.Result,
 	return results[0], nil
 }
 
-// TestAScanOfEncryptedContentsFindsOnlyWhatOthersChanged compares memory, which is clear, with encrypted rows.
-func TestAScanOfEncryptedContentsFindsOnlyWhatOthersChanged(t *testing.T) {
+// TestReconcileEncryptedRowsFindsOnlyExternalChanges compares plaintext in memory with encrypted rows.
+func TestReconcileEncryptedRowsFindsOnlyExternalChanges(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db, m := openSQL(t, dsn), open(t, dsn, mysql.Options{})
 	masters, err := secret.ParseMasters(strings.Repeat("k", 40))
@@ -75,7 +75,7 @@ func TestAScanOfEncryptedContentsFindsOnlyWhatOthersChanged(t *testing.T) {
 	reconcile(t, m, have, 0)
 }
 
-// TestFollowersGetKeysBeforeEncryptedRows reads a long change log that begins before the encryption.
+// TestFollowersGetKeysBeforeEncryptedRows reads a change log that starts before encryption was enabled.
 func TestFollowersGetKeysBeforeEncryptedRows(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	masters, err := secret.ParseMasters(strings.Repeat("k", 40))

@@ -17,9 +17,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// The database is killed under load and comes back, again and again; what was acknowledged is there,
-// and what was said not to be written is not.
-func TestWhatWasAcknowledgedSurvivesAKilledDatabase(t *testing.T) {
+// The database is killed and restarted repeatedly under load. Acknowledged writes must exist, and writes that
+// were reported as not written must not.
+func TestAcknowledgedWritesSurviveKilledDatabase(t *testing.T) {
 	server := mariadbtest.New(t)
 	m := open(t, server.Database(t), mysql.Options{WriteTimeout: 2 * time.Second})
 	group := journal.NewGroup(m, journal.GroupConfig{})
@@ -98,12 +98,12 @@ func TestWhatWasAcknowledgedSurvivesAKilledDatabase(t *testing.T) {
 	t.Logf("%d acknowledged over %d kills, %d of unknown outcome", acknowledged(), kills, unknown)
 }
 
-func TestAPausedDatabaseIsUnavailableWithinTheDeadline(t *testing.T) {
+func TestPausedDatabaseTimesOut(t *testing.T) {
 	server := mariadbtest.New(t)
 	m := open(t, server.Database(t), mysql.Options{WriteTimeout: 3 * time.Second, ReadTimeout: 3 * time.Second})
 	mustCommit(t, m, publish(t, public("a"), "1", ""))
 	server.Pause(t)
-	for range 2 { // on a connection that was open, then on a new one
+	for range 2 { // first on an open connection, then on a new one
 		start := time.Now()
 		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "2", "")})
 		if took := time.Since(start); fault.KindOf(err) != fault.Unavailable || took > 8*time.Second {
@@ -125,7 +125,8 @@ func TestAPausedDatabaseIsUnavailableWithinTheDeadline(t *testing.T) {
 	}
 }
 
-// Connections are killed at any moment of a transaction. Each write is there once when it was acknowledged, and not when it was said so.
+// Connections are killed at random points of a transaction. An acknowledged write must exist exactly once,
+// and one that was reported as not written must not exist.
 func TestKilledConnectionsWriteOnceOrNotAtAll(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
@@ -142,18 +143,18 @@ func TestKilledConnectionsWriteOnceOrNotAtAll(t *testing.T) {
 		defer close(killed)
 		for n := 0; n < kills && ctx.Err() == nil; {
 			var id int64
-			// Of a connection that does something, in whichever phase that is.
+			// Pick a connection that is running a statement.
 			if err := db.QueryRow("SELECT id FROM processlist WHERE db = ? AND command = 'Query' LIMIT 1", name).Scan(&id); err != nil {
 				continue
 			}
 			if _, err := db.Exec(fmt.Sprintf("KILL CONNECTION %d", id)); err == nil {
 				n++
-				time.Sleep(rand.N(20 * time.Millisecond)) // else no transaction comes far
+				time.Sleep(rand.N(20 * time.Millisecond)) // let some transactions make progress
 			}
 		}
 	}()
 	acknowledged, unknown, refused := 0, 0, 0
-	want := map[string][2]int{} // how often it was written, at least and at most
+	want := map[string][2]int{} // minimum and maximum number of writes per key
 	for n := 0; ; n++ {
 		id := fmt.Sprint("k", n)
 		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public(id), id, "")})

@@ -15,9 +15,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// A database that a Nacos made and filled: a thousand configurations with variants, history and users. It is served at once, nothing of
-// it is taken for a change, and what Nacre writes then is as that Nacos reads it.
-func TestAFilledDatabaseOfNacosIsServedAtOnce(t *testing.T) {
+// The database was created by Nacos and has 1,000 configurations, canaries, history and users. Nacre must
+// serve it immediately, detect no external changes, and write rows that Nacos can read.
+func TestPopulatedNacosDatabaseStaysCompatible(t *testing.T) {
 	for _, version := range []string{"2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -73,7 +73,7 @@ func TestAFilledDatabaseOfNacosIsServedAtOnce(t *testing.T) {
 
 			mustCommit(t, m, publish(t, public("app-1.yml"), "changed", ""), publish(t, public("new"), "new", ""), remove(t, public("app-200.yml")))
 			haveMD5(t, db)
-			// What that Nacos asks: what changed since a time, what was removed, and the contents by key.
+			// Nacos queries recent changes, deletions and contents by key.
 			for _, q := range []struct{ query, want string }{
 				{"SELECT GROUP_CONCAT(CONCAT_WS(':', data_id, tenant_id, md5 = MD5(content)) ORDER BY id) FROM config_info WHERE gmt_modified >= FROM_UNIXTIME(1700000000) AND src_user = 'new'",
 					fmt.Sprintf("app-1.yml:%s:1,new:%[1]s:1", tenant)},
@@ -94,7 +94,7 @@ func TestAFilledDatabaseOfNacosIsServedAtOnce(t *testing.T) {
 	}
 }
 
-// haveMD5 gives a MySQL that has no MD5() of its own the component with it until the test ends.
+// haveMD5 installs the component that provides MD5() until the test ends, if the server lacks that function.
 func haveMD5(t *testing.T, db *sql.DB) {
 	t.Helper()
 	if db.QueryRow("SELECT MD5('')").Scan(new(string)) != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// heldOf loads the database as a node does that has followed it so far.
+// heldOf loads the database and returns the in-memory state of a node that is up to date.
 func heldOf(t testing.TB, m *mysql.DB) mysql.Held {
 	t.Helper()
 	configs, spaces, users := config.NewState(nil), namespace.NewState(), auth.NewState()
@@ -36,13 +36,13 @@ func reconcile(t *testing.T, m *mysql.DB, have mysql.Held, want int) {
 	}
 }
 
-// grayInsert is a variant as Nacos writes it.
+// grayInsert returns the statement that inserts a canary as Nacos would.
 func grayInsert(dataID, tenant, name, content string) string {
 	return fmt.Sprintf("INSERT INTO config_info_gray (data_id, group_id, tenant_id, content, md5, src_user, src_ip, gray_name, gray_rule) VALUES "+
 		`('%s', 'g', '%s', '%s', '%s', 'old', '::1', '%s', '{"type":"beta","version":"1.0.0","expr":"1.1.1.1","priority":2147483647}')`, dataID, tenant, content, digest(content), name)
 }
 
-func TestWhatAnotherProgramChangesIsFollowed(t *testing.T) {
+func TestReconcileDetectsExternalChanges(t *testing.T) {
 	for _, version := range []string{"2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -69,7 +69,8 @@ func TestWhatAnotherProgramChangesIsFollowed(t *testing.T) {
 
 			mustExec(t, db,
 				"UPDATE config_info SET content = 'neu ä 1', md5 = '"+digest("neu ä 1")+"', gmt_modified = '2022-02-02 00:00:00' WHERE data_id = 'content'",
-				"UPDATE config_info SET content = 'OLD silent' WHERE data_id = 'silent'", // as a hand does: md5 and time stay
+				// Manual edit: MD5 and time are unchanged.
+				"UPDATE config_info SET content = 'OLD silent' WHERE data_id = 'silent'",
 				"DELETE FROM config_info WHERE data_id = 'gone'",
 				"UPDATE config_info SET data_id = 'moved' WHERE data_id = 'renamed'",
 				"INSERT INTO config_tags_relation (id, tag_name, tag_type, data_id, group_id, tenant_id) SELECT id, 't1', '', data_id, group_id, tenant_id FROM config_info WHERE data_id = 'tagged'",
@@ -82,9 +83,9 @@ func TestWhatAnotherProgramChangesIsFollowed(t *testing.T) {
 				"UPDATE users SET password = '$2a$10$y' WHERE username = 'nacos'", "INSERT INTO users VALUES ('carol', '$2a$10$z', TRUE), ('mallory', 'x', FALSE)",
 				"INSERT INTO roles VALUES ('carol', 'ROLE_ADMIN')",
 				"INSERT INTO permissions VALUES ('reader', ':g:config/*', 'r')", "DELETE FROM permissions WHERE resource = 'bye:*:*'", "UPDATE permissions SET action = 'rw' WHERE role = 'writer'")
-			const configs, grays, spaces, users, permissions = 8, 3, 3, 2, 4 // what was renamed counts twice
+			const configs, grays, spaces, users, permissions = 8, 3, 3, 2, 4 // a rename counts twice
 			reconcile(t, m, have, configs+grays+spaces+users+permissions)
-			// What memory has not followed yet is not found again.
+			// The changes aren't reported again, even though memory hasn't applied them yet.
 			reconcile(t, m, have, 0)
 			reconcile(t, m, heldOf(t, m), 0)
 
@@ -112,7 +113,7 @@ func TestWhatAnotherProgramChangesIsFollowed(t *testing.T) {
 	}
 }
 
-// changesAfter returns what the change log tells after a revision, in words.
+// changesAfter describes each change log entry after a revision.
 func changesAfter(t *testing.T, m *mysql.DB, after uint64) (all []string) {
 	t.Helper()
 	part, err := m.Tail(t.Context(), mysql.Place{Revision: after}, 1000)
@@ -152,8 +153,9 @@ func changesAfter(t *testing.T, m *mysql.DB, after uint64) (all []string) {
 	return all
 }
 
-// Writes of our own nodes that memory has not followed are theirs to tell, and rows beside which another counts are nobody's.
-func TestAScanFindsNothingOfItsOwn(t *testing.T) {
+// Reconcile must ignore writes by other Nacre nodes that memory hasn't applied yet, and duplicate rows that
+// are shadowed by a newer one.
+func TestReconcileIgnoresNacreWritesAndShadowedRows(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, dump("3.1")...)
@@ -173,9 +175,9 @@ func TestAScanFindsNothingOfItsOwn(t *testing.T) {
 	}
 }
 
-// What a scan asks of the database is some bytes for a thousand rows, when nothing differs and when little does.
-func TestAScanReturnsLittle(t *testing.T) {
-	dsn := mariadbtest.New(t).Database(t) // its counters are of the whole server
+// A scan transfers only a few bytes per thousand rows if nothing or little has changed.
+func TestReconcileTransfersFewBytes(t *testing.T) {
+	dsn := mariadbtest.New(t).Database(t) // own server, because status counters are global
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{WriteTimeout: 30 * time.Second})
 	var all []journal.Command

@@ -16,8 +16,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// TestWhatTheTablesCannotHoldKeepsNothingElseOut is about tables in utf8 of three bytes, as the scripts of Nacos 2 make them.
-func TestWhatTheTablesCannotHoldKeepsNothingElseOut(t *testing.T) {
+// TestImportRejectsOnlyUnstorableConfigs uses tables with three-byte utf8, as created by the Nacos 2
+// scripts.
+func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), dump("2.1")...)
 	configs, _ := configsOn(t, dsn)
@@ -40,7 +41,7 @@ func TestWhatTheTablesCannotHoldKeepsNothingElseOut(t *testing.T) {
 	}
 	for _, c := range []struct {
 		policy config.IfPresent
-		ids    string // "!" stands behind what can't be held
+		ids    string // "!" marks content that can't be stored
 		want   string
 	}{
 		{config.Overwrite, "d e! zip f! g", "written refused written refused written"},
@@ -82,8 +83,8 @@ func TestWhatTheTablesCannotHoldKeepsNothingElseOut(t *testing.T) {
 	}
 }
 
-// pastThere is the history of a configuration that was changed five times at another server since both had the revision first. It has the revisions
-// that come next here, or none, as of Nacos.
+// pastThere returns five history rows written by another server after revision first. If numbered is set,
+// their revisions collide with the next local ones; otherwise they have none, as in Nacos.
 func pastThere(k config.Key, first uint64, numbered bool) (rows []journal.Change) {
 	for i := range uint64(5) {
 		content := fmt.Appendf(nil, "%d", i)
@@ -99,8 +100,9 @@ func pastThere(k config.Key, first uint64, numbered bool) (rows []journal.Change
 	return rows
 }
 
-// TestWhatAnImportMadeIsToldFromWhatItBrought has rows of another server's history between the import that replaced a content and the next change here.
-func TestWhatAnImportMadeIsToldFromWhatItBrought(t *testing.T) {
+// TestOverwritingImportIsDistinctFromImportedHistory puts another server's history rows between the import that
+// replaced the content and the next local change.
+func TestOverwritingImportIsDistinctFromImportedHistory(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		for name, numbered := range map[string]bool{"nacre": true, "nacos": false} {
 			k := config.Key{Namespace: "public", Group: "g", DataID: name}
@@ -157,7 +159,7 @@ func TestWhatAnImportMadeIsToldFromWhatItBrought(t *testing.T) {
 	})
 }
 
-func TestWhatAnImportLeftIsToldFromWhatItBrought(t *testing.T) {
+func TestSkippedImportKeepsLocalVersion(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		for name, numbered := range map[string]bool{"nacre": true, "nacos": false} {
 			k := config.Key{Namespace: "public", Group: "g", DataID: name}
@@ -174,8 +176,9 @@ func TestWhatAnImportLeftIsToldFromWhatItBrought(t *testing.T) {
 	})
 }
 
-// TestASecondImportIsToldFromWhatItBrought has revisions of another server that are those of the imports here.
-func TestASecondImportIsToldFromWhatItBrought(t *testing.T) {
+// TestSecondImportKeepsVersionOfFirst imports history whose revisions collide with those of the imports
+// themselves.
+func TestSecondImportKeepsVersionOfFirst(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "k"}
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("0")})

@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// drawLock draws a command of locks; few keys and tokens, so that commands meet each other.
+// drawLock generates a random lock command. It uses few keys and tokens so that commands collide.
 func drawLock(rt *rapid.T) journal.Command {
 	key := rapid.SampledFrom([]string{"a", "A", "dienst ä", "a "}).Draw(rt, "key")
 	token := func() uint64 { return rapid.Uint64Range(0, 12).Draw(rt, "token") }
@@ -40,7 +40,7 @@ func drawLock(rt *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: body}
 }
 
-func TestLocksAreDecidedOnMariaDBAsInMemory(t *testing.T) {
+func TestLocksOnMariaDBMatchMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	open(t, dsn, mysql.Options{})

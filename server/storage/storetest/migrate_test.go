@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// withVariants makes the tables of Nacos 1.4 with a configuration that has two variants.
+// withVariants creates the tables of Nacos 1.4 and a configuration with two canaries.
 func withVariants(t *testing.T, dsn string) {
 	t.Helper()
 	db := openSQL(t, dsn)
@@ -25,7 +25,7 @@ func withVariants(t *testing.T, dsn string) {
 		fmt.Sprintf("INSERT INTO config_info_tag (data_id, group_id, tenant_id, content, md5, tag_id) VALUES ('a', 'g', '', 'tagged', '%s', 'x')", digest("tagged")))
 }
 
-// oneChange stops each start after the first statement that no start before has reached, and all that follow.
+// oneChange interrupts each start right after its first write statement that no earlier start has reached.
 type oneChange struct {
 	mu      sync.Mutex
 	reached map[string]bool
@@ -53,11 +53,12 @@ func (o *oneChange) next() {
 	o.stopped = false
 }
 
-// deniedByClusters are statements that Percona XtraDB Cluster refuses in its strict mode, and Galera in part.
+// deniedByClusters matches statements that Percona XtraDB Cluster rejects in strict mode. Galera rejects some
+// of them.
 var deniedByClusters = regexp.MustCompile(`GET_LOCK|LOCK TABLE|CREATE TABLE [^(]* SELECT`)
 
-// MySQL commits each statement that changes a table by itself, so a start that ends in between leaves some of them done.
-func TestStartInterruptedAnywhereIsFinishedByTheNext(t *testing.T) {
+// MySQL commits every DDL statement separately, so an interrupted start leaves a migration partly applied.
+func TestInterruptedMigrationCompletesOnNextStart(t *testing.T) {
 	server := mariadbtest.Shared(t)
 	whole, dsn := server.Database(t), server.Database(t)
 	withVariants(t, whole)
@@ -97,7 +98,7 @@ func TestStartInterruptedAnywhereIsFinishedByTheNext(t *testing.T) {
 	}
 }
 
-func TestNodesThatStartTogetherAllMigrate(t *testing.T) {
+func TestConcurrentMigrationsSucceed(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	withVariants(t, dsn)
 	errs := make(chan error, 4)
@@ -126,7 +127,7 @@ func TestNodesThatStartTogetherAllMigrate(t *testing.T) {
 	}
 }
 
-func TestMissingRightIsNamedBeforeTablesAreMade(t *testing.T) {
+func TestMissingPrivilegeIsReportedBeforeMigration(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)
@@ -139,7 +140,7 @@ func TestMissingRightIsNamedBeforeTablesAreMade(t *testing.T) {
 	}
 	grant("SELECT, CREATE, ALTER, INDEX")
 	for _, right := range []string{"UPDATE", "DELETE", "INSERT"} {
-		for range 2 { // the second start finds what the first has left
+		for range 2 { // the second start sees the leftovers of the first
 			mustRefuse(t, few, mysql.Options{}, fault.Invalid, "may not "+right, "GRANT SELECT, INSERT, UPDATE, DELETE", "TO '"+user+"'@'127.0.0.%'")
 		}
 		if columns := strings.Join(describe(t, db), "\n"); strings.Contains(columns, "config_info") {

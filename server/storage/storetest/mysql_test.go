@@ -23,7 +23,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// told remembers what a node was told of commits.
+// told records the revisions reported to a node's Committed callback.
 type told struct {
 	mu        sync.Mutex
 	revisions []uint64
@@ -35,7 +35,7 @@ func (o *told) committed(before, after mysql.Place, _ []journal.Change) {
 	o.revisions = append(o.revisions, before.Revision+1, after.Revision)
 }
 
-func TestOfTwoNodesThatCompareAndSetOneWins(t *testing.T) {
+func TestCompareAndSetAcrossNodesLosesNoUpdate(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	const keys, rounds, contenders = 3, 25, 2
 	var nodes [2]*mysql.DB
@@ -58,7 +58,7 @@ func TestOfTwoNodesThatCompareAndSetOneWins(t *testing.T) {
 	for i, m := range nodes {
 		for worker := range contenders {
 			wg.Go(func() {
-				// Each keeps counting from what it last knew; a refusal makes it read.
+				// Each worker reads a counter and tries to increment it with compare-and-set.
 				for n := range keys * rounds {
 					k := n % keys
 					var value int
@@ -107,7 +107,7 @@ func TestOfTwoNodesThatCompareAndSetOneWins(t *testing.T) {
 	t.Logf("%d of %d attempts won", len(wins), keys*rounds*contenders*len(nodes))
 }
 
-func TestAValueThatDoesNotFitIsRefusedAlone(t *testing.T) {
+func TestUnstorableValueFailsOnlyItsCommand(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), dump("2.5")...) // utf8: no character beyond the BMP
 	m := open(t, dsn, mysql.Options{})
@@ -148,8 +148,8 @@ func TestAValueThatDoesNotFitIsRefusedAlone(t *testing.T) {
 	}
 }
 
-// Nacos' script makes the table of variants with a collation that takes upper for lower case.
-func TestAVariantThatTheTableTakesForAnotherIsRefusedAlone(t *testing.T) {
+// The Nacos script creates the canary table with a case-insensitive collation.
+func TestCanaryNameCaseCollisionFailsOnlyItsCommand(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), dump("2.5")...)
 	m := open(t, dsn, mysql.Options{})
@@ -179,7 +179,7 @@ func TestAVariantThatTheTableTakesForAnotherIsRefusedAlone(t *testing.T) {
 	}
 }
 
-func TestLargeContentsGoInSeveralStatements(t *testing.T) {
+func TestLargeContentsAreSplitAcrossStatements(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{WriteTimeout: time.Minute})
 	large := strings.Repeat("0123456789abcde\n", 10<<20/16)
 	var group []journal.Command
@@ -194,7 +194,7 @@ func TestLargeContentsGoInSeveralStatements(t *testing.T) {
 	}
 }
 
-func TestAContentAboveTheServersPacketIsRefusedAlone(t *testing.T) {
+func TestContentAboveMaxPacketFailsOnlyItsCommand(t *testing.T) {
 	server := mariadbtest.New(t)
 	dsn := server.Database(t)
 	mustExec(t, openSQL(t, dsn), "SET GLOBAL max_allowed_packet = 1048576")
@@ -212,17 +212,17 @@ func TestAContentAboveTheServersPacketIsRefusedAlone(t *testing.T) {
 	}
 }
 
-func TestSlowQueriesDoNotKeepANodeFromWriting(t *testing.T) {
+func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	m := open(t, dsn, mysql.Options{})
 	other := openSQL(t, dsn)
-	other.SetMaxOpenConns(1) // the lock is the connection's
+	other.SetMaxOpenConns(1) // table locks belong to a connection
 	mustExec(t, other, "LOCK TABLES nacre_draft WRITE")
 	var reading sync.WaitGroup
 	for range 40 {
 		reading.Go(func() { _, _ = m.Draft(t.Context(), "u", public("a")) })
 	}
-	time.Sleep(200 * time.Millisecond) // so that they wait
+	time.Sleep(200 * time.Millisecond) // let the queries block on the lock
 	for i := range 5 {
 		mustCommit(t, m, publish(t, public("a"), fmt.Sprint(i), ""))
 		if _, err := m.Place(t.Context()); err != nil {
@@ -233,7 +233,7 @@ func TestSlowQueriesDoNotKeepANodeFromWriting(t *testing.T) {
 	reading.Wait()
 }
 
-func TestALockThatAnotherProgramHoldsIsWaitedForAndThenGivenUp(t *testing.T) {
+func TestCommitTimesOutOnExternalRowLock(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	m := open(t, dsn, mysql.Options{WriteTimeout: 3 * time.Second})
 	mustCommit(t, m, publish(t, public("a"), "1", ""))
@@ -257,7 +257,7 @@ func TestALockThatAnotherProgramHoldsIsWaitedForAndThenGivenUp(t *testing.T) {
 	}
 }
 
-func TestAnotherProgramsInsertIsDecidedOn(t *testing.T) {
+func TestCompareAndSetSeesConcurrentExternalInsert(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	m := open(t, dsn, mysql.Options{WriteTimeout: 10 * time.Second})
 	db := openSQL(t, dsn)
@@ -266,7 +266,7 @@ func TestAnotherProgramsInsertIsDecidedOn(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer other.Rollback()
-	// Not committed yet: our lookup does not see the row, our insert waits for it.
+	// The row is uncommitted: the node's lookup doesn't see it, and its insert blocks on it.
 	if _, err := other.Exec(insertConfig("a", "public", "theirs", "2021-01-01 00:00:00", "")); err != nil {
 		t.Fatal(err)
 	}
@@ -303,7 +303,7 @@ func eventually(t *testing.T, f func() error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	tick := time.NewTicker(120 * time.Millisecond) // InnoDB keeps what it tells of its transactions for 100 ms
+	tick := time.NewTicker(120 * time.Millisecond) // InnoDB caches innodb_trx for 100 ms
 	defer tick.Stop()
 	for {
 		err := f()
@@ -318,7 +318,7 @@ func eventually(t *testing.T, f func() error) {
 	}
 }
 
-func TestTimesAreThoseOfTheSessionsZone(t *testing.T) {
+func TestTimesUseSessionTimeZone(t *testing.T) {
 	for _, zone := range []string{"+00:00", "+08:00", "-03:30"} {
 		dsn := mariadbtest.Shared(t).Database(t) + "?time_zone=" + url.QueryEscape("'"+zone+"'")
 		m := open(t, dsn, mysql.Options{})
@@ -334,8 +334,8 @@ func TestTimesAreThoseOfTheSessionsZone(t *testing.T) {
 	}
 }
 
-// What a group touches is looked up by index, in the tables of old scripts as in ours: a scan would
-// lock every row.
+// A commit must find its rows by index, in Nacos tables as well as in Nacre's. A table scan would lock every
+// row.
 func TestRowsAreLockedByIndex(t *testing.T) {
 	for _, version := range []string{"", "2.5"} {
 		dsn := mariadbtest.Shared(t).Database(t)
@@ -353,7 +353,7 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 		read := func() int { return counted(t, db, "Handler_read_rnd_next", "Handler_read_next", "Handler_read_first") }
 		before := read()
 		mustCommit(t, m, all[:500]...)
-		// The status query itself reads a table of some hundreds of rows.
+		// The status query itself reads a few hundred rows.
 		if n := read() - before; n > 5000 {
 			t.Errorf("%q: a group of 500 of 3000 read %d rows in a row", version, n)
 		} else {
@@ -362,7 +362,7 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 	}
 }
 
-func TestQueriesSeeWhatWasCommitted(t *testing.T) {
+func TestQueriesSeeCommittedWrites(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	tagged, err := proto.Marshal(&configpb.Publish{
 		Key: &configpb.Key{Namespace: "public", Group: "g", DataId: "tagged"}, Content: []byte("with tags"), Md5: digest("with tags"),

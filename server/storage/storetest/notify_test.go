@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// drawNotify draws a command of notifications; few rows, so that commands meet each other.
+// drawNotify generates a random notification command. It uses few rows so that commands collide.
 func drawNotify(rt *rapid.T) journal.Command {
 	target := func() string {
 		return rapid.SampledFrom([]string{"target/a", "target/A", "target/dienst ä"}).Draw(rt, "target")
@@ -50,7 +50,7 @@ func notifyRows(s *notify.State) (all []string) {
 	return all
 }
 
-func TestNotificationsAreDecidedOnMariaDBAsInMemory(t *testing.T) {
+func TestNotificationsOnMariaDBMatchMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	open(t, dsn, mysql.Options{})

@@ -24,13 +24,13 @@ import (
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
-// node is a service on a database of its own, empty at first.
+// node is a configuration service with its own, initially empty database.
 type node struct {
 	*config.Service
 	now *clock.Fixed
 }
 
-// direct hands each command over by itself.
+// direct adapts a function to the Journal interface.
 type direct func(context.Context, journal.Command) (journal.Result, error)
 
 func (d direct) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
@@ -43,7 +43,7 @@ func newNode() (*node, *config.State) {
 	return &node{s, now}, state
 }
 
-// imageNode is one on the SQLite image.
+// imageNode returns a node on SQLite and a function that closes it.
 func imageNode(t testing.TB, path string) (*node, func()) {
 	image, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
 	if err != nil {
@@ -66,7 +66,7 @@ func imageNode(t testing.TB, path string) (*node, func()) {
 	}
 }
 
-// mysqlNode is one on a database of MySQL, whose memory is loaded anew after each command.
+// mysqlNode returns a node on MySQL that reloads its memory after each command.
 func mysqlNode(t testing.TB, m *mysql.DB) *node {
 	n, state := newNode()
 	n.Use(direct(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
@@ -127,7 +127,7 @@ func beta(ips string) *config.GrayTarget {
 
 func text(s string) *string { return &s }
 
-func TestAVersionIsWhatItsChangeMade(t *testing.T) {
+func TestVersionShowsStateAfterChange(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a.yaml")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("one"), Attributes: config.Attributes{Type: "yaml", AppName: "shop", Tags: []string{"b", "a"}, Desc: text("d")},
@@ -184,12 +184,12 @@ func TestAVersionIsWhatItsChangeMade(t *testing.T) {
 	})
 }
 
-// made is what each change made, by revision and variant: nil after a removal.
+// made is the expected result of each change, by revision and canary name. It is nil for a delete.
 type made map[string]*config.Body
 
 func madeKey(revision uint64, gray string) string { return fmt.Sprintf("%d %s", revision, gray) }
 
-// note remembers what a change made of k.
+// note records the state of k after the change with this revision.
 func (m made) note(n *node, k config.Key, before *config.Item, revision uint64) {
 	now := n.Item(k)
 	body := func(gray string, rev uint64, b *config.Body) {
@@ -212,7 +212,7 @@ func (m made) note(n *node, k config.Key, before *config.Item, revision uint64) 
 	}
 }
 
-// someDraft draws a draft of k or of one of its variants.
+// someDraft generates a random publish request for k or one of its canaries.
 func someDraft(rt *rapid.T, k config.Key) config.PublishRequest {
 	some := func(name string) *string {
 		if rapid.Bool().Draw(rt, "has "+name) {
@@ -241,7 +241,7 @@ func someDraft(rt *rapid.T, k config.Key) config.PublishRequest {
 	return d
 }
 
-// checkPast makes random changes, and compares every version with what its change made.
+// checkPast makes random changes and compares every version with the recorded result of its change.
 func checkPast(rt *rapid.T, n *node) {
 	ctx := context.Background()
 	must := func(err error) {
@@ -285,7 +285,7 @@ func checkPast(rt *rapid.T, n *node) {
 		}
 		must(err)
 		if err == nil && out.Revision > 0 {
-			// Variants that come back have revisions of their own, in the same command.
+			// Restored canaries get their own revisions within the same command.
 			for rev := uint64(len(revisions)) + 1; rev <= out.Revision; rev++ {
 				revisions = append(revisions, rev)
 				all[k].note(n, k, before, rev)
@@ -361,7 +361,7 @@ func checkDeleted(rt *rapid.T, n *node, keys []config.Key) {
 	}
 }
 
-func TestEveryVersionIsWhatItsChangeMade(t *testing.T) {
+func TestEveryVersionMatchesItsChange(t *testing.T) {
 	t.Run("SQLite", func(t *testing.T) {
 		dir, count := t.TempDir(), 0
 		rapid.Check(t, func(rt *rapid.T) {
@@ -385,7 +385,7 @@ func TestEveryVersionIsWhatItsChangeMade(t *testing.T) {
 	})
 }
 
-func TestWhatWasRemovedIsListedAndComesBack(t *testing.T) {
+func TestDeletedConfigsAreListedAndRestored(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		dev := config.Key{Namespace: "dev", Group: "Shop", DataID: "B.yaml"}
 		n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("a"), Attributes: config.Attributes{Type: "json", Desc: text("what a is for")}})
@@ -482,7 +482,7 @@ func TestWhatWasRemovedIsListedAndComesBack(t *testing.T) {
 	})
 }
 
-func TestWhatIsHeldIsAVersionWhenItsHistoryIsTrimmed(t *testing.T) {
+func TestCurrentVersionSurvivesHistoryTrim(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("one")})

@@ -27,7 +27,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
-func TestMariaDBRefusesPeopleInWordsAndTakesTheRest(t *testing.T) {
+func TestOverlongUserNameFailsOnlyItsCommand(t *testing.T) {
 	m, err := mysql.Open(t.Context(), mariadbtest.Shared(t).Database(t), mysql.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +35,8 @@ func TestMariaDBRefusesPeopleInWordsAndTakesTheRest(t *testing.T) {
 	defer m.Close()
 	var group []journal.Command
 	for _, c := range []command{
-		{auth.KindAddFirst, &authpb.AddFirst{Name: strings.Repeat("n", 51), Hash: "h"}}, // Nacos' column has 50
+		// The Nacos column allows 50 characters.
+		{auth.KindAddFirst, &authpb.AddFirst{Name: strings.Repeat("n", 51), Hash: "h"}},
 		{config.KindPublish, &configpb.Publish{Key: &configpb.Key{Namespace: "public", Group: "g", DataId: "a"}, Content: []byte("x"), Md5: digest("x"),
 			Actor: &configpb.Actor{}, Attributes: &configpb.Attributes{}, AtMs: 1_700_000_000_000}},
 		{draft.KindSave, &draftpb.Save{Of: &draftpb.Of{User: strings.Repeat("n", 129)}}},
@@ -59,8 +60,8 @@ func TestMariaDBRefusesPeopleInWordsAndTakesTheRest(t *testing.T) {
 	}
 }
 
-// Nacos' script gives users and roles no collation of their own, and that of most databases takes upper for lower case.
-func TestAUserWhomTheTableTakesForAnotherIsRefused(t *testing.T) {
+// The Nacos script sets no collation for users and roles, and most database defaults are case-insensitive.
+func TestUserNameCaseCollisionIsRejected(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db,
@@ -95,7 +96,7 @@ func TestAUserWhomTheTableTakesForAnotherIsRefused(t *testing.T) {
 	}
 }
 
-// decided commits commands as one group and returns what was decided of each.
+// decided commits commands as one group and returns their outcomes.
 func decided(t *testing.T, m *mysql.DB, all ...command) (outcomes []auth.Outcome) {
 	t.Helper()
 	var group []journal.Command
@@ -116,7 +117,7 @@ func decided(t *testing.T, m *mysql.DB, all ...command) (outcomes []auth.Outcome
 	return outcomes
 }
 
-func TestAUserWhoIsMadeAgainIsANewOne(t *testing.T) {
+func TestRecreatedUserInheritsNothing(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	root := &authpb.Actor{User: "root"}
 	decided(t, m, command{auth.KindAddFirst, &authpb.AddFirst{Name: "root", Hash: "h", Roles: []string{auth.RoleAdmin}}},
@@ -136,8 +137,9 @@ func TestAUserWhoIsMadeAgainIsANewOne(t *testing.T) {
 	}
 }
 
-// As Nacos' script makes them, tables take upper for lower case: what differs by it alone can't stand beside the other.
-func TestAPermissionThatTheTableTakesForAnotherIsRefused(t *testing.T) {
+// Tables created by the Nacos script are case-insensitive, so they can't store two permissions that differ
+// only in case.
+func TestPermissionCaseCollisionIsRejected(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, "CREATE TABLE permissions (role varchar(50) NOT NULL, resource varchar(128) NOT NULL, action varchar(8) NOT NULL, UNIQUE INDEX uk_role_permission (role, resource, action)) "+
@@ -162,9 +164,9 @@ func TestAPermissionThatTheTableTakesForAnotherIsRefused(t *testing.T) {
 	}
 }
 
-// TestARestartAnywhereLosesNothingOfPeople stops the image at a random place, as a crash does, loads
-// memory from it, and repeats from the journal what it lacks.
-func TestARestartAnywhereLosesNothingOfPeople(t *testing.T) {
+// TestReplayRestoresUsersSessionsAndDrafts stops writing to the database at a random point, like a crash. It
+// then loads memory from the database and replays the missing commands.
+func TestReplayRestoresUsersSessionsAndDrafts(t *testing.T) {
 	dir, n := t.TempDir(), 0
 	rapid.Check(t, func(rt *rapid.T) {
 		n++
@@ -241,8 +243,7 @@ func openImage(rt *rapid.T, path string) *sqlite.DB {
 	return image
 }
 
-// TestSessionsAndDraftsOutliveAProcess runs the services on an image, closes it and goes on from it.
-func TestSessionsAndDraftsOutliveAProcess(t *testing.T) {
+func TestSessionsAndDraftsSurviveRestart(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	begin := func() (*auth.Service, *draft.Service, func()) {

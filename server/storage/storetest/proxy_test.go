@@ -17,13 +17,14 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// cutter passes bytes between clients and a database and, when told to, cuts a connection at the
-// client's next COMMIT: after the database has answered it, or before it has seen it.
+// cutter is a TCP proxy for a database. If cut is set, it drops the connection at the next COMMIT, before or
+// after the database receives it.
 type cutter struct {
 	listener net.Listener
 	to       string
 	cut      atomic.Int32
-	// stops, when set before the first connection, is called with each statement, and cuts its connection when it returns true.
+	// stops is called with each statement and drops the connection if it returns true. Set it before the
+	// first connection.
 	stops   func(statement string) bool
 	running sync.WaitGroup
 	ended   chan struct{}
@@ -32,10 +33,10 @@ type cutter struct {
 const (
 	cutBefore = 1
 	cutAfter  = 2
-	cutSilent = 3 // the database hears nothing more of it, not even its end
+	cutSilent = 3 // stop forwarding, but keep the database connection open
 )
 
-// queryCommand is what follows the four bytes of a packet's header where a statement begins.
+// queryCommand is the COM_QUERY byte that follows the four-byte packet header.
 const queryCommand = 3
 
 var commitPacket = append([]byte{7, 0, 0, 0, queryCommand}, "COMMIT"...)
@@ -64,7 +65,7 @@ func (c *cutter) serve() {
 			client.Close()
 			return
 		}
-		var deaf atomic.Bool // the client gets no more answers
+		var deaf atomic.Bool // drop all further responses
 		c.running.Go(func() {
 			defer client.Close()
 			b := make([]byte, 1<<16)
@@ -108,7 +109,7 @@ func (c *cutter) serve() {
 	}
 }
 
-func TestACommitThatIsNotConfirmedIsLookedUp(t *testing.T) {
+func TestUnconfirmedCommitIsWrittenExactlyOnce(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	c, through := newCutter(t, dsn)
 	var heard []uint64
@@ -142,8 +143,9 @@ func TestACommitThatIsNotConfirmedIsLookedUp(t *testing.T) {
 	}
 }
 
-// A node whose cable is drawn in a transaction holds the counter's lock. The others must not wait for it for hours.
-func TestANodeThatFallsSilentInATransactionStopsOthersForSecondsAtMost(t *testing.T) {
+// A node that loses its network during a transaction still holds the lock on the revision counter. It must
+// not block the other nodes for hours.
+func TestAbandonedTransactionBlocksOtherNodesOnlyBriefly(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	c, through := newCutter(t, dsn)
 	silent := open(t, through, mysql.Options{WriteTimeout: 20 * time.Second})

@@ -21,7 +21,7 @@ import (
 
 var databaseOf = regexp.MustCompile(`/(nacre_\d+)`)
 
-// mustRefuse opens a database that is not to be opened.
+// mustRefuse checks that Open fails with an error of this kind that contains all the given words.
 func mustRefuse(t *testing.T, dsn string, opts mysql.Options, kind fault.Kind, words ...string) {
 	t.Helper()
 	m, err := mysql.Open(t.Context(), dsn, opts)
@@ -44,7 +44,7 @@ func mustSay(t *testing.T, err error, kind fault.Kind, words ...string) {
 	}
 }
 
-func TestAUserWithoutRightsIsToldWhatToGrant(t *testing.T) {
+func TestOpenExplainsMissingPrivileges(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)
@@ -78,7 +78,7 @@ func TestAUserWithoutRightsIsToldWhatToGrant(t *testing.T) {
 	mustRefuse(t, "u:p@tcp(127.0.0.1:1)/x", mysql.Options{}, fault.Unavailable, "can't be reached")
 }
 
-func TestADatabaseWhoseClockIsOffIsRefused(t *testing.T) {
+func TestOpenRejectsClockSkew(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	now := clock.System{}.Now()
 	for ahead, words := range map[time.Duration]string{-time.Hour: "ahead of this machine's", 2 * time.Minute: "behind this machine's"} {
@@ -87,7 +87,7 @@ func TestADatabaseWhoseClockIsOffIsRefused(t *testing.T) {
 	open(t, dsn, mysql.Options{Clock: clock.NewFixed(now.Add(10 * time.Second))})
 }
 
-func TestAnotherOrAnOlderDatabaseIsRefused(t *testing.T) {
+func TestReplacedOrRolledBackDatabaseIsRejected(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)
@@ -109,16 +109,16 @@ func TestAnotherOrAnOlderDatabaseIsRefused(t *testing.T) {
 			}
 		}
 	}
-	// An older state of it.
+	// The database was rolled back.
 	mustExec(t, db, "UPDATE nacre_revision SET revision = 1")
 	refused("has lost changes")
 	mustExec(t, db, "UPDATE nacre_revision SET revision = 2")
 	mustCommit(t, m, publish(t, public("a"), "2", ""))
 
-	// Made anew, and empty.
+	// The database was dropped and recreated.
 	mustExec(t, db, "DROP DATABASE "+name, "CREATE DATABASE "+name+" CHARACTER SET utf8mb4 COLLATE utf8mb4_bin", "USE "+name)
 	refused("recreated or replaced")
-	// Another node has made its tables there meanwhile.
+	// Another node has created new tables in it.
 	other := open(t, dsn, mysql.Options{Node: "b"})
 	refused("is not the one")
 	if other.ID() == m.ID() || len(m.ID()) != 32 {
@@ -136,12 +136,12 @@ func TestAnotherOrAnOlderDatabaseIsRefused(t *testing.T) {
 	}
 }
 
-func TestACounterThatWasLostIsPutBackAsTheServerSays(t *testing.T) {
+func TestSuggestedStatementRestoresLostRevisionCounter(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{})
 	mustCommit(t, m, publish(t, public("a"), "1", ""))
-	for _, c := range []command{ // these have no history
+	for _, c := range []command{ // these commands write no history
 		{auth.KindAddFirst, &authpb.AddFirst{Name: "admin", Hash: "h"}},
 		{naming.KindRegister, &namingpb.Register{Key: &namingpb.Key{Namespace: "public", Group: "g", Name: "s"}, Actor: &namingpb.Actor{}, AtMs: 1,
 			Instance: &namingpb.Instance{Of: &namingpb.Of{Ip: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}, Weight: 1, Enabled: true}}},
@@ -176,12 +176,12 @@ func TestACounterThatWasLostIsPutBackAsTheServerSays(t *testing.T) {
 	mustCommit(t, open(t, dsn, mysql.Options{}), publish(t, public("a"), "2", ""))
 }
 
-func TestAReadOnlyServerIsUnavailableAndThenTakesWritesAgain(t *testing.T) {
+func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
 	server := mariadbtest.New(t)
 	dsn := server.Database(t)
 	db := openSQL(t, dsn)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
-	// The test's own user may write in spite of read_only.
+	// The default test user is privileged and can write despite read_only.
 	mustExec(t, db, "CREATE USER 'plain'@'127.0.0.1' IDENTIFIED BY 'plain'", "GRANT ALL ON "+name+".* TO 'plain'@'127.0.0.1'")
 	m := open(t, strings.Replace(dsn, "nacre:nacre@", "plain:plain@", 1), mysql.Options{WriteTimeout: 2 * time.Second})
 	mustCommit(t, m, publish(t, public("a"), "1", ""))

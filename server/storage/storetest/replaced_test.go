@@ -15,8 +15,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
-// What was stable for longer than history is kept is what one wants back after a mistake.
-func TestWhatTheOldestKeptChangeReplacedIsAVersion(t *testing.T) {
+// After a mistake, users need the previous content, even if it is older than the history retention.
+func TestContentBeforeOldestHistoryRowCanBeRestored(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("stable"), Attributes: config.Attributes{Type: "yaml"}})
@@ -38,7 +38,7 @@ func TestWhatTheOldestKeptChangeReplacedIsAVersion(t *testing.T) {
 	})
 }
 
-func TestTheHistoryOfAnotherNacosIsReadAndRestored(t *testing.T) {
+func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, dump("2.5")...)
@@ -51,7 +51,7 @@ func TestTheHistoryOfAnotherNacosIsReadAndRestored(t *testing.T) {
 	}
 	m := open(t, dsn, mysql.Options{Node: "a"})
 	n := mysqlNode(t, m)
-	n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("x")}) // memory is loaded with it
+	n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("x")}) // any command reloads memory
 	k := public("a")
 	if e := n.Item(k).Formal; e.Revision == 0 {
 		t.Error("what is there has the revision of nothing")
@@ -105,8 +105,8 @@ func TestTheHistoryOfAnotherNacosIsReadAndRestored(t *testing.T) {
 	}
 }
 
-// An import brings another server's rows of history, though what that had is not served here.
-func TestWhatIsServedIsAVersionBesideAnothersHistory(t *testing.T) {
+// An import can add another server's history without replacing the local content.
+func TestCurrentVersionStaysLiveAfterHistoryImport(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		n.publish(t, config.PublishRequest{Key: k, Content: []byte("1")})
@@ -163,8 +163,9 @@ func everyVersion(t *testing.T, n *node, k config.Key, size int) (texts []string
 	}
 }
 
-// Who edits what was served long ago brings together with what that was, not with what came later.
-func TestAVersionThatHistoryDoesNotHaveIsNotAnother(t *testing.T) {
+// A merge needs the exact version that the edit was based on, so a later one must not be returned in its
+// place.
+func TestTrimmedVersionIsNotFound(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("A")})
@@ -185,8 +186,8 @@ func TestAVersionThatHistoryDoesNotHaveIsNotAnother(t *testing.T) {
 	})
 }
 
-// What another server made at another time takes the place of what is here, its time of creation too; the database must still be whole.
-func TestADatabaseIsWholeAfterAnotherServersRowsReplacedIts(t *testing.T) {
+// An overwriting import also replaces the creation time. The database must still pass its checks on load.
+func TestDatabaseLoadsAfterOverwritingImport(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "image.db")
 	n, done := imageNode(t, path)
 	k := public("a")

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// trimLater runs the node for some time, and trims history before and after.
+// trimLater advances the node's uptime by ran, and trims history before and after.
 func (n *node) trimLater(t *testing.T, ran time.Duration) {
 	t.Helper()
 	r := n.Retention()
@@ -17,7 +17,7 @@ func (n *node) trimLater(t *testing.T, ran time.Duration) {
 	n.run(t, r, ran)
 }
 
-// run lets time pass while the node runs, and trims its history.
+// run advances the clock and the node's uptime by ran, and then trims history.
 func (n *node) run(t *testing.T, r *config.Retention, ran time.Duration) config.TrimResult {
 	t.Helper()
 	n.now.Add(ran)
@@ -28,7 +28,7 @@ func (n *node) run(t *testing.T, r *config.Retention, ran time.Duration) config.
 	return trimmed
 }
 
-// rows counts the history of a configuration.
+// rows counts the history rows of a configuration.
 func (n *node) rows(t *testing.T, k config.Key) int {
 	t.Helper()
 	page, err := n.Queries.History(t.Context(), k, "", 1, 1)
@@ -38,14 +38,14 @@ func (n *node) rows(t *testing.T, k config.Key) int {
 	return page.Total
 }
 
-// Retention is an hour here.
+// The retention period in this test is one hour.
 func TestTrimIgnoresClockChanges(t *testing.T) {
 	const month = 31 * 24 * time.Hour
 	type step struct {
-		clock   time.Duration // by how much the clock is changed while the server is stopped
+		clock   time.Duration // clock adjustment while the server is stopped
 		publish bool
 		run     time.Duration
-		want    int // rows afterwards
+		want    int // history rows after the step
 	}
 	for name, steps := range map[string][]step{
 		"one start ahead":                {{publish: true, run: 20 * time.Minute, want: 1}, {clock: month, run: time.Minute, want: 1}, {clock: -month, run: time.Minute, want: 1}},
@@ -67,7 +67,7 @@ func TestTrimIgnoresClockChanges(t *testing.T) {
 			k := public("a")
 			for i, s := range steps {
 				n.now.Add(s.clock)
-				r := n.Retention() // each step is a start
+				r := n.Retention() // each step is a restart
 				if s.publish {
 					n.publish(t, config.PublishRequest{Key: k, Content: fmt.Append(nil, i)})
 				}
@@ -83,7 +83,7 @@ func TestTrimIgnoresClockChanges(t *testing.T) {
 	}
 }
 
-func TestTrimReportsWhatItKeepsAndDeletes(t *testing.T) {
+func TestTrimReportsKeptAndDeletedRows(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("x")})
 		n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("x")})
@@ -101,8 +101,8 @@ func TestTrimReportsWhatItKeepsAndDeletes(t *testing.T) {
 	})
 }
 
-// Nodes without a cluster may share a MySQL database, and each of them trims.
-func TestTimeOfTwoNodesCountsOnce(t *testing.T) {
+// Standalone nodes may share a MySQL database, and each of them trims it.
+func TestTrimCountsOverlappingUptimeOnce(t *testing.T) {
 	n, done := imageNode(t, filepath.Join(t.TempDir(), "image.db"))
 	defer done()
 	n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("x")})

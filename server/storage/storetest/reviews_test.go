@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// drawReview draws a command about requests for approval; few numbers and users, so that commands meet each other.
+// drawReview generates a random approval request command. It uses few IDs and users so that commands collide.
 func drawReview(rt *rapid.T) journal.Command {
 	actor := &reviewpb.Actor{User: rapid.SampledFrom([]string{"alice", "bob", "Ärztin"}).Draw(rt, "user"), Ip: "::1"}
 	id, at := rapid.Uint64Range(1, 4).Draw(rt, "id"), rapid.Int64Range(1, 9).Draw(rt, "at")
@@ -48,7 +48,7 @@ func drawReview(rt *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: body}
 }
 
-func TestRequestsAreDecidedOnMariaDBAsInMemory(t *testing.T) {
+func TestRequestsOnMariaDBMatchMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	open(t, dsn, mysql.Options{})

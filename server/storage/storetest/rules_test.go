@@ -15,7 +15,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// drawRule draws a command of validation rules, with few names and versions, so that commands meet each other.
+// drawRule generates a random validation rule command. It uses few names and versions so that commands
+// collide.
 func drawRule(rt *rapid.T) journal.Command {
 	name, by := rapid.SampledFrom([]string{"a", "A", "règle ä"}).Draw(rt, "name"), &schemapb.Actor{User: "alice", Ip: "::1"}
 	var m proto.Message = &schemapb.Delete{Name: name, Actor: by}
@@ -36,7 +37,7 @@ func drawRule(rt *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: body}
 }
 
-func TestRulesAreDecidedOnMariaDBAsInMemory(t *testing.T) {
+func TestRulesOnMariaDBMatchMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	open(t, dsn, mysql.Options{})

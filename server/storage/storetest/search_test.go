@@ -7,8 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// Only * is a wildcard, whatever else the databases take for one.
-func TestSearchesTakeSpecialCharactersLiterally(t *testing.T) {
+// Only * is a wildcard. Characters that are special in LIKE or GLOB must match literally.
+func TestSearchMatchesSpecialCharactersLiterally(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		for id, content := range map[string]string{"pay_db": `50% of a_b`, "pay-db": `500 of a-b`, "slash": `c:\temp|x`, "plain": `c:temp x`, "set": "[ab]?"} {
 			n.publish(t, config.PublishRequest{Key: public(id), Content: []byte(content), Attributes: config.Attributes{Tags: []string{content}}})

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// counted returns the sum of counters of the server's status.
+// counted returns the sum of the named global status counters.
 func counted(t *testing.T, db *sql.DB, names ...string) (sum int) {
 	t.Helper()
 	for _, name := range names {
@@ -23,9 +23,9 @@ func counted(t *testing.T, db *sql.DB, names ...string) (sum int) {
 	return sum
 }
 
-// What a group costs is how often it asks the database, and that does not grow with what is in it.
-func TestAGroupAsksSeldom(t *testing.T) {
-	dsn := mariadbtest.New(t).Database(t) // its counters are of the whole server
+// Round trips dominate the cost of a commit, so their number must not grow with the size of the group.
+func TestCommitStatementCountIsBounded(t *testing.T) {
+	dsn := mariadbtest.New(t).Database(t) // own server, because status counters are global
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{})
 	asked := func() int { return counted(t, db, "Questions") }

@@ -34,17 +34,17 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// memory is a node's memory, and the rows of history that its changes make.
+// memory is a node's in-memory state, plus the history rows that its changes produce.
 type memory struct {
 	journal.Domains
 	configs    *config.State
 	namespaces *namespace.State
 	users      *auth.State
 	drafts     *draft.State
-	written    []draft.Draft // the drafts as they were handed to the image
+	written    []draft.Draft // drafts as written to the database
 	history    []config.History
 	index      uint64
-	changes    []journal.Change // of the last commit
+	changes    []journal.Change // changes of the last commit
 }
 
 func newMemory() *memory {
@@ -88,7 +88,7 @@ func (m *memory) trim(c config.HistoryTrimmed) {
 	m.history = slices.DeleteFunc(m.history, func(h config.History) bool { return gone[h.NID] })
 }
 
-// write does what the image does with a draft: memory does not hold it.
+// write stores a draft as the database would. Memory doesn't keep draft contents.
 func (m *memory) write(c draft.Change) {
 	if c.Before != nil {
 		m.written = slices.DeleteFunc(m.written, func(d draft.Draft) bool { return d.User == c.Before.User && d.Key == c.Before.Key })
@@ -139,7 +139,7 @@ func (m *memory) rows(context.Context) (rows, error) {
 	return r, nil
 }
 
-// embedded is memory with the SQLite image behind it.
+// embedded is memory backed by SQLite.
 type embedded struct {
 	*memory
 	image *sqlite.DB
@@ -168,7 +168,7 @@ func (e *embedded) rows(ctx context.Context) (rows, error) {
 	return r, e.loaded(ctx)
 }
 
-// loaded compares what a start would load with what memory holds.
+// loaded checks that a restart would load the current in-memory state.
 func (e *embedded) loaded(ctx context.Context) error {
 	users, drafts := auth.NewState(), draft.NewState()
 	if _, err := e.image.Load(ctx, journal.Domains{users, drafts}.Load); err != nil {
@@ -195,7 +195,7 @@ type shared struct {
 	tail follower
 }
 
-// rows are read by SQL; what Load gives a node's memory must be the same.
+// rows reads all rows with SQL and checks that Load returns the same.
 func (s *shared) rows(ctx context.Context) (rows, error) {
 	r, err := readRows(ctx, s.db)
 	if err != nil {
@@ -240,11 +240,11 @@ func (s *shared) rows(ctx context.Context) (rows, error) {
 	return r, nil
 }
 
-func TestMemoryHoldsWhatTheModelHolds(t *testing.T) {
+func TestMemoryMatchesModel(t *testing.T) {
 	run(t, drawAny, func(*rapid.T) backend { return newMemory() })
 }
 
-func TestTheImageHoldsWhatTheModelHolds(t *testing.T) {
+func TestSQLiteMatchesModel(t *testing.T) {
 	dir, n := t.TempDir(), 0
 	run(t, drawAny, func(rt *rapid.T) backend {
 		n++
@@ -269,7 +269,7 @@ func TestTheImageHoldsWhatTheModelHolds(t *testing.T) {
 	})
 }
 
-func TestMariaDBHoldsWhatTheModelHolds(t *testing.T) {
+func TestMariaDBMatchesModel(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	open(t, dsn, mysql.Options{})
 	db, err := sql.Open("mysql", dsn+"?parseTime=true&multiStatements=true&loc=Local")
@@ -284,7 +284,7 @@ func TestMariaDBHoldsWhatTheModelHolds(t *testing.T) {
 		if err != nil {
 			rt.Fatal(err)
 		}
-		// One that has seen a higher revision would take the database for an older state.
+		// Open a new DB: one that has seen a higher revision would treat the reset as a rollback.
 		m, err := mysql.Open(t.Context(), dsn, mysql.Options{Node: "a"})
 		if err != nil {
 			rt.Fatal(err)
@@ -294,7 +294,7 @@ func TestMariaDBHoldsWhatTheModelHolds(t *testing.T) {
 	})
 }
 
-func TestTheSameCommandsLeadToTheSameMemoryAndChanges(t *testing.T) {
+func TestCommandsAreDeterministic(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		a, b := newMemory(), newMemory()
 		for range rapid.IntRange(1, 60).Draw(rt, "commands") {

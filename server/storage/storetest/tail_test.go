@@ -26,13 +26,13 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// follower keeps what another node would know by the change log: rows by their keys, as texts.
+// follower rebuilds the rows from the change log, as another node would. It keeps them as text, by key.
 type follower struct {
 	at   mysql.Place
 	rows map[string]string
 }
 
-// follow reads the change log in small pieces until nothing is new.
+// follow reads the change log to its end, in small parts.
 func (f *follower) follow(ctx context.Context, m *mysql.DB) error {
 	for {
 		part, err := m.Tail(ctx, f.at, 3)
@@ -60,7 +60,7 @@ func (f *follower) take(part mysql.Part) {
 	f.at = part.At
 }
 
-// compare compares what was followed with what the database holds.
+// compare checks that the followed rows match the database.
 func (f *follower) compare(ctx context.Context, m *mysql.DB) error {
 	held := map[string]string{}
 	visit := func(c journal.Change) {
@@ -79,7 +79,7 @@ func (f *follower) compare(ctx context.Context, m *mysql.DB) error {
 	return nil
 }
 
-// rowOf returns the key of a change's row and the row, "" when it is gone.
+// rowOf returns the key and the JSON of a change's row. The JSON is "" if the row was deleted.
 func rowOf(c journal.Change) (key, row string) {
 	pick := func(name string, gone bool, v any, parts ...any) (string, string) {
 		b, err := json.Marshal(v)
@@ -137,7 +137,7 @@ func or[T any](a, b *T) *T {
 	return b
 }
 
-// drawNaming draws a command of services; few names, so that commands meet each other.
+// drawNaming generates a random naming command. It uses few names so that commands collide.
 func drawNaming(rt *rapid.T) journal.Command {
 	key := &namingpb.Key{Namespace: rapid.SampledFrom([]string{"public", "n"}).Draw(rt, "namespace"), Group: "g", Name: rapid.SampledFrom([]string{"s", "S", "dienst ä"}).Draw(rt, "service")}
 	of := func() *namingpb.Of {
@@ -180,7 +180,7 @@ func drawNaming(rt *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: body}
 }
 
-func TestTheRegistryIsDecidedOnMariaDBAsInMemory(t *testing.T) {
+func TestRegistryOnMariaDBMatchesMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	open(t, dsn, mysql.Options{})
@@ -259,7 +259,7 @@ func (f *follower) compareRegistry(s *naming.State) error {
 	return nil
 }
 
-func TestALargeGroupIsFollowedWholeOrNotAtAll(t *testing.T) {
+func TestTailReturnsLargeGroupAtomically(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	m := open(t, dsn, mysql.Options{WriteTimeout: 30 * time.Second})
 	var group []journal.Command
@@ -281,8 +281,8 @@ func TestALargeGroupIsFollowedWholeOrNotAtAll(t *testing.T) {
 	}
 }
 
-// Who reads over a slow line must come on with each part, or reads the same for ever.
-func TestLargeContentsAreFollowedInParts(t *testing.T) {
+// Each part must advance the position, or a reader on a slow link would read the same changes forever.
+func TestTailSplitsLargeContentsIntoParts(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{WriteTimeout: 30 * time.Second})
 	const groups, inGroup = 6, 64
 	for i := range groups {
@@ -310,7 +310,7 @@ func TestLargeContentsAreFollowedInParts(t *testing.T) {
 	}
 }
 
-func TestWhoIsTooFarBehindIsTold(t *testing.T) {
+func TestTailReportsTrimmedChangeLog(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{})
@@ -318,7 +318,7 @@ func TestWhoIsTooFarBehindIsTold(t *testing.T) {
 		mustCommit(t, m, publish(t, public("a"), "1", ""), publish(t, public("b"), "1", ""))
 	}
 	mustExec(t, db, "UPDATE nacre_change SET changed_at = changed_at - 3700 WHERE revision <= 6")
-	m = open(t, dsn, mysql.Options{}) // a process trims with its first group
+	m = open(t, dsn, mysql.Options{}) // a new process trims on its first commit
 	mustCommit(t, m, publish(t, public("a"), "2", ""))
 	for after, trimmed := range map[uint64]bool{0: true, 2: true, 4: false, 6: false, 10: false, 11: false} {
 		part, err := m.Tail(t.Context(), mysql.Place{Revision: after}, 100)

@@ -120,7 +120,7 @@ func public(dataID string) config.Key {
 	return config.Key{Namespace: "public", Group: "g", DataID: dataID}
 }
 
-func TestADatabaseOfNacosIsTakenOver(t *testing.T) {
+func TestOpenTakesOverNacosDatabase(t *testing.T) {
 	for _, version := range []string{"1.4", "2.1", "2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -206,7 +206,7 @@ func TestADatabaseOfNacosIsTakenOver(t *testing.T) {
 }
 
 // Some replicated MySQL servers refuse tables without a primary key (sql_require_primary_key).
-func TestEachTableOfANewDatabaseHasAPrimaryKey(t *testing.T) {
+func TestEveryTableHasPrimaryKey(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	open(t, dsn, mysql.Options{})
 	var tables int
@@ -268,7 +268,7 @@ func wallTime(t *testing.T, db *sql.DB, at string) string {
 	return time.Unix(int64(unix), 0).UTC().Format(time.DateTime)
 }
 
-func TestBothFormsOfTheDefaultNamespaceCount(t *testing.T) {
+func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, dump("3.1")...)
@@ -320,7 +320,7 @@ func TestBothFormsOfTheDefaultNamespaceCount(t *testing.T) {
 
 // Nacos 3 stores each configuration of the default namespace twice, with the namespace ID "" and with public. The copy
 // is newer, but has no type, description and tags.
-func TestACopyOfAVersion3NeverCountsBesideItsOriginal(t *testing.T) {
+func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, dump("3.1")...)
@@ -370,7 +370,7 @@ func TestACopyOfAVersion3NeverCountsBesideItsOriginal(t *testing.T) {
 	}
 }
 
-func TestADatabaseOfALaterVersionIsRefused(t *testing.T) {
+func TestOpenRejectsNewerSchema(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	open(t, dsn, mysql.Options{})
 	mustExec(t, openSQL(t, dsn), "INSERT INTO nacre_schema (version_id, is_applied) VALUES (99, TRUE)")
@@ -381,7 +381,7 @@ func TestADatabaseOfALaterVersionIsRefused(t *testing.T) {
 	}
 }
 
-func TestADSNThatCannotBeUsedIsNamed(t *testing.T) {
+func TestOpenRejectsUnusableDSN(t *testing.T) {
 	for _, tt := range []struct {
 		name, dsn string
 		kind      fault.Kind
@@ -396,7 +396,7 @@ func TestADSNThatCannotBeUsedIsNamed(t *testing.T) {
 	}
 }
 
-func TestTablesInACharsetThatChangesTextsAreRefused(t *testing.T) {
+func TestOpenRejectsLossyCharset(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), strings.ReplaceAll(strings.ReplaceAll(dump("1.4")[0], "utf8_bin", "latin1_bin"), "utf8", "latin1"))
 	if _, err := mysql.Open(t.Context(), dsn, mysql.Options{}); fault.KindOf(err) != fault.Invalid || !strings.Contains(err.Error(), "latin1") {
@@ -404,7 +404,7 @@ func TestTablesInACharsetThatChangesTextsAreRefused(t *testing.T) {
 	}
 }
 
-func TestATakeOverThatBreaksOffCopiesAllVariantsTheNextTime(t *testing.T) {
+func TestFailedTakeoverCopiesAllCanariesOnRetry(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, dump("1.4")...)
@@ -423,14 +423,14 @@ func TestATakeOverThatBreaksOffCopiesAllVariantsTheNextTime(t *testing.T) {
 	}
 }
 
-func TestATakeOverWaitsForALargeTable(t *testing.T) {
+func TestTakeoverWaitsForLargeTable(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, dump("1.4")...)
 	other := openSQL(t, dsn)
 	other.SetMaxOpenConns(1) // only the connection that locked the table can unlock it
 	mustExec(t, other, "LOCK TABLES his_config_info READ")
-	const slow = 4 * time.Second // longer than ReadTimeout, which must not apply to changes of tables
+	const slow = 4 * time.Second // longer than ReadTimeout, which must not apply to DDL
 	begun := time.Now()
 	time.AfterFunc(slow, func() { _, _ = other.Exec("UNLOCK TABLES") })
 	open(t, dsn, mysql.Options{ReadTimeout: time.Second})

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-func TestUndoOfADeleteNamesVariantsThatStayAway(t *testing.T) {
+func TestUndoDeleteReportsUnrestoredCanaries(t *testing.T) {
 	k := public("a")
 	gray := func(name string, rule canary.Rule, content string) config.PublishRequest {
 		return config.PublishRequest{Key: k, Content: []byte(content), Gray: &config.GrayTarget{Name: name, Rule: rule}}
@@ -23,8 +23,8 @@ func TestUndoOfADeleteNamesVariantsThatStayAway(t *testing.T) {
 		many[fmt.Sprintf("tag_%d", i)] = "old"
 	}
 	for name, tt := range map[string]struct {
-		before, after []config.PublishRequest // variants, as they are at the removal and as they come since
-		adopt         *config.Gray            // one that was taken over
+		before, after []config.PublishRequest // canaries published before and after the delete
+		adopt         *config.Gray            // an imported canary
 		left          []string
 		want          map[string]string
 	}{

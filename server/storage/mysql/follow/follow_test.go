@@ -24,7 +24,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
 
-// configs is a Memory of configurations alone.
+// configs is a Memory that contains only configurations.
 type configs struct {
 	*config.State
 	loads int
@@ -127,7 +127,7 @@ func eventually(t *testing.T, what func() error) {
 	t.Fatal(err)
 }
 
-func TestANodeThatIsFurtherBehindThanTheChangeLogGoesLoadsAnew(t *testing.T) {
+func TestNodeReloadsWhenChangeLogIsTrimmed(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, _ := node(t, dsn)
 	b, behind := node(t, dsn)
@@ -143,7 +143,7 @@ func TestANodeThatIsFurtherBehindThanTheChangeLogGoesLoadsAnew(t *testing.T) {
 	}
 }
 
-func TestAWriteAfterOthersWroteIsAnsweredWhenAllIsHeld(t *testing.T) {
+func TestCommitCatchesUpBeforeReturning(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)
 	b, two := node(t, dsn)
@@ -165,8 +165,8 @@ func TestAWriteAfterOthersWroteIsAnsweredWhenAllIsHeld(t *testing.T) {
 	}
 }
 
-// A replica that lags takes over, and the number of a change that it had not got goes to another one.
-func TestANodeThatSawWhatAFailoverLostHoldsWhatIsThere(t *testing.T) {
+// After a failover to a lagging MySQL replica, the revision of a lost change is reused for another change.
+func TestNodeDropsChangesLostInDatabaseFailover(t *testing.T) {
 	for _, looks := range []bool{true, false} {
 		t.Run(fmt.Sprintf("it looks before it writes: %t", looks), func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -195,8 +195,8 @@ func TestANodeThatSawWhatAFailoverLostHoldsWhatIsThere(t *testing.T) {
 	}
 }
 
-// A node that writes all the time must catch up all the same.
-func TestWhatWasReadIsTakenThoughThisNodeWritesMeanwhile(t *testing.T) {
+// A node that writes continuously must still catch up.
+func TestFollowAppliesChangesDespiteConcurrentCommit(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, _ := node(t, dsn)
 	b, behind := node(t, dsn)
@@ -212,7 +212,7 @@ func TestWhatWasReadIsTakenThoughThisNodeWritesMeanwhile(t *testing.T) {
 		return nil
 	})
 	b.committed(mysql.Place{Revision: 90}, mysql.Place{Revision: 100}, nil)
-	execute(t, dsn, "DELETE FROM nacre_change") // who reads once more finds nothing, and loads everything
+	execute(t, dsn, "DELETE FROM nacre_change") // a second read would now force a full reload
 	if _, err := db.ExecContext(t.Context(), "UNLOCK TABLES"); err != nil {
 		t.Fatal(err)
 	}
@@ -221,7 +221,7 @@ func TestWhatWasReadIsTakenThoughThisNodeWritesMeanwhile(t *testing.T) {
 	}
 }
 
-func TestWhatAHandChangesInTheDatabaseIsFound(t *testing.T) {
+func TestManualDatabaseChangesAreDetected(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)
 	b, two := node(t, dsn)
@@ -249,8 +249,8 @@ func TestWhatAHandChangesInTheDatabaseIsFound(t *testing.T) {
 	}
 }
 
-// What a hand changed the one that compares may have loaded when it started, and has nothing to find.
-func TestWhatOneNodeHadLoadedAlreadyTheOtherFindsByItself(t *testing.T) {
+// The node that runs the scan may have loaded a manual change at startup, and then finds no difference.
+func TestNodeWithoutDutiesDetectsManualChange(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)
 	a.cfg.Duties = func() bool { return false }
@@ -270,7 +270,7 @@ func TestWhatOneNodeHadLoadedAlreadyTheOtherFindsByItself(t *testing.T) {
 	})
 }
 
-// heard are peers that note what they are told.
+// heard is a fake peer client that records the revisions sent to it.
 type heard chan uint64
 
 func (h heard) Call(_ context.Context, _, _ string, body []byte) ([]byte, error) {
@@ -279,18 +279,19 @@ func (h heard) Call(_ context.Context, _, _ string, body []byte) ([]byte, error)
 	return nil, nil
 }
 
-func TestOthersAreToldOfACommitThatThisNodesMemoryHasNotReached(t *testing.T) {
+func TestPeersAreNotifiedOfCommitBeforeLocalCatchUp(t *testing.T) {
 	n, _ := node(t, mariadbtest.Shared(t).Database(t))
 	told := make(heard, 10)
 	n.UsePeers(told, func() []string { return []string{"other"} })
 	run(t, n)
-	n.committed(mysql.Place{Revision: 90}, mysql.Place{Revision: 100}, nil) // others wrote up to 90, which is not read yet
+	// Other nodes wrote up to revision 90, which this node hasn't read yet.
+	n.committed(mysql.Place{Revision: 90}, mysql.Place{Revision: 100}, nil)
 	if got := <-told; got != 100 {
 		t.Errorf("told was %d", got)
 	}
 }
 
-// half are peers of whom "gone" is never reached.
+// half is a fake peer client whose calls to the node "gone" always fail.
 type half struct{ heard, missed chan string }
 
 func (h half) Call(_ context.Context, id, _ string, _ []byte) ([]byte, error) {
@@ -302,7 +303,7 @@ func (h half) Call(_ context.Context, id, _ string, _ []byte) ([]byte, error) {
 	return nil, nil
 }
 
-func TestOnlyThoseWhoWereNotReachedAreToldAgain(t *testing.T) {
+func TestNotificationIsRetriedOnlyForUnreachablePeers(t *testing.T) {
 	n, _ := node(t, mariadbtest.Shared(t).Database(t))
 	peers := half{heard: make(chan string, 10), missed: make(chan string, 10)}
 	n.UsePeers(peers, func() []string { return []string{"gone", "there"} })
@@ -316,7 +317,7 @@ func TestOnlyThoseWhoWereNotReachedAreToldAgain(t *testing.T) {
 	}
 }
 
-func TestADatabaseThatWasEmptiedTakesNoWrites(t *testing.T) {
+func TestEmptiedDatabaseRejectsWrites(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	n, m := node(t, dsn)
 	mustPublish(t, n, "kept")
@@ -337,7 +338,7 @@ func TestADatabaseThatWasEmptiedTakesNoWrites(t *testing.T) {
 	}
 }
 
-func TestADatabaseThatStopsWhileChangesAreReadIsNoticed(t *testing.T) {
+func TestDatabaseHangDuringFollowIsDetected(t *testing.T) {
 	server := mariadbtest.New(t)
 	dsn := server.Database(t)
 	n, m := node(t, dsn)
@@ -345,7 +346,7 @@ func TestADatabaseThatStopsWhileChangesAreReadIsNoticed(t *testing.T) {
 	run(t, n)
 	db := lockConfigs(t, dsn)
 	execute(t, dsn, "UPDATE nacre_revision SET revision = revision + 1")
-	// The node knows that something changed, and waits for the rows.
+	// The node has seen the new revision and is blocked reading the rows.
 	eventually(t, func() error {
 		var waiting int
 		if err := db.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT%FROM config_info%' AND state LIKE 'Waiting%'").Scan(&waiting); err != nil || waiting == 0 {
@@ -378,7 +379,7 @@ func TestADatabaseThatStopsWhileChangesAreReadIsNoticed(t *testing.T) {
 	}
 }
 
-// lockConfigs has nobody read or write configurations until the connection returned unlocks its tables or is closed.
+// lockConfigs blocks all access to config_info until the returned connection unlocks the table or is closed.
 func lockConfigs(t *testing.T, dsn string) *sql.DB {
 	t.Helper()
 	db, err := sql.Open("mysql", dsn)
@@ -386,7 +387,7 @@ func lockConfigs(t *testing.T, dsn string) *sql.DB {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { db.Close() })
-	db.SetMaxOpenConns(1) // the lock is the connection's
+	db.SetMaxOpenConns(1) // table locks belong to a connection
 	if _, err := db.ExecContext(t.Context(), "LOCK TABLES config_info WRITE"); err != nil {
 		t.Fatal(err)
 	}
