@@ -57,7 +57,7 @@ func TestEveryCommandKindIsAuditedOrExempt(t *testing.T) {
 				body, _ = proto.Marshal(m)
 			}
 			if isNaming && kind != naming.KindSweep { // changes without an actor aren't recorded; its field number depends on the kind
-				body = actorAnywhere(kind)
+				body = actorOnlyBody(kind)
 			}
 			if isAuth && slices.Contains([]journal.Kind{auth.KindSetRole, auth.KindPermit, auth.KindAdopt}, kind) {
 				body = map[journal.Kind][]byte{auth.KindSetRole: {0x12, 1, 'u'}, auth.KindPermit: {0x0a, 0}, auth.KindAdopt: {0x0a, 0}}[kind]
@@ -147,8 +147,8 @@ func TestEachKindOfCommandHasOneDomain(t *testing.T) {
 	}
 }
 
-// actorAnywhere returns the body of a naming command that contains only an actor.
-func actorAnywhere(kind journal.Kind) []byte {
+// actorOnlyBody returns the body of a naming command that contains only an actor.
+func actorOnlyBody(kind journal.Kind) []byte {
 	by := &namingpb.Actor{User: "ann"}
 	m := map[journal.Kind]proto.Message{
 		naming.KindRegister: &namingpb.Register{Actor: by}, naming.KindDeregister: &namingpb.Deregister{Actor: by}, naming.KindHealth: &namingpb.Health{Actor: by, Ones: []*namingpb.Health_One{{}}},
@@ -159,10 +159,10 @@ func actorAnywhere(kind journal.Kind) []byte {
 	return body
 }
 
-// published is a journal that accepts each command immediately, without storing it.
-type published struct{}
+// noopJournal is a journal that accepts each command immediately, without storing it.
+type noopJournal struct{}
 
-func (published) Submit(context.Context, journal.Command) (journal.Result, error) {
+func (noopJournal) Submit(context.Context, journal.Command) (journal.Result, error) {
 	return journal.Result{Outcome: config.Outcome{Revision: 1 << 20}}, nil
 }
 
@@ -182,7 +182,7 @@ func BenchmarkAuditedPublish(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	j, cmd, by := l.Around(published{}), journal.Command{Kind: config.KindPublish, Body: body}, journal.WithSource(ctx, journal.ByV1)
+	j, cmd, by := l.Around(noopJournal{}), journal.Command{Kind: config.KindPublish, Body: body}, journal.WithSource(ctx, journal.ByV1)
 	b.ReportAllocs()
 	for b.Loop() {
 		_, _ = j.Submit(by, cmd)

@@ -15,25 +15,25 @@ import (
 // dnsInterval is how often the server checks whether it can answer.
 const dnsInterval = 100 * time.Millisecond
 
-// lateBackend is a backend that reports "loading" until ready is set.
-type lateBackend struct {
+// loadingBackend is a backend that reports "loading" until ready is set.
+type loadingBackend struct {
 	backend
 	ready atomic.Bool
 }
 
-func (k *lateBackend) Ready() error {
+func (k *loadingBackend) Ready() error {
 	if k.ready.Load() {
 		return nil
 	}
 	return fault.New(fault.Unavailable, "loading")
 }
 
-func (*lateBackend) Removed() bool                 { return false }
-func (*lateBackend) CanServe() (can, settled bool) { return false, false }
+func (*loadingBackend) Removed() bool                 { return false }
+func (*loadingBackend) CanServe() (can, settled bool) { return false, false }
 
 // A closed port makes resolvers try another node; a SERVFAIL response would not.
 func TestDNSPortIsClosedWhileLoading(t *testing.T) {
-	k := &lateBackend{}
+	k := &loadingBackend{}
 	addr, err := dns.Reserve("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

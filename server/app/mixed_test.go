@@ -16,10 +16,10 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// lastCommand is a journal that only remembers the last command.
-type lastCommand struct{ body []byte }
+// recordingJournal is a journal that only remembers the last command.
+type recordingJournal struct{ body []byte }
 
-func (l *lastCommand) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (l *recordingJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	l.body = cmd.Body
 	return journal.Result{Outcome: config.Outcome{}}, nil
 }
@@ -42,7 +42,7 @@ func TestOlderNodesGetOnlyWhatTheyUnderstand(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, older := range []string{"", "10.0.0.2:8848"} {
-				last, sent, want := &lastCommand{}, proto.Clone(c.sent), c.want
+				last, sent, want := &recordingJournal{}, proto.Clone(c.sent), c.want
 				if older == "" {
 					want = c.sent
 				}

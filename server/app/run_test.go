@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func built(t *testing.T) *Server {
+func newTestServer(t *testing.T) *Server {
 	t.Helper()
 	s := settings.Default()
 	s.HTTPAddr, s.DataDir = "127.0.0.1:0", t.TempDir()
@@ -25,14 +25,14 @@ func TestRunWithCanceledContextReturnsNil(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	for range 3 {
-		if err := built(t).Run(ctx); err != nil {
+		if err := newTestServer(t).Run(ctx); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
 func TestRunFailsWhenJournalCannotStart(t *testing.T) {
-	srv := built(t)
+	srv := newTestServer(t)
 	if err := srv.backend.(*embedded).Node.Close(); err != nil { // makes raft's writes fail
 		t.Fatal(err)
 	}

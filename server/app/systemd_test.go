@@ -29,7 +29,7 @@ func TestSystemdIsNotified(t *testing.T) {
 		}
 		return string(buf[:n])
 	}
-	srv, ended := built(t), make(chan error, 1)
+	srv, ended := newTestServer(t), make(chan error, 1)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	go func() { ended <- srv.Run(ctx) }()

@@ -23,8 +23,8 @@ import (
 	"github.com/nacre-server/nacre/server/notify"
 )
 
-// draw generates a random row of a random kind.
-func draw(rt *rapid.T) journal.Change {
+// drawRow generates a random row of a random kind.
+func drawRow(rt *rapid.T) journal.Change {
 	text := rapid.String()
 	opt := func(name string) *string {
 		if rapid.Bool().Draw(rt, name) {
@@ -97,7 +97,7 @@ func draw(rt *rapid.T) journal.Change {
 	return naming.SwitchChange{After: &naming.Switch{Entry: str("entry"), Value: str("value"), AtMs: at.Draw(rt, "at")}}
 }
 
-func archived(t rapid.TB, rows []journal.Change) []byte {
+func writeArchive(t rapid.TB, rows []journal.Change) []byte {
 	var b bytes.Buffer
 	w, err := NewWriter(&b, Header{MadeMs: 7, Server: "1.0"})
 	if err != nil {
@@ -136,11 +136,11 @@ func TestArchiveRoundTrip(t *testing.T) {
 		rows := make([]journal.Change, rapid.IntRange(0, 8).Draw(rt, "rows"))
 		counts := Counts{}
 		for i := range rows {
-			rows[i] = draw(rt)
+			rows[i] = drawRow(rt)
 			kind, _ := rowOf(rows[i])
 			counts.Add(kind, DigestOf(rows[i], Milliseconds))
 		}
-		file := archived(rt, rows)
+		file := writeArchive(rt, rows)
 		got, r, err := readAll(file)
 		if err != nil {
 			rt.Fatal(err)
@@ -198,7 +198,7 @@ func FuzzReader(f *testing.F) {
 		_ = z.Close()
 		return b.Bytes()
 	}
-	f.Add(archived(f, []journal.Change{namespace.Change{After: &namespace.Namespace{ID: "a"}}}))
+	f.Add(writeArchive(f, []journal.Change{namespace.Change{After: &namespace.Namespace{ID: "a"}}}))
 	f.Add(zipped(`{"nacre":"everything","version":1}` + "\n" + `{"kind":"config","row":{"content":{"base64":"AA=="}}}` + "\n"))
 	f.Add(zipped(`{"nacre":"everything","version":1}` + "\n" + `{"end":true,"counts":{},"sha256":""}` + "\n"))
 	f.Add([]byte("PK"))

@@ -26,8 +26,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const testKey = "a key that is long enough"
 
-// group is a fake raft group that only tracks the cluster ID and the bootstrap state.
-type group struct {
+// fakeGroup is a fake raft group that only tracks the cluster ID and the bootstrap state.
+type fakeGroup struct {
 	mu         sync.Mutex
 	fresh      bool
 	id         string
@@ -37,33 +37,33 @@ type group struct {
 	refuses    error
 }
 
-func (g *group) Fresh() bool {
+func (g *fakeGroup) Fresh() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.fresh
 }
 
-func (g *group) ClusterID() string {
+func (g *fakeGroup) ClusterID() string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.id
 }
 
-func (g *group) Bootstrap(id string, voters []string) error {
+func (g *fakeGroup) Bootstrap(id string, voters []string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.id, g.voters, g.fresh, g.bootstraps = id, voters, false, g.bootstraps+1
 	return nil
 }
 
-func (g *group) Adopt(id string) error {
+func (g *fakeGroup) Adopt(id string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.id = id
 	return nil
 }
 
-func (g *group) Join(_ context.Context, id string) error {
+func (g *fakeGroup) Join(_ context.Context, id string) error {
 	if g.refuses != nil {
 		return g.refuses
 	}
@@ -93,7 +93,7 @@ type node struct {
 	dir          string
 	members      *Members
 	bootstrapper *Bootstrapper
-	group        *group
+	group        *fakeGroup
 	log          *logBuffer
 	entry        string
 	stopped      bool
@@ -133,7 +133,7 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 		o.dir = t.TempDir()
 	}
 	n := &node{id: id, dir: o.dir, conf: filepath.Join(o.dir, "cluster.conf"), log: &logBuffer{}}
-	n.group = &group{fresh: o.cluster == "", id: o.cluster, cluster: w}
+	n.group = &fakeGroup{fresh: o.cluster == "", id: o.cluster, cluster: w}
 	to := slog.New(slog.NewTextHandler(io.MultiWriter(n.log, t.Output()), &slog.HandlerOptions{Level: slog.LevelInfo}))
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

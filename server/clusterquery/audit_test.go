@@ -37,7 +37,7 @@ func auditLog(t *testing.T) *audit.Log {
 }
 
 func TestAuditMergesLogsOfAllNodes(t *testing.T) {
-	w, nodes := nodesOf(t, 3)
+	w, nodes := newNodes(t, 3)
 	for i := range 300 {
 		auditClock.Add(time.Second)
 		nodes[i%7%3].audit.Note("", journal.AuditRecord{Action: "login", User: fmt.Sprint("u", i)}, nil)

@@ -12,7 +12,7 @@ import (
 
 func TestChecksumMismatchIsDetectedAndCleared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, nodes := nodesOf(t, 3)
+		w, nodes := newNodes(t, 3)
 		for _, n := range nodes {
 			n.sums = config.Sums{Now: config.Sum{Revision: 9, Sum: 1}}
 		}
@@ -73,7 +73,7 @@ func TestChecksumMismatchBlamesMinority(t *testing.T) {
 		{"of four two have something else", at(1, 1, 2, 2), 0, "node2 node3 "},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			w, nodes := nodesOf(t, len(tc.sums))
+			w, nodes := newNodes(t, len(tc.sums))
 			for i := range nodes {
 				nodes[i].sums = tc.sums[i]
 			}

@@ -76,7 +76,7 @@ func (w *network) Call(ctx context.Context, to, method string, body []byte) ([]b
 
 var aKey = config.Key{Namespace: "public", Group: "g", DataID: "a"}
 
-func nodesOf(t *testing.T, count int) (*network, []*node) {
+func newNodes(t *testing.T, count int) (*network, []*node) {
 	t.Helper()
 	w := &network{nodes: map[string]*node{}, cut: map[string]bool{}, hung: map[string]bool{}, calls: map[string]int{}}
 	var list []*node
@@ -121,16 +121,16 @@ func nodesOf(t *testing.T, count int) (*network, []*node) {
 // connectListener connects a client to n and subscribes it to aKey with the given MD5.
 func (n *node) connectListener(t *testing.T, id, md5 string) *delivery.Session {
 	t.Helper()
-	s := n.ledger.Open(delivery.Client{ID: id, App: id, Transport: delivery.GRPC, IP: "10.1.1.1", Remote: "10.1.1.1:1"}, silent{})
+	s := n.ledger.Open(delivery.Client{ID: id, App: id, Transport: delivery.GRPC, IP: "10.1.1.1", Remote: "10.1.1.1:1"}, noopNotifier{})
 	if _, err := s.Listen([]delivery.Watch{{Key: aKey, MD5: md5}}); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-type silent struct{}
+type noopNotifier struct{}
 
-func (silent) Notify() {}
+func (noopNotifier) Notify() {}
 
 func rowsOf(x Listeners) (out string) {
 	for _, r := range x.Rows {
@@ -140,7 +140,7 @@ func rowsOf(x Listeners) (out string) {
 }
 
 func TestListenersMergesAllNodes(t *testing.T) {
-	_, nodes := nodesOf(t, 3)
+	_, nodes := newNodes(t, 3)
 	nodes[0].connectListener(t, "c", "new")
 	nodes[1].connectListener(t, "b", "old")
 	nodes[1].connectListener(t, "a", "new")
@@ -182,7 +182,7 @@ func TestListenersMergesAllNodes(t *testing.T) {
 }
 
 func TestPaginationReturnsEachRowOnce(t *testing.T) {
-	w, nodes := nodesOf(t, 2)
+	w, nodes := newNodes(t, 2)
 	const each = 2*maxRows + 7
 	for i := range each {
 		nodes[0].connectListener(t, fmt.Sprintf("%05d", 2*i), "new")
@@ -222,7 +222,7 @@ func TestPaginationReturnsEachRowOnce(t *testing.T) {
 }
 
 func TestClientServicesAreVisibleFromAllNodes(t *testing.T) {
-	w, nodes := nodesOf(t, 3)
+	w, nodes := newNodes(t, 3)
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
 	nodes[1].connectListener(t, "shop", "new")
 	shop := nodes[1].naming.Open(naming.Client{ID: "shop"}, nil)
@@ -272,11 +272,11 @@ func TestClientServicesAreVisibleFromAllNodes(t *testing.T) {
 
 func TestClientWithPendingServicePushIsStaleOnAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, nodes := nodesOf(t, 2)
+		_, nodes := newNodes(t, 2)
 		k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
 		nodes[1].connectListener(t, "shop", "new")
 		nodes[1].connectListener(t, "well", "new")
-		shop := nodes[1].naming.Open(naming.Client{ID: "shop"}, silent{})
+		shop := nodes[1].naming.Open(naming.Client{ID: "shop"}, noopNotifier{})
 		if _, err := shop.Subscribe(k, ""); err != nil {
 			t.Fatal(err)
 		}
@@ -305,7 +305,7 @@ func TestClientWithPendingServicePushIsStaleOnAllNodes(t *testing.T) {
 }
 
 func TestUnreachableNodeIsReportedAsMissing(t *testing.T) {
-	w, nodes := nodesOf(t, 3)
+	w, nodes := newNodes(t, 3)
 	nodes[0].connectListener(t, "a", "new")
 	nodes[2].connectListener(t, "b", "new")
 	w.set(w.cut, "id2", true)
@@ -317,7 +317,7 @@ func TestUnreachableNodeIsReportedAsMissing(t *testing.T) {
 
 func TestUnresponsiveNodeGetsShorterTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, nodes := nodesOf(t, 3)
+		w, nodes := newNodes(t, 3)
 		w.set(w.hung, "id1", true)
 		took := func() time.Duration {
 			start := time.Now()
@@ -344,7 +344,7 @@ func TestUnresponsiveNodeGetsShorterTimeout(t *testing.T) {
 }
 
 func TestSingleNodeMakesNoPeerCalls(t *testing.T) {
-	w, nodes := nodesOf(t, 1)
+	w, nodes := newNodes(t, 1)
 	nodes[0].connectListener(t, "a", "old")
 	if x := nodes[0].Listeners(t.Context(), aKey, delivery.ListenerFilter{}, 1, 10); rowsOf(x) != "a@node0" || x.All.Behind != 1 {
 		t.Errorf("%+v", x)
@@ -361,7 +361,7 @@ func TestSingleNodeMakesNoPeerCalls(t *testing.T) {
 
 func TestLocalNodeReportsPeerReachability(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, nodes := nodesOf(t, 3)
+		w, nodes := newNodes(t, 3)
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error)
 		go func() { ended <- nodes[0].Run(ctx) }()
@@ -381,7 +381,7 @@ func TestLocalNodeReportsPeerReachability(t *testing.T) {
 
 func TestFeedReceivesPeerEventsOnceAndInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, nodes := nodesOf(t, 2)
+		w, nodes := newNodes(t, 2)
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error)
 		go func() { ended <- nodes[0].Run(ctx) }()
@@ -422,7 +422,7 @@ func TestFeedReceivesPeerEventsOnceAndInOrder(t *testing.T) {
 
 func TestFeedBackfillsPeerEventsSinceLocalStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, nodes := nodesOf(t, 2)
+		w, nodes := newNodes(t, 2)
 		tells := func(id string) {
 			nodes[1].feed.Append(feed.Event{Kind: feed.ClientConnected, ClientID: id, Node: "an address that it had before"})
 		}
@@ -461,7 +461,7 @@ func TestFeedBackfillsPeerEventsSinceLocalStart(t *testing.T) {
 
 func TestFeedResumesAfterPeerLeavesAndRejoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, nodes := nodesOf(t, 2)
+		_, nodes := newNodes(t, 2)
 		others, away := nodes[0].Others, atomic.Bool{}
 		nodes[0].Others = func() []Member {
 			if away.Load() {
@@ -507,7 +507,7 @@ func TestBalanceMovesClientsToLeastLoadedNodes(t *testing.T) {
 		{"within the share that is allowed", []int{129, 100, 71}, .3, "[] [] []"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			_, nodes := nodesOf(t, len(tc.sdks))
+			_, nodes := newNodes(t, len(tc.sdks))
 			for i, n := range tc.sdks {
 				nodes[i].load.SDKs = n
 			}

@@ -10,7 +10,7 @@ import (
 
 func TestWaitSyncCoversClientsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, nodes := nodesOf(t, 3)
+		w, nodes := newNodes(t, 3)
 		nodes[0].connectListener(t, "a", "new")
 		nodes[1].connectListener(t, "b", "new")
 		late := nodes[2].connectListener(t, "c", "old")
@@ -51,7 +51,7 @@ func TestWaitSyncCoversClientsOfAllNodes(t *testing.T) {
 
 func TestListenersWaitsForLaggingNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, nodes := nodesOf(t, 2)
+		_, nodes := newNodes(t, 2)
 		nodes[1].connectListener(t, "b", "new")
 		nodes[1].revision.Store(4)
 		time.AfterFunc(38*time.Millisecond, func() {

@@ -61,7 +61,7 @@ func (c *testCluster) start(dir string) *member {
 	l := openLedger(c.t, filepath.Join(dir, "image.json"))
 	cfg := testConfig(c.t, dir, l)
 	id, stream := c.identify(dir)
-	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: callsOf{c.network, id}}
+	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: testPeers{c.network, id}}
 	cfg.Logger = cfg.Logger.With("node", id[:6])
 	cfg.EnqueueTimeout, cfg.ConfirmTimeout = 20*time.Second, 20*time.Second // tolerate stalls of the test machine
 	if c.adjust != nil {

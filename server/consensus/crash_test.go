@@ -34,7 +34,7 @@ func runChild(dir string) {
 	if err := l.load(); err != nil {
 		fail(err)
 	}
-	n, err := New(Config{Dir: dir, Database: l, Applier: l, Logger: quiet(), Fatal: fail, SnapshotBytes: 300 << 10, TrailingEntries: 2})
+	n, err := New(Config{Dir: dir, Database: l, Applier: l, Logger: discardLogger(), Fatal: fail, SnapshotBytes: 300 << 10, TrailingEntries: 2})
 	if err != nil {
 		fail(err)
 	}

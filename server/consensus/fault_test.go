@@ -71,12 +71,12 @@ func TestWriteIsDurableBeforeApplyAndAcknowledge(t *testing.T) {
 		t.Errorf("the answer came before the entry was on disk: %v", err)
 	case <-time.After(100 * time.Millisecond):
 	}
-	equal(t, n.ledger.applied(), 0, 3)
+	checkSequence(t, n.ledger.applied(), 0, 3)
 	close(goOn)
 	if err := <-answer; err != nil {
 		t.Error(err)
 	}
-	equal(t, n.ledger.applied(), 0, 4)
+	checkSequence(t, n.ledger.applied(), 0, 4)
 }
 
 func TestCommitTimesOutOnSlowDisk(t *testing.T) {
@@ -112,8 +112,8 @@ func TestLogFileIsNotSparse(t *testing.T) {
 	}
 }
 
-// fill simulates a full disk for the log while full is true.
-func fill(s *logStore) (full *atomic.Bool) {
+// fillDisk simulates a full disk for the log while full is true.
+func fillDisk(s *logStore) (full *atomic.Bool) {
 	full = new(atomic.Bool)
 	full.Store(true)
 	s.mu.Lock()
@@ -129,7 +129,7 @@ func fill(s *logStore) (full *atomic.Bool) {
 
 func TestFullDiskRejectsWritesUntilSpaceIsFreed(t *testing.T) {
 	n := start(t, t.TempDir(), nil)
-	full := fill(n.log)
+	full := fillDisk(n.log)
 	next := uint64(0)
 	var err error
 	for ; err == nil && next < 1000; next++ {
@@ -159,7 +159,7 @@ func TestFullDiskRejectsWritesUntilSpaceIsFreed(t *testing.T) {
 	})
 	next++
 	n.publish(t, next, next+100, 100_000)
-	equal(t, n.ledger.applied(), 0, next+100)
+	checkSequence(t, n.ledger.applied(), 0, next+100)
 	eventually(t, n.Ready)
 }
 
@@ -183,7 +183,7 @@ func TestCommitWithoutLeaderFailsFast(t *testing.T) {
 func TestFailedSyncStopsNodeBeforeLogTrim(t *testing.T) {
 	died := make(chan error, 16)
 	n := start(t, t.TempDir(), func(c *Config) {
-		small(c)
+		smallLog(c)
 		c.Fatal = func(err error) { died <- err }
 		c.Database.(*ledger).syncErr = syscall.EIO
 	})

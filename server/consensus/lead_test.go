@@ -134,7 +134,7 @@ func TestFollowerWithFullLogDiskIsNotReady(t *testing.T) {
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
 	m := c.followers(leader)[0]
-	full := fill(m.log)
+	full := fillDisk(m.log)
 	leader.publish(t, 0, 100, 100_000)
 	within(t, 30*time.Second, func() error {
 		if m.Ready() == nil {

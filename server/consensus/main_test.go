@@ -231,7 +231,7 @@ func command(id uint64, size int) journal.Command {
 	return journal.Command{Kind: kindTest, Body: binary.BigEndian.AppendUint64(make([]byte, 0, max(size, 8)), id)[:max(size, 8)]}
 }
 
-func quiet() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
+func discardLogger() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 
 // running is a started node with its ledger and the journal.Group that submits to it.
 type running struct {
@@ -242,7 +242,7 @@ type running struct {
 }
 
 func testConfig(t testing.TB, dir string, l *ledger) Config {
-	return Config{Dir: dir, Database: l, Applier: l, Reload: func() error { return nil }, Logger: quiet(),
+	return Config{Dir: dir, Database: l, Applier: l, Reload: func() error { return nil }, Logger: discardLogger(),
 		Fatal: func(err error) { panic(fmt.Sprintf("the node died: %v", err)) }}
 }
 
@@ -305,7 +305,7 @@ func (r *running) publish(t testing.TB, from, to uint64, size int) {
 	}
 }
 
-func equal(t testing.TB, got []uint64, from, to uint64) {
+func checkSequence(t testing.TB, got []uint64, from, to uint64) {
 	t.Helper()
 	if uint64(len(got)) != to-from {
 		t.Fatalf("%d commands were applied instead of %d", len(got), to-from)

@@ -20,7 +20,7 @@ import (
 
 func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, small)
+	c := newCluster(t, 3, smallLog)
 	for i := range uint64(600) {
 		c.members[i%3].publish(t, i, i+1, 20000)
 	}
@@ -44,7 +44,7 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 	const loads = "loading data from the leader"
 	var loading error
 	c.adjust = func(cfg *Config) {
-		small(cfg)
+		smallLog(cfg)
 		cfg.Reload = func() error {
 			for range 200 { // poll the readiness error while the snapshot is loading
 				time.Sleep(watchInterval)
@@ -86,7 +86,7 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 		return fmt.Errorf("the node has no vote yet: %+v", fresh.Servers())
 	})
 	fresh.publish(t, 600, 650, 100)
-	equal(t, c.waitEqual(c.members...), 0, 650)
+	checkSequence(t, c.waitEqual(c.members...), 0, 650)
 	if files, err := os.ReadDir(fresh.snaps.dir); err != nil || len(files) > 0 {
 		t.Errorf("files were left behind: %v %v", files, err)
 	}
@@ -94,7 +94,7 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 
 func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, small)
+	c := newCluster(t, 3, smallLog)
 	leader := c.leader(c.members...)
 	late := c.followers(leader)[0]
 	leader.publish(t, 0, 10, 10)
@@ -114,7 +114,7 @@ func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 	late = c.restart(late)
 	c.ready(late)
 	late.publish(t, 700, 710, 10)
-	equal(t, c.waitEqual(c.members...), 0, 710)
+	checkSequence(t, c.waitEqual(c.members...), 0, 710)
 	if c.network.count(methodSnapshot) == 0 {
 		t.Error("no snapshot was sent")
 	}
@@ -223,7 +223,7 @@ func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 	eventually(t, func() error { return leader.Remove(ctx, leader.id, false) })
 	last := c.leader(others[0])
 	last.publish(t, 10, 20, 10)
-	equal(t, last.ledger.applied(), 0, 20)
+	checkSequence(t, last.ledger.applied(), 0, 20)
 	if err := last.Remove(ctx, last.id, true); fault.KindOf(err) != fault.Conflict {
 		t.Errorf("the removal of the last one says %v", err)
 	}
@@ -261,7 +261,7 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 		return nil
 	})
 	fresh.publish(t, 10, 20, 10)
-	equal(t, c.waitEqual(c.members...), 0, 20)
+	checkSequence(t, c.waitEqual(c.members...), 0, 20)
 }
 
 func TestRolledBackDataFolderIsRejected(t *testing.T) {
@@ -290,7 +290,7 @@ func TestRolledBackDataFolderIsRejected(t *testing.T) {
 	l := openLedger(t, filepath.Join(older, "image.json"))
 	cfg := testConfig(t, older, l)
 	id, stream := c.identify(older)
-	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: callsOf{c.network, id}}
+	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: testPeers{c.network, id}}
 	n := mustNew(t, cfg)
 	var state *StateError
 	if err := n.Run(context.Background()); !errors.As(err, &state) {
@@ -318,7 +318,7 @@ func TestRolledBackDataFolderIsRejected(t *testing.T) {
 		t.Error(err)
 	}
 	c.ready(c.restart(m)) // the current folder is accepted
-	equal(t, c.waitEqual(c.members...), 0, 20)
+	checkSequence(t, c.waitEqual(c.members...), 0, 20)
 }
 
 func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
@@ -352,10 +352,10 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 		t.Errorf("it is of cluster %q with the members %+v", m.ClusterID(), m.Servers())
 	}
 	m.publish(t, 30, 40, 100)
-	equal(t, m.ledger.applied(), 0, 40)
+	checkSequence(t, m.ledger.applied(), 0, 40)
 	m.stop()
 	// The folder also works in standalone mode.
-	equal(t, start(t, m.dir, nil).ledger.applied(), 0, 40)
+	checkSequence(t, start(t, m.dir, nil).ledger.applied(), 0, 40)
 }
 
 func TestStandaloneNodeGrowsIntoCluster(t *testing.T) {
@@ -387,7 +387,7 @@ func TestStandaloneNodeGrowsIntoCluster(t *testing.T) {
 	}
 	c.ready(c.members...)
 	c.members[2].publish(t, 25, 50, 100)
-	equal(t, c.waitEqual(c.members...), 0, 50)
+	checkSequence(t, c.waitEqual(c.members...), 0, 50)
 }
 
 // Three nodes accept writes concurrently while followers are killed and replay their logs. All databases must
@@ -455,5 +455,5 @@ func TestForwardedEntryWithWrongOriginIsRejected(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.publish(t, 5, 6, 10)
-	equal(t, n.ledger.applied(), 5, 6)
+	checkSequence(t, n.ledger.applied(), 5, 6)
 }

@@ -93,13 +93,13 @@ func (w *network) count(method string) int {
 	return w.calls[method]
 }
 
-// callsOf implements Peers for one node.
-type callsOf struct {
+// testPeers implements Peers for one node.
+type testPeers struct {
 	w  *network
 	id string
 }
 
-func (c callsOf) Call(ctx context.Context, to, method string, body []byte) ([]byte, error) {
+func (c testPeers) Call(ctx context.Context, to, method string, body []byte) ([]byte, error) {
 	stop := func() error {
 		if ctx.Err() != nil {
 			return fault.Wrap(fault.Unavailable, ctx.Err(), "node %s does not answer", to)

@@ -32,7 +32,7 @@ func TestNodeKeepsWritesAndIDAcrossRestart(t *testing.T) {
 		t.Errorf("Ready after the end says %v", err)
 	}
 	n = start(t, dir, nil)
-	equal(t, n.ledger.applied(), 0, 100)
+	checkSequence(t, n.ledger.applied(), 0, 100)
 	if n.ID() != id {
 		t.Errorf("the node was %s and is %s", id, n.ID())
 	}

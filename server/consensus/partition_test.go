@@ -206,7 +206,7 @@ func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	c.network.mu.Unlock()
 	c.network.isolate(old.id, false)
 	eventually(t, func() error { return old.Strong(context.Background()) })
-	equal(t, old.ledger.applied(), 1, 2)
+	checkSequence(t, old.ledger.applied(), 1, 2)
 }
 
 // Raft backs off from an unreachable node for up to ten seconds. The transport blocks replication instead, so

@@ -48,7 +48,7 @@ func newTrimmedCluster(t *testing.T) (*testCluster, *logRecorder) {
 	t.Helper()
 	out := &logRecorder{}
 	c := newCluster(t, 1, func(cfg *Config) {
-		small(cfg)
+		smallLog(cfg)
 		cfg.Logger = slog.New(slog.NewTextHandler(out, nil))
 	})
 	leader := c.members[0]
@@ -96,7 +96,7 @@ func TestCorruptSnapshotIsRejectedAndReportedBySender(t *testing.T) {
 	fresh = c.restart(func() *member { fresh.stop(); return fresh }())
 	damage(false)
 	c.ready(fresh)
-	equal(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, 600)
 }
 
 func TestStopDuringSnapshotRestoreIsNotFatal(t *testing.T) {
@@ -104,7 +104,7 @@ func TestStopDuringSnapshotRestoreIsNotFatal(t *testing.T) {
 	l := openLedger(t, filepath.Join(t.TempDir(), "image.json"))
 	cfg := testConfig(t, t.TempDir(), l) // its Fatal panics
 	n := mustNew(t, cfg)
-	receive(t, n, meta, meta.Index, b)
+	storeSnapshot(t, n, meta, meta.Index, b)
 	stopped, stop := context.WithCancel(context.Background())
 	stop()
 	n.snaps.ctx = stopped
@@ -120,7 +120,7 @@ func TestStopDuringSnapshotRestoreIsNotFatal(t *testing.T) {
 	}
 	n = mustNew(t, cfg)
 	defer n.Close()
-	equal(t, l.applied(), 0, 50)
+	checkSequence(t, l.applied(), 0, 50)
 }
 
 func TestSnapshotInstallWaitsForDiskSpace(t *testing.T) {
@@ -131,7 +131,7 @@ func TestSnapshotInstallWaitsForDiskSpace(t *testing.T) {
 	eventually(t, out.waitFor("not enough disk space"))
 	free.Store(1 << 40)
 	c.ready(fresh)
-	equal(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, 600)
 }
 
 // While the node verifies its snapshot, the leader trims its log many times. It must keep the entries that
@@ -172,5 +172,5 @@ func TestNodeJoinsUnderWriteLoad(t *testing.T) {
 		t.Errorf("%d snapshots were sent", sent)
 	}
 	to := end()
-	equal(t, c.waitEqual(c.members...), 0, to)
+	checkSequence(t, c.waitEqual(c.members...), 0, to)
 }

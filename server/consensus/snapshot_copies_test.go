@@ -41,7 +41,7 @@ func TestFailedSnapshotCopyBacksOff(t *testing.T) {
 	}
 	l.failCopies(nil)
 	c.ready(fresh)
-	equal(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, 600)
 }
 
 func TestSnapshotCopyIsReusedAfterRejection(t *testing.T) {
@@ -68,7 +68,7 @@ func TestSnapshotCopyIsReusedAfterRejection(t *testing.T) {
 	})
 	away(false)
 	c.ready(fresh)
-	equal(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, 600)
 	if n := leader.ledger.copied(); n != 1 {
 		t.Errorf("the image was copied %d times", n)
 	}
@@ -127,7 +127,7 @@ func TestSnapshotIsNotRecopiedForUnreachableNode(t *testing.T) {
 	c.network.mu.Unlock()
 	fresh = c.restart(fresh)
 	c.ready(fresh)
-	equal(t, c.waitEqual(c.members...), 0, next)
+	checkSequence(t, c.waitEqual(c.members...), 0, next)
 }
 
 // TestSnapshotBackoffDoesNotDelayOtherNodes joins a node while another one, whose disk is full, keeps

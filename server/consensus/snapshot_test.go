@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-func small(c *Config) {
+func smallLog(c *Config) {
 	c.SnapshotBytes = 256 << 10
 	c.TrailingEntries = 4
 	c.TrailingBytes = 1 << 20
@@ -54,8 +54,8 @@ func TestNodeRestartsFromTrimmedLog(t *testing.T) {
 	dir := t.TempDir()
 	next := uint64(0)
 	for round := range 3 {
-		n := start(t, dir, small)
-		equal(t, n.ledger.applied(), 0, next)
+		n := start(t, dir, smallLog)
+		checkSequence(t, n.ledger.applied(), 0, next)
 		n.publish(t, next, next+400, 4096)
 		next += 400
 		eventually(t, func() error {
@@ -73,7 +73,7 @@ func TestNodeRestartsFromTrimmedLog(t *testing.T) {
 		}
 		n.stop()
 	}
-	equal(t, start(t, dir, small).ledger.applied(), 0, next)
+	checkSequence(t, start(t, dir, smallLog).ledger.applied(), 0, next)
 }
 
 func TestReplaySkipsEntriesAlreadyInDatabase(t *testing.T) {
@@ -89,7 +89,7 @@ func TestReplaySkipsEntriesAlreadyInDatabase(t *testing.T) {
 	if got := len(n.ledger.rows); got != 60 {
 		t.Errorf("the image holds %d rows", got)
 	}
-	equal(t, n.ledger.applied(), 0, 60)
+	checkSequence(t, n.ledger.applied(), 0, 60)
 }
 
 func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
@@ -97,7 +97,7 @@ func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
 	build := func(t *testing.T) (dir string, early map[string][]byte) {
 		dir, early = t.TempDir(), map[string][]byte{}
 		for round := range 2 {
-			n := start(t, dir, small)
+			n := start(t, dir, smallLog)
 			n.publish(t, uint64(round)*200, uint64(round)*200+200, 4096)
 			eventually(t, func() error {
 				if s := n.Stats(); s.FirstIndex < uint64(round)*200+100 {
@@ -153,7 +153,7 @@ func TestLostDatabaseIsRebuiltFromUntrimmedLog(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "image.json")); err != nil {
 		t.Fatal(err)
 	}
-	equal(t, start(t, dir, nil).ledger.applied(), 0, 100)
+	checkSequence(t, start(t, dir, nil).ledger.applied(), 0, 100)
 }
 
 func TestCheckConsistent(t *testing.T) {
@@ -211,8 +211,8 @@ func snapshotOf(t *testing.T, count uint64) (*raft.SnapshotMeta, []byte) {
 	return meta, b
 }
 
-// arrive has n verify a received snapshot and returns the data that is passed on to raft.
-func arrive(t *testing.T, n *Node, snapshot []byte) ([]byte, error) {
+// verifySnapshot has n verify a received snapshot and returns the data that is passed on to raft.
+func verifySnapshot(t *testing.T, n *Node, snapshot []byte) ([]byte, error) {
 	t.Helper()
 	f, err := os.CreateTemp(n.snaps.dir, "incoming-")
 	if err != nil {
@@ -228,10 +228,10 @@ func arrive(t *testing.T, n *Node, snapshot []byte) ([]byte, error) {
 	return json.Marshal(a)
 }
 
-// receive stores a received snapshot on n, as raft does before it restores the snapshot.
-func receive(t *testing.T, n *Node, meta *raft.SnapshotMeta, index uint64, snapshot []byte) {
+// storeSnapshot stores a received snapshot on n, as raft does before it restores the snapshot.
+func storeSnapshot(t *testing.T, n *Node, meta *raft.SnapshotMeta, index uint64, snapshot []byte) {
 	t.Helper()
-	arrival, err := arrive(t, n, snapshot)
+	arrival, err := verifySnapshot(t, n, snapshot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -253,7 +253,7 @@ func TestReceivedSnapshotReplacesDatabaseAndMemory(t *testing.T) {
 	reloads := 0
 	n := start(t, dir, func(c *Config) { c.Reload = func() error { reloads++; return nil } })
 	n.publish(t, 9000, 9010, 100)
-	arrival, err := arrive(t, n.Node, b)
+	arrival, err := verifySnapshot(t, n.Node, b)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -264,11 +264,11 @@ func TestReceivedSnapshotReplacesDatabaseAndMemory(t *testing.T) {
 	if reloads != 1 {
 		t.Errorf("memory was loaded anew %d times", reloads)
 	}
-	equal(t, n.ledger.applied(), 0, 500)
+	checkSequence(t, n.ledger.applied(), 0, 500)
 	n.publish(t, 500, 550, 100)
 	n.stop()
 	n = start(t, dir, nil)
-	equal(t, n.ledger.applied(), 0, 550)
+	checkSequence(t, n.ledger.applied(), 0, 550)
 	if left, _ := os.ReadDir(n.snaps.dir); len(left) != 0 {
 		t.Errorf("files were left behind: %v", left)
 	}
@@ -282,7 +282,7 @@ func TestSnapshotReceivedBeforeCrashIsRestoredAtStart(t *testing.T) {
 	n.stop()
 	l := n.ledger
 	n.Node = mustNew(t, testConfig(t, dir, l))
-	receive(t, n.Node, meta, meta.Index, b)
+	storeSnapshot(t, n.Node, meta, meta.Index, b)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -290,7 +290,7 @@ func TestSnapshotReceivedBeforeCrashIsRestoredAtStart(t *testing.T) {
 	cfg := testConfig(t, dir, l)
 	cfg.Reload = func() error { reloaded = true; return nil }
 	retry := mustNew(t, cfg)
-	equal(t, l.applied(), 0, 500)
+	checkSequence(t, l.applied(), 0, 500)
 	if last, _ := retry.log.LastIndex(); !reloaded || last != 0 || retry.AppliedIndex() != l.Written() {
 		t.Errorf("memory loaded anew: %v; the log ends with %d; applied up to %d of %d", reloaded, last, retry.AppliedIndex(), l.Written())
 	}
@@ -300,7 +300,7 @@ func TestSnapshotReceivedBeforeCrashIsRestoredAtStart(t *testing.T) {
 	// The snapshot has another node's membership, so no leader can be elected. Only check the data.
 	l = openLedger(t, filepath.Join(dir, "image.json"))
 	retry = mustNew(t, testConfig(t, dir, l))
-	equal(t, l.applied(), 0, 500)
+	checkSequence(t, l.applied(), 0, 500)
 	if err := retry.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -311,14 +311,14 @@ func TestRecoversFromCrashBetweenRestoreAndMarkUpdate(t *testing.T) {
 	l := openLedger(t, filepath.Join(t.TempDir(), "image.json"))
 	cfg := testConfig(t, t.TempDir(), l)
 	n := mustNew(t, cfg)
-	receive(t, n, meta, meta.Index, b)
+	storeSnapshot(t, n, meta, meta.Index, b)
 	err := l.Replace(context.Background(), filepath.Join(n.snaps.dir, n.snaps.mark().ID))
 	if err := errors.Join(err, n.Close()); err != nil {
 		t.Fatal(err)
 	}
 	n = mustNew(t, cfg)
 	defer n.Close()
-	equal(t, l.applied(), 0, 50)
+	checkSequence(t, l.applied(), 0, 50)
 	if m := n.snaps.mark(); m.Received {
 		t.Errorf("the mark is still %+v", m)
 	}
@@ -348,7 +348,7 @@ func TestCorruptSnapshotIsRejected(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var damage *CorruptError
-			if _, err := arrive(t, n, spoil(slices.Clone(b))); !errors.As(err, &damage) {
+			if _, err := verifySnapshot(t, n, spoil(slices.Clone(b))); !errors.As(err, &damage) {
 				t.Errorf("it was taken: %v", err)
 			}
 			if n.snaps.mark() != nil {
@@ -400,7 +400,7 @@ func TestLeftoverSnapshotCopyIsRemovedAtStart(t *testing.T) {
 		t.Fatalf("no copy was under way: %v %v", left, err)
 	}
 	n = start(t, dir, nil)
-	equal(t, n.ledger.applied(), 0, 10)
+	checkSequence(t, n.ledger.applied(), 0, 10)
 	if left, err := os.ReadDir(filepath.Join(dir, snapshotDir)); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v %v", left, err)
 	}
@@ -415,7 +415,7 @@ func TestRecoverSingleWithDatabaseAheadOfSnapshotIndex(t *testing.T) {
 	n.stop()
 	l := n.ledger
 	n.Node = mustNew(t, testConfig(t, dir, l))
-	receive(t, n.Node, meta, meta.Index-20, b)
+	storeSnapshot(t, n.Node, meta, meta.Index-20, b)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -424,7 +424,7 @@ func TestRecoverSingleWithDatabaseAheadOfSnapshotIndex(t *testing.T) {
 	}
 	n = start(t, dir, nil)
 	n.publish(t, 500, 510, 100)
-	equal(t, n.ledger.applied(), 0, 510)
+	checkSequence(t, n.ledger.applied(), 0, 510)
 }
 
 func TestOlderSnapshotMarkIsRejected(t *testing.T) {

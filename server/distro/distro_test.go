@@ -293,7 +293,7 @@ func TestHeartbeatsSurviveNodeFailure(t *testing.T) {
 		all := ""
 		for n := range 30 {
 			all += fmt.Sprint(n+10, " ")
-			if err := g.nodes[g.order[n%3]].HTTP.Register(naming.Actor{}, k, at(n+10)); err != nil {
+			if err := g.nodes[g.order[n%3]].HTTP.Register(naming.Actor{}, k, instanceAt(n+10)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -306,7 +306,7 @@ func TestHeartbeatsSurviveNodeFailure(t *testing.T) {
 				if n == skip {
 					continue
 				}
-				if out, err := w.HTTP.Beat(naming.Actor{}, k, at(n+10), false); err != nil || !out.Known {
+				if out, err := w.HTTP.Beat(naming.Actor{}, k, instanceAt(n+10), false); err != nil || !out.Known {
 					t.Errorf("a heartbeat of %d at %s: %+v, %v", n+10, w.id, out, err)
 				}
 			}
@@ -390,7 +390,7 @@ func TestMessagesStayWithinSizeLimit(t *testing.T) {
 		c := a.connect("large")
 		var list []naming.Instance
 		for n := range size {
-			i := at(n)
+			i := instanceAt(n)
 			i.Metadata = naming.MetadataOf(map[string]string{"version": fmt.Sprint(n), "zone": strings.Repeat("a", 400)})
 			list = append(list, i)
 		}
@@ -427,7 +427,7 @@ func (g *testCluster) startHeartbeats(k naming.Key, home func(n int) string) {
 	for n := range 20 {
 		w := g.nodes[home(n)]
 		g.late.Go(func() {
-			if _, err := w.HTTP.Beat(naming.Actor{}, k, at(n+10), true); err != nil {
+			if _, err := w.HTTP.Beat(naming.Actor{}, k, instanceAt(n+10), true); err != nil {
 				g.t.Error(err)
 			}
 		})
@@ -461,7 +461,7 @@ func (g *testCluster) runAndCheck(k naming.Key, seconds int, home func(n int) st
 	}
 }
 
-func everywhere(string) bool { return true }
+func allNodes(string) bool { return true }
 
 // TestFalseFailureDetectionLosesNoHeartbeat makes two nodes wrongly consider the third one down for a while.
 // They take over its clients and then hand them back.
@@ -476,7 +476,7 @@ func TestFalseFailureDetectionLosesNoHeartbeat(t *testing.T) {
 					0:            func() { g.setVisible("n1", false, "n2", "n3") },
 					n.first:      func() { g.setVisible("n1", true, "n2") },
 					n.second + 1: func() { g.setVisible("n1", true, "n3") },
-				}, everywhere)
+				}, allNodes)
 			})
 		})
 	}
@@ -511,7 +511,7 @@ func TestHeartbeatsFailOverDuringPartition(t *testing.T) {
 					2: func() { g.setVisible("n1", true, "n3") },
 				}, others)
 				cut = false
-				g.runAndCheck(key("orders"), 60, home, nil, everywhere)
+				g.runAndCheck(key("orders"), 60, home, nil, allNodes)
 				owned := 0
 				for _, id := range g.order {
 					owned += int(g.nodes[id].Stats().HeartbeatClients)

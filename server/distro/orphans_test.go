@@ -50,7 +50,7 @@ func TestOrphanProbeSamplesFewAddressesPerClient(t *testing.T) {
 		defer g.end()
 		batch := make([]naming.Instance, 1000)
 		for n := range batch {
-			batch[n] = at(n) // the first instance has port 0
+			batch[n] = instanceAt(n) // the first instance has port 0
 		}
 		if err := g.nodes["n1"].connect("gateway").RegisterBatch(key("orders"), batch); err != nil {
 			t.Fatal(err)

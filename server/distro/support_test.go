@@ -257,7 +257,7 @@ func key(name string) naming.Key {
 	return naming.Key{Namespace: "public", Group: resource.DefaultGroup, Name: name}
 }
 
-func at(port int) naming.Instance {
+func instanceAt(port int) naming.Instance {
 	return naming.Instance{IP: "10.0.0.1", Port: port, Weight: 1, Healthy: true, Enabled: true}
 }
 
@@ -267,7 +267,7 @@ func (n *node) connect(id string) *naming.Session {
 
 func (n *node) register(s *naming.Session, k naming.Key, port int) {
 	n.cluster.t.Helper()
-	if err := s.Register(k, at(port)); err != nil {
+	if err := s.Register(k, instanceAt(port)); err != nil {
 		n.cluster.t.Fatal(err)
 	}
 }

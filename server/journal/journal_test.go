@@ -59,8 +59,8 @@ type number uint64
 
 func (number) Err() error { return nil }
 
-// counter is a Committer that returns the number in each command's body as its outcome.
-type counter struct {
+// fakeCommitter is a Committer that returns the number in each command's body as its outcome.
+type fakeCommitter struct {
 	mu     sync.Mutex
 	groups [][]Command
 	busy   atomic.Bool
@@ -68,7 +68,7 @@ type counter struct {
 	err    error
 }
 
-func (c *counter) Commit(_ context.Context, group []Command) ([]Result, error) {
+func (c *fakeCommitter) Commit(_ context.Context, group []Command) ([]Result, error) {
 	if c.busy.Swap(true) {
 		return nil, errors.New("two commits at once")
 	}
@@ -99,7 +99,7 @@ func run(t *testing.T, g *Group) (stop func()) {
 }
 
 func TestEachSubmitterGetsItsOwnResult(t *testing.T) {
-	c := &counter{}
+	c := &fakeCommitter{}
 	g := NewGroup(c, GroupConfig{MaxCommands: 7})
 	stop := run(t, g)
 	var wg sync.WaitGroup
@@ -130,7 +130,7 @@ func TestEachSubmitterGetsItsOwnResult(t *testing.T) {
 
 func TestCommandsAreBatchedDuringCommit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &counter{hold: make(chan struct{})}
+		c := &fakeCommitter{hold: make(chan struct{})}
 		g := NewGroup(c, GroupConfig{MaxBytes: 8 * 10, MaxWaiting: 30})
 		stop := run(t, g)
 		var refused atomic.Int32
@@ -160,7 +160,7 @@ func TestCommandsAreBatchedDuringCommit(t *testing.T) {
 
 func TestSubmitIsUnavailableOnTimeoutAndAfterStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &counter{hold: make(chan struct{})}
+		c := &fakeCommitter{hold: make(chan struct{})}
 		g := NewGroup(c, GroupConfig{})
 		stop := run(t, g)
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -178,7 +178,7 @@ func TestSubmitIsUnavailableOnTimeoutAndAfterStop(t *testing.T) {
 }
 
 func TestFailedCommitFailsItsCommands(t *testing.T) {
-	c := &counter{err: fault.New(fault.Unavailable, "no leader")}
+	c := &fakeCommitter{err: fault.New(fault.Unavailable, "no leader")}
 	g := NewGroup(c, GroupConfig{})
 	stop := run(t, g)
 	defer stop()
@@ -191,7 +191,7 @@ func TestFailedCommitFailsItsCommands(t *testing.T) {
 }
 
 func BenchmarkSubmit(b *testing.B) {
-	g := NewGroup(&counter{}, GroupConfig{})
+	g := NewGroup(&fakeCommitter{}, GroupConfig{})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() { defer close(done); g.Run(ctx) }()

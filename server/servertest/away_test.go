@@ -20,7 +20,7 @@ import (
 // poll long-polls configuration "a" like a Nacos 1 client that has the given content.
 func poll(t *testing.T, s *Server, content string) (status int, body string) {
 	t.Helper()
-	return ask(t, "POST", s.URL+"/nacos/v1/cs/configs/listener", fmt.Sprintf("Listening-Configs=a%%02g%%02%x%%01", md5.Sum([]byte(content))),
+	return httpDo(t, "POST", s.URL+"/nacos/v1/cs/configs/listener", fmt.Sprintf("Listening-Configs=a%%02g%%02%x%%01", md5.Sum([]byte(content))),
 		"Content-Type", "application/x-www-form-urlencoded", "Long-Pulling-Timeout", "60000")
 }
 
@@ -71,8 +71,8 @@ func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 	})
 }
 
-// cable is a TCP proxy for a database. It forwards connections until Cut is called.
-type cable struct {
+// dbProxy is a TCP proxy for a database. It forwards connections until Cut is called.
+type dbProxy struct {
 	net.Listener
 	to  string
 	mu  sync.Mutex
@@ -80,13 +80,13 @@ type cable struct {
 	all []net.Conn
 }
 
-func newCable(t *testing.T, to string) *cable {
+func newDBProxy(t *testing.T, to string) *dbProxy {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &cable{Listener: ln, to: to}
+	c := &dbProxy{Listener: ln, to: to}
 	var carriers sync.WaitGroup
 	carriers.Go(func() {
 		for {
@@ -118,7 +118,7 @@ func newCable(t *testing.T, to string) *cable {
 	return c
 }
 
-func (c *cable) hold(conns ...net.Conn) bool {
+func (c *dbProxy) hold(conns ...net.Conn) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.all = append(c.all, conns...)
@@ -126,7 +126,7 @@ func (c *cable) hold(conns ...net.Conn) bool {
 }
 
 // Cut closes all current and future connections.
-func (c *cable) Cut() {
+func (c *dbProxy) Cut() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cut = true
@@ -141,7 +141,7 @@ func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	_, rest, _ := strings.Cut(dsn, "@tcp(")
 	addr, _, _ := strings.Cut(rest, ")")
-	cable := newCable(t, addr)
+	cable := newDBProxy(t, addr)
 	c := Cluster(t, 1, OnMySQL(dsn))
 	well := c.Nodes[0]
 	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)))
@@ -151,7 +151,7 @@ func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
 	well.mustPublish(t, "a", "before")
 	eventually(t, func() error { return cut.holds(t, "a", "before") })
 	eventually(t, func() error { // a node only notifies the members it knows
-		if _, body := ask(t, "GET", well.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"UP"`) != 2 {
+		if _, body := httpDo(t, "GET", well.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"UP"`) != 2 {
 			return fmt.Errorf("it shows %s", body)
 		}
 		return nil

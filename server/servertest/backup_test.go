@@ -18,7 +18,7 @@ import (
 )
 
 func TestBackupRestoresEverything(t *testing.T) {
-	s := furnished(t)
+	s := startWithData(t)
 	path := filepath.Join(t.TempDir(), "all.gz")
 	if out, code := nacre(t, s, admin, "backup", path); code != 0 || !strings.Contains(out, path+": ") || !strings.Contains(out, "at revision") {
 		t.Fatalf("backup: %d\n%s", code, out)
@@ -89,13 +89,13 @@ func TestBackupRestoresEverything(t *testing.T) {
 	}
 }
 
-// front is a reverse proxy for a server. It calls then, if set, before it returns each response.
-type front struct {
+// hookProxy is a reverse proxy for a server. It calls then, if set, before it returns each response.
+type hookProxy struct {
 	to   atomic.Pointer[Server]
 	then func(*http.Request)
 }
 
-func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (f *hookProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	to, _ := url.Parse(f.to.Load().URL)
 	answer := httptest.NewRecorder()
 	httputil.NewSingleHostReverseProxy(to).ServeHTTP(answer, r)
@@ -107,14 +107,14 @@ func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = answer.Body.WriteTo(w)
 }
 
-func (f *front) start(t *testing.T) *Server {
+func (f *hookProxy) start(t *testing.T) *Server {
 	s := httptest.NewServer(f)
 	t.Cleanup(s.Close)
 	return &Server{URL: s.URL}
 }
 
 func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
-	s := furnished(t)
+	s := startWithData(t)
 	path := filepath.Join(t.TempDir(), "all.gz")
 	if out, code := nacre(t, s, admin, "backup", path); code != 0 {
 		t.Fatalf("backup: %d\n%s", code, out)
@@ -127,7 +127,7 @@ func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	var stopped atomic.Bool
-	slow := &front{then: func(r *http.Request) {
+	slow := &hookProxy{then: func(r *http.Request) {
 		if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
 			t.Errorf("%v would stay behind if the restore ended now, %v", left, err)
 		}
@@ -140,7 +140,7 @@ func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
 		// Revoke the ticket, as if it had expired during the confirmation prompt and again during the
 		// deletes.
 		if r.URL.Path == "/nacre/v1/archive" || r.URL.Path == "/nacre/v1/config" {
-			if status, body := ask(t, http.MethodDelete, s.URL+"/nacre/v1/archive/tickets", "", "Nacre-Ticket", r.Header.Get("Nacre-Ticket")); status != http.StatusOK {
+			if status, body := httpDo(t, http.MethodDelete, s.URL+"/nacre/v1/archive/tickets", "", "Nacre-Ticket", r.Header.Get("Nacre-Ticket")); status != http.StatusOK {
 				t.Errorf("%d %s", status, body)
 			}
 		}
@@ -164,7 +164,7 @@ func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
 }
 
 func TestBackupKeepSeparatesServersWithSameAddress(t *testing.T) {
-	all, dir := &front{}, t.TempDir()
+	all, dir := &hookProxy{}, t.TempDir()
 	at := all.start(t)
 	for range 2 {
 		s := Start(t, AdminPassword(loginPassword))
@@ -200,7 +200,7 @@ func TestBackupFailsWithoutQuorum(t *testing.T) {
 }
 
 func TestBackupKeepPrunesOldBackups(t *testing.T) {
-	s, dir := furnished(t), t.TempDir()
+	s, dir := startWithData(t), t.TempDir()
 	out, code := nacre(t, s, admin, "backup", "--dir", dir)
 	first := regexp.MustCompile(`(nacre_backup_127\.0\.0\.1-\d+-[0-9a-f]{12}_)\d{8}T\d{6}Z\.gz`).FindStringSubmatch(out)
 	if code != 0 || first == nil {

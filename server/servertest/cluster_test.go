@@ -36,8 +36,8 @@ func read(s *Server, dataID string) (string, error) {
 	return string(b), err
 }
 
-// everywhere waits until every running node returns content for dataID.
-func everywhere(t *testing.T, c *Nodes, dataID, content string) {
+// waitContent waits until every running node returns content for dataID.
+func waitContent(t *testing.T, c *Nodes, dataID, content string) {
 	t.Helper()
 	eventually(t, func() error {
 		for i, s := range c.Nodes {
@@ -73,7 +73,7 @@ func TestClusterServesWritesAcrossRestarts(t *testing.T) {
 		if got, err := read(s, id); err != nil || got != "v1" {
 			t.Fatalf("the node that took it answers %q, %v", got, err)
 		}
-		everywhere(t, c, id, "v1")
+		waitContent(t, c, id, "v1")
 	}
 
 	// Stop the leader and restart it with new addresses.
@@ -88,7 +88,7 @@ func TestClusterServesWritesAcrossRestarts(t *testing.T) {
 		if err := publish(s, "without-leader", fmt.Sprint(i)); err != nil {
 			t.Fatal(err)
 		}
-		everywhere(t, c, "without-leader", fmt.Sprint(i))
+		waitContent(t, c, "without-leader", fmt.Sprint(i))
 	}
 	c.Restart(led)
 	c.List()
@@ -96,7 +96,7 @@ func TestClusterServesWritesAcrossRestarts(t *testing.T) {
 	if err := publish(c.Nodes[led], "back", "yes"); err != nil {
 		t.Fatal(err)
 	}
-	everywhere(t, c, "back", "yes")
+	waitContent(t, c, "back", "yes")
 
 	// Stop all nodes and restart them with new addresses.
 	c.stopAll()
@@ -105,10 +105,10 @@ func TestClusterServesWritesAcrossRestarts(t *testing.T) {
 	}
 	c.List()
 	c.WaitReady()
-	everywhere(t, c, "by-0", "v1")
-	everywhere(t, c, "back", "yes")
+	waitContent(t, c, "by-0", "v1")
+	waitContent(t, c, "back", "yes")
 	if err := publish(c.Nodes[0], "after", "all"); err != nil {
 		t.Fatal(err)
 	}
-	everywhere(t, c, "after", "all")
+	waitContent(t, c, "after", "all")
 }

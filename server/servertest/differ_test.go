@@ -15,7 +15,7 @@ import (
 // figure returns the first line of /metrics that starts with name.
 func (s *Server) figure(t *testing.T, name string) string {
 	t.Helper()
-	_, body := ask(t, "GET", s.URL+"/metrics", "")
+	_, body := httpDo(t, "GET", s.URL+"/metrics", "")
 	for line := range strings.Lines(body) {
 		if strings.HasPrefix(line, name) {
 			return strings.TrimSpace(line)
@@ -24,8 +24,8 @@ func (s *Server) figure(t *testing.T, name string) string {
 	return ""
 }
 
-// agree waits until every node reaches both peers and all have the same configuration checksums.
-func agree(t *testing.T, c *Nodes) {
+// waitChecksumsMatch waits until every node reaches both peers and all have the same configuration checksums.
+func waitChecksumsMatch(t *testing.T, c *Nodes) {
 	t.Helper()
 	for i, s := range c.Nodes {
 		eventually(t, func() error {
@@ -54,13 +54,13 @@ func TestConfigChecksumsMatchOnAllNodes(t *testing.T) {
 			for i := range 60 {
 				c.Nodes[i%3].mustPublish(t, fmt.Sprint("c", i%20), fmt.Sprint("value ", i))
 			}
-			if status, body := ask(t, "PUT", c.Nodes[0].URL+"/nacre/v1/config?dataId=c1&group=g", `{"content":"for some","gray":{"tag":"x"}}`, "Content-Type", "application/json"); status != http.StatusOK {
+			if status, body := httpDo(t, "PUT", c.Nodes[0].URL+"/nacre/v1/config?dataId=c1&group=g", `{"content":"for some","gray":{"tag":"x"}}`, "Content-Type", "application/json"); status != http.StatusOK {
 				t.Fatalf("%d %s", status, body)
 			}
-			if status, body := ask(t, "DELETE", c.Nodes[1].URL+"/nacre/v1/config?dataId=c2&group=g", ""); status != http.StatusOK {
+			if status, body := httpDo(t, "DELETE", c.Nodes[1].URL+"/nacre/v1/config?dataId=c2&group=g", ""); status != http.StatusOK {
 				t.Fatalf("%d %s", status, body)
 			}
-			agree(t, c)
+			waitChecksumsMatch(t, c)
 			away := (c.Leader() + 1) % 3
 			if err := c.Nodes[away].Stop(); err != nil {
 				t.Fatal(err)
@@ -69,7 +69,7 @@ func TestConfigChecksumsMatchOnAllNodes(t *testing.T) {
 			c.Restart(away) // loads its stored data, then catches up
 			c.List()
 			c.WaitReady()
-			agree(t, c)
+			waitChecksumsMatch(t, c)
 		})
 	}
 }
@@ -78,7 +78,7 @@ func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for i, s := range c.Nodes {
-		told := make(tells, 1)
+		told := make(chanNotifier, 1)
 		x := s.Delivery().Open(delivery.Client{ID: fmt.Sprint("c", i), Transport: delivery.GRPC, IP: "10.0.0.1"}, told)
 		if _, err := x.Listen([]delivery.Watch{{Key: k}}); err != nil {
 			t.Fatal(err)
@@ -100,18 +100,18 @@ func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
 		}()
 	}
 	for i, s := range c.Nodes {
-		_, body := ask(t, "PUT", s.URL+"/nacre/v1/config?dataId=a&group=g&wait=sync&timeout=3s", `{"content":"`+fmt.Sprint(i)+`"}`, "Content-Type", "application/json")
+		_, body := httpDo(t, "PUT", s.URL+"/nacre/v1/config?dataId=a&group=g&wait=sync&timeout=3s", `{"content":"`+fmt.Sprint(i)+`"}`, "Content-Type", "application/json")
 		if !strings.HasSuffix(body, `"inSync":2,"listeners":3}`) {
 			t.Errorf("at node %d: %s", i, body)
 		}
 	}
 }
 
-// tells receives a value when a client has pending deliveries.
-type tells chan struct{}
+// chanNotifier receives a value when a client has pending deliveries.
+type chanNotifier chan struct{}
 
 // Notify implements delivery.Notifier.
-func (c tells) Notify() {
+func (c chanNotifier) Notify() {
 	select {
 	case c <- struct{}{}:
 	default:

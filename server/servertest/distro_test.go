@@ -15,7 +15,7 @@ import (
 
 var orders = naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
-func at(port int) naming.Instance {
+func instanceAt(port int) naming.Instance {
 	return naming.Instance{IP: "10.0.0.1", Port: port, Weight: 1, Healthy: true, Enabled: true}
 }
 
@@ -23,14 +23,14 @@ func at(port int) naming.Instance {
 func connect(t *testing.T, s *Server, id string, port int) *naming.Session {
 	t.Helper()
 	c := s.Naming().Open(naming.Client{ID: id, IP: "10.0.0.1"}, nil)
-	if err := c.Register(orders, at(port)); err != nil {
+	if err := c.Register(orders, instanceAt(port)); err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-// shows checks that every running node lists healthy instances with exactly these ports.
-func shows(c *Nodes, ports ...int) error {
+// checkPorts checks that every running node lists healthy instances with exactly these ports.
+func checkPorts(c *Nodes, ports ...int) error {
 	for i, s := range c.Nodes {
 		if s.stop == nil {
 			continue
@@ -46,7 +46,7 @@ func shows(c *Nodes, ports ...int) error {
 	return nil
 }
 
-func over(s *Server, method, path string, port int) (string, error) {
+func instanceRequest(s *Server, method, path string, port int) (string, error) {
 	form := url.Values{
 		"serviceName": {"orders"}, "ip": {"10.0.0.1"}, "port": {fmt.Sprint(port)},
 		// Don't expire on a slow machine.
@@ -73,21 +73,21 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 	first := connect(t, c.Nodes[0], "first", 1)
 	connect(t, c.Nodes[1], "second", 2)
 	for port := 3; port < 9; port++ { // any node forwards the request to the owner
-		if _, err := over(c.Nodes[port%3], http.MethodPost, "/nacos/v1/ns/instance", port); err != nil {
+		if _, err := instanceRequest(c.Nodes[port%3], http.MethodPost, "/nacos/v1/ns/instance", port); err != nil {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, func() error { return shows(c, 1, 2, 3, 4, 5, 6, 7, 8) })
+	eventually(t, func() error { return checkPorts(c, 1, 2, 3, 4, 5, 6, 7, 8) })
 	for _, s := range c.Nodes {
-		if answer, err := over(s, http.MethodPut, "/nacos/v1/ns/instance/beat", 5); err != nil || !strings.Contains(answer, `"code":10200`) {
+		if answer, err := instanceRequest(s, http.MethodPut, "/nacos/v1/ns/instance/beat", 5); err != nil || !strings.Contains(answer, `"code":10200`) {
 			t.Errorf("a heartbeat is answered %s, %v", answer, err)
 		}
 	}
-	if _, err := over(c.Nodes[0], http.MethodDelete, "/nacos/v1/ns/instance", 4); err != nil {
+	if _, err := instanceRequest(c.Nodes[0], http.MethodDelete, "/nacos/v1/ns/instance", 4); err != nil {
 		t.Fatal(err)
 	}
 	first.Close("test")
-	eventually(t, func() error { return shows(c, 2, 3, 5, 6, 7, 8) })
+	eventually(t, func() error { return checkPorts(c, 2, 3, 5, 6, 7, 8) })
 
 	// When a node stops, its instances stay listed. They are not duplicated when a client reconnects to
 	// another node.
@@ -95,7 +95,7 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 100 {
-		if err := shows(c, 2, 3, 5, 6, 7, 8); err != nil {
+		if err := checkPorts(c, 2, 3, 5, 6, 7, 8); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(10 * time.Millisecond)
@@ -105,14 +105,14 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 		if p := c.Nodes[0].Naming().Queries.Publishers(orders); !slices.ContainsFunc(p, func(p naming.Publisher) bool { return p.Client.ID == "second-again" }) {
 			return fmt.Errorf("registered by %v", p)
 		}
-		return shows(c, 2, 3, 5, 6, 7, 8)
+		return checkPorts(c, 2, 3, 5, 6, 7, 8)
 	})
 
 	// A restarted node has all instances as soon as it is ready.
 	c.Restart(1)
 	c.List()
 	c.WaitReady()
-	if err := shows(c, 2, 3, 5, 6, 7, 8); err != nil {
+	if err := checkPorts(c, 2, 3, 5, 6, 7, 8); err != nil {
 		t.Error(err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func TestDoctorReportsProblems(t *testing.T) {
-	s := furnished(t)
+	s := startWithData(t)
 	found := func(out, state, what string) bool {
 		return regexp.MustCompile(`(?m)^  ` + state + ` +` + what + `  `).MatchString(out)
 	}

@@ -125,7 +125,7 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 		if _, err := db.Copy(t.Context(), filepath.Join(to, "copy.db")); err != nil {
 			t.Fatal(err)
 		}
-		return inClear(t, to, text) != nil
+		return filesContaining(t, to, text) != nil
 	}
 	if !inDatabase(marked) || !inDatabase(stored.factor) {
 		t.Fatal("the secrets are not in the database")

@@ -39,8 +39,8 @@ var (
 	masterB = strings.Repeat("b", 40)
 )
 
-// inClear returns the files below dir that contain text.
-func inClear(t *testing.T, dir, text string) (files []string) {
+// filesContaining returns the files below dir that contain text.
+func filesContaining(t *testing.T, dir, text string) (files []string) {
 	t.Helper()
 	seen := 0
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
@@ -156,13 +156,13 @@ func TestEncryptionLeavesNoPlaintextOnDisk(t *testing.T) {
 	if out, code := nacre(t, s, admin, "backup", archive); code != 0 {
 		t.Fatalf("backup: %d\n%s", code, out)
 	}
-	if files := inClear(t, dir, marked); files != nil {
+	if files := filesContaining(t, dir, marked); files != nil {
 		t.Errorf("in clear in %q", files)
 	}
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	if files := inClear(t, dir, marked); files != nil {
+	if files := filesContaining(t, dir, marked); files != nil {
 		t.Errorf("after the stop, in clear in %q", files)
 	}
 	if text := log.String(); text == "" || strings.Contains(text, marked) {
@@ -263,7 +263,7 @@ func TestAESPluginCompatibility(t *testing.T) {
 	if _, _ = b.ReadFrom(res.Body); strings.Contains(b.String(), k.DataID) {
 		t.Errorf("a client in sync is told of a change: %s", &b)
 	}
-	if files := inClear(t, dir, marked); files != nil {
+	if files := filesContaining(t, dir, marked); files != nil {
 		t.Errorf("in clear in %q", files)
 	}
 }
@@ -337,7 +337,7 @@ func TestExistingContentsAreEncrypted(t *testing.T) {
 			t.Errorf("restoring: %d\n%s", code, out)
 		}
 		checkMarked(t, other)
-		if files := inClear(t, other.Dir, marked); files != nil {
+		if files := filesContaining(t, other.Dir, marked); files != nil {
 			t.Errorf("after restoring, in clear in %q", files)
 		}
 	}
@@ -363,7 +363,7 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 			return ""
 		})
 		checkMarked(t, s)
-		if found := inClear(t, s.Dir, marked); found != nil {
+		if found := filesContaining(t, s.Dir, marked); found != nil {
 			t.Errorf("in clear in %q", found)
 		}
 	}

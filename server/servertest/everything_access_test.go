@@ -13,12 +13,12 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// access contains the credentials that furnishAccess created.
+// access contains the credentials that seedAccess created.
 type access struct{ token, factor string }
 
-// furnishAccess creates the user anna with an API token and a second factor, a notification target, a namespace that requires
+// seedAccess creates the user anna with an API token and a second factor, a notification target, a namespace that requires
 // an approval, and a published request. The server must have the administrator nacos.
-func furnishAccess(t *testing.T, s *Server) (a access) {
+func seedAccess(t *testing.T, s *Server) (a access) {
 	t.Helper()
 	ctx, root, anna := t.Context(), auth.Actor{User: "nacos"}, auth.Actor{User: "anna"}
 	if err := s.Users().Accounts.AddUser(ctx, root, anna.User, loginPassword, "dev"); err != nil {
@@ -42,7 +42,7 @@ func furnishAccess(t *testing.T, s *Server) (a access) {
 	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
-	r, err := ask1(t, s)
+	r, err := openRequest(t, s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,8 +60,8 @@ func furnishAccess(t *testing.T, s *Server) (a access) {
 	return a
 }
 
-// ask1 opens an approval request for one configuration change.
-func ask1(t *testing.T, s *Server) (*review.Request, error) {
+// openRequest opens an approval request for one configuration change.
+func openRequest(t *testing.T, s *Server) (*review.Request, error) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "requested"}
 	return s.Requests().Ask(t.Context(), config.Actor{User: "alice"}, &approval.Draft{
 		Namespace: "public", Items: []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte(time.Now().String())}}},
@@ -72,13 +72,13 @@ func ask1(t *testing.T, s *Server) (*review.Request, error) {
 // server, and imports them on one that has a different user with the same name.
 func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	from := Start(t, withMaster(masterA), AdminPassword(loginPassword))
-	a := furnishAccess(t, from)
+	a := seedAccess(t, from)
 	password := "NACRE_PASSWORD=" + loginPassword
 	path := export(t, from, password)
 	if text := rowsOf(t, path); strings.Contains(text, marked) || strings.Contains(text, a.factor) || strings.Contains(text, a.token) {
 		t.Errorf("the archive has secrets in clear: %s", text)
 	}
-	to, secret := fresh(t, withMaster(masterB+"\n"+masterA))
+	to, secret := startEmpty(t, withMaster(masterB+"\n"+masterA))
 	if out, code := nacre(t, to, secret, "restore", "--yes", path); code != 0 {
 		t.Fatalf("restore: %d\n%s", code, out)
 	}
@@ -98,7 +98,7 @@ func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	if !to.Requests().Requires("prod") || to.Requests().Requires("public") {
 		t.Errorf("approvals are required in %q", to.Requests().Policies())
 	}
-	if r, err := ask1(t, to); err != nil || r.ID != 2 {
+	if r, err := openRequest(t, to); err != nil || r.ID != 2 {
 		t.Errorf("the next request is %+v, %v; the history refers to request 1", r, err)
 	}
 

@@ -28,15 +28,15 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// links is a log handler that captures the token of the setup link for the first administrator.
-type links struct {
+// setupLog is a log handler that captures the token of the setup link for the first administrator.
+type setupLog struct {
 	mu    sync.Mutex
 	token string
 	made  bool
 }
 
 // await waits until the setup link or the creation of the administrator is logged.
-func (l *links) await(t *testing.T) (token string) {
+func (l *setupLog) await(t *testing.T) (token string) {
 	t.Helper()
 	eventually(t, func() error {
 		l.mu.Lock()
@@ -49,13 +49,13 @@ func (l *links) await(t *testing.T) (token string) {
 	return token
 }
 
-func (l *links) Enabled(context.Context, slog.Level) bool { return true }
+func (l *setupLog) Enabled(context.Context, slog.Level) bool { return true }
 
-func (l *links) WithAttrs([]slog.Attr) slog.Handler { return l }
+func (l *setupLog) WithAttrs([]slog.Attr) slog.Handler { return l }
 
-func (l *links) WithGroup(string) slog.Handler { return l }
+func (l *setupLog) WithGroup(string) slog.Handler { return l }
 
-func (l *links) Handle(_ context.Context, r slog.Record) error {
+func (l *setupLog) Handle(_ context.Context, r slog.Record) error {
 	if strings.HasPrefix(r.Message, "administrator created") {
 		l.mu.Lock()
 		l.made = true
@@ -83,10 +83,10 @@ func nacre(t *testing.T, s *Server, secret string, args ...string) (string, int)
 
 const admin = "NACRE_PASSWORD=correct horse battery"
 
-// furnished starts a server with sample data of every kind.
-func furnished(t *testing.T) *Server {
+// startWithData starts a server with sample data of every kind.
+func startWithData(t *testing.T) *Server {
 	t.Helper()
-	log := &links{}
+	log := &setupLog{}
 	s := Start(t, AdminPassword("correct horse battery"), LogTo(log))
 	log.await(t)
 	for i := range 30 {
@@ -122,10 +122,10 @@ func furnished(t *testing.T) *Server {
 	if err := s.Configs().SetCapacity(t.Context(), by, "dev", "", config.CapacityLimits{Quota: &quota}); err != nil {
 		t.Fatal(err)
 	}
-	if status, body := ask(t, http.MethodPost, s.URL+"/nacre/v1/namespaces", `{"id":"dev","name":"development","desc":"<d>"}`, "Content-Type", "application/json"); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodPost, s.URL+"/nacre/v1/namespaces", `{"id":"dev","name":"development","desc":"<d>"}`, "Content-Type", "application/json"); status != http.StatusOK {
 		t.Fatalf("a namespace: %d %s", status, body)
 	}
-	if status, body := ask(t, http.MethodPut, s.URL+"/nacre/v1/schemas/ports", `{"namespaces":["dev","test-*"],"dataId":"*.json","schema":"{\"type\": \"object\"}","enforced":true}`, "Content-Type", "application/json"); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodPut, s.URL+"/nacre/v1/schemas/ports", `{"namespaces":["dev","test-*"],"dataId":"*.json","schema":"{\"type\": \"object\"}","enforced":true}`, "Content-Type", "application/json"); status != http.StatusOK {
 		t.Fatalf("a validation rule: %d %s", status, body)
 	}
 	root := auth.Actor{User: "nacos"}
@@ -135,7 +135,7 @@ func furnished(t *testing.T) *Server {
 	if _, err := s.Users().Accounts.Permit(t.Context(), root, false, auth.Permission{Role: "dev", Resource: "dev:*:*", Action: auth.Read}); err != nil {
 		t.Fatal(err)
 	}
-	furnishAccess(t, s)
+	seedAccess(t, s)
 	op := naming.Actor{User: "bob", IP: "10.0.0.8"}
 	k := naming.Key{Namespace: "dev", Group: "g", Name: "orders"}
 	r := s.Naming()
@@ -194,17 +194,17 @@ func export(t *testing.T, s *Server, secret string) string {
 	return path
 }
 
-// fresh starts an empty server without an administrator. It also returns the environment variable with the
+// startEmpty starts an empty server without an administrator. It also returns the environment variable with the
 // setup token.
-func fresh(t *testing.T, opts ...Option) (*Server, string) {
+func startEmpty(t *testing.T, opts ...Option) (*Server, string) {
 	t.Helper()
-	log := &links{}
+	log := &setupLog{}
 	s := Start(t, append(opts, LogTo(log))...)
 	return s, "NACRE_SETUP_TOKEN=" + log.await(t)
 }
 
 func TestEverythingMovesToAnotherServer(t *testing.T) {
-	from := furnished(t)
+	from := startWithData(t)
 	path := export(t, from, admin)
 	for _, kind := range backup.Kinds {
 		if kind == backup.RootKeys { // only with a master key; see TestEncryptionLeavesNoPlaintextOnDisk
@@ -214,7 +214,7 @@ func TestEverythingMovesToAnotherServer(t *testing.T) {
 			t.Errorf("there is no row of the kind %s", kind)
 		}
 	}
-	to, secret := fresh(t)
+	to, secret := startEmpty(t)
 	out, code := nacre(t, to, secret, "import", "--everything", path)
 	if code != 0 {
 		t.Fatalf("import: %d\n%s", code, out)
@@ -261,8 +261,8 @@ func TestEverythingMovesToAnotherServer(t *testing.T) {
 	}
 }
 
-// asNacosWrote returns a copy of an archive whose history rows lack the fields that Nacos doesn't write.
-func asNacosWrote(t *testing.T, path string) string {
+// withNacosHistory returns a copy of an archive whose history rows lack the fields that Nacos doesn't write.
+func withNacosHistory(t *testing.T, path string) string {
 	t.Helper()
 	in, err := os.Open(path)
 	if err != nil {
@@ -304,12 +304,12 @@ func asNacosWrote(t *testing.T, path string) string {
 }
 
 func TestVersionFromSecondImportCanBeRestored(t *testing.T) {
-	from := furnished(t)
-	to, secret := fresh(t)
+	from := startWithData(t)
+	to, secret := startEmpty(t)
 	if out, code := nacre(t, to, secret, "import", "--everything", export(t, from, admin)); code != 0 {
 		t.Fatalf("import: %d\n%s", code, out)
 	}
-	for id, archived := range map[string]func(*testing.T, string) string{"app7.yaml": func(_ *testing.T, path string) string { return path }, "app8.yaml": asNacosWrote} {
+	for id, archived := range map[string]func(*testing.T, string) string{"app7.yaml": func(_ *testing.T, path string) string { return path }, "app8.yaml": withNacosHistory} {
 		for _, content := range []string{"a: 8", "a: 9", "a: 10"} {
 			if err := publish(from, id, content); err != nil {
 				t.Fatal(err)
@@ -334,8 +334,8 @@ func TestVersionFromSecondImportCanBeRestored(t *testing.T) {
 }
 
 func TestEverythingMovesToAllClusterNodes(t *testing.T) {
-	path := export(t, furnished(t), admin)
-	log := &links{}
+	path := export(t, startWithData(t), admin)
+	log := &setupLog{}
 	c := Cluster(t, 3, AdminPassword("another horse battery"), LogTo(log))
 	c.WaitReady()
 	log.await(t)
@@ -360,9 +360,9 @@ func TestEverythingMovesToAllClusterNodes(t *testing.T) {
 // TestEverythingMovesIntoMySQLAndBack moves data from embedded storage to MySQL, which stores most times in
 // whole seconds, and back.
 func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
-	first := furnished(t)
+	first := startWithData(t)
 	path := export(t, first, admin)
-	between, secret := fresh(t, OnMySQL(mariadbtest.Shared(t).Database(t)))
+	between, secret := startEmpty(t, OnMySQL(mariadbtest.Shared(t).Database(t)))
 	if out, code := nacre(t, between, secret, "import", "--everything", path); code != 0 {
 		t.Fatalf("into MySQL: %d\n%s", code, out)
 	}
@@ -370,7 +370,7 @@ func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
 		t.Fatalf("into MySQL again: %d\n%s", code, out)
 	}
 	back := export(t, between, admin)
-	last, secret := fresh(t)
+	last, secret := startEmpty(t)
 	if out, code := nacre(t, last, secret, "import", "--everything", back); code != 0 {
 		t.Fatalf("out of MySQL: %d\n%s", code, out)
 	}
@@ -393,8 +393,8 @@ func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
 }
 
 func TestImportEverythingExplainsErrors(t *testing.T) {
-	s, secret := fresh(t)
-	path := export(t, furnished(t), admin)
+	s, secret := startEmpty(t)
+	path := export(t, startWithData(t), admin)
 	whole, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -444,7 +444,7 @@ func TestTenThousandConfigurationsMove(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes seconds")
 	}
-	log := &links{}
+	log := &setupLog{}
 	from := Start(t, AdminPassword("correct horse battery"), LogTo(log))
 	log.await(t)
 	const configs, batch = 10_000, 500
@@ -463,7 +463,7 @@ func TestTenThousandConfigurationsMove(t *testing.T) {
 	begin := clock.System{}.Now()
 	path := export(t, from, admin)
 	exported := clock.System{}.Now()
-	to, secret := fresh(t)
+	to, secret := startEmpty(t)
 	out, code := nacre(t, to, secret, "import", "--everything", path)
 	if code != 0 {
 		t.Fatalf("import: %d\n%s", code, out)
@@ -476,8 +476,8 @@ func TestTenThousandConfigurationsMove(t *testing.T) {
 }
 
 func TestInterruptedImportCanBeResumed(t *testing.T) {
-	path := export(t, furnished(t), admin)
-	to, secret := fresh(t)
+	path := export(t, startWithData(t), admin)
+	to, secret := startEmpty(t)
 	begun, stop := context.WithCancel(t.Context())
 	defer stop()
 	// Cancel the import as soon as the first configurations arrive.

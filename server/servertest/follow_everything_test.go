@@ -57,13 +57,13 @@ func TestFollowEverythingCopiesAllKinds(t *testing.T) {
 		"API v1": asNacos2,
 	} {
 		t.Run(name, func(t *testing.T) {
-			from, to := Start(t, AdminPassword(loginPassword), asking(true)), Start(t, AdminPassword(newPassword))
+			from, to := Start(t, AdminPassword(loginPassword), withAuth(true)), Start(t, AdminPassword(newPassword))
 			source := withUsers(t, address(t, from))
 			post := func(path string, form url.Values, header ...string) {
 				t.Helper()
 				form.Set("username", "nacos")
 				form.Set("password", loginPassword)
-				if status, body := ask(t, http.MethodPost, from.URL+"/nacos/v1/"+path, form.Encode(), append(header, "Content-Type", "application/x-www-form-urlencoded")...); status != http.StatusOK {
+				if status, body := httpDo(t, http.MethodPost, from.URL+"/nacos/v1/"+path, form.Encode(), append(header, "Content-Type", "application/x-www-form-urlencoded")...); status != http.StatusOK {
 					t.Fatal(path, status, body)
 				}
 			}
@@ -100,16 +100,16 @@ func TestFollowEverythingCopiesAllKinds(t *testing.T) {
 					t.Errorf("%s: %q, then %q, want %d rows", kind, first[kind], second[kind], rows)
 				}
 			}
-			if status, body := ask(t, http.MethodPost, to.URL+"/nacos/v1/auth/login", "username=anna&password="+annaPassword, "Content-Type", "application/x-www-form-urlencoded"); status != http.StatusOK {
+			if status, body := httpDo(t, http.MethodPost, to.URL+"/nacos/v1/auth/login", "username=anna&password="+annaPassword, "Content-Type", "application/x-www-form-urlencoded"); status != http.StatusOK {
 				t.Errorf("anna can't log in with the password of Nacos: %d %s", status, body)
 			}
-			if _, body := ask(t, http.MethodGet, to.URL+"/nacos/v1/cs/configs?group=g&dataId=a.yaml&tag=blue", ""); body != "x: 4" {
+			if _, body := httpDo(t, http.MethodGet, to.URL+"/nacos/v1/cs/configs?group=g&dataId=a.yaml&tag=blue", ""); body != "x: 4" {
 				t.Errorf("clients with the tag get %s", body)
 			}
-			if _, body := ask(t, http.MethodGet, to.URL+"/nacos/v1/ns/instance?groupName=g&serviceName=db&ip=127.0.0.9&port=3306", ""); !strings.Contains(body, `"weight":3`) {
+			if _, body := httpDo(t, http.MethodGet, to.URL+"/nacos/v1/ns/instance?groupName=g&serviceName=db&ip=127.0.0.9&port=3306", ""); !strings.Contains(body, `"weight":3`) {
 				t.Errorf("the instance was copied as %s", body)
 			}
-			_, body := ask(t, http.MethodGet, to.URL+"/nacre/v1/versions?group=g&dataId=a.yaml", "")
+			_, body := httpDo(t, http.MethodGet, to.URL+"/nacre/v1/versions?group=g&dataId=a.yaml", "")
 			var history struct {
 				Versions []struct{ Comment, Operator string }
 			}

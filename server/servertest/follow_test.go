@@ -19,8 +19,8 @@ import (
 	"github.com/nacre-server/nacre/cli"
 )
 
-// followed is the JSON output of nacre migrate follow.
-type followed struct {
+// followOutput is the JSON output of nacre migrate follow.
+type followOutput struct {
 	Configs, Namespaces int
 	Changes             []struct{ Result, Namespace, Group, DataID string }
 	Differences         []struct{ Namespace, Group, DataID, Reason string }
@@ -32,7 +32,7 @@ type followed struct {
 }
 
 // summary lists changes and differences in a short form.
-func (f *followed) summary() string {
+func (f *followOutput) summary() string {
 	var all []string
 	for _, c := range f.Changes {
 		all = append(all, c.Result+" "+c.Namespace+"/"+c.DataID)
@@ -44,12 +44,12 @@ func (f *followed) summary() string {
 }
 
 // follow runs nacre migrate follow once.
-func follow(t *testing.T, source string, s *Server, args ...string) (followed, int) {
+func follow(t *testing.T, source string, s *Server, args ...string) (followOutput, int) {
 	t.Helper()
 	var out, errOut bytes.Buffer
 	args = append([]string{"migrate", "follow", source, "--once", "-o", "json", "--server", s.URL}, args...)
 	code := cli.Main(t.Context(), args, cli.Env{Stdout: &out, Stderr: &errOut, Environ: []string{"NACRE_PASSWORD=" + newPassword, "NACOS_PASSWORD=" + loginPassword}})
-	var f followed
+	var f followOutput
 	if err := json.Unmarshal(out.Bytes(), &f); err != nil {
 		t.Fatalf("exit %d: %v; %s%s", code, err, out.String(), errOut.String())
 	}
@@ -79,7 +79,7 @@ func publishAll(t *testing.T, s *Server, tenant, dataID, content, desc string) {
 	t.Helper()
 	form := url.Values{"dataId": {dataID}, "group": {"g"}, "tenant": {tenant}, "content": {content}, "desc": {desc}, "type": {"yaml"}, "appName": {"shop"},
 		"config_tags": {"a,b"}, "username": {"nacos"}, "password": {loginPassword}}
-	if status, body := ask(t, http.MethodPost, s.URL+"/nacos/v1/cs/configs", form.Encode(), "Content-Type", "application/x-www-form-urlencoded"); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodPost, s.URL+"/nacos/v1/cs/configs", form.Encode(), "Content-Type", "application/x-www-form-urlencoded"); status != http.StatusOK {
 		t.Fatalf("publishing %s: %d %s", dataID, status, body)
 	}
 }
@@ -87,7 +87,7 @@ func publishAll(t *testing.T, s *Server, tenant, dataID, content, desc string) {
 // has checks the content and description of a configuration, and that it has the other attributes of publishAll.
 func (s *Server) has(t *testing.T, namespace, dataID, content, desc string) {
 	t.Helper()
-	status, body := ask(t, http.MethodGet, s.URL+"/nacre/v1/config?group=g&namespace="+namespace+"&dataId="+url.QueryEscape(dataID), "")
+	status, body := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/config?group=g&namespace="+namespace+"&dataId="+url.QueryEscape(dataID), "")
 	var c struct {
 		Content, Type, AppName, Desc string
 		Tags                         []string
@@ -105,9 +105,9 @@ func TestFollowCopiesFromNacos(t *testing.T) {
 		"API v1": asNacos2,
 	} {
 		t.Run(name, func(t *testing.T) {
-			from, to := Start(t, AdminPassword(loginPassword), asking(true)), Start(t)
+			from, to := Start(t, AdminPassword(loginPassword), withAuth(true)), Start(t)
 			source := address(t, from)
-			if status, body := ask(t, http.MethodPost, from.URL+"/nacos/v1/console/namespaces", "customNamespaceId=dev&namespaceName=Development&namespaceDesc=of+the+shop&username=nacos&password="+url.QueryEscape(loginPassword),
+			if status, body := httpDo(t, http.MethodPost, from.URL+"/nacos/v1/console/namespaces", "customNamespaceId=dev&namespaceName=Development&namespaceDesc=of+the+shop&username=nacos&password="+url.QueryEscape(loginPassword),
 				"Content-Type", "application/x-www-form-urlencoded"); status != http.StatusOK {
 				t.Fatal(status, body)
 			}
@@ -125,7 +125,7 @@ func TestFollowCopiesFromNacos(t *testing.T) {
 			}
 			to.has(t, "public", "a.yaml", odd, "first")
 			to.has(t, "dev", "a.yaml", "x: 2", "")
-			if _, body := ask(t, http.MethodGet, to.URL+"/nacre/v1/namespaces/dev", ""); !strings.Contains(body, `"name":"Development","desc":"of the shop"`) {
+			if _, body := httpDo(t, http.MethodGet, to.URL+"/nacre/v1/namespaces/dev", ""); !strings.Contains(body, `"name":"Development","desc":"of the shop"`) {
 				t.Errorf("the namespace was copied as %s", body)
 			}
 			if f, code := follow(t, source, to); code != cli.ExitOK || f.summary() != "" {
@@ -137,7 +137,7 @@ func TestFollowCopiesFromNacos(t *testing.T) {
 			publishAll(t, from, "dev", "a.yaml", "x: 5", "")
 			publishAll(t, to, "dev", "a.yaml", "x: 6", "")
 			for _, query := range []string{"tenant=dev&dataId=gone.yaml", "dataId=own.yaml"} {
-				if status, body := ask(t, http.MethodDelete, from.URL+"/nacos/v1/cs/configs?group=g&username=nacos&password="+url.QueryEscape(loginPassword)+"&"+query, ""); status != http.StatusOK {
+				if status, body := httpDo(t, http.MethodDelete, from.URL+"/nacos/v1/cs/configs?group=g&username=nacos&password="+url.QueryEscape(loginPassword)+"&"+query, ""); status != http.StatusOK {
 					t.Fatal(status, body)
 				}
 			}
@@ -180,7 +180,7 @@ func TestFollowDoesNotDeleteLocallyChangedConfig(t *testing.T) {
 	if f, code := follow(t, source.URL, to); code != cli.ExitOK || len(f.Changes) != 2 {
 		t.Fatalf("exit %d, %s", code, f.summary())
 	}
-	if status, body := ask(t, http.MethodDelete, from.URL+"/nacos/v1/cs/configs?group=g&dataId=a", ""); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodDelete, from.URL+"/nacos/v1/cs/configs?group=g&dataId=a", ""); status != http.StatusOK {
 		t.Fatal(status, body)
 	}
 	deleted.Store(true)

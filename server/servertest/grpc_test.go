@@ -27,9 +27,9 @@ func grpcClients(t *testing.T, s *Server) map[string]*rpctest.Client {
 	return clients
 }
 
-// answeredFromMemory checks that reads and ephemeral registrations still work while publishes fail with
+// checkServesFromMemory checks that reads and ephemeral registrations still work while publishes fail with
 // refusal. Configuration "a" in group "g" must contain "before".
-func answeredFromMemory(t *testing.T, when string, clients map[string]*rpctest.Client, refusal string) {
+func checkServesFromMemory(t *testing.T, when string, clients map[string]*rpctest.Client, refusal string) {
 	t.Helper()
 	for _, call := range []struct{ module, ask, body, want string }{
 		{"config", "HealthCheckRequest", `{}`, `"success":true`},
@@ -76,5 +76,5 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 		}
 		return err
 	})
-	answeredFromMemory(t, "who found no other node and came back", grpcClients(t, last), "no quorum")
+	checkServesFromMemory(t, "who found no other node and came back", grpcClients(t, last), "no quorum")
 }

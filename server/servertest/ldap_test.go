@@ -37,7 +37,7 @@ func withLDAP(d *ldaptest.Server) Option {
 // loginAs logs an application in and returns the status, the response and the token.
 func (s *Server) loginAs(t *testing.T, path, name, password string) (int, string, string) {
 	t.Helper()
-	status, body := ask(t, http.MethodPost, s.URL+path, url.Values{"username": {name}, "password": {password}}.Encode(), "Content-Type", "application/x-www-form-urlencoded")
+	status, body := httpDo(t, http.MethodPost, s.URL+path, url.Values{"username": {name}, "password": {password}}.Encode(), "Content-Type", "application/x-www-form-urlencoded")
 	_, rest, _ := strings.Cut(body, `"accessToken":"`)
 	token, _, _ := strings.Cut(rest, `"`)
 	return status, body, token
@@ -45,7 +45,7 @@ func (s *Server) loginAs(t *testing.T, path, name, password string) (int, string
 
 func (s *Server) lists(t *testing.T, token, namespace string) int {
 	t.Helper()
-	status, _ := ask(t, http.MethodGet, s.URL+"/nacre/v1/configs?namespace="+namespace, "", "accessToken", token)
+	status, _ := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/configs?namespace="+namespace, "", "accessToken", token)
 	return status
 }
 
@@ -223,7 +223,7 @@ func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 			if a, b := s.lists(t, token(), "dev"), s.lists(t, token(), "public"); a != 200 || b != 403 {
 				t.Errorf("%s: anna gets %d for dev and %d for public", when, a, b)
 			}
-			if status, body := ask(t, http.MethodGet, s.URL+"/nacos/v1/cs/configs?dataId=a.yaml&group=g&tenant=dev", "", "accessToken", token()); status != 200 {
+			if status, body := httpDo(t, http.MethodGet, s.URL+"/nacos/v1/cs/configs?dataId=a.yaml&group=g&tenant=dev", "", "accessToken", token()); status != 200 {
 				t.Errorf("%s: anna gets %d %s", when, status, body)
 			}
 		}
@@ -237,7 +237,7 @@ func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 	if out, code := nacre(t, s, admin, "export", "--everything", "--out", path); code != 0 {
 		t.Fatalf("export: %d\n%s", code, out)
 	}
-	embedded, secret := fresh(t, options...)
+	embedded, secret := startEmpty(t, options...)
 	if out, code := nacre(t, embedded, secret, "import", "--everything", path); code != 0 {
 		t.Fatalf("import: %d\n%s", code, out)
 	}

@@ -13,7 +13,7 @@ const loginForm = "username=nacos&password=" + loginPassword
 
 const loginPassword = "correct horse battery"
 
-func asking(on bool) Option { return With(func(s *settings.Settings) { s.Auth = on }) }
+func withAuth(on bool) Option { return With(func(s *settings.Settings) { s.Auth = on }) }
 
 // login logs in and returns the token and its TTL. It fails the test if the login is rejected.
 func (s *Server) login(t *testing.T, form string) (granted struct {
@@ -21,7 +21,7 @@ func (s *Server) login(t *testing.T, form string) (granted struct {
 	TTL   int    `json:"tokenTtl"`
 }) {
 	t.Helper()
-	status, body := ask(t, http.MethodPost, s.URL+"/nacos/v1/auth/users/login", form, "Content-Type", "application/x-www-form-urlencoded")
+	status, body := httpDo(t, http.MethodPost, s.URL+"/nacos/v1/auth/users/login", form, "Content-Type", "application/x-www-form-urlencoded")
 	if err := json.Unmarshal([]byte(body), &granted); err != nil || status != http.StatusOK {
 		t.Fatalf("a login is answered with %d %s", status, body)
 	}
@@ -29,7 +29,7 @@ func (s *Server) login(t *testing.T, form string) (granted struct {
 }
 
 func TestAdminCanLogInRightAfterFirstStart(t *testing.T) {
-	Start(t, AdminPassword(loginPassword), asking(true)).login(t, loginForm)
+	Start(t, AdminPassword(loginPassword), withAuth(true)).login(t, loginForm)
 }
 
 func TestValidLoginTokenSurvivesEnablingAuth(t *testing.T) {
@@ -41,9 +41,9 @@ func TestValidLoginTokenSurvivesEnablingAuth(t *testing.T) {
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	s = Start(t, InDir(s.Dir), asking(true))
+	s = Start(t, InDir(s.Dir), withAuth(true))
 	for token, want := range map[string]int{known.Token: http.StatusOK, unknown.Token: http.StatusForbidden} {
-		if status, body := ask(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != want {
+		if status, body := httpDo(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != want {
 			t.Errorf("the token %q of before is answered with %d %s, want %d", token, status, body, want)
 		}
 	}
@@ -51,21 +51,21 @@ func TestValidLoginTokenSurvivesEnablingAuth(t *testing.T) {
 
 func TestNodesOnSameDatabaseShareTokens(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	a, b := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), asking(true)), Start(t, OnMySQL(dsn), asking(true))
+	a, b := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), withAuth(true)), Start(t, OnMySQL(dsn), withAuth(true))
 	token := a.login(t, loginForm).Token
-	if status, body := ask(t, http.MethodGet, b.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodGet, b.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusOK {
 		t.Errorf("a token of one node is answered with %d %s on the other", status, body)
 	}
 }
 
 func TestTokensSurviveAddingClusterKey(t *testing.T) {
-	s := Start(t, AdminPassword(loginPassword), asking(true))
+	s := Start(t, AdminPassword(loginPassword), withAuth(true))
 	token := s.login(t, loginForm).Token
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	s = Start(t, InDir(s.Dir), With(func(s *settings.Settings) { s.Auth, s.ClusterKey = true, "a key that all nodes of a cluster share" }))
-	if status, body := ask(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusOK {
 		t.Errorf("a token of before is answered with %d %s", status, body)
 	}
 }

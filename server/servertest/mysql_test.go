@@ -21,7 +21,7 @@ func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
 
 func (s *Server) publish(t *testing.T, dataID, content string) (int, string) {
 	t.Helper()
-	return ask(t, "PUT", s.URL+"/nacre/v1/config?dataId="+dataID+"&group=g", `{"content":"`+content+`"}`, "Content-Type", "application/json")
+	return httpDo(t, "PUT", s.URL+"/nacre/v1/config?dataId="+dataID+"&group=g", `{"content":"`+content+`"}`, "Content-Type", "application/json")
 }
 
 func (s *Server) mustPublish(t *testing.T, dataID, content string) {
@@ -33,7 +33,7 @@ func (s *Server) mustPublish(t *testing.T, dataID, content string) {
 
 func (s *Server) holds(t *testing.T, dataID, content string) error {
 	t.Helper()
-	if status, body := ask(t, "GET", s.URL+"/nacos/v1/cs/configs?dataId="+dataID+"&group=g", ""); status != http.StatusOK || body != content {
+	if status, body := httpDo(t, "GET", s.URL+"/nacos/v1/cs/configs?dataId="+dataID+"&group=g", ""); status != http.StatusOK || body != content {
 		return fmt.Errorf("%s is %d %q, not %q", dataID, status, body, content)
 	}
 	return nil
@@ -52,7 +52,7 @@ func TestMySQLKeepsEverythingAcrossRestart(t *testing.T) {
 		if r.method == "PUT" {
 			kind = "application/json"
 		}
-		if status, body := ask(t, r.method, s.URL+r.path, r.body, "Content-Type", kind); status != http.StatusOK {
+		if status, body := httpDo(t, r.method, s.URL+r.path, r.body, "Content-Type", kind); status != http.StatusOK {
 			t.Fatalf("%s: %d %s", r.path, status, body)
 		}
 	}
@@ -70,7 +70,7 @@ func TestMySQLKeepsEverythingAcrossRestart(t *testing.T) {
 			"/nacos/v2/console/namespace/list": "Dev", "/nacos/v1/ns/instance/list?serviceName=s": "10.0.0.1", "/nacre/v1/status": `"storage":"mysql"`,
 			"/nacos/v1/cs/history?search=accurate&dataId=a&group=g&pageNo=1&pageSize=5": `"totalCount":1`, "/metrics": "nacre_database_up 1",
 		} {
-			if status, body := ask(t, "GET", s.URL+path, ""); status != http.StatusOK || !strings.Contains(body, want) {
+			if status, body := httpDo(t, "GET", s.URL+path, ""); status != http.StatusOK || !strings.Contains(body, want) {
 				t.Errorf("%s: %d %.300s, want %s", path, status, body, want)
 			}
 		}
@@ -94,7 +94,7 @@ func TestNodesOnSameDatabaseConverge(t *testing.T) {
 			for i := range 25 {
 				id, content := fmt.Sprint("c", (w+i)%7), fmt.Sprint(w, ".", i)
 				if i%10 == 9 {
-					if status, body := ask(t, "DELETE", s.URL+"/nacos/v1/cs/configs?dataId="+id+"&group=g", ""); status != http.StatusOK {
+					if status, body := httpDo(t, "DELETE", s.URL+"/nacos/v1/cs/configs?dataId="+id+"&group=g", ""); status != http.StatusOK {
 						t.Errorf("%d %s", status, body)
 					}
 					continue
@@ -125,18 +125,18 @@ func TestNodesOnSameDatabaseConverge(t *testing.T) {
 	}
 	nodes[0].mustPublish(t, "last", "word")
 	eventually(t, func() error { return nodes[1].holds(t, "last", "word") })
-	if status, body := ask(t, "GET", nodes[0].URL+"/nacre/v1/config?dataId=last&group=g&consistency=strong", ""); status != http.StatusOK || !strings.Contains(body, "word") {
+	if status, body := httpDo(t, "GET", nodes[0].URL+"/nacre/v1/config?dataId=last&group=g&consistency=strong", ""); status != http.StatusOK || !strings.Contains(body, "word") {
 		t.Errorf("%d %s", status, body)
 	}
 	nodes[1].mustPublish(t, "last", "said")
-	if status, body := ask(t, "GET", nodes[0].URL+"/nacre/v1/config?dataId=last&group=g&consistency=strong", ""); status != http.StatusOK || !strings.Contains(body, "said") {
+	if status, body := httpDo(t, "GET", nodes[0].URL+"/nacre/v1/config?dataId=last&group=g&consistency=strong", ""); status != http.StatusOK || !strings.Contains(body, "said") {
 		t.Errorf("a strong read does not see what another node was answered for: %d %s", status, body)
 	}
 }
 
 func (s *Server) readyz(t *testing.T) (int, string) {
 	t.Helper()
-	return ask(t, "GET", s.URL+"/readyz", "")
+	return httpDo(t, "GET", s.URL+"/readyz", "")
 }
 
 func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
@@ -165,10 +165,10 @@ func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
 		if status, body := s.publish(t, "a", "lost"); status != http.StatusServiceUnavailable || !strings.Contains(body, "nothing was written") {
 			t.Errorf("%s: a write is answered %d %s", name, status, body)
 		}
-		if status, body := ask(t, "GET", s.URL+"/nacos/v1/cs/configs?dataId=a&group=g", ""); status != http.StatusOK || !strings.Contains(body, "before") {
+		if status, body := httpDo(t, "GET", s.URL+"/nacos/v1/cs/configs?dataId=a&group=g", ""); status != http.StatusOK || !strings.Contains(body, "before") {
 			t.Errorf("%s: a read is answered %d %s", name, status, body)
 		}
-		answeredFromMemory(t, name, clients, "nothing was written")
+		checkServesFromMemory(t, name, clients, "nothing was written")
 		fault.back()
 		eventually(t, func() error {
 			if status, body := s.readyz(t); status != http.StatusOK {
@@ -198,7 +198,7 @@ func TestServerWaitsForDatabaseAtStartup(t *testing.T) {
 	// The server must answer 503 instead of 404 before it has loaded: SDKs delete their cached copy on a 404.
 	for _, path := range []string{"/nacos/v1/cs/configs?dataId=a&group=g", "/nacos/v2/cs/config?dataId=a&group=g", "/nacos/v3/client/cs/config?dataId=a&groupName=g",
 		"/nacre/v1/config?dataId=a&group=g", "/nacos/v1/ns/instance/list?serviceName=s"} {
-		if status, body := ask(t, "GET", late.URL+path, ""); status != http.StatusServiceUnavailable || !strings.Contains(body, "waiting for its database") {
+		if status, body := httpDo(t, "GET", late.URL+path, ""); status != http.StatusServiceUnavailable || !strings.Contains(body, "waiting for its database") {
 			t.Errorf("%s of a server that has nothing is answered %d %s", path, status, body)
 		}
 	}
@@ -248,13 +248,13 @@ func TestPartitionedNodesDoNotSweepOverrides(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	c := Cluster(t, 1, OnMySQL(dsn))
 	a := c.Nodes[0]
-	eventually(t, func() error { return sweeps(a, true) })
+	eventually(t, func() error { return checkSweeps(a, true) })
 	b := c.start(With(func(s *settings.Settings) { s.ClusterKey = "the key of another cluster" }))
 	c.Nodes = append(c.Nodes, b)
 	c.List()
 	c.WaitReady()
 	for _, s := range c.Nodes {
-		eventually(t, func() error { return sweeps(s, false) })
+		eventually(t, func() error { return checkSweeps(s, false) })
 		if !s.srv.Leads() {
 			t.Error("a node that is cut off waits for another to lead")
 		}
@@ -262,12 +262,12 @@ func TestPartitionedNodesDoNotSweepOverrides(t *testing.T) {
 	if err := b.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() error { return sweeps(a, false) })
+	eventually(t, func() error { return checkSweeps(a, false) })
 	c.List()
-	eventually(t, func() error { return sweeps(a, true) })
+	eventually(t, func() error { return checkSweeps(a, true) })
 }
 
-func sweeps(s *Server, want bool) error {
+func checkSweeps(s *Server, want bool) error {
 	if got := s.srv.Sweeps(); got != want {
 		return fmt.Errorf("it sweeps: %t; it knows %+v", got, s.Members().All())
 	}
@@ -279,7 +279,7 @@ func TestMySQLClusterSharesStateAndFailsOver(t *testing.T) {
 	c := Cluster(t, 3, OnMySQL(dsn))
 	for i, s := range c.Nodes {
 		s.mustPublish(t, fmt.Sprint("c", i), fmt.Sprint("by ", i))
-		if status, body := ask(t, "POST", s.URL+"/nacos/v1/ns/instance?serviceName=svc&ip=10.0.0.1&port="+fmt.Sprint(80+i), ""); status != http.StatusOK {
+		if status, body := httpDo(t, "POST", s.URL+"/nacos/v1/ns/instance?serviceName=svc&ip=10.0.0.1&port="+fmt.Sprint(80+i), ""); status != http.StatusOK {
 			t.Fatalf("%d %s", status, body)
 		}
 	}
@@ -287,14 +287,14 @@ func TestMySQLClusterSharesStateAndFailsOver(t *testing.T) {
 		for i := range c.Nodes {
 			eventually(t, func() error { return s.holds(t, fmt.Sprint("c", i), fmt.Sprint("by ", i)) })
 			eventually(t, func() error {
-				if _, body := ask(t, "GET", s.URL+"/nacos/v1/ns/instance/list?serviceName=svc", ""); !strings.Contains(body, fmt.Sprint(`"port":`, 80+i)) {
+				if _, body := httpDo(t, "GET", s.URL+"/nacos/v1/ns/instance/list?serviceName=svc", ""); !strings.Contains(body, fmt.Sprint(`"port":`, 80+i)) {
 					return fmt.Errorf("node %d does not know instance %d: %s", n, i, body)
 				}
 				return nil
 			})
 		}
 		eventually(t, func() error { // membership spreads by gossip
-			if _, body := ask(t, "GET", s.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"role":"member"`) != 3 || strings.Contains(body, `"DOWN"`) {
+			if _, body := httpDo(t, "GET", s.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"role":"member"`) != 3 || strings.Contains(body, `"DOWN"`) {
 				return fmt.Errorf("node %d shows %s", n, body)
 			}
 			return nil
@@ -312,18 +312,18 @@ func TestMySQLClusterSharesStateAndFailsOver(t *testing.T) {
 	writer, reader := c.Nodes[(first+1)%3], c.Nodes[(first+2)%3]
 	for i := range 20 {
 		writer.mustPublish(t, "a", fmt.Sprint(i))
-		if status, body := ask(t, "GET", reader.URL+"/nacos/v1/cs/configs?dataId=a&group=g", "", "Nacre-Consistency", "strong"); status != http.StatusOK || body != fmt.Sprint(i) {
+		if status, body := httpDo(t, "GET", reader.URL+"/nacos/v1/cs/configs?dataId=a&group=g", "", "Nacre-Consistency", "strong"); status != http.StatusOK || body != fmt.Sprint(i) {
 			t.Fatalf("a strong read of %d is %d %s", i, status, body)
 		}
 	}
-	if status, body := ask(t, "POST", writer.URL+"/nacos/v1/ns/instance?serviceName=late&ip=10.0.0.1&port=99", ""); status != http.StatusOK {
+	if status, body := httpDo(t, "POST", writer.URL+"/nacos/v1/ns/instance?serviceName=late&ip=10.0.0.1&port=99", ""); status != http.StatusOK {
 		t.Fatalf("%d %s", status, body)
 	}
 	c.Restart(first)
 	c.List()
 	c.WaitReady()
 	// A node that reports ready must already know all instances.
-	if _, body := ask(t, "GET", c.Nodes[first].URL+"/nacos/v1/ns/instance/list?serviceName=late", ""); !strings.Contains(body, `"port":99`) {
+	if _, body := httpDo(t, "GET", c.Nodes[first].URL+"/nacos/v1/ns/instance/list?serviceName=late", ""); !strings.Contains(body, `"port":99`) {
 		t.Errorf("a node that has just started does not know an instance: %s", body)
 	}
 	if err := c.Nodes[first].holds(t, "a", "19"); err != nil {

@@ -71,7 +71,7 @@ func servesNacosData(t *testing.T, s *Server) {
 	read := func(user, path string) (int, string) {
 		t.Helper()
 		token := s.login(t, "username="+user+"&password="+url.QueryEscape(loginPassword)).Token
-		return ask(t, http.MethodGet, s.URL+path, "", "accessToken", token)
+		return httpDo(t, http.MethodGet, s.URL+path, "", "accessToken", token)
 	}
 	for _, want := range []struct {
 		user, path, text string
@@ -94,7 +94,7 @@ func servesNacosData(t *testing.T, s *Server) {
 func TestNacosDatabaseMovesWithEverything(t *testing.T) {
 	for _, version := range []string{"1.4", "2.1", "2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
-			s := Start(t, OnMySQL(nacosDatabase(t, version)), asking(true))
+			s := Start(t, OnMySQL(nacosDatabase(t, version)), withAuth(true))
 			servesNacosData(t, s)
 			if version != "2.5" {
 				return
@@ -103,7 +103,7 @@ func TestNacosDatabaseMovesWithEverything(t *testing.T) {
 			if out, code := nacre(t, s, admin, "export", "--everything", "--out", path); code != 0 {
 				t.Fatalf("export: %d\n%s", code, out)
 			}
-			embedded, secret := fresh(t, asking(true))
+			embedded, secret := startEmpty(t, withAuth(true))
 			if out, code := nacre(t, embedded, secret, "import", "--everything", path); code != 0 {
 				t.Fatalf("import: %d\n%s", code, out)
 			}
@@ -114,9 +114,9 @@ func TestNacosDatabaseMovesWithEverything(t *testing.T) {
 
 // TestNacosExportIsImported imports the ZIP that the console of Nacos downloads.
 func TestNacosExportIsImported(t *testing.T) {
-	from, to := Start(t, OnMySQL(nacosDatabase(t, "2.5")), asking(true)), Start(t)
+	from, to := Start(t, OnMySQL(nacosDatabase(t, "2.5")), withAuth(true)), Start(t)
 	token := from.login(t, loginForm).Token
-	status, zip := ask(t, http.MethodGet, from.URL+"/nacos/v1/cs/configs?exportV2=true&tenant=dev&group=&appName=&ids=", "", "accessToken", token)
+	status, zip := httpDo(t, http.MethodGet, from.URL+"/nacos/v1/cs/configs?exportV2=true&tenant=dev&group=&appName=&ids=", "", "accessToken", token)
 	path := filepath.Join(t.TempDir(), "nacos_config_export.zip")
 	if err := os.WriteFile(path, []byte(zip), 0o600); status != http.StatusOK || err != nil {
 		t.Fatal(status, err)
@@ -140,8 +140,8 @@ func TestTokensOfNacosStayValid(t *testing.T) {
 			t.Fatal(err)
 		}
 		for given, want := range map[string]int{base64.StdEncoding.EncodeToString(key): http.StatusOK, "": http.StatusForbidden} {
-			s := Start(t, OnMySQL(dsn), asking(true), With(func(s *settings.Settings) { s.NacosTokenKey = given }))
-			if status, body := ask(t, http.MethodGet, s.URL+"/nacos/v1/cs/configs?dataId=a.yaml&group=g", "", "accessToken", text); status != want {
+			s := Start(t, OnMySQL(dsn), withAuth(true), With(func(s *settings.Settings) { s.NacosTokenKey = given }))
+			if status, body := httpDo(t, http.MethodGet, s.URL+"/nacos/v1/cs/configs?dataId=a.yaml&group=g", "", "accessToken", text); status != want {
 				t.Errorf("%s with the key %q: %d %s, want %d", method.Name, given, status, body, want)
 			}
 			if err := s.Stop(); err != nil {

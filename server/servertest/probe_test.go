@@ -118,19 +118,19 @@ func TestClientDetailsAreAvailableFromAllNodes(t *testing.T) {
 	if _, err := sub.Subscribe(payments, ""); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := over(c.Nodes[1], http.MethodPost, "/nacos/v1/ns/instance", 7); err != nil {
+	if _, err := instanceRequest(c.Nodes[1], http.MethodPost, "/nacos/v1/ns/instance", 7); err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range c.Nodes {
 		eventually(t, func() error {
-			if _, body := ask(t, "GET", s.URL+"/nacos/v2/ns/client/subscribe/list?clientId=shop", ""); !strings.Contains(body, `"serviceName":"payments"`) {
+			if _, body := httpDo(t, "GET", s.URL+"/nacos/v2/ns/client/subscribe/list?clientId=shop", ""); !strings.Contains(body, `"serviceName":"payments"`) {
 				return fmt.Errorf("it subscribes to %s", body)
 			}
-			if _, body := ask(t, "GET", s.URL+"/nacos/v2/ns/client/publish/list?clientId=shop", ""); !strings.Contains(body, `"serviceName":"orders"`) {
+			if _, body := httpDo(t, "GET", s.URL+"/nacos/v2/ns/client/publish/list?clientId=shop", ""); !strings.Contains(body, `"serviceName":"orders"`) {
 				return fmt.Errorf("it registered %s", body)
 			}
 			// Only one node receives the instance's heartbeats, but every node must report them.
-			if _, body := ask(t, "GET", s.URL+"/nacre/v1/naming/instances/events?service=orders&ip=10.0.0.1&port=7", ""); !strings.Contains(body, `"lastBeatMs":1`) {
+			if _, body := httpDo(t, "GET", s.URL+"/nacre/v1/naming/instances/events?service=orders&ip=10.0.0.1&port=7", ""); !strings.Contains(body, `"lastBeatMs":1`) {
 				return fmt.Errorf("it is as it is because %s", body)
 			}
 			return nil

@@ -31,7 +31,7 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 		s.GRPCAddr, s.GossipAddr = "127.0.0.1:0", "127.0.0.1:0"
 	}))
 	c.WaitReady()
-	everywhere(t, c, "kept", "v")
+	waitContent(t, c, "kept", "v")
 	eventually(t, func() error {
 		for _, s := range c.Nodes {
 			st := s.srv.ClusterState()
@@ -53,7 +53,7 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
-	everywhere(t, c, "kept", "v")
+	waitContent(t, c, "kept", "v")
 	c.stopAll()
 	set := settings.Default()
 	set.DataDir = c.Nodes[1].Dir
@@ -66,7 +66,7 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	if err := publish(s, "alone", "v"); err != nil {
 		t.Fatal(err)
 	}
-	everywhere(t, c, "kept", "v")
+	waitContent(t, c, "kept", "v")
 
 	// A former member that still has its old data is rejected.
 	old := c.Restart(2)
@@ -89,7 +89,7 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	c.Nodes[2] = c.start()
 	c.List()
 	c.WaitReady()
-	everywhere(t, c, "alone", "v")
+	waitContent(t, c, "alone", "v")
 }
 
 func TestRemovedNodeStopsServing(t *testing.T) {
@@ -97,7 +97,7 @@ func TestRemovedNodeStopsServing(t *testing.T) {
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
-	everywhere(t, c, "kept", "v")
+	waitContent(t, c, "kept", "v")
 	gone := (c.Leader() + 1) % 3
 	id := c.Nodes[gone].Members().Self().ID
 	res, err := client.Post(c.Nodes[gone].URL+"/nacos/v1/core/ops/raft", "application/json", strings.NewReader(`{"command":"removePeer","value":"`+id+`"}`))
@@ -124,7 +124,7 @@ func TestRemovedNodeStopsServing(t *testing.T) {
 func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	c := Cluster(t, 3)
 	c.Nodes[0].mustPublish(t, "a", "before")
-	everywhere(t, c, "a", "before")
+	waitContent(t, c, "a", "before")
 	c.stopAll()
 	s := c.Restart(1)
 	eventually(t, func() error {

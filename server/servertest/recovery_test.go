@@ -30,8 +30,8 @@ func resetPassword(t *testing.T, s *Server, name string, admin bool) (string, er
 	return app.ResetPassword(t.Context(), set, slog.New(slog.DiscardHandler), name, admin, false, func(string) (string, error) { return newPassword, nil })
 }
 
-// mayLogIn checks that the user can log in with accepted but not with rejected.
-func mayLogIn(t *testing.T, s *Server, name, accepted, rejected string) {
+// checkPassword checks that the user can log in with accepted but not with rejected.
+func checkPassword(t *testing.T, s *Server, name, accepted, rejected string) {
 	t.Helper()
 	if _, err := s.Users().Logins.WithPassword(t.Context(), name, accepted, "127.0.0.1", "test"); err != nil {
 		t.Errorf("the new password is rejected: %v", err)
@@ -42,7 +42,7 @@ func mayLogIn(t *testing.T, s *Server, name, accepted, rejected string) {
 }
 
 func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
-	s := Start(t, AdminPassword(loginPassword), asking(true))
+	s := Start(t, AdminPassword(loginPassword), withAuth(true))
 	token := s.login(t, loginForm).Token
 	session, err := s.Users().Logins.WithPassword(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")
 	if err != nil {
@@ -57,12 +57,12 @@ func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
 	if done, err := resetPassword(t, s, "", false); err != nil || !strings.Contains(done, "password of nacos") {
 		t.Fatal(done, err)
 	}
-	s = Start(t, InDir(s.Dir), asking(true))
-	mayLogIn(t, s, "nacos", newPassword, loginPassword)
+	s = Start(t, InDir(s.Dir), withAuth(true))
+	checkPassword(t, s, "nacos", newPassword, loginPassword)
 	if _, _, ok := s.Users().Sessions.Use(session); ok {
 		t.Error("a session of before is still valid")
 	}
-	if status, _ := ask(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusForbidden {
+	if status, _ := httpDo(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusForbidden {
 		t.Errorf("a token of before is answered with %d", status)
 	}
 	found, err := s.Audit().Find(t.Context(), audit.Filter{Action: "user.password"}, 0, 10)
@@ -77,7 +77,7 @@ func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	mayLogIn(t, Start(t, InDir(s.Dir)), "nacos", loginPassword, newPassword)
+	checkPassword(t, Start(t, InDir(s.Dir)), "nacos", loginPassword, newPassword)
 }
 
 func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
@@ -90,7 +90,7 @@ func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
 	}
 	s = Start(t, InDir(s.Dir))
 	s.waitAdmin(t)
-	mayLogIn(t, s, "nacos", newPassword, loginPassword)
+	checkPassword(t, s, "nacos", newPassword, loginPassword)
 	root := auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(t.Context(), root, "ann", loginPassword, "dev-reader", auth.RoleAdmin); err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
 			t.Fatal(err)
 		}
 		s = Start(t, InDir(s.Dir))
-		mayLogIn(t, s, "nacos", newPassword, loginPassword)
+		checkPassword(t, s, "nacos", newPassword, loginPassword)
 		if got := s.Users().User("nacos").HasRole(auth.RoleAdmin); got != admin {
 			t.Errorf("with --admin=%v, nacos is an administrator: %v", admin, got)
 		}
@@ -144,9 +144,9 @@ func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
 			}
 			return nil
 		})
-		mayLogIn(t, s, "nacos", newPassword, loginPassword)
+		checkPassword(t, s, "nacos", newPassword, loginPassword)
 	}
-	agree(t, c)
+	waitChecksumsMatch(t, c)
 	if _, err := os.Stat(filepath.Join(c.Nodes[stopped].Dir, "password-reset")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the request is still there: %v", err)
 	}
@@ -154,7 +154,7 @@ func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
 
 func TestResetPasswordOnMySQLReachesRunningNodes(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	s := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), asking(true))
+	s := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), withAuth(true))
 	s.waitAdmin(t)
 	token := s.login(t, loginForm).Token
 	set := settings.Default()
@@ -178,7 +178,7 @@ func TestResetPasswordOnMySQLReachesRunningNodes(t *testing.T) {
 		}
 		return nil
 	})
-	if status, _ := ask(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusForbidden {
+	if status, _ := httpDo(t, http.MethodGet, s.URL+"/nacos/v1/console/namespaces", "", "accessToken", token); status != http.StatusForbidden {
 		t.Errorf("a token of before is answered with %d", status)
 	}
 	if found, err := audit.Find(filepath.Join(set.DataDir, audit.Folder), audit.Filter{Action: "user.password"}, 0, 10); err != nil || len(found.Entries) != 1 {

@@ -11,7 +11,7 @@ import (
 func TestRulesApplyOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3)
 	rule := `{"namespaces":["*"],"dataId":"*.yml","schema":"{\"properties\":{\"port\":{\"type\":\"integer\"}}}","enforced":true}`
-	if status, body := ask(t, http.MethodPut, c.Nodes[1].URL+"/nacre/v1/schemas/ports", rule, "Content-Type", "application/json"); status != http.StatusOK {
+	if status, body := httpDo(t, http.MethodPut, c.Nodes[1].URL+"/nacre/v1/schemas/ports", rule, "Content-Type", "application/json"); status != http.StatusOK {
 		t.Fatalf("%d %s", status, body)
 	}
 	refuses := func(s *Server) error {

@@ -15,8 +15,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// ask sends a request and returns status and body.
-func ask(t *testing.T, method, url, body string, header ...string) (int, string) {
+// httpDo sends a request and returns status and body.
+func httpDo(t *testing.T, method, url, body string, header ...string) (int, string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
 	if err != nil {
@@ -42,22 +42,22 @@ func TestStrongReadsAndConditionsSeeWhatAnyNodeAcknowledged(t *testing.T) {
 	for i := range 60 {
 		writer, reader := c.Nodes[i%3], c.Nodes[(i+1+i/3%2)%3]
 		content := fmt.Sprint("value ", i)
-		status, body := ask(t, "PUT", writer.URL+"/nacre/v1/config?dataId=a&group=g", `{"content":"`+content+`"}`, "Content-Type", "application/json")
+		status, body := httpDo(t, "PUT", writer.URL+"/nacre/v1/config?dataId=a&group=g", `{"content":"`+content+`"}`, "Content-Type", "application/json")
 		if status != http.StatusOK {
 			t.Fatalf("%d %s", status, body)
 		}
 		switch i % 4 {
 		case 0:
-			_, body = ask(t, "GET", reader.URL+"/nacre/v1/config?dataId=a&group=g&consistency=strong", "")
+			_, body = httpDo(t, "GET", reader.URL+"/nacre/v1/config?dataId=a&group=g&consistency=strong", "")
 		case 1:
-			_, body = ask(t, "GET", reader.URL+"/nacos/v1/cs/configs?dataId=a&group=g", "", "Nacre-Consistency", "strong")
+			_, body = httpDo(t, "GET", reader.URL+"/nacos/v1/cs/configs?dataId=a&group=g", "", "Nacre-Consistency", "strong")
 		case 2:
-			_, body = ask(t, "GET", reader.URL+"/nacos/v3/client/cs/config?dataId=a&groupName=g", "", "Nacre-Consistency", "strong")
+			_, body = httpDo(t, "GET", reader.URL+"/nacos/v3/client/cs/config?dataId=a&groupName=g", "", "Nacre-Consistency", "strong")
 		case 3:
 			_, after, _ := strings.Cut(body, `"revision":`)
 			revision, _, _ := strings.Cut(after, ",")
 			content = "changed " + content
-			if status, body = ask(t, "PUT", reader.URL+"/nacre/v1/config?dataId=a&group=g&ifRevision="+revision, `{"content":"`+content+`"}`, "Content-Type", "application/json"); status != http.StatusOK {
+			if status, body = httpDo(t, "PUT", reader.URL+"/nacre/v1/config?dataId=a&group=g&ifRevision="+revision, `{"content":"`+content+`"}`, "Content-Type", "application/json"); status != http.StatusOK {
 				t.Fatalf("a change of what another node acknowledged just now was refused: %d %s", status, body)
 			}
 			continue
@@ -74,13 +74,13 @@ func TestDeleteOverrideIsStronglyConsistent(t *testing.T) {
 	c := Cluster(t, 3)
 	of := "/nacre/v1/naming/%s?namespace=public&group=DEFAULT_GROUP&service=orders&ip=10.0.0.1&port=1"
 	connect(t, c.Nodes[0], "shop", 1)
-	eventually(t, func() error { return shows(c, 1) })
+	eventually(t, func() error { return checkPorts(c, 1) })
 	for i := range 30 {
 		writer, other := c.Nodes[i%3], c.Nodes[(i+1+i/3%2)%3]
-		if status, body := ask(t, "PATCH", writer.URL+fmt.Sprintf(of, "override"), `{"enabled":false}`, "Content-Type", "application/json"); status != http.StatusOK {
+		if status, body := httpDo(t, "PATCH", writer.URL+fmt.Sprintf(of, "override"), `{"enabled":false}`, "Content-Type", "application/json"); status != http.StatusOK {
 			t.Fatalf("%d %s", status, body)
 		}
-		if status, body := ask(t, "DELETE", other.URL+fmt.Sprintf(of, "override"), ""); status != http.StatusOK || !strings.Contains(body, "true") {
+		if status, body := httpDo(t, "DELETE", other.URL+fmt.Sprintf(of, "override"), ""); status != http.StatusOK || !strings.Contains(body, "true") {
 			t.Fatalf("another node, just after: %d %s", status, body)
 		}
 	}
@@ -90,7 +90,7 @@ func TestDeleteOverrideIsStronglyConsistent(t *testing.T) {
 		}
 	}
 	for _, what := range []string{"override", "drain"} {
-		if status, body := ask(t, "DELETE", c.Nodes[2].URL+fmt.Sprintf(of, what), ""); status != http.StatusServiceUnavailable {
+		if status, body := httpDo(t, "DELETE", c.Nodes[2].URL+fmt.Sprintf(of, what), ""); status != http.StatusServiceUnavailable {
 			t.Errorf("%s, without the others: %d %s", what, status, body)
 		}
 	}
@@ -147,7 +147,7 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 	shared := os.Getenv(StorageEnv) == settings.StorageMySQL // other servers may write to its database
 	c := Cluster(t, 3)
 	c.Nodes[0].mustPublish(t, "a", "x")
-	everywhere(t, c, "a", "x")
+	waitContent(t, c, "a", "x")
 	for _, s := range c.Nodes { // staleness is first measured after the node becomes ready
 		eventually(t, func() error {
 			if _, stale, _ := s.reads(t, 0, false); stale == "unknown" {

@@ -183,13 +183,13 @@ func TestDialingSelfReturnsErrSelf(t *testing.T) {
 	}
 }
 
-// failing is a listener that fails a few times before it accepts.
-type failing struct {
+// flakyListener is a listener that fails a few times before it accepts.
+type flakyListener struct {
 	net.Listener
 	left atomic.Int32
 }
 
-func (f *failing) Accept() (net.Conn, error) {
+func (f *flakyListener) Accept() (net.Conn, error) {
 	if f.left.Add(-1) >= 0 {
 		return nil, &net.OpError{Op: "accept", Net: "tcp", Err: os.NewSyscallError("accept4", syscall.EMFILE)}
 	}
@@ -203,7 +203,7 @@ func TestListenerRecoversFromTooManyOpenFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &failing{Listener: ln}
+	f := &flakyListener{Listener: ln}
 	f.left.Store(3)
 	at := accept(t, a, f)
 	c, err := b.Dial(t.Context(), at)

@@ -22,7 +22,7 @@ func kib(n int) string {
 func BenchmarkWrite(b *testing.B) {
 	for _, keys := range []int{300, 100_000} {
 		b.Run(fmt.Sprintf("keys=%d", keys), func(b *testing.B) {
-			i := openImage(b, Config{})
+			i := openDB(b, Config{})
 			m := newMachine()
 			if keys > 1000 {
 				fill(b, i, m, keys)
@@ -33,7 +33,7 @@ func BenchmarkWrite(b *testing.B) {
 			for n := 0; n < b.N; {
 				var group []journal.Command
 				for ; n < b.N && len(group) < 64; n++ {
-					group = append(group, command(config.KindPublish, publish(filler(rnd.IntN(keys)), kib(n), int64(1_700_000_000_000+n))))
+					group = append(group, command(config.KindPublish, publish(nthKey(rnd.IntN(keys)), kib(n), int64(1_700_000_000_000+n))))
 				}
 				_, changes := m.apply(b, group)
 				groups = append(groups, changes)
@@ -59,7 +59,7 @@ func fill(b testing.TB, i *DB, m *machine, n int) {
 	for k := 0; k < n; {
 		var group []journal.Command
 		for ; k < n && len(group) < 256; k++ {
-			p := publish(filler(k), kib(k), int64(1_700_000_000_000+k))
+			p := publish(nthKey(k), kib(k), int64(1_700_000_000_000+k))
 			if k%10 == 0 {
 				p.Attributes.TagsGiven, p.Attributes.Tags = true, []string{"team-a", fmt.Sprint("tag", k%7)}
 			}
@@ -76,7 +76,7 @@ func fill(b testing.TB, i *DB, m *machine, n int) {
 }
 
 func BenchmarkLoad(b *testing.B) {
-	i := openImage(b, Config{})
+	i := openDB(b, Config{})
 	fill(b, i, newMachine(), 100_000)
 	for b.Loop() {
 		s := config.NewState(nil)
@@ -90,7 +90,7 @@ func BenchmarkLoad(b *testing.B) {
 }
 
 func BenchmarkVerifyHistory(b *testing.B) {
-	i := openImage(b, Config{})
+	i := openDB(b, Config{})
 	fill(b, i, newMachine(), 100_000)
 	for b.Loop() {
 		if err := i.VerifyHistory(context.Background()); err != nil {
@@ -101,7 +101,7 @@ func BenchmarkVerifyHistory(b *testing.B) {
 
 // BenchmarkQueries runs queries on 100,000 configurations of 1 KiB.
 func BenchmarkQueries(b *testing.B) {
-	i, m := openImage(b, Config{}), newMachine()
+	i, m := openDB(b, Config{}), newMachine()
 	fill(b, i, m, 100_000)
 	for name, f := range map[string]config.Filter{
 		"first page":             {Namespace: "public", PageNo: 1, PageSize: 10},
@@ -132,7 +132,7 @@ func BenchmarkQueries(b *testing.B) {
 	}
 	b.Run("history", func(b *testing.B) {
 		for b.Loop() {
-			if p, err := i.History(context.Background(), filler(555), "", 1, 100); err != nil || p.Total != 1 {
+			if p, err := i.History(context.Background(), nthKey(555), "", 1, 100); err != nil || p.Total != 1 {
 				b.Fatal(p, err)
 			}
 		}

@@ -28,8 +28,8 @@ import (
 
 const pageSize = 4096
 
-// wreck contains the files of a database as a crash would leave them, and its expected states.
-type wreck struct {
+// crashedDB contains the files of a database as a crash would leave them, and its expected states.
+type crashedDB struct {
 	file, wal []byte
 	older     []byte // the same file, a few transactions earlier
 	// durable is the last index that Sync returned. states contains the hash of the dump at each index.
@@ -37,22 +37,22 @@ type wreck struct {
 	states  map[uint64][32]byte
 }
 
-// makeWreck writes a small database with rows in each table. Most are synced; the rest are only in the WAL.
-func makeWreck(t *testing.T) *wreck {
-	w := &wreck{states: make(map[uint64][32]byte)}
-	path := filepath.Join(scratch(t), "nacre.db")
-	i, m := openImage(t, Config{Path: path}), newMachine()
+// newCrashedDB writes a small database with rows in each table. Most are synced; the rest are only in the WAL.
+func newCrashedDB(t *testing.T) *crashedDB {
+	w := &crashedDB{states: make(map[uint64][32]byte)}
+	path := filepath.Join(fastDir(t), "nacre.db")
+	i, m := openDB(t, Config{Path: path}), newMachine()
 	rnd := rand.New(rand.NewPCG(7, 7))
 	step := func(group ...journal.Command) {
 		t.Helper()
 		if err := i.Write(m.apply(t, group)); err != nil {
 			t.Fatal(err)
 		}
-		w.states[m.index] = state(t, i)
+		w.states[m.index] = dumpHash(t, i)
 	}
 	publishSome := func(n int) {
 		for range n {
-			p := publish(filler(rnd.IntN(40)), kib(rnd.IntN(1000))[:100+rnd.IntN(900)], int64(m.index))
+			p := publish(nthKey(rnd.IntN(40)), kib(rnd.IntN(1000))[:100+rnd.IntN(900)], int64(m.index))
 			p.Attributes.TagsGiven, p.Attributes.Tags = true, []string{"a", fmt.Sprint("tag", rnd.IntN(5))}
 			if rnd.IntN(5) == 0 {
 				r := canary.TagRule("t")
@@ -67,20 +67,20 @@ func makeWreck(t *testing.T) *wreck {
 		command(config.KindSetCapacity, &configpb.SetCapacity{Of: &configpb.SetCapacity_Namespace{Namespace: "dev"}, Quota: &quota}),
 		command(auth.KindAddFirst, &authpb.AddFirst{Name: "admin", Hash: "h", Roles: []string{auth.RoleAdmin}, Session: &authpb.Session{Id: "s", User: "admin"}}),
 		draftOf("small", "text"), draftOf("large", string(bytes.Repeat([]byte("overflow "), 3000))),
-		command(config.KindPublish, publish(filler(99), string(bytes.Repeat([]byte("overflow "), 3000)), 1)))
+		command(config.KindPublish, publish(nthKey(99), string(bytes.Repeat([]byte("overflow "), 3000)), 1)))
 	publishSome(60)
-	if _, err := i.Sync(soon(t), m.index); err != nil {
+	if _, err := i.Sync(testCtx(t), m.index); err != nil {
 		t.Fatal(err)
 	}
 	w.older = read(t, path)
 	publishSome(60)
 	step(command(config.KindTrimHistory, &configpb.TrimHistory{BeforeMs: 20, Limit: 15}))
 	var err error
-	if w.durable, err = i.Sync(soon(t), m.index); err != nil {
+	if w.durable, err = i.Sync(testCtx(t), m.index); err != nil {
 		t.Fatal(err)
 	}
 	publishSome(30)
-	if err := i.onWriter(soon(t), func(*writer) error {
+	if err := i.onWriter(testCtx(t), func(*writer) error {
 		w.file, w.wal = read(t, path), read(t, path+"-wal")
 		return nil
 	}); err != nil {
@@ -89,7 +89,7 @@ func makeWreck(t *testing.T) *wreck {
 	return w
 }
 
-func state(t interface{ Fatal(...any) }, i *DB) [32]byte {
+func dumpHash(t interface{ Fatal(...any) }, i *DB) [32]byte {
 	h := sha256.New()
 	if err := i.Dump(context.Background(), h); err != nil {
 		t.Fatal(err)
@@ -106,8 +106,8 @@ func read(t testing.TB, path string) []byte {
 	return b
 }
 
-// scratch returns a temporary folder, in memory if possible, because the tests create thousands of databases.
-func scratch(t testing.TB) string {
+// fastDir returns a temporary folder, in memory if possible, because the tests create thousands of databases.
+func fastDir(t testing.TB) string {
 	dir, err := os.MkdirTemp("/dev/shm", "nacre-test-*")
 	if err != nil {
 		return t.TempDir()
@@ -117,77 +117,79 @@ func scratch(t testing.TB) string {
 }
 
 // mutations each corrupt a copy of the files and return a description. A nil file stands for a missing one.
-var mutations = []func(r *rand.Rand, w *wreck, file, wal []byte) (what string, f, l []byte){
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+var mutations = []func(r *rand.Rand, w *crashedDB, file, wal []byte) (what string, f, l []byte){
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		at, bit := r.IntN(len(file)), r.IntN(8)
 		file[at] ^= 1 << bit
 		return fmt.Sprintf("bit %d of byte %d flipped", bit, at), file, wal
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		at, bit := r.IntN(100), r.IntN(8)
 		file[at] ^= 1 << bit
 		return fmt.Sprintf("bit %d of byte %d in the header flipped, and no log", bit, at), file, nil
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		at, bit := r.IntN(len(file)), r.IntN(8)
 		file[at] ^= 1 << bit
 		return fmt.Sprintf("bit %d of byte %d flipped, and no log", bit, at), file, nil
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		at, bit := r.IntN(len(wal)), r.IntN(8)
 		wal[at] ^= 1 << bit
 		return fmt.Sprintf("bit %d of byte %d in the log flipped", bit, at), file, wal
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		page := r.IntN(len(file) / pageSize)
 		clear(file[page*pageSize:][:pageSize])
-		return fmt.Sprintf("page %d zeroed", page+1), file, keep(r, wal)
+		return fmt.Sprintf("page %d zeroed", page+1), file, maybeWAL(r, wal)
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		size := r.IntN(len(file))
-		return fmt.Sprintf("the file cut to %d bytes", size), file[:size], keep(r, wal)
+		return fmt.Sprintf("the file cut to %d bytes", size), file[:size], maybeWAL(r, wal)
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		size := r.IntN(len(wal))
 		return fmt.Sprintf("the log cut to %d bytes", size), file, wal[:size]
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		size := r.IntN(len(wal))
 		for n := size; n < len(wal); n++ {
 			wal[n] = byte(r.Uint32())
 		}
 		return fmt.Sprintf("the log torn at byte %d", size), file, wal
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		a, b := r.IntN(len(file)/pageSize), r.IntN(len(file)/pageSize)
 		one := bytes.Clone(file[a*pageSize:][:pageSize])
 		copy(file[a*pageSize:][:pageSize], file[b*pageSize:][:pageSize])
 		copy(file[b*pageSize:][:pageSize], one)
-		return fmt.Sprintf("pages %d and %d swapped", a+1, b+1), file, keep(r, wal)
+		return fmt.Sprintf("pages %d and %d swapped", a+1, b+1), file, maybeWAL(r, wal)
 	},
-	func(r *rand.Rand, w *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, w *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		page := r.IntN(len(w.older) / pageSize)
 		copy(file[page*pageSize:][:pageSize], w.older[page*pageSize:][:pageSize])
-		return fmt.Sprintf("page %d as it was before", page+1), file, keep(r, wal)
+		return fmt.Sprintf("page %d as it was before", page+1), file, maybeWAL(r, wal)
 	},
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		at := r.IntN(len(file)) / 512 * 512
 		n := min(512*(1+r.IntN(8)), len(file)-at)
 		for k := range n {
 			file[at+k] = byte(r.Uint32())
 		}
-		return fmt.Sprintf("%d bytes from %d on are noise", n, at), file, keep(r, wal)
+		return fmt.Sprintf("%d bytes from %d on are noise", n, at), file, maybeWAL(r, wal)
 	},
-	func(_ *rand.Rand, _ *wreck, file, _ []byte) (string, []byte, []byte) {
+	func(_ *rand.Rand, _ *crashedDB, file, _ []byte) (string, []byte, []byte) {
 		return "the log lost", file, nil
 	},
-	func(_ *rand.Rand, _ *wreck, _, wal []byte) (string, []byte, []byte) { return "the file lost", nil, wal },
-	func(r *rand.Rand, _ *wreck, file, wal []byte) (string, []byte, []byte) {
-		return "bytes behind the end", append(file, make([]byte, 1+r.IntN(3*pageSize))...), keep(r, wal)
+	func(_ *rand.Rand, _ *crashedDB, _, wal []byte) (string, []byte, []byte) {
+		return "the file lost", nil, wal
+	},
+	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
+		return "bytes behind the end", append(file, make([]byte, 1+r.IntN(3*pageSize))...), maybeWAL(r, wal)
 	},
 }
 
-func keep(r *rand.Rand, wal []byte) []byte {
+func maybeWAL(r *rand.Rand, wal []byte) []byte {
 	if r.IntN(2) == 0 {
 		return nil
 	}
@@ -196,7 +198,7 @@ func keep(r *rand.Rand, wal []byte) []byte {
 
 // try opens and verifies the corrupted files. It returns refused if they were rejected, and failure if they
 // were accepted but don't match a valid state.
-func (w *wreck) try(path string, file, wal []byte) (refused, failure error) {
+func (w *crashedDB) try(path string, file, wal []byte) (refused, failure error) {
 	if err := removeDatabase(path); err != nil {
 		return nil, err
 	}
@@ -239,8 +241,8 @@ func (w *wreck) try(path string, file, wal []byte) (refused, failure error) {
 
 // TestCorruptDatabaseIsRejectedOrIntact corrupts the files in 3,000 ways.
 func TestCorruptDatabaseIsRejectedOrIntact(t *testing.T) {
-	w := makeWreck(t)
-	if refused, failure := w.try(filepath.Join(scratch(t), "whole.db"), w.file, w.wal); refused != nil || failure != nil {
+	w := newCrashedDB(t)
+	if refused, failure := w.try(filepath.Join(fastDir(t), "whole.db"), w.file, w.wal); refused != nil || failure != nil {
 		t.Fatalf("undamaged: refused %v, failure %v", refused, failure)
 	}
 	times := 3_000
@@ -252,7 +254,7 @@ func TestCorruptDatabaseIsRejectedOrIntact(t *testing.T) {
 	refusals, taken := 0, 0
 	var wg sync.WaitGroup
 	for k := range workers {
-		path := filepath.Join(scratch(t), "nacre.db")
+		path := filepath.Join(fastDir(t), "nacre.db")
 		wg.Go(func() {
 			for n := k; n < times && !t.Failed(); n += workers {
 				r := rand.New(rand.NewPCG(uint64(n), 1))

@@ -19,8 +19,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// loaded returns the in-memory state loaded from a database.
-func loaded(t interface {
+// loadMachine returns the in-memory state loaded from a database.
+func loadMachine(t interface {
 	Helper()
 	Fatal(...any)
 }, i *DB) *machine {
@@ -34,7 +34,7 @@ func loaded(t interface {
 	return m
 }
 
-var alike = []cmp.Option{
+var cmpOptions = []cmp.Option{
 	cmp.Comparer(bytes.Equal), // cmp's default would take seconds
 	cmp.FilterValues(func(a, b []string) bool { return len(a) == 0 && len(b) == 0 }, cmp.Comparer(func(_, _ []string) bool { return true })),
 	cmp.FilterValues(func(a, b []*config.History) bool { return len(a) == 0 && len(b) == 0 }, cmp.Comparer(func(_, _ []*config.History) bool { return true })),
@@ -52,9 +52,9 @@ func items(s *config.State) map[config.Key]*config.Item {
 
 // differences returns a diff of the in-memory state of two machines.
 func differences(a, b *machine) string {
-	return cmp.Diff(items(a.configs), items(b.configs), alike...) +
-		cmp.Diff(a.namespaces.All(), b.namespaces.All(), alike...) +
-		cmp.Diff(a.users.Users(), b.users.Users(), alike...) + cmp.Diff(a.users.Sessions(""), b.users.Sessions("")) + cmp.Diff(a.users.Permissions(), b.users.Permissions()) + cmp.Diff(a.drafts.All(), b.drafts.All()) +
+	return cmp.Diff(items(a.configs), items(b.configs), cmpOptions...) +
+		cmp.Diff(a.namespaces.All(), b.namespaces.All(), cmpOptions...) +
+		cmp.Diff(a.users.Users(), b.users.Users(), cmpOptions...) + cmp.Diff(a.users.Sessions(""), b.users.Sessions("")) + cmp.Diff(a.users.Permissions(), b.users.Permissions()) + cmp.Diff(a.drafts.All(), b.drafts.All()) +
 		cmp.Diff(a.configs.Counters(), b.configs.Counters()) +
 		cmp.Diff(quotas(a), quotas(b)) + cmp.Diff(a.index, b.index)
 }
@@ -112,10 +112,10 @@ func TestDatabaseMatchesMemory(t *testing.T) {
 		if err := i.WaitFor(context.Background(), m.index); err != nil {
 			t.Fatal(err)
 		}
-		if d := differences(m, loaded(t, i)); d != "" {
+		if d := differences(m, loadMachine(t, i)); d != "" {
 			t.Fatal("memory and image differ (-memory +image):\n" + d)
 		}
-		if d := cmp.Diff(m.history, rowsOfHistory(t, i), alike...); d != "" {
+		if d := cmp.Diff(m.history, rowsOfHistory(t, i), cmpOptions...); d != "" {
 			t.Fatal("history differs (-model +image):\n" + d)
 		}
 		if err := i.VerifyHistory(context.Background()); err != nil {
@@ -218,8 +218,8 @@ func TestReplayAfterCrashGivesSameDatabase(t *testing.T) {
 }
 
 func TestCopyCanReplaceDatabase(t *testing.T) {
-	ctx := soon(t)
-	a, m := openImage(t, Config{}), newMachine()
+	ctx := testCtx(t)
+	a, m := openDB(t, Config{}), newMachine()
 	fill(t, a, m, 300)
 	copied := filepath.Join(t.TempDir(), "copy.db")
 	index, err := a.Copy(ctx, copied)
@@ -229,7 +229,7 @@ func TestCopyCanReplaceDatabase(t *testing.T) {
 	if index != m.index {
 		t.Fatalf("the copy holds index %d, the image %d", index, m.index)
 	}
-	b := openImage(t, Config{})
+	b := openDB(t, Config{})
 	if err := b.Write(1, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -243,7 +243,7 @@ func TestCopyCanReplaceDatabase(t *testing.T) {
 		t.Fatal(d)
 	}
 	// Both databases accept further writes and stay equal.
-	next, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(7), "changed", 5))})
+	next, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(7), "changed", 5))})
 	for _, i := range []*DB{a, b} {
 		if err := i.Write(next, changes); err != nil {
 			t.Fatal(err)
@@ -252,14 +252,14 @@ func TestCopyCanReplaceDatabase(t *testing.T) {
 	if d := cmp.Diff(dump(t, a), dump(t, b)); d != "" {
 		t.Fatal(d)
 	}
-	if d := differences(m, loaded(t, b)); d != "" {
+	if d := differences(m, loadMachine(t, b)); d != "" {
 		t.Fatal(d)
 	}
 }
 
 func TestVerifyRejectsCorruptCopy(t *testing.T) {
-	ctx := soon(t)
-	a, m := openImage(t, Config{}), newMachine()
+	ctx := testCtx(t)
+	a, m := openDB(t, Config{}), newMachine()
 	fill(t, a, m, 100)
 	before := dump(t, a)
 	copied := filepath.Join(t.TempDir(), "copy.db")
@@ -285,18 +285,18 @@ func TestVerifyRejectsCorruptCopy(t *testing.T) {
 
 func TestOpenRejectsNewerSchema(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
-	i, err := Open(soon(t), Config{Path: path})
+	i, err := Open(testCtx(t), Config{Path: path})
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = errors.Join(i.onWriter(soon(t), func(w *writer) error {
+	err = errors.Join(i.onWriter(testCtx(t), func(w *writer) error {
 		return w.exec("INSERT INTO goose_db_version (version_id, is_applied) VALUES (99, 1)")
 	}), i.Close())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var newer *storage.NewerError
-	if _, err := Open(soon(t), Config{Path: path}); !errors.As(err, &newer) || newer.Has != 99 {
+	if _, err := Open(testCtx(t), Config{Path: path}); !errors.As(err, &newer) || newer.Has != 99 {
 		t.Fatalf("opened with %v", err)
 	}
 }
@@ -314,7 +314,7 @@ func TestOpenRejectsTruncatedOrMissingFile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "nacre.db")
-			i, err := Open(soon(t), Config{Path: path})
+			i, err := Open(testCtx(t), Config{Path: path})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -322,7 +322,7 @@ func TestOpenRejectsTruncatedOrMissingFile(t *testing.T) {
 				t.Fatal(err)
 			}
 			var corrupt *CorruptError
-			if _, err := Open(soon(t), Config{Path: path}); !errors.As(err, &corrupt) {
+			if _, err := Open(testCtx(t), Config{Path: path}); !errors.As(err, &corrupt) {
 				t.Fatalf("opened with %v", err)
 			}
 		})
@@ -330,17 +330,17 @@ func TestOpenRejectsTruncatedOrMissingFile(t *testing.T) {
 }
 
 func TestWaitForFlushesQueuedWrites(t *testing.T) {
-	i := openImage(t, Config{Gather: time.Hour, MaxBehind: time.Hour})
+	i := openDB(t, Config{Gather: time.Hour, MaxBehind: time.Hour})
 	if err := i.Write(1, nil); err != nil {
 		t.Fatal(err)
 	}
-	if err := i.WaitFor(soon(t), 1); err != nil {
+	if err := i.WaitFor(testCtx(t), 1); err != nil {
 		t.Fatal(err)
 	}
 }
 
 func TestWaitForHonorsContextDeadline(t *testing.T) {
-	i := openImage(t, Config{})
+	i := openDB(t, Config{})
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Millisecond)
 	defer cancel()
 	if err := i.WaitFor(ctx, 5); fault.KindOf(err) != fault.Unavailable {
@@ -350,30 +350,30 @@ func TestWaitForHonorsContextDeadline(t *testing.T) {
 
 func TestCloseFlushesQueuedWrites(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
-	i, err := Open(soon(t), Config{Path: path, Gather: time.Hour})
+	i, err := Open(testCtx(t), Config{Path: path, Gather: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
 	m := newMachine()
-	err = i.Write(m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(1), "x", 1))}))
+	err = i.Write(m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(1), "x", 1))}))
 	if err := errors.Join(err, i.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if err := i.Write(2, nil); fault.KindOf(err) != fault.Unavailable {
 		t.Fatalf("a write after Close gave %v", err)
 	}
-	again := openImage(t, Config{Path: path})
-	if d := differences(m, loaded(t, again)); d != "" {
+	again := openDB(t, Config{Path: path})
+	if d := differences(m, loadMachine(t, again)); d != "" {
 		t.Fatal(d)
 	}
 }
 
 func TestWriteBlocksWhenQueueIsFull(t *testing.T) {
-	i := openImage(t, Config{MaxBehindBytes: 1000, Gather: time.Hour, MaxBehind: time.Hour})
+	i := openDB(t, Config{MaxBehindBytes: 1000, Gather: time.Hour, MaxBehind: time.Hour})
 	m := newMachine()
 	for n := range 50 {
 		// Each write fills the queue, so it must wait for the previous one.
-		index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(n), kib(n), 1))})
+		index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(n), kib(n), 1))})
 		if err := i.Write(index, changes); err != nil {
 			t.Fatal(err)
 		}
@@ -385,39 +385,39 @@ func TestWriteBlocksWhenQueueIsFull(t *testing.T) {
 
 func TestFailedWriteIsFatal(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
-	i, err := Open(soon(t), Config{Path: path})
+	i, err := Open(testCtx(t), Config{Path: path})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = i.Close() }()
-	e := &config.Entry{ID: 5, Key: filler(1), Content: []byte("x")}
+	e := &config.Entry{ID: 5, Key: nthKey(1), Content: []byte("x")}
 	// Row 5 doesn't exist, so this update looks like a divergence from memory.
 	if err := i.Write(1, []journal.Change{config.EntryChange{Before: e, After: e}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := i.WaitFor(soon(t), 1); err == nil {
+	if err := i.WaitFor(testCtx(t), 1); err == nil {
 		t.Fatal("a row that is not there was updated")
 	}
 	<-i.Failed()
 	if err := i.Write(2, nil); err == nil || i.Err() == nil {
 		t.Fatal("the image takes writes after one failed")
 	}
-	if _, err := i.Sync(soon(t), 1); err == nil {
+	if _, err := i.Sync(testCtx(t), 1); err == nil {
 		t.Fatal("the image says that it is durable after a write failed")
 	}
-	if err := i.Dump(soon(t), io.Discard); err == nil {
+	if err := i.Dump(testCtx(t), io.Discard); err == nil {
 		t.Fatal("a query does not tell that the image stands still")
 	}
 }
 
 func TestLargeWALTriggersCheckpoint(t *testing.T) {
-	i := openImage(t, Config{CheckpointPages: 50})
+	i := openDB(t, Config{CheckpointPages: 50})
 	fill(t, i, newMachine(), 3000)
 	for i.Stats().Checkpoints == 0 {
 		select {
 		case <-i.Failed():
 			t.Fatal(i.Err())
-		case <-soon(t).Done():
+		case <-testCtx(t).Done():
 			t.Fatal("no checkpoint")
 		case <-time.After(time.Millisecond):
 		}

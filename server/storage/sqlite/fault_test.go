@@ -15,10 +15,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage/diskfault"
 )
 
-// faulty opens a database on a disk that can be made to fail.
-func faulty(t testing.TB, cfg Config) (*DB, *diskfault.Disk) {
+// openFaulty opens a database on a disk that can be made to fail.
+func openFaulty(t testing.TB, cfg Config) (*DB, *diskfault.Disk) {
 	t.Helper()
-	dir := scratch(t)
+	dir := fastDir(t)
 	d, closeDisk, err := diskfault.New(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -36,15 +36,15 @@ func faulty(t testing.TB, cfg Config) (*DB, *diskfault.Disk) {
 }
 
 func TestFailedSyncIsFatal(t *testing.T) {
-	i, d := faulty(t, Config{})
+	i, d := openFaulty(t, Config{})
 	fill(t, i, newMachine(), 100)
 	d.Fail(diskfault.Sync, 0)
-	if index, err := i.Sync(soon(t), 1); err == nil {
+	if index, err := i.Sync(testCtx(t), 1); err == nil {
 		t.Fatalf("index %d was said to be durable after a failed fsync", index)
 	}
 	<-i.Failed()
 	// The kernel may drop dirty pages after a failed fsync, so a retry must not report success.
-	if _, err := i.Sync(soon(t), 1); err == nil {
+	if _, err := i.Sync(testCtx(t), 1); err == nil {
 		t.Fatal("a second Sync went well")
 	}
 	if err := i.Write(1000, nil); err == nil {
@@ -53,11 +53,11 @@ func TestFailedSyncIsFatal(t *testing.T) {
 }
 
 func TestFailedBackgroundSyncIsFatal(t *testing.T) {
-	i, d := faulty(t, Config{CheckpointPages: 20})
+	i, d := openFaulty(t, Config{CheckpointPages: 20})
 	d.Fail(diskfault.Sync, 0)
 	m := newMachine()
 	for n := 0; i.Err() == nil; n++ {
-		index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(n), kib(n), 1))})
+		index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(n), kib(n), 1))})
 		if err := i.Write(index, changes); err != nil {
 			break
 		}
@@ -67,19 +67,19 @@ func TestFailedBackgroundSyncIsFatal(t *testing.T) {
 
 func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 	for n := range 40 {
-		i, d := faulty(t, Config{CheckpointPages: 30})
+		i, d := openFaulty(t, Config{CheckpointPages: 30})
 		d.Fail(diskfault.Write, n*5)
 		// A write can fail after its transaction has reached the file. A second database without faults
 		// provides the expected state for every index.
-		whole := openImage(t, Config{})
-		m, states := newMachine(), map[uint64][32]byte{0: state(t, whole)}
+		whole := openDB(t, Config{})
+		m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, whole)}
 		var durable uint64
 		for i.Err() == nil {
-			index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(int(m.index%9)), kib(int(m.index)), 1))})
+			index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(int(m.index%9)), kib(int(m.index)), 1))})
 			if err := whole.Write(index, changes); err != nil {
 				t.Fatal(err)
 			}
-			states[index] = state(t, whole) // waits for the write
+			states[index] = dumpHash(t, whole) // waits for the write
 			if i.Write(index, changes) != nil || i.WaitFor(context.Background(), index) != nil {
 				break
 			}
@@ -91,13 +91,13 @@ func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 		}
 		<-i.Failed()
 		// Reopen a copy of the files, as a restart would.
-		next := filepath.Join(scratch(t), "nacre.db")
+		next := filepath.Join(fastDir(t), "nacre.db")
 		copyFiles(t, i.cfg.Path, next)
-		again := openImage(t, Config{Path: next})
-		if w := again.Written(); w < durable || state(t, again) != states[w] {
+		again := openDB(t, Config{Path: next})
+		if w := again.Written(); w < durable || dumpHash(t, again) != states[w] {
 			t.Fatalf("failing write %d: found at index %d, durable were %d", n*5, w, durable)
 		}
-		if err := again.VerifyHistory(soon(t)); err != nil {
+		if err := again.VerifyHistory(testCtx(t)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -107,14 +107,14 @@ func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 // freed.
 func TestWritesResumeAfterFullDisk(t *testing.T) {
 	for n := range 12 {
-		i, d := faulty(t, Config{CheckpointPages: 30})
-		whole := openImage(t, Config{})
+		i, d := openFaulty(t, Config{CheckpointPages: 30})
+		whole := openDB(t, Config{})
 		d.Fill(n * 7)
 		m := newMachine()
 		handed := make(chan error, 1)
 		go func() { // Write waits while the disk is full
 			for range 60 {
-				index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(int(m.index%9)), kib(int(m.index)), 1))})
+				index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(int(m.index%9)), kib(int(m.index)), 1))})
 				if err := errors.Join(whole.Write(index, changes), i.Write(index, changes)); err != nil {
 					handed <- err
 					return
@@ -122,7 +122,7 @@ func TestWritesResumeAfterFullDisk(t *testing.T) {
 			}
 			handed <- nil
 		}()
-		deadline := soon(t)
+		deadline := testCtx(t)
 		for i.Stats().BehindBytes == 0 && deadline.Err() == nil {
 			time.Sleep(time.Millisecond)
 		}
@@ -130,20 +130,20 @@ func TestWritesResumeAfterFullDisk(t *testing.T) {
 		if err := <-handed; err != nil {
 			t.Fatalf("full from write %d on: %v", n*7, err)
 		}
-		if durable, err := i.Sync(soon(t), 60); err != nil || durable != 60 {
+		if durable, err := i.Sync(testCtx(t), 60); err != nil || durable != 60 {
 			t.Fatalf("full from write %d on: durable up to %d, %v", n*7, durable, err)
 		}
-		if state(t, i) != state(t, whole) {
+		if dumpHash(t, i) != dumpHash(t, whole) {
 			t.Fatalf("full from write %d on: the image is another one", n*7)
 		}
 	}
 }
 
 func TestCloseDoesNotWaitForDiskSpace(t *testing.T) {
-	i, d := faulty(t, Config{})
+	i, d := openFaulty(t, Config{})
 	d.Fill(0)
 	m := newMachine()
-	index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(1), kib(1), 1))})
+	index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(1), kib(1), 1))})
 	if err := i.Write(index, changes); err != nil {
 		t.Fatal(err)
 	}
@@ -153,13 +153,13 @@ func TestCloseDoesNotWaitForDiskSpace(t *testing.T) {
 }
 
 func TestQueryIsUnavailableOnReadError(t *testing.T) {
-	i, d := faulty(t, Config{})
+	i, d := openFaulty(t, Config{})
 	fill(t, i, newMachine(), 3000)
-	if _, err := i.Sync(soon(t), 1); err != nil {
+	if _, err := i.Sync(testCtx(t), 1); err != nil {
 		t.Fatal(err)
 	}
 	d.Fail(diskfault.Read, 0)
-	if _, err := i.List(soon(t), config.Filter{Content: "*nowhere*", PageSize: 10}); fault.KindOf(err) != fault.Unavailable {
+	if _, err := i.List(testCtx(t), config.Filter{Content: "*nowhere*", PageSize: 10}); fault.KindOf(err) != fault.Unavailable {
 		t.Fatalf("got %v", err)
 	}
 }
@@ -167,22 +167,22 @@ func TestQueryIsUnavailableOnReadError(t *testing.T) {
 // TestSyncedWritesSurvivePowerLoss simulates power loss at random points. Whichever unsynced writes reach
 // the disk, the database must open and contain everything that Sync confirmed.
 func TestSyncedWritesSurvivePowerLoss(t *testing.T) {
-	lost := filepath.Join(scratch(t), "lost")
+	lost := filepath.Join(fastDir(t), "lost")
 	older := 0
 	for run := range 12 {
 		r := rand.New(rand.NewPCG(uint64(run), 3))
-		i, d := faulty(t, Config{CheckpointPages: int64(5 + r.IntN(60))})
-		m, states := newMachine(), map[uint64][32]byte{0: state(t, i)}
+		i, d := openFaulty(t, Config{CheckpointPages: int64(5 + r.IntN(60))})
+		m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, i)}
 		var durable uint64
 		for range 40 {
-			index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(filler(r.IntN(20)), kib(r.IntN(1000)), int64(m.index)))})
+			index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(r.IntN(20)), kib(r.IntN(1000)), int64(m.index)))})
 			if err := i.Write(index, changes); err != nil {
 				t.Fatal(err)
 			}
-			states[index] = state(t, i)
+			states[index] = dumpHash(t, i)
 			if r.IntN(6) == 0 {
 				var err error
-				if durable, err = i.Sync(soon(t), index); err != nil {
+				if durable, err = i.Sync(testCtx(t), index); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -198,17 +198,17 @@ func TestSyncedWritesSurvivePowerLoss(t *testing.T) {
 			if err := d.LosePower(r, lost); err != nil {
 				t.Fatal(err)
 			}
-			again, err := Open(soon(t), Config{Path: filepath.Join(lost, "nacre.db")})
+			again, err := Open(testCtx(t), Config{Path: filepath.Join(lost, "nacre.db")})
 			if err != nil {
 				t.Fatalf("run %d at index %d, %d durable: %v", run, index, durable, err)
 			}
-			if w := again.Written(); w < durable || state(t, again) != states[w] {
+			if w := again.Written(); w < durable || dumpHash(t, again) != states[w] {
 				t.Fatalf("run %d: power lost at index %d, %d durable, found at %d", run, index, durable, w)
 			}
 			if again.Written() < index {
 				older++
 			}
-			if err := again.VerifyHistory(soon(t)); err != nil {
+			if err := again.VerifyHistory(testCtx(t)); err != nil {
 				t.Fatal(err)
 			}
 			if err := again.Close(); err != nil {

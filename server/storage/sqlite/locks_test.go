@@ -12,7 +12,7 @@ import (
 )
 
 func TestLocksRoundTrip(t *testing.T) {
-	i := openImage(t, Config{Path: filepath.Join(t.TempDir(), "nacre.db")})
+	i := openDB(t, Config{Path: filepath.Join(t.TempDir(), "nacre.db")})
 	memory, index := lock.NewState(), uint64(0)
 	write := func(group ...journal.Command) {
 		t.Helper()
@@ -28,7 +28,7 @@ func TestLocksRoundTrip(t *testing.T) {
 		if err := i.Write(index, all); err != nil {
 			t.Fatal(err)
 		}
-		if err := i.WaitFor(soon(t), index); err != nil {
+		if err := i.WaitFor(testCtx(t), index); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -38,7 +38,7 @@ func TestLocksRoundTrip(t *testing.T) {
 	compare := func(step string, want int) {
 		t.Helper()
 		loaded := lock.NewState()
-		if _, err := i.Load(soon(t), loaded.Load); err != nil {
+		if _, err := i.Load(testCtx(t), loaded.Load); err != nil {
 			t.Fatalf("%s: %v", step, err)
 		}
 		if d := cmp.Diff(memory.All(), loaded.All()) + cmp.Diff(memory.Row(""), loaded.Row("")); d != "" || loaded.Len() != want {

@@ -37,7 +37,7 @@ func key(namespace, group, dataID string) config.Key {
 }
 
 func TestListFiltersLikeNacos(t *testing.T) {
-	i, m := openImage(t, Config{}), newMachine()
+	i, m := openDB(t, Config{}), newMachine()
 	app := "shop"
 	all := []*configpb.Publish{
 		publish(key("public", "G", "app.yaml"), "port: 8848", 1),             // 1
@@ -107,7 +107,7 @@ func TestListFiltersLikeNacos(t *testing.T) {
 				total := -1
 				for number := 1; ; number++ {
 					c.filter.PageNo, c.filter.PageSize = number, size
-					page, err := i.List(soon(t), c.filter)
+					page, err := i.List(testCtx(t), c.filter)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -130,14 +130,14 @@ func TestListFiltersLikeNacos(t *testing.T) {
 }
 
 func TestListReturnsContentOnlyOnRequest(t *testing.T) {
-	i, m := openImage(t, Config{}), newMachine()
+	i, m := openDB(t, Config{}), newMachine()
 	p := publish(key("public", "G", "a"), "content", 12345)
 	desc := "what it is for"
 	p.Attributes.Desc, p.Attributes.TagsGiven, p.Attributes.Tags = &desc, true, []string{"b", "a"}
 	put(t, i, m, p)
 	want := *m.configs.Get(key("public", "G", "a")).Formal
 	for _, with := range []bool{true, false} {
-		page, err := i.List(soon(t), config.Filter{WithContent: with})
+		page, err := i.List(testCtx(t), config.Filter{WithContent: with})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -151,24 +151,24 @@ func TestListReturnsContentOnlyOnRequest(t *testing.T) {
 }
 
 func TestPagePastEndIsEmptyWithTotal(t *testing.T) {
-	i, m := openImage(t, Config{}), newMachine()
+	i, m := openDB(t, Config{}), newMachine()
 	fill(t, i, m, 30)
 	for _, number := range []int{4, 9, math.MaxInt} {
-		page, err := i.List(soon(t), config.Filter{PageNo: number, PageSize: 10})
+		page, err := i.List(testCtx(t), config.Filter{PageNo: number, PageSize: 10})
 		if err != nil || len(page.Items) != 0 || page.Total != 30 || page.Pages() != 3 {
 			t.Fatalf("got %+v, %v", page, err)
 		}
-		if h, err := i.History(soon(t), filler(1), "", number, 10); err != nil || len(h.Items) != 0 || h.Total != 1 {
+		if h, err := i.History(testCtx(t), nthKey(1), "", number, 10); err != nil || len(h.Items) != 0 || h.Total != 1 {
 			t.Fatalf("got %+v, %v", h, err)
 		}
 	}
 }
 
 func TestListCountsTotalBeyondLookAhead(t *testing.T) {
-	i, m := openImage(t, Config{}), newMachine()
+	i, m := openDB(t, Config{}), newMachine()
 	fill(t, i, m, 3*storage.LookAhead)
 	for _, number := range []int{1, 2, 100, 290, 300} {
-		page, err := i.List(soon(t), config.Filter{Namespace: "public", PageNo: number, PageSize: 10})
+		page, err := i.List(testCtx(t), config.Filter{Namespace: "public", PageNo: number, PageSize: 10})
 		if err != nil || len(page.Items) != 10 || page.Total != 3*storage.LookAhead || page.Items[0].ID != int64(number*10-9) {
 			t.Fatalf("page %d: %d items of %d, %v", number, len(page.Items), page.Total, err)
 		}
@@ -176,33 +176,33 @@ func TestListCountsTotalBeyondLookAhead(t *testing.T) {
 }
 
 func TestListRejectsOversizedFilter(t *testing.T) {
-	i := openImage(t, Config{})
+	i := openDB(t, Config{})
 	for _, f := range []config.Filter{{Content: strings.Repeat("x", storage.MaxPattern+1)}, {IDs: make([]int64, storage.MaxIDs+1)}} {
-		if _, err := i.List(soon(t), f); fault.KindOf(err) != fault.Invalid {
+		if _, err := i.List(testCtx(t), f); fault.KindOf(err) != fault.Invalid {
 			t.Errorf("got %v", err)
 		}
 	}
 }
 
 func TestConcurrentQueriesAreLimited(t *testing.T) {
-	i := openImage(t, Config{MaxQueries: 1})
-	_, done, err := i.session(soon(t), false)
+	i := openDB(t, Config{MaxQueries: 1})
+	_, done, err := i.session(testCtx(t), false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := i.List(soon(t), config.Filter{}); fault.KindOf(err) != fault.Unavailable || fault.TextOf(err) != "server limit match." {
+	if _, err := i.List(testCtx(t), config.Filter{}); fault.KindOf(err) != fault.Unavailable || fault.TextOf(err) != "server limit match." {
 		t.Errorf("got %v", err)
 	}
 	if err := done(nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := i.List(soon(t), config.Filter{}); err != nil {
+	if _, err := i.List(testCtx(t), config.Filter{}); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestQueryHonorsCanceledContext(t *testing.T) {
-	i := openImage(t, Config{})
+	i := openDB(t, Config{})
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if _, err := i.List(ctx, config.Filter{}); fault.KindOf(err) != fault.Unavailable {
@@ -211,7 +211,7 @@ func TestQueryHonorsCanceledContext(t *testing.T) {
 }
 
 func TestHistoryQueries(t *testing.T) {
-	ctx, i, m := soon(t), openImage(t, Config{}), newMachine()
+	ctx, i, m := testCtx(t), openDB(t, Config{}), newMachine()
 	a, b := key("public", "G", "a"), key("public", "G", "b")
 	gray := publish(a, "gray", 3)
 	rule := canary.BetaRule("1.1.1.1")
@@ -336,10 +336,10 @@ func FuzzSearch(f *testing.F) {
 	for _, p := range []string{"", "*", "a*", "%_%", "*\x00*", "\xff", "\\", "'", "*--*"} {
 		f.Add(p, p)
 	}
-	i, m := openImage(f, Config{}), newMachine()
+	i, m := openDB(f, Config{}), newMachine()
 	contents := []string{"a", "ab", "a\x00b", "\xff", "it's", "--", "中文"}
 	for n, c := range contents {
-		put(f, i, m, publish(filler(n), c, 1))
+		put(f, i, m, publish(nthKey(n), c, 1))
 	}
 	f.Fuzz(func(t *testing.T, dataID, content string) {
 		if _, err := i.List(context.Background(), config.Filter{DataID: dataID, Tags: []string{dataID}}); err != nil && fault.KindOf(err) != fault.Invalid {

@@ -13,15 +13,15 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-// deciding is a journal that applies each command immediately and writes its changes to a database.
-type deciding struct {
+// syncJournal is a journal that applies each command immediately and writes its changes to a database.
+type syncJournal struct {
 	t     *testing.T
 	state *naming.State
 	image *DB
 	index uint64
 }
 
-func (d *deciding) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *syncJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	out, changes, err := d.state.Decide(cmd)
 	if err != nil {
 		return journal.Result{}, err
@@ -34,7 +34,7 @@ func (d *deciding) Submit(_ context.Context, cmd journal.Command) (journal.Resul
 func registryIn(t *testing.T, i *DB) *naming.State {
 	t.Helper()
 	s := naming.NewState()
-	if _, err := i.Load(soon(t), s.Load); err != nil {
+	if _, err := i.Load(testCtx(t), s.Load); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -42,9 +42,9 @@ func registryIn(t *testing.T, i *DB) *naming.State {
 
 func TestRegistryRoundTrip(t *testing.T) {
 	dir := t.TempDir()
-	i := openImage(t, Config{Path: dir + "/nacre.db"})
+	i := openDB(t, Config{Path: dir + "/nacre.db"})
 	r, state := naming.New(naming.Config{Clock: clock.NewFixed(time.UnixMilli(1_700_000_000_000))})
-	j := &deciding{t: t, state: state, image: i}
+	j := &syncJournal{t: t, state: state, image: i}
 	r.Use(j)
 	ctx, by := t.Context(), naming.Actor{User: "alice", IP: "10.0.0.1"}
 	k := naming.Key{Namespace: "public", Group: "g", Name: "shop"}
@@ -68,7 +68,7 @@ func TestRegistryRoundTrip(t *testing.T) {
 	)
 	compare := func(step string, rows int) {
 		t.Helper()
-		if err := i.WaitFor(soon(t), j.index); err != nil {
+		if err := i.WaitFor(testCtx(t), j.index); err != nil {
 			t.Fatal(err)
 		}
 		want, got := state.Rows(), registryIn(t, i).Rows()
@@ -77,7 +77,7 @@ func TestRegistryRoundTrip(t *testing.T) {
 		}
 	}
 	compare("all of it", 6)
-	if err := i.VerifyHistory(soon(t)); err != nil {
+	if err := i.VerifyHistory(testCtx(t)); err != nil {
 		t.Error(err)
 	}
 	_, err := r.Overrides.Clear(ctx, by, k, id)

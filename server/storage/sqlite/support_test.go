@@ -158,7 +158,7 @@ func anyCommand(t *rapid.T) journal.Command {
 	at := rapid.Int64Range(1, 1000).Draw(t, "now")
 	switch rapid.IntRange(0, 15).Draw(t, "kind") {
 	case 13, 14, 15:
-		return anyOfPeople(t, at)
+		return anyUserCommand(t, at)
 	case 4:
 		return command(config.KindPromote, &configpb.Promote{Key: anyKey(t), AtMs: at, Actor: &configpb.Actor{User: "u", Ip: "1.1.1.1"},
 			GrayName: rapid.SampledFrom([]string{"beta", "tag_t"}).Draw(t, "promoted"), Note: &configpb.Note{Comment: valid(anyText.Draw(t, "comment"))}})
@@ -190,8 +190,8 @@ func anyCommand(t *rapid.T) journal.Command {
 	return command(config.KindPublish, anyPublish(t))
 }
 
-// anyOfPeople generates a random user, session, permission or draft command.
-func anyOfPeople(t *rapid.T, at int64) journal.Command {
+// anyUserCommand generates a random user, session, permission or draft command.
+func anyUserCommand(t *rapid.T, at int64) journal.Command {
 	user := rapid.SampledFrom([]string{"u", "v"}).Draw(t, "user")
 	id := rapid.SampledFrom([]string{"s", "t"}).Draw(t, "session")
 	of := &draftpb.Of{User: user, Namespace: "public", Group: "g", DataId: rapid.SampledFrom([]string{"a", "b"}).Draw(t, "dataId")}
@@ -214,7 +214,7 @@ func anyOfPeople(t *rapid.T, at int64) journal.Command {
 		IfVersion: rapid.SampledFrom([]uint64{0, 1, 2}).Draw(t, "version")})
 }
 
-func openImage(t testing.TB, cfg Config) *DB {
+func openDB(t testing.TB, cfg Config) *DB {
 	t.Helper()
 	if cfg.Path == "" {
 		cfg.Path = filepath.Join(t.TempDir(), "nacre.db")
@@ -231,7 +231,7 @@ func openImage(t testing.TB, cfg Config) *DB {
 	return i
 }
 
-func soon(t testing.TB) context.Context {
+func testCtx(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	t.Cleanup(cancel)
 	return ctx
@@ -249,7 +249,7 @@ func dump(t interface {
 	return b.String()
 }
 
-// filler returns a distinct key for each i, for tests that need many keys.
-func filler(i int) config.Key {
+// nthKey returns a distinct key for each i, for tests that need many keys.
+func nthKey(i int) config.Key {
 	return config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: fmt.Sprintf("com.example.service-%06d.yaml", i)}
 }

@@ -36,32 +36,32 @@ func lockCheckpoints(t *testing.T, path string) (unlock func()) {
 
 func TestSyncFailsWhileCheckpointIsBlocked(t *testing.T) {
 	cfg := Config{Path: filepath.Join(t.TempDir(), "nacre.db")}
-	i := openImage(t, cfg)
-	index, changes := newMachine().apply(t, []journal.Command{command(config.KindPublish, publish(filler(1), "x", 1))})
+	i := openDB(t, cfg)
+	index, changes := newMachine().apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(1), "x", 1))})
 	if err := i.Write(index, changes); err != nil {
 		t.Fatal(err)
 	}
-	if err := i.WaitFor(soon(t), index); err != nil {
+	if err := i.WaitFor(testCtx(t), index); err != nil {
 		t.Fatal(err)
 	}
 	unlock := lockCheckpoints(t, cfg.Path)
-	short, cancel := context.WithTimeout(soon(t), 100*time.Millisecond)
+	short, cancel := context.WithTimeout(testCtx(t), 100*time.Millisecond)
 	defer cancel()
 	if durable, err := i.Sync(short, index); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("Sync says %d, %v while nothing can be moved into the file", durable, err)
 	}
 	unlock()
-	if durable, err := i.Sync(soon(t), index); err != nil || durable != index {
+	if durable, err := i.Sync(testCtx(t), index); err != nil || durable != index {
 		t.Errorf("Sync says %d, %v", durable, err)
 	}
 }
 
 func TestSyncFailsAfterClose(t *testing.T) {
-	i := openImage(t, Config{})
+	i := openDB(t, Config{})
 	if err := i.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := i.Sync(soon(t), 0); fault.KindOf(err) != fault.Unavailable {
+	if _, err := i.Sync(testCtx(t), 0); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("Sync says %v", err)
 	}
 }

@@ -28,30 +28,30 @@ func draftOf(dataID, content string) journal.Command {
 }
 
 func TestDraftRoundTrip(t *testing.T) {
-	i, m := openImage(t, Config{}), newMachine()
+	i, m := openDB(t, Config{}), newMachine()
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
-	if d, err := i.Draft(soon(t), "admin", key); d != nil || err != nil {
+	if d, err := i.Draft(testCtx(t), "admin", key); d != nil || err != nil {
 		t.Fatal(d, err)
 	}
 	if err := i.Write(m.apply(t, []journal.Command{draftOf("a", "a\x00b\xff")})); err != nil {
 		t.Fatal(err)
 	}
-	d, err := i.Draft(soon(t), "admin", key)
+	d, err := i.Draft(testCtx(t), "admin", key)
 	if err != nil || string(d.Content) != "a\x00b\xff" || d.Type != "text" || d.Version != 7 || d.SavedMs != 7 || d.BaseRevision != 3 || d.BaseMD5 != "m" || d.Key != key || d.User != "admin" {
 		t.Fatalf("%+v %v", d, err)
 	}
-	if d, err := i.Draft(soon(t), "eve", key); d != nil || err != nil {
+	if d, err := i.Draft(testCtx(t), "eve", key); d != nil || err != nil {
 		t.Fatal("another user reads it:", d, err)
 	}
 }
 
 func TestCorruptDraftIsDetected(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "nacre.db")
-	i, m := openImage(t, Config{Path: path}), newMachine()
+	i, m := openDB(t, Config{Path: path}), newMachine()
 	if err := i.Write(m.apply(t, []journal.Command{draftOf("a", "text")})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := i.Sync(soon(t), 1); err != nil {
+	if _, err := i.Sync(testCtx(t), 1); err != nil {
 		t.Fatal(err)
 	}
 	db, err := sql.Open("sqlite3", path)
@@ -66,10 +66,10 @@ func TestCorruptDraftIsDetected(t *testing.T) {
 			t.Fatal(err)
 		}
 		var corrupt *CorruptError
-		if err := i.VerifyHistory(soon(t)); !errors.As(err, &corrupt) || corrupt.Table != "nacre_draft" {
+		if err := i.VerifyHistory(testCtx(t)); !errors.As(err, &corrupt) || corrupt.Table != "nacre_draft" {
 			t.Errorf("%s: the check says %v", damage, err)
 		}
-		if d, err := i.Draft(soon(t), "admin", config.Key{Namespace: "public", Group: "g", DataID: "a"}); err == nil {
+		if d, err := i.Draft(testCtx(t), "admin", config.Key{Namespace: "public", Group: "g", DataID: "a"}); err == nil {
 			t.Errorf("%s: read as %+v", damage, d)
 		}
 	}
@@ -105,8 +105,8 @@ func TestOpenMigratesFirstSchemaVersion(t *testing.T) {
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
 	}
-	i := openImage(t, Config{Path: path})
-	node := loaded(t, i)
+	i := openDB(t, Config{Path: path})
+	node := loadMachine(t, i)
 	if node.index != 5 || i.Written() != 5 {
 		t.Fatalf("it is at %d, loaded at %d", i.Written(), node.index)
 	}
@@ -115,13 +115,13 @@ func TestOpenMigratesFirstSchemaVersion(t *testing.T) {
 	if err := i.Write(index, changes); err != nil {
 		t.Fatal(err)
 	}
-	if err := i.WaitFor(soon(t), index); err != nil {
+	if err := i.WaitFor(testCtx(t), index); err != nil {
 		t.Fatal(err)
 	}
-	if diff := differences(node, loaded(t, i)); diff != "" {
+	if diff := differences(node, loadMachine(t, i)); diff != "" {
 		t.Error(diff)
 	}
-	if err := i.VerifyHistory(soon(t)); err != nil {
+	if err := i.VerifyHistory(testCtx(t)); err != nil {
 		t.Error(err)
 	}
 }

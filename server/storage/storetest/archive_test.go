@@ -22,8 +22,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// moved returns sample rows of many kinds, as exported by another server.
-func moved() []journal.Change {
+// sampleRows returns sample rows of many kinds, as exported by another server.
+func sampleRows() []journal.Change {
 	desc, blank := "of the shop", ""
 	key := func(i int) config.Key {
 		return config.Key{Namespace: []string{"public", "dev"}[i%2], Group: "g", DataID: fmt.Sprintf("app%d", i)}
@@ -135,7 +135,7 @@ func TestMySQLImportExportRoundTrip(t *testing.T) {
 			return loaded.Counters.Revision, err
 		},
 	})
-	lines, want := linesOf(t, moved())
+	lines, want := linesOf(t, sampleRows())
 	for round, state := range []string{backup.StateNew, backup.StateSame} {
 		taken, err := s.Import(t.Context(), backup.ImportOptions{Write: true, User: "op"}, lines)
 		if err != nil {

@@ -75,23 +75,23 @@ func TestNacosDatabaseStoresOwners(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
 			db := openSQL(t, dsn)
-			mustExec(t, db, dump(version)...)
+			mustExec(t, db, nacosSchema(version)...)
 			mustExec(t, db, insertConfig("a", "", "old", "2021-01-01 00:00:00", version))
 			m := open(t, dsn, mysql.Options{Node: "a"})
 			ownerOf := func(have mysql.Held, dataID string) string {
 				return have.Config(public(dataID)).Formal.Get(config.FieldOwner)
 			}
-			have := heldOf(t, m)
+			have := loadState(t, m)
 			if got := ownerOf(have, "a"); got != "" {
 				t.Errorf("the owner of a row of Nacos is %q", got)
 			}
 			mysqlNode(t, m).publish(t, config.PublishRequest{Key: public("a"), Content: []byte("new"), Attributes: config.Attributes{Type: "text", Owner: text("payments ä")}})
-			have = heldOf(t, m)
+			have = loadState(t, m)
 
 			mustExec(t, db, insertConfig("b", "", "of Nacos", "2022-01-01 00:00:00", version), // Nacos doesn't know the column
 				"UPDATE config_info SET content = 'changed', md5 = '"+digest("changed")+"' WHERE data_id = 'a'")
 			reconcile(t, m, have, 2)
-			have = heldOf(t, open(t, dsn, mysql.Options{Node: "b"}))
+			have = loadState(t, open(t, dsn, mysql.Options{Node: "b"}))
 			if a, b := ownerOf(have, "a"), ownerOf(have, "b"); a != "payments ä" || b != "" || string(have.Config(public("a")).Formal.Content) != "changed" {
 				t.Errorf("after a restart, the owners are %q and %q", a, b)
 			}

@@ -68,7 +68,7 @@ func BenchmarkReconcile(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	have := heldOf(b, m)
+	have := loadState(b, m)
 	b.Run("100000", func(b *testing.B) {
 		for b.Loop() {
 			if found, err := m.Reconcile(b.Context(), have); found > 0 || err != nil {
@@ -78,7 +78,7 @@ func BenchmarkReconcile(b *testing.B) {
 	})
 	b.Run("load", func(b *testing.B) {
 		for b.Loop() {
-			heldOf(b, m)
+			loadState(b, m)
 		}
 	})
 }

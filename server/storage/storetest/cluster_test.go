@@ -21,7 +21,7 @@ func TestSessionsSetGaleraSyncWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	var sessions, waiting atomic.Int64
-	c, through := newCutter(t, dsn)
+	c, through := newDBProxy(t, dsn)
 	c.stops = func(statement string) bool {
 		if strings.HasPrefix(statement, "SET SESSION autocommit") {
 			sessions.Add(1)

@@ -46,7 +46,7 @@ func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
 		{name: "removed here before", removed: true, later: []string{"B4"}, want: []string{"B4", "A4", "A3", "A2", "A1", "deleted", "B3", "B2", "B1"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			a, b := imageOnly(t), imageOnly(t)
+			a, b := newSQLiteNode(t), newSQLiteNode(t)
 			k := public("a")
 			for _, s := range []string{"A1", "A2", "A3", "A4"} {
 				a.publish(t, config.PublishRequest{Key: k, Content: []byte(s)})
@@ -116,7 +116,7 @@ func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
 // The current version may have no history row, and a higher revision than any row.
 func TestVersionPaginationTerminates(t *testing.T) {
 	for _, revision := range []uint64{1, 2, 5000} {
-		n := imageOnly(t)
+		n := newSQLiteNode(t)
 		k := public("a")
 		n.publish(t, config.PublishRequest{Key: k, Content: []byte("b1"), Gray: beta("10.0.0.1")})
 		n.publish(t, config.PublishRequest{Key: k, Content: []byte("b2"), Gray: beta("10.0.0.1")})
@@ -147,9 +147,9 @@ func TestVersionPaginationTerminates(t *testing.T) {
 	}
 }
 
-// imageOnly returns a node on SQLite, for tests that don't depend on the storage engine.
-func imageOnly(t *testing.T) *node {
-	n, done := imageNode(t, t.TempDir()+"/image.db")
+// newSQLiteNode returns a node on SQLite, for tests that don't depend on the storage engine.
+func newSQLiteNode(t *testing.T) *node {
+	n, done := openSQLiteNode(t, t.TempDir()+"/image.db")
 	t.Cleanup(done)
 	return n
 }

@@ -18,10 +18,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// alone is a Journal that commits each command in its own group.
-type alone struct{ journal.Committer }
+// unbatched is a Journal that commits each command in its own group.
+type unbatched struct{ journal.Committer }
 
-func (a alone) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+func (a unbatched) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 	results, err := a.Commit(ctx, []journal.Command{cmd})
 	if err != nil {
 		return journal.Result{}, err
@@ -41,11 +41,11 @@ func TestReconcileEncryptedRowsFindsOnlyExternalChanges(t *testing.T) {
 	keys.Add(keys.NewRoot(1))
 	memory := func() (*config.Service, *config.State, mysql.Held) {
 		s, state := config.New(clock.System{}, config.Options{Keyring: keys})
-		s.Use(alone{m}, m.Queries())
+		s.Use(unbatched{m}, m.Queries())
 		if _, err := m.Load(t.Context(), state.Load); err != nil {
 			t.Fatal(err)
 		}
-		have := heldOf(t, m)
+		have := loadState(t, m)
 		have.Config, have.EachConfig = state.Get, state.Each
 		return s, state, have
 	}
@@ -84,7 +84,7 @@ func TestFollowersGetKeysBeforeEncryptedRows(t *testing.T) {
 	}
 	keys := secret.NewKeyring(masters...)
 	s, _ := config.New(clock.System{}, config.Options{Keyring: keys})
-	s.Use(alone{m}, m.Queries())
+	s.Use(unbatched{m}, m.Queries())
 	put := func(names ...string) {
 		for _, name := range names {
 			if _, err := s.Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: public(name), Content: []byte("of " + name)}); err != nil {
@@ -98,7 +98,7 @@ func TestFollowersGetKeysBeforeEncryptedRows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (alone{m}).Submit(t.Context(), journal.Command{Kind: rootkey.KindCreate, Body: body}); err != nil {
+	if _, err := (unbatched{m}).Submit(t.Context(), journal.Command{Kind: rootkey.KindCreate, Body: body}); err != nil {
 		t.Fatal(err)
 	}
 	keys.Add(root)

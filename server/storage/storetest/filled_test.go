@@ -22,7 +22,7 @@ func TestPopulatedNacosDatabaseStaysCompatible(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
 			db := openSQL(t, dsn)
-			mustExec(t, db, dump(version)...)
+			mustExec(t, db, nacosSchema(version)...)
 			mustExec(t, db, "CREATE TABLE `roles` (`username` varchar(50) NOT NULL, `role` varchar(50) NOT NULL, UNIQUE INDEX `idx_user_role` (`username`, `role`))",
 				"CREATE TABLE `permissions` (`role` varchar(50) NOT NULL, `resource` varchar(128) NOT NULL, `action` varchar(8) NOT NULL, UNIQUE INDEX `uk_role_permission` (`role`,`resource`,`action`))",
 				"INSERT INTO roles VALUES ('nacos', 'ROLE_ADMIN')", "INSERT INTO users VALUES ('dev', '$2a$10$d', 1)", "INSERT INTO roles VALUES ('dev', 'readers')",
@@ -66,13 +66,13 @@ func TestPopulatedNacosDatabaseStaysCompatible(t *testing.T) {
 			if !users.HasPermission(auth.Permission{Role: "readers", Resource: "dev:*:*", Action: auth.Read}) || len(users.Permissions()) != 1 {
 				t.Errorf("permissions are %+v", users.Permissions())
 			}
-			reconcile(t, m, heldOf(t, m), 0)
+			reconcile(t, m, loadState(t, m), 0)
 			if h, err := m.Queries().History(t.Context(), public("app-1.yml"), "", 1, 10); err != nil || h.Total != 1 || h.Items[0].Op != config.OpInsert {
 				t.Errorf("history has %+v, %v", h, err)
 			}
 
 			mustCommit(t, m, publish(t, public("app-1.yml"), "changed", ""), publish(t, public("new"), "new", ""), remove(t, public("app-200.yml")))
-			haveMD5(t, db)
+			ensureMD5(t, db)
 			// Nacos queries recent changes, deletions and contents by key.
 			for _, q := range []struct{ query, want string }{
 				{"SELECT GROUP_CONCAT(CONCAT_WS(':', data_id, tenant_id, md5 = MD5(content)) ORDER BY id) FROM config_info WHERE gmt_modified >= FROM_UNIXTIME(1700000000) AND src_user = 'new'",
@@ -94,8 +94,8 @@ func TestPopulatedNacosDatabaseStaysCompatible(t *testing.T) {
 	}
 }
 
-// haveMD5 installs the component that provides MD5() until the test ends, if the server lacks that function.
-func haveMD5(t *testing.T, db *sql.DB) {
+// ensureMD5 installs the component that provides MD5() until the test ends, if the server lacks that function.
+func ensureMD5(t *testing.T, db *sql.DB) {
 	t.Helper()
 	if db.QueryRow("SELECT MD5('')").Scan(new(string)) != nil {
 		mustExec(t, db, "INSTALL COMPONENT 'file://component_classic_hashing'")

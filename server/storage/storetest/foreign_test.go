@@ -16,8 +16,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// heldOf loads the database and returns the in-memory state of a node that is up to date.
-func heldOf(t testing.TB, m *mysql.DB) mysql.Held {
+// loadState loads the database and returns the in-memory state of a node that is up to date.
+func loadState(t testing.TB, m *mysql.DB) mysql.Held {
 	t.Helper()
 	configs, spaces, users := config.NewState(nil), namespace.NewState(), auth.NewState()
 	l, err := m.Load(t.Context(), journal.Domains{configs, spaces, users}.Load)
@@ -47,7 +47,7 @@ func TestReconcileDetectsExternalChanges(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
 			db := openSQL(t, dsn)
-			mustExec(t, db, dump(version)...)
+			mustExec(t, db, nacosSchema(version)...)
 			mustExec(t, db, "CREATE TABLE roles (username varchar(50) NOT NULL, role varchar(50) NOT NULL, UNIQUE KEY (username, role))",
 				"CREATE TABLE permissions (role varchar(50) NOT NULL, resource varchar(128) NOT NULL, action varchar(8) NOT NULL, UNIQUE KEY (role, resource, action))",
 				"INSERT INTO permissions VALUES ('reader', 'dev:*:*', 'r'), ('reader', 'bye:*:*', 'r'), ('writer', 'dev:*:*', 'r')")
@@ -60,7 +60,7 @@ func TestReconcileDetectsExternalChanges(t *testing.T) {
 				"INSERT INTO tenant_info (kp, tenant_id, tenant_name, gmt_create, gmt_modified) VALUES ('1', 'dev', 'Dev', 5, 6), ('1', 'bye', 'Bye', 5, 6)")
 			m := open(t, dsn, mysql.Options{Node: "a"})
 			mustCommit(t, m, publish(t, public("ours"), "x", ""), publish(t, public("same"), "new", ""))
-			have := heldOf(t, m)
+			have := loadState(t, m)
 			reconcile(t, m, have, 0)
 			before := have.Revision()
 			if now, err := m.Place(t.Context()); err != nil || now.Revision != before {
@@ -87,7 +87,7 @@ func TestReconcileDetectsExternalChanges(t *testing.T) {
 			reconcile(t, m, have, configs+grays+spaces+users+permissions)
 			// The changes aren't reported again, even though memory hasn't applied them yet.
 			reconcile(t, m, have, 0)
-			reconcile(t, m, heldOf(t, m), 0)
+			reconcile(t, m, loadState(t, m), 0)
 
 			got := changesAfter(t, m, before)
 			for _, want := range []string{"content = neu ä 1", "silent = OLD silent", "gone gone", "moved = old renamed", "renamed gone", "tagged = old tagged [t1]", "added = from Nacos", "there = in dev",
@@ -158,15 +158,15 @@ func changesAfter(t *testing.T, m *mysql.DB, after uint64) (all []string) {
 func TestReconcileIgnoresNacreWritesAndShadowedRows(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("3.1")...)
+	mustExec(t, db, nacosSchema("3.1")...)
 	mustExec(t, db, insertConfig("twice", "", "old", "2021-01-01 00:00:00", ""), insertConfig("twice", "public", "newer", "2022-01-01 00:00:00", ""),
 		insertConfig("later", "", "newer", "2022-01-01 00:00:00", ""), insertConfig("later", "public", "old", "2021-01-01 00:00:00", ""))
 	a, b := open(t, dsn, mysql.Options{Node: "a"}), open(t, dsn, mysql.Options{Node: "b"})
-	have := heldOf(t, a)
+	have := loadState(t, a)
 	reconcile(t, a, have, 0)
 	mustCommit(t, b, publish(t, public("new"), "1", ""), publish(t, public("twice"), "2", ""), remove(t, public("later")))
 	reconcile(t, a, have, 0)
-	have = heldOf(t, a)
+	have = loadState(t, a)
 	mustExec(t, db, "UPDATE config_info SET content = 'theirs' WHERE data_id = 'new'")
 	mustCommit(t, b, publish(t, public("new"), "ours", ""))
 	reconcile(t, a, have, 0)
@@ -187,8 +187,8 @@ func TestReconcileTransfersFewBytes(t *testing.T) {
 	for group := range slices.Chunk(all, 500) {
 		mustCommit(t, m, group...)
 	}
-	have := heldOf(t, m)
-	sent := func() int { return counted(t, db, "Bytes_sent") }
+	have := loadState(t, m)
+	sent := func() int { return statusSum(t, db, "Bytes_sent") }
 	before := sent()
 	reconcile(t, m, have, 0)
 	if n := sent() - before; n > 10_000 {

@@ -20,7 +20,7 @@ import (
 // scripts.
 func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	mustExec(t, openSQL(t, dsn), dump("2.1")...)
+	mustExec(t, openSQL(t, dsn), nacosSchema("2.1")...)
 	configs, _ := configsOn(t, dsn)
 	var file bytes.Buffer
 	z := zip.NewWriter(&file)
@@ -83,9 +83,9 @@ func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 	}
 }
 
-// pastThere returns five history rows written by another server after revision first. If numbered is set,
+// remoteHistory returns five history rows written by another server after revision first. If numbered is set,
 // their revisions collide with the next local ones; otherwise they have none, as in Nacos.
-func pastThere(k config.Key, first uint64, numbered bool) (rows []journal.Change) {
+func remoteHistory(k config.Key, first uint64, numbered bool) (rows []journal.Change) {
 	for i := range uint64(5) {
 		content := fmt.Appendf(nil, "%d", i)
 		h := &config.History{
@@ -108,7 +108,7 @@ func TestOverwritingImportIsDistinctFromImportedHistory(t *testing.T) {
 			k := config.Key{Namespace: "public", Group: "g", DataID: name}
 			first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("0")})
 			there := &config.Entry{Key: k, Content: []byte("5"), MD5: config.MD5([]byte("5")), Attributes: config.Attributes{Type: "text"}, CreatedMs: 1_600_000_000_000, ModifiedMs: 1_600_000_000_000, Revision: first + 5}
-			for _, rows := range [][]journal.Change{{config.EntryChange{After: there}}, pastThere(k, first, numbered)} {
+			for _, rows := range [][]journal.Change{{config.EntryChange{After: there}}, remoteHistory(k, first, numbered)} {
 				if _, err := n.Adopt(t.Context(), alice, rows, true); err != nil {
 					t.Fatal(err)
 				}
@@ -165,7 +165,7 @@ func TestSkippedImportKeepsLocalVersion(t *testing.T) {
 			k := config.Key{Namespace: "public", Group: "g", DataID: name}
 			first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("0")})
 			ours := n.publish(t, config.PublishRequest{Key: k, Content: []byte("ours")})
-			if _, err := n.Adopt(t.Context(), alice, pastThere(k, first, numbered), false); err != nil {
+			if _, err := n.Adopt(t.Context(), alice, remoteHistory(k, first, numbered), false); err != nil {
 				t.Fatal(err)
 			}
 			n.publish(t, config.PublishRequest{Key: k, Content: []byte("bad")})
@@ -192,7 +192,7 @@ func TestSecondImportKeepsVersionOfFirst(t *testing.T) {
 			}
 			return n.Item(k).Formal.Revision
 		}
-		past := pastThere(k, first, true)
+		past := remoteHistory(k, first, true)
 		imported := take("1", first+1, past[:1])
 		take("3", first+3, past[1:3])
 		if v, err := n.Versions.At(t.Context(), k, "", imported); err != nil || v == nil || !v.Known || string(v.After.Content) != "1" {

@@ -15,18 +15,18 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// withVariants creates the tables of Nacos 1.4 and a configuration with two canaries.
-func withVariants(t *testing.T, dsn string) {
+// seedNacosCanaries creates the tables of Nacos 1.4 and a configuration with two canaries.
+func seedNacosCanaries(t *testing.T, dsn string) {
 	t.Helper()
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("1.4")...)
+	mustExec(t, db, nacosSchema("1.4")...)
 	mustExec(t, db, insertConfig("a", "", "formal", "2021-01-01 00:00:00", "1.4"),
 		fmt.Sprintf("INSERT INTO config_info_beta (data_id, group_id, tenant_id, content, md5, beta_ips) VALUES ('a', 'g', '', 'gray', '%s', '1.1.1.1')", digest("gray")),
 		fmt.Sprintf("INSERT INTO config_info_tag (data_id, group_id, tenant_id, content, md5, tag_id) VALUES ('a', 'g', '', 'tagged', '%s', 'x')", digest("tagged")))
 }
 
-// oneChange interrupts each start right after its first write statement that no earlier start has reached.
-type oneChange struct {
+// startInterrupter interrupts each start right after its first write statement that no earlier start has reached.
+type startInterrupter struct {
 	mu      sync.Mutex
 	reached map[string]bool
 	stopped bool
@@ -35,7 +35,7 @@ type oneChange struct {
 
 var changes = regexp.MustCompile(`^(CREATE|ALTER|INSERT|UPDATE|DELETE|COMMIT)`)
 
-func (o *oneChange) stops(statement string) bool {
+func (o *startInterrupter) stops(statement string) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.all = append(o.all, statement)
@@ -47,7 +47,7 @@ func (o *oneChange) stops(statement string) bool {
 	return false
 }
 
-func (o *oneChange) next() {
+func (o *startInterrupter) next() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.stopped = false
@@ -61,12 +61,12 @@ var deniedByClusters = regexp.MustCompile(`GET_LOCK|LOCK TABLE|CREATE TABLE [^(]
 func TestInterruptedMigrationCompletesOnNextStart(t *testing.T) {
 	server := mariadbtest.Shared(t)
 	whole, dsn := server.Database(t), server.Database(t)
-	withVariants(t, whole)
-	withVariants(t, dsn)
+	seedNacosCanaries(t, whole)
+	seedNacosCanaries(t, dsn)
 	open(t, whole, mysql.Options{})
 
-	o := &oneChange{reached: map[string]bool{}}
-	c, through := newCutter(t, dsn)
+	o := &startInterrupter{reached: map[string]bool{}}
+	c, through := newDBProxy(t, dsn)
 	c.stops = o.stops
 	starts := 0
 	for ; ; starts++ {
@@ -100,7 +100,7 @@ func TestInterruptedMigrationCompletesOnNextStart(t *testing.T) {
 
 func TestConcurrentMigrationsSucceed(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	withVariants(t, dsn)
+	seedNacosCanaries(t, dsn)
 	errs := make(chan error, 4)
 	for range cap(errs) {
 		go func() {

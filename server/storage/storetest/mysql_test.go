@@ -23,13 +23,13 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// told records the revisions reported to a node's Committed callback.
-type told struct {
+// commitRecorder records the revisions reported to a node's Committed callback.
+type commitRecorder struct {
 	mu        sync.Mutex
 	revisions []uint64
 }
 
-func (o *told) committed(before, after mysql.Place, _ []journal.Change) {
+func (o *commitRecorder) committed(before, after mysql.Place, _ []journal.Change) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.revisions = append(o.revisions, before.Revision+1, after.Revision)
@@ -39,7 +39,7 @@ func TestCompareAndSetAcrossNodesLosesNoUpdate(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	const keys, rounds, contenders = 3, 25, 2
 	var nodes [2]*mysql.DB
-	var heard [2]told
+	var heard [2]commitRecorder
 	for i := range nodes {
 		nodes[i] = open(t, dsn, mysql.Options{WriteTimeout: 20 * time.Second, Committed: heard[i].committed})
 	}
@@ -109,7 +109,7 @@ func TestCompareAndSetAcrossNodesLosesNoUpdate(t *testing.T) {
 
 func TestUnstorableValueFailsOnlyItsCommand(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	mustExec(t, openSQL(t, dsn), dump("2.5")...) // utf8: no character beyond the BMP
+	mustExec(t, openSQL(t, dsn), nacosSchema("2.5")...) // utf8: no character beyond the BMP
 	m := open(t, dsn, mysql.Options{})
 	var group []journal.Command
 	for i := range 40 {
@@ -151,7 +151,7 @@ func TestUnstorableValueFailsOnlyItsCommand(t *testing.T) {
 // The Nacos script creates the canary table with a case-insensitive collation.
 func TestCanaryNameCaseCollisionFailsOnlyItsCommand(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	mustExec(t, openSQL(t, dsn), dump("2.5")...)
+	mustExec(t, openSQL(t, dsn), nacosSchema("2.5")...)
 	m := open(t, dsn, mysql.Options{})
 	var group []journal.Command
 	for _, name := range []string{"tag_x", "tag_y", "tag_X"} {
@@ -341,7 +341,7 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 		dsn := mariadbtest.Shared(t).Database(t)
 		db := openSQL(t, dsn)
 		if version != "" {
-			mustExec(t, db, dump(version)...)
+			mustExec(t, db, nacosSchema(version)...)
 		}
 		m := open(t, dsn, mysql.Options{WriteTimeout: 30 * time.Second})
 		var all []journal.Command
@@ -350,7 +350,9 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 		}
 		mustCommit(t, m, all...)
 		mustExec(t, db, "ANALYZE TABLE config_info")
-		read := func() int { return counted(t, db, "Handler_read_rnd_next", "Handler_read_next", "Handler_read_first") }
+		read := func() int {
+			return statusSum(t, db, "Handler_read_rnd_next", "Handler_read_next", "Handler_read_first")
+		}
 		before := read()
 		mustCommit(t, m, all[:500]...)
 		// The status query itself reads a few hundred rows.

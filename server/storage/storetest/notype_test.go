@@ -27,10 +27,10 @@ func TestMissingConfigTypeDefaultsToText(t *testing.T) {
 	t.Run("rows of Nacos", func(t *testing.T) {
 		dsn := mariadbtest.Shared(t).Database(t)
 		db := openSQL(t, dsn)
-		mustExec(t, db, dump("2.5")...)
+		mustExec(t, db, nacosSchema("2.5")...)
 		mustExec(t, db, strings.Replace(insertConfig("a", "", "x", "2021-01-01 00:00:00", "2.5"), "'text'", "NULL", 1))
 		m := open(t, dsn, mysql.Options{Node: "a"})
-		have := heldOf(t, m)
+		have := loadState(t, m)
 		if e := have.Config(public("a")).Formal; e.Type != config.TypeText {
 			t.Errorf("the type is %q", e.Type)
 		}

@@ -30,10 +30,10 @@ type node struct {
 	now *clock.Fixed
 }
 
-// direct adapts a function to the Journal interface.
-type direct func(context.Context, journal.Command) (journal.Result, error)
+// journalFunc adapts a function to the Journal interface.
+type journalFunc func(context.Context, journal.Command) (journal.Result, error)
 
-func (d direct) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+func (d journalFunc) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 	return d(ctx, cmd)
 }
 
@@ -43,8 +43,8 @@ func newNode() (*node, *config.State) {
 	return &node{s, now}, state
 }
 
-// imageNode returns a node on SQLite and a function that closes it.
-func imageNode(t testing.TB, path string) (*node, func()) {
+// openSQLiteNode returns a node on SQLite and a function that closes it.
+func openSQLiteNode(t testing.TB, path string) (*node, func()) {
 	image, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func imageNode(t testing.TB, path string) (*node, func()) {
 	n, state := newNode()
 	m := &memory{configs: state, namespaces: namespace.NewState()}
 	m.Domains = journal.Domains{m.configs, m.namespaces}
-	n.Use(direct(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	n.Use(journalFunc(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 		results, err := (&embedded{memory: m, image: image}).Commit(ctx, []journal.Command{cmd})
 		if err != nil {
 			return journal.Result{}, err
@@ -69,7 +69,7 @@ func imageNode(t testing.TB, path string) (*node, func()) {
 // mysqlNode returns a node on MySQL that reloads its memory after each command.
 func mysqlNode(t testing.TB, m *mysql.DB) *node {
 	n, state := newNode()
-	n.Use(direct(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	n.Use(journalFunc(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 		results, err := m.Commit(ctx, []journal.Command{cmd})
 		if err != nil {
 			return journal.Result{}, err
@@ -90,7 +90,7 @@ const emptyHistory = "DELETE FROM config_info; DELETE FROM config_info_gray; DEL
 // onBoth runs a test on both databases.
 func onBoth(t *testing.T, test func(t *testing.T, n *node)) {
 	t.Run("SQLite", func(t *testing.T) {
-		n, done := imageNode(t, filepath.Join(t.TempDir(), "image.db"))
+		n, done := openSQLiteNode(t, filepath.Join(t.TempDir(), "image.db"))
 		defer done()
 		test(t, n)
 	})
@@ -184,17 +184,17 @@ func TestVersionShowsStateAfterChange(t *testing.T) {
 	})
 }
 
-// made is the expected result of each change, by revision and canary name. It is nil for a delete.
-type made map[string]*config.Body
+// versionModel is the expected result of each change, by revision and canary name. It is nil for a delete.
+type versionModel map[string]*config.Body
 
-func madeKey(revision uint64, gray string) string { return fmt.Sprintf("%d %s", revision, gray) }
+func versionKey(revision uint64, gray string) string { return fmt.Sprintf("%d %s", revision, gray) }
 
 // note records the state of k after the change with this revision.
-func (m made) note(n *node, k config.Key, before *config.Item, revision uint64) {
+func (m versionModel) note(n *node, k config.Key, before *config.Item, revision uint64) {
 	now := n.Item(k)
 	body := func(gray string, rev uint64, b *config.Body) {
 		if rev == revision {
-			m[madeKey(revision, gray)] = b
+			m[versionKey(revision, gray)] = b
 		}
 	}
 	if now != nil && now.Formal != nil {
@@ -212,8 +212,8 @@ func (m made) note(n *node, k config.Key, before *config.Item, revision uint64) 
 	}
 }
 
-// someDraft generates a random publish request for k or one of its canaries.
-func someDraft(rt *rapid.T, k config.Key) config.PublishRequest {
+// drawPublishRequest generates a random publish request for k or one of its canaries.
+func drawPublishRequest(rt *rapid.T, k config.Key) config.PublishRequest {
 	some := func(name string) *string {
 		if rapid.Bool().Draw(rt, "has "+name) {
 			return text(rapid.SampledFrom([]string{"x", "中文"}).Draw(rt, name))
@@ -241,8 +241,8 @@ func someDraft(rt *rapid.T, k config.Key) config.PublishRequest {
 	return d
 }
 
-// checkPast makes random changes and compares every version with the recorded result of its change.
-func checkPast(rt *rapid.T, n *node) {
+// checkRandomHistory makes random changes and compares every version with the recorded result of its change.
+func checkRandomHistory(rt *rapid.T, n *node) {
 	ctx := context.Background()
 	must := func(err error) {
 		if err != nil && fault.KindOf(err) != fault.NotFound && fault.KindOf(err) != fault.Conflict {
@@ -250,7 +250,7 @@ func checkPast(rt *rapid.T, n *node) {
 		}
 	}
 	keys := []config.Key{public("a"), {Namespace: "dev", Group: "g", DataID: "a"}}
-	all := map[config.Key]made{keys[0]: {}, keys[1]: {}}
+	all := map[config.Key]versionModel{keys[0]: {}, keys[1]: {}}
 	var revisions []uint64
 	for range rapid.IntRange(1, 25).Draw(rt, "changes") {
 		k := rapid.SampledFrom(keys).Draw(rt, "key")
@@ -270,7 +270,7 @@ func checkPast(rt *rapid.T, n *node) {
 			out, err = n.PromoteGray(ctx, alice, k, gray, 0, config.Note{})
 		case 3:
 			if out, err = n.Restore(ctx, alice, k, gray, past, 0, config.Note{}); err == nil {
-				if want := all[k][madeKey(past, gray)]; want != nil {
+				if want := all[k][versionKey(past, gray)]; want != nil {
 					v, err := n.Versions.At(ctx, k, gray, out.Revision)
 					must(err)
 					if diff := cmp.Diff(want, v.After, cmpopts.EquateEmpty()); diff != "" {
@@ -281,7 +281,7 @@ func checkPast(rt *rapid.T, n *node) {
 		case 4:
 			out, err = n.RestoreDeleted(ctx, alice, k, past, rapid.Bool().Draw(rt, "variants"), config.Note{Kind: config.NoteUndo})
 		default:
-			out, err = n.Publish(ctx, alice, someDraft(rt, k))
+			out, err = n.Publish(ctx, alice, drawPublishRequest(rt, k))
 		}
 		must(err)
 		if err == nil && out.Revision > 0 {
@@ -298,9 +298,9 @@ func checkPast(rt *rapid.T, n *node) {
 	checkDeleted(rt, n, keys)
 }
 
-func checkVersions(rt *rapid.T, n *node, k config.Key, want made) {
+func checkVersions(rt *rapid.T, n *node, k config.Key, want versionModel) {
 	ctx := context.Background()
-	got := made{}
+	got := versionModel{}
 	size := rapid.IntRange(1, 4).Draw(rt, "page")
 	for before := uint64(0); ; {
 		list, err := n.Versions.List(ctx, k, before, size)
@@ -318,10 +318,10 @@ func checkVersions(rt *rapid.T, n *node, k config.Key, want made) {
 			if err != nil || at == nil || !at.Known || !v.Known {
 				rt.Fatalf("version %+v is %+v, %v", v, at, err)
 			}
-			if _, twice := got[madeKey(v.Revision, v.GrayName)]; twice || at.MD5 != v.MD5 || at.Size != v.Size || v.After != nil {
+			if _, twice := got[versionKey(v.Revision, v.GrayName)]; twice || at.MD5 != v.MD5 || at.Size != v.Size || v.After != nil {
 				rt.Fatalf("listed is %+v, alone %+v, twice %t", v, at, twice)
 			}
-			got[madeKey(v.Revision, v.GrayName)] = at.After
+			got[versionKey(v.Revision, v.GrayName)] = at.After
 		}
 		before = list[len(list)-1].Revision
 	}
@@ -366,9 +366,9 @@ func TestEveryVersionMatchesItsChange(t *testing.T) {
 		dir, count := t.TempDir(), 0
 		rapid.Check(t, func(rt *rapid.T) {
 			count++
-			n, done := imageNode(t, filepath.Join(dir, fmt.Sprint(count)))
+			n, done := openSQLiteNode(t, filepath.Join(dir, fmt.Sprint(count)))
 			defer done()
-			checkPast(rt, n)
+			checkRandomHistory(rt, n)
 		})
 	})
 	t.Run("MariaDB", func(t *testing.T) {
@@ -380,7 +380,7 @@ func TestEveryVersionMatchesItsChange(t *testing.T) {
 					rt.Fatal(err)
 				}
 			}
-			checkPast(rt, mysqlNode(t, m))
+			checkRandomHistory(rt, mysqlNode(t, m))
 		})
 	})
 }

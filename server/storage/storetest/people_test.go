@@ -72,7 +72,7 @@ func TestUserNameCaseCollisionIsRejected(t *testing.T) {
 	adopt := func(name, hash string) error {
 		t.Helper()
 		c := command{auth.KindAdopt, &authpb.Adopt{Replace: true, Actor: &authpb.Actor{}, Users: []*authpb.Adopt_User{{Name: name, Hash: hash, Roles: []string{"r"}}}}}
-		return decided(t, m, c)[0].Err()
+		return commitAuth(t, m, c)[0].Err()
 	}
 	held := func() (all string) {
 		t.Helper()
@@ -82,7 +82,7 @@ func TestUserNameCaseCollisionIsRejected(t *testing.T) {
 		}
 		return all
 	}
-	mustSay(t, adopt("Admin", "another's"), fault.Conflict, "treats as equal", "nothing was written")
+	checkFault(t, adopt("Admin", "another's"), fault.Conflict, "treats as equal", "nothing was written")
 	if got := held(); got != "admin theirs ROLE_ADMIN" {
 		t.Errorf("after a user who was refused there is %q", got)
 	}
@@ -96,8 +96,8 @@ func TestUserNameCaseCollisionIsRejected(t *testing.T) {
 	}
 }
 
-// decided commits commands as one group and returns their outcomes.
-func decided(t *testing.T, m *mysql.DB, all ...command) (outcomes []auth.Outcome) {
+// commitAuth commits commands as one group and returns their outcomes.
+func commitAuth(t *testing.T, m *mysql.DB, all ...command) (outcomes []auth.Outcome) {
 	t.Helper()
 	var group []journal.Command
 	for _, c := range all {
@@ -120,9 +120,9 @@ func decided(t *testing.T, m *mysql.DB, all ...command) (outcomes []auth.Outcome
 func TestRecreatedUserInheritsNothing(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	root := &authpb.Actor{User: "root"}
-	decided(t, m, command{auth.KindAddFirst, &authpb.AddFirst{Name: "root", Hash: "h", Roles: []string{auth.RoleAdmin}}},
+	commitAuth(t, m, command{auth.KindAddFirst, &authpb.AddFirst{Name: "root", Hash: "h", Roles: []string{auth.RoleAdmin}}},
 		command{auth.KindAddUser, &authpb.AddUser{Name: "bob", Hash: "h", Roles: []string{"dev", "ops"}, AtMs: 1, Actor: root}})
-	for _, o := range decided(t, m, command{auth.KindRemoveUser, &authpb.RemoveUser{Name: "bob", Actor: root}},
+	for _, o := range commitAuth(t, m, command{auth.KindRemoveUser, &authpb.RemoveUser{Name: "bob", Actor: root}},
 		command{auth.KindAddUser, &authpb.AddUser{Name: "bob", Hash: "i", Roles: []string{"ops"}, AtMs: 2, Actor: root}}) {
 		if o.Fault != nil {
 			t.Fatal(o.Fault)
@@ -149,12 +149,12 @@ func TestPermissionCaseCollisionIsRejected(t *testing.T) {
 	permit := func(resource string, take bool) command {
 		return command{auth.KindPermit, &authpb.Permit{Permissions: []*authpb.Permit_Permission{{Role: "dev", Resource: resource, Action: "r"}}, Take: take, Actor: root}}
 	}
-	decided(t, m, command{auth.KindAddFirst, &authpb.AddFirst{Name: "root", Hash: "h", Roles: []string{auth.RoleAdmin}}})
-	if o := decided(t, m, permit("Shop:*:*", true))[0]; o.Fault != nil || o.Changed != 0 {
+	commitAuth(t, m, command{auth.KindAddFirst, &authpb.AddFirst{Name: "root", Hash: "h", Roles: []string{auth.RoleAdmin}}})
+	if o := commitAuth(t, m, permit("Shop:*:*", true))[0]; o.Fault != nil || o.Changed != 0 {
 		t.Errorf("taking what nobody has: %+v", o)
 	}
-	out := decided(t, m, permit("Shop:*:*", false), permit("other:*:*", false))
-	mustSay(t, out[0].Err(), fault.Conflict, "treats as equal", "nothing was written")
+	out := commitAuth(t, m, permit("Shop:*:*", false), permit("other:*:*", false))
+	checkFault(t, out[0].Err(), fault.Conflict, "treats as equal", "nothing was written")
 	if out[1].Changed != 1 {
 		t.Errorf("another one: %+v", out[1])
 	}
@@ -185,7 +185,7 @@ func TestReplayRestoresUsersSessionsAndDrafts(t *testing.T) {
 		}
 		whole := newMemory()
 		stop := rapid.IntRange(0, len(log)).Draw(rt, "stopped at")
-		image := openImage(rt, path)
+		image := openSQLite(rt, path)
 		for i, group := range log {
 			if _, err := whole.Commit(t.Context(), group); err != nil {
 				rt.Fatal(err)
@@ -199,7 +199,7 @@ func TestReplayRestoresUsersSessionsAndDrafts(t *testing.T) {
 		if err := image.Close(); err != nil {
 			rt.Fatal(err)
 		}
-		image = openImage(rt, path)
+		image = openSQLite(rt, path)
 		defer image.Close()
 		again := newMemory()
 		l, err := image.Load(t.Context(), again.Load)
@@ -235,7 +235,7 @@ func TestReplayRestoresUsersSessionsAndDrafts(t *testing.T) {
 	})
 }
 
-func openImage(rt *rapid.T, path string) *sqlite.DB {
+func openSQLite(rt *rapid.T, path string) *sqlite.DB {
 	image, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
 	if err != nil {
 		rt.Fatal(err)
@@ -260,7 +260,7 @@ func TestSessionsAndDraftsSurviveRestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.index = l.Index
-		j := direct(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+		j := journalFunc(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 			results, err := (&embedded{m, image, nil}).Commit(ctx, []journal.Command{cmd})
 			if err != nil {
 				return journal.Result{}, err

@@ -17,9 +17,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// cutter is a TCP proxy for a database. If cut is set, it drops the connection at the next COMMIT, before or
+// dbProxy is a TCP proxy for a database. If cut is set, it drops the connection at the next COMMIT, before or
 // after the database receives it.
-type cutter struct {
+type dbProxy struct {
 	listener net.Listener
 	to       string
 	cut      atomic.Int32
@@ -41,20 +41,20 @@ const queryCommand = 3
 
 var commitPacket = append([]byte{7, 0, 0, 0, queryCommand}, "COMMIT"...)
 
-func newCutter(t *testing.T, dsn string) (*cutter, string) {
+func newDBProxy(t *testing.T, dsn string) (*dbProxy, string) {
 	t.Helper()
 	addr := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(dsn)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &cutter{listener: l, to: addr, ended: make(chan struct{})}
+	c := &dbProxy{listener: l, to: addr, ended: make(chan struct{})}
 	c.running.Go(c.serve)
 	t.Cleanup(func() { l.Close(); close(c.ended); c.running.Wait() })
 	return c, strings.Replace(dsn, addr, l.Addr().String(), 1)
 }
 
-func (c *cutter) serve() {
+func (c *dbProxy) serve() {
 	for {
 		client, err := c.listener.Accept()
 		if err != nil {
@@ -111,7 +111,7 @@ func (c *cutter) serve() {
 
 func TestUnconfirmedCommitIsWrittenExactlyOnce(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	c, through := newCutter(t, dsn)
+	c, through := newDBProxy(t, dsn)
 	var heard []uint64
 	m := open(t, through, mysql.Options{WriteTimeout: 10 * time.Second, Committed: func(_, after mysql.Place, _ []journal.Change) { heard = append(heard, after.Revision) }})
 	for _, tt := range []struct {
@@ -147,7 +147,7 @@ func TestUnconfirmedCommitIsWrittenExactlyOnce(t *testing.T) {
 // not block the other nodes for hours.
 func TestAbandonedTransactionBlocksOtherNodesOnlyBriefly(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	c, through := newCutter(t, dsn)
+	c, through := newDBProxy(t, dsn)
 	silent := open(t, through, mysql.Options{WriteTimeout: 20 * time.Second})
 	other := open(t, dsn, mysql.Options{WriteTimeout: 20 * time.Second})
 	c.cut.Store(cutSilent)

@@ -28,10 +28,10 @@ func mustRefuse(t *testing.T, dsn string, opts mysql.Options, kind fault.Kind, w
 	if err == nil {
 		m.Close()
 	}
-	mustSay(t, err, kind, words...)
+	checkFault(t, err, kind, words...)
 }
 
-func mustSay(t *testing.T, err error, kind fault.Kind, words ...string) {
+func checkFault(t *testing.T, err error, kind fault.Kind, words ...string) {
 	t.Helper()
 	if err == nil || fault.KindOf(err) != kind {
 		t.Errorf("the error is %v, want one of kind %v", err, kind)
@@ -48,7 +48,7 @@ func TestOpenExplainsMissingPrivileges(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("2.5")...)
+	mustExec(t, db, nacosSchema("2.5")...)
 	user := "few_" + name
 	mustExec(t, db, fmt.Sprintf("CREATE USER '%s'@'127.0.0.1' IDENTIFIED BY 'few'", user))
 	t.Cleanup(func() { mustExec(t, db, fmt.Sprintf("DROP USER '%s'@'127.0.0.1'", user)) })
@@ -103,7 +103,7 @@ func TestReplacedOrRolledBackDatabaseIsRejected(t *testing.T) {
 			Revision: func() uint64 { return 2 }, Config: func(config.Key) *config.Item { return nil }, EachConfig: func(func(config.Key, *config.Item) bool) {},
 		})
 		for _, err := range []error{err, asked, tail, load, scan} {
-			mustSay(t, err, fault.Unavailable, append(words, "Writes are refused", "restart this node")...)
+			checkFault(t, err, fault.Unavailable, append(words, "Writes are refused", "restart this node")...)
 			if fault.CodeOf(err) != mysql.CodeOtherDatabase {
 				t.Errorf("the code of %v is %q", err, fault.CodeOf(err))
 			}
@@ -164,7 +164,7 @@ func TestSuggestedStatementRestoresLostRevisionCounter(t *testing.T) {
 	before := counter()
 	mustExec(t, db, "DELETE FROM nacre_revision")
 	_, err := m.Place(t.Context())
-	mustSay(t, err, fault.Unavailable, "has lost its row")
+	checkFault(t, err, fault.Unavailable, "has lost its row")
 	advised := regexp.MustCompile(`\((INSERT .*)\) and restart`).FindStringSubmatch(fault.TextOf(err))
 	if advised == nil {
 		t.Fatalf("nothing is advised: %v", err)
@@ -187,7 +187,7 @@ func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
 	mustCommit(t, m, publish(t, public("a"), "1", ""))
 	mustExec(t, db, "SET GLOBAL read_only = 1")
 	_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "2", "")})
-	mustSay(t, err, fault.Unavailable, "read-only", "nothing was written")
+	checkFault(t, err, fault.Unavailable, "read-only", "nothing was written")
 	if configs, _ := load(t, m); string(configs.Get(public("a")).Formal.Content) != "1" {
 		t.Error("what was refused is there")
 	}

@@ -41,7 +41,7 @@ func TestContentBeforeOldestHistoryRowCanBeRestored(t *testing.T) {
 func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("2.5")...)
+	mustExec(t, db, nacosSchema("2.5")...)
 	mustExec(t, db, insertConfig("a", "", "now", "2021-01-01 00:00:00", "2.5"))
 	row := func(op, content string) string {
 		return fmt.Sprintf("INSERT INTO his_config_info (id, data_id, group_id, tenant_id, content, md5, op_type, src_user) VALUES (1, 'a', 'g', '', '%s', '%s', '%s', 'old')", content, digest(content), op)
@@ -71,7 +71,7 @@ func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
 	}
 	ours := n.publish(t, config.PublishRequest{Key: k, Content: []byte("ours"), Attributes: config.Attributes{Tags: []string{"t"}, Type: "yaml"}})
 	check(15, append([]string{"ours"}, old...)...)
-	have := heldOf(t, m)
+	have := loadState(t, m)
 	mustExec(t, db, "UPDATE config_info SET content = 'beside', md5 = '"+digest("beside")+"' WHERE data_id = 'a'", row("U", "ours"))
 	reconcile(t, m, have, 1)
 	n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("y")})
@@ -93,7 +93,7 @@ func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
 	}
 
 	last := n.Item(k).Formal.Revision
-	have = heldOf(t, m)
+	have = loadState(t, m)
 	mustExec(t, db, "UPDATE config_info SET content = 'by hand' WHERE data_id = 'a'")
 	reconcile(t, m, have, 1)
 	n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("z")})
@@ -189,7 +189,7 @@ func TestTrimmedVersionIsNotFound(t *testing.T) {
 // An overwriting import also replaces the creation time. The database must still pass its checks on load.
 func TestDatabaseLoadsAfterOverwritingImport(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "image.db")
-	n, done := imageNode(t, path)
+	n, done := openSQLiteNode(t, path)
 	k := public("a")
 	n.publish(t, config.PublishRequest{Key: k, Content: []byte("here")})
 	n.publish(t, config.PublishRequest{Key: k, Content: []byte("here"), Gray: beta("10.0.0.1")})

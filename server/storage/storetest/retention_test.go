@@ -62,7 +62,7 @@ func TestTrimIgnoresClockChanges(t *testing.T) {
 		"running as usual":       {{publish: true, run: 50 * time.Minute, want: 1}, {publish: true, run: 20 * time.Minute, want: 1}, {run: 50 * time.Minute, want: 0}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n, done := imageNode(t, filepath.Join(t.TempDir(), "image.db"))
+			n, done := openSQLiteNode(t, filepath.Join(t.TempDir(), "image.db"))
 			defer done()
 			k := public("a")
 			for i, s := range steps {
@@ -103,7 +103,7 @@ func TestTrimReportsKeptAndDeletedRows(t *testing.T) {
 
 // Standalone nodes may share a MySQL database, and each of them trims it.
 func TestTrimCountsOverlappingUptimeOnce(t *testing.T) {
-	n, done := imageNode(t, filepath.Join(t.TempDir(), "image.db"))
+	n, done := openSQLiteNode(t, filepath.Join(t.TempDir(), "image.db"))
 	defer done()
 	n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("x")})
 	n.now.Add(100 * time.Hour)

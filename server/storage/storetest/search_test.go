@@ -18,20 +18,20 @@ func TestSearchMatchesSpecialCharactersLiterally(t *testing.T) {
 			`*\*`: "slash", `%`: "", `50% of a_b`: "pay_db", `c:\temp|x`: "slash", `*%%*`: "",
 		} {
 			for field, f := range map[string]config.Filter{"content": {Content: pattern}, "tag": {Tags: []string{pattern}}} {
-				if got := found(t, n, f); got != want {
+				if got := searchIDs(t, n, f); got != want {
 					t.Errorf("%s %s finds %q, want %q", field, pattern, got, want)
 				}
 			}
 		}
 		for pattern, want := range map[string]string{"pay_db": "pay_db", "pay_*": "pay_db", "p*_db": "pay_db", "pay*": "pay-db pay_db", "pa%": ""} {
-			if got := found(t, n, config.Filter{DataID: pattern}); got != want {
+			if got := searchIDs(t, n, config.Filter{DataID: pattern}); got != want {
 				t.Errorf("the dataId %s finds %q, want %q", pattern, got, want)
 			}
 		}
 	})
 }
 
-func found(t *testing.T, n *node, f config.Filter) string {
+func searchIDs(t *testing.T, n *node, f config.Filter) string {
 	t.Helper()
 	page, err := n.List(t.Context(), f)
 	if err != nil {

@@ -28,7 +28,7 @@ func TestGlobalMySQLSettingsDoNotAffectResults(t *testing.T) {
 	const content = `it's "quoted" \n \' || ` + "`x` \\"
 	mustCommit(t, m, publish(t, public("a"), "old", ""), publish(t, public("b"), "old", ""), publish(t, public("B"), "other", ""))
 	mustCommit(t, m, publish(t, public("a"), content, digest("old")), remove(t, public("b")))
-	have := heldOf(t, m)
+	have := loadState(t, m)
 	reconcile(t, m, have, 0)
 	mustExec(t, db, `UPDATE config_info SET content = 'by hand' WHERE data_id = 'B' AND id > 0`, "COMMIT")
 	reconcile(t, m, have, 1)

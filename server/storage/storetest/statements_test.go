@@ -10,8 +10,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// counted returns the sum of the named global status counters.
-func counted(t *testing.T, db *sql.DB, names ...string) (sum int) {
+// statusSum returns the sum of the named global status counters.
+func statusSum(t *testing.T, db *sql.DB, names ...string) (sum int) {
 	t.Helper()
 	for _, name := range names {
 		var n int
@@ -28,7 +28,7 @@ func TestCommitStatementCountIsBounded(t *testing.T) {
 	dsn := mariadbtest.New(t).Database(t) // own server, because status counters are global
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{})
-	asked := func() int { return counted(t, db, "Questions") }
+	asked := func() int { return statusSum(t, db, "Questions") }
 	mustCommit(t, m, publish(t, public("warm"), "x", ""))
 	for _, size := range []int{1, 32, 256} {
 		for _, tt := range []struct {

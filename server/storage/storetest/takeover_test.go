@@ -53,8 +53,8 @@ func open(t *testing.T, dsn string, opts mysql.Options) *mysql.DB {
 	return m
 }
 
-// dump returns the statements that create the tables of a version of Nacos, with one user.
-func dump(version string) []string {
+// nacosSchema returns the statements that create the tables of a version of Nacos, with one user.
+func nacosSchema(version string) []string {
 	return append(mariadbtest.NacosTables(version), "INSERT INTO users VALUES ('nacos', '$2a$10$x', TRUE)")
 }
 
@@ -125,7 +125,7 @@ func TestOpenTakesOverNacosDatabase(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
 			db := openSQL(t, dsn)
-			mustExec(t, db, dump(version)...)
+			mustExec(t, db, nacosSchema(version)...)
 			tenant := ""
 			if version == "3.1" {
 				tenant = "public"
@@ -271,7 +271,7 @@ func wallTime(t *testing.T, db *sql.DB, at string) string {
 func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("3.1")...)
+	mustExec(t, db, nacosSchema("3.1")...)
 	const old, late = "2021-01-01 00:00:00", "2022-01-01 00:00:00"
 	mustExec(t, db,
 		insertConfig("same", "", "same", old, ""), insertConfig("same", "public", "same", old, ""),
@@ -323,7 +323,7 @@ func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
 func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("3.1")...)
+	mustExec(t, db, nacosSchema("3.1")...)
 	const early, late = "2021-01-01 00:00:00", "2022-02-02 00:00:00"
 	copied := func(dataID, tenant string) []string {
 		return []string{
@@ -335,7 +335,7 @@ func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 	mustExec(t, db, append(copied("old", "public"), copied("new", "")...)...)
 	mustExec(t, db, "INSERT INTO config_tags_relation (id, tag_name, tag_type, data_id, group_id, tenant_id) SELECT id, 't', '', data_id, group_id, tenant_id FROM config_info")
 	m := open(t, dsn, mysql.Options{Node: "a"})
-	have := heldOf(t, m)
+	have := loadState(t, m)
 	compared, look := have, 0
 	compared.Config = func(k config.Key) *config.Item { look++; return have.Config(k) }
 	reconcile(t, m, compared, 0)
@@ -353,7 +353,7 @@ func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 	}
 	mustCommit(t, m, publish(t, public("ours"), "x", ""), publish(t, public("old"), "y", digest("x")), publish(t, public("new"), "y", digest("x")))
 	for _, id := range []string{"old", "new"} {
-		before, after := have.Config(public(id)).Formal.ID, heldOf(t, m).Config(public(id)).Formal
+		before, after := have.Config(public(id)).Formal.ID, loadState(t, m).Config(public(id)).Formal
 		if after.ID != before || string(after.Content) != "y" || after.SrcUser == "nacos_namespace_migrate" {
 			t.Errorf("%s was row %d, is %+v", id, before, after)
 		}
@@ -398,7 +398,7 @@ func TestOpenRejectsUnusableDSN(t *testing.T) {
 
 func TestOpenRejectsLossyCharset(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
-	mustExec(t, openSQL(t, dsn), strings.ReplaceAll(strings.ReplaceAll(dump("1.4")[0], "utf8_bin", "latin1_bin"), "utf8", "latin1"))
+	mustExec(t, openSQL(t, dsn), strings.ReplaceAll(strings.ReplaceAll(nacosSchema("1.4")[0], "utf8_bin", "latin1_bin"), "utf8", "latin1"))
 	if _, err := mysql.Open(t.Context(), dsn, mysql.Options{}); fault.KindOf(err) != fault.Invalid || !strings.Contains(err.Error(), "latin1") {
 		t.Errorf("opened with %v", err)
 	}
@@ -407,7 +407,7 @@ func TestOpenRejectsLossyCharset(t *testing.T) {
 func TestFailedTakeoverCopiesAllCanariesOnRetry(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("1.4")...)
+	mustExec(t, db, nacosSchema("1.4")...)
 	long := strings.Repeat("x", 127) // too long for the name of a canary, which also has a prefix
 	mustExec(t, db, insertConfig("a", "", "formal", "2021-01-01 00:00:00", "1.4"),
 		fmt.Sprintf("INSERT INTO config_info_beta (data_id, group_id, tenant_id, content, md5, beta_ips) VALUES ('a', 'g', '', 'gray', '%s', '1.1.1.1')", digest("gray")),
@@ -426,7 +426,7 @@ func TestFailedTakeoverCopiesAllCanariesOnRetry(t *testing.T) {
 func TestTakeoverWaitsForLargeTable(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	mustExec(t, db, dump("1.4")...)
+	mustExec(t, db, nacosSchema("1.4")...)
 	other := openSQL(t, dsn)
 	other.SetMaxOpenConns(1) // only the connection that locked the table can unlock it
 	mustExec(t, other, "LOCK TABLES his_config_info READ")

@@ -52,7 +52,7 @@ func TestUndoDeleteReportsUnrestoredCanaries(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := imageOnly(t)
+			n := newSQLiteNode(t)
 			n.publish(t, config.PublishRequest{Key: k, Content: []byte("formal")})
 			for _, d := range tt.before {
 				n.publish(t, d)
@@ -94,7 +94,7 @@ func TestUndoDeleteReportsUnrestoredCanaries(t *testing.T) {
 }
 
 func TestRowsWithImpossibleRevisionsAreRefused(t *testing.T) {
-	n := imageOnly(t)
+	n := newSQLiteNode(t)
 	k, content := public("a"), []byte("x")
 	for _, revision := range []uint64{0, 1, 1 << 40, 1 << 51, 1<<63 - 1, 1 << 63, 1<<64 - 2, 1<<64 - 1} {
 		for _, c := range []journal.Change{

@@ -270,10 +270,10 @@ func TestNodeWithoutDutiesDetectsManualChange(t *testing.T) {
 	})
 }
 
-// heard is a fake peer client that records the revisions sent to it.
-type heard chan uint64
+// recordingPeers is a fake peer client that records the revisions sent to it.
+type recordingPeers chan uint64
 
-func (h heard) Call(_ context.Context, _, _ string, body []byte) ([]byte, error) {
+func (h recordingPeers) Call(_ context.Context, _, _ string, body []byte) ([]byte, error) {
 	revision, _ := binary.Uvarint(body)
 	h <- revision
 	return nil, nil
@@ -281,7 +281,7 @@ func (h heard) Call(_ context.Context, _, _ string, body []byte) ([]byte, error)
 
 func TestPeersAreNotifiedOfCommitBeforeLocalCatchUp(t *testing.T) {
 	n, _ := node(t, mariadbtest.Shared(t).Database(t))
-	told := make(heard, 10)
+	told := make(recordingPeers, 10)
 	n.UsePeers(told, func() []string { return []string{"other"} })
 	run(t, n)
 	// Other nodes wrote up to revision 90, which this node hasn't read yet.
@@ -291,10 +291,10 @@ func TestPeersAreNotifiedOfCommitBeforeLocalCatchUp(t *testing.T) {
 	}
 }
 
-// half is a fake peer client whose calls to the node "gone" always fail.
-type half struct{ heard, missed chan string }
+// partialPeers is a fake peer client whose calls to the node "gone" always fail.
+type partialPeers struct{ heard, missed chan string }
 
-func (h half) Call(_ context.Context, id, _ string, _ []byte) ([]byte, error) {
+func (h partialPeers) Call(_ context.Context, id, _ string, _ []byte) ([]byte, error) {
 	if id == "gone" {
 		h.missed <- id
 		return nil, errors.New("it is gone")
@@ -305,7 +305,7 @@ func (h half) Call(_ context.Context, id, _ string, _ []byte) ([]byte, error) {
 
 func TestNotificationIsRetriedOnlyForUnreachablePeers(t *testing.T) {
 	n, _ := node(t, mariadbtest.Shared(t).Database(t))
-	peers := half{heard: make(chan string, 10), missed: make(chan string, 10)}
+	peers := partialPeers{heard: make(chan string, 10), missed: make(chan string, 10)}
 	n.UsePeers(peers, func() []string { return []string{"gone", "there"} })
 	run(t, n)
 	n.committed(mysql.Place{Revision: 1}, mysql.Place{Revision: 1}, nil)
