@@ -248,8 +248,8 @@ func TestCorruptLogIsRejectedOrIntact(t *testing.T) {
 	}
 }
 
-// TestVerifyCatchesEveryHarmfulBitFlip flips each bit of a small file's live pages, in memory. verify must either
-// reject the file or return the same result as before.
+// TestVerifyCatchesEveryHarmfulBitFlip flips each bit of a small file's live pages, in memory. verify must
+// either reject the file or return the same result as before.
 func TestVerifyCatchesEveryHarmfulBitFlip(t *testing.T) {
 	t.Parallel()
 	c := makeSample(t, "small", 20, func(i uint64) int { return int(i) * 5 }, 10)

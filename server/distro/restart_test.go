@@ -27,9 +27,9 @@ func TestRestartedNodeDoesNotReviveDisconnectedClient(t *testing.T) {
 	})
 }
 
-// TestLateStartAnnouncementDoesNotEndCurrentRun delivers a node's start announcement when its peers already know clients
-// of that run. If they treated the run as ended, a client's older registration on another node would win, and
-// the instance would disappear when that connection closes.
+// TestLateStartAnnouncementDoesNotEndCurrentRun delivers a node's start announcement when its peers already
+// know clients of that run. If they treated the run as ended, a client's older registration on another node
+// would win, and the instance would disappear when that connection closes.
 func TestLateStartAnnouncementDoesNotEndCurrentRun(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")

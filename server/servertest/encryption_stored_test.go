@@ -97,7 +97,8 @@ func awaitEncryption(t *testing.T, s *Server) {
 	})
 }
 
-// TestExistingSecretsAreEncrypted turns encryption on for a data folder, and rotates its key just before a power failure.
+// TestExistingSecretsAreEncrypted turns encryption on for a data folder, and rotates its key just before a
+// power failure.
 func TestExistingSecretsAreEncrypted(t *testing.T) {
 	dir, file := t.TempDir(), filepath.Join(t.TempDir(), "master.key")
 	write := func(keys ...string) {

@@ -450,8 +450,8 @@ func TestMySQLStoresNoPlaintext(t *testing.T) {
 	}
 }
 
-// BenchmarkEncryptedPublish measures what encryption costs: the CPU time of a publish of 1 KiB and the memory per
-// configuration, with and without a master key.
+// BenchmarkEncryptedPublish measures what encryption costs: the CPU time of a publish of 1 KiB and the memory
+// per configuration, with and without a master key.
 func BenchmarkEncryptedPublish(b *testing.B) {
 	for _, master := range []string{"", masterA} {
 		b.Run(fmt.Sprintf("key=%t", master != ""), func(b *testing.B) {

@@ -16,8 +16,8 @@ import (
 // access contains the credentials that seedAccess created.
 type access struct{ token, factor string }
 
-// seedAccess creates the user anna with an API token and a second factor, a notification target, a namespace that requires
-// an approval, and a published request. The server must have the administrator nacos.
+// seedAccess creates the user anna with an API token and a second factor, a notification target, a namespace
+// that requires an approval, and a published request. The server must have the administrator nacos.
 func seedAccess(t *testing.T, s *Server) (a access) {
 	t.Helper()
 	ctx, root, anna := t.Context(), auth.Actor{User: "nacos"}, auth.Actor{User: "anna"}
@@ -68,8 +68,8 @@ func openRequest(t *testing.T, s *Server) (*review.Request, error) {
 	})
 }
 
-// TestRestoreMovesCredentialsAndPolicies restores credentials, notification targets and approval policies on a new
-// server, and imports them on one that has a different user with the same name.
+// TestRestoreMovesCredentialsAndPolicies restores credentials, notification targets and approval policies on
+// a new server, and imports them on one that has a different user with the same name.
 func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	from := Start(t, withMaster(masterA), AdminPassword(loginPassword))
 	a := seedAccess(t, from)

@@ -84,7 +84,8 @@ func publishAll(t *testing.T, s *Server, tenant, dataID, content, desc string) {
 	}
 }
 
-// has checks the content and description of a configuration, and that it has the other attributes of publishAll.
+// has checks the content and description of a configuration, and that it has the other attributes of
+// publishAll.
 func (s *Server) has(t *testing.T, namespace, dataID, content, desc string) {
 	t.Helper()
 	status, body := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/config?group=g&namespace="+namespace+"&dataId="+url.QueryEscape(dataID), "")
@@ -157,7 +158,8 @@ func TestFollowCopiesFromNacos(t *testing.T) {
 	}
 }
 
-// TestFollowDoesNotDeleteLocallyChangedConfig changes a configuration while the command checks whether to delete it.
+// TestFollowDoesNotDeleteLocallyChangedConfig changes a configuration while the command checks whether to
+// delete it.
 func TestFollowDoesNotDeleteLocallyChangedConfig(t *testing.T) {
 	from, to := Start(t), Start(t)
 	target, err := url.Parse(from.URL)
@@ -192,7 +194,8 @@ func TestFollowDoesNotDeleteLocallyChangedConfig(t *testing.T) {
 	}
 }
 
-// TestFollowCutoverLosesNoChange moves running clients from one server to the other while configurations change.
+// TestFollowCutoverLosesNoChange moves running clients from one server to the other while configurations
+// change.
 func TestFollowCutoverLosesNoChange(t *testing.T) {
 	from, to := Start(t), Start(t)
 	front := httptest.NewServer(nil) // the address that the clients know

@@ -184,8 +184,8 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	}
 }
 
-// TestLDAPUsersOfNacosKeepRolesAndTokens starts a server on a database of Nacos with LDAP users, then moves its data to
-// embedded storage.
+// TestLDAPUsersOfNacosKeepRolesAndTokens starts a server on a database of Nacos with LDAP users, then moves
+// its data to embedded storage.
 func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 	d := ldaptest.Start(t)
 	dsn := nacosDatabase(t, "2.5")

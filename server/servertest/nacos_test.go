@@ -90,7 +90,8 @@ func servesNacosData(t *testing.T, s *Server) {
 	}
 }
 
-// TestNacosDatabaseMovesWithEverything starts a server on a database of Nacos, then moves its data to embedded storage.
+// TestNacosDatabaseMovesWithEverything starts a server on a database of Nacos, then moves its data to
+// embedded storage.
 func TestNacosDatabaseMovesWithEverything(t *testing.T) {
 	for _, version := range []string{"1.4", "2.1", "2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {

@@ -66,7 +66,8 @@ func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	}
 }
 
-// TestOutdatedCanariesAreNotPublished changes the configuration, or the canary itself, after a canary was approved.
+// TestOutdatedCanariesAreNotPublished changes the configuration, or the canary itself, after a canary was
+// approved.
 func TestOutdatedCanariesAreNotPublished(t *testing.T) {
 	s, k := Start(t), config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	ctx, alice, bob := t.Context(), config.Actor{User: "alice"}, review.Actor{User: "bob"}
@@ -144,8 +145,8 @@ func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
 	}
 }
 
-// TestRequestBecomesStaleAfterOfflineDatabaseChange has another program, such as Nacos, edit the configuration that a
-// request is based on. Such an edit doesn't change the revision.
+// TestRequestBecomesStaleAfterOfflineDatabaseChange has another program, such as Nacos, edit the
+// configuration that a request is based on. Such an edit doesn't change the revision.
 func TestRequestBecomesStaleAfterOfflineDatabaseChange(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	s, k := Start(t, OnMySQL(dsn)), config.Key{Namespace: "public", Group: "g", DataID: "a"}

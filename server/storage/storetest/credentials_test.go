@@ -65,8 +65,8 @@ func (c credentials) rows() []any {
 	return []any{who, since, c.factors.AdminsRequiredMs(), c.tokens.All(""), c.factors.Get("alice"), c.factors.Get("Alice"), c.factors.Get("ä")}
 }
 
-// TestStoredCredentialsMatchMemory executes the same commands in memory and on MariaDB, follows the changes, writes them to
-// SQLite, and compares all of them.
+// TestStoredCredentialsMatchMemory executes the same commands in memory and on MariaDB, follows the changes,
+// writes them to SQLite, and compares all of them.
 func TestStoredCredentialsMatchMemory(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)

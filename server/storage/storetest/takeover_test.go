@@ -235,8 +235,8 @@ func describe(t *testing.T, db *sql.DB) []string {
 	return all
 }
 
-// checkPlan checks that the dry run listed all new tables and columns, and that new columns of existing tables allow
-// NULL, because Nacos doesn't set them.
+// checkPlan checks that the dry run listed all new tables and columns, and that new columns of existing
+// tables allow NULL, because Nacos doesn't set them.
 func checkPlan(t *testing.T, plan, before, after []string) {
 	t.Helper()
 	text := strings.Join(plan, "\n")
@@ -318,8 +318,8 @@ func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
 	}
 }
 
-// Nacos 3 stores each configuration of the default namespace twice, with the namespace ID "" and with public. The copy
-// is newer, but has no type, description and tags.
+// Nacos 3 stores each configuration of the default namespace twice, with the namespace ID "" and with public.
+// The copy is newer, but has no type, description and tags.
 func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
