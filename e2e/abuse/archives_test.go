@@ -16,7 +16,7 @@ import (
 
 const metadataV2 = ".metadata.yml"
 
-// importZIP sends an archive to one of the versions.
+// importZIP uploads an archive to the import endpoint of an API version, v1 or v3.
 func (a *target) importZIP(version string, archive []byte) (int, string) {
 	a.t.Helper()
 	var b bytes.Buffer
@@ -28,7 +28,7 @@ func (a *target) importZIP(version string, archive []byte) (int, string) {
 	return a.do(a.request("POST", path, w.FormDataContentType(), &b))
 }
 
-// entry is one of a ZIP. A size above zero says how many zeros it has instead of a text.
+// entry is a file in a ZIP archive. Its content is text, followed by size zero bytes.
 type entry struct {
 	name, text string
 	size       int64
@@ -51,7 +51,7 @@ func zipOf(entries ...entry) []byte {
 	return b.Bytes()
 }
 
-// metadata lists configurations in the second form.
+// metadata returns a .metadata.yml (export format 2) that lists the given group/dataID names.
 func metadata(names ...string) entry {
 	var b strings.Builder
 	b.WriteString("metadata:\n")
@@ -62,7 +62,7 @@ func metadata(names ...string) entry {
 	return entry{name: metadataV2, text: b.String()}
 }
 
-// liar has an entry that unpacks to much more than its directory says.
+// liar returns an archive with an entry of size bytes whose header declares a different size, says.
 func liar(says uint64, size int64) []byte {
 	var packed, b bytes.Buffer
 	c, _ := flate.NewWriter(&packed, flate.BestSpeed)
@@ -80,7 +80,7 @@ func liar(says uint64, size int64) []byte {
 	return b.Bytes()
 }
 
-func TestHostileArchivesAreRefusedAndImportNothing(t *testing.T) {
+func TestImportRejectsMalformedArchives(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	a := attacked(t, 900<<20)
 	before := a.configs()
@@ -120,7 +120,7 @@ func TestHostileArchivesAreRefusedAndImportNothing(t *testing.T) {
 	} {
 		for _, version := range []string{"v1", "v3"} {
 			status, body := a.importZIP(version, archive)
-			// Nacos answers a transfer that came to nothing with 200 and a code, or with a report of what it left.
+			// Nacos reports a failed import as HTTP 200, with an error code or a list of the skipped entries.
 			said := status == 400 || status == 413 || status == 200 && (strings.Contains(body, `"code":1000`) || strings.Contains(body, `"unrecognizedCount":`) && strings.Contains(body, `"succCount":0`))
 			if !said || strings.Contains(body, "panic") {
 				t.Errorf("%s, %s: %d %.300q", version, name, status, body)
@@ -137,7 +137,8 @@ func TestHostileArchivesAreRefusedAndImportNothing(t *testing.T) {
 			}
 		}
 	}
-	// Parts that are too large for memory go through files, which must not stay: whole, cut off by the client, and damaged.
+	// Large multipart uploads are buffered in temporary files. These must be deleted whether the upload is
+	// complete, malformed or aborted.
 	const boundary = "bound"
 	part := "--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f.zip\"\r\n\r\nPK\x03\x04" + strings.Repeat("x", 24<<20)
 	head := "POST /nacos/v3/admin/cs/config/import HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=" + boundary + "\r\nContent-Length: %d\r\n\r\n"

@@ -17,7 +17,7 @@ import (
 
 const publishHead = "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: h\r\nContent-Type: application/x-www-form-urlencoded\r\n"
 
-func TestABodyThatStopsHalfWayWritesNothing(t *testing.T) {
+func TestTruncatedBodyWritesNothing(t *testing.T) {
 	a := attacked(t, 900<<20)
 	before := a.configs()
 	form := "dataId=half&group=DEFAULT_GROUP&content=abc"
@@ -35,7 +35,7 @@ func TestABodyThatStopsHalfWayWritesNothing(t *testing.T) {
 			c := a.dial()
 			_, _ = io.WriteString(c, text)
 			_ = c.CloseWrite()
-			// A client that ends its half may still read why; the server may also just close.
+			// After a half-close, the server may either send an error response or close the connection.
 			if status, body, err := answer(bufio.NewReader(c)); err == nil && status != 400 {
 				t.Errorf("answer %d %q", status, body)
 			}
@@ -53,7 +53,7 @@ func TestABodyThatStopsHalfWayWritesNothing(t *testing.T) {
 		group.Go(func() { _, _ = io.WriteString(c, kinds[names[i%len(names)]]) })
 	}
 	group.Wait()
-	for i, c := range conns { // some end in order, some with a reset
+	for i, c := range conns { // half of them close normally, the others send a reset
 		if i%2 == 0 {
 			_ = c.(*net.TCPConn).SetLinger(0)
 		}
@@ -65,7 +65,7 @@ func TestABodyThatStopsHalfWayWritesNothing(t *testing.T) {
 	if now := a.configs(); now != before {
 		t.Errorf("there are %d configurations, there were %d", now, before)
 	}
-	// The room for large bodies is free again.
+	// The memory reserved for large bodies must have been released.
 	err := until(func() error {
 		status, body := a.do(a.form("POST", "/nacos/v1/cs/configs", url.Values{"dataId": {"large"}, "group": {"DEFAULT_GROUP"}, "content": {strings.Repeat("l", 3<<20)}}))
 		if status != 200 {
@@ -78,7 +78,7 @@ func TestABodyThatStopsHalfWayWritesNothing(t *testing.T) {
 	}
 }
 
-func TestContentsAreTakenUpToTheLimitAndRefusedAboveIt(t *testing.T) {
+func TestContentSizeLimit(t *testing.T) {
 	a := attacked(t, 1500<<20)
 	const most = 10 << 20
 	type path struct{ url, group string }
@@ -117,7 +117,7 @@ func TestContentsAreTakenUpToTheLimitAndRefusedAboveIt(t *testing.T) {
 	}
 }
 
-func TestHeadsAreTakenUpToTheLimit(t *testing.T) {
+func TestHeaderSizeLimit(t *testing.T) {
 	a := attacked(t, 600<<20)
 	content := strings.Repeat("old python sdk. ", 500<<10/16)
 	publish := func(dataID, content string) (int, string) {
@@ -137,7 +137,7 @@ func TestHeadsAreTakenUpToTheLimit(t *testing.T) {
 	}
 }
 
-func TestOddContentsAreStoredByteForByteOrRefused(t *testing.T) {
+func TestUnusualContentIsStoredExactlyOrRejected(t *testing.T) {
 	a := attacked(t, 600<<20)
 	kept := map[string]string{
 		"bom": "\xef\xbb\xbfa: b\n", "crlf": "a=b\r\n\r\n\tc=d\r", "emoji": "👩‍👩‍👧‍👦 \U0001F1E9\U0001F1EA e\u0301", "nul": "a\x00b\x00", "nul-first": "\x00x",
@@ -186,7 +186,7 @@ func TestOddContentsAreStoredByteForByteOrRefused(t *testing.T) {
 	}
 }
 
-// publish is a request that sends content in one of the ways there are.
+// publish builds a publish request. how is "query", "multipart" or "form".
 func (a *target) publish(how, dataID string, content []byte) *http.Request {
 	form := url.Values{"dataId": {dataID}, "group": {"DEFAULT_GROUP"}, "content": {string(content)}}
 	switch how {
@@ -204,8 +204,8 @@ func (a *target) publish(how, dataID string, content []byte) *http.Request {
 	return a.form("POST", "/nacos/v1/cs/configs", form)
 }
 
-// A server that unpacked bodies would be filled by a few hundred kilobytes.
-func TestBodiesAreNeverUnpackedWhateverTheirEncodingSays(t *testing.T) {
+// If the server decompressed bodies, a few hundred kilobytes could exhaust its memory.
+func TestRequestBodiesAreNeverDecompressed(t *testing.T) {
 	a := attacked(t, 400<<20)
 	before := a.configs()
 	const boundary = "bound"
@@ -233,7 +233,7 @@ func TestBodiesAreNeverUnpackedWhateverTheirEncodingSays(t *testing.T) {
 	}
 }
 
-// gzipped packs size zeros between two texts.
+// gzipped compresses before, size zero bytes and after.
 func gzipped(before string, size int64, after string) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestWhatIsNoHTTPIsRefused(t *testing.T) {
+func TestMalformedHTTPIsRejected(t *testing.T) {
 	a := attacked(t, 400<<20)
 	before := a.configs()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -41,7 +41,7 @@ func TestWhatIsNoHTTPIsRefused(t *testing.T) {
 		"no version":          []byte("GET /\r\n\r\n"),
 	} {
 		status, body, err := a.raw(text)
-		// To close without a word is right only for what does not even begin as HTTP/1.
+		// Only input that doesn't even start like HTTP/1 may be closed without a response.
 		if err == nil && (status < 400 || status == 500) {
 			t.Errorf("%s: %d %.200q", name, status, body)
 		}
@@ -74,8 +74,8 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 	}
 }
 
-// The server gives a head and a small body ten seconds, however steadily they drip.
-func TestThreeHundredSlowClientsAreEnded(t *testing.T) {
+// Headers and small bodies must arrive within ten seconds, even if the client keeps sending bytes.
+func TestSlowClientsTimeOut(t *testing.T) {
 	t.Parallel()
 	a := attacked(t, 400<<20)
 	type ended struct {

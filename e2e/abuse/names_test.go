@@ -14,9 +14,9 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestIllegalNamesAreRefusedAndWriteNothing(t *testing.T) {
+func TestInvalidNamesAreRejectedWithoutWrites(t *testing.T) {
 	a := attacked(t, 400<<20)
-	a.calm() // so that the revision tells whether anything was written
+	a.calm() // so that only this test can change the revision
 	before := a.figures()
 	bad := []string{"a b", "a/b", `a\b`, "a*", "a\x00b", "a\nb", "a;b", "<a>", "a\"b", "a%b", "ä", "界", "😀", "a\xffb", "a&b=c", "a+b", "${x}"}
 	for _, tt := range []struct {
@@ -59,7 +59,7 @@ func TestIllegalNamesAreRefusedAndWriteNothing(t *testing.T) {
 				}
 				status, body := a.do(req)
 				if strings.HasPrefix(tt.path, "/nacos/v1/console") && status == 200 && body == "false" {
-					continue // Nacos' answer of this path
+					continue // how Nacos reports errors on this path
 				}
 				checked := tt.field != "tag" && strings.Contains(tt.path, "/cs/")
 				if status != 400 || body == "" || checked && !strings.HasPrefix(body, "Param '") {
@@ -79,7 +79,7 @@ func TestIllegalNamesAreRefusedAndWriteNothing(t *testing.T) {
 	if after.Revision != before.Revision || after.Counts != before.Counts {
 		t.Errorf("refused requests changed something: %+v, before %+v", after, before)
 	}
-	// An unknown type is none of these: it counts as text, as in Nacos.
+	// An unknown type is not rejected. As in Nacos, it is stored as text.
 	if status, body := a.do(a.form("POST", "/nacos/v1/cs/configs", url.Values{"dataId": {"d"}, "group": {"DEFAULT_GROUP"}, "content": {"x"}, "type": {"klingon"}})); status != 200 {
 		t.Errorf("an unknown type: %d %q", status, body)
 	}
@@ -94,7 +94,7 @@ func TestIllegalNamesAreRefusedAndWriteNothing(t *testing.T) {
 	}
 }
 
-// createNamespaces creates so many with a few clients, and returns the answers that were not 200.
+// createNamespaces creates count namespaces concurrently and returns the responses that were not 200.
 func (a *target) createNamespaces(count int) (refusals []string) {
 	var group sync.WaitGroup
 	var mu sync.Mutex

@@ -26,7 +26,7 @@ func (a *target) poll(listening string) *http.Request {
 	return req
 }
 
-// waiting waits until so many clients are parked.
+// waiting blocks until the server reports exactly this many long polls and polled keys.
 func (a *target) waiting(clients, keys int64) {
 	a.t.Helper()
 	if err := until(func() error {
@@ -39,7 +39,7 @@ func (a *target) waiting(clients, keys int64) {
 	}
 }
 
-func TestAPollMayHaveTenThousandKeysAndNotOneMore(t *testing.T) {
+func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
 	a := attacked(t, 600<<20)
 	type told struct {
 		status int
@@ -82,7 +82,7 @@ func TestAPollMayHaveTenThousandKeysAndNotOneMore(t *testing.T) {
 	a.waiting(0, 0)
 }
 
-func TestPollersThatGoAwayAreForgotten(t *testing.T) {
+func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
 	a := attacked(t, 600<<20)
 	const clients = 2000
 	head := "POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\n"
@@ -116,8 +116,8 @@ func TestPollersThatGoAwayAreForgotten(t *testing.T) {
 	}
 }
 
-// Who never reads costs no more than what the sockets hold.
-func TestPollersThatNeverReadAreBounded(t *testing.T) {
+// A client that never reads must cost no more memory than its socket buffers.
+func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 	a := attacked(t, 900<<20)
 	body := url.Values{"Listening-Configs": {listening(5000, "differs")}}.Encode()
 	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
@@ -127,7 +127,7 @@ func TestPollersThatNeverReadAreBounded(t *testing.T) {
 		c := a.dial()
 		_ = c.SetReadBuffer(4 << 10)
 		group.Go(func() {
-			for n := 0; n < 200; n++ { // the answers alone are 20 MB, which no socket holds
+			for n := 0; n < 200; n++ { // 20 MB of responses, more than the socket buffers can take
 				if n == 5 {
 					stuck <- struct{}{}
 				}

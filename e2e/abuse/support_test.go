@@ -1,6 +1,6 @@
-// Package abuse attacks real servers: with requests that end half way, that are too large or lie about
-// themselves, and with clients that go away or never read. A server must answer clearly, lose and write nothing,
-// keep its memory bounded, and serve a well-behaved client all the while.
+// Package abuse tests real servers with truncated, oversized and malformed requests, and with clients that
+// disconnect or never read. The server must return clear errors, leave its data unchanged, keep its memory
+// bounded and continue to serve a well-behaved client.
 package abuse
 
 import (
@@ -24,19 +24,19 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// patience is how long anything may take before a test gives up on it.
+// patience is the timeout for every wait in these tests.
 const patience = 40 * time.Second
 
-// target is a server under attack, a well-behaved client beside the attacker, and a watch on memory.
+// target is the server under test, with a well-behaved client and a memory monitor running beside it.
 type target struct {
 	*servertest.Server
 	t    *testing.T
 	addr string
-	calm func() // ends the well-behaved client and the watch
+	calm func() // stops the well-behaved client and the memory monitor
 }
 
-// attacked starts a server. Until the test ends a client publishes and reads, which must always work, and at
-// no time may the process, the attacker's half included, take more than maxMemory bytes.
+// attacked starts a server and a client that publishes and reads until the test ends. The test fails if one
+// of these requests fails, or if the process (server and test together) ever uses more than maxMemory bytes.
 func attacked(t *testing.T, maxMemory uint64, opts ...servertest.Option) *target {
 	t.Helper()
 	s := servertest.Start(t, opts...)
@@ -49,7 +49,7 @@ func attacked(t *testing.T, maxMemory uint64, opts ...servertest.Option) *target
 	group.Go(func() { a.watchMemory(ctx, maxMemory) })
 	a.calm = sync.OnceFunc(func() {
 		before := served.Load()
-		err := until(func() error { // also after the attack it is served
+		err := until(func() error { // the client must still be served after the test
 			if served.Load() < before+2 && ctx.Err() == nil && !t.Failed() {
 				return errors.New("the well-behaved client is not served any more")
 			}
@@ -74,7 +74,7 @@ func attacked(t *testing.T, maxMemory uint64, opts ...servertest.Option) *target
 	return a
 }
 
-// restarted stops the server and starts another one on its folder.
+// restarted stops the server and starts a new one on the same data folder.
 func (a *target) restarted(maxMemory uint64) *target {
 	a.t.Helper()
 	a.calm()
@@ -131,7 +131,7 @@ func (a *target) watchMemory(ctx context.Context, most uint64) {
 	}
 }
 
-// form is a request with a form as its body.
+// form builds a request with a URL-encoded body.
 func (a *target) form(method, path string, form url.Values) *http.Request {
 	var body io.Reader
 	if form != nil {
@@ -149,7 +149,7 @@ func (a *target) request(method, path, kind string, body io.Reader) *http.Reques
 	return req
 }
 
-// do sends a request and returns the answer.
+// do sends a request and returns the status and body of the response.
 func (a *target) do(req *http.Request) (int, string) {
 	a.t.Helper()
 	client := &http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
@@ -170,7 +170,7 @@ func exchange(client *http.Client, req *http.Request) (int, string, error) {
 	return res.StatusCode, string(b), err
 }
 
-// get reads a configuration of the default group as a client does; ok is false when it is not there.
+// get reads a configuration in the default group. ok is false if it doesn't exist.
 func (a *target) get(dataID string) (content string, ok bool) {
 	a.t.Helper()
 	status, body := a.do(a.form("GET", "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId="+url.QueryEscape(dataID), nil))
@@ -180,7 +180,7 @@ func (a *target) get(dataID string) (content string, ok bool) {
 	return body, status == 200
 }
 
-// figures are those of /nacre/v1/status.
+// figures is the part of /nacre/v1/status that the tests use.
 type figures struct {
 	Revision uint64
 	Counts   struct{ Configs, Namespaces, WaitingClients, WaitingKeys int64 }
@@ -195,13 +195,13 @@ func (a *target) figures() (f figures) {
 	return f
 }
 
-// configs returns how many configurations there are; the well-behaved client has one.
+// configs returns the number of configurations, including the one of the well-behaved client.
 func (a *target) configs() int64 {
 	a.t.Helper()
 	return a.figures().Counts.Configs
 }
 
-// until waits for a condition, which returns what is still wrong.
+// until polls condition until it returns nil. On timeout it returns the last error.
 func until(condition func() error) error {
 	deadline := time.Now().Add(patience)
 	for {
@@ -213,7 +213,7 @@ func until(condition func() error) error {
 	}
 }
 
-// dial opens a connection that the test's end closes.
+// dial opens a connection that is closed when the test ends.
 func (a *target) dial() *net.TCPConn {
 	a.t.Helper()
 	c, err := net.Dial("tcp", a.addr)
@@ -225,7 +225,7 @@ func (a *target) dial() *net.TCPConn {
 	return c.(*net.TCPConn)
 }
 
-// answer reads one answer of a raw connection.
+// answer reads one HTTP response.
 func answer(r *bufio.Reader) (int, string, error) {
 	res, err := http.ReadResponse(r, nil)
 	if err != nil {
@@ -236,11 +236,11 @@ func answer(r *bufio.Reader) (int, string, error) {
 	return res.StatusCode, string(b), err
 }
 
-// raw sends bytes on a new connection and returns the first answer.
+// raw sends bytes on a new connection and returns the first response.
 func (a *target) raw(text []byte) (int, string, error) {
 	a.t.Helper()
 	c := a.dial()
 	defer c.Close()
-	go func() { _, _ = io.Copy(c, bytes.NewReader(text)) }() // the server may stop to read, which is no fault
+	go func() { _, _ = io.Copy(c, bytes.NewReader(text)) }() // the server may stop reading early
 	return answer(bufio.NewReader(c))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 )
 
-// strace attaches strace to a server with the given injection, and returns when it traces all threads.
+// strace attaches strace to the server with the given fault injection and waits until all threads are traced.
 func strace(t *testing.T, p *process.Process, inject string) {
 	t.Helper()
 	path, err := exec.LookPath("strace")
@@ -43,7 +43,7 @@ func isTraced(pid int) bool {
 	})
 }
 
-func TestTheAnswerWaitsForTheFsync(t *testing.T) {
+func TestPublishWaitsForFsync(t *testing.T) {
 	p := start(t, t.TempDir())
 	c := newClient()
 	if err := publish(t.Context(), c, p.URL, "a", "before"); err != nil {
@@ -60,7 +60,7 @@ func TestTheAnswerWaitsForTheFsync(t *testing.T) {
 	}
 }
 
-func TestAFailedFsyncEndsTheProcessAndIsNeverAcknowledged(t *testing.T) {
+func TestFailedFsyncStopsServerWithoutAcknowledging(t *testing.T) {
 	dir := t.TempDir()
 	p := start(t, dir)
 	c := newClient()

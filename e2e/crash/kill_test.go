@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// rounds is how often the server is killed; NACRE_CRASH_ROUNDS changes it.
+// rounds returns how many times to kill the server. NACRE_CRASH_ROUNDS overrides the default.
 func rounds(t *testing.T, byDefault int) int {
 	if v := os.Getenv("NACRE_CRASH_ROUNDS"); v != "" {
 		n, err := strconv.Atoi(v)
@@ -31,15 +31,14 @@ func rounds(t *testing.T, byDefault int) int {
 	return byDefault
 }
 
-// writer changes keys of its own, one change after the other, so that after a crash at most its last
-// one is in doubt.
+// writer changes its own keys sequentially, so after a crash only its last change has an unknown outcome.
 type writer struct {
 	id     int
 	client *http.Client
 	keys   []string
 	seq    int
-	held   map[string]string   // what each key holds, as far as is known
-	past   map[string][]string // the history each key must have: op and content, oldest first
+	held   map[string]string   // last known content of each key
+	past   map[string][]string // expected history of each key: operation and content, oldest first
 	doubt  *change
 }
 
@@ -71,7 +70,7 @@ func (w *writer) work(ctx context.Context, base string, acks *atomic.Int64) {
 	}
 }
 
-// took keeps account of a change that took effect.
+// took records a change that was applied.
 func (w *writer) took(c change) {
 	old := w.held[c.key]
 	switch {
@@ -85,8 +84,8 @@ func (w *writer) took(c change) {
 	w.held[c.key] = c.content
 }
 
-// check compares what the server holds with what it acknowledged; the one change in doubt may have
-// taken effect or not, and from now on is known.
+// check compares the server's contents with the acknowledged writes. It accepts either outcome of the
+// unacknowledged change and records which one happened.
 func (w *writer) check(t *testing.T, base string) {
 	for _, k := range w.keys {
 		got, err := read(w.client, base, k)
@@ -155,7 +154,7 @@ func getJSON(t *testing.T, c *http.Client, target string, to any) {
 	}
 }
 
-func TestKilledUnderLoadNothingAcknowledgedIsLost(t *testing.T) {
+func TestKillUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 	dir := t.TempDir()
 	var writers []*writer
 	for id := range 8 {

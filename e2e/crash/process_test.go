@@ -1,5 +1,5 @@
-// Package crash kills, stalls and starves the built binary under load, and checks that nothing it
-// acknowledged is lost.
+// Package crash runs the built binary while killing it under load and delaying or failing its fsyncs, and
+// checks that no acknowledged write is lost.
 package crash
 
 import (
@@ -64,7 +64,7 @@ func acknowledged(ctx context.Context, c *http.Client, method, target, form stri
 	return nil
 }
 
-// read returns a configuration's content, "" when there is none.
+// read returns a configuration's content, or "" if it doesn't exist.
 func read(c *http.Client, base, dataID string) (string, error) {
 	res, err := c.Get(base + "/nacos/v1/cs/configs?" + url.Values{"dataId": {dataID}, "group": {"crash"}}.Encode())
 	if err != nil {

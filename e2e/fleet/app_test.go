@@ -15,21 +15,24 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 )
 
-// app is an application that keeps an instance registered, on another node when its connection ends, as SDKs do.
+// app simulates an application that keeps one instance registered. Like the SDKs, it reconnects to another
+// node when it loses its connection.
 type app struct {
 	number  int
 	cluster *process.Cluster
 	service string
-	// only is the one node that it connects to, -1 for any.
+	// only pins the app to one node. -1 means any node.
 	only int
 }
 
-// address is that of its instance, on this machine: nodes connect to it when its node dies.
+// address returns the instance's address. It is a loopback address because the other nodes probe it when the
+// app's node dies.
 func (a *app) address() string {
 	return fmt.Sprintf("127.%d.%d.%d:8000", 64+a.number>>16, a.number>>8&255, a.number&255)
 }
 
-// run lives until ctx ends, and then closes its connection without a word. up is called each time that the instance is registered.
+// run keeps the instance registered until ctx ends, then disconnects without deregistering. It calls up after
+// each registration.
 func (a *app) run(ctx context.Context, up func()) {
 	for node := a.number; ctx.Err() == nil; node++ {
 		at := node % a.cluster.Len()
@@ -66,7 +69,7 @@ func (a *app) session(ctx context.Context, addr string, up func()) error {
 	}
 }
 
-// start runs apps until the returned function is called, and returns when each is registered.
+// start runs the apps until stop is called. It returns once all of them are registered.
 func start(t *testing.T, apps []*app) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -81,7 +84,7 @@ func start(t *testing.T, apps []*app) (stop func()) {
 	return stop
 }
 
-// sleep waits, or until ctx ends.
+// sleep waits for d or until ctx ends.
 func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-ctx.Done():
@@ -89,7 +92,8 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// until asks every 20 ms whether a condition holds, and fails with what is wrong when it does not within limit. It returns how long that took.
+// until polls condition every 20 ms until it returns nil, and returns how long that took. After limit, the
+// test fails with the last error.
 func until(t *testing.T, limit time.Duration, condition func() error) time.Duration {
 	t.Helper()
 	from := time.Now()
@@ -123,7 +127,7 @@ func instances(ctx context.Context, p *process.Process, service string) ([]strin
 	return out, err
 }
 
-// haveAll returns what is wrong while a node that runs does not list exactly the instances of apps.
+// haveAll returns an error unless every node lists exactly the instances of apps.
 func haveAll(ctx context.Context, nodes []*process.Process, apps []*app) error {
 	want := make(map[string][]string)
 	for _, a := range apps {
@@ -146,7 +150,7 @@ func haveAll(ctx context.Context, nodes []*process.Process, apps []*app) error {
 
 var publisher = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: doers}}
 
-// publish writes a configuration; nil means that it was acknowledged.
+// publish publishes a configuration and returns nil if the server acknowledged it.
 func publish(ctx context.Context, at, dataID, content string) error {
 	form := url.Values{"dataId": {dataID}, "group": {group}, "content": {content}}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, at+"/nacos/v1/cs/configs", strings.NewReader(form.Encode()))
@@ -170,7 +174,7 @@ func publish(ctx context.Context, at, dataID, content string) error {
 
 var errUnavailable = errors.New("publishing answered that the server is unavailable")
 
-// mustPublish publishes, and does so again for a while when there is no leader: a pause of the machine brings elections.
+// mustPublish retries publish for up to 20 s while there is no leader, as a stalled machine can trigger elections.
 func mustPublish(ctx context.Context, at, dataID, content string) error {
 	for from := time.Now(); ; sleep(ctx, 100*time.Millisecond) {
 		if err := publish(ctx, at, dataID, content); !errors.Is(err, errUnavailable) || time.Since(from) > 20*time.Second {

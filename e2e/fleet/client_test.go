@@ -19,14 +19,14 @@ var setup = map[string]any{
 	"labels": map[string]any{"source": "sdk", "module": "naming", "AppName": "orders"},
 }
 
-// client is an application: it registers instances and is told of services.
+// client is a gRPC client that registers instances and subscribes to services.
 type client struct {
 	*rpctest.Client
 	number int
-	ages   sample // how old pushes were
+	ages   sample // time from each change to its push
 
 	mu   sync.Mutex
-	told map[string]int64 // the latest version of each service that it subscribes to
+	told map[string]int64 // latest known version of each subscribed service
 }
 
 func dial(ctx context.Context, addr string, number int) (*client, error) {
@@ -47,7 +47,8 @@ func dial(ctx context.Context, addr string, number int) (*client, error) {
 	return c, err
 }
 
-// pushed learns and confirms. It reads the few fields that it needs, as there are thousands of pushes a second.
+// pushed records and acknowledges a push. It avoids JSON decoding because there are thousands of pushes per
+// second.
 func (c *client) pushed(m rpctest.Message) {
 	version := versionOf(m.Body)
 	c.ages.add(time.Since(time.UnixMilli(version)))
@@ -67,14 +68,14 @@ func (c *client) known() map[string]int64 {
 	return maps.Clone(c.told)
 }
 
-// text returns what follows the mark, up to a quote.
+// text returns the part of body between mark and the next quote.
 func text(body []byte, mark string) string {
 	_, after, _ := bytes.Cut(body, []byte(mark))
 	value, _, _ := bytes.Cut(after, []byte{'"'})
 	return string(value)
 }
 
-// versionOf returns the last change's time of the service in body, in ms since 1970, which grows with each; 0 when there is none.
+// versionOf returns the service's lastRefTime (Unix ms), which increases with every change, or 0 if body has none.
 func versionOf(body []byte) int64 {
 	mark := []byte(`"lastRefTime":`)
 	at := bytes.LastIndex(body, mark)
@@ -89,7 +90,7 @@ func versionOf(body []byte) int64 {
 	return version
 }
 
-// call sends a request and returns the answer when it is a success.
+// call sends a request and returns an error unless the response has result code 200.
 func (c *client) call(ctx context.Context, typ string, body map[string]any) (rpctest.Message, error) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
@@ -109,7 +110,7 @@ func (c *client) heartbeat(ctx context.Context) error {
 	return err
 }
 
-// instance is the client's nth.
+// instance returns the client's nth instance.
 func (c *client) instance(n int, weight float64) map[string]any {
 	return map[string]any{
 		"ip": fmt.Sprintf("127.%d.%d.%d", 64+c.number>>16, c.number>>8&255, c.number&255), "port": 8000 + n, "weight": weight,
@@ -150,7 +151,7 @@ func (c *client) subscribe(ctx context.Context, service string) error {
 	return err
 }
 
-// query returns the version of a service that the server has.
+// query returns the server's current version of a service.
 func (c *client) query(ctx context.Context, service string) (int64, error) {
 	m, err := c.call(ctx, "ServiceQueryRequest", about(service))
 	return versionOf(m.Body), err

@@ -22,7 +22,7 @@ func cluster(t *testing.T) *process.Cluster {
 	return process.StartCluster(t, 3, process.Config{Binary: binary, Dir: t.TempDir()})
 }
 
-// running returns the processes of nodes.
+// running returns the processes of the given nodes.
 func running(k *process.Cluster, nodes ...int) []*process.Process {
 	out := make([]*process.Process, len(nodes))
 	for i, n := range nodes {
@@ -31,7 +31,7 @@ func running(k *process.Cluster, nodes ...int) []*process.Process {
 	return out
 }
 
-// reads returns nil when a node has a content for a configuration.
+// reads returns an error unless the node serves the given content for dataID.
 func reads(ctx context.Context, p *process.Process, dataID, content string) error {
 	got, err := p.Body(ctx, "/nacos/v1/cs/configs?group="+group+"&dataId="+url.QueryEscape(dataID))
 	if err == nil && string(got) != content {
@@ -40,7 +40,7 @@ func reads(ctx context.Context, p *process.Process, dataID, content string) erro
 	return err
 }
 
-func TestAKilledLeaderIsReplacedAndNothingIsLost(t *testing.T) {
+func TestLeaderFailoverLosesNoWrites(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	var took sample
@@ -48,7 +48,7 @@ func TestAKilledLeaderIsReplacedAndNothingIsLost(t *testing.T) {
 	for range setting(t, "NACRE_FLEET_KILLS", 3) {
 		leader := k.Leader(ctx)
 		other := (leader + 1) % 3
-		for range 50 { // some that only a majority has
+		for range 50 { // the last of these may not have reached every follower
 			written++
 			if err := mustPublish(ctx, k.URL(leader), "k"+strconv.Itoa(written), "v"); err != nil {
 				t.Fatal(err)
@@ -69,7 +69,7 @@ func TestAKilledLeaderIsReplacedAndNothingIsLost(t *testing.T) {
 	t.Logf("leader killed to next acknowledged publish: %s; %d acknowledged, 0 lost", &took, written)
 }
 
-func TestAChangeIsSeenOnTheOtherNodes(t *testing.T) {
+func TestPublishReachesOtherNodes(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	var took sample
@@ -91,8 +91,9 @@ func TestAChangeIsSeenOnTheOtherNodes(t *testing.T) {
 	t.Logf("publish sent to its value read on both other nodes: %s", &took)
 }
 
-// TestWhoDiesIsGoneEverywhereAndWhoLivesIsThere measures how soon a client that died is gone on all nodes, and that those that live are missing nowhere.
-func TestWhoDiesIsGoneEverywhereAndWhoLivesIsThere(t *testing.T) {
+// TestOnlyInstancesOfDeadClientsAreRemoved also measures how long it takes all nodes to remove the
+// instance of a dead client.
+func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	var stay []*app
@@ -113,7 +114,8 @@ func TestWhoDiesIsGoneEverywhereAndWhoLivesIsThere(t *testing.T) {
 	}
 	t.Logf("a client's connection ends to gone on all nodes: %s", &crash)
 
-	// A node dies with a client that never comes back; those that live come to other nodes and are missing nowhere.
+	// Kill a node together with one client that never reconnects. The other clients move to the remaining
+	// nodes, which must end up listing exactly their instances.
 	dead := 2
 	leaving := start(t, []*app{{number: 200, cluster: k, service: "life", only: dead}})
 	others := []int{0, 1}
@@ -154,7 +156,7 @@ func TestWhoDiesIsGoneEverywhereAndWhoLivesIsThere(t *testing.T) {
 	until(t, 30*time.Second, func() error { return haveAll(ctx, running(k, all...), stay) })
 }
 
-func TestEveryInstanceIsBackWhenAllNodesWereKilledAtOnce(t *testing.T) {
+func TestInstancesReturnAfterAllNodesAreKilled(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	apps := make([]*app, setting(t, "NACRE_FLEET_APPS", 200))
@@ -176,7 +178,7 @@ func TestEveryInstanceIsBackWhenAllNodesWereKilledAtOnce(t *testing.T) {
 	t.Logf("all nodes killed and started: ready after %v, all %d instances on each node after %v, none twice", ready.Round(time.Millisecond), len(apps), time.Since(from).Round(time.Millisecond))
 }
 
-func TestAnEmptyNodeJoinsWhileOthersWrite(t *testing.T) {
+func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	configs := setting(t, "NACRE_FLEET_CONFIGS", 2000)
@@ -238,7 +240,7 @@ func TestAnEmptyNodeJoinsWhileOthersWrite(t *testing.T) {
 		configs, len(batches)*100, ready.Round(time.Millisecond), before, meanwhile)
 }
 
-// parallel calls do for 0 to n-1, some at a time, and fails with the first error.
+// parallel calls do for 0 to n-1 in atOnce goroutines and fails the test with the first error.
 func parallel(t *testing.T, n, atOnce int, do func(i int) error) {
 	t.Helper()
 	var next atomic.Int64

@@ -1,13 +1,13 @@
-// Package fleet lets many clients work with one server, and with a cluster whose nodes die, start and join, looks whether everybody
-// knows everything in the end, and says what it costs and how long it takes.
+// Package fleet runs many clients against one server, and against a cluster whose nodes are killed, restarted
+// and added. It checks that all clients and nodes converge, and logs resource use and latencies.
 //
-// It is small by default; with what stands below the figures (go test -v) are worth reading.
+// The default load is small. For meaningful figures, run go test -v with these variables:
 //
-//	NACRE_FLEET_CLIENTS=10000 NACRE_FLEET_SECONDS=60  100,000 instances in 5,000 services on one server
-//	NACRE_FLEET_KILLS=50                              failover: how often the leader is killed
-//	NACRE_FLEET_CONFIGS=100000                        joining: configurations, and half as many instances
-//	NACRE_FLEET_APPS=2000                             applications that live while all nodes start again
-//	NACRE_FLEET_SOAK=600                              seconds of mixed load and churn on three nodes
+//	NACRE_FLEET_CLIENTS=10000 NACRE_FLEET_SECONDS=60   100,000 instances in 5,000 services on one server
+//	NACRE_FLEET_KILLS=50                               failover: number of times the leader is killed
+//	NACRE_FLEET_CONFIGS=100000                         join: configurations, and half as many instances
+//	NACRE_FLEET_APPS=2000                              applications that run while all nodes restart
+//	NACRE_FLEET_SOAK=600                               seconds of mixed load and churn on three nodes
 package fleet
 
 import (
@@ -37,8 +37,8 @@ const (
 	subscriptionsEach = 5
 	perService        = 20
 	heartbeatEvery    = 5 * time.Second
-	workers           = 16 // that connect, register and subscribe at once
-	doers             = 64 // that do what is done steadily
+	workers           = 16 // goroutines that connect, register and subscribe
+	doers             = 64 // goroutines that generate steady load
 	listsPerSecond    = 500
 	restWithin        = 20 * time.Second
 )
@@ -74,12 +74,12 @@ func setting(t *testing.T, name string, byDefault int) int {
 	return n
 }
 
-// fleet is all clients of one server.
+// fleet is one server and all its clients.
 type fleet struct {
 	t       *testing.T
 	server  *process.Process
 	clients []*client
-	lasts   time.Duration // how long each phase is measured
+	lasts   time.Duration // duration of each measured phase
 }
 
 func (f *fleet) services() int { return len(f.clients) * instancesEach / perService }
@@ -89,7 +89,7 @@ func (f *fleet) service(client, n int) string {
 	return "com.example.retail.orders.Service" + strconv.Itoa((client*instancesEach+n*499)%f.services())
 }
 
-func TestAFleetIsServedAndEverybodyKnowsWhatChanged(t *testing.T) {
+func TestAllSubscribersConvergeUnderLoad(t *testing.T) {
 	f := &fleet{t: t, lasts: time.Duration(setting(t, "NACRE_FLEET_SECONDS", 2)) * time.Second}
 	f.clients = make([]*client, setting(t, "NACRE_FLEET_CLIENTS", 100))
 	f.server = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir()})
@@ -178,7 +178,7 @@ func (f *fleet) subscribe(ctx context.Context) {
 	})
 }
 
-// steadily does something many times a second, evenly, until ctx ends or it fails; waits for what it began.
+// steadily calls do at a constant rate until ctx ends or do fails. It waits for calls in flight.
 func (f *fleet) steadily(ctx context.Context, perSecond float64, do func(n int) error) {
 	var next atomic.Int64
 	var wg sync.WaitGroup
@@ -202,12 +202,12 @@ func (f *fleet) steadily(ctx context.Context, perSecond float64, do func(n int) 
 	wg.Wait()
 }
 
-// heartbeats lets each client say every 5 s that it is there, as SDKs do.
+// heartbeats sends a heartbeat for each client every 5 s, as the SDKs do.
 func (f *fleet) heartbeats(ctx context.Context) {
 	f.steadily(ctx, float64(len(f.clients))/heartbeatEvery.Seconds(), func(n int) error { return f.clients[n%len(f.clients)].heartbeat(ctx) })
 }
 
-// pause waits a sixth of a phase, so that the server's memory is what it needs.
+// pause waits a sixth of a phase to let the server's memory use settle.
 func (f *fleet) pause(ctx context.Context) {
 	select {
 	case <-ctx.Done():
@@ -225,7 +225,7 @@ func (f *fleet) idle(ctx context.Context) {
 	f.t.Logf("%d clients with a heartbeat each %v and nothing else: %.1f %% of a core", len(f.clients), heartbeatEvery, after.PercentSince(before))
 }
 
-// list reads services over HTTP at a steady rate for a time, or until ctx ends.
+// list queries instance lists over HTTP at a constant rate for the given duration, or until ctx ends.
 func (f *fleet) list(ctx context.Context, lasts time.Duration, meanwhile string) {
 	h := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: doers}}
 	defer h.CloseIdleConnections()
@@ -249,7 +249,8 @@ func (f *fleet) list(ctx context.Context, lasts time.Duration, meanwhile string)
 	f.t.Logf("lists of %d instances over HTTP, %d a second, while %s: %s", perService, listsPerSecond, meanwhile, &took)
 }
 
-// change registers 1 % of the instances each second with another weight for a phase, and then waits until all subscribers were told.
+// change updates the weight of 1% of the instances per second for one phase, then waits until all subscribers
+// are notified.
 func (f *fleet) change(ctx context.Context) {
 	for _, c := range f.clients {
 		c.ages.clear()
@@ -291,7 +292,7 @@ func (f *fleet) change(ctx context.Context) {
 	f.t.Logf("services whose change waits: %.0f; clients that have not confirmed: %.0f", waiting, behind)
 }
 
-// atRest waits until nobody waits for anything, and each subscriber was told last what the server has.
+// atRest waits until no pushes are pending and every subscriber has the server's current version.
 func (f *fleet) atRest() {
 	f.t.Helper()
 	check := func() error {
@@ -325,7 +326,7 @@ func (f *fleet) atRest() {
 	f.t.Fatalf("after %v: %v\n%s", restWithin, err, f.server.Log())
 }
 
-// sample is how long something took, many times.
+// sample is a set of measured durations.
 type sample struct {
 	mu   sync.Mutex
 	list []time.Duration

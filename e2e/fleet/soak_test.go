@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 )
 
-// held is what a node holds while it runs.
+// held is the resource usage of a node.
 type held struct{ goroutines, files, mib float64 }
 
 func (h held) String() string {
@@ -35,7 +35,7 @@ func holds(ctx context.Context, p *process.Process) (held, error) {
 	return h, nil
 }
 
-func TestMixedLoadAndChurnLeaveNothingBehind(t *testing.T) {
+func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	lasts := time.Duration(setting(t, "NACRE_FLEET_SOAK", 10)) * time.Second
@@ -64,7 +64,7 @@ func TestMixedLoadAndChurnLeaveNothingBehind(t *testing.T) {
 			}
 		})
 	}
-	for w := range 30 { // applications that come and go
+	for w := range 30 { // applications that connect and disconnect
 		wg.Go(func() {
 			for n := 0; busy.Err() == nil; n++ {
 				a := &app{number: w*1000 + n%1000, cluster: k, service: "soak" + strconv.Itoa(w%10), only: -1}
@@ -87,7 +87,7 @@ func TestMixedLoadAndChurnLeaveNothingBehind(t *testing.T) {
 	cancel()
 	wg.Wait()
 
-	// Calls between nodes and pools of connections may have come; what each client costs may not have stayed.
+	// Calls between nodes and connection pools may add a few goroutines and files. Those of clients must be gone.
 	const more = 30
 	for i := range 3 {
 		until(t, 60*time.Second, func() error {

@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 )
 
-// shownTypes are the types that rows show where the recorded server took what it was sent for text.
+// shownTypes maps rows to the configuration type that Nacre returns where Nacos fell back to text.
 var shownTypes = map[string]string{"config-v1/get type=YAML": "yaml", "v2/config get beta": "json", "v2/config get tag": "json"}
 
-// showType changes the header that shows the type.
+// showType sets the expected Config-Type header for the rows in shownTypes.
 func showType(w *row, a *recordedAnswer) bool {
 	t, ok := shownTypes[w.file+"/"+w.Name]
 	if ok {
@@ -17,14 +17,15 @@ func showType(w *row, a *recordedAnswer) bool {
 	return ok
 }
 
-// allAttributes puts back those that the recorded server cleared.
+// allAttributes restores the attributes that Nacos cleared on update.
 func allAttributes(v any) any {
 	body := v.(map[string]any)
 	body["type"], body["desc"], body["use"], body["effect"], body["schema"], body["tenant"] = "yaml", "d 描述", "u", "e", "s", ""
 	return body
 }
 
-// typeAndDescription is edit, which may be nil, and puts back the type and the description that the recorded server cleared in a row of history.
+// typeAndDescription applies edit, if not nil, and then restores the type and description that Nacos cleared
+// in a history entry.
 func typeAndDescription(edit func(any) any) func(any) any {
 	return func(v any) any {
 		if edit != nil {

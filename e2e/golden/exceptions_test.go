@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// Texts that several exceptions have in common.
+// Reasons and bodies shared by several exceptions.
 const (
 	badListening   = "caused: invalid probeModify;"
 	grayHistory    = "taking away a configuration takes its variants with it, and the history says so: one row more"
@@ -25,10 +25,10 @@ const (
 	tagsExported   = "v1 exports tags, and so does v3"
 )
 
-// wholeExport is what v3 exports of the namespace that the rows of transfers prepare.
+// wholeExport is the expected v3 export of the namespace that the import and export rows set up.
 var wholeExport = []zipEntry{{"gza/gz.a.yaml", "a: 1\n"}, {"gzb/gz.b", "plain 文"}, {".metadata.yml", "metadata:\n- appName: app1\n  configTags: x,y\n  dataId: gz.a.yaml\n  desc: dd\n  group: gza\n  type: yaml\n- appName: ''\n  dataId: gz.b\n  group: gzb\n  type: text\n"}}
 
-// exceptions are the rows that are answered otherwise than they were recorded, and why.
+// exceptions lists the rows where Nacre deliberately differs from the recording, with the reason.
 var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "config-v1", row: "ops derby", reason: "there is no SQL endpoint to switch on", status: 200,
 		body: `{"code":500,"message":"The current storage mode is not Derby","data":null,"noRight":false}`},
@@ -182,7 +182,7 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 		hosts := body["hosts"].([]any)
 		late := copyOf(hosts[3]).(map[string]any) // registered with a weight of 0
 		late["weight"], late["healthy"] = json.Number("0.0"), true
-		own := copyOf(hosts[2]).(map[string]any) // with times of its own
+		own := copyOf(hosts[2]).(map[string]any) // registered with custom timeouts
 		own["instanceId"], own["ip"], own["port"], own["healthy"] = "10.1.0.7#8086#DEFAULT#DEFAULT_GROUP@@gi.a", "10.1.0.7", json.Number("8086"), true
 		own["metadata"] = map[string]any{"preserved.heart.beat.interval": "1000", "preserved.heart.beat.timeout": "3000", "preserved.ip.delete.timeout": "6000"}
 		own["instanceHeartBeatInterval"], own["instanceHeartBeatTimeOut"], own["ipDeleteTimeout"] = json.Number("1000"), json.Number("3000"), json.Number("6000")
@@ -230,14 +230,14 @@ const listened = `{"collectStatus":200,"lisentersGroupkeyStatus":{"gl.e+DEFAULT_
 	"gl.f+DEFAULT_GROUP":"f97c5d29941bfb1b2fdab0874906ab82","gl.c+DEFAULT_GROUP":"f97c5d29941bfb1b2fdab0874906ab82","gl.g+DEFAULT_GROUP":"",
 	"gl.absent+DEFAULT_GROUP":"","gl.d+DEFAULT_GROUP":"f97c5d29941bfb1b2fdab0874906ab82"}}`
 
-// catalogOf is a service with an instance in the catalog of v1.
+// catalogOf returns the v1 catalog entry of a service with one instance.
 func catalogOf(service, ip string) string {
 	return `{"namespace":"nsk","groupName":"gkk","serviceName":"` + service + `","clusterMap":{"DEFAULT":{"clusterName":"DEFAULT","healthChecker":{"type":"TCP"},"metadata":{},
 		"hosts":[{"valid":true,"metadata":{},"port":80,"ip":"` + ip + `","weight":1.0,"enabled":true}]}},"metadata":{},"protectThreshold":0.0,
 		"selector":{"type":"none","contextType":"NONE"},"ephemeral":true}`
 }
 
-// ofWholeServer leaves open how many there are of anything, and which are in a list.
+// ofWholeServer replaces counts and lists with placeholders, as they depend on all data in the server.
 func ofWholeServer(v any) any {
 	open := func(o map[string]any) {
 		for k, one := range o {
@@ -257,7 +257,7 @@ func ofWholeServer(v any) any {
 
 func number(n int) json.Number { return json.Number(strconv.Itoa(n)) }
 
-// page returns the page in a body, enveloped or not.
+// page returns the page object of a body, with or without a "data" envelope.
 func page(v any) map[string]any {
 	o := v.(map[string]any)
 	if inner, ok := o["data"].(map[string]any); ok {
@@ -266,7 +266,7 @@ func page(v any) map[string]any {
 	return o
 }
 
-// totals changes how many rows and pages there are.
+// totals returns an edit that sets the row and page counts.
 func totals(rows, pages int) func(any) any {
 	return func(v any) any {
 		page(v)["totalCount"], page(v)["pagesAvailable"] = number(rows), number(pages)
@@ -274,7 +274,7 @@ func totals(rows, pages int) func(any) any {
 	}
 }
 
-// grayRow is the history row of a beta variant: op is I when it was made and D when it was taken away.
+// grayRow returns the history entry of a beta release. op is I for its creation and D for its deletion.
 func grayRow(like any, op string) any {
 	row := copyOf(like).(map[string]any)
 	row["id"], row["opType"], row["publishType"], row["grayName"], row["srcUser"] = "<id>", op, "gray", "beta", nil
@@ -282,7 +282,7 @@ func grayRow(like any, op string) any {
 	return row
 }
 
-// oneRowMore is the recorded list with the row of the variant that went with the formal content.
+// oneRowMore adds the history entry of the beta release that is deleted together with its configuration.
 func oneRowMore(v any) any {
 	p := page(totals(6, 1)(v))
 	items := p["pageItems"].([]any)
@@ -291,7 +291,7 @@ func oneRowMore(v any) any {
 	return v
 }
 
-// shiftedPage is the second page of two rows of that list.
+// shiftedPage returns the second page of oneRowMore's list, at two rows per page.
 func shiftedPage(v any) any {
 	p := page(totals(6, 3)(v))
 	items := p["pageItems"].([]any)
@@ -301,14 +301,14 @@ func shiftedPage(v any) any {
 	return v
 }
 
-// foundOnce is a recorded page whose first item is there twice, without the second.
+// foundOnce removes the duplicate first item from a recorded page.
 func foundOnce(v any) any {
 	p := page(totals(2, 1)(v))
 	p["pageItems"] = p["pageItems"].([]any)[1:]
 	return v
 }
 
-// loadOfMachine leaves open what differs from machine to machine in the answer about the load of a cluster.
+// loadOfMachine replaces the machine-specific values in a cluster load response with placeholders.
 func loadOfMachine(v any) any {
 	body := v.(map[string]any)
 	if data, ok := body["data"].(map[string]any); ok { // v3

@@ -1,5 +1,5 @@
-// Package golden replays exchanges that were recorded with a real Nacos, and with real SDKs that
-// spoke to it, against a real Nacre, and compares the answers.
+// Package golden replays HTTP exchanges recorded with a real Nacos server, including those of real SDKs,
+// against Nacre and compares the responses.
 package golden
 
 import (
@@ -21,17 +21,17 @@ func now() time.Time                      { return clock.System{}.Now() }
 func since(t time.Time) time.Duration     { return clock.Since(clock.System{}, t) }
 func deadline(in time.Duration) time.Time { return now().Add(in) }
 
-// replay is one server and what was captured of its answers.
+// replay is a server under test and the values captured from its responses.
 type replay struct {
 	t        *testing.T
 	host     string
 	captured map[string]string
 	polls    sync.WaitGroup
 	tally    *tally
-	users    *auth.Service // nil where nobody logs in
+	users    *auth.Service // nil if authentication is off
 }
 
-// tally counts what became of rows.
+// tally counts rows by how they were compared.
 type tally struct {
 	mu                                  sync.Mutex
 	same, different, excepted, excluded int
@@ -55,7 +55,7 @@ func start(t *testing.T, tl *tally, change func(*settings.Settings)) *replay {
 	return &replay{t: t, host: strings.TrimPrefix(srv.URL, "http://"), captured: map[string]string{}, tally: tl}
 }
 
-// TestRecordedExchanges replays everything that was recorded of the parts that are served.
+// TestRecordedExchanges replays all recordings, except for the APIs that Nacre doesn't implement.
 func TestRecordedExchanges(t *testing.T) {
 	tl := newTally()
 	t.Run("one server", func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestRecordedExchanges(t *testing.T) {
 	tl.report(t)
 }
 
-// missedBeats is a row that was sent when heartbeats were missed.
+// missedBeats names the row that was recorded after a heartbeat timeout.
 const missedBeats = "unhealthy after missing beats"
 
 func (r *replay) file(name string) {
@@ -102,7 +102,7 @@ func (r *replay) file(name string) {
 	}
 }
 
-// row replays one row and compares, unless it is out of scope.
+// row replays one row and compares the response, unless the row is out of scope.
 func (r *replay) row(w *row) {
 	if by := outOfScope(w); by != "" {
 		r.tally.exclude(by)
@@ -121,8 +121,8 @@ func (r *replay) row(w *row) {
 	})
 }
 
-// compare compares an answer with the recorded one, as changed by the documented differences, or with
-// the exception that stands for it.
+// compare checks a response against the row's exception if it has one, and otherwise against the recording
+// with the documented differences applied.
 func (r *replay) compare(t *testing.T, w *row, got answer) {
 	t.Helper()
 	m := &matcher{captured: r.captured, anyOrder: anyOrder(w)}
@@ -194,7 +194,7 @@ func sameSet(a, b string) bool {
 	return fmt.Sprint(set(a)) == fmt.Sprint(set(b))
 }
 
-// namespaces compares lists of namespaces: the recorded ones must be there, save one with a random id.
+// namespaces checks that a namespace list contains all recorded namespaces, except the one with a random ID.
 func (m *matcher) namespaces(want any, got []byte) {
 	v, err := decode(got)
 	if err != nil {
@@ -249,8 +249,8 @@ func (r *replay) capture(t *testing.T, w *row, got answer) {
 	}
 }
 
-// listener replays the recorded polls: those that were held come first, all at once, as they waited
-// while the rows before them in the file were sent.
+// listener replays the recorded long polls. It first starts all polls that Nacos held open, because they were
+// waiting while the other rows were sent.
 func (r *replay) listener() {
 	rows := load(r.t, "config-listener")
 	prepared := 0
@@ -292,7 +292,7 @@ func (r *replay) listener() {
 	}
 }
 
-// await waits until that many polls are held.
+// await blocks until exactly this many long polls are waiting.
 func (r *replay) await(polls int) {
 	r.t.Helper()
 	last := ""

@@ -11,11 +11,11 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// longer are the passwords of the recording that are too short for this server, and what stands for them.
+// longer replaces the recorded passwords, which are too short for Nacre.
 var longer = strings.NewReplacer("Adm1n-pw", "Adm1n-pw-of-the-recording", "Us3r-pw", "Us3r-pw-of-the-recording", "N3w-pw", "N3w-pw-of-the-recording",
 	"Again1", "Again1-of-the-recording", "Again2", "Again2-of-the-recording")
 
-// askingForLogins starts a server that is as the recorded one was.
+// askingForLogins starts a server with authentication on and the administrator of the recording.
 func askingForLogins(t *testing.T, tl *tally) *replay {
 	srv := servertest.Start(t, servertest.AdminPassword(longer.Replace("Adm1n-pw")), servertest.With(func(s *settings.Settings) {
 		s.TrustedProxies, s.Auth = []string{"127.0.0.1"}, true
@@ -23,10 +23,10 @@ func askingForLogins(t *testing.T, tl *tally) *replay {
 	return &replay{t: t, host: strings.TrimPrefix(srv.URL, "http://"), captured: map[string]string{}, tally: tl, users: srv.Users()}
 }
 
-// withLogin is in the name of what SDKs said that were given a user.
+// withLogin is part of the name of each row recorded from an SDK with credentials.
 const withLogin = "with user and password"
 
-// loggedIn returns the replay of what those said, whose tokens are all the administrator's.
+// loggedIn returns a replay for the withLogin rows, which all use the administrator's token.
 func (r *replay) loggedIn() *replay {
 	in := askingForLogins(r.t, r.tally)
 	token, err := in.users.AccessTokens.Issue(in.users.User("nacos"))
@@ -37,10 +37,11 @@ func (r *replay) loggedIn() *replay {
 	return in
 }
 
-// ownToken is what the token is captured as that is sent: each login gives another one.
+// ownToken is the placeholder for the token sent in requests. It is separate because each login returns a new
+// token.
 const ownToken = "token:own"
 
-// asking returns w with something else in its request.
+// asking returns a copy of w with old replaced by own in the request line and body.
 func (w row) asking(old, own string) *row {
 	w.Request.Line = strings.ReplaceAll(w.Request.Line, old, own)
 	if body, ok := w.Request.Body.(string); ok {
@@ -50,7 +51,7 @@ func (w row) asking(old, own string) *row {
 }
 
 const (
-	// How what is refused is answered.
+	// Error responses, and reasons shared by several exceptions.
 	badArgument = `{"timestamp":"<time-iso>","status":400,"error":"Bad Request","message":"<text>","path":"<text>"}`
 	forbidden   = `{"timestamp":"<time-iso>","status":403,"error":"Forbidden","message":"<text>","path":"<text>"}`
 
@@ -62,12 +63,12 @@ const (
 	noHashes      = "hashes of passwords are not shown"
 	readableOnly  = "lists show what the user may read"
 
-	// What the users of the recording may read of the default namespace, by the group that stands for %s.
+	// The configurations that the recorded users may read in the default namespace. %s is the group.
 	readableV1 = `{"totalCount":1,"pageNumber":1,"pagesAvailable":1,"pageItems":[{"id":"<any>","dataId":"a","group":"%s","content":"x","md5":"9dd4e461268c8034f5c8564e155c67a6","encryptedDataKey":null,"tenant":"","appName":"","type":"text"}]}`
 	readableV3 = `{"code":0,"message":"success","data":{"totalCount":1,"pageNumber":1,"pagesAvailable":1,"pageItems":[{"id":"<any>","namespaceId":"public","groupName":"%s","dataId":"a","md5":"9dd4e461268c8034f5c8564e155c67a6","type":"text","appName":"","createTime":0,"modifyTime":0}]}}`
 )
 
-// loginExceptions are those of the recording with logins.
+// loginExceptions are the exceptions related to authentication.
 var loginExceptions = slices.Concat([]exception{
 	{file: "auth", row: "login before any user exists", reason: wrongPassword, status: 403, body: forbidden},
 	{file: "auth", row: "server state says first admin is to be made", reason: "the server was started with its administrator", edit: func(v any) any {
@@ -110,7 +111,7 @@ var loginExceptions = slices.Concat([]exception{
 	edited(noHashes, withoutHashes, "v1 users", "v1 users filter", "v1 users blur", "v3 users", "v3 users filter", "v3 users blur"),
 )
 
-// each are exceptions that are the same for several rows.
+// each returns the same exception for each of the rows.
 func each(reason string, status int, body string, rows ...string) (all []exception) {
 	for _, row := range rows {
 		all = append(all, exception{file: "auth", row: row, reason: reason, status: status, body: body})

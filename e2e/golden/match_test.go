@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// matcher compares an answer with what was recorded.
+// matcher compares a response with the recording.
 type matcher struct {
 	captured map[string]string
-	// anyOrder compares lists as sets: the order of some was that of a database's index.
+	// anyOrder ignores the order of lists. Some recorded lists are in the order of a database index.
 	anyOrder bool
 	found    []string
 }
@@ -23,7 +23,7 @@ func (m *matcher) say(where, format string, args ...any) {
 	m.found = append(m.found, where+": "+fmt.Sprintf(format, args...))
 }
 
-// varying are fields that count over the whole server.
+// varying lists the fields whose values depend on all data in the server.
 var varying = []string{"usage", "configCount"}
 
 // value compares a decoded JSON value with a recorded one.
@@ -76,7 +76,7 @@ func (m *matcher) value(where string, want, got any) {
 	}
 }
 
-// hasMoreRows reports whether a recorded page was cut short.
+// hasMoreRows reports whether a recorded page was truncated.
 func hasMoreRows(page map[string]any) bool {
 	items, _ := page["pageItems"].([]any)
 	return len(items) > 0 && items[len(items)-1] == "<more rows>"
@@ -87,7 +87,7 @@ func (m *matcher) list(where string, want, got []any) {
 		if len(got) < n-1 {
 			m.say(where, "has %d items, want more", len(got))
 		}
-		return // which rows there are depends on what else the server holds
+		return // the items depend on the other data in the server
 	}
 	if len(want) != len(got) {
 		m.say(where, "has %d items, want %d: %s", len(got), len(want), short(got))
@@ -109,7 +109,7 @@ func (m *matcher) list(where string, want, got []any) {
 	}
 }
 
-// fits reports whether got is like want, without saying anything.
+// fits reports whether got matches want, without recording mismatches.
 func (m *matcher) fits(want, got any) bool {
 	try := matcher{captured: m.captured, anyOrder: m.anyOrder}
 	try.value("", want, got)
@@ -130,7 +130,7 @@ var (
 	framework   = regexp.MustCompile(`^(caused: .*?Failed to convert).*`)
 )
 
-// text compares a recorded text, which may be or have placeholders, with a value.
+// text compares a value with a recorded string, which may contain placeholders.
 func (m *matcher) text(where, want string, got any) {
 	switch want {
 	case "<time-ms>", "<number>":
@@ -188,7 +188,7 @@ func (m *matcher) sameText(want, got string) bool {
 	return true
 }
 
-// nested returns two texts as JSON when both are objects: some columns hold JSON.
+// nested decodes both strings if both are JSON objects, as some columns contain JSON.
 func nested(want, got string) (w, g any, both bool) {
 	if !strings.HasPrefix(want, "{") || !strings.HasPrefix(got, "{") {
 		return nil, nil, false
@@ -211,7 +211,7 @@ func decode(b []byte) (any, error) {
 	return v, nil
 }
 
-// body compares a body with a recorded one: JSON as JSON, a text byte by byte.
+// body compares a body with the recorded one: JSON structurally, anything else as text.
 func (m *matcher) body(want any, got []byte) {
 	switch w := want.(type) {
 	case string:
@@ -237,7 +237,7 @@ func (m *matcher) body(want any, got []byte) {
 	}
 }
 
-// sameChanged reports whether two answers of a poll name the same keys; their order is open.
+// sameChanged reports whether two long poll responses list the same keys, in any order.
 func sameChanged(want, got string) bool {
 	if !strings.HasSuffix(want, "%01\n") || !strings.HasSuffix(got, "%01\n") {
 		return false
@@ -248,7 +248,7 @@ func sameChanged(want, got string) bool {
 	return slices.Equal(w, g)
 }
 
-// zip compares the entries of an archive, whatever their order.
+// zip compares the entries of an archive in any order.
 func (m *matcher) zip(want []zipEntry, got []byte) {
 	r, err := zip.NewReader(bytes.NewReader(got), int64(len(got)))
 	if err != nil {

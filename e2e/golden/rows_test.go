@@ -20,8 +20,8 @@ import (
 	"time"
 )
 
-// row is one recorded exchange. Rows of SDKs have Line and a list of headers, the others Method, Path
-// and values that were percent-encoded when they were sent.
+// row is one recorded exchange. Rows recorded from SDKs have Line and a list of headers. The others have
+// Method, Path and parameters that are percent-encoded on sending.
 type row struct {
 	Name    string            `json:"name"`
 	Request recordedRequest   `json:"request"`
@@ -62,7 +62,7 @@ type zipEntry struct {
 	Content string `json:"content"`
 }
 
-// answer is what a server said.
+// answer is an HTTP response.
 type answer struct {
 	status  int
 	headers http.Header
@@ -89,7 +89,7 @@ func load(t *testing.T, name string) []row {
 	return rows
 }
 
-// path returns the path of the request on one port: the console's paths had a port of their own.
+// path returns the request's path in Nacre. Nacos serves its console on a separate port without the /nacos prefix.
 func (r *row) path() string {
 	p := r.Request.Path
 	if r.Request.Line != "" {
@@ -123,7 +123,7 @@ func fill(text string, captured map[string]string) string {
 	return strings.NewReplacer("<id>", "999999999", "<port>", "53997", "<client-ip>", "127.0.0.1").Replace(text)
 }
 
-// pairs reads values that are an object, or a list of pairs where a name is there twice.
+// pairs decodes a JSON object, or a list of name-value pairs, which recordings use if a name occurs twice.
 func pairs(t *testing.T, raw json.RawMessage) [][2]string {
 	t.Helper()
 	if len(raw) == 0 || string(raw) == "null" {
@@ -162,7 +162,7 @@ func encode(list [][2]string, captured map[string]string) string {
 	return b.String()
 }
 
-// wire returns the request as it goes over the connection.
+// wire returns the raw HTTP request.
 func (r *row) wire(t *testing.T, host string, captured map[string]string) []byte {
 	t.Helper()
 	q := r.Request
@@ -245,7 +245,7 @@ func multipartBody(t *testing.T, r *row) (body, kind string) {
 	return b.String(), w.FormDataContentType()
 }
 
-// zipOf makes the ZIP that a row describes, or the bytes that it sends in place of one.
+// zipOf builds the ZIP archive that a row describes. A string is sent as it is instead of an archive.
 func zipOf(t *testing.T, described any) []byte {
 	t.Helper()
 	if s, ok := described.(string); ok {
@@ -276,7 +276,7 @@ func zipOf(t *testing.T, described any) []byte {
 	return b.Bytes()
 }
 
-// send sends the request of a row over a connection of its own and returns the answer.
+// send sends the row's request on a new connection and returns the response.
 func (r *row) send(t *testing.T, host string, captured map[string]string) (answer, error) {
 	t.Helper()
 	request := r.wire(t, host, captured)

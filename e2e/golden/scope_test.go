@@ -17,13 +17,13 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// laterParts are the paths of parts that are not served yet, or never will be, with the reason.
+// laterParts lists the path prefixes that Nacre doesn't implement, with the reason.
 var laterParts = []struct{ prefix, part string }{
 	{"/nacos/v3/admin/ai", "not planned"}, {"/nacos/v3/console/ai", "not planned"},
 	{"/nacos/actuator", "operations"}, {"/nacos/serverlist", "not in 3.1"},
 }
 
-// outOfScope returns why a row is not replayed, "" when it is.
+// outOfScope returns the reason to skip a row, or "" to replay it.
 func outOfScope(w *row) string {
 	for _, p := range laterParts {
 		if strings.HasPrefix(w.path(), p.prefix) {
@@ -33,7 +33,7 @@ func outOfScope(w *row) string {
 	return ""
 }
 
-// anyOrder reports whether the lists of a row's answer have no order that Nacos states.
+// anyOrder reports whether Nacos leaves the order of the lists in the row's response unspecified.
 func anyOrder(w *row) bool {
 	return strings.Contains(string(w.Request.Query), `"search"`) && !strings.Contains(w.path(), "history") ||
 		strings.Contains(w.path(), "/config/list") || strings.Contains(w.path(), "/ns/") || strings.Contains(w.path(), "searchDetail") || w.Request.Multipart != nil
@@ -44,7 +44,8 @@ func isNamespaceList(w *row) bool {
 		(strings.HasSuffix(w.path(), "/namespace/list") || strings.HasSuffix(w.path(), "/v1/console/namespaces") && w.Request.Query == nil)
 }
 
-// difference is a way in which 2.5, which v1 and v2 answer like, differs from the 3.1 that was recorded.
+// difference is a systematic deviation from the recorded Nacos 3.1. Many exist because Nacre's v1 and v2 APIs
+// follow Nacos 2.5.
 type difference struct {
 	name, reason string
 	apply        func(*row, *recordedAnswer) bool
@@ -54,7 +55,8 @@ func old(w *row) bool {
 	return strings.HasPrefix(w.path(), "/nacos/v1/") || strings.HasPrefix(w.path(), "/nacos/v2/")
 }
 
-// storageDifferences are those of servers that keep everything in MySQL; what was recorded kept it in a database of its own.
+// storageDifferences returns the differences that apply with MySQL storage. The recorded Nacos used its
+// embedded database.
 func storageDifferences() []difference {
 	if os.Getenv(servertest.StorageEnv) != settings.StorageMySQL {
 		return nil
@@ -73,7 +75,7 @@ func storageDifferences() []difference {
 	}
 }
 
-// compatibility is how Nacos names the switch of old APIs.
+// compatibility matches the Nacos property that enables a legacy API.
 var compatibility = regexp.MustCompile("`nacos\\.core\\.api\\.compatibility\\.([a-z]+)\\.enabled=true`")
 
 var differences = append(storageDifferences(), []difference{
@@ -201,7 +203,8 @@ var differences = append(storageDifferences(), []difference{
 	}},
 }...)
 
-// applyDifferences changes a recorded answer into the one of 2.5 and returns the differences that did.
+// applyDifferences rewrites a recorded response into the expected one and returns the names of the
+// differences it applied.
 func applyDifferences(w *row, a *recordedAnswer) (used []string) {
 	for _, d := range differences {
 		if d.apply(w, a) {
@@ -273,18 +276,18 @@ func renameField(a *recordedAnswer, from, to string) bool {
 	return changed
 }
 
-// exception is a row whose recorded answer is not to be given.
+// exception replaces the recorded response of one row.
 type exception struct {
 	file, row, reason string
-	// status, and body, which is JSON when it begins like it, are what is right; the recorded headers
-	// but for the kind of content count where status and kind are the recorded ones.
+	// status and body are the expected response. body is parsed as JSON if it starts with { or [. If status
+	// equals the recorded one, the recorded headers except Content-Type are expected too.
 	status int
 	body   string
 	zip    []zipEntry
 	held   float64
-	// edit makes what is right of the recorded body, in place of status and body.
+	// edit, if set, derives the expected body from the recorded one. status and body are then ignored.
 	edit func(body any) any
-	// capture, when set, stands for the row's own.
+	// capture, if set, replaces the row's Capture.
 	capture map[string]string
 }
 
@@ -297,7 +300,7 @@ func exceptionFor(w *row) *exception {
 	return nil
 }
 
-// answer returns what x expects in place of the recorded answer.
+// answer returns the response to expect instead of the recorded one.
 func (x *exception) answer(t *testing.T, recorded recordedAnswer) recordedAnswer {
 	t.Helper()
 	if x.edit != nil {
@@ -348,7 +351,7 @@ func (tl *tally) exclude(by string) {
 	tl.excludedBy[by]++
 }
 
-// report prints what was compared with what, and fails for entries of the tables that nothing needs.
+// report logs the counts and fails the test for each unused difference or exception.
 func (tl *tally) report(t *testing.T) {
 	t.Logf("%d rows as recorded, %d as 2.5 answers them, %d by exceptions, %d out of scope", tl.same, tl.different, tl.excepted, tl.excluded)
 	for _, by := range slices.Sorted(maps.Keys(tl.excludedBy)) {
@@ -372,7 +375,7 @@ func (tl *tally) report(t *testing.T) {
 
 var waitingGauge = regexp.MustCompile(`(?m)^nacre_longpoll_waiting (\d+)`)
 
-// waitingPolls returns how many long polls a server holds, from its metrics.
+// waitingPolls reads the number of waiting long polls from the server's metrics.
 func waitingPolls(host string) (n int, seen string) {
 	res, err := http.Get("http://" + host + "/metrics")
 	if err != nil {

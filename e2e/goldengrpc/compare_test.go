@@ -11,7 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// wording are the messages that SDKs, or people who search for them, compare; of others only that there is one.
+// wording lists the messages that must match exactly, because SDKs compare them or users search for them.
+// Other messages only have to be non-empty.
 var wording = []string{
 	"config data not exist", "Cas publish fail, server md5 may have changed.", "Connection is unregistered.",
 	"Server is starting,please try later.", "content is blank : ", "content is blank : null", "invalid group : ", "invalid dataId : ",
@@ -22,7 +23,7 @@ func worded(message string) bool {
 	return strings.HasPrefix(message, "Param check invalid:") || slices.Contains(wording, message)
 }
 
-// differences says in what an answer or a push is not what was recorded; connection is the id of its connection.
+// differences lists how a response or push differs from the recording. connection is the expected connection ID.
 func differences(want *record, got rpctest.Message, connection string) []string {
 	var out []string
 	differ := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
@@ -59,11 +60,11 @@ func differences(want *record, got rpctest.Message, connection string) []string 
 				continue
 			}
 		case "errorCode":
-			// Nacos leaves 0 in removals that did not succeed, which Python's SDK takes for success.
+			// Nacos returns error code 0 for failed removals, which the Python SDK treats as success.
 			if want.Type == "ConfigRemoveResponse" && was == 0.0 && w["resultCode"] != 200.0 && is != 0.0 {
 				continue
 			}
-		case "abilityTable": // of what this server can
+		case "abilityTable": // specific to each server
 			continue
 		case "serviceInfo":
 			out = append(out, infoDifferences(was, is)...)
@@ -78,7 +79,7 @@ func differences(want *record, got rpctest.Message, connection string) []string 
 	return out
 }
 
-// infoDifferences says in what a service is not as it was recorded. Hosts come in any order.
+// infoDifferences lists how a service differs from the recording, ignoring the order of hosts.
 func infoDifferences(want, got any) (out []string) {
 	w, _ := want.(map[string]any)
 	g, _ := got.(map[string]any)
@@ -88,7 +89,7 @@ func infoDifferences(want, got any) (out []string) {
 	w, g = maps.Clone(w), maps.Clone(g)
 	delete(w, "lastRefTime")
 	delete(g, "lastRefTime")
-	if g["allIPs"] != false { // the name that version 2 reads; version 3 sends the other alone
+	if g["allIPs"] != false { // 2.x clients read allIPs; Nacos 3 sends only allIps
 		out = append(out, fmt.Sprintf("allIPs is %v", g["allIPs"]))
 	}
 	delete(g, "allIPs")
@@ -106,7 +107,7 @@ func infoDifferences(want, got any) (out []string) {
 	return out
 }
 
-// hosts returns instances in a fixed order. What probes found of persistent ones is a matter of time, and left out.
+// hosts sorts instances. It drops the health of persistent instances, which depends on the timing of probes.
 func hosts(list any) any {
 	items, ok := list.([]any)
 	if !ok {
@@ -122,7 +123,7 @@ func hosts(list any) any {
 	return sorted(items)
 }
 
-// sorted returns a list as texts in a fixed order: the order of contexts does not count.
+// sorted returns the items of a list as sorted JSON strings, for comparison in any order.
 func sorted(list any) any {
 	items, ok := list.([]any)
 	if !ok {

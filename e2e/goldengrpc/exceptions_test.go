@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// exception is an answer or a push that is not to be like the recorded one.
+// exception describes how a response or push deliberately differs from the recording.
 type exception struct {
 	why string
-	// is are the fields that it has instead; nil leaves a field out.
+	// is overrides fields of the body. A nil value removes the field.
 	is map[string]any
-	// info are the fields that the service in it has instead, hosts makes its instances of the recorded ones.
+	// info overrides fields of serviceInfo. hosts derives the expected instances from the recorded ones.
 	info  map[string]any
 	hosts func([]any) []any
 }
@@ -31,7 +31,8 @@ const (
 	kept     = "an update without a type keeps it"
 )
 
-// exceptions are by transcript, connection and stream, and, for pushes, the number they were recorded with.
+// exceptions is keyed by "transcript connection/stream" for responses and by "transcript
+// connection#requestId" for pushes.
 var exceptions = map[string]exception{
 	"raw 2/41":    {why: outlived, is: map[string]any{"resultCode": 500.0, "errorCode": 404.0, "success": false, "message": "there is no gray version beta of raw.a"}},
 	"raw 8/19":    {why: outlived, is: map[string]any{"resultCode": 500.0, "errorCode": 404.0, "success": false, "message": "there is no gray version beta of raw.b"}},
@@ -79,15 +80,15 @@ var exceptions = map[string]exception{
 
 var rawServices = []any{"raw.s", "rawf.b", "rawf.p", "rawf.q0", "rawf.q1", "rawf.q2", "rawf.s1", "rawf.s2", "rawg.p"}
 
-// refused is what an answer about an instance has instead when the instance is refused.
+// refused overrides the fields of a response to a rejected registration.
 var refused = map[string]any{"resultCode": 500.0, "errorCode": 400.0, "success": false, "message": "why", "type": nil}
 
-// noLock is what an answer about a lock has instead when the client is not let in.
+// noLock returns the field overrides for an unauthenticated lock request.
 func noLock(message string) map[string]any {
 	return map[string]any{"resultCode": 500.0, "errorCode": 403.0, "success": false, "message": message, "result": nil}
 }
 
-// host is an instance that says of itself what more does; nil leaves a field out.
+// host returns an instance with default values, overridden by more. A nil value removes the field.
 func host(service, ip string, port float64, more map[string]any) any {
 	h := map[string]any{
 		"instanceId": fmt.Sprintf("%s#%v#null#%s", ip, port, service), "ip": ip, "port": port, "weight": 1.0, "healthy": true, "enabled": true, "ephemeral": true,
@@ -105,7 +106,7 @@ var ownID = host("G@@raw.s", "10.5.0.2", 81, map[string]any{
 
 func are(list ...any) func([]any) []any { return func([]any) []any { return append([]any{}, list...) } }
 
-// oneOf83 drops the first of two instances of one address.
+// oneOf83 drops the first of the two instances with port 83.
 func oneOf83(list []any) []any {
 	return slices.DeleteFunc(list, func(h any) bool {
 		m := h.(map[string]any)
@@ -147,25 +148,26 @@ func (e exception) apply(body map[string]any) {
 	}
 }
 
-// untold are pushes that Nacos had no time for, as the connection was closed right after the change, or the replay has.
+// untold lists pushes that are allowed although the recording lacks them, mostly because the connection
+// closed right after the change, before Nacos could send them.
 var untold = map[string]bool{
 	"go 1 ConfigChangeNotifyRequest gg.later DEFAULT_GROUP":                  true,
 	"java3 6 ConfigFuzzyWatchChangeNotifyRequest g3.f1+DEFAULT_GROUP+public": true,
 	"java3 6 ConfigFuzzyWatchChangeNotifyRequest g3.f2+DEFAULT_GROUP+public": true,
-	// The client does not listen anew after it was told of a change in an answer.
+	// The client doesn't listen again after a listen response has reported a change.
 	"raw-auth 1 ConfigChangeNotifyRequest raw.auth G": true,
 	"raw 1 ConfigChangeNotifyRequest raw.none G":      true,
-	// Removals are told once more, as Java's client does not take them from a first difference.
+	// Nacre pushes removals again, because the Java SDK ignores them in the initial sync.
 	"raw 9 NamingFuzzyWatchChangeNotifyRequest public@@G@@rawf.s9": true,
-	// Nacos begins no watch without receivedGroupKeys.
+	// Nacos starts no watch without receivedGroupKeys.
 	"raw 9 NamingFuzzyWatchSyncRequest public>>G>>nomatch*":  true,
 	"raw 24 NamingFuzzyWatchSyncRequest public>>G>>nomatch*": true,
 }
 
-// unsaid are pushes that are not to come.
+// unsaid lists recorded pushes that Nacre doesn't send, with the reason.
 var unsaid = map[string]string{
 	"raw 3#71": "registrations that change nothing",
 }
 
-// slow are queries whose answers wait for what probes find; they are asked again until it is found.
+// slow lists queries whose result depends on a health probe. They are retried until they match.
 var slow = map[string]bool{"raw 9/73": true}

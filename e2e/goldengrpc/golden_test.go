@@ -19,7 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestWhatClientsSaidToNacosIsAnsweredTheSame(t *testing.T) {
+func TestRecordedTranscripts(t *testing.T) {
 	asNacos := servertest.With(func(s *settings.Settings) { s.MaxMetadata = 1024 })
 	for _, name := range []string{"raw", "java3", "java2", "go", "python"} {
 		t.Run(name, func(t *testing.T) {
@@ -31,15 +31,15 @@ func TestWhatClientsSaidToNacosIsAnsweredTheSame(t *testing.T) {
 	}
 }
 
-// TestAServerThatIsStarting replays what was said to a server before it was ready.
-func TestAServerThatIsStarting(t *testing.T) {
+// TestRecordedTranscriptDuringStartup replays requests that were sent before the server was ready.
+func TestRecordedTranscriptDuringStartup(t *testing.T) {
 	var ready atomic.Bool
 	addr := starting(t, &ready)
 	newReplay(t, "starting", addr).run(func(rest []record) {
 		if ready.Load() || rest[0].Call != "unary" || !rest[0].fromClient() {
 			return
 		}
-		for _, x := range rest { // the server became ready before the first check that it answered
+		for _, x := range rest { // the server is ready from the first server check that succeeded in the recording
 			if x.Conn == rest[0].Conn && x.Stream == rest[0].Stream && !x.fromClient() {
 				ready.Store(x.Type == "ServerCheckResponse")
 				return
@@ -51,7 +51,7 @@ func TestAServerThatIsStarting(t *testing.T) {
 	}
 }
 
-// starting runs a gRPC server without anything behind it, which is ready when ready says so.
+// starting runs a gRPC server without storage, whose readiness is controlled by ready.
 func starting(t *testing.T, ready *atomic.Bool) (addr string) {
 	configs, state := config.New(clock.System{}, config.Options{})
 	ledger := delivery.New(delivery.Config{Clock: clock.System{}, Item: state.Get, Revision: state.Revision})

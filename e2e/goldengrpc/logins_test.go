@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestWhatClientsThatLogInSaidToNacosIsAnsweredTheSame(t *testing.T) {
+func TestRecordedTranscriptsWithAuth(t *testing.T) {
 	const password = "correct horse battery staple"
 	for _, name := range []string{"java3-auth", "raw-auth"} {
 		t.Run(name, func(t *testing.T) {

@@ -18,38 +18,38 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// Limits of waiting, and from when on a push may be a repetition: the replaying client does not ask anew after each
-// push, as SDKs do, so that Nacre goes on telling it.
+// Timeouts, and the delay after which a repeated push is expected. Unlike the SDKs, the replaying client
+// doesn't listen again after each push, so Nacre keeps resending it.
 const (
 	callLimit  = 10 * time.Second
-	pushLimit  = 8 * time.Second // services are told again after 6 s
+	pushLimit  = 8 * time.Second // service pushes are resent after 6 s
 	repetition = 900 * time.Millisecond
 )
 
-// replay is one transcript on its way.
+// replay is the state of one transcript being replayed.
 type replay struct {
 	t     *testing.T
 	name  string
 	addr  string
 	conns map[int]*conn
-	// secrets puts tokens and passwords in the place of what stands for them; nil for transcripts without any.
+	// secrets replaces placeholders with tokens and passwords. It is nil if the transcript has none.
 	secrets *strings.Replacer
-	// oversize is how many bytes a message may have.
+	// oversize is the maximum message size in bytes.
 	oversize int
 
 	answers, pushes, acks, events, repeated, between int
 	excepted                                         map[string]int
-	left                                             map[string]int // records by why they were left out
+	left                                             map[string]int // number of skipped records by reason
 }
 
 // conn is one connection of the client.
 type conn struct {
 	*rpctest.Client
 	halfClosed bool
-	ids        map[string]string // of a push as it was recorded: as it came
-	parts      map[string]string // of a push as it was recorded: why it is left out
+	ids        map[string]string // recorded request ID of a push to the actual one
+	parts      map[string]string // recorded request ID of a skipped push to the reason
 	told       map[string]time.Time
-	last       map[string]*record // what was recorded last of each
+	last       map[string]*record // last expected push, by keyOf
 
 	mu    sync.Mutex
 	queue []rpctest.Message
@@ -64,10 +64,10 @@ func (c *conn) push(m rpctest.Message) bool {
 	case c.wake <- struct{}{}:
 	default:
 	}
-	return false // the transcript acknowledges
+	return false // the transcript contains the acknowledgement
 }
 
-// take returns the first push that is like want, and takes it out.
+// take removes and returns the first queued push with the type and subject of want.
 func (c *conn) take(want *record) (rpctest.Message, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,7 +95,7 @@ func newReplay(t *testing.T, name, addr string) *replay {
 	return r
 }
 
-// conn returns connection n, which is made when it is needed first.
+// conn returns connection n, dialing it on first use.
 func (r *replay) conn(n int) *conn {
 	if c := r.conns[n]; c != nil {
 		return c
@@ -111,7 +111,7 @@ func (r *replay) conn(n int) *conn {
 	return c
 }
 
-// run replays all of a transcript; before is called before each record.
+// run replays the whole transcript. before, if not nil, is called before each record.
 func (r *replay) run(before func(rest []record)) {
 	list := load(r.t, r.name)
 	step := ""
@@ -129,7 +129,7 @@ func (r *replay) run(before func(rest []record)) {
 			r.event(rec, step)
 		case rec.Call == "unary" && rec.fromClient():
 			r.call(rec, list[i+1:], step)
-		case rec.Call == "unary": // compared when it was asked for
+		case rec.Call == "unary": // a response, already compared by call
 		case rec.fromClient():
 			r.say(rec, step)
 		default:
@@ -140,7 +140,7 @@ func (r *replay) run(before func(rest []record)) {
 	r.report(len(list))
 }
 
-// call sends a unary request and compares the answer.
+// call sends a unary request and compares the response.
 func (r *replay) call(rec *record, rest []record, step string) {
 	at := slices.IndexFunc(rest, func(x record) bool {
 		return x.Conn == rec.Conn && x.Stream == rec.Stream && x.Call == "unary" && !x.fromClient()
@@ -164,12 +164,12 @@ func (r *replay) call(rec *record, rest []record, step string) {
 	}
 	r.answers++
 	if c.ConnectionID == "" {
-		c.ConnectionID = got.Text("connectionId") // it was not told before, as the server was starting
+		c.ConnectionID = got.Text("connectionId") // unknown so far because the server was starting
 	}
 	r.compare(&rest[at], id, got, c, step)
 }
 
-// headers returns what stands beside a client's message.
+// headers returns the headers of a recorded client message with the secrets filled in.
 func (r *replay) headers(rec *record) map[string]string {
 	if r.secrets == nil {
 		return rec.Headers
@@ -181,7 +181,7 @@ func (r *replay) headers(rec *record) map[string]string {
 	return filled
 }
 
-// body returns what a client's message has for a body.
+// body returns the body of a recorded client message.
 func body(rec *record) []byte {
 	if rec.Raw != "" {
 		return []byte(rec.Raw)
@@ -196,7 +196,7 @@ func (r *replay) compare(want *record, id string, got rpctest.Message, c *conn, 
 	}
 }
 
-// expected returns what is to come in the place of a record.
+// expected returns the record with its exception applied, if it has one.
 func (r *replay) expected(want *record, id string) *record {
 	e, ok := exceptions[id]
 	if !ok {
@@ -210,7 +210,7 @@ func (r *replay) expected(want *record, id string) *record {
 	return &copied
 }
 
-// say sends what the client writes to its stream.
+// say sends a recorded client message on the stream.
 func (r *replay) say(rec *record, step string) {
 	c := r.conn(rec.Conn)
 	b := body(rec)
@@ -229,11 +229,11 @@ func (r *replay) say(rec *record, step string) {
 		return
 	}
 	if rec.Type == "ConnectionSetupRequest" && object(rec.Body)["abilityTable"] == nil {
-		r.registered(c, step) // nothing tells; SDKs wait a while
+		r.registered(c, step) // this setup is not acknowledged; the SDKs sleep instead
 	}
 }
 
-// registered waits until the server has read the introduction of a client that it does not acknowledge.
+// registered waits until the server has processed a connection setup that it doesn't acknowledge.
 func (r *replay) registered(c *conn, step string) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), callLimit)
 	defer cancel()
@@ -275,7 +275,7 @@ func (r *replay) await(rec *record, step string) {
 	for {
 		if m, ok := c.take(rec); ok {
 			d := differences(want, m, c.ConnectionID)
-			if rec.Type == "NotifySubscriberRequest" && len(d) > 0 { // what is merged depends on the time: the state is to be told in the end
+			if rec.Type == "NotifySubscriberRequest" && len(d) > 0 { // merging depends on timing, so only the final state must match
 				r.between++
 				wrong = append(d, m.String())
 				r.acknowledge(c, m)
@@ -299,7 +299,7 @@ func (r *replay) await(rec *record, step string) {
 	}
 }
 
-// acknowledge confirms a push that the transcript does not have.
+// acknowledge confirms a push that is not in the transcript.
 func (r *replay) acknowledge(c *conn, m rpctest.Message) {
 	body := []byte(`{"resultCode":200,"requestId":"` + m.Text("requestId") + `"}`)
 	if err := c.SendAs("NotifySubscriberResponse", nil, body); err != nil {
@@ -307,10 +307,10 @@ func (r *replay) acknowledge(c *conn, m rpctest.Message) {
 	}
 }
 
-// keyOf says what a push is about.
+// keyOf identifies a push by type and subject.
 func keyOf(m rpctest.Message) string { return m.Type + " " + subject(m.Body) }
 
-// subject names what a push is about, as its fields say it.
+// subject returns the service, configuration or pattern that a push refers to.
 func subject(body []byte) string {
 	m := object(body)
 	if info, ok := m["serviceInfo"].(map[string]any); ok {
@@ -325,7 +325,7 @@ func subject(body []byte) string {
 	return strings.Join(parts, " ")
 }
 
-// event does what the client did to its transport, and waits for what the server did.
+// event replays a transport event of the client, or waits for one of the server.
 func (r *replay) event(rec *record, step string) {
 	switch {
 	case rec.Event == "tcp open":
@@ -358,14 +358,14 @@ func (r *replay) event(rec *record, step string) {
 		r.tooLarge(r.conn(rec.Conn), step)
 	case rec.Event == "tcp close", strings.HasPrefix(rec.Event, "RST_STREAM") && rec.fromClient():
 		r.conn(rec.Conn).Close()
-	case strings.HasPrefix(rec.Event, "GOAWAY"): // the connection closes, which is an event of its own
+	case strings.HasPrefix(rec.Event, "GOAWAY"): // a separate event closes the connection
 	default:
 		r.t.Errorf("%s: an event that is not known: %s", step, rec.Event)
 	}
 	r.events++
 }
 
-// tooLarge sends a request above the limit, which the transcript leaves out.
+// tooLarge sends a request above the size limit. The transcript omits that request.
 func (r *replay) tooLarge(c *conn, step string) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), callLimit)
 	defer cancel()
@@ -375,7 +375,7 @@ func (r *replay) tooLarge(c *conn, step string) {
 	}
 }
 
-// leftOver looks at the pushes that nobody waited for: all may be repetitions, and no others.
+// leftOver checks that every unmatched push is a repetition or listed in untold.
 func (r *replay) leftOver() {
 	for n, c := range r.conns {
 		c.mu.Lock()
@@ -384,7 +384,7 @@ func (r *replay) leftOver() {
 			switch {
 			case untold[fmt.Sprintf("%s %d %s", r.name, n, keyOf(m))]:
 			case m.Type == "NotifySubscriberRequest" && c.last[keyOf(m)] != nil && len(differences(c.last[keyOf(m)], m, c.ConnectionID)) == 0:
-				r.repeated++ // the last that was recorded
+				r.repeated++ // repeats the last recorded push
 			case ok && m.Type != "NotifySubscriberRequest" && clock.Since(clock.System{}, told) >= repetition, m.Type == "ClientDetectionRequest":
 				r.repeated++
 			default:

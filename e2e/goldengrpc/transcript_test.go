@@ -1,5 +1,5 @@
-// Package goldengrpc replays, as a client would, what SDKs and hand-made calls said to a real Nacos over
-// gRPC, against a real Nacre, and compares the answers and the pushes.
+// Package goldengrpc replays gRPC traffic recorded with a real Nacos server, from SDKs and from raw calls,
+// against Nacre and compares the responses and pushes.
 package goldengrpc
 
 import (
@@ -57,7 +57,8 @@ func load(t *testing.T, name string) []record {
 	return out
 }
 
-// probed opens the ports that were open when a transcript was recorded, and returns what puts them in the places of those.
+// probed opens a listener for each port that was open during the recording, and returns a replacer from the
+// recorded ports to the new ones.
 func probed(t *testing.T, name string) *strings.Replacer {
 	if name != "raw" {
 		return strings.NewReplacer()

@@ -18,8 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// wanted is how many files the tests want; where /etc has fewer, files of the packages that are
-// installed make up for them.
+// wanted is the number of input files. If /etc has fewer, files of installed packages fill the gap.
 const wanted = 1000
 
 // snapshot copies the machine's configuration files, links included, so that nothing changes under a test.
@@ -29,7 +28,7 @@ func snapshot(t *testing.T) (dir string, links int) {
 	n := 0
 	if err := filepath.WalkDir("/etc", func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
-			return nil // what can't be listed is not there for us
+			return nil // skip unreadable folders
 		}
 		to := filepath.Join(dir, strings.TrimPrefix(p, "/etc"))
 		if d.Type()&fs.ModeSymlink != 0 {
@@ -69,7 +68,7 @@ func snapshot(t *testing.T) (dir string, links int) {
 	return dir, links
 }
 
-// oddities are kinds of files that not every machine has.
+// oddities are unusual files that not every machine has.
 var oddities = tree{
 	"odd/bom":                "\ufeffkey=value\n",
 	"odd/crlf":               "a=1\r\nb=2\r\n",
@@ -108,7 +107,7 @@ func md5Hex(s string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func TestTheFilesOfEtcComeBackByteForByte(t *testing.T) {
+func TestEtcFilesRoundTrip(t *testing.T) {
 	s := servertest.Start(t)
 	dir, links := snapshot(t)
 	oddities.write(t, dir)
@@ -159,7 +158,7 @@ func TestTheFilesOfEtcComeBackByteForByte(t *testing.T) {
 	}
 	compare(t, files, readTree(t, to))
 
-	// The same through a ZIP, into another namespace.
+	// Repeat the round trip through a ZIP archive and another namespace.
 	zip := filepath.Join(t.TempDir(), "etc.zip")
 	must(t, s, "export", "--namespace", "etc", "--out", zip)
 	must(t, s, "import", zip, "--namespace", "etc2", "--create-namespace")
@@ -168,7 +167,7 @@ func TestTheFilesOfEtcComeBackByteForByte(t *testing.T) {
 	compare(t, files, readTree(t, to))
 }
 
-// change changes some of the files in the folder and in files, and returns their paths.
+// change modifies every 20th file, both in dir and in files, and returns the paths of those.
 func change(t *testing.T, dir string, files tree) []string {
 	t.Helper()
 	var paths []string
@@ -190,7 +189,7 @@ func change(t *testing.T, dir string, files tree) []string {
 	return changed
 }
 
-// checkTold waits for the answer of a poll, which names one of the files that changed.
+// checkTold waits for the long poll response and checks that it names one of the changed files.
 func checkTold(t *testing.T, told <-chan string, changed []string, layout importexport.Layout) {
 	t.Helper()
 	select {

@@ -19,8 +19,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// artifacts are libraries of the Spring world, fetched from Maven Central when the test runs. Only
-// their names stand here: nothing of them is part of this repository.
+// artifacts are Spring libraries that the test fetches from Maven Central. The repository contains only their
+// names.
 var artifacts = strings.Fields(`
 org.yaml:snakeyaml:2.2
 org.springframework.boot:spring-boot:3.3.5
@@ -67,11 +67,10 @@ de.codecentric:spring-boot-admin-server-ui:3.3.4
 io.seata:seata-server:1.7.1
 `)
 
-// leastJars is how many jars the test must have seen files of.
+// leastJars is the minimum number of jars that must contain configuration files.
 const leastJars = 30
 
-// jars returns a folder that has the artifacts. It is kept from run to run, outside of the checkout;
-// NACRE_TEST_CACHE names another.
+// jars returns a folder with the artifacts, cached outside the checkout. NACRE_TEST_CACHE overrides the location.
 func jars(t *testing.T) string {
 	t.Helper()
 	cache := os.Getenv("NACRE_TEST_CACHE")
@@ -138,8 +137,8 @@ func jarName(artifact string) string {
 	return p[1] + "-" + p[2] + ".jar"
 }
 
-// configuresSpring tells the files that the test is about: application*.yml and .properties,
-// logback*.xml, and what begins with META-INF/spring.
+// configuresSpring reports whether a file is Spring configuration: application*.yml, .yaml or .properties,
+// logback*.xml or META-INF/spring*.
 func configuresSpring(name string) bool {
 	base, ext := path.Base(name), path.Ext(name)
 	switch {
@@ -155,7 +154,7 @@ func configuresSpring(name string) bool {
 	return false
 }
 
-// unpack takes the files out of the jars: artifact/path.
+// unpack extracts the configuration files from the jars, named artifact/path.
 func unpack(t *testing.T, dir string) tree {
 	t.Helper()
 	files := make(tree)
@@ -205,7 +204,7 @@ func unpack(t *testing.T, dir string) tree {
 	return files
 }
 
-func TestSpringConfigurationComesBackByteForByte(t *testing.T) {
+func TestSpringConfigFilesRoundTrip(t *testing.T) {
 	all := unpack(t, jars(t))
 	s := servertest.Start(t)
 	dir := t.TempDir()
@@ -240,7 +239,7 @@ func TestSpringConfigurationComesBackByteForByte(t *testing.T) {
 	must(t, s, "export", "--namespace", "spring", "--out", to)
 	compare(t, files, readTree(t, to))
 
-	// The same through a ZIP, into another namespace.
+	// Repeat the round trip through a ZIP archive and another namespace.
 	archive := filepath.Join(t.TempDir(), "spring.zip")
 	must(t, s, "export", "--namespace", "spring", "--out", archive)
 	must(t, s, "import", archive, "--namespace", "spring2", "--create-namespace")

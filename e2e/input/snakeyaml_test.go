@@ -12,8 +12,9 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-// javaYAML reads contents, one per line in base64, the way Spring Boot does: with SnakeYAML's safe constructor and
-// without timestamps. It writes "refused", or "read" and the text of the only value, in base64.
+// javaYAML is a Java program that parses YAML as Spring Boot does: with SnakeYAML's safe constructor and
+// without timestamps. For each base64 input line it prints "refused", or "read" and the first value in
+// base64.
 const javaYAML = `
 import java.nio.file.*;
 import java.util.*;
@@ -48,7 +49,7 @@ public class Read {
     }
 }`
 
-// readAsSpring returns what SnakeYAML makes of each content: the text of its value, or false where it refuses it.
+// readAsSpring parses each content with SnakeYAML. read[i] is false if it was rejected.
 func readAsSpring(t *testing.T, contents []string) (values []string, read []bool) {
 	t.Helper()
 	java, err := exec.LookPath("java")
@@ -85,9 +86,10 @@ func readAsSpring(t *testing.T, contents []string) (values []string, read []bool
 	return values, read
 }
 
-// TestYAMLThatSpringRefusesHasAProblem builds contents from the parts that matter and compares verdicts. SnakeYAML alone
-// takes a comment right after a quoted text, and lists that contain themselves.
-func TestYAMLThatSpringRefusesHasAProblem(t *testing.T) {
+// TestYAMLCheckAgreesWithSnakeYAML generates random YAML from significant tokens and compares the
+// verdicts. Nacre is deliberately stricter in two cases: a comment directly after a quoted string, and a list
+// that contains itself.
+func TestYAMLCheckAgreesWithSnakeYAML(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	parts := []string{"a", "b: ", "c:", "\n", "\n", "\n  ", "\n  ", "\n- ", "- ", " ", "\t", "1", `"x"`, "'y'", "[", "]", "{", "}", ", ", "# z", "|", ">", "&n ", "*n", "!t ", "---\n", "?", "é", "\u00a0"}
 	var contents []string

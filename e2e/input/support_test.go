@@ -1,5 +1,5 @@
-// Package input runs Nacre on configurations that nobody made for it: the files of this machine's
-// /etc, and what the jars of well-known Spring libraries have inside.
+// Package input tests Nacre with real-world configuration files: those in this machine's /etc and those in
+// the jars of well-known Spring libraries.
 package input
 
 import (
@@ -25,7 +25,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// nacre runs a command of the command line against a server.
+// nacre runs a CLI command against the server.
 func nacre(t *testing.T, s *servertest.Server, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, errOut bytes.Buffer
@@ -33,7 +33,7 @@ func nacre(t *testing.T, s *servertest.Server, args ...string) (code int, stdout
 	return code, out.String(), errOut.String()
 }
 
-// must is nacre for commands that have to succeed.
+// must runs a CLI command and fails the test unless it succeeds.
 func must(t *testing.T, s *servertest.Server, args ...string) string {
 	t.Helper()
 	code, out, stderr := nacre(t, s, args...)
@@ -43,7 +43,7 @@ func must(t *testing.T, s *servertest.Server, args ...string) string {
 	return out
 }
 
-// number returns the number behind a word in a table that a command printed after the line title.
+// number returns the count next to word in the table that follows title in a command's output.
 func number(t *testing.T, out, title, word string) int {
 	t.Helper()
 	_, table, ok := strings.Cut(out, title)
@@ -95,7 +95,7 @@ func (f tree) write(t *testing.T, dir string) {
 	}
 }
 
-// compare reports each file that one of the trees has and the other has not, or not byte for byte.
+// compare reports each file that is missing, unexpected or different.
 func compare(t *testing.T, want, got tree) {
 	t.Helper()
 	for p, content := range want {
@@ -113,7 +113,7 @@ func compare(t *testing.T, want, got tree) {
 	}
 }
 
-// importable returns the files that the rules of an import take, found out in another way than the import does.
+// importable returns the files that an import should accept. It reimplements the rules as a cross-check.
 func importable(all tree, layout importexport.Layout) tree {
 	files := make(tree)
 	for p, content := range all {
@@ -155,7 +155,7 @@ func get(t *testing.T, address string) (int, string) {
 	return res.StatusCode, string(body)
 }
 
-// state is what the server tells of itself.
+// state is the part of /nacre/v1/status that the tests use.
 type state struct {
 	Revision uint64
 	Counts   struct{ WaitingClients int }
@@ -172,7 +172,7 @@ func stateOf(t *testing.T, s *servertest.Server) state {
 	return st
 }
 
-// poll waits for a change of the files as Nacos' clients do; the answer comes through the channel.
+// poll starts a long poll for the files and returns a channel that receives the response.
 func poll(t *testing.T, s *servertest.Server, namespace string, files tree, layout importexport.Layout) <-chan string {
 	t.Helper()
 	var list strings.Builder

@@ -21,9 +21,9 @@ var (
 	repoPath     = regexp.MustCompile(`(?:^|[ =])\.?/?((?:packaging|e2e|scripts|docs)/[\w./-]+)`)
 )
 
-// TestCommandsThatAreNotRunExist checks the ```sh check blocks: the shell must be able to parse them, and the commands,
+// TestCheckOnlyBlocksUseExistingCommands checks the ```sh check blocks: the shell must be able to parse them, and the commands,
 // flags, make targets and files in them must exist.
-func TestCommandsThatAreNotRunExist(t *testing.T) {
+func TestCheckOnlyBlocksUseExistingCommands(t *testing.T) {
 	makefile := read(t, "Makefile")
 	unrun := 0
 	for _, page := range pages(t) {

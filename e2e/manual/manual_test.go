@@ -64,7 +64,7 @@ func pages(t *testing.T) []string {
 	return all
 }
 
-func TestCommandsOfAllPagesWork(t *testing.T) {
+func TestDocumentedCommandsWork(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("curl is not installed")
 	}

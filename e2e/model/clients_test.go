@@ -15,9 +15,9 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// grpcClient does what an SDK does: it listens with the digests it has, is told of changes, asks which,
-// reads them, and listens again. Now and then it drops its connection, leaves pushes without an answer, stalls, or
-// loses its line without the server's knowing.
+// grpcClient behaves like an SDK: it listens with its current MD5s, and after each push finds the changed
+// keys, reads them and listens again. At random it disconnects, ignores pushes, stalls or leaves a half-open
+// connection.
 type grpcClient struct {
 	view *view
 }
@@ -30,7 +30,7 @@ func (c *grpcClient) run(ctx context.Context) {
 	}
 }
 
-// session is one connection.
+// session runs one connection until it ends.
 func (c *grpcClient) session(ctx context.Context) error {
 	told := make(chan struct{}, 1)
 	tell := func() {
@@ -40,7 +40,7 @@ func (c *grpcClient) session(ctx context.Context) error {
 		}
 	}
 	var line *faultyConn
-	deaf := 0 // pushes in a row that were not acknowledged
+	deaf := 0 // consecutive ignored pushes
 	dialCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	conn, err := rpctest.Dial(dialCtx, c.view.w.grpc, rpctest.Options{
@@ -58,7 +58,7 @@ func (c *grpcClient) session(ctx context.Context) error {
 			}
 			if c.faulty(10) && deaf < 3 {
 				deaf++
-				return false // neither heard nor acknowledged
+				return false // neither handled nor acknowledged
 			}
 			deaf = 0
 			tell()
@@ -90,7 +90,7 @@ func (c *grpcClient) session(ctx context.Context) error {
 		case c.faulty(60):
 			line.stall(ctx, time.Duration(rand.IntN(1500))*time.Millisecond)
 		case c.faulty(80):
-			line.half.Store(true) // the server does not learn that nobody is there any more
+			line.half.Store(true) // the server doesn't see the disconnect
 			return nil
 		}
 		if err := c.listen(ctx, conn, false); err != nil {
@@ -99,7 +99,7 @@ func (c *grpcClient) session(ctx context.Context) error {
 	}
 }
 
-// faulty reports in one of n cases that something is to go wrong, as long as things go wrong.
+// faulty returns true with probability 1/n, until fault injection ends.
 func (c *grpcClient) faulty(n int) bool { return !c.view.w.quiet.Load() && rand.IntN(n) == 0 }
 
 func (c *grpcClient) call(ctx context.Context, conn *rpctest.Client, typ string, body any) (rpctest.Message, error) {
@@ -112,7 +112,7 @@ func (c *grpcClient) call(ctx context.Context, conn *rpctest.Client, typ string,
 	return m, err
 }
 
-// listen asks which keys differ and reads those, until none does.
+// listen reads the keys that the server reports as changed, and repeats until there are none.
 func (c *grpcClient) listen(ctx context.Context, conn *rpctest.Client, all bool) error {
 	for round := 0; ; round++ {
 		contexts := make([]map[string]any, len(c.view.keys))
@@ -151,7 +151,7 @@ func (c *grpcClient) listen(ctx context.Context, conn *rpctest.Client, all bool)
 	}
 }
 
-// pollClient does what SDKs of version 1 do: it polls, and reads what the answer names.
+// pollClient behaves like a 1.x SDK: it sends long polls and reads the keys in the response.
 type pollClient struct {
 	view *view
 }
@@ -173,7 +173,7 @@ func (c *pollClient) poll(ctx context.Context, h *http.Client) error {
 	}
 	limit := longWait + 5*time.Second
 	if !c.view.w.quiet.Load() && rand.IntN(15) == 0 {
-		limit = time.Duration(rand.IntN(1000)) * time.Millisecond // it leaves before it is answered
+		limit = time.Duration(rand.IntN(1000)) * time.Millisecond // disconnect before the response
 	}
 	pollCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -200,12 +200,12 @@ func (c *pollClient) poll(ctx context.Context, h *http.Client) error {
 	return nil
 }
 
-// faultyConn is a line that stands still or goes dead when told to.
+// faultyConn is a connection that can be stalled or left half-open.
 type faultyConn struct {
 	net.Conn
 	closed chan struct{}
 	half   atomic.Bool
-	still  atomic.Int64 // until when, in Unix nanoseconds
+	still  atomic.Int64 // end of the stall, in Unix nanoseconds
 }
 
 func (f *faultyConn) stall(ctx context.Context, d time.Duration) {
@@ -224,7 +224,7 @@ func (f *faultyConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Close leaves the socket open for a while when the line is to look alive to the other side.
+// Close keeps the socket open for another second if half is set, so that the peer sees no disconnect.
 func (f *faultyConn) Close() error {
 	select {
 	case <-f.closed:

@@ -1,5 +1,6 @@
-// Package model lets publishers change configurations while clients of both protocols listen, leave,
-// stall and come back, and the server is restarted under them; and checks what each client saw.
+// Package model runs publishers and listeners over gRPC and HTTP while clients disconnect, stall and
+// reconnect and the server restarts. It checks that each client sees values in order and ends up with the
+// latest ones.
 package model
 
 import (
@@ -25,7 +26,7 @@ func TestMain(m *testing.M) { os.Exit(process.Main(m, &binary)) }
 const (
 	group     = "model"
 	longWait  = 20 * time.Second
-	quietWait = 15 * time.Second // the latest that everybody must know everything after the last fault
+	quietWait = 15 * time.Second // time for all clients to converge after the last fault
 )
 
 func digest(content string) string {
@@ -36,13 +37,12 @@ func digest(content string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// key is one configuration: the values that were ever sent, in their order. One publisher changes it,
-// so the order is known.
+// key records every value sent for one configuration. It has a single publisher, so the order is known.
 type key struct {
 	id string
 
 	mu     sync.Mutex
-	at     map[string]int // content → its places in the order, the last one; "" is absence
+	at     map[string]int // content to its last index in values; "" means deleted
 	values []string
 	acked  int // index of the last acknowledged value
 }
@@ -51,7 +51,7 @@ func newKey(i int) *key {
 	return &key{id: fmt.Sprintf("k%d", i), at: map[string]int{"": 0}, values: []string{""}}
 }
 
-// next notes a value that is about to be sent.
+// next records a value that is about to be sent and returns its index.
 func (k *key) next(content string) int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -66,8 +66,8 @@ func (k *key) ack(i int) {
 	k.acked = i
 }
 
-// place returns where in the order a client is that sees content after it was at place since. Absence
-// may be any removal that came later, so the nearest one counts.
+// place returns the first index of content at or after since, or an error if the value is unknown or stale.
+// "" can occur several times, once for each deletion.
 func (k *key) place(content string, since int) (int, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -82,14 +82,14 @@ func (k *key) place(content string, since int) (int, error) {
 	return 0, fmt.Errorf("%s: %.40q (value %d) was seen after value %d", k.id, content, k.at[content], since)
 }
 
-// world is one run.
+// world is the shared state of a test run.
 type world struct {
 	t          *testing.T
 	http, grpc string
 	keys       []*key
-	seen       atomic.Int64 // values that clients learned of
+	seen       atomic.Int64 // number of new values that clients have read
 	acked      atomic.Int64
-	quiet      atomic.Bool // no faults any more
+	quiet      atomic.Bool // set when fault injection ends
 
 	mu  sync.Mutex
 	err []error
@@ -109,14 +109,14 @@ func (w *world) failed() bool {
 	return len(w.err) > 0
 }
 
-// view is what one client knows of the keys it listens for.
+// view is one client's copy of the keys it listens to.
 type view struct {
 	name string
 	w    *world
 
 	mu    sync.Mutex
 	keys  []*key
-	value []string // what it has of each
+	value []string // current content of each key
 	place []int
 }
 
@@ -124,7 +124,7 @@ func newView(w *world, name string, keys []*key) *view {
 	return &view{name: name, w: w, keys: keys, value: make([]string, len(keys)), place: make([]int, len(keys))}
 }
 
-// learn notes that the client read content of key i.
+// learn records that the client read content for key i.
 func (v *view) learn(i int, content string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -146,7 +146,7 @@ func (v *view) md5(i int) string {
 	return digest(v.value[i])
 }
 
-// behind returns what the client does not know of the final values, nil when it knows all.
+// behind returns an error unless the client has the final value of all its keys.
 func (v *view) behind(final map[*key]string) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -167,7 +167,8 @@ func (v *view) index(id string) int {
 	return -1
 }
 
-// setting is how large a run is; NACRE_MODEL_DELIVERIES makes it go on until that many values were learned.
+// setting is the size of a run. With NACRE_MODEL_DELIVERIES, the run continues until clients have read that
+// many values.
 type setting struct {
 	grpc, http, keys, perClient int
 	time                        time.Duration
@@ -192,7 +193,7 @@ func settings(t *testing.T) setting {
 	return s
 }
 
-func TestEveryClientEndsUpWithWhatTheServerHas(t *testing.T) {
+func TestAllClientsConvergeDespiteFaults(t *testing.T) {
 	s := settings(t)
 	dir := t.TempDir()
 	p := process.Start(t, process.Config{Binary: binary, Dir: dir})
@@ -277,7 +278,8 @@ func distinct(keys []*key) []*key {
 	return out
 }
 
-// disturb restarts the server now and then, in order or by force, until the run is over, and returns the process that runs then.
+// disturb periodically restarts the server, with SIGKILL or gracefully, until the run is over. It returns the
+// last process.
 func (w *world) disturb(ctx context.Context, s setting, p *process.Process, again process.Config) *process.Process {
 	end := time.Now().Add(s.time)
 	const every = 4 * time.Second
@@ -301,7 +303,7 @@ func (w *world) disturb(ctx context.Context, s setting, p *process.Process, agai
 	return p
 }
 
-// final reads what the server has in the end, and checks that nothing acknowledged was lost.
+// final reads the server's final values and checks that no acknowledged write was lost.
 func (w *world) final() map[*key]string {
 	out := make(map[*key]string, len(w.keys))
 	c := newHTTP()

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// publisher changes keys of its own, one change after the other.
+// publisher changes its own keys sequentially.
 type publisher struct {
 	w     *world
 	keys  []*key
@@ -26,7 +26,8 @@ type publisher struct {
 	conn *rpctest.Client
 }
 
-// run makes changes until ctx ends. A change whose end is unknown is read back before the next of that key.
+// run makes changes until ctx ends. If the outcome of a change is unknown, it reads the key back and retries
+// if necessary.
 func (p *publisher) run(ctx context.Context) {
 	p.http = newHTTP()
 	defer func() {
@@ -43,7 +44,7 @@ func (p *publisher) run(ctx context.Context) {
 		}
 		place := k.next(content)
 		err := p.change(k, content)
-		for ctx.Err() == nil && err != nil { // perhaps it took effect
+		for ctx.Err() == nil && err != nil { // the change may have been applied
 			var held string
 			if held, err = get(ctx, p.http, p.w.http, k.id); err == nil && held != content {
 				err = p.change(k, content)
@@ -58,7 +59,7 @@ func (p *publisher) run(ctx context.Context) {
 	}
 }
 
-// change is not cut off by the end of the run, so that it is known what came of it.
+// change has its own timeout, so that the end of the run doesn't leave its outcome unknown.
 func (p *publisher) change(k *key, content string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
@@ -129,7 +130,7 @@ func do(ctx context.Context, c *http.Client, method, target, form string, header
 	return string(body), res.StatusCode, err
 }
 
-// get returns a configuration's content, "" when there is none.
+// get returns a configuration's content, or "" if it doesn't exist.
 func get(ctx context.Context, c *http.Client, base, id string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()

@@ -115,7 +115,7 @@ func TestImageExposesItsPorts(t *testing.T) {
 	}
 }
 
-func TestChartNamesWhatExists(t *testing.T) {
+func TestHelmChartUsesExistingSettingsAndProbes(t *testing.T) {
 	templates, err := filepath.Glob(folder + "helm/nacre/templates/*.yaml")
 	if err != nil || len(templates) < 5 {
 		t.Fatalf("%v %v", templates, err)
@@ -203,7 +203,7 @@ func TestRulesAndDashboardUseExistingMetrics(t *testing.T) {
 	}
 }
 
-func TestHealthCheckOfTheImage(t *testing.T) {
+func TestImageHealthCheck(t *testing.T) {
 	if !strings.Contains(read(t, "Dockerfile"), `CMD ["nacre", "health"]`) {
 		t.Fatal("the image has another health check")
 	}

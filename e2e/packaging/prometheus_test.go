@@ -23,7 +23,7 @@ type prometheus struct {
 	url string
 }
 
-// program returns the path of a program of Prometheus, or skips the test.
+// program returns the path of a Prometheus binary, or skips the test.
 func program(t *testing.T, name string) string {
 	t.Helper()
 	for _, path := range []string{name, "../../.cache/prometheus/usr/bin/" + name} { // see scripts/setup.sh
@@ -115,7 +115,7 @@ func eventually(t *testing.T, f func() error) {
 	t.Error(err)
 }
 
-func TestPrometheusRunsTheQueriesOfDashboardAndAlerts(t *testing.T) {
+func TestDashboardAndAlertQueriesRunInPrometheus(t *testing.T) {
 	program(t, "prometheus")
 	c := servertest.Cluster(t, 3)
 	p := startPrometheus(t, c.Nodes)
@@ -151,7 +151,7 @@ func TestPrometheusRunsTheQueriesOfDashboardAndAlerts(t *testing.T) {
 		t.Fatal(err)
 	}
 	variables := strings.NewReplacer("$job", ".+", "$instance", ".+", "$__rate_interval", "10s")
-	// Series that appear with the first event of their kind, which this test doesn't cause.
+	// These panels have no data until an event occurs that this test doesn't cause.
 	empty := map[string]bool{"Rejected requests of applications": true}
 	for _, panel := range dashboard.Panels {
 		for _, q := range panel.Targets {
@@ -170,7 +170,7 @@ func TestPrometheusRunsTheQueriesOfDashboardAndAlerts(t *testing.T) {
 		}
 	}
 
-	// alert returns the state of an alert, after checking that all rules can be evaluated.
+	// alert returns an error unless all rules evaluate and the named alert is in the given state.
 	alert := func(name, state string) error {
 		var data struct {
 			Groups []struct {

@@ -23,10 +23,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// password is that of the administrator in the stored data.
+// password is the administrator's password in the stored data.
 const password = "correct horse battery 7"
 
-// exchange is a GET request and what the released version answered.
+// exchange is a GET request and the released version's response.
 type exchange struct {
 	Get    string
 	Answer any
@@ -45,8 +45,9 @@ func exchanges(t *testing.T, file string) []exchange {
 	return all
 }
 
-// TestDataFolderOpensWhole starts a server on a data folder of the released version and compares all it holds.
-func TestDataFolderOpensWhole(t *testing.T) {
+// TestReleasedDataFolderOpens starts a server on a data folder written by the released version and compares its
+// responses with the recorded ones.
+func TestReleasedDataFolderOpens(t *testing.T) {
 	dir := t.TempDir()
 	unpack(t, "testdata/data.tgz", dir)
 	data := filepath.Join(dir, "data")
@@ -63,8 +64,9 @@ func TestDataFolderOpensWhole(t *testing.T) {
 	}
 }
 
-// TestMySQLTablesOpenWhole starts a server on the tables of the released version. It has the real time, which must be the database's.
-func TestMySQLTablesOpenWhole(t *testing.T) {
+// TestReleasedMySQLTablesOpen starts a server on tables written by the released version. It uses the real clock,
+// which must agree with the database's.
+func TestReleasedMySQLTablesOpen(t *testing.T) {
 	dsn := mariadbtest.New(t).Database(t)
 	db, err := sql.Open("mysql", dsn+"?multiStatements=true")
 	if err != nil {
@@ -82,30 +84,29 @@ func TestMySQLTablesOpenWhole(t *testing.T) {
 	token := login(t, s.URL, "nacos", password)
 	for _, e := range exchanges(t, "answers-mysql.json") {
 		switch {
-		case strings.Contains(e.Get, "/locks"): // leases end
+		case strings.Contains(e.Get, "/locks"): // the leases have expired
 		case strings.Contains(e.Get, "/configs?namespace"):
-			compare(t, s.URL, token, e, map[string]bool{"revision": true}) // that of the database rises with each start
+			compare(t, s.URL, token, e, map[string]bool{"revision": true}) // the database revision increases with each start
 		default:
 			compare(t, s.URL, token, e, nil)
 		}
 	}
 }
 
-// TestBackupRestoresWhole takes an archive of the released version over into an empty server.
-func TestBackupRestoresWhole(t *testing.T) {
+// TestReleasedBackupRestores imports a backup made by the released version into an empty server.
+func TestReleasedBackupRestores(t *testing.T) {
 	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(soonAfter()))
 	nacre(t, s.URL, "import", "--everything", "testdata/everything.gz", "--policy", "overwrite", "-y")
 	token := login(t, s.URL, "nacos", password)
 	for _, e := range exchanges(t, "answers.json") {
 		if strings.Contains(e.Get, "/locks") || strings.Contains(e.Get, "/versions") || strings.Contains(e.Get, "/deleted") || strings.Contains(e.Get, "istory") {
-			continue // locks stay behind, and the history goes on with the import
+			continue // locks are not imported, and the import adds to the history
 		}
 		compare(t, s.URL, token, e, map[string]bool{"revision": true, "id": true, "modifiedBy": true, "modifiedFrom": true, "modifiedMs": true, "createdMs": true})
 	}
 }
 
-// TestExportedZIPImportsWhole publishes a ZIP that the released version exported.
-func TestExportedZIPImportsWhole(t *testing.T) {
+func TestReleasedZIPExportImports(t *testing.T) {
 	s := servertest.Start(t)
 	nacre(t, s.URL, "import", "testdata/public.zip", "--namespace", "public", "-y")
 	for _, e := range exchanges(t, "answers.json") {
@@ -122,13 +123,13 @@ func TestExportedZIPImportsWhole(t *testing.T) {
 	}
 }
 
-// soonAfter returns a clock that stands a minute after the data was stored.
+// soonAfter returns a clock fixed at one minute after the data was stored.
 func soonAfter() clock.Clock { return clock.NewFixed(time.UnixMilli(1798084400000)) }
 
-// volatile are fields whose values depend on when somebody asks, or that only their owner sees.
+// volatile lists fields that depend on the time of the request or are visible only to their owner.
 var volatile = map[string]bool{"leftMs": true, "lastRefTime": true, "lastBeat": true, "healthy": true, "token": true, "checksum": true}
 
-// compare reports what an answer of the released version had and the server's answer has not, or has otherwise.
+// compare reports each field of the recorded response that is now missing or different.
 func compare(t *testing.T, base, token string, e exchange, differs map[string]bool) {
 	t.Helper()
 	missing(ask(t, base+e.Get, token), e.Answer, e.Get, differs, t.Errorf)
@@ -175,7 +176,7 @@ func login(t *testing.T, base, user, password string) string {
 	return answer.AccessToken
 }
 
-// ask returns the answer to a GET request: what its JSON says, or its text.
+// ask returns the body of a GET request, decoded if it is JSON.
 func ask(t *testing.T, address, token string) any {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)

@@ -26,9 +26,9 @@ var update = flag.Bool("update", false, "write testdata/offer.txt anew")
 
 const offerFile = "testdata/offer.txt"
 
-// TestEverythingReleasedIsStillOffered checks that this version has all settings, commands, flags, routes and metrics of
+// TestReleasedInterfacesStillExist checks that this version has all settings, commands, flags, routes and metrics of
 // the released version, and all operations, parameters and fields of its OpenAPI document. Additions are allowed.
-func TestEverythingReleasedIsStillOffered(t *testing.T) {
+func TestReleasedInterfacesStillExist(t *testing.T) {
 	offer := currentOffer(t)
 	if *update {
 		if err := os.WriteFile(offerFile, []byte(strings.Join(offer, "\n")+"\n"), 0o644); err != nil {

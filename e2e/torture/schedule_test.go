@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/torture/nemesis"
 )
 
-func TestTenSeedsDoAllFaults(t *testing.T) {
+func TestTenSeedsCoverAllFaults(t *testing.T) {
 	all, _ := nemesis.Names(3, true)
 	for n := 15; n <= 30; n++ {
 		names := all
@@ -39,7 +39,7 @@ func TestTenSeedsDoAllFaults(t *testing.T) {
 	}
 }
 
-func TestWhatWasFoundCanBeDoneAgain(t *testing.T) {
+func TestStoredSchedulesLoadAndAreDocumented(t *testing.T) {
 	all, err := schedules("all")
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func TestWhatWasFoundCanBeDoneAgain(t *testing.T) {
 	}
 }
 
-func TestAnEpisodePrintsWhatDoesItAgain(t *testing.T) {
+func TestPrintedScheduleRoundTrips(t *testing.T) {
 	h := &history.History{
 		Run:    history.Run{Seed: 7, Nodes: 3, Seconds: 25, Points: smallLog, Faults: []string{"kill", "pair"}},
 		Faults: []*history.Fault{{Name: "kill", Choices: []int{1, 2500}}, {Name: "pair", Choices: []int{2, 0, 700}}},

@@ -24,8 +24,8 @@ const (
 	apps      = 6
 )
 
-// load simulates clients while nodes are replaced. Each writer publishes new configurations, and repeatedly changes one
-// configuration, its register. Each app registers an instance of a service and listens to all registers.
+// load simulates clients while nodes are replaced. Each writer publishes new configurations and also keeps
+// overwriting one, called its register. Each app registers a service instance and listens to all registers.
 type load struct {
 	cluster *process.Cluster
 	token   string

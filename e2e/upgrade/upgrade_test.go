@@ -38,7 +38,7 @@ func testRollingUpgrade(t *testing.T, storage ...string) {
 	change(0, "released")
 	l := startLoad(t, k, token)
 	leader := 0
-	if len(storage) == 0 { // with MySQL, there is none
+	if len(storage) == 0 { // MySQL clusters have no leader
 		leader = leaderOf(t, k, token)
 	}
 	order := []int{(leader + 1) % 3, (leader + 2) % 3, leader}
@@ -140,7 +140,7 @@ var compared = []string{
 	"/nacos/v1/auth/permissions?search=accurate&pageNo=1&pageSize=500",
 }
 
-// comparedOf returns such paths for the objects that changeEverything created with this tag.
+// comparedOf returns the paths to compare for the objects that changeEverything created with this tag.
 func comparedOf(tag string) []string {
 	group, service := "group="+tag, "group="+tag+"&service=db"
 	return []string{

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// stuck is a file whose writes wait for the disk.
+// stuck is a file whose writes block until disk is closed.
 type stuck struct {
 	file
 	disk chan struct{}
@@ -23,8 +23,8 @@ func (f stuck) Write(p []byte) (int, error) {
 	return f.file.Write(p)
 }
 
-// runStuck runs a log whose first write waits until disk is closed. ended is closed when Run has, which cancel
-// makes it do.
+// runStuck runs a log whose writes block until disk is closed. cancel stops Run, and ended is closed when Run
+// returns.
 func runStuck(t *testing.T) (l *Log, disk chan struct{}, cancel context.CancelFunc, ended chan struct{}) {
 	disk, ended = make(chan struct{}), make(chan struct{})
 	l = open(t, Options{Dir: t.TempDir(), newFile: func(dir string, first uint64) (file, string, error) {
@@ -37,7 +37,7 @@ func runStuck(t *testing.T) (l *Log, disk chan struct{}, cancel context.CancelFu
 	return l, disk, cancel, ended
 }
 
-func TestADiskThatHangsHoldsNobodyUpForLong(t *testing.T) {
+func TestHungDiskBlocksWritersOnlyBriefly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, disk, cancel, ended := runStuck(t)
 		began := time.Now()
@@ -63,7 +63,7 @@ func TestADiskThatHangsHoldsNobodyUpForLong(t *testing.T) {
 	})
 }
 
-func TestADiskThatHangsLetsTheServerEnd(t *testing.T) {
+func TestHungDiskDoesNotBlockShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, disk, cancel, ended := runStuck(t)
 		cancel()
@@ -75,7 +75,7 @@ func TestADiskThatHangsLetsTheServerEnd(t *testing.T) {
 	})
 }
 
-func TestAFileOfWhichNothingLastedIsNoTampering(t *testing.T) {
+func TestEmptyLastFileIsNotTampering(t *testing.T) {
 	dir := t.TempDir()
 	l := open(t, Options{Dir: dir})
 	stop := running(t, l)
@@ -88,7 +88,7 @@ func TestAFileOfWhichNothingLastedIsNoTampering(t *testing.T) {
 	verified(t, dir)
 }
 
-func TestLinesOfAClockThatWasBehindHideNoOthers(t *testing.T) {
+func TestTimeFilterHandlesClockGoingBack(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now})
 	stop := running(t, l)

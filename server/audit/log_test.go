@@ -24,12 +24,12 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// outcome is what a journal answers.
+// outcome is a fake journal.Outcome.
 type outcome struct{ err error }
 
 func (o outcome) Err() error { return o.err }
 
-// named makes a deed of each command, which does what its body names.
+// named returns one audit record per command, with the command's body as the name.
 func named(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
 	if cmd.Kind == 0 {
 		return nil
@@ -107,7 +107,7 @@ func (f journalFunc) Submit(_ context.Context, cmd journal.Command) (journal.Res
 	return f(cmd)
 }
 
-func TestEachCommandIsALineWithWhatBecameOfIt(t *testing.T) {
+func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 	l := open(t, Options{})
 	stop := running(t, l)
 	answers := map[string]error{"b": fault.New(fault.Conflict, "somebody was faster"), "c": fault.New(fault.Unavailable, "not confirmed"), "d": fault.New(fault.Limited, "too many wait")}
@@ -152,12 +152,12 @@ func TestEachCommandIsALineWithWhatBecameOfIt(t *testing.T) {
 			t.Errorf("line %d is\n%+v, want\n%+v", i+1, e, w)
 		}
 	}
-	if r := verified(t, l.opts.Dir); r.Lines != uint64(len(want))+1 { // the end of the process is one, too
+	if r := verified(t, l.opts.Dir); r.Lines != uint64(len(want))+1 { // plus the stop entry
 		t.Errorf("%d lines were checked", r.Lines)
 	}
 }
 
-func TestALogGoesOnWhereItEnded(t *testing.T) {
+func TestLogContinuesAfterRestart(t *testing.T) {
 	dir := t.TempDir()
 	for range 3 {
 		l := open(t, Options{Dir: dir})
@@ -170,7 +170,7 @@ func TestALogGoesOnWhereItEnded(t *testing.T) {
 	}
 }
 
-// written returns the path of a log with lines of users a to h, numbered from 3 on.
+// written creates a log with logins of the users a to h, starting at line 3, and returns its path.
 func written(t testing.TB) string {
 	l := open(t, Options{})
 	stop := running(t, l)
@@ -181,8 +181,8 @@ func written(t testing.TB) string {
 	return pathOf(l.opts.Dir, 1)
 }
 
-func TestWhatWasTamperedWithIsFound(t *testing.T) {
-	forged := func(lines [][]byte, i int, user string) []byte { // with a hash of its own that is right
+func TestVerifyDetectsTampering(t *testing.T) {
+	forged := func(lines [][]byte, i int, user string) []byte { // with a valid hash
 		e, _ := parse(bytes.TrimSuffix(lines[i], []byte("\n")))
 		_, _, prev, _ := split(bytes.TrimSuffix(lines[i-1], []byte("\n")))
 		e.User = user
@@ -223,7 +223,7 @@ func TestWhatWasTamperedWithIsFound(t *testing.T) {
 	}
 }
 
-func TestATornLineIsCutAndNoted(t *testing.T) {
+func TestTornLineIsTruncatedAndRecorded(t *testing.T) {
 	path := written(t)
 	b, _ := os.ReadFile(path)
 	half := b[:len(b)-40]
@@ -241,7 +241,7 @@ func TestATornLineIsCutAndNoted(t *testing.T) {
 	}
 }
 
-func TestALogWhoseEndWasTamperedWithGoesOnElsewhere(t *testing.T) {
+func TestTamperedTailStartsNewFile(t *testing.T) {
 	for name, end := range map[string]string{"a line": "nothing\n", "a long one": strings.Repeat("x", maxLine+readBlockSize+1) + "\n"} {
 		path := written(t)
 		f, _ := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
@@ -261,12 +261,12 @@ func TestALogWhoseEndWasTamperedWithGoesOnElsewhere(t *testing.T) {
 	}
 }
 
-// unsynced is a file that need not last.
+// unsynced is a file that skips fsync.
 type unsynced struct{ *os.File }
 
 func (unsynced) Sync() error { return nil }
 
-func TestOldFilesGoAndTheRestIsWhole(t *testing.T) {
+func TestRetentionDeletesOldFilesAndKeepsChainValid(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now, mono: now.Now, MaxSize: 64 << 10, Keep: 3 * 24 * time.Hour, newFile: func(dir string, first uint64) (file, string, error) {
 		path := pathOf(dir, first)
@@ -309,7 +309,7 @@ func TestOldFilesGoAndTheRestIsWhole(t *testing.T) {
 	}
 }
 
-// weak is a file that can be told to refuse, after half of what is written.
+// weak is a file whose writes fail halfway while refuse is set.
 type weak struct {
 	file
 	refuse *atomic.Bool
@@ -323,7 +323,7 @@ func (w weak) Write(b []byte) (int, error) {
 	return w.file.Write(b)
 }
 
-func TestADiskThatRefusesLeavesAGapThatIsNoted(t *testing.T) {
+func TestFailedWritesAreRecordedAsGap(t *testing.T) {
 	var refuse atomic.Bool
 	var log bytes.Buffer
 	refuse.Store(true)
@@ -357,7 +357,7 @@ func TestADiskThatRefusesLeavesAGapThatIsNoted(t *testing.T) {
 	}
 }
 
-func TestAGapIsNotedThoughNothingElseHappens(t *testing.T) {
+func TestGapIsRecordedWithoutFurtherEvents(t *testing.T) {
 	var refuse atomic.Bool
 	l := open(t, Options{newFile: func(dir string, first uint64) (file, string, error) {
 		f, path, err := newFile(dir, first)
@@ -405,7 +405,7 @@ func TestWritersWaitWhenTheQueueIsFull(t *testing.T) {
 	})
 }
 
-func TestLinesAreFoundNewestFirstPageByPage(t *testing.T) {
+func TestFindFiltersAndPagesNewestFirst(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now, MaxSize: 1 << 20})
 	stop := running(t, l)
@@ -463,7 +463,7 @@ func TestLinesAreFoundNewestFirstPageByPage(t *testing.T) {
 	}
 }
 
-func TestTheCheckOfARunningLogFindsWhatWasCutOffOrReplaced(t *testing.T) {
+func TestCheckDetectsTamperingWhileRunning(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now, MaxSize: 64 << 10})
 	stop := running(t, l)
@@ -517,7 +517,7 @@ func (l *Log) waitingNow() int {
 	return len(l.queue)
 }
 
-func BenchmarkFindNothing(b *testing.B) {
+func BenchmarkFindNoMatch(b *testing.B) {
 	l := open(b, Options{})
 	stop := running(b, l)
 	for range 100_000 {

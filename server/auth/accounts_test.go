@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestAdministratorsSayWhoMayDoWhat(t *testing.T) {
+func TestAdminManagesUsersRolesAndPermissions(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	ctx, by := t.Context(), Actor{User: "admin"}
 	want := func(kind fault.Kind, code fault.Code, err error) {
@@ -83,7 +83,7 @@ func TestAdministratorsSayWhoMayDoWhat(t *testing.T) {
 	}
 }
 
-func TestATokenIsGoodForAWhileAndOnNodesWithTheSameKey(t *testing.T) {
+func TestAccessTokenSignatureAndExpiry(t *testing.T) {
 	s, j, now := withAdmin(t)
 	s.AccessTokens.keys = func() [][]byte { return [][]byte{[]byte("the same key")} }
 	peer, _ := New(now, Options{TokenKeys: func() [][]byte { return [][]byte{[]byte("another one, too"), []byte("the same key")} }})
@@ -121,7 +121,7 @@ func TestATokenIsGoodForAWhileAndOnNodesWithTheSameKey(t *testing.T) {
 	}
 }
 
-func TestATokenEndsWithItsUser(t *testing.T) {
+func TestDeletingUserInvalidatesAccessToken(t *testing.T) {
 	s, _, now := withAdmin(t)
 	by := Actor{User: "admin"}
 	add := func() {
@@ -177,9 +177,9 @@ func TestTokenOfUserCreatedWhileClockWasAhead(t *testing.T) {
 	}
 }
 
-// Earlier versions issue tokens without the user's time of creation: during an upgrade, nodes of both take each
-// other's.
-func TestTokensOfEarlierVersions(t *testing.T) {
+// Earlier versions issue tokens without the user's creation time. During an upgrade, old and new nodes must
+// accept each other's tokens.
+func TestAccessTokensAreCompatibleWithEarlierVersions(t *testing.T) {
 	s, j, now := withAdmin(t)
 	key := []byte("the same key")
 	s.AccessTokens.keys = func() [][]byte { return [][]byte{key} }
@@ -212,7 +212,7 @@ func TestTokensOfEarlierVersions(t *testing.T) {
 	}
 }
 
-func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
+func TestRepeatedWrongPasswordCausesNoLockoutButGuessingDoes(t *testing.T) {
 	s, _, now := withAdmin(t)
 	ctx, nat := t.Context(), "10.0.0.1"
 	check := func(name, password, ip string, want fault.Code) {
@@ -235,8 +235,8 @@ func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
 	for i := range maxGuesses {
 		_, _ = s.Clients.Check(ctx, "admin", fmt.Sprint("guess ", i), nat)
 	}
-	check("admin", right, nat, CodeLocked) // else a lock would hold up nobody who guesses
-	check("c", right, nat, CodeLocked)     // who was never there before
+	check("admin", right, nat, CodeLocked) // otherwise the lockout would not stop guessing
+	check("c", right, nat, CodeLocked)     // a user who has never logged in from this address
 	check("b", right, nat, "")
 	check("admin", right, "10.0.0.2", "")
 	for i := range maxGuesses {
@@ -249,7 +249,7 @@ func TestAnApplicationWithAWrongPasswordLocksNobodyOut(t *testing.T) {
 	check("c", right, nat, "")
 }
 
-func TestManyUsersLogInAtOnce(t *testing.T) {
+func TestConcurrentLoginsOfDifferentUsers(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	for i := range 100 {
 		if err := s.Accounts.AddUser(t.Context(), Actor{User: "admin"}, fmt.Sprint("app", i), right); err != nil {
@@ -267,7 +267,7 @@ func TestManyUsersLogInAtOnce(t *testing.T) {
 	all.Wait()
 }
 
-func TestAThousandApplicationsLogInAtOnce(t *testing.T) {
+func TestConcurrentLoginsOfSameUser(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	var all sync.WaitGroup
 	for range 1000 {
@@ -280,8 +280,8 @@ func TestAThousandApplicationsLogInAtOnce(t *testing.T) {
 	all.Wait()
 }
 
-// Nacos on the same database removes users without their sessions here.
-func TestSessionsThatOutlivedTheirUserEndBeforeTheNextOne(t *testing.T) {
+// A Nacos server that shares the database deletes users without deleting their Nacre sessions.
+func TestRecreatedUserDoesNotInheritSessions(t *testing.T) {
 	s, j, _ := withAdmin(t)
 	by := Actor{User: "admin"}
 	if err := s.Accounts.AddUser(t.Context(), by, "anna", right); err != nil {
@@ -300,7 +300,7 @@ func TestSessionsThatOutlivedTheirUserEndBeforeTheNextOne(t *testing.T) {
 	}
 }
 
-func TestPermissionForGroupIsForNoOtherGroup(t *testing.T) {
+func TestGroupPermissionCoversNoOtherGroup(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	by := Actor{User: "admin"}
 	if err := s.Accounts.AddUser(t.Context(), by, "shopper", right, "shop"); err != nil {

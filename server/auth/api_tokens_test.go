@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-func TestTokensPermitTheirScopeOfWhatTheOwnerMay(t *testing.T) {
+func TestAPITokenIsLimitedByScopeAndOwner(t *testing.T) {
 	s, _, now := withAdmin(t)
 	ctx, by := t.Context(), Actor{User: "admin"}
 	if err := s.Accounts.AddUser(ctx, by, "anna", right, "devs"); err != nil {
@@ -130,7 +130,7 @@ func TestTokensPermitTheirScopeOfWhatTheOwnerMay(t *testing.T) {
 	}
 }
 
-func TestExpiredTokensLeaveRoomForNewOnes(t *testing.T) {
+func TestExpiredTokensDoNotCountTowardLimit(t *testing.T) {
 	s, _, now := withAdmin(t)
 	create := func(name string) error {
 		_, _, err := s.APITokens.Create(t.Context(), Actor{User: "admin"}, TokenRequest{Owner: "admin", Name: name, Access: "read", ExpiresMs: now.Now().Add(time.Hour).UnixMilli()})

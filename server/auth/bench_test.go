@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/clock"
 )
 
-// BenchmarkEnter is what each request of the console pays, with as many sessions as there may be.
-func BenchmarkEnter(b *testing.B) {
+// BenchmarkUseSession measures the session lookup of each console request, with the maximum number of sessions.
+func BenchmarkUseSession(b *testing.B) {
 	s, state := New(clock.NewFixed(time.UnixMilli(1)), Options{})
 	state.LoadUser(&User{Name: "u"})
 	for i := range maxSessions {
@@ -23,7 +23,7 @@ func BenchmarkEnter(b *testing.B) {
 	}
 }
 
-// BenchmarkCheckPassword is what a new password costs beside its hash.
+// BenchmarkCheckPassword measures the password policy check, without hashing.
 func BenchmarkCheckPassword(b *testing.B) {
 	for b.Loop() {
 		if err := passwords.Check("admin", right); err != nil {
@@ -32,7 +32,7 @@ func BenchmarkCheckPassword(b *testing.B) {
 	}
 }
 
-// BenchmarkMay is what each request of an application pays for its permission.
+// BenchmarkMay measures the permission check of each client request.
 func BenchmarkMay(b *testing.B) {
 	s, state := New(clock.NewFixed(time.UnixMilli(1)), Options{})
 	for _, ns := range []string{"a", "b", "dev"} {

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-func TestCommandsThatCannotBeReadAreErrors(t *testing.T) {
+func TestMalformedCommandsAreErrors(t *testing.T) {
 	s := NewState()
 	for _, cmd := range []journal.Command{{Kind: 1}, {Kind: KindOpen, Body: []byte{0xff}}, {Kind: KindSyncUser + 1}} {
 		if _, _, err := s.Decide(cmd); err == nil {
@@ -19,7 +19,7 @@ func TestCommandsThatCannotBeReadAreErrors(t *testing.T) {
 	}
 }
 
-func TestALoginThatAChangedPasswordOvertakesIsRefused(t *testing.T) {
+func TestLoginRacingWithPasswordChangeIsRejected(t *testing.T) {
 	s := NewState()
 	s.LoadUser(&User{Name: "u", Hash: "new"})
 	for _, m := range []*authpb.Open{
@@ -37,7 +37,7 @@ func TestALoginThatAChangedPasswordOvertakesIsRefused(t *testing.T) {
 	}
 }
 
-func TestReplacedStateKeepsWhenSessionsWereUsed(t *testing.T) {
+func TestReplaceKeepsSessionLastSeen(t *testing.T) {
 	s, fresh := NewState(), NewState()
 	for _, state := range []*State{s, fresh} {
 		state.LoadUser(&User{Name: "u"})
@@ -57,7 +57,7 @@ func TestReplacedStateKeepsWhenSessionsWereUsed(t *testing.T) {
 	}
 }
 
-func FuzzCommandsAreDecidedOrRefused(f *testing.F) {
+func FuzzDecide(f *testing.F) {
 	f.Add(uint16(KindOpen), []byte("\n\x00"))
 	f.Add(uint16(KindAddFirst), []byte("\n\x01u"))
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {

@@ -55,7 +55,7 @@ func call(c *Conn, message []byte) ([]byte, error) {
 	return r.message, err
 }
 
-func TestConcurrentCallsRespectLimitsOfServer(t *testing.T) {
+func TestConcurrentCallsRespectServerLimits(t *testing.T) {
 	c := dial(t, time.Minute, func(w http.ResponseWriter, r *http.Request) {
 		got := r.URL.Path + " " + r.UserAgent() + " " + r.Header.Get("Te") + " " + r.Header.Get("Grpc-Timeout")
 		if got != "/a/b test trailers 60000m" {

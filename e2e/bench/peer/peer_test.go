@@ -52,7 +52,7 @@ func serveStandIn(port string) {
 	panic(http.ListenAndServe(net.JoinHostPort("127.0.0.1", port), http.HandlerFunc(handler)))
 }
 
-func TestStartRepeatsAFailedFirstStart(t *testing.T) {
+func TestStartRetriesFailedFirstStart(t *testing.T) {
 	starts := filepath.Join(t.TempDir(), "starts")
 	t.Setenv(startsFile, starts)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -101,7 +101,7 @@ func TestMissedNotificationIsAnError(t *testing.T) {
 	}
 }
 
-func TestOnlyTheCurrentInstancesCountAsNotification(t *testing.T) {
+func TestOnlyCurrentInstanceListCountsAsNotification(t *testing.T) {
 	c := &clients{conns: make([]*wire.Conn, 2)}
 	for _, test := range []struct {
 		hasExtra bool

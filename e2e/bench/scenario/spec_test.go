@@ -29,7 +29,7 @@ func TestSuitesParse(t *testing.T) {
 	}
 }
 
-func TestBadSpecsAreRefused(t *testing.T) {
+func TestInvalidSpecsAreRejected(t *testing.T) {
 	for _, text := range []string{"no-such-scenario", "mixed?colour=red", "mixed?concurrency=many"} {
 		if _, err := ParseSpecs(text, DefaultOptions()); err == nil {
 			t.Errorf("%s: no error", text)
@@ -50,7 +50,7 @@ func TestTargetsParse(t *testing.T) {
 	}
 }
 
-func TestContentHasItsSizeAndDiffers(t *testing.T) {
+func TestPayloadsHaveRequestedSizeAndDiffer(t *testing.T) {
 	first, second := payload.Of("id", 1, 1024), payload.Of("id", 2, 1024)
 	if len(first) != 1024 || first == second || payload.BelongsTo(first, "id", 1024) != nil || payload.BelongsTo(first, "other", 1024) == nil {
 		t.Errorf("contents %.40q and %.40q", first, second)

@@ -22,8 +22,7 @@ func read(kind string, node int, call int64, value string, revision uint64) *his
 	return o
 }
 
-// validHistory returns a history of three nodes in which nothing is wrong, with a fault from 20 s to 30 s that
-// cut node 3 off.
+// validHistory returns a history of three nodes without violations. Node 3 is partitioned from 20 s to 30 s.
 func validHistory() *history.History {
 	held := map[string]history.Held{"k": {MD5: history.MD5("c"), Revision: 7}, "set": {MD5: history.MD5("s"), Revision: 5}}
 	there := map[string][]string{"svc": {"10.0.0.1:1", "10.0.0.9:9"}}
@@ -99,7 +98,7 @@ func limits() Limits {
 	return l
 }
 
-func TestAGoodHistoryHasNoViolation(t *testing.T) {
+func TestValidHistoryHasNoViolations(t *testing.T) {
 	r := Run(validHistory(), limits())
 	if len(r.Violations) > 0 || len(r.Undecided) > 0 {
 		t.Errorf("%q, undecided %v", r.Violations, r.Undecided)
@@ -109,7 +108,7 @@ func TestAGoodHistoryHasNoViolation(t *testing.T) {
 	}
 }
 
-// without returns a copy of configurations without a key.
+// without returns a copy of held without the key.
 func without(held map[string]history.Held, key string) map[string]history.Held {
 	out := map[string]history.Held{}
 	for k, v := range held {
@@ -120,7 +119,7 @@ func without(held map[string]history.Held, key string) map[string]history.Held {
 	return out
 }
 
-func TestEachBrokenPromiseIsFound(t *testing.T) {
+func TestEachViolationIsDetected(t *testing.T) {
 	for _, c := range []struct {
 		name, invariant string
 		breaks          func(h *history.History)
@@ -267,7 +266,7 @@ func TestEachBrokenPromiseIsFound(t *testing.T) {
 	}
 }
 
-func TestWhatMayBeMissing(t *testing.T) {
+func TestAllowedInstanceGapsAreNotViolations(t *testing.T) {
 	missing := func(h *history.History, node int, from, to int64) {
 		for _, s := range h.Samples {
 			if s.Node == node && s.Call >= from*second && s.Call <= to*second {
@@ -306,8 +305,8 @@ func TestWhatMayBeMissing(t *testing.T) {
 	}
 }
 
-// TestOneThatDiesWithItsNodeIsKeptForAWhile has nobody tell the others that a client went.
-func TestOneThatDiesWithItsNodeIsKeptForAWhile(t *testing.T) {
+// If a client dies together with its node, the other nodes are not notified and may keep its instance for a while.
+func TestInstanceThatDiesWithItsNodeHasGracePeriod(t *testing.T) {
 	for until, fine := range map[int64]bool{30: true, 50: false} {
 		h := validHistory()
 		h.Faults = []*history.Fault{{Name: "kill", Nodes: []int{2}, Begin: 10*second + second/20, Healed: 11 * second, End: 12 * second}}
@@ -322,7 +321,7 @@ func TestOneThatDiesWithItsNodeIsKeptForAWhile(t *testing.T) {
 	}
 }
 
-func TestWhatIsUnknownMayHaveHappenedOrNot(t *testing.T) {
+func TestWriteWithUnknownOutcomeMayOrMayNotApply(t *testing.T) {
 	for _, happened := range []bool{false, true} {
 		h := &history.History{Ops: []*history.Op{
 			write(history.Put, 1, 1*second, "a", 1),
@@ -339,8 +338,8 @@ func TestWhatIsUnknownMayHaveHappenedOrNot(t *testing.T) {
 	}
 }
 
-// TestWhatANodeDoesLateIsNoLoss has a node that stood still write, after a newer change, what it was sent before; its client had given up.
-func TestWhatANodeDoesLateIsNoLoss(t *testing.T) {
+// A paused node may apply a write after a newer one, when the client has already timed out.
+func TestLateWriteWithUnknownOutcomeIsNotLoss(t *testing.T) {
 	for _, kind := range []string{history.Put, history.Remove} {
 		h := &history.History{
 			Ops:    []*history.Op{write(kind, 1, 1*second, "a", 0), write(history.Put, 2, 7*second, "b", 10)},
@@ -360,8 +359,8 @@ func TestWhatANodeDoesLateIsNoLoss(t *testing.T) {
 	}
 }
 
-// TestManyDoubtsAreDecidedSoon has what a run with several kills has: most operations known, some not.
-func TestManyDoubtsAreDecidedSoon(t *testing.T) {
+// A run with several kills produces such a history: most outcomes are known, some are not.
+func TestHistoryWithManyUnknownOutcomesIsDecided(t *testing.T) {
 	h := &history.History{}
 	revision := uint64(0)
 	for i := range int64(2000) {
