@@ -12,9 +12,9 @@ import (
 	"github.com/nacre-server/nacre/server/ldap/ldaptest"
 )
 
-// TestDirectoryLoginNeedsTheSecondFactor checks an LDAP user of Nacos to whom an administrator gave a password, and who
-// then turned on two-factor login.
-func TestDirectoryLoginNeedsTheSecondFactor(t *testing.T) {
+// TestLDAPLoginRequiresSecondFactor covers an LDAP user created by Nacos who was given a local password
+// and then enabled two-factor login.
+func TestLDAPLoginRequiresSecondFactor(t *testing.T) {
 	d := ldaptest.Start(t)
 	s, _, now := withAdmin(t)
 	s.Directory.ldap = ldap.New(ldap.Config{
@@ -41,8 +41,9 @@ func TestDirectoryLoginNeedsTheSecondFactor(t *testing.T) {
 	}
 }
 
-// TestDirectoryUserHasOneAccount logs in with both names of a user, and as a user who also has the name of another one.
-func TestDirectoryUserHasOneAccount(t *testing.T) {
+// TestLDAPUserHasOneAccount logs in with each of a user's two names, and as a user whose uid equals
+// another user's.
+func TestLDAPUserHasOneAccount(t *testing.T) {
 	d := ldaptest.Start(t)
 	d.Modify(`dn: cn=Eva,ou=people,dc=example,dc=com
 objectClass: user

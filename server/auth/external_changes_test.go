@@ -40,7 +40,7 @@ func anyCommand(t *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: b}
 }
 
-func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
+func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := NewState(), NewState()
 		for _, cmd := range rapid.SliceOfN(rapid.Custom(anyCommand), 1, 40).Draw(t, "commands") {
@@ -58,7 +58,7 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 	})
 }
 
-func TestASessionThatIsTakenKeepsWhenItWasUsed(t *testing.T) {
+func TestApplyExternalKeepsSessionLastSeen(t *testing.T) {
 	s := NewState()
 	s.LoadUser(&User{Name: "u"})
 	s.LoadSession(&Session{ID: "1", User: "u", ExpiresMs: 100})

@@ -13,7 +13,7 @@ func openOf(n *authpb.Session, u *User) *authpb.Open {
 	return &authpb.Open{Session: n, IfHash: u.Hash, MaxUser: maxSessionsPerUser, MaxAll: maxSessions}
 }
 
-func TestLockedAddressEvictsNoNames(t *testing.T) {
+func TestLockedAddressCannotEvictLockedNames(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	for n := range 5 {
 		if _, err := s.Logins.WithPassword(t.Context(), "admin", "wrong", fmt.Sprintf("10.0.0.%d", n), ""); fault.CodeOf(err) != CodeLogin {
@@ -27,7 +27,7 @@ func TestLockedAddressEvictsNoNames(t *testing.T) {
 		}
 		end(lockout.Failed)
 	}
-	for n := range 10_000 { // as many names as a guard remembers
+	for n := range 10_000 { // the capacity of a lockout guard
 		if _, err := s.Logins.WithPassword(t.Context(), fmt.Sprint(n), "wrong", "10.9.9.9", ""); fault.CodeOf(err) != CodeLocked {
 			t.Fatalf("attempt %d: %v", n, err)
 		}

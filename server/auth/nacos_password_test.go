@@ -41,18 +41,18 @@ func TestPlaceholderPasswordsDoNotLogIn(t *testing.T) {
 		name, password string
 		ok, logged     bool
 	}{
-		{"nacos", "nacos", true, false}, // the documented first user of Nacos, with whom applications log in
+		{"nacos", "nacos", true, false}, // the documented default user of Nacos, which applications log in with
 		{"LDAP_anna", "nacos", false, true},
 		{"ldap_ben", "nacos", false, true},
 		{"LDAP_nacos", "nacos", false, true},
 		{"carol", "nacos", false, true},
 		{"LDAP_dora", "set by ldap.default.password", false, true},
 		{"emil", "set by ldap.default.password", false, true},
-		{"LDAP_fritz", "nacos", false, false}, // only a wrong password
-		{"LDAP_fritz", other, true, false},    // somebody set one
+		{"LDAP_fritz", "nacos", false, false}, // an ordinary wrong password
+		{"LDAP_fritz", other, true, false},    // the placeholder was replaced by a real password
 		{"orders", right, true, false},        // a row that an operator copied
 	} {
-		for range 2 { // the second answer is remembered
+		for range 2 { // the second result comes from the cache
 			log.Reset()
 			u, err := s.Clients.Check(t.Context(), tt.name, tt.password, "10.0.0.1")
 			if (err == nil) != tt.ok || !tt.ok && fault.CodeOf(err) != CodeLogin {

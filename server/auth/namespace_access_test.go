@@ -49,7 +49,7 @@ func TestNamespaceAccess(t *testing.T) {
 	set("anna", "public", "")
 
 	t.Run("roles with other permissions", func(t *testing.T) {
-		if _, err := s.Accounts.SetRole(t.Context(), by, "test-reader", false, "ben"); err != nil { // of no use yet
+		if _, err := s.Accounts.SetRole(t.Context(), by, "test-reader", false, "ben"); err != nil { // the role has no permissions yet
 			t.Fatal(err)
 		}
 		if _, err := s.Accounts.SetRole(t.Context(), by, "shop", false, "anna"); err != nil {

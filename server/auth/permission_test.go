@@ -30,12 +30,12 @@ func TestPermissionCoversResource(t *testing.T) {
 		{"public:*:*", "r", Resource{"public", "shop", Configs, "a"}, true},
 		{":*:*", "r", Resource{"public2", "shop", Configs, "a"}, false},
 		{"dev:*:config/*", "r", Resource{Namespace: "dev", Kind: Configs}, true},
-		{"dev:*:config/app*", "r", Resource{Namespace: "dev", Kind: Configs}, false}, // a list shows the others, too
+		{"dev:*:config/app*", "r", Resource{Namespace: "dev", Kind: Configs}, false}, // a list would include other configurations
 		{"dev:*:*", "r", All(Configs), false},
 		{"*:*:config/*", "r", All(Configs), true},
 		{"", "r", app, false},
 
-		// A * ends with its part.
+		// A * doesn't extend beyond its segment.
 		{"*:shop:*", "r", app, true},
 		{"*:shop:*", "r", Resource{"prod", "secret", Configs, "com.acme:shop:db.yaml"}, false},
 		{"*:shop:*", "r", Resource{"prod", "secret", Services, "providers:com.acme.Pay:shop:"}, false},
@@ -45,11 +45,11 @@ func TestPermissionCoversResource(t *testing.T) {
 		{"dev:*:*", "r", Resource{"prod", "dev:g", Configs, "dev:g:config/a"}, false},
 		{"*:*:config/app:*", "r", Resource{"dev", "g", Configs, "x:config/app:1"}, false},
 		{"*:*:config/app:*", "r", Resource{"dev", "g", Configs, "app:1"}, true},
-		{"dev:a:b:config/x:y", "r", Resource{"dev", "a:b", Configs, "x:y"}, true}, // groups and names have colons, too
+		{"dev:a:b:config/x:y", "r", Resource{"dev", "a:b", Configs, "x:y"}, true}, // groups and names may contain colons
 		{"dev:a:*:config/x", "r", Resource{"dev", "a:b", Configs, "x"}, true},
 		{"dev:a:*", "r", Resource{"dev", "a:b", Configs, "x"}, false},
 
-		// With fewer colons a * is for whole parts.
+		// In a pattern with fewer colons, a * can cover whole segments.
 		{"*", "r", app, true},
 		{"dev:*", "r", app, true},
 		{"de*:*", "r", app, true},
@@ -69,7 +69,7 @@ func TestPermissionCoversResource(t *testing.T) {
 	}
 }
 
-func TestPermissionIsForSomethingOfAResource(t *testing.T) {
+func TestPermissionCoversPartOfResource(t *testing.T) {
 	for _, c := range []struct {
 		resource string
 		on       Resource
@@ -89,7 +89,7 @@ func TestPermissionIsForSomethingOfAResource(t *testing.T) {
 		{"*:config/*", InNamespace("dev"), true},
 		{"*:*:lock/*", All(Locks), true},
 		{"*:*:lock/*", All(Configs), false},
-		{"dev:*:*", All(Locks), true}, // that there is no lock in a namespace is not for patterns to know
+		{"dev:*:*", All(Locks), true}, // patterns don't know that locks have no namespace
 	} {
 		s := NewState()
 		s.LoadPermission(Permission{Role: "r", Resource: c.resource, Action: Read})
@@ -99,9 +99,9 @@ func TestPermissionIsForSomethingOfAResource(t *testing.T) {
 	}
 }
 
-func TestPatternsOverlapWhereATextMatchesBoth(t *testing.T) {
+func TestOverlapsAgreesWithBruteForce(t *testing.T) {
 	pattern := rapid.StringOfN(rapid.RuneFrom([]rune("ab*")), 0, 4, -1)
-	var texts []string // all that patterns of that length can differ by
+	var texts []string // all strings of a and b up to length 8, enough to find any overlap
 	for i := range 1 << 9 {
 		for n := range 9 {
 			text := ""
@@ -125,7 +125,7 @@ func TestPatternsOverlapWhereATextMatchesBoth(t *testing.T) {
 	})
 }
 
-func TestPermissionIsShownAsResource(t *testing.T) {
+func TestPermissionResourceRoundTrips(t *testing.T) {
 	for _, r := range []Resource{{}, {Namespace: "dev"}, {Group: "g"}, {"dev", "g", Configs, "a"}, {"dev", "a:b", Services, "x:config/y"}, {Kind: Locks, Name: "k"}, {Namespace: "dev", Name: "a"}, All(Configs)} {
 		if got, ok := (Permission{Resource: r.String()}).On(); !ok || got != r {
 			t.Errorf("%s is for %+v, %t", r, got, ok)
@@ -141,7 +141,7 @@ func TestPermissionIsShownAsResource(t *testing.T) {
 	}
 }
 
-func TestPatternsAreWhatTheirRegularExpressionsAre(t *testing.T) {
+func TestMatchesAgreesWithRegexp(t *testing.T) {
 	text := rapid.StringOfN(rapid.RuneFrom([]rune("ab:")), 0, 12, -1)
 	rapid.Check(t, func(t *rapid.T) {
 		pattern, text := rapid.StringOfN(rapid.RuneFrom([]rune("ab:*")), 0, 8, -1).Draw(t, "pattern"), text.Draw(t, "text")

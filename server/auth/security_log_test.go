@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestTheLogSaysWhoIsRefusedOnceInAWhile(t *testing.T) {
+func TestRejectionLogIsRateLimited(t *testing.T) {
 	s, _, now := withAdmin(t)
 	var log bytes.Buffer
 	counted := map[fault.Code]int{}
@@ -34,7 +34,7 @@ func TestTheLogSaysWhoIsRefusedOnceInAWhile(t *testing.T) {
 		t.Errorf("later there are %d lines", lines)
 	}
 	now.Add(time.Second)
-	for range 3 * maxRemembered { // strangers from everywhere
+	for range 3 * maxRemembered { // rejections from many different addresses
 		_ = s.RecordRejection(t.Context(), Attempt{IP: now.Now().String()}, fault.New(fault.Denied, "no"))
 		now.Add(time.Millisecond)
 	}

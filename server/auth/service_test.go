@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is a journal that decides at once.
+// direct is an in-memory journal that applies commands synchronously.
 type direct struct {
 	mu       sync.Mutex
 	state    *State
@@ -71,7 +71,7 @@ func login(t *testing.T, s *Service) string {
 	return token
 }
 
-func TestTheLinkOfTheSetUpWorksOnce(t *testing.T) {
+func TestSetupLinkWorksOnce(t *testing.T) {
 	s, _, _ := start(t)
 	link := s.Setup.Token()
 	if len(link) < 26 || !s.Setup.Needed() {
@@ -123,7 +123,7 @@ func TestSetupLinkWorksOnAllNodesWithTheSameKey(t *testing.T) {
 	}
 }
 
-func TestOnlyOneOfManyAtOnceBecomesTheAdministrator(t *testing.T) {
+func TestConcurrentSetupCreatesOneAdmin(t *testing.T) {
 	s, _, _ := start(t)
 	link := s.Setup.Token()
 	var wg sync.WaitGroup
@@ -147,7 +147,7 @@ func TestOnlyOneOfManyAtOnceBecomesTheAdministrator(t *testing.T) {
 	}
 }
 
-func TestNoCommandHoldsASecret(t *testing.T) {
+func TestCommandsContainNoSecrets(t *testing.T) {
 	s, j, _ := withAdmin(t)
 	token := login(t, s)
 	if err := s.Logins.ChangePassword(t.Context(), Actor{User: "admin"}, "admin", right, other); err != nil {
@@ -162,7 +162,7 @@ func TestNoCommandHoldsASecret(t *testing.T) {
 	}
 }
 
-func TestPasswordsAreHashedAsNacosDoes(t *testing.T) {
+func TestPasswordHashFormatMatchesNacos(t *testing.T) {
 	g := passwords.NewHasher(maxHashing, maxHashWaiting)
 	hash, err := g.Hash(t.Context(), right)
 	if err != nil || !strings.HasPrefix(hash, "$2a$10$") {
@@ -173,7 +173,7 @@ func TestPasswordsAreHashedAsNacosDoes(t *testing.T) {
 	}
 }
 
-func TestHashesOfNacosStayValid(t *testing.T) {
+func TestNacosPasswordHashesStayValid(t *testing.T) {
 	s, j, _ := start(t)
 	hash, err := bcrypt.GenerateFromPassword([]byte("nacos"), 10)
 	if err != nil {
@@ -185,7 +185,7 @@ func TestHashesOfNacosStayValid(t *testing.T) {
 	}
 }
 
-func TestWrongLoginsAreToldApartByNothing(t *testing.T) {
+func TestFailedLoginsLookTheSame(t *testing.T) {
 	s, _, now := withAdmin(t)
 	text := map[string][]string{}
 	for _, name := range []string{"admin", "nobody", "a\xff"} {
@@ -206,7 +206,7 @@ func TestWrongLoginsAreToldApartByNothing(t *testing.T) {
 	}
 }
 
-func TestAPasswordThatBcryptWouldCutOffIsWrong(t *testing.T) {
+func TestPasswordOverBcryptLimitIsRejected(t *testing.T) {
 	s, j, _ := start(t)
 	hash, err := bcrypt.GenerateFromPassword([]byte(strings.Repeat("p", 72)), 10)
 	if err != nil {
@@ -221,7 +221,7 @@ func TestAPasswordThatBcryptWouldCutOffIsWrong(t *testing.T) {
 	}
 }
 
-func TestALockedNameIsLockedWithTheRightPasswordToo(t *testing.T) {
+func TestLockoutAlsoRejectsCorrectPassword(t *testing.T) {
 	s, _, now := withAdmin(t)
 	for range 5 {
 		if _, err := s.Logins.WithPassword(t.Context(), "admin", "wrong", "10.0.0.1", ""); fault.CodeOf(err) != CodeLogin {
@@ -239,7 +239,7 @@ func TestALockedNameIsLockedWithTheRightPasswordToo(t *testing.T) {
 	login(t, s)
 }
 
-func TestSessionsEnd(t *testing.T) {
+func TestSessionLogoutRevocationAndExpiry(t *testing.T) {
 	s, j, now := withAdmin(t)
 	me := Actor{User: "admin"}
 	a, b, c := login(t, s), login(t, s), login(t, s)
@@ -307,7 +307,7 @@ func TestSessionsEnd(t *testing.T) {
 	}
 }
 
-func TestPasswordsAreChangedByTheirUserAlone(t *testing.T) {
+func TestChangePasswordRejectsInvalidRequests(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	for _, tt := range []struct {
 		name, by, old, new string
@@ -327,7 +327,7 @@ func TestPasswordsAreChangedByTheirUserAlone(t *testing.T) {
 	login(t, s)
 }
 
-func TestUseMakesASessionLiveLongerAtMostEachTenMinutesAndSevenDays(t *testing.T) {
+func TestSessionExtensionIsThrottledAndCappedAtSevenDays(t *testing.T) {
 	s, j, now := withAdmin(t)
 	token := login(t, s)
 	begun, wrote := now.Now(), len(j.commands)
@@ -345,7 +345,7 @@ func TestUseMakesASessionLiveLongerAtMostEachTenMinutesAndSevenDays(t *testing.T
 	}
 }
 
-func TestTheOldestSessionsEndWhenThereAreTooMany(t *testing.T) {
+func TestSessionLimitEvictsOldest(t *testing.T) {
 	s, j, now := withAdmin(t)
 	for i := range maxSessions {
 		id := SessionID(string(rune(i + 1000)))
@@ -371,7 +371,7 @@ func TestTheOldestSessionsEndWhenThereAreTooMany(t *testing.T) {
 	}
 }
 
-func TestRunWritesAndTellsWhatItCouldNot(t *testing.T) {
+func TestRunSweepsSessionsAndReportsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, state := New(clock.System{}, Options{})
 		j := &direct{state: state}
@@ -399,7 +399,7 @@ func TestRunWritesAndTellsWhatItCouldNot(t *testing.T) {
 	})
 }
 
-func TestEnteringAllocatesNothing(t *testing.T) {
+func TestUseSessionAllocatesAtMostOnce(t *testing.T) {
 	s, j, _ := start(t)
 	j.state.LoadUser(&User{Name: "u"})
 	j.state.LoadSession(&Session{ID: SessionID("token"), User: "u", ExpiresMs: 1 << 60})
@@ -415,7 +415,7 @@ func TestEnteringAllocatesNothing(t *testing.T) {
 	}
 }
 
-func TestManyLoginsAtOnceAreFewGuesses(t *testing.T) {
+func TestConcurrentLoginsCannotBypassLockout(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	codes := make(chan fault.Code, 40)
 	var wg sync.WaitGroup

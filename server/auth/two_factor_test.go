@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestCodeForgetsWrongPasswords(t *testing.T) {
+func TestValidCodeResetsFailedLogins(t *testing.T) {
 	s, _, now := withAdmin(t)
 	ctx, anna := t.Context(), Actor{User: "Anna", IP: "10.0.0.1"}
 	if err := s.Accounts.AddUser(ctx, Actor{User: "admin"}, anna.User, right); err != nil {
@@ -27,7 +27,7 @@ func TestCodeForgetsWrongPasswords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range 6 { // one more than lock a name
+	for i := range 6 { // one more than the lockout threshold
 		if _, err := s.Logins.WithPassword(ctx, anna.User, other, anna.IP, ""); fault.CodeOf(err) != CodeLogin {
 			t.Fatalf("wrong password %d: %v", i+1, err)
 		}
@@ -59,7 +59,7 @@ func TestTwoFactorPolicyToleratesDifferentClocks(t *testing.T) {
 	}
 }
 
-func TestCodesAreAcceptedOnceAndCountAsLogins(t *testing.T) {
+func TestTwoFactorCodesAreSingleUseAndCountTowardLockout(t *testing.T) {
 	s, j, now := withAdmin(t)
 	ctx, by := t.Context(), Actor{User: "admin", IP: "10.0.0.1"}
 	secret := NewFactorSecret()
@@ -169,7 +169,8 @@ func TestCodesAreAcceptedOnceAndCountAsLogins(t *testing.T) {
 		t.Error(err)
 	}
 
-	// Administrators and recovery remove the factor of others.
+	// Another user's second factor can be removed by an administrator, by account recovery or by deleting the
+	// user.
 	if err := s.Accounts.AddUser(ctx, by, "anna", right); err != nil {
 		t.Fatal(err)
 	}

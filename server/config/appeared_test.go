@@ -2,7 +2,7 @@ package config
 
 import "testing"
 
-func TestWhatAppearsIsTheFormalConfiguration(t *testing.T) {
+func TestExistenceChangeTracksOnlyFormalContent(t *testing.T) {
 	formal, gray := &Item{Formal: &Entry{}}, &Item{Grays: []*Gray{{}}}
 	for _, tt := range []struct {
 		name          string

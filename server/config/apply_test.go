@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// heard is a state with all that it told.
+// heard is a State that records its events and change notifications.
 type heard struct {
 	*State
 	told    []Event
@@ -24,7 +24,7 @@ func hearing() *heard {
 	return h
 }
 
-// present returns the rows that changes are of as they are now in s, as one who looks later sees them.
+// present returns the current value in s of each changed row, as a later scan of the database would see it.
 func present(s *State, changes []journal.Change) []journal.Change {
 	var rows []journal.Change
 	for _, c := range changes {
@@ -50,9 +50,10 @@ func present(s *State, changes []journal.Change) []journal.Change {
 	return rows
 }
 
-// TestAStateThatTakesAnothersChangesIsLikeIt gives one state commands. A second takes the changes of each at once, and tells
-// the same. A third takes, now and then, what the rows are by then, some of it twice.
-func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
+// TestApplyExternalMatchesDecide decides commands on one state. A second state applies each
+// command's changes immediately and must emit the same events. A third only catches up occasionally from the
+// current rows, and sees some of them twice.
+func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		a, near, far := hearing(), hearing(), hearing()
 		var owed, last []journal.Change
@@ -93,7 +94,7 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 	})
 }
 
-func TestWhatIsOlderTakesThePlaceOfNothing(t *testing.T) {
+func TestApplyExternalIgnoresOlderRevisions(t *testing.T) {
 	s := hearing()
 	_, first := mustDecide(t, s.State, KindPublish, publishPB("one"))
 	_, gray := mustDecide(t, s.State, KindPublish, grayPB(canary.GrayBeta, canary.BetaRule("10.0.0.9"), "g1"))
@@ -107,8 +108,8 @@ func TestWhatIsOlderTakesThePlaceOfNothing(t *testing.T) {
 	}
 }
 
-// A configuration that was removed and taken over from an archive has a revision of long ago.
-func TestWhatWasMadeAnewTakesThePlaceOfWhatIsNewer(t *testing.T) {
+// A configuration that was deleted and then restored from a backup has its old revision again.
+func TestApplyExternalAcceptsRecreatedConfigWithOlderRevision(t *testing.T) {
 	s := hearing()
 	mustDecide(t, s.State, KindPublish, publishPB("one"))
 	mustDecide(t, s.State, KindPublish, publishPB("two"))
@@ -122,12 +123,12 @@ func TestWhatWasMadeAnewTakesThePlaceOfWhatIsNewer(t *testing.T) {
 	}
 }
 
-// TestAChangeWithoutHistoryIsToldOnce is of a row that somebody changed in the database itself.
-func TestAChangeWithoutHistoryIsToldOnce(t *testing.T) {
+// TestExternalChangeWithoutHistoryEmitsOneEvent covers a row that was edited directly in the database.
+func TestExternalChangeWithoutHistoryEmitsOneEvent(t *testing.T) {
 	s := hearing()
 	e := &Entry{Key: testKey, ID: 7, Revision: 3, MD5: "m", SrcUser: "alice", SrcIP: "10.0.0.1"}
 	changed := *e
-	changed.MD5 = "n" // with the same revision: nobody numbered it
+	changed.MD5 = "n" // a direct edit doesn't change the revision
 	for range 2 {
 		s.ApplyExternal(EntryChange{After: e})
 	}

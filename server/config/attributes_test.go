@@ -7,9 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/clock"
 )
 
-// The submitting node has outdated attributes when it leaves them unchanged. The publish must keep the current ones, not
-// those that the submitter knows.
-func TestMissingAttributesAreThoseOfTheDecision(t *testing.T) {
+// The submitting node may have stale attributes. A publish that keeps attributes must keep the current ones.
+func TestKeptAttributesAreResolvedAtDecision(t *testing.T) {
 	publish := func(s *Service, d PublishRequest) {
 		d.Key, d.Content = testKey, []byte("x")
 		if _, err := s.Publish(t.Context(), Actor{}, d); err != nil {
@@ -53,7 +52,7 @@ func TestKeptTypeIsTheSameOnOlderNodes(t *testing.T) {
 	}
 }
 
-func TestOwnerStaysWhereAPublishLeavesItOut(t *testing.T) {
+func TestPublishCanKeepOrClearOwner(t *testing.T) {
 	s := newService(t)
 	publish := func(r PublishRequest) string {
 		r.Key, r.Content = testKey, []byte("x")
@@ -80,7 +79,7 @@ func TestOwnerStaysWhereAPublishLeavesItOut(t *testing.T) {
 	}
 }
 
-func TestHistoryKnowsTheOwnerOfRemovedConfigurations(t *testing.T) {
+func TestHistoryRecordsOwnerOnDelete(t *testing.T) {
 	e := &Entry{Key: testKey, Revision: 1, Attributes: Attributes{Owner: ptr("payments")}}
 	for op, want := range map[string]string{OpDelete: "payments", OpUpdate: ""} {
 		if v := e.history(op, 1, Note{}).version(); v.Owner != want {

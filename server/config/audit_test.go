@@ -10,8 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// TestAPublishIsReadAsItIsWritten compares what is read of a Publish field by field with the message itself.
-func TestAPublishIsReadAsItIsWritten(t *testing.T) {
+// TestPublishAuditRecordMatchesFullDecode compares the audit record from the partial decoder with one built from the
+// full message.
+func TestPublishAuditRecordMatchesFullDecode(t *testing.T) {
 	key, by := &configpb.Key{Namespace: "dev", Group: "g", DataId: "app-é.yaml"}, &configpb.Actor{User: "ann", Ip: "10.0.0.7"}
 	for _, p := range []*configpb.Publish{
 		{},
@@ -32,7 +33,7 @@ func TestAPublishIsReadAsItIsWritten(t *testing.T) {
 	}
 }
 
-func FuzzPublished(f *testing.F) {
+func FuzzPublishAuditRecord(f *testing.F) {
 	body, _ := proto.Marshal(&configpb.Publish{Key: &configpb.Key{Group: "g"}, Gray: &configpb.Gray{Name: "beta"}})
 	f.Add(body)
 	f.Add([]byte{0x0a, 4, 0x0a, 9, 'x', 'y'})

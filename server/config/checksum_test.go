@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/configpb"
 )
 
-// scanned returns the checksum of what a state holds, made anew.
+// scanned recomputes a state's checksum from scratch.
 func scanned(s *State) (sum uint64) {
 	s.Each(func(k Key, it *Item) bool {
 		sum += fingerprint(k, it)
@@ -20,7 +20,7 @@ func scanned(s *State) (sum uint64) {
 	return sum
 }
 
-func TestTheChecksumIsThatOfWhatIsHeld(t *testing.T) {
+func TestIncrementalChecksumMatchesFullScan(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s, other := NewState(nil), NewState(nil)
 		for range rapid.IntRange(1, 40).Draw(rt, "commands") {
@@ -64,8 +64,8 @@ func TestTheChecksumIsThatOfWhatIsHeld(t *testing.T) {
 	})
 }
 
-// Rows that are taken over keep the revisions that they had, so the node's own may stand still.
-func TestNodesAreNotComparedInTheMidstOfATakeover(t *testing.T) {
+// Adopted rows keep their original revisions, so the node's revision may not advance.
+func TestChecksumsDoNotMismatchDuringAdopt(t *testing.T) {
 	ahead, behind := NewState(nil), NewState(nil)
 	adopt := func(s *State, id string) {
 		p := publishPB(id)
@@ -86,7 +86,7 @@ func TestNodesAreNotComparedInTheMidstOfATakeover(t *testing.T) {
 	}
 }
 
-func TestNodesThatAreNotAtTheSameRevisionCompareAnOlderOne(t *testing.T) {
+func TestChecksumsAreComparedAtCommonRevision(t *testing.T) {
 	ahead, behind := NewState(nil), NewState(nil)
 	publish := func(s *State, i int) {
 		mustDecide(t, s, KindPublish, publishPB(fmt.Sprint(i)))
@@ -122,7 +122,7 @@ func TestNodesThatAreNotAtTheSameRevisionCompareAnOlderOne(t *testing.T) {
 	}
 }
 
-func TestOlderNodesAreNotCompared(t *testing.T) {
+func TestChecksumsOfOlderVersionsAreNotCompared(t *testing.T) {
 	s := NewState(nil)
 	mustDecide(t, s, KindPublish, publishPB("x"))
 	sent, err := json.Marshal(s.Sums())

@@ -121,7 +121,7 @@ func grayPB(name string, r canary.Rule, content string) *configpb.Publish {
 	})
 }
 
-func TestVariantsAreChosenByPriority(t *testing.T) {
+func TestCanariesAreChosenByPriority(t *testing.T) {
 	s := NewState(nil)
 	mustDecide(t, s, KindPublish, publishPB("formal"))
 	mustDecide(t, s, KindPublish, grayPB("tag_x", canary.TagRule("x"), "tagged"))
@@ -215,7 +215,7 @@ func TestQuota(t *testing.T) {
 	}
 }
 
-// drawCommand draws any command over few keys, so that commands meet each other.
+// drawCommand draws a random command. It uses few keys so that commands interact.
 func drawCommand(rt *rapid.T) (journal.Kind, proto.Message) {
 	drawKey := func() *configpb.Key {
 		return &configpb.Key{
@@ -268,7 +268,7 @@ func drawCommand(rt *rapid.T) (journal.Kind, proto.Message) {
 	return KindPublish, publish()
 }
 
-func TestTheSameCommandsLeadToTheSameStateAndChanges(t *testing.T) {
+func TestDecideIsDeterministic(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		a, b := NewState(nil), NewState(nil)
 		for range rapid.IntRange(1, 60).Draw(rt, "n") {
@@ -295,7 +295,7 @@ func dump(s *State) map[Key]Item {
 	s.Each(func(k Key, it *Item) bool {
 		one := *it
 		if len(one.Grays) == 0 {
-			one.Grays = nil // an empty list is none
+			one.Grays = nil // treat empty and nil as equal
 		}
 		all[k] = one
 		return true
@@ -303,7 +303,7 @@ func dump(s *State) map[Key]Item {
 	return all
 }
 
-// checkCounts compares the running counts with what is held.
+// checkCounts compares the incremental counts with a full scan.
 func checkCounts(rt *rapid.T, s *State) {
 	var configs, grays, bytes int64
 	perNS := map[string]int64{}
@@ -328,7 +328,7 @@ func checkCounts(rt *rapid.T, s *State) {
 	}
 }
 
-func TestReplaceTellsOfEachKeyThatDiffers(t *testing.T) {
+func TestReplaceReportsEachChangedKey(t *testing.T) {
 	told := map[Key]int{}
 	s := NewState(func(k Key, _, _ *Item) { told[k]++ })
 	put := func(s *State, id, content string) {
@@ -352,7 +352,7 @@ func TestReplaceTellsOfEachKeyThatDiffers(t *testing.T) {
 	}
 }
 
-func TestACommandThatCannotBeDecodedIsAnError(t *testing.T) {
+func TestMalformedCommandsAreErrors(t *testing.T) {
 	for _, cmd := range []journal.Command{{Kind: KindPublish, Body: []byte{0xff}}, {Kind: 1}} {
 		if _, _, err := NewState(nil).Decide(cmd); err == nil {
 			t.Errorf("command %v was decided", cmd)

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/configpb"
 )
 
-func TestEachDecidedChangeIsToldOnce(t *testing.T) {
+func TestEachChangeEmitsOneEvent(t *testing.T) {
 	var told []Event
 	var changed []string
 	_, s := New(clock.System{}, Options{
@@ -21,7 +21,7 @@ func TestEachDecidedChangeIsToldOnce(t *testing.T) {
 	})
 	actor := &configpb.Actor{User: "alice", Ip: "10.0.0.1"}
 	mustDecide(t, s, KindPublish, publishPB("one"))
-	mustDecide(t, s, KindPublish, publishPB("one")) // no client sees a difference, yet it happened
+	mustDecide(t, s, KindPublish, publishPB("one")) // same content: no change notification, but still an event
 	mustDecide(t, s, KindPublish, publishPB("two", func(p *configpb.Publish) { p.CasMd5 = "wrong" }))
 	mustDecide(t, s, KindPublish, publishPB("gray", func(p *configpb.Publish) {
 		p.Gray = &configpb.Gray{Name: canary.GrayBeta, Type: canary.RuleBeta, Version: canary.RuleVersion, Expr: "10.0.0.9"}

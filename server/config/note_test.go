@@ -21,7 +21,7 @@ func historyOf(changes []journal.Change) []*History {
 	return rows
 }
 
-func TestANoteStandsInTheRowOfItsChange(t *testing.T) {
+func TestNoteIsStoredInHistoryEntryOfItsChange(t *testing.T) {
 	var told []Event
 	s := NewState(nil)
 	s.onEvent = func(h Event) { told = append(told, h) }
@@ -63,7 +63,7 @@ func TestANoteStandsInTheRowOfItsChange(t *testing.T) {
 	}
 }
 
-func TestNotesAreChecked(t *testing.T) {
+func TestNoteValidation(t *testing.T) {
 	s := newService(t)
 	for _, tt := range []struct {
 		name string
@@ -98,7 +98,7 @@ func TestNotesAreChecked(t *testing.T) {
 	}
 }
 
-func TestPromotingMakesAVariantTheFormalContentInOneChange(t *testing.T) {
+func TestPromoteReplacesFormalContentAtomically(t *testing.T) {
 	var changed int
 	s := NewState(func(Key, *Item, *Item) { changed++ })
 	mustDecide(t, s, KindPublish, publishPB("formal", func(p *configpb.Publish) {

@@ -24,7 +24,7 @@ func BenchmarkLoadedMemory(b *testing.B) {
 			heap := func() uint64 {
 				var m runtime.MemStats
 				runtime.GC()
-				runtime.GC() // the first one leaves what pools hold
+				runtime.GC() // the first cycle doesn't free pooled objects
 				runtime.ReadMemStats(&m)
 				return m.HeapAlloc
 			}

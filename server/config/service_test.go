@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is a journal that decides at once, on the caller's goroutine, one command at a time.
+// direct is an in-memory journal that applies commands synchronously.
 type direct struct {
 	mu    sync.Mutex
 	state *State
@@ -31,7 +31,7 @@ func newService(t testing.TB) *Service {
 	return s
 }
 
-func TestCheckOfDrafts(t *testing.T) {
+func TestPublishValidation(t *testing.T) {
 	s := newService(t)
 	long := func(n int) *string {
 		b := make([]byte, n)
@@ -112,7 +112,8 @@ func TestBatchSkipsSecretsWithoutChecks(t *testing.T) {
 	}
 }
 
-// late is a journal with a command that this node has not applied before its next own one.
+// late is a journal that runs first before the next command, to simulate a change that this node hasn't
+// applied yet.
 type late struct {
 	journal.Journal
 	first func()
@@ -126,7 +127,8 @@ func (l *late) Submit(ctx context.Context, cmd journal.Command) (journal.Result,
 	return l.Journal.Submit(ctx, cmd)
 }
 
-// TestBatchCreatesWhatAnotherNodeDeleted creates a configuration that this node still has.
+// TestBatchCreatesWhatAnotherNodeDeleted creates a configuration that was deleted but is still in this node's
+// state.
 func TestBatchCreatesWhatAnotherNodeDeleted(t *testing.T) {
 	for _, policy := range []IfPresent{Skip, Abort} {
 		s := newService(t)

@@ -2,7 +2,7 @@ package config
 
 import "testing"
 
-func TestTypesInUsualSpellings(t *testing.T) {
+func TestParseTypeAcceptsCommonSpellings(t *testing.T) {
 	for word, want := range map[string]string{
 		"yaml": "yaml", "yml": "yaml", "YAML": "yaml", ".yaml": "yaml", " Yml ": "yaml", "application/x-yaml": "yaml", "text/yaml; charset=utf-8": "yaml",
 		"props": "properties", ".properties": "properties", "text/x-java-properties": "properties", "application/json": "json", "JSON": "json", "text/plain": "text", "txt": "text",

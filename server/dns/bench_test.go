@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-// BenchmarkReply measures answers without the network, of a service with few instances and of one with very many.
+// BenchmarkReply measures building a response, without the network, for a small and a very large service.
 func BenchmarkReply(b *testing.B) {
 	for _, n := range []int{10, 10_000} {
 		w := newWorld()

@@ -23,11 +23,11 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))
 }
 
-// testServer is a DNS server with one client that registers.
+// testServer is a DNS server with one naming client.
 type testServer struct {
 	*Server
 	client      *naming.Session
-	unavailable error // why it can't answer from what it has
+	unavailable error // returned by the readiness check
 }
 
 func newWorld() *testServer {
@@ -37,7 +37,7 @@ func newWorld() *testServer {
 	return w
 }
 
-// register makes instances all that a service has, by namespace/group/name.
+// register sets the instances of a service, given as namespace/group/name.
 func (w *testServer) register(t interface{ Fatal(...any) }, service string, instances ...naming.Instance) {
 	p := strings.SplitN(service, "/", 3)
 	if err := w.client.RegisterBatch(naming.Key{Namespace: p[0], Group: p[1], Name: p[2]}, instances); err != nil {
@@ -53,7 +53,7 @@ func query(name, kind string) *lib.Msg {
 	return new(lib.Msg).SetQuestion(name, lib.StringToType[kind])
 }
 
-// shown returns the data of records in order, without names and lifetimes.
+// shown returns the sorted data of the records, without names and TTLs.
 func shown(rrs []lib.RR) string {
 	var out []string
 	for _, rr := range rrs {
@@ -65,7 +65,7 @@ func shown(rrs []lib.RR) string {
 	return strings.Join(out, ", ")
 }
 
-func TestNames(t *testing.T) {
+func TestNameResolution(t *testing.T) {
 	w := newWorld()
 	sick, off := at("10.0.0.3", 80, 1), at("10.0.0.4", 80, 1)
 	sick.Healthy, off.Enabled = false, false
@@ -136,7 +136,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func TestAServiceIsFoundAsSoonAsItIsThereAndInAnyCaseASecondLater(t *testing.T) {
+func TestNewServiceResolvesImmediatelyAndCaseInsensitivelyLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld()
 		count := func(name string) int { return len(w.reply(query(name, "A"), true).Answer) }
@@ -158,7 +158,7 @@ func TestAServiceIsFoundAsSoonAsItIsThereAndInAnyCaseASecondLater(t *testing.T) 
 	})
 }
 
-func TestProtectedServicesShowAll(t *testing.T) {
+func TestProtectThresholdIncludesUnhealthyInstances(t *testing.T) {
 	w := newWorld()
 	sick := at("10.0.0.2", 80, 1)
 	sick.Healthy = false
@@ -169,7 +169,7 @@ func TestProtectedServicesShowAll(t *testing.T) {
 	}
 }
 
-func TestMoreWeightIsMoreOftenFirst(t *testing.T) {
+func TestRecordOrderFollowsWeights(t *testing.T) {
 	w := newWorld()
 	w.register(t, "dev/g/a", at("10.0.0.1", 80, 1), at("10.0.0.2", 80, 9))
 	const tries = 4000
@@ -184,7 +184,7 @@ func TestMoreWeightIsMoreOftenFirst(t *testing.T) {
 	}
 }
 
-func TestAnswersAreBounded(t *testing.T) {
+func TestResponseSizeIsBounded(t *testing.T) {
 	w := newWorld()
 	var many []naming.Instance
 	for i := range 300 {
@@ -222,7 +222,7 @@ func TestAnswersAreBounded(t *testing.T) {
 	}
 }
 
-func TestAddressesBesidePlacesAreLeftOutBeforePlacesAre(t *testing.T) {
+func TestAdditionalRecordsAreDroppedBeforeSRVRecords(t *testing.T) {
 	w := newWorld()
 	var some []naming.Instance
 	for i := range 10 {
@@ -234,7 +234,7 @@ func TestAddressesBesidePlacesAreLeftOutBeforePlacesAre(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestUnsupportedQueriesAreRejected(t *testing.T) {
 	w := newWorld()
 	update := query("nacre.", "SOA")
 	update.Opcode = lib.OpcodeNotify
@@ -260,8 +260,9 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// A node whose memory is empty or grows old says so, as over HTTP and gRPC: a resolver asks another one then, and keeps nothing.
-func TestANodeThatHoldsNothingDoesNotSayThatThereIsNothing(t *testing.T) {
+// A node with missing or stale state must fail, as it does over HTTP and gRPC. The resolver then tries
+// another node and caches nothing.
+func TestUnavailableNodeReturnsServerFailure(t *testing.T) {
 	w := newWorld()
 	w.register(t, "public/g/s", at("10.0.0.1", 80, 1))
 	w.unavailable = errors.New("no leader is known yet")
@@ -280,8 +281,9 @@ func TestANodeThatHoldsNothingDoesNotSayThatThereIsNothing(t *testing.T) {
 	}
 }
 
-// TestEveryServiceHasAName registers services of legal names, and asks for them with every byte escaped.
-func TestEveryServiceHasAName(t *testing.T) {
+// TestEveryValidServiceNameResolves registers services with random valid names and queries them, both with every byte
+// escaped and in folded form.
+func TestEveryValidServiceNameResolves(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld()
 		k := naming.Key{
@@ -317,7 +319,7 @@ func TestEveryServiceHasAName(t *testing.T) {
 	})
 }
 
-func TestNamesOfAddressesSayThem(t *testing.T) {
+func TestAddressNameRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		b := rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "address")
 		addr, _ := netip.AddrFromSlice(b)
@@ -348,7 +350,7 @@ func FuzzReply(f *testing.F) {
 	f.Fuzz(func(t *testing.T, packet []byte) {
 		q := new(lib.Msg)
 		if q.Unpack(packet) != nil {
-			return // the library answers these itself
+			return // the DNS library handles malformed packets
 		}
 		for _, tcp := range []bool{false, true} {
 			m := w.reply(q, tcp)

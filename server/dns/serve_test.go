@@ -11,7 +11,7 @@ import (
 	lib "github.com/miekg/dns"
 )
 
-// start serves w until the test ends, and returns where.
+// start serves w until the test ends and returns the address.
 func start(t *testing.T, w *testServer) string {
 	t.Helper()
 	udp, tcp, err := Listen("127.0.0.1:0")
@@ -44,7 +44,7 @@ func ask(t *testing.T, network, addr string, q *lib.Msg) *lib.Msg {
 	return m
 }
 
-func TestQueriesOverBothProtocols(t *testing.T) {
+func TestQueriesOverUDPAndTCP(t *testing.T) {
 	w := newWorld()
 	w.register(t, "public/DEFAULT_GROUP/orders", at("10.0.0.1", 80, 1))
 	addr := start(t, w)
@@ -56,7 +56,7 @@ func TestQueriesOverBothProtocols(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoQueryHarmsNobody(t *testing.T) {
+func TestServerSurvivesMalformedPackets(t *testing.T) {
 	w := newWorld()
 	w.register(t, "public/DEFAULT_GROUP/orders", at("10.0.0.1", 80, 1))
 	addr := start(t, w)
@@ -66,7 +66,7 @@ func TestWhatIsNoQueryHarmsNobody(t *testing.T) {
 		t.Fatal(err)
 	}
 	loop := bytes.Clone(whole[:12])
-	loop = append(loop, 0xc0, 12, 0, 1, 0, 1) // a name that points at itself
+	loop = append(loop, 0xc0, 12, 0, 1, 0, 1) // a compression pointer to itself
 	bad := [][]byte{{}, {0}, whole[:11], whole[:12], whole[:20], loop, bytes.Repeat([]byte{0xff}, 600), make([]byte, 1500)}
 	for i := range whole {
 		b := bytes.Clone(whole)
@@ -86,7 +86,7 @@ func TestWhatIsNoQueryHarmsNobody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tcp.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(b))), b...)) // it may be closed already
+		tcp.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(b))), b...)) // the server may have closed the connection already
 		tcp.Close()
 	}
 	for _, network := range []string{"udp", "tcp"} {
@@ -96,7 +96,7 @@ func TestWhatIsNoQueryHarmsNobody(t *testing.T) {
 	}
 }
 
-func TestItEndsWhileConnectionsAreOpen(t *testing.T) {
+func TestShutdownAfterIdleConnection(t *testing.T) {
 	addr := start(t, newWorld())
 	idle, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -106,7 +106,7 @@ func TestItEndsWhileConnectionsAreOpen(t *testing.T) {
 	ask(t, "tcp", addr, query("nacre.", "SOA"))
 }
 
-func TestAnAddressThatIsTakenIsSaid(t *testing.T) {
+func TestListenFailsOnAddressInUse(t *testing.T) {
 	addr := start(t, newWorld())
 	if _, _, err := Listen(addr); err == nil {
 		t.Error("two listen on one address")

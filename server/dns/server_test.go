@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-func TestAServerAnswersDNSWhereItIsToldTo(t *testing.T) {
+func TestServerServesDNSOnlyIfConfigured(t *testing.T) {
 	s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.DNSAddr = "127.0.0.1:0" }))
 	res, err := http.Post(s.URL+"/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.7&port=8080&weight=3", "", nil)
 	if err != nil || res.StatusCode != http.StatusOK {

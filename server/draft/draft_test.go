@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// direct is a journal that decides at once, and a database of drafts.
+// direct is an in-memory journal that applies commands synchronously. It also serves as the draft store.
 type direct struct {
 	mu       sync.Mutex
 	state    *State
@@ -105,7 +105,7 @@ func TestTwoTabsDoNotOverwriteEachOther(t *testing.T) {
 	if _, err := save("a tab that slept", second); fault.CodeOf(err) != CodeStale {
 		t.Error("a tab that knew a dropped one:", err)
 	}
-	now.Add(-time.Hour) // a clock that was set back gives no version a second time
+	now.Add(-time.Hour) // setting the clock back must not reuse a version
 	if third, err := save("three", 0); err != nil || third == first || third == second {
 		t.Error(third, err)
 	}
@@ -137,7 +137,7 @@ func TestDraftsAreListedByUserAndByKey(t *testing.T) {
 	}
 }
 
-func TestDraftsThatMayNotBeAreRefusedAndNotWritten(t *testing.T) {
+func TestSaveRejectsInvalidDrafts(t *testing.T) {
 	s, j, _ := start(t)
 	for _, tt := range []struct {
 		name  string
@@ -161,7 +161,7 @@ func TestDraftsThatMayNotBeAreRefusedAndNotWritten(t *testing.T) {
 	}
 }
 
-func TestThereAreOnlySoManyDrafts(t *testing.T) {
+func TestDraftCountAndSizeLimits(t *testing.T) {
 	s, j, _ := start(t)
 	save := func(user, dataID string, size int, ifVersion uint64) (uint64, error) {
 		return s.Save(t.Context(), Draft{User: user, Key: key(dataID), Content: make([]byte, size)}, ifVersion)
@@ -237,7 +237,7 @@ func TestOldDraftsAreDropped(t *testing.T) {
 	})
 }
 
-func TestReplacedStateHoldsWhatItGot(t *testing.T) {
+func TestReplaceSwapsAllDrafts(t *testing.T) {
 	s, j, _ := start(t)
 	if _, err := s.Save(t.Context(), Draft{User: "alice", Key: key("a"), Content: []byte("x")}, 0); err != nil {
 		t.Fatal(err)
@@ -251,7 +251,7 @@ func TestReplacedStateHoldsWhatItGot(t *testing.T) {
 	}
 }
 
-func TestCommandsThatCannotBeReadAreErrors(t *testing.T) {
+func TestMalformedCommandsAreErrors(t *testing.T) {
 	s := NewState()
 	for _, cmd := range []journal.Command{{Kind: 1}, {Kind: KindSave, Body: []byte{0xff}}, {Kind: KindSweep + 1}} {
 		if _, _, err := s.Decide(cmd); err == nil {
@@ -266,7 +266,7 @@ func TestCommandsThatCannotBeReadAreErrors(t *testing.T) {
 	}
 }
 
-func TestDigestsTellFieldsApart(t *testing.T) {
+func TestDigestDistinguishesFields(t *testing.T) {
 	seen := map[string]string{}
 	for name, d := range map[string]Draft{
 		"nothing": {}, "content": {Content: []byte("a")}, "type": {Type: "a"}, "desc": {Desc: "a"}, "app": {AppName: "a"}, "tags": {Tags: "a"}, "owner": {Owner: "a"}, "both": {Type: "a", Desc: "a"}, "one": {Type: "aa"},

@@ -26,7 +26,7 @@ func anyCommand(t *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: b}
 }
 
-func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
+func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := NewState(), NewState()
 		for _, cmd := range rapid.SliceOfN(rapid.Custom(anyCommand), 1, 40).Draw(t, "commands") {

@@ -12,7 +12,7 @@ type fact struct {
 
 func byKey(f fact) string { return f.key }
 
-func TestASubscriptionKeepsTheLastStateOfEachKey(t *testing.T) {
+func TestSubscriptionKeepsLastStatePerKey(t *testing.T) {
 	var topic Topic[fact]
 	s := Subscribe(&topic, byKey)
 	defer s.Close()
@@ -30,7 +30,7 @@ func TestASubscriptionKeepsTheLastStateOfEachKey(t *testing.T) {
 	}
 }
 
-func TestAClosedSubscriptionGetsNothing(t *testing.T) {
+func TestClosedSubscriptionReceivesNothing(t *testing.T) {
 	var topic Topic[fact]
 	s := Subscribe(&topic, byKey)
 	s.Close()
@@ -40,7 +40,7 @@ func TestAClosedSubscriptionGetsNothing(t *testing.T) {
 	}
 }
 
-func TestTheLastStateIsNeverLost(t *testing.T) {
+func TestConcurrentPublishersNeverLoseLastState(t *testing.T) {
 	var topic Topic[fact]
 	s := Subscribe(&topic, byKey)
 	defer s.Close()

@@ -12,7 +12,7 @@ type waiter struct {
 	name int
 }
 
-func TestPendingHoldsEachElementOnce(t *testing.T) {
+func TestPendingContainsEachElementOnce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var set Pending[*waiter]
 		all := make([]*waiter, 20)

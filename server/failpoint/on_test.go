@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestParseReadsActionsAndPassages(t *testing.T) {
+func TestParseReadsActionsAndCounts(t *testing.T) {
 	m, err := parse("a=exit@17, b=sleep:100ms;c=error d=error%5")
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestOnlyAFaultsTextLeavesTheProcess(t *testing.T) {
+func TestOnlyFaultTextIsExposed(t *testing.T) {
 	f := Wrap(Conflict, io.ErrUnexpectedEOF, "%s was changed", "a").WithCode("cas")
 	wrapped := fmt.Errorf("publish: %w", f)
 	for _, tt := range []struct {

@@ -21,7 +21,7 @@ func opened(size int) *Feed {
 	return f
 }
 
-func TestNothingIsToldBeforeTheFeedIsOpen(t *testing.T) {
+func TestAppendBeforeOpenIsDropped(t *testing.T) {
 	f := New(clock.System{}, 10)
 	f.Append(Event{Kind: ServerState})
 	if b := f.Since(f.First()-1, &Filter{}, 10); len(b.Events) != 0 || f.Count() != 0 {
@@ -29,7 +29,7 @@ func TestNothingIsToldBeforeTheFeedIsOpen(t *testing.T) {
 	}
 }
 
-func TestNumbersHaveNoHolesAndGoOnAboveTheLastProcess(t *testing.T) {
+func TestSequenceNumbersAreGaplessAndIncreaseAcrossRestarts(t *testing.T) {
 	f := opened(10)
 	for range 3 {
 		f.Append(Event{Kind: ConfigPublished})
@@ -53,7 +53,7 @@ func TestNumbersHaveNoHolesAndGoOnAboveTheLastProcess(t *testing.T) {
 	}
 }
 
-func TestTheRingIsBoundedByBytesToo(t *testing.T) {
+func TestRingIsBoundedByBytes(t *testing.T) {
 	f := opened(1 << 16)
 	large := strings.Repeat("x", 1<<20)
 	for range 200 {
@@ -64,8 +64,8 @@ func TestTheRingIsBoundedByBytesToo(t *testing.T) {
 	}
 }
 
-// TestAReaderGetsEachEventOnceOrIsToldHowManyItMissed compares with a plain list.
-func TestAReaderGetsEachEventOnceOrIsToldHowManyItMissed(t *testing.T) {
+// TestReaderGetsEachEventOnceOrMissedCount compares the feed with a plain list.
+func TestReaderGetsEachEventOnceOrMissedCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.IntRange(1, 20).Draw(t, "size")
 		f := opened(size)
@@ -117,7 +117,7 @@ func TestAReaderGetsEachEventOnceOrIsToldHowManyItMissed(t *testing.T) {
 	})
 }
 
-func TestFiltersSelect(t *testing.T) {
+func TestFilterSelects(t *testing.T) {
 	e := Event{Kind: ConfigPublished, Namespace: "dev", Group: "G", DataID: "Shop.yml", User: "alice"}
 	for _, tc := range []struct {
 		namespace, kinds, text string
@@ -206,7 +206,7 @@ func TestManyReadersSeeTheSameOrder(t *testing.T) {
 	}
 }
 
-func TestWaitEndsWithItsContext(t *testing.T) {
+func TestWaitEndsWhenContextIsCanceled(t *testing.T) {
 	f := opened(10)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -215,7 +215,7 @@ func TestWaitEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestAReaderOfAnotherProcessIsToldThatItMissedSome(t *testing.T) {
+func TestCursorFromAnotherProcessReportsMissedEvents(t *testing.T) {
 	f := opened(10)
 	for range 25 {
 		f.Append(Event{Kind: ServerState})
@@ -243,7 +243,7 @@ func TestAReaderOfAnotherProcessIsToldThatItMissedSome(t *testing.T) {
 	}
 }
 
-func TestTheRingGrowsAndThenDropsTheOldest(t *testing.T) {
+func TestRingGrowsThenDropsOldest(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.IntRange(1, 700).Draw(t, "size")
 		f := opened(size)

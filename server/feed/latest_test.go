@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestTheLatestAreTheLastThatAreSelected(t *testing.T) {
+func TestLatestReturnsLastMatchingEvents(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		f := opened(rapid.SampledFrom([]int{1, 7, 3000, 6000}).Draw(t, "size"))
 		n := rapid.IntRange(0, 9000).Draw(t, "events")

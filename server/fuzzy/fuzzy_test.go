@@ -53,7 +53,7 @@ func TestPatternsMatch(t *testing.T) {
 	}
 }
 
-// patternRegexp is what a pattern of a name means, as a regular expression.
+// patternRegexp returns the regular expression that is equivalent to a name pattern.
 func patternRegexp(pattern string) *regexp.Regexp {
 	var b strings.Builder
 	b.WriteString(`(?s)\A`)
@@ -67,7 +67,7 @@ func patternRegexp(pattern string) *regexp.Regexp {
 	return regexp.MustCompile(b.String() + `\z`)
 }
 
-func TestPatternsMeanWhatARegularExpressionWould(t *testing.T) {
+func TestMatchesAgreesWithRegexp(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		group, id := rapid.StringMatching(`[ab*]{1,4}`), rapid.StringMatching(`[ab*]{1,5}`)
 		g, d := group.Draw(t, "group pattern"), id.Draw(t, "name pattern")
@@ -105,7 +105,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// nameSet is a plain map of what exists, which an index is told of.
+// nameSet is a map of existing names that reports its changes to an index.
 type nameSet struct {
 	mu    sync.Mutex
 	held  map[key]bool
@@ -139,8 +139,8 @@ func numbered(i int) key {
 	return key{Namespace: "public", Group: "g", Name: fmt.Sprintf("k%d", i)}
 }
 
-// TestAClientEndsUpKnowingWhatMatches lets messages be lost at random and compares with the plain map.
-func TestAClientEndsUpKnowingWhatMatches(t *testing.T) {
+// TestClientConvergesDespiteLostMessages drops messages at random and compares the client's view with a plain map.
+func TestClientConvergesDespiteLostMessages(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
 		for i := range 60 {
@@ -151,7 +151,7 @@ func TestAClientEndsUpKnowingWhatMatches(t *testing.T) {
 		for i := range 60 {
 			if rapid.Bool().Draw(t, "known") {
 				known[numbered(i)] = true
-				received = append(received, numbered(i), numbered(i)) // twice is once
+				received = append(received, numbered(i), numbered(i)) // duplicates are ignored
 			}
 		}
 		p, err := Parse("public>>g>>k*")
@@ -212,7 +212,7 @@ func TestAClientEndsUpKnowingWhatMatches(t *testing.T) {
 	})
 }
 
-func TestAPatternThatMatchesTooManyIsToldOfNoRemoval(t *testing.T) {
+func TestPatternOverMatchLimitSendsNoRemovals(t *testing.T) {
 	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
 	for i := range MaxMatches + 10 {
 		w.held[numbered(i)] = true
@@ -240,7 +240,7 @@ func TestAPatternThatMatchesTooManyIsToldOfNoRemoval(t *testing.T) {
 	}
 }
 
-func TestNoChangeIsMissedWhileWatchesBegin(t *testing.T) {
+func TestNoChangeIsMissedWhileWatchesStart(t *testing.T) {
 	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
 	var all sync.WaitGroup
 	stop := make(chan struct{})
@@ -285,8 +285,8 @@ func TestNoChangeIsMissedWhileWatchesBegin(t *testing.T) {
 	}
 }
 
-// TestWhatIsOwedIsBounded lets more and more names come and go while a client acknowledges nothing.
-func TestWhatIsOwedIsBounded(t *testing.T) {
+// TestPendingChangesAreBounded keeps adding and removing names while the client acknowledges nothing.
+func TestPendingChangesAreBounded(t *testing.T) {
 	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
 	for i := range 20 {
 		w.held[numbered(i)] = true
@@ -316,7 +316,7 @@ func TestWhatIsOwedIsBounded(t *testing.T) {
 	watch.Cancel()
 }
 
-func TestRemovalsAreToldOnceMoreWhereThatIsWanted(t *testing.T) {
+func TestRepeatRemovalsSendsRemovalsTwice(t *testing.T) {
 	x := NewIndex[key]()
 	x.RepeatRemovals = true
 	w, _, err := x.Watch(mustParse(t, "public>>g>>k*"), []key{numbered(1), numbered(2)}, false, func(f func(key) bool) { f(numbered(2)) }, func() {})
@@ -336,7 +336,7 @@ func TestRemovalsAreToldOnceMoreWhereThatIsWanted(t *testing.T) {
 	}
 }
 
-func TestWhenThereIsRoomAgainTheOthersAreTold(t *testing.T) {
+func TestWatchCatchesUpWhenBelowMatchLimit(t *testing.T) {
 	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
 	for i := range MaxMatches + 10 {
 		w.held[numbered(i)] = true
@@ -378,7 +378,7 @@ func TestWhenThereIsRoomAgainTheOthersAreTold(t *testing.T) {
 	}
 }
 
-func TestPatternsAndWatchesOfANodeAreBounded(t *testing.T) {
+func TestPatternLimitCountsDistinctPatterns(t *testing.T) {
 	x := NewIndex[key]()
 	none := func(func(key) bool) {}
 	for i := range maxPatterns {
@@ -394,7 +394,7 @@ func TestPatternsAndWatchesOfANodeAreBounded(t *testing.T) {
 	}
 }
 
-func TestClientsWithOnePatternShareOneWalk(t *testing.T) {
+func TestWatchesOfSamePatternShareOneScan(t *testing.T) {
 	w := &nameSet{held: map[key]bool{numbered(1): true}, index: NewIndex[key]()}
 	walks := 0
 	each := func(f func(key) bool) { walks++; w.each(f) }
@@ -415,7 +415,7 @@ func TestClientsWithOnePatternShareOneWalk(t *testing.T) {
 	}
 }
 
-// BenchmarkChangedWith5000Watches is a change that 5,000 clients with one pattern are told of.
+// BenchmarkChangedWith5000Watches measures one change that 5,000 watches of the same pattern are notified of.
 func BenchmarkChangedWith5000Watches(b *testing.B) {
 	x := NewIndex[key]()
 	for range 5000 {
@@ -433,8 +433,8 @@ func BenchmarkChangedWith5000Watches(b *testing.B) {
 	}
 }
 
-// TestWatchesComeAndGoWhileThingsChange is for the race detector, and leaves nothing behind.
-func TestWatchesComeAndGoWhileThingsChange(t *testing.T) {
+// TestConcurrentWatchesAndChangesLeakNothing mainly exercises the race detector.
+func TestConcurrentWatchesAndChangesLeakNothing(t *testing.T) {
 	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
 	stop := make(chan struct{})
 	var changes, clients sync.WaitGroup
@@ -479,8 +479,8 @@ func TestWatchesComeAndGoWhileThingsChange(t *testing.T) {
 	}
 }
 
-// BenchmarkWatchOf100000 is the first watch of a pattern, on a node with 100,000 names.
-func BenchmarkWatchOf100000(b *testing.B) {
+// BenchmarkWatchWith100000Names measures the first watch of a pattern.
+func BenchmarkWatchWith100000Names(b *testing.B) {
 	keys := make([]key, 100_000)
 	for i := range keys {
 		keys[i] = numbered(i)

@@ -9,8 +9,9 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestAtRestEachWatchKnowsWhatExists lets names come and go and clients begin, fail and end, and then rest.
-func TestAtRestEachWatchKnowsWhatExists(t *testing.T) {
+// TestAllWatchesConverge randomly adds and removes names, starts and cancels watches and fails
+// deliveries, then drains each watch.
+func TestAllWatchesConverge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type client struct {
 			watch *Watch[key]

@@ -30,7 +30,7 @@ func TestDirectory(t *testing.T) {
 		{"anna", ldaptest.Password, "anna", "developers shop staff", "reader"},
 		{"ANNA", ldaptest.Password, "anna", "developers shop staff", "reader"},
 		{"carl", ldaptest.Password, "carl", "Domain Users everybody sales", "seller"},
-		{"ben", ldaptest.Password, "ben", "unix", "shell"}, // admins is below another entry
+		{"ben", ldaptest.Password, "ben", "unix", "shell"}, // the admins group is outside the group base DN
 		{"anna", "wrong", "", "", ""},
 		{"anna", "", "", "", ""}, // servers accept this as an anonymous login
 		{"", ldaptest.Password, "", "", ""},
@@ -111,8 +111,8 @@ func TestDirectory(t *testing.T) {
 	})
 }
 
-// TestSilentDirectory checks that a server that accepts connections but never answers doesn't hold a login up.
-func TestSilentDirectory(t *testing.T) {
+// TestUnresponsiveDirectoryTimesOut uses a server that accepts connections but never responds.
+func TestUnresponsiveDirectoryTimesOut(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

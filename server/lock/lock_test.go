@@ -20,16 +20,16 @@ func command(t interface{ Fatal(...any) }, kind journal.Kind, m proto.Message) j
 	return journal.Command{Kind: kind, Body: b}
 }
 
-func TestACommandIsDecidedOnWhatIsHeld(t *testing.T) {
+func TestDecideLockCommands(t *testing.T) {
 	alice, bob := &lockpb.Actor{User: "alice", Ip: "10.0.0.1"}, &lockpb.Actor{User: "bob"}
 	for _, tt := range []struct {
 		name string
 		kind journal.Kind
 		do   proto.Message
-		// held is what a is held with beforehand: a lock with the token 7 that was renewed twice, nil for free.
+		// held is the initial lock on key "a", with token 7 and two renewals. nil means free.
 		held     *Lock
 		code     fault.Code
-		token    uint64 // of a afterwards, 0 for free
+		token    uint64 // token of "a" afterwards, 0 if free
 		renewals uint64
 		rows     int
 		told     []Event
@@ -106,9 +106,9 @@ func anyCommand(t *rapid.T, tokens []uint64) journal.Command {
 	return command(t, kind, m)
 }
 
-// TestAStateThatTakesAnothersChangesIsLikeIt also compares one that holds only what each command touches, as MySQL's
-// does, and one that was replaced in the end.
-func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
+// TestApplyExternalMatchesDecide also compares a state that loads only the rows each command
+// touches, as with MySQL, and a state filled by Replace.
+func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var decided, taken []Event
 		a, b, c := NewState(), NewState(), NewState()
@@ -144,7 +144,7 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 			}
 			for _, c := range changes {
 				b.ApplyExternal(c.(Change))
-				b.ApplyExternal(Change{Before: c.(Change).Before, After: c.(Change).After}) // once more is no news
+				b.ApplyExternal(Change{Before: c.(Change).Before, After: c.(Change).After}) // applying it again has no effect
 			}
 		}
 		if !reflect.DeepEqual(a.All(), b.All()) || !reflect.DeepEqual(a.Row(""), b.Row("")) || !reflect.DeepEqual(decided, taken) {

@@ -13,12 +13,11 @@ import (
 	"github.com/nacre-server/nacre/server/lock/lockpb"
 )
 
-// simulation is a cluster and its clients with everything that may go wrong between them: commands wait before
-// they come into the journal, in any order, nodes are behind, begin anew, and have clocks that were set wrong
-// and run apart.
+// simulation models a cluster and its clients with faults: commands reach the journal late and in any order,
+// nodes lag and restart, and clocks are offset and drift.
 type simulation struct {
 	t       *rapid.T
-	ms      int64 // the time as it is
+	ms      int64 // true time
 	log     []journal.Command
 	nodes   []*node
 	flights []*pendingCommand
@@ -30,8 +29,8 @@ type node struct {
 	state   *State
 	leases  *leases
 	applied int
-	wrong   time.Duration // what its clock is off by
-	drift   int64         // and how many ms it gains in a million
+	wrong   time.Duration // clock offset
+	drift   int64         // clock drift in parts per million
 	results map[int]Outcome
 }
 
@@ -39,7 +38,7 @@ func (n *node) now() time.Time {
 	return time.UnixMilli(0).Add(n.wrong + time.Duration(n.w.ms+n.w.ms*n.drift/1_000_000)*time.Millisecond)
 }
 
-// start makes the node one that has just loaded what it had.
+// start simulates a restart: the node reloads its locks and forgets their lease timers.
 func (n *node) start() {
 	before := n.state
 	n.state, n.leases = NewState(), newLeases()
@@ -53,18 +52,18 @@ func (n *node) start() {
 	}
 }
 
-// pendingCommand is a command on its way, and then in the journal.
+// pendingCommand is a command that a client has sent.
 type pendingCommand struct {
 	by      *node
 	askedMs int64
 	lease   int64
 	cmd     journal.Command
-	at      int // in the journal, -1 before
+	at      int // index in the journal, -1 until it is written
 	renews  *claimedLock
 	dead    bool
 }
 
-// claimedLock is a client that takes itself for the holder.
+// claimedLock is a period in which a client believes it holds a lock.
 type claimedLock struct {
 	key            string
 	token          uint64
@@ -84,7 +83,7 @@ func (w *simulation) write(f *pendingCommand) {
 	w.log = append(w.log, f.cmd)
 }
 
-// apply has the node follow the journal by so many entries.
+// apply applies up to the given number of journal entries on the node.
 func (n *node) apply(entries int) {
 	for ; entries > 0 && n.applied < len(n.w.log); entries-- {
 		out, _, err := n.state.Decide(n.w.log[n.applied])
@@ -97,7 +96,7 @@ func (n *node) apply(entries int) {
 	n.w.deliverResults(n)
 }
 
-// deliverResults tells clients of what their nodes have applied.
+// deliverResults gives the node's clients the results of the commands it has applied.
 func (w *simulation) deliverResults(n *node) {
 	for _, f := range w.flights {
 		out, ok := n.results[f.at]
@@ -108,7 +107,7 @@ func (w *simulation) deliverResults(n *node) {
 		switch till := f.askedMs + f.lease; {
 		case out.Lock == nil:
 		case f.renews != nil:
-			if f.renews.tillMs > w.ms { // who took itself for the holder until now goes on
+			if f.renews.tillMs > w.ms { // a renewal only extends a claim that hasn't expired
 				f.renews.tillMs = max(f.renews.tillMs, till)
 			}
 		case till > w.ms:
@@ -148,7 +147,7 @@ func (w *simulation) step() {
 		}
 	case "apply":
 		n.apply(rapid.IntRange(1, 5).Draw(w.t, "entries"))
-	case "catch up": // as it is most of the time
+	case "catch up": // the normal case
 		for _, f := range w.flights {
 			if f.at < 0 {
 				w.write(f)
@@ -169,7 +168,7 @@ func (w *simulation) step() {
 	case "release":
 		for _, c := range w.claims {
 			if c.key == key && c.tillMs > w.ms {
-				c.tillMs = w.ms // before it asks
+				c.tillMs = w.ms // the claim ends before the request is sent
 				w.send(&pendingCommand{by: c.by}, KindRelease, &lockpb.Release{Key: key, Token: c.token})
 			}
 		}
@@ -182,7 +181,7 @@ func (w *simulation) step() {
 	w.check()
 }
 
-func TestNoTwoClientsTakeThemselvesForTheHolder(t *testing.T) {
+func TestNoTwoClientsHoldSameLock(t *testing.T) {
 	claims := 0
 	rapid.Check(t, func(t *rapid.T) {
 		w := &simulation{t: t}

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is a journal that decides at once.
+// direct is an in-memory journal that applies commands synchronously.
 type direct struct {
 	mu    sync.Mutex
 	state *State
@@ -33,7 +33,7 @@ func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 
 var alice = Actor{User: "alice", IP: "10.0.0.7"}
 
-// running returns a service whose Run runs until the end of the test.
+// running returns a service that runs until the test ends.
 func running(t *testing.T, o Options) (*Service, *direct) {
 	t.Helper()
 	s, state := New(clock.System{}, o)
@@ -49,7 +49,7 @@ func running(t *testing.T, o Options) (*Service, *direct) {
 	return s, j
 }
 
-func TestALeaseEndsByItself(t *testing.T) {
+func TestLeaseExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told []string
 		s, j := running(t, Options{OnEvent: func(h Event) { told = append(told, h.Op+" "+h.Lock.Key) }})
@@ -90,7 +90,7 @@ func TestALeaseEndsByItself(t *testing.T) {
 	})
 }
 
-func TestANodeThatDoesNotLeadEndsLeasesLater(t *testing.T) {
+func TestFollowerExpiresLeasesLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := running(t, Options{Leads: func() bool { return false }})
 		if _, err := s.Acquire(t.Context(), alice, Request{Key: "a", Lease: 10 * time.Second}); err != nil {
@@ -100,7 +100,7 @@ func TestANodeThatDoesNotLeadEndsLeasesLater(t *testing.T) {
 		if current, ok := s.Get("a"); !ok || current.Remaining != 0 {
 			t.Errorf("held %v for %v", ok, current.Remaining)
 		}
-		// Whoever wants it need not wait for that.
+		// Another client can acquire the expired lock before it is removed.
 		if _, err := s.Acquire(t.Context(), alice, Request{Key: "a", Lease: 10 * time.Second}); err != nil {
 			t.Error(err)
 		}
@@ -111,7 +111,7 @@ func TestANodeThatDoesNotLeadEndsLeasesLater(t *testing.T) {
 	})
 }
 
-func TestWhoWaitsGetsTheLockInTurn(t *testing.T) {
+func TestWaitersAcquireInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := running(t, Options{MaxWaiting: 3})
 		ctx := t.Context()
@@ -146,7 +146,7 @@ func TestWhoWaitsGetsTheLockInTurn(t *testing.T) {
 		if ok, err := s.Release(ctx, alice, "a", first.Token); !ok || err != nil {
 			t.Error(ok, err)
 		}
-		all.Wait() // the second lets its lease run out
+		all.Wait() // the second waiter lets its lease expire
 		if want := "impatient refused after 2s: lockHeld, second after 10s, third after 15s"; strings.Join(got, ", ") != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -156,7 +156,7 @@ func TestWhoWaitsGetsTheLockInTurn(t *testing.T) {
 	})
 }
 
-func TestAWishThatCantBeIsRefused(t *testing.T) {
+func TestAcquireRejectsInvalidRequests(t *testing.T) {
 	s, _ := running(t, Options{MaxCount: 1})
 	good := Request{Key: "a", Owner: "o", Lease: time.Minute}
 	for name, change := range map[string]func(*Request){
@@ -182,7 +182,7 @@ func TestAWishThatCantBeIsRefused(t *testing.T) {
 	}
 }
 
-func TestALockThatIsBeingPutInPlaceHasItsLease(t *testing.T) {
+func TestUntrackedLockHasFullLease(t *testing.T) {
 	l := newLeases()
 	of := &Lock{Key: "a", Token: 2, LeaseMs: 1000}
 	for _, known := range []*Lock{nil, {Key: "a", Token: 1, LeaseMs: 1}} {

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-func TestItHoldsWhatTheOtherHandlerWrites(t *testing.T) {
+func TestTeeBuffersWhatHandlerWrites(t *testing.T) {
 	var out bytes.Buffer
 	var level slog.LevelVar
 	book := new(Buffer)
@@ -24,7 +24,7 @@ func TestItHoldsWhatTheOtherHandlerWrites(t *testing.T) {
 	}
 }
 
-func TestTheOldestLinesGiveWay(t *testing.T) {
+func TestOldestLinesAreDropped(t *testing.T) {
 	book := new(Buffer)
 	for i := range 3*MaxLines + 7 {
 		fmt.Fprintf(book, "%d\n", i)
@@ -35,7 +35,7 @@ func TestTheOldestLinesGiveWay(t *testing.T) {
 	}
 }
 
-func TestItsMemoryIsBounded(t *testing.T) {
+func TestMemoryIsBounded(t *testing.T) {
 	book := new(Buffer)
 	long := []byte(strings.Repeat("磁", 1<<20) + "\n")
 	for range 100 {
@@ -49,7 +49,7 @@ func TestItsMemoryIsBounded(t *testing.T) {
 	}
 }
 
-func TestManyWriteAndReadAtATime(t *testing.T) {
+func TestConcurrentWritesAndReads(t *testing.T) {
 	book := new(Buffer)
 	var all sync.WaitGroup
 	for range 8 {

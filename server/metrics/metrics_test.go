@@ -54,7 +54,7 @@ func text(t *testing.T, r *Registry) string {
 	return b.String()
 }
 
-func TestFiguresOfAllSourcesAreShown(t *testing.T) {
+func TestMetricsOfAllSourcesAreExported(t *testing.T) {
 	r := New(full())
 	r.Reads("v1").Inc()
 	r.GroupSize().Observe(3)
@@ -143,7 +143,7 @@ func TestRequestsAreCountedFromManyGoroutines(t *testing.T) {
 	}
 }
 
-func TestFiguresAreReadWithoutText(t *testing.T) {
+func TestMetricValuesCanBeReadDirectly(t *testing.T) {
 	r := New(Sources{})
 	for _, seconds := range []float64{.0001, .003, 9} {
 		r.ChangeSeconds().Observe(seconds)
@@ -167,7 +167,7 @@ func TestFiguresAreReadWithoutText(t *testing.T) {
 	}
 }
 
-func TestTheRouteIsCopied(t *testing.T) {
+func TestCountCopiesRoute(t *testing.T) {
 	r := New(Sources{})
 	route := []byte("/first")
 	r.Requests().Count(unsafe.String(&route[0], len(route)), 200)

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is a journal that decides at once.
+// direct is an in-memory journal that applies commands synchronously.
 type direct struct {
 	mu      sync.Mutex
 	state   *State
@@ -90,7 +90,7 @@ func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 	}
 }
 
-func TestEachDecidedChangeIsToldWithWhoMadeIt(t *testing.T) {
+func TestEachChangeEmitsEventWithActor(t *testing.T) {
 	var told []Event
 	s, state := New(clock.NewFixed(time.UnixMilli(1000)), Options{OnEvent: func(h Event) { told = append(told, h) }})
 	s.Use(&direct{state: state})
@@ -109,7 +109,7 @@ func TestEachDecidedChangeIsToldWithWhoMadeIt(t *testing.T) {
 	}
 }
 
-func TestACommandWithoutAnActorIsDecidedAsBefore(t *testing.T) {
+func TestOldCommandsWithoutActorAreAccepted(t *testing.T) {
 	told := 0
 	state := NewState()
 	state.onEvent = func(h Event) {
@@ -117,7 +117,7 @@ func TestACommandWithoutAnActorIsDecidedAsBefore(t *testing.T) {
 			t.Errorf("told %+v", h)
 		}
 	}
-	// A creation and a removal as they were written before commands had an actor.
+	// A create and a remove command in the old format, which had no actor.
 	for _, cmd := range []journal.Command{{Kind: KindCreate, Body: []byte("\n\x03dev\x12\x01D \xe8\x07(\x05")}, {Kind: KindRemove, Body: []byte("\n\x03dev")}} {
 		if out, changes, err := state.Decide(cmd); err != nil || out.Fault != nil || len(changes) != 1 {
 			t.Errorf("%+v, %d changes, %v", out, len(changes), err)

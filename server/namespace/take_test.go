@@ -27,7 +27,7 @@ func anyCommand(t *rapid.T, atMs int64) journal.Command {
 	return journal.Command{Kind: kind, Body: b}
 }
 
-func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
+func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var decided, taken []Event
 		a, b := NewState(), NewState()
@@ -40,7 +40,7 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 			}
 			for _, c := range changes {
 				b.ApplyExternal(c.(Change))
-				b.ApplyExternal(Change{Before: c.(Change).Before, After: c.(Change).After}) // once more is no news
+				b.ApplyExternal(Change{Before: c.(Change).Before, After: c.(Change).After}) // applying it again has no effect
 			}
 		}
 		if !reflect.DeepEqual(a.All(), b.All()) || !reflect.DeepEqual(decided, taken) {

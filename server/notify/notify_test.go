@@ -111,7 +111,7 @@ func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 			t.Errorf("%s has the token in clear: %s", r.Name, r.Body)
 		}
 	}
-	// Another kind needs another URL.
+	// Changing the kind requires a new URL.
 	valid.Kind = notify.Slack
 	if _, err := s.Save(ctx, by, valid, notify.Secrets{}, false); fault.CodeOf(err) != notify.CodeURL {
 		t.Errorf("another kind with the old URL: %v", err)
@@ -134,7 +134,7 @@ func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 	}
 }
 
-// slowVault calls meanwhile while it encrypts for the first time.
+// slowVault calls meanwhile during its first Seal.
 type slowVault struct {
 	vault
 	meanwhile func()
@@ -148,7 +148,7 @@ func (v *slowVault) Seal(ctx context.Context, clear []byte) (string, []byte, err
 	return v.vault.Seal(ctx, clear)
 }
 
-func TestSimultaneousChangesOfTargetsWin(t *testing.T) {
+func TestConcurrentTargetChangesAreNotOverwritten(t *testing.T) {
 	s, j := notifytest.New(nil)
 	ctx, by := t.Context(), notify.Actor{User: "ann"}
 	before, after := notify.Secrets{URL: "http://127.0.0.1:1/before"}, notify.Secrets{URL: "http://127.0.0.1:1/after"}
@@ -170,7 +170,7 @@ func TestSimultaneousChangesOfTargetsWin(t *testing.T) {
 		t.Error("the deleted target exists again")
 	}
 
-	// A message that was queued while its target was deleted is not for a later target of the same name.
+	// A message queued for a deleted target must not reach a later target with the same name.
 	if _, err := s.Test(ctx, by, "changed"); err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +224,7 @@ func TestTargetsSelectByNamespaceGroupAndOwner(t *testing.T) {
 	}
 }
 
-// Draw returns a random command on few rows.
+// draw returns a random command on a small set of rows.
 func draw(t *rapid.T) journal.Command {
 	targets := []string{"target/a", "target/b ä"}
 	row := func() *notifypb.Row {
@@ -257,8 +257,8 @@ func names(s *notify.State) (all []string) {
 	return all
 }
 
-// TestCommandsNeedOnlyTheRowsTheyTouch decides each command also on a state that has only these rows, as with MySQL, and
-// applies its changes to a third one, as another node does.
+// TestCommandsNeedOnlyTheRowsTheyTouch also decides each command on a state with only the touched rows, as
+// with MySQL, and applies the changes to a third state, as another node does.
 func TestCommandsNeedOnlyTheRowsTheyTouch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, follower := notify.NewState(), notify.NewState()

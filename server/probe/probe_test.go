@@ -42,7 +42,8 @@ func listen(t *testing.T) net.Listener {
 	return ln
 }
 
-// lasting listens on a port that the system gives to nobody who asks for any, so that it stays free once it is closed.
+// lasting listens on a port below the ephemeral range, so that the system doesn't hand it out again after it
+// is closed.
 func lasting(t *testing.T) net.Listener {
 	t.Helper()
 	for range 1000 {
@@ -55,7 +56,7 @@ func lasting(t *testing.T) net.Listener {
 	return nil
 }
 
-// nobody returns an address at which nobody listens.
+// nobody returns the address of a closed port.
 func nobody(t *testing.T) string {
 	ln := lasting(t)
 	ln.Close()
@@ -68,7 +69,7 @@ func prober(t *testing.T) *Prober {
 	return p
 }
 
-func TestTCPAsksForAConnection(t *testing.T) {
+func TestTCPProbe(t *testing.T) {
 	p := prober(t)
 	if r := p.Ask(t.Context(), Checker{Type: TCP}, listen(t).Addr().String()); !r.OK {
 		t.Errorf("somebody listens: %+v", r)
@@ -81,7 +82,7 @@ func TestTCPAsksForAConnection(t *testing.T) {
 	}
 }
 
-func TestNoneIsAlwaysWell(t *testing.T) {
+func TestNoneProbeAlwaysSucceeds(t *testing.T) {
 	for _, typ := range []string{None, "", "SPI"} {
 		if r := prober(t).Ask(t.Context(), Checker{Type: typ}, nobody(t)); !r.OK {
 			t.Errorf("%q: %+v", typ, r)
@@ -89,7 +90,7 @@ func TestNoneIsAlwaysWell(t *testing.T) {
 	}
 }
 
-func TestHTTPLooksAtTheStatus(t *testing.T) {
+func TestHTTPProbeChecksStatus(t *testing.T) {
 	var seen atomic.Pointer[http.Request]
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		seen.Store(r)
@@ -141,7 +142,7 @@ func TestHTTPLooksAtTheStatus(t *testing.T) {
 	}
 }
 
-func TestGRPCAsksTheHealthService(t *testing.T) {
+func TestGRPCProbeCallsHealthService(t *testing.T) {
 	ln := listen(t)
 	s := grpc.NewServer()
 	h := health.NewServer()
@@ -169,7 +170,7 @@ func TestGRPCAsksTheHealthService(t *testing.T) {
 	}
 }
 
-func TestMySQLRunsTheCommand(t *testing.T) {
+func TestMySQLProbeRunsCommand(t *testing.T) {
 	server := mariadbtest.Shared(t)
 	cfg, err := mysql.ParseDSN(server.Database(t))
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestReachesTellsRefusalFromWhatItMustNotAsk(t *testing.T) {
+func TestReachesDistinguishesOpenAndClosedPorts(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -45,9 +45,8 @@ func TestOnlyPermittedNetworksAreProbed(t *testing.T) {
 	}
 }
 
-// TestForbiddenAddressesAreNotAsked tries every checker on an address whose connections are refused before a packet
-// is sent.
-func TestForbiddenAddressesAreNotAsked(t *testing.T) {
+// TestForbiddenAddressesAreNotProbed tries every checker on an address outside the permitted networks.
+func TestForbiddenAddressesAreNotProbed(t *testing.T) {
 	none, err := ParseNetworks([]string{"192.0.2.1"})
 	if err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming/switches"
 )
 
-// registry is what a runner reports to.
+// registry is a fake registry that records probe results.
 type registry struct {
 	mu       sync.Mutex
 	found    []naming.ProbeResult
@@ -53,10 +53,10 @@ func (r *registry) healths() (list []bool) {
 	return list
 }
 
-// all is who probes everything.
+// all assigns every instance to this node.
 func all(string) bool { return true }
 
-// usual is the pace of TCP where nobody changed it.
+// usual is the default pace of TCP probes.
 var usual = pace{time.Second, 5 * time.Second, .75}
 
 func soon(t *testing.T, what string, ok func() bool) {
@@ -74,12 +74,12 @@ func persistent(ln net.Addr, healthy bool) *naming.Persistent {
 		Instance: naming.Instance{IP: a.IP.String(), Port: a.Port, Cluster: "DEFAULT", Healthy: healthy}}
 }
 
-func TestHealthFollowsTheProbes(t *testing.T) {
+func TestHealthFollowsProbeResults(t *testing.T) {
 	reg := &registry{switches: switches.Values{HealthCheckEnabled: true, CheckTimes: 3, TCPHealth: switches.HealthParams{Max: 5000, Min: 1000, Factor: .75}}}
 	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, all, Networks{})
 	var mu sync.Mutex
 	var now *naming.Persistent
-	reg.told = func(f naming.ProbeResult) { // as the registry does when the command is decided
+	reg.told = func(f naming.ProbeResult) { // as the registry does after applying the command
 		mu.Lock()
 		defer mu.Unlock()
 		next := *now
@@ -103,7 +103,7 @@ func TestHealthFollowsTheProbes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer again.Close()
-	r.ClusterChanged(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "DEFAULT") // asks at once
+	r.ClusterChanged(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "DEFAULT") // triggers an immediate probe
 	soon(t, "it is healthy after three probes", func() bool { return slices.Equal(reg.healths(), []bool{false, true}) })
 	mu.Lock()
 	defer mu.Unlock()
@@ -113,7 +113,7 @@ func TestHealthFollowsTheProbes(t *testing.T) {
 	}
 }
 
-func TestResultsAreCounted(t *testing.T) {
+func TestHealthFlipsAfterEnoughResults(t *testing.T) {
 	reg := &registry{switches: switches.Values{CheckTimes: 3}}
 	r := NewRunner(reg, nil, all, Networks{})
 	x := &target{healthy: true}
@@ -156,7 +156,7 @@ func TestProbingCanBeSwitchedOff(t *testing.T) {
 	}
 }
 
-func TestAnInstanceIsAskedByWhoIsToAskIt(t *testing.T) {
+func TestOnlyAssignedNodeProbesInstance(t *testing.T) {
 	reg := &registry{switches: switches.Values{HealthCheckEnabled: true, CheckTimes: 3, TCPHealth: switches.HealthParams{Max: 20, Min: 10, Factor: .5}}}
 	reg.told = func(naming.ProbeResult) {}
 	var mine atomic.Bool
@@ -191,7 +191,7 @@ func TestAnInstanceIsAskedByWhoIsToAskIt(t *testing.T) {
 	}
 }
 
-func TestThePaceIsThatOfTheSwitches(t *testing.T) {
+func TestProbeIntervalFollowsSwitches(t *testing.T) {
 	registry, _ := naming.New(naming.Config{})
 	sw := registry.Switches()
 	for checker, want := range map[string]pace{TCP: usual, GRPC: usual, HTTP: {500 * time.Millisecond, 5 * time.Second, .85}, MySQL: {2 * time.Second, 3 * time.Second, .65}} {
@@ -210,7 +210,7 @@ func TestThePaceIsThatOfTheSwitches(t *testing.T) {
 	}
 }
 
-// due takes all that may be asked now, as Run does, and answers each.
+// due takes all targets that are due, as Run does, and records the given result for each.
 func (r *Runner) due(result Result) (asked []*target) {
 	for t, _ := r.next(); t != nil; t, _ = r.next() {
 		asked = append(asked, t)
@@ -222,7 +222,7 @@ func (r *Runner) due(result Result) (asked []*target) {
 	return asked
 }
 
-func TestMachinesThatAreOffHoldUpNoOther(t *testing.T) {
+func TestUnresponsiveInstancesDoNotDelayOtherProbes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := NewRunner(&registry{switches: switches.Values{CheckTimes: 3}}, nil, all, Networks{})
 		at := func(n int, healthy bool) *naming.Persistent {
@@ -240,7 +240,7 @@ func TestMachinesThatAreOffHoldUpNoOther(t *testing.T) {
 			}
 			asked += n
 		}
-		time.Sleep(time.Minute) // all are due, and for longer than who comes now
+		time.Sleep(time.Minute) // all silent targets are now more overdue than the new one
 		r.Changed(nil, at(off, true))
 		asked := r.due(vain)
 		if len(asked) != maxSilentProbes+1 || !slices.ContainsFunc(asked, func(x *target) bool { return x.instance.IP == at(off, true).Instance.IP }) {
@@ -265,7 +265,7 @@ func TestMachinesThatAreOffHoldUpNoOther(t *testing.T) {
 	})
 }
 
-func TestADescribedClusterCostsWhatItHas(t *testing.T) {
+func TestInstancesAreIndexedByCluster(t *testing.T) {
 	r := NewRunner(&registry{}, nil, all, Networks{})
 	var list []*naming.Persistent
 	for n := range 100 {
@@ -287,8 +287,8 @@ func TestADescribedClusterCostsWhatItHas(t *testing.T) {
 	}
 }
 
-// Where a cluster says nothing else, or port 0, each instance is asked at its own port, and at whatever address it has.
-func TestInstancesAreAskedWhereTheyAre(t *testing.T) {
+// If the cluster specifies no port, or port 0, each instance is probed at its own address and port.
+func TestInstancesAreProbedAtTheirOwnAddress(t *testing.T) {
 	for name, tc := range map[string]struct{ listen, ip string }{
 		"IPv4":                  {"127.0.0.1:0", "127.0.0.1"},
 		"IPv6":                  {"[::1]:0", "::1"},

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-func TestAListHasEachItemOnce(t *testing.T) {
+func TestSplitListRemovesDuplicates(t *testing.T) {
 	if got := SplitList(" b,a ,,b, ,c,a"); !slices.Equal(got, []string{"b", "a", "c"}) {
 		t.Errorf("%q", got)
 	}
 	if got := SplitList(""); got != nil {
 		t.Errorf("%q", got)
 	}
-	var many strings.Builder // with a comparison of each with each it would take minutes
+	var many strings.Builder // a quadratic algorithm would take minutes
 	const n = 1_000_000
 	for i := range n {
 		many.WriteString(strconv.Itoa(i) + ",")

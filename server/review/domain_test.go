@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestEventsBetweenStatesOfARequest(t *testing.T) {
+func TestEventsBetweenRequestStates(t *testing.T) {
 	open := Request{ID: 1, Author: "ann", Status: Open}
 	approved := Request{ID: 1, Author: "ann", Status: Approved, Reviewer: "bob", ReviewedMs: 5}
 	scheduled, published, rejected := approved, approved, approved

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is a journal that decides at once.
+// direct is an in-memory journal that applies commands synchronously.
 type direct struct{ state *State }
 
 func (d direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
@@ -40,7 +40,7 @@ func TestSweepDeletesOnlyClosedRequests(t *testing.T) {
 		}
 		for _, after := range []struct {
 			name  string
-			clock time.Duration // by which the clock changes before the server runs
+			clock time.Duration // clock change before the server runs
 			run   time.Duration
 			kept  bool
 		}{
@@ -65,7 +65,7 @@ func TestSweepDeletesOnlyClosedRequests(t *testing.T) {
 	})
 }
 
-func TestPublishedRequestWithdrawnMeanwhileCountsAsPublished(t *testing.T) {
+func TestPublishOverridesConcurrentWithdrawal(t *testing.T) {
 	s, state := New(clock.System{}, Options{})
 	s.Use(direct{state}, nil)
 	ctx, alice := t.Context(), Actor{User: "alice"}

@@ -21,7 +21,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// raw is a client that writes frames of HTTP/2 itself, and reads none unless it is told to.
+// raw is a client that writes HTTP/2 frames directly and reads only on request.
 type raw struct {
 	net.Conn
 	*http2.Framer
@@ -29,7 +29,7 @@ type raw struct {
 	next uint32
 }
 
-// dialRaw connects with a receive window of so many bytes for each stream.
+// dialRaw connects with the given per-stream receive window in bytes.
 func dialRaw(t testing.TB, addr string, window uint32) *raw {
 	t.Helper()
 	nc, err := net.DialTimeout("tcp", addr, patience)
@@ -51,7 +51,7 @@ func (r *raw) must(err error) {
 	}
 }
 
-// open begins a call and returns its stream.
+// open starts a call and returns its stream ID.
 func (r *raw) open(path string) uint32 {
 	r.t.Helper()
 	var head bytes.Buffer
@@ -77,7 +77,7 @@ func (r *raw) send(stream uint32, typ, body string, end bool) {
 	r.must(r.WriteData(stream, end, framed(rpctest.Message{Type: typ, ClientIP: "10.9.9.9", Body: []byte(body)}.Marshal())))
 }
 
-// until reads frames up to one that f wants.
+// until reads frames until f returns true.
 func (r *raw) until(f func(http2.Frame) bool) {
 	r.t.Helper()
 	r.must(r.SetReadDeadline(clock.Mono().Add(patience)))
@@ -94,7 +94,7 @@ func (r *raw) until(f func(http2.Frame) bool) {
 
 const introduction = `{"clientVersion":"Nacos-Java-Client:v3.1.1","labels":{"source":"sdk","module":"config"},"abilityTable":{}}`
 
-func TestRubbishEndsItsOwnConnectionAlone(t *testing.T) {
+func TestGarbageClosesOnlyItsOwnConnection(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	settings := "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
@@ -114,7 +114,7 @@ func TestRubbishEndsItsOwnConnectionAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, _ = io.WriteString(nc, text)
-		_ = nc.SetReadDeadline(clock.Mono().Add(9 * time.Second)) // after 10 s gRPC ends any that says nothing
+		_ = nc.SetReadDeadline(clock.Mono().Add(9 * time.Second)) // below 10 s, after which gRPC closes any silent connection
 		if _, err := io.Copy(io.Discard, nc); err != nil && strings.Contains(err.Error(), "timeout") {
 			t.Errorf("%s: the connection stays open", name)
 		}
@@ -131,7 +131,7 @@ func TestRubbishEndsItsOwnConnectionAlone(t *testing.T) {
 	})
 }
 
-func TestWhatIsNoMessageIsIgnoredOnAStreamAndRefusedInACall(t *testing.T) {
+func TestMalformedMessageIsIgnoredOnStreamAndRejectedInCall(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	p.next("SetupAckRequest")
@@ -149,7 +149,7 @@ func TestWhatIsNoMessageIsIgnoredOnAStreamAndRefusedInACall(t *testing.T) {
 	if _, err := p.CallRaw(ctx, []byte{0xff, 0xff}); err == nil {
 		t.Error("a call that is no message was answered")
 	}
-	// What follows is heard: the stream is still read.
+	// The server must still be reading the stream.
 	agreed := make(chan bool, 1)
 	s.Conn(p.ConnectionID).Reset("", "", func(ok bool) { agreed <- ok })
 	if !<-agreed {
@@ -160,7 +160,7 @@ func TestWhatIsNoMessageIsIgnoredOnAStreamAndRefusedInACall(t *testing.T) {
 	}
 }
 
-func TestAMessageAboveTheLimitIsRefusedAndItsConnectionLivesOn(t *testing.T) {
+func TestOversizedMessageIsRejectedWithoutClosingConnection(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -177,14 +177,14 @@ func TestAMessageAboveTheLimitIsRefusedAndItsConnectionLivesOn(t *testing.T) {
 	}
 }
 
-func TestAStreamThatIsNotReadHoldsUpNobody(t *testing.T) {
+func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	const n = 4
 	for range n { // more than there are workers
 		r := dialRaw(t, addr, 0)
 		stream := r.open("/BiRequestStream/requestBiStream")
-		for range 900 { // each asks for an acknowledgement: 150 KiB that nobody takes
+		for range 900 { // each is acknowledged: 150 KiB that the client never reads
 			r.send(stream, "ConnectionSetupRequest", introduction, false)
 		}
 		until(t, func() error {
@@ -207,13 +207,13 @@ func TestAStreamThatIsNotReadHoldsUpNobody(t *testing.T) {
 	good.call("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"g","md5":""}]}`)
 	late := 0
 	for i := range 300 {
-		recordActivity(s) // that they are silent all the while is not what this is about
+		recordActivity(s) // keep the silent clients from timing out
 		content := fmt.Sprint("value ", i)
 		began := clock.Mono()
 		good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+content+`"}`)
 		good.next("ConfigChangeNotifyRequest")
 		if d := clock.Mono().Sub(began); d > 2*time.Second {
-			if late++; late > 3 { // a pause of the machine makes one late
+			if late++; late > 3 { // tolerate a few stalls of the machine
 				t.Fatalf("it was told after %v, as it was late before", d)
 			}
 		}
@@ -229,14 +229,14 @@ func TestAStreamThatIsNotReadHoldsUpNobody(t *testing.T) {
 	monitorAfterActivity(s, silenceTimeout-time.Second)
 	registered(t, s, n+1)
 	good.call("HealthCheckRequest", `{}`)
-	for _, c := range s.Conns() { // they may stay as long as they give signs of life, but for 5 minutes
+	for _, c := range s.Conns() { // active clients that don't read are closed only after unreadTimeout
 		c.link.active.Add(int64(unreadTimeout))
 	}
 	monitorAfter(s, unreadTimeout+time.Second)
 	registered(t, s, 1)
 }
 
-func TestASlowReaderIsToldOfAllOnceItReads(t *testing.T) {
+func TestSlowReaderReceivesAllPushes(t *testing.T) {
 	s, addr := startServer(t)
 	reads := make(chan struct{})
 	told := make(map[string]bool)
@@ -280,9 +280,9 @@ func TestASlowReaderIsToldOfAllOnceItReads(t *testing.T) {
 	}
 }
 
-func TestOneClientIsToldOfThousandsOfChangesAtOnce(t *testing.T) {
+func TestOneClientReceivesThousandsOfPushes(t *testing.T) {
 	_, addr := startServer(t)
-	const n = 3000 // what Java listens for on one connection
+	const n = 3000 // the Java SDK's maximum per connection
 	told := make(map[string]bool)
 	all := make(chan struct{})
 	p := connectClient(t, addr, false, rpctest.Options{Push: func(m rpctest.Message) bool {
@@ -315,7 +315,7 @@ func TestOneClientIsToldOfThousandsOfChangesAtOnce(t *testing.T) {
 	}
 }
 
-func TestThousandsOfConnectionsAtOnceHinderNobody(t *testing.T) {
+func TestThousandsOfNewConnectionsDoNotBlockCalls(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	const n = 5000
@@ -378,7 +378,7 @@ func TestThousandsOfConnectionsAtOnceHinderNobody(t *testing.T) {
 	})
 }
 
-func TestWhatAnIdleClientCosts(t *testing.T) {
+func TestIdleClientMemoryIsBounded(t *testing.T) {
 	s, addr := startServer(t)
 	connectClient(t, addr, false, rpctest.Options{})
 	const n = 1000
@@ -395,11 +395,11 @@ func TestWhatAnIdleClientCosts(t *testing.T) {
 		r.until(data)
 		r.send(r.open("/Request/request"), "ConfigBatchListenRequest", listen, true)
 		r.until(data)
-		if i%3 == 0 { // more than the smallest buffers were needed once
+		if i%3 == 0 { // some clients have needed larger buffers once
 			r.send(r.open("/Request/request"), "ConfigQueryRequest", `{"dataId":"a","group":"`+strings.Repeat("g", 9000)+`"}`, true)
 			r.until(data)
 		}
-		r.Framer = nil // the client's own memory is not to count
+		r.Framer = nil // exclude the client's own memory
 	}
 	registered(t, s, n+1)
 	each := (memoryInUse() - before) / n
@@ -422,15 +422,15 @@ func memoryInUse() int64 {
 	return int64(m.HeapAlloc + m.StackInuse)
 }
 
-func TestPingsAreAnsweredAndTooManyEndTheConnection(t *testing.T) {
+func TestPingsAreAnsweredAndFloodClosesConnection(t *testing.T) {
 	t.Parallel()
 	_, addr := startServer(t)
 	r := dialRaw(t, addr, 65535)
 	acked := func(f http2.Frame) bool { p, ok := f.(*http2.PingFrame); return ok && p.IsAck() }
-	for range 4 { // as Go's SDK, which also pings while it has no call
+	for range 4 { // like the Go SDK, which pings even without an active call
 		r.must(r.WritePing(false, [8]byte{1}))
 		r.until(acked)
-		time.Sleep(5100 * time.Millisecond) // what is forbidden is less than 5 s between two
+		time.Sleep(5100 * time.Millisecond) // pings must be at least 5 s apart
 	}
 	for range 10 {
 		_ = r.WritePing(false, [8]byte{2})

@@ -18,7 +18,7 @@ import (
 
 const password = "correct horse battery staple"
 
-// startAuthServer starts a server that asks for logins, with a user shop that may do everything in the default
+// startAuthServer starts a server with authentication on and a user shop who can read and write the default
 // namespace.
 func startAuthServer(t *testing.T) *servertest.Server {
 	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
@@ -43,7 +43,7 @@ func callAs(t *testing.T, c *rpctest.Client, name, password, typ string, body an
 	return m
 }
 
-func TestGuessesCountWhereTheyComeFromNotWhereTheySayTo(t *testing.T) {
+func TestLockoutUsesSocketAddressNotClaimedIP(t *testing.T) {
 	s := startAuthServer(t)
 	c := dial(t, s.GRPC, rpctest.Options{IP: "10.0.0.7"})
 	for i := range 20 {
@@ -59,11 +59,11 @@ func TestGuessesCountWhereTheyComeFromNotWhereTheySayTo(t *testing.T) {
 	}
 }
 
-func TestAClientHearsOfWhatItMayRead(t *testing.T) {
+func TestClientIsNotifiedOnlyOfReadableConfigs(t *testing.T) {
 	s := startAuthServer(t)
 	pushes := make(chan rpctest.Message, 10)
 	c := dial(t, s.GRPC, rpctest.Options{Push: func(m rpctest.Message) bool { pushes <- m; return true }})
-	<-pushes // its setup
+	<-pushes // the SetupAckRequest
 	both := fields{"listen": true, "configListenContexts": []fields{{"dataId": "a", "group": "g", "tenant": "", "md5": ""}, {"dataId": "a", "group": "g", "tenant": "prod", "md5": ""}}}
 	if m := callAs(t, c, "shop", password, "ConfigBatchListenRequest", both); m.Int("resultCode") != 200 {
 		t.Fatal(m)
@@ -82,7 +82,7 @@ func TestAClientHearsOfWhatItMayRead(t *testing.T) {
 	}
 }
 
-func TestWhoseUserIsRemovedIsDisconnected(t *testing.T) {
+func TestDeletingUserDisconnectsClient(t *testing.T) {
 	s := startAuthServer(t)
 	c := dial(t, s.GRPC, rpctest.Options{Setup: fields{"clientVersion": "Nacos-Java-Client:v3.1.0", "tenant": "", "labels": fields{"source": "sdk", "module": "naming"}, "abilityTable": fields{}}})
 	k := naming.Key{Namespace: "public", Group: "G", Name: "s"}
@@ -105,7 +105,7 @@ func TestWhoseUserIsRemovedIsDisconnected(t *testing.T) {
 	}
 }
 
-// permit gives the role shops a permission to read and write, or takes it away.
+// permit grants the role shops read and write access to a resource, or revokes it if take is true.
 func permit(t *testing.T, s *servertest.Server, take bool, resource string) {
 	t.Helper()
 	n, err := s.Users().Accounts.Permit(t.Context(), auth.Actor{User: "nacos"}, take, auth.Permission{Role: "shops", Resource: resource, Action: auth.ReadWrite})
@@ -114,7 +114,7 @@ func permit(t *testing.T, s *servertest.Server, take bool, resource string) {
 	}
 }
 
-func TestPushesStopWithThePermission(t *testing.T) {
+func TestRevokingPermissionStopsPushes(t *testing.T) {
 	s := startAuthServer(t)
 	permit(t, s, false, "prod:*:*")
 	pushes := make(chan rpctest.Message, 100)
@@ -127,7 +127,7 @@ func TestPushesStopWithThePermission(t *testing.T) {
 		return callAs(t, c, "shop", password, typ, body)
 	}
 	withheld := false
-	next := func(typ, in string) { // skips repetitions of what came before
+	next := func(typ, in string) { // skips other pushes, including resent ones
 		t.Helper()
 		for {
 			select {
@@ -176,7 +176,7 @@ func TestPushesStopWithThePermission(t *testing.T) {
 	permit(t, s, true, "prod:*:*")
 	withheld = true
 	register("s", 1002)
-	publish("prod", "secret") // next fails on it
+	publish("prod", "secret") // next fails if this is pushed
 	publish("public", "open")
 	next("ConfigChangeNotifyRequest", "open")
 	if m := ask("SubscribeServiceRequest", service(true)); m.Int("errorCode") != 403 {
@@ -185,7 +185,7 @@ func TestPushesStopWithThePermission(t *testing.T) {
 
 	permit(t, s, false, "prod:*:*")
 	withheld = false
-	next("NotifySubscriberRequest", "1002") // nothing was missed
+	next("NotifySubscriberRequest", "1002") // the withheld changes arrive now
 	next("ConfigChangeNotifyRequest", "secret")
 	permit(t, s, true, "prod:*:*")
 	for _, one := range []struct {
@@ -204,7 +204,7 @@ func TestPushesStopWithThePermission(t *testing.T) {
 	}
 }
 
-// TestOnlyWritersDeregisterForOtherConnections has an instance whose client is on its way to another connection.
+// TestOnlyWritersDeregisterForOtherConnections uses an instance whose client is moving to another connection.
 func TestOnlyWritersDeregisterForOtherConnections(t *testing.T) {
 	s := startAuthServer(t)
 	k := naming.Key{Namespace: "prod", Group: "G", Name: "s"}

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
-// content is a configuration of 1 KiB, as most are.
+// content is a typical configuration of 1 KiB.
 var content = strings.Repeat("spring.datasource.url=jdbc:mysql://db/orders\\n", 22)
 
 func publishNow(tb testing.TB, s *Server, l *link, body string) {
@@ -23,7 +23,7 @@ func publishNow(tb testing.TB, s *Server, l *link, body string) {
 
 const javaQuery = `{"headers":{},"dataId":"orders.properties","group":"DEFAULT_GROUP","tenant":"public","notify":false,"module":"config"}`
 
-// BenchmarkQuery is a query as the dispatch gets it, of a content that was asked for before.
+// BenchmarkQuery measures the dispatch of a query whose response is cached.
 func BenchmarkQuery(b *testing.B) {
 	s := inMemory(b)
 	l, _ := attached(s, "10.1.2.3")
@@ -41,8 +41,8 @@ func BenchmarkQuery(b *testing.B) {
 	}
 }
 
-// BenchmarkQueryOfAGrayVersion is one of a variant that the client's address matches.
-func BenchmarkQueryOfAGrayVersion(b *testing.B) {
+// BenchmarkQueryCanary measures a query that matches a canary release by IP address.
+func BenchmarkQueryCanary(b *testing.B) {
 	s := inMemory(b)
 	l, _ := attached(s, "10.1.2.3")
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"formal"}`)
@@ -56,7 +56,7 @@ func BenchmarkQueryOfAGrayVersion(b *testing.B) {
 	}
 }
 
-// BenchmarkPublish is a publish up to where it would be made durable, which nobody listens for.
+// BenchmarkPublish measures a publish without listeners or storage.
 func BenchmarkPublish(b *testing.B) {
 	s := inMemory(b)
 	l, _ := attached(s, "10.1.2.3")
@@ -69,7 +69,7 @@ func BenchmarkPublish(b *testing.B) {
 	}
 }
 
-// BenchmarkListen is the repeated listen of a client with 10 configurations, of which none changed.
+// BenchmarkListen measures a repeated listen for 10 unchanged configurations.
 func BenchmarkListen(b *testing.B) {
 	s := inMemory(b)
 	l, _ := attached(s, "10.1.2.3")
@@ -87,8 +87,8 @@ func BenchmarkListen(b *testing.B) {
 	}
 }
 
-// BenchmarkPush is a change that 1,000 clients are told of and acknowledge, without sockets. One operation is one
-// push; the publish is among what it counts.
+// BenchmarkPush pushes each change to 1,000 clients without sockets. One operation is one push and its
+// acknowledgement, plus its share of the publish.
 func BenchmarkPush(b *testing.B) {
 	const clients = 1000
 	s := inMemory(b)
@@ -107,7 +107,7 @@ func BenchmarkPush(b *testing.B) {
 	}
 }
 
-// listeners returns connections that listen for one configuration, and a link of another client.
+// listeners returns a publisher's link and n connections that listen to one configuration.
 func listeners(tb testing.TB, s *Server, n int) (*link, []*Conn) {
 	tb.Helper()
 	publisher, _ := attached(s, "10.9.9.9")
@@ -121,7 +121,7 @@ func listeners(tb testing.TB, s *Server, n int) (*link, []*Conn) {
 	return publisher, conns
 }
 
-func TestAllWhoAreToldOfOneChangeGetTheSameBytes(t *testing.T) {
+func TestListenersShareEncodedPush(t *testing.T) {
 	s := inMemory(t)
 	l, conns := listeners(t, s, 300)
 	w := worker{srv: s}
@@ -140,7 +140,7 @@ func TestAllWhoAreToldOfOneChangeGetTheSameBytes(t *testing.T) {
 	}
 }
 
-func TestAllWhoAskForOneVersionGetTheSameBytes(t *testing.T) {
+func TestQueriesShareEncodedResponse(t *testing.T) {
 	s := inMemory(t)
 	a, _ := attached(s, "10.1.2.3")
 	b, _ := attached(s, "10.1.2.4")
@@ -156,7 +156,7 @@ func TestAllWhoAskForOneVersionGetTheSameBytes(t *testing.T) {
 		}
 		before = first
 	}
-	// The same content with another type is another answer.
+	// The same content with a different type needs a new response.
 	publishNow(t, s, a, `{"dataId":"a","group":"G","content":"2","additionMap":{"type":"json"}}`)
 	if ask(a, `{"dataId":"a","group":"G"}`) == before {
 		t.Error("the type of before is shown")
@@ -171,8 +171,8 @@ func TestAllWhoAskForOneVersionGetTheSameBytes(t *testing.T) {
 	}
 }
 
-// TestAnswersThatAreKeptAreBounded fills the cache of answers several times over.
-func TestAnswersThatAreKeptAreBounded(t *testing.T) {
+// TestResponseCacheIsBounded fills the cache several times over.
+func TestResponseCacheIsBounded(t *testing.T) {
 	for _, r := range []struct {
 		name                string
 		size, keys, queries int
@@ -220,8 +220,8 @@ func TestAnswersThatAreKeptAreBounded(t *testing.T) {
 	}
 }
 
-// TestWhatOneQueryAndOnePushAllocate keeps the figures that the benchmarks count.
-func TestWhatOneQueryAndOnePushAllocate(t *testing.T) {
+// TestQueryAndPushAllocations guards the allocation counts that the benchmarks report.
+func TestQueryAndPushAllocations(t *testing.T) {
 	s := inMemory(t)
 	l, conns := listeners(t, s, 200)
 	publishNow(t, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`"}`)

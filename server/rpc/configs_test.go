@@ -30,14 +30,14 @@ func keys(m rpctest.Message) []string {
 	return out
 }
 
-// client is a connection of a test with the pushes that came.
+// client is a test connection with a queue of received pushes.
 type client struct {
 	*rpctest.Client
 	t      *testing.T
 	pushes chan rpctest.Message
 }
 
-// connect introduces a client that claims ip and has labels besides the usual ones.
+// connect connects a client that reports the given IP address and additional labels.
 func connect(t *testing.T, s *servertest.Server, ip string, labels map[string]string) *client {
 	t.Helper()
 	setup := rpctest.JavaSetup("orders")
@@ -54,7 +54,7 @@ func connect(t *testing.T, s *servertest.Server, ip string, labels map[string]st
 	return c
 }
 
-// ok sends a request that must succeed, body being JSON.
+// ok sends a request with a JSON body and fails the test unless it succeeds.
 func (c *client) ok(typ, body string) rpctest.Message {
 	c.t.Helper()
 	m := call(c.t, c.Client, typ, []byte(body))
@@ -64,7 +64,7 @@ func (c *client) ok(typ, body string) rpctest.Message {
 	return m
 }
 
-// failed sends a request that must fail in its own type with this code.
+// failed sends a request and fails the test unless the response has the given error code.
 func (c *client) failed(typ, body string, code int) rpctest.Message {
 	c.t.Helper()
 	m := call(c.t, c.Client, typ, []byte(body))
@@ -86,7 +86,7 @@ func (c *client) nextPush() rpctest.Message {
 	}
 }
 
-// expectNoPush checks that no push comes for a moment.
+// expectNoPush fails the test if a push arrives within 50 ms.
 func (c *client) expectNoPush() {
 	c.t.Helper()
 	select {
@@ -96,7 +96,7 @@ func (c *client) expectNoPush() {
 	}
 }
 
-func TestAQueryShowsTheFieldsThatSDKsRead(t *testing.T) {
+func TestQueryResponseHasFieldsThatSDKsRead(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","tenant":"","content":"k: \"v\"\n\u00e9","additionMap":{"type":"yaml","encryptedDataKey":"the key"}}`)
 	m := c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`)
@@ -117,7 +117,7 @@ func TestAQueryShowsTheFieldsThatSDKsRead(t *testing.T) {
 	}
 }
 
-func TestAMissingConfigurationHasTheCode300(t *testing.T) {
+func TestQueryOfMissingConfigReturnsCode300(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for _, body := range []string{`{"dataId":"none","group":"G"}`, `{"dataId":"none","group":"G","tenant":"nosuch","tag":""}`, `{"dataId":7,"group":"G","tenant":null,"other":[1]}`} {
 		m := c.failed("ConfigQueryRequest", body, 300)
@@ -127,7 +127,7 @@ func TestAMissingConfigurationHasTheCode300(t *testing.T) {
 	}
 }
 
-func TestFailuresAreAnsweredInTheRequestsOwnType(t *testing.T) {
+func TestFailuresUseResponseTypeOfRequest(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	long := strings.Repeat("x", 200)
 	const illegal = "Param check invalid:Param 'dataId' is illegal, illegal characters should not appear in the param."
@@ -135,7 +135,7 @@ func TestFailuresAreAnsweredInTheRequestsOwnType(t *testing.T) {
 		name, typ, body, answer string
 		code                    int
 		message                 string
-		fields                  string // besides the common ones
+		fields                  string // in addition to the common fields
 	}{
 		{"a query with an illegal dataId", "ConfigQueryRequest", `{"dataId":"a b","group":"G"}`, "ConfigQueryResponse", 400, illegal, "beta lastModified"},
 		{"a query with an illegal namespace", "ConfigQueryRequest", `{"dataId":"a","group":"G","tenant":"no such ns"}`, "ConfigQueryResponse", 400, "Param check invalid:Param 'namespaceId/tenant' is illegal, illegal characters should not appear in the param.", "beta lastModified"},
@@ -166,7 +166,7 @@ func TestFailuresAreAnsweredInTheRequestsOwnType(t *testing.T) {
 	}
 }
 
-func TestABodyThatCantBeReadIsABadGateway(t *testing.T) {
+func TestMalformedBodyReturnsCode502(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for typ, bodies := range map[string][]string{
 		"ConfigQueryRequest":       {`{"dataId":`, ``, `[]`, `"x"`, `{"dataId":{"a":1},"group":"G"}`, `{"dataId":["a"]}`, "{\"dataId\":\"\x01\"}", "{\"dataId\":\"\xff\"}"},
@@ -182,7 +182,7 @@ func TestABodyThatCantBeReadIsABadGateway(t *testing.T) {
 	}
 }
 
-func TestScalarsOfAnotherTypeAreTaken(t *testing.T) {
+func TestScalarsOfOtherTypesAreCoerced(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":7,"group":true,"tenant":null,"content":1.5,"casMd5":null,"additionMap":{"desc":5,"use":null,"appName":false}}`)
 	if m := c.ok("ConfigQueryRequest", `{"dataId":"7","group":"true"}`); m.Text("content") != "1.5" {
@@ -195,7 +195,7 @@ func TestScalarsOfAnotherTypeAreTaken(t *testing.T) {
 	c.ok("ConfigRemoveRequest", `{"dataId":7,"group":"true","tenant":""}`)
 }
 
-func TestQuotasHaveCodesOfTheirOwn(t *testing.T) {
+func TestEachQuotaHasItsOwnErrorCode(t *testing.T) {
 	for _, r := range []struct {
 		name   string
 		limit  func(*settings.Settings)
@@ -219,7 +219,7 @@ func TestQuotasHaveCodesOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestAContentAboveTheLimitIsRefused(t *testing.T) {
+func TestPublishRejectsOversizedContent(t *testing.T) {
 	s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.MaxConfigSize = 1 << 10 }))
 	c := connect(t, s, "10.1.2.3", nil)
 	large := strings.Repeat("x", 1<<10)
@@ -227,7 +227,7 @@ func TestAContentAboveTheLimitIsRefused(t *testing.T) {
 	c.failed("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"`+large+`y"}`, 400)
 }
 
-func TestTheEleventhGrayVersionIsRefused(t *testing.T) {
+func TestPublishRejectsEleventhCanary(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for i := range 10 {
 		c.ok("ConfigPublishRequest", fmt.Sprintf(`{"dataId":"a","group":"G","content":"x","additionMap":{"tag":"t%d"}}`, i))
@@ -236,8 +236,8 @@ func TestTheEleventhGrayVersionIsRefused(t *testing.T) {
 	c.failed("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x","additionMap":{"tag":"t10"}}`, 500)
 }
 
-// TestThreeThousandConfigurationsInOneListen is what Java's SDK sends at the most.
-func TestThreeThousandConfigurationsInOneListen(t *testing.T) {
+// The Java SDK sends at most 3,000 configurations in one listen request.
+func TestListenWithThreeThousandConfigs(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	const limit = 3000
 	contexts := make([]string, limit)
@@ -265,7 +265,7 @@ func TestThreeThousandConfigurationsInOneListen(t *testing.T) {
 func TestCompareAndSet(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	md5 := func(s string) string { return config.MD5([]byte(s)) }
-	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"1","casMd5":"`+md5("other")+`"}`) // an absent one is inserted whatever is compared with
+	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"1","casMd5":"`+md5("other")+`"}`) // casMd5 is ignored for a new configuration
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"2","casMd5":"`+md5("1")+`"}`)
 	m := c.failed("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"3","casMd5":"`+md5("1")+`"}`, 500)
 	if m.Type != "ConfigPublishResponse" || m.Text("message") != "Cas publish fail, server md5 may have changed." {
@@ -274,10 +274,10 @@ func TestCompareAndSet(t *testing.T) {
 	if m := c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`); m.Text("content") != "2" {
 		t.Error(m)
 	}
-	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"4","casMd5":" "}`) // a blank one compares nothing
+	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"4","casMd5":" "}`) // a blank casMd5 disables the check
 }
 
-func TestUnknownTypesAreTextAndMissingOnesStay(t *testing.T) {
+func TestUnknownTypeBecomesTextAndMissingTypeIsKept(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for _, r := range []struct{ additions, want string }{
 		{`{"type":"foo"}`, "text"}, {`{"type":"html"}`, "html"}, {`{}`, "html"}, {`{"type":"json"}`, "json"}, {`null`, "json"}, {`{"type":""}`, "json"},
@@ -289,7 +289,7 @@ func TestUnknownTypesAreTextAndMissingOnesStay(t *testing.T) {
 	}
 }
 
-func TestMetadataOfAPublishIsStored(t *testing.T) {
+func TestPublishStoresAttributes(t *testing.T) {
 	s := servertest.Start(t)
 	c := connect(t, s, "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x","additionMap":{"type":"html","appName":"app","desc":"d","use":"u","effect":"e","schema":"s","config_tags":"a,b,a","src_user":"me"}}`)
@@ -297,7 +297,7 @@ func TestMetadataOfAPublishIsStored(t *testing.T) {
 	if e.AppName != "app" || *e.Desc != "d" || *e.Use != "u" || *e.Effect != "e" || *e.Schema != "s" || !slices.Equal(e.Tags, []string{"a", "b"}) || e.SrcUser != "me" || e.SrcIP != "10.1.2.3" {
 		t.Errorf("%+v", e)
 	}
-	// Go's SDK sends all keys, blank where it was given nothing.
+	// The Go SDK always sends all keys, with blank values for those that are not set.
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"y","additionMap":{"type":"","appName":"","betaIps":"","tag":"","src_user":"","encryptedDataKey":"","config_tags":""}}`)
 	e = s.Configs().Item(e.Key).Formal
 	if e == nil || string(e.Content) != "y" || e.AppName != "app" || !slices.Equal(e.Tags, []string{"a", "b"}) {
@@ -305,7 +305,7 @@ func TestMetadataOfAPublishIsStored(t *testing.T) {
 	}
 }
 
-func TestSDKsThatCannotReadTheTextOfATagAreNotToldIt(t *testing.T) {
+func TestTagIsOmittedForGoAndPythonSDKs(t *testing.T) {
 	s := servertest.Start(t)
 	connect(t, s, "10.1.2.3", nil).ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"formal"}`)
 	connect(t, s, "10.1.2.3", nil).ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"for the tag","additionMap":{"tag":"blue"}}`)
@@ -328,7 +328,7 @@ func TestSDKsThatCannotReadTheTextOfATagAreNotToldIt(t *testing.T) {
 	}
 }
 
-func TestGrayVersionsAreServedToThoseTheyAreFor(t *testing.T) {
+func TestCanariesAreServedToMatchingClients(t *testing.T) {
 	s := servertest.Start(t)
 	beta, tagged, other := connect(t, s, "10.1.2.3", nil), connect(t, s, "10.1.2.4", map[string]string{"Vipserver-Tag": "t:1"}), connect(t, s, "10.1.2.5", nil)
 	labelled := connect(t, s, "10.1.2.6", map[string]string{"app_Vipserver-Tag": "t:1", "Vipserver-Tag": "no"})
@@ -364,21 +364,21 @@ func TestGrayVersionsAreServedToThoseTheyAreFor(t *testing.T) {
 		t.Errorf("a tag of a configuration that is not there: %s", m)
 	}
 
-	// The tag of a removal is the whole name.
+	// In a removal, tag is the canary's full name, including the prefix tag_.
 	other.failed("ConfigRemoveRequest", withTag, 404)
 	tagged.ok("ConfigQueryRequest", withTag)
 	other.ok("ConfigRemoveRequest", `{"dataId":"a","group":"G","tag":"tag_t:1"}`)
 	if m := tagged.ok("ConfigQueryRequest", plain); m.Text("content") != "formal" {
 		t.Error(m)
 	}
-	// Versions for some go with the formal content, and do not come back with the next one.
+	// Canaries are deleted with the formal content and don't return when it is published again.
 	other.ok("ConfigRemoveRequest", plain)
 	beta.failed("ConfigQueryRequest", plain, 300)
 	other.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"formal 2"}`)
 	if m := beta.ok("ConfigQueryRequest", plain); m.Text("content") != "formal 2" {
 		t.Error(m)
 	}
-	// One without a formal content has no type.
+	// A canary without formal content has no type.
 	other.ok("ConfigPublishRequest", `{"dataId":"b","group":"G","content":"beta only","additionMap":{"betaIps":"10.1.2.3"}}`)
 	if m := beta.ok("ConfigQueryRequest", `{"dataId":"b","group":"G"}`); m.Text("content") != "beta only" || m.Field("contentType") != nil {
 		t.Error(m)
@@ -386,7 +386,7 @@ func TestGrayVersionsAreServedToThoseTheyAreFor(t *testing.T) {
 	other.failed("ConfigQueryRequest", `{"dataId":"b","group":"G"}`, 300)
 }
 
-func TestRemovingWhatIsNotThereSucceeds(t *testing.T) {
+func TestRemoveMissingConfigSucceeds(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	m := c.ok("ConfigRemoveRequest", `{"dataId":"none","group":"G","tenant":"nosuch"}`)
 	if m.Type != "ConfigRemoveResponse" || string(m.Body) != `{"resultCode":200,"errorCode":0,"success":true}` {
@@ -394,7 +394,7 @@ func TestRemovingWhatIsNotThereSucceeds(t *testing.T) {
 	}
 }
 
-func TestAnAnswerToAListenEchoesTheNamespaceAsItWasSent(t *testing.T) {
+func TestListenResponseEchoesNamespaceSpelling(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","tenant":"","content":"one"}`)
 	md5 := config.MD5([]byte("one"))
@@ -425,7 +425,7 @@ func TestAnAnswerToAListenEchoesTheNamespaceAsItWasSent(t *testing.T) {
 	}
 }
 
-func TestAnMd5IsComparedWithWhatThisClientSees(t *testing.T) {
+func TestListenComparesMD5WithClientsCanary(t *testing.T) {
 	s := servertest.Start(t)
 	beta, other := connect(t, s, "10.1.2.3", nil), connect(t, s, "10.1.2.4", nil)
 	other.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"formal"}`)
@@ -442,7 +442,7 @@ func TestAnMd5IsComparedWithWhatThisClientSees(t *testing.T) {
 	}
 }
 
-func TestPushesSpellTheNamespaceAsEachListenerDid(t *testing.T) {
+func TestPushUsesNamespaceSpellingOfEachListener(t *testing.T) {
 	s := servertest.Start(t)
 	publisher := connect(t, s, "10.1.2.9", nil)
 	spellings := map[string]string{"absent": ``, "empty": `"tenant":"",`, "public": `"tenant":"public",`, "absent again": ``, "public again": `"tenant":"public",`}
@@ -462,12 +462,12 @@ func TestPushesSpellTheNamespaceAsEachListenerDid(t *testing.T) {
 			!reflect.DeepEqual(m.Field("headers"), map[string]any{}) || strings.HasPrefix(name, "public") && m.Text("tenant") != "public" {
 			t.Errorf("%s: %s", name, m)
 		}
-		if m := c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`); m.Text("content") != "1" { // pushed only when it can be read
+		if m := c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`); m.Text("content") != "1" { // the change is readable by the time it is pushed
 			t.Error(m)
 		}
 		c.ok("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"G",`+spellings[name]+`"md5":"`+config.MD5([]byte("1"))+`"}]}`)
 	}
-	// Another type is no change of the content, and whoever ended listening is not told.
+	// Changing only the type causes no push, and a client that stopped listening gets none.
 	listeners["absent"].ok("ConfigBatchListenRequest", `{"listen":false,"configListenContexts":[{"dataId":"a","group":"G"}]}`)
 	publisher.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"1","additionMap":{"type":"json"}}`)
 	for _, c := range listeners {
@@ -482,7 +482,7 @@ func TestPushesSpellTheNamespaceAsEachListenerDid(t *testing.T) {
 	listeners["absent"].expectNoPush()
 }
 
-func TestAPushIsRepeatedUntilItsClientHasWhatItIsToSee(t *testing.T) {
+func TestPushIsResentUntilClientIsInSync(t *testing.T) {
 	s := servertest.Start(t)
 	var asked []rpctest.Message
 	pushes := make(chan rpctest.Message, 10)
@@ -515,13 +515,13 @@ func TestAPushIsRepeatedUntilItsClientHasWhatItIsToSee(t *testing.T) {
 	}
 }
 
-func TestConfigurationsAreServedToConnectionsOfNamingToo(t *testing.T) {
+func TestConfigRequestsWorkOnNamingConnections(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", map[string]string{"module": "naming"})
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x"}`)
 	c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`)
 }
 
-func TestAMegabyteOfAnyTextIsPublishedAndRead(t *testing.T) {
+func TestLargeUnicodeContentRoundTrips(t *testing.T) {
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	content := strings.Repeat("key\t\"v\\alue\" \u00e9\u4e2d\U0001f600 \u2028\u0001\x7f\n", 40_000)
 	body, err := json.Marshal(fields{"dataId": "a", "group": "G", "content": content})

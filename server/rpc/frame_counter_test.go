@@ -17,7 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// unfinished opens calls of which each announces size bytes and sends sent of them, as fast as the server takes them.
+// unfinished opens calls that each announce a message of size bytes but send only sent bytes, as fast as flow
+// control allows.
 func (r *raw) unfinished(calls, size, sent int) error {
 	r.t.Helper()
 	room := make(map[uint32]int)
@@ -71,13 +72,13 @@ func (r *raw) unfinished(calls, size, sent int) error {
 	return nil
 }
 
-func TestWhatIsNeverFinishedIsBoundedOverAllConnections(t *testing.T) {
+func TestIncompleteMessagesAreBoundedAcrossConnections(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	closed := 0
 	const conns, calls = 10, 12
 	before := memoryInUse()
-	for range conns { // 1.2 GB in all
+	for range conns { // 1.2 GB in total
 		if err := dialRaw(t, addr, 65535).unfinished(calls, 10<<20, 10<<20-1); err != nil {
 			closed++
 		}
@@ -109,7 +110,7 @@ func TestWhatIsNeverFinishedIsBoundedOverAllConnections(t *testing.T) {
 	}
 }
 
-func TestWhatIsCancelledOrCompleteDoesNotCount(t *testing.T) {
+func TestCanceledAndEndedStreamsReleaseIncompleteBytes(t *testing.T) {
 	s, addr := startServer(t)
 	r := dialRaw(t, addr, 65535)
 	if err := r.unfinished(3, 1<<20, 100<<10); err != nil {
@@ -133,7 +134,7 @@ func TestWhatIsCancelledOrCompleteDoesNotCount(t *testing.T) {
 	expect(0)
 }
 
-func TestAnswersThatAreNotReadAreBounded(t *testing.T) {
+func TestUnreadResponsesAreBounded(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", 5<<20)+`"}`)
@@ -146,7 +147,7 @@ func TestAnswersThatAreNotReadAreBounded(t *testing.T) {
 			l = c.link
 		}
 	}
-	for range 200 { // a GB
+	for range 200 { // 1 GB of responses
 		r.send(r.open("/Request/request"), "ConfigQueryRequest", `{"dataId":"a","group":"g"}`, true)
 	}
 	until(t, func() error {
@@ -163,7 +164,7 @@ func TestAnswersThatAreNotReadAreBounded(t *testing.T) {
 			t.Fatal(m)
 		}
 	}
-	// Once it reads, or cancels, nothing is left.
+	// The count returns to zero once the client reads or cancels.
 	r.must(r.WriteRSTStream(3, http2.ErrCodeCancel))
 	r.must(r.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: 1<<31 - 1}))
 	r.must(r.WriteWindowUpdate(0, 1<<31-1-65535))
@@ -181,11 +182,11 @@ func TestAnswersThatAreNotReadAreBounded(t *testing.T) {
 	}
 }
 
-func TestAConnectionEndsAlsoWhenItsClientDoesNothing(t *testing.T) {
+func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", 9<<20)+`"}`)
-	for range 3 { // its windows are wide open and its socket is full
+	for range 3 { // clients with huge flow-control windows and full sockets
 		r := dialRaw(t, addr, 1<<31-1)
 		r.must(r.WriteWindowUpdate(0, 1<<31-1-65535))
 		r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", introduction, false)
@@ -202,13 +203,13 @@ func TestAConnectionEndsAlsoWhenItsClientDoesNothing(t *testing.T) {
 		}
 	}
 	registered(t, s, 4)
-	until(t, func() error { // so that nothing is a sign of life afterwards
+	until(t, func() error { // so that no late request counts as activity
 		if n := s.requests.Load(); n < 2+3*5 {
 			return fmt.Errorf("%d requests came", n)
 		}
 		return nil
 	})
-	monitorAfter(s, silenceTimeout+time.Second) // asks
+	monitorAfter(s, silenceTimeout+time.Second) // sends the detection requests
 	until(t, func() error {
 		if c := s.Conn(good.ConnectionID); c.detecting.Load() {
 			return fmt.Errorf("no sign of life came")
@@ -224,8 +225,8 @@ func TestAConnectionEndsAlsoWhenItsClientDoesNothing(t *testing.T) {
 	})
 }
 
-// Whatever pieces the bytes come in, what counts is what is there of messages that are not complete.
-func TestFramesAreFollowedInWhateverPiecesTheyCome(t *testing.T) {
+// However the input is split, the count equals the bytes received of incomplete messages.
+func TestFrameCounterHandlesArbitraryChunks(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &Server{cfg: Config{Limits: Limits{Message: 1000}, Log: slog.New(slog.NewTextHandler(io.Discard, nil))}}
 		l := &link{srv: s}
@@ -233,8 +234,8 @@ func TestFramesAreFollowedInWhateverPiecesTheyCome(t *testing.T) {
 		var wire bytes.Buffer
 		wire.WriteString(http2.ClientPreface)
 		frames := http2.NewFramer(&wire, nil)
-		rest := make(map[uint32][]byte) // of each stream, what of its message is not sent
-		sent := make(map[uint32]int)    // how much of it was sent, without its prefix
+		rest := make(map[uint32][]byte) // unsent rest of each stream's message
+		sent := make(map[uint32]int)    // bytes sent of that message, without the prefix
 		for range rapid.IntRange(0, 40).Draw(t, "frames") {
 			id := uint32(rapid.IntRange(0, 4).Draw(t, "stream")*2 + 1)
 			switch rapid.IntRange(0, 9).Draw(t, "kind") {

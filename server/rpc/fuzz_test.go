@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
-// checkAnswer checks what is true of every answer, to whatever was asked.
+// checkAnswer checks the invariants of every response and returns its fields.
 func checkAnswer(t *testing.T, typ string, body []byte, r reply) map[string]any {
 	t.Helper()
 	m, err := payload.Decode(r.b)
@@ -40,7 +40,8 @@ func checkAnswer(t *testing.T, typ string, body []byte, r reply) map[string]any 
 	return fields
 }
 
-// fuzzRequest sends bodies of one type through what all calls pass, and calls check with the answers that say success.
+// fuzzRequest fuzzes the body of one request type through handleRequest, and calls check for each successful
+// response.
 func fuzzRequest(f *testing.F, typ string, seeds []string, check func(t *testing.T, s *Server, l *link, body []byte, fields map[string]any)) {
 	for _, seed := range seeds {
 		f.Add([]byte(seed))
@@ -95,13 +96,13 @@ func FuzzPublish(f *testing.F) {
 	}, func(t *testing.T, s *Server, l *link, body []byte, _ map[string]any) {
 		var sent map[string]json.RawMessage
 		var text string
-		if bytes.Contains(body, []byte("null")) { // of a field that comes twice it may be the one that counts, or not
+		if bytes.Contains(body, []byte("null")) { // with duplicate keys, it is unclear whether a null wins
 			return
 		}
 		if json.Unmarshal(body, &sent) != nil || sent["additionMap"] != nil || json.Unmarshal(sent["content"], &text) != nil {
 			return
 		}
-		// What was published is what is read, whatever it is.
+		// A query must return exactly what was published.
 		ask, err := json.Marshal(map[string]json.RawMessage{"dataId": sent["dataId"], "group": sent["group"], "tenant": null(sent["tenant"])})
 		if err != nil {
 			return
@@ -170,8 +171,8 @@ func FuzzEnvelope(f *testing.F) {
 	})
 }
 
-// FuzzIntroduction reads introductions: what is kept of a client is bounded.
-func FuzzIntroduction(f *testing.F) {
+// FuzzConnectionSetup checks that the data kept from a setup request is bounded.
+func FuzzConnectionSetup(f *testing.F) {
 	for _, seed := range []string{
 		`{"headers":{},"clientVersion":"Nacos-Java-Client:v3.1.1","tenant":"public","labels":{"source":"sdk","taskId":"0","module":"config","AppName":"unknown"},"abilityTable":{"lock":true},"module":"internal"}`,
 		`{"clientVersion":7,"labels":null,"abilityTable":{}}`, `{"labels":[]}`, `{"labels":{"a":{}}}`,
@@ -191,8 +192,8 @@ func FuzzIntroduction(f *testing.F) {
 	})
 }
 
-// FuzzAnswerOfAClient settles a question by whatever a client says.
-func FuzzAnswerOfAClient(f *testing.F) {
+// FuzzClientResponse checks that a server request completes exactly once, whatever the client responds.
+func FuzzClientResponse(f *testing.F) {
 	for _, seed := range []string{
 		`{"resultCode":200,"errorCode":0,"requestId":"7","success":true}`, `{"resultCode":"200","requestId":7,"success":false}`, `{"resultCode":500,"requestId":"7"}`,
 		`{"requestId":"99999"}`, `{`, `{"resultCode":200,"requestId":"7","metrics":{"a":{"b":[]}}}`,

@@ -25,14 +25,14 @@ func next(t *testing.T, pushes <-chan rpctest.Message, typ string) rpctest.Messa
 	}
 }
 
-func TestAFuzzyWatchTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) {
+func TestConfigFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 	s := servertest.Start(t)
 	pushes := make(chan rpctest.Message, 100)
 	lose := make(chan struct{}, 1)
 	c := dial(t, s.GRPC, rpctest.Options{Push: func(m rpctest.Message) bool {
 		select {
 		case <-lose:
-			return false // neither heard nor acknowledged
+			return false // simulates a lost push
 		default:
 			pushes <- m
 			return true
@@ -72,7 +72,7 @@ func TestAFuzzyWatchTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) {
 	if m := next(t, pushes, "ConfigFuzzyWatchChangeNotifyRequest"); m.Text("groupKey") != "f.new+g+public" || m.Text("changeType") != "CONFIG_CHANGED" {
 		t.Error(m)
 	}
-	publish("f.new") // its content alone is no news
+	publish("f.new") // a content change causes no fuzzy watch push
 	lose <- struct{}{}
 	if m := call(t, c, "ConfigRemoveRequest", fields{"dataId": "f.new", "group": "g"}); m.Int("resultCode") != 200 {
 		t.Fatal(m)
@@ -89,7 +89,7 @@ func TestAFuzzyWatchTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) {
 	}
 }
 
-func TestFuzzyWatchesAreLimitedAsInNacos(t *testing.T) {
+func TestConfigFuzzyWatchLimitsMatchNacos(t *testing.T) {
 	c := dial(t, servertest.Start(t).GRPC, rpctest.Options{})
 	watch := func(pattern, kind string) rpctest.Message {
 		return call(t, c, "ConfigFuzzyWatchRequest", fields{"groupKeyPattern": pattern, "watchType": kind})
@@ -113,9 +113,9 @@ func TestFuzzyWatchesAreLimitedAsInNacos(t *testing.T) {
 	}
 }
 
-func TestPatternsOfClientsThatAreGoneDoNotCount(t *testing.T) {
+func TestDisconnectReleasesFuzzyWatchPatterns(t *testing.T) {
 	s := servertest.Start(t)
-	for i := range 55 { // 1,100 patterns are more than a node takes at once
+	for i := range 55 { // 1,100 patterns exceed a node's limit
 		c := dial(t, s.GRPC, rpctest.Options{})
 		for j := range 20 {
 			m := call(t, c, "ConfigFuzzyWatchRequest", fields{"groupKeyPattern": fmt.Sprintf("public>>g%d>>p%d*", i, j), "watchType": "WATCH"})
@@ -127,7 +127,7 @@ func TestPatternsOfClientsThatAreGoneDoNotCount(t *testing.T) {
 	}
 }
 
-func TestAClientThatRefusesAChangeIsNotToldAgainAtOnce(t *testing.T) {
+func TestRejectedFuzzyWatchPushIsResentAfterDelay(t *testing.T) {
 	s := servertest.Start(t)
 	pushes := make(chan rpctest.Message, 100)
 	c := dial(t, s.GRPC, rpctest.Options{Push: func(m rpctest.Message) bool {

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// startServer runs a server over memory on a free port until the test ends.
+// startServer runs an in-memory server on a free port until the test ends.
 func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	t.Helper()
 	cfg := inMemory(t).cfg
@@ -45,18 +45,18 @@ func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	return s, ln.Addr().String()
 }
 
-// patience is how long tests wait: for less than silenceTimeout, after which the server does by itself what tests
-// make it do.
+// patience is the timeout for waits in tests. It is below silenceTimeout, so that the server's own timer
+// can't do what a test means to trigger.
 const patience = 15 * time.Second
 
-// testClient is a client of a test with what it was sent.
+// testClient is a client with a queue of the messages it has received.
 type testClient struct {
 	*rpctest.Client
 	t    testing.TB
 	sent chan rpctest.Message
 }
 
-// connectClient connects a client; mute ones acknowledge nothing.
+// connectClient connects a client. A mute client acknowledges no pushes.
 func connectClient(t testing.TB, addr string, mute bool, o rpctest.Options) *testClient {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
@@ -85,7 +85,7 @@ func (p *testClient) call(typ, body string) rpctest.Message {
 	return m
 }
 
-// next waits for a message of the server of this type.
+// next waits for the next server message of the given type.
 func (p *testClient) next(typ string) rpctest.Message {
 	p.t.Helper()
 	for limit := time.After(patience); ; {
@@ -112,16 +112,16 @@ func (p *testClient) waitEnd() error {
 	}
 }
 
-// monitorAfter looks through the connections as if d had passed, or more on a slow machine: use it for what must have
+// monitorAfter runs the connection monitor as if at least d had passed. Use it to check what must have
 // happened by then.
 func monitorAfter(s *Server, d time.Duration) { monitorAt(s, s.mono()+int64(d)) }
 
-// monitorAfterActivity looks through the connections as if the last sign of life of every client were exactly d
-// ago: use it for what must not have happened yet.
+// monitorAfterActivity runs the connection monitor as if every client was last active exactly d ago. Use it
+// to check what must not have happened yet.
 func monitorAfterActivity(s *Server, d time.Duration) { monitorAt(s, recordActivity(s)+int64(d)) }
 
-// recordActivity notes a sign of life of every client, and more of each message that is not complete, and
-// returns when that was.
+// recordActivity marks every client as active and every incomplete message as growing, and returns the
+// current time.
 func recordActivity(s *Server) int64 {
 	now := s.mono()
 	for _, l := range s.allLinks() {
@@ -133,7 +133,7 @@ func recordActivity(s *Server) int64 {
 	return now
 }
 
-// monitorAt looks through the connections as if the time on Server.mono were now.
+// monitorAt runs the connection monitor as if Server.mono returned now.
 func monitorAt(s *Server, now int64) {
 	links := s.allLinks()
 	for _, l := range links {
@@ -144,7 +144,7 @@ func monitorAt(s *Server, now int64) {
 	s.checkLinks(links, now)
 }
 
-// until waits for a condition that says what is still wrong.
+// until polls what until it returns nil. On timeout the test fails with the last error.
 func until(t testing.TB, what func() error) {
 	t.Helper()
 	for end := clock.Mono().Add(patience); ; time.Sleep(2 * time.Millisecond) {

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-func TestVariantsByLabelReachClientsThatHaveIt(t *testing.T) {
+func TestLabelCanaryReachesMatchingClients(t *testing.T) {
 	s := servertest.Start(t)
 	east := connect(t, s, "10.1.2.3", map[string]string{"app_region": "hz", "app_env": "prod"})
 	west := connect(t, s, "10.1.2.4", map[string]string{"app_region": "cd", "app_env": "prod"})
@@ -33,7 +33,7 @@ func TestVariantsByLabelReachClientsThatHaveIt(t *testing.T) {
 	}
 }
 
-func TestCanaryForAPercentageReachesTheSameClients(t *testing.T) {
+func TestWideningPercentCanaryKeepsItsClients(t *testing.T) {
 	s := servertest.Start(t)
 	const count = 40
 	clients := make([]*client, count)

@@ -17,7 +17,7 @@ func lockSetup(app string) map[string]any {
 	return map[string]any{"clientVersion": "Nacos-Java-Client:v3.1.1", "labels": map[string]any{"source": "sdk", "module": "lock", "AppName": app}, "abilityTable": map[string]any{}}
 }
 
-func TestLocksOfNacosSDK(t *testing.T) {
+func TestLockOperations(t *testing.T) {
 	s := servertest.Start(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
@@ -39,7 +39,7 @@ func TestLocksOfNacosSDK(t *testing.T) {
 		name            string
 		client          int
 		operation, lock string
-		want            string // the end of the answer
+		want            string // expected suffix of the response
 		lease           time.Duration
 		by              string
 	}{
@@ -76,7 +76,7 @@ func TestLocksOfNacosSDK(t *testing.T) {
 		}
 	}
 
-	// A lock that has an owner is not the SDK's to release.
+	// SDK clients can't release a lock that has an owner.
 	if _, err := s.Locks().Acquire(ctx, lock.Actor{}, lock.Request{Key: "a", Owner: "w1", Lease: time.Minute}); err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func TestLocksOfNacosSDK(t *testing.T) {
 	}
 }
 
-func TestLocksAreReleasedByTheirUser(t *testing.T) {
+func TestReleasingAnotherUsersLockRequiresPermission(t *testing.T) {
 	s := startAuthServer(t)
 	by := auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(t.Context(), by, "stock", password, "stocks"); err != nil {
@@ -98,7 +98,7 @@ func TestLocksAreReleasedByTheirUser(t *testing.T) {
 	}
 	for _, tt := range []struct {
 		user, operation string
-		permitted       bool // to write locks
+		permitted       bool // has write permission for the lock
 		code            int
 		result          string
 		held            bool
@@ -106,7 +106,7 @@ func TestLocksAreReleasedByTheirUser(t *testing.T) {
 		{"shop", "ACQUIRE", false, 0, "true", true},
 		{"stock", "RELEASE", false, 403, "", true},
 		{"shop", "RELEASE", false, 0, "true", false},
-		{"stock", "RELEASE", false, 0, "false", false}, // a free one
+		{"stock", "RELEASE", false, 0, "false", false}, // the lock is already free
 		{"shop", "ACQUIRE", false, 0, "true", true},
 		{"stock", "RELEASE", true, 0, "true", false},
 	} {

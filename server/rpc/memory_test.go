@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
-// memory is a journal that decides at once and keeps nothing.
+// memory is an in-memory journal that applies commands synchronously.
 type memory struct {
 	mu    sync.Mutex
 	state *config.State
@@ -32,7 +32,7 @@ func (m *memory) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 	return journal.Result{Outcome: out}, err
 }
 
-// inMemory returns a server over nothing but memory, which neither listens nor runs.
+// inMemory returns a server without storage. It is neither listening nor running.
 func inMemory(tb testing.TB) *Server {
 	tb.Helper()
 	m := &memory{}
@@ -49,7 +49,7 @@ func inMemory(tb testing.TB) *Server {
 	})
 }
 
-// sink is a stream that takes everything.
+// sink is a stream that accepts every message and keeps the last one.
 type sink struct {
 	grpc.ServerStream
 	last []byte
@@ -60,7 +60,7 @@ func (s *sink) SendMsg(m any) error {
 	return nil
 }
 
-// attached returns a connection that has no socket, of a client that introduced itself.
+// attached returns a registered client connection without a socket.
 func attached(s *Server, ip string) (*link, *Conn) {
 	l := &link{srv: s, id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
 	c := &Conn{srv: s, link: l, sdk: true, stream: &sink{}, Client: delivery.Client{ID: l.id, Transport: delivery.GRPC, IP: ip}}
@@ -77,7 +77,7 @@ func request(typ, body string) *payload.Message {
 	return &m
 }
 
-// serve has s answer on a port of the loopback interface until the test ends.
+// serve runs s on a loopback port until the test ends.
 func serve(tb testing.TB, s *Server) (addr string) {
 	tb.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

@@ -8,11 +8,12 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// A message above what SDKs receive ends their call or stream, and they connect and ask again without end.
-func TestAnswerThatClientsCannotReceiveIsAnError(t *testing.T) {
+// A message above the SDKs' receive limit would end their call or stream, and they would reconnect and retry
+// forever.
+func TestResponseAboveClientLimitIsAnError(t *testing.T) {
 	s := servertest.Start(t)
 	c := connect(t, s, "10.1.2.3", nil)
-	large := strings.Repeat("\"\n", 10<<20/4+1000) // each byte takes two as JSON
+	large := strings.Repeat("\"\n", 10<<20/4+1000) // each byte takes two in JSON
 	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "G", DataID: "large"}, Content: []byte(large)}
 	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, d); err != nil {
 		t.Fatal(err)
@@ -21,5 +22,5 @@ func TestAnswerThatClientsCannotReceiveIsAnError(t *testing.T) {
 	if !strings.Contains(m.String(), "clients can receive 10485760") {
 		t.Errorf("%.300s", m)
 	}
-	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x"}`) // the connection is as good as before
+	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x"}`) // the connection still works
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-func TestAClientIsAskedWhatItHolds(t *testing.T) {
+func TestClientMetricsQueriesClient(t *testing.T) {
 	s := inMemory(t)
 	addr := serve(t, s)
 	asked := make(chan rpctest.Message, 10)
@@ -26,7 +26,7 @@ func TestAClientIsAskedWhatItHolds(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	// the client does not name the default namespace: its own keys are without it
+	// The client didn't name the default namespace, so its keys omit it.
 	const question = `[{"type":"cacheData","key":"50%25+G%2B1"},{"type":"snapshotData","key":"a+G"},{"type":"cacheData","key":"a+G+dev"}]`
 	for _, r := range []struct{ name, answer, want string }{
 		{"metrics", `"resultCode":200,"metrics":{"a+G+public":{"md5":"x","n":[1]}}`, `{"a+G+public":{"md5":"x","n":[1]}}`},

@@ -25,7 +25,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-func TestAServerCheckNeedsNoIntroduction(t *testing.T) {
+func TestServerCheckNeedsNoSetup(t *testing.T) {
 	_, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{NoSetup: true})
 	m := p.call("ServerCheckRequest", `{"requestId":"77"}`)
@@ -35,7 +35,7 @@ func TestAServerCheckNeedsNoIntroduction(t *testing.T) {
 	}
 }
 
-func TestAbilitiesAreAcknowledgedToThoseAloneWhoSentSome(t *testing.T) {
+func TestSetupIsAcknowledgedOnlyWithAbilityTable(t *testing.T) {
 	s, addr := startServer(t)
 	for _, r := range []struct {
 		name      string
@@ -48,7 +48,7 @@ func TestAbilitiesAreAcknowledgedToThoseAloneWhoSentSome(t *testing.T) {
 	} {
 		t.Run(r.name, func(t *testing.T) {
 			p := connectClient(t, addr, false, rpctest.Options{Setup: setupWith(r.abilities, sdk)})
-			s.Conn(p.ConnectionID).Reset("", "", nil) // whatever was sent before is there before it
+			s.Conn(p.ConnectionID).Reset("", "", nil) // arrives after anything sent earlier
 			first := <-p.sent
 			if (first.Type == "SetupAckRequest") != r.acked {
 				t.Fatal(first)
@@ -63,7 +63,7 @@ func TestAbilitiesAreAcknowledgedToThoseAloneWhoSentSome(t *testing.T) {
 	}
 }
 
-func TestARequestIsCheckedInTheOrderOfNacos(t *testing.T) {
+func TestRequestChecksRunInNacosOrder(t *testing.T) {
 	var starting bool
 	_, addr := startServer(t, func(cfg *Config) {
 		cfg.Ready = func() error {
@@ -120,7 +120,7 @@ func TestARequestIsCheckedInTheOrderOfNacos(t *testing.T) {
 	}
 }
 
-func TestAStreamThatIsOpenedWhileStartingEndsInOrder(t *testing.T) {
+func TestStreamOpenedDuringStartupClosesCleanly(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{NoSetup: true})
 	s.cfg.Ready = func() error { return errors.New("starting") }
@@ -141,7 +141,7 @@ func TestAStreamThatIsOpenedWhileStartingEndsInOrder(t *testing.T) {
 	})
 }
 
-func TestASecondIntroductionIsAcknowledgedAndChangesNothing(t *testing.T) {
+func TestSecondSetupIsAcknowledgedAndIgnored(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	p.next("SetupAckRequest")
@@ -158,7 +158,7 @@ func TestASecondIntroductionIsAcknowledgedAndChangesNothing(t *testing.T) {
 	p.next("ConfigChangeNotifyRequest")
 }
 
-func TestStreamOfASilentClientIsTakenOver(t *testing.T) {
+func TestNewStreamReplacesStreamOfSilentClient(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, true, rpctest.Options{})
 	before := s.Conn(p.ConnectionID)
@@ -183,8 +183,9 @@ func TestStreamOfASilentClientIsTakenOver(t *testing.T) {
 	}
 }
 
-// TestSecondClientOnAConnectionIsRefused has two clients behind a proxy that sends both over one HTTP/2 connection.
-func TestSecondClientOnAConnectionIsRefused(t *testing.T) {
+// TestSecondClientOnConnectionIsRejected simulates a proxy that multiplexes two clients over one HTTP/2
+// connection.
+func TestSecondClientOnConnectionIsRejected(t *testing.T) {
 	s, addr := startServer(t)
 	first := connectClient(t, addr, false, rpctest.Options{})
 	before := s.Conn(first.ConnectionID)
@@ -206,7 +207,7 @@ func TestSecondClientOnAConnectionIsRefused(t *testing.T) {
 	}
 }
 
-func TestAClientThatLeavesIsForgottenAtOnce(t *testing.T) {
+func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 	s, addr := startServer(t)
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for name, leave := range map[string]func(p *testClient){
@@ -241,7 +242,7 @@ func TestAClientThatLeavesIsForgottenAtOnce(t *testing.T) {
 	}
 }
 
-func TestSilentClientsAreAskedForASignOfLife(t *testing.T) {
+func TestSilentClientsGetDetectionRequest(t *testing.T) {
 	s, addr := startServer(t)
 	lively := connectClient(t, addr, false, rpctest.Options{})
 	odd := connectClient(t, addr, true, rpctest.Options{Setup: setupWith(nil, sdk)})
@@ -259,13 +260,13 @@ func TestSilentClientsAreAskedForASignOfLife(t *testing.T) {
 		if id := m.Text("requestId"); !regexp.MustCompile(`^\d+$`).MatchString(id) || m.Field("headers") == nil {
 			t.Error(m)
 		}
-		if p == odd { // Go acknowledges everything in the words of naming, and says that it failed
+		if p == odd { // the Go SDK acknowledges every push with a NotifySubscriberResponse and success=false
 			if err := p.Send("NotifySubscriberResponse", []byte(`{"requestId":"`+m.Text("requestId")+`","resultCode":200,"success":false}`)); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	busy.call("HealthCheckRequest", `{}`) // a request is a sign as well
+	busy.call("HealthCheckRequest", `{}`) // a request also counts as activity
 	until(t, func() error {
 		for _, p := range []*testClient{lively, odd} {
 			if c := s.Conn(p.ConnectionID); c == nil || c.detecting.Load() {
@@ -277,7 +278,7 @@ func TestSilentClientsAreAskedForASignOfLife(t *testing.T) {
 	if c := s.Conn(mute.ConnectionID); c == nil || !c.detecting.Load() {
 		t.Fatal("it was given up before its time")
 	}
-	monitorAfter(s, detectTimeout+time.Second) // the time for an answer is over
+	monitorAfter(s, detectTimeout+time.Second) // the response deadline has passed
 	_ = mute.waitEnd()
 	if m := lively.call("HealthCheckRequest", `{}`); m.Int("resultCode") != 200 {
 		t.Error(m)
@@ -293,8 +294,9 @@ func TestSilentClientsAreAskedForASignOfLife(t *testing.T) {
 	}
 }
 
-// Others would call its instances in vain: they are gone 15 s after its last sign of life at the latest.
-func TestWhoRegisteredInstancesIsAskedSooner(t *testing.T) {
+// The instances of a dead client must be removed within 15 s of its last activity, because other clients keep
+// calling them.
+func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
 	s, addr := startServer(t, func(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{}) })
 	names := setupWith(map[string]bool{}, map[string]string{"source": "sdk", "module": "naming"})
 	owner, other := connectClient(t, addr, true, rpctest.Options{Setup: names}), connectClient(t, addr, true, rpctest.Options{Setup: names})
@@ -317,8 +319,9 @@ func TestWhoRegisteredInstancesIsAskedSooner(t *testing.T) {
 	}
 }
 
-// Somebody who reads a long list cannot be asked meanwhile, and has the same time for a sign of life.
-func TestWhoHasMuchToReadIsNotGivenUpSooner(t *testing.T) {
+// A client that is still reading a large push can't be sent a detection request, but gets the same time to
+// show activity.
+func TestClientWithUnreadPushesGetsFullTimeout(t *testing.T) {
 	s, addr := startServer(t, func(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{}) })
 	p := connectClient(t, addr, true, rpctest.Options{Setup: setupWith(map[string]bool{}, map[string]string{"source": "sdk", "module": "naming"})})
 	p.call("InstanceRequest", `{"namespace":"public","serviceName":"s","groupName":"g","type":"registerInstance","instance":{"ip":"10.0.0.1","port":1}}`)
@@ -334,11 +337,11 @@ func TestWhoHasMuchToReadIsNotGivenUpSooner(t *testing.T) {
 	_ = p.waitEnd()
 }
 
-func TestOfManyWhoAnswerNoneIsClosed(t *testing.T) {
+func TestClientsThatAnswerDetectionStayConnected(t *testing.T) {
 	s, addr := startServer(t)
 	const n = 40
 	for range n {
-		connectClient(t, addr, false, rpctest.Options{}) // Nacos closes the last one to answer now and then
+		connectClient(t, addr, false, rpctest.Options{}) // Nacos sometimes closes the last client to respond
 	}
 	monitorAfter(s, silenceTimeout+time.Second)
 	until(t, func() error {
@@ -355,7 +358,7 @@ func TestOfManyWhoAnswerNoneIsClosed(t *testing.T) {
 	}
 }
 
-func TestWhoNeverIntroducesItselfIsClosed(t *testing.T) {
+func TestConnectionWithoutSetupTimesOut(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{NoSetup: true})
 	if err := p.Open(); err != nil {
@@ -370,7 +373,7 @@ func TestWhoNeverIntroducesItselfIsClosed(t *testing.T) {
 	_ = p.waitEnd()
 }
 
-func TestAResetNamesAServerOrLeavesTheChoice(t *testing.T) {
+func TestResetWithAndWithoutRedirectAddress(t *testing.T) {
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	agreed := make(chan bool, 2)
@@ -386,7 +389,7 @@ func TestAResetNamesAServerOrLeavesTheChoice(t *testing.T) {
 	}
 }
 
-func TestSurplusSDKsAreAskedToGoElsewhere(t *testing.T) {
+func TestReloadRedirectsSurplusSDKClients(t *testing.T) {
 	s, addr := startServer(t)
 	var asked sync.WaitGroup
 	asked.Add(2)
@@ -409,7 +412,7 @@ func TestSurplusSDKsAreAskedToGoElsewhere(t *testing.T) {
 	}
 }
 
-func TestTheClientsAddressIsWhatItsIntroductionSays(t *testing.T) {
+func TestClientIPComesFromSetup(t *testing.T) {
 	s, addr := startServer(t)
 	for _, r := range []struct{ claimed, want string }{
 		{"10.1.2.3", "10.1.2.3"}, {"not an address", "not an address"}, {strings.Repeat("1", 65), "127.0.0.1"},
@@ -422,12 +425,12 @@ func TestTheClientsAddressIsWhatItsIntroductionSays(t *testing.T) {
 	}
 }
 
-func TestConnectionsAboveALimitAreRefusedInOrder(t *testing.T) {
+func TestConnectionsAboveLimitAreClosedCleanly(t *testing.T) {
 	for _, r := range []struct {
 		name   string
 		limits Limits
-		third  string // the address of the client that is refused
-		fits   string // that of one that is taken after it, "" for none
+		third  string // IP address of the rejected client
+		fits   string // IP address of a client that is still accepted, "" for none
 	}{
 		{"in all", Limits{Connections: 2}, "10.0.0.2", ""},
 		{"from one address", Limits{PerIP: 2}, "10.0.0.1", "10.0.0.2"},
@@ -466,7 +469,7 @@ func TestConnectionsAboveALimitAreRefusedInOrder(t *testing.T) {
 	}
 }
 
-func TestRequestsAboveTheRateAreHeldBackAndRefused(t *testing.T) {
+func TestRequestsAboveRateLimitAreDelayedAndRejected(t *testing.T) {
 	_, addr := startServer(t, func(cfg *Config) { cfg.Limits.Rate = 3 })
 	p := connectClient(t, addr, false, rpctest.Options{})
 	began := clock.Mono()
@@ -488,9 +491,9 @@ func TestRequestsAboveTheRateAreHeldBackAndRefused(t *testing.T) {
 	}
 }
 
-func TestAtTheEndEveryClientIsAskedToGoAndTheirConnectionsEnd(t *testing.T) {
+func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
 	took := end(t)
-	for again := 2; took > shutdownWait+time.Second && again > 0; again-- { // the machine may have paused
+	for again := 2; took > shutdownWait+time.Second && again > 0; again-- { // retry in case the machine stalled
 		took = end(t)
 	}
 	if took > shutdownWait+time.Second {
@@ -498,7 +501,7 @@ func TestAtTheEndEveryClientIsAskedToGoAndTheirConnectionsEnd(t *testing.T) {
 	}
 }
 
-// end shuts a server down that has clients, of whom one does not answer, and returns how long that took.
+// end shuts down a server with three clients, one of them unresponsive, and returns how long that took.
 func end(t *testing.T) time.Duration {
 	t.Helper()
 	s, addr := startServer(t)
@@ -521,10 +524,10 @@ func end(t *testing.T) time.Duration {
 	return took
 }
 
-// Go's SDK asks whether the server is well before it follows a reset, and takes 300 to 399 for yes.
-func TestAServerThatStopsDoesNotSayThatItIsWell(t *testing.T) {
+// The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
+func TestHealthCheckFailsDuringShutdown(t *testing.T) {
 	err := askWhoStops(t)
-	for again := 2; err != nil && again > 0; again-- { // the machine may have paused for the second that there is
+	for again := 2; err != nil && again > 0; again-- { // retry in case the machine stalled during the one-second window
 		err = askWhoStops(t)
 	}
 	if err != nil {
@@ -532,11 +535,12 @@ func TestAServerThatStopsDoesNotSayThatItIsWell(t *testing.T) {
 	}
 }
 
-// askWhoStops returns an error when the server ended before it had answered.
+// askWhoStops sends a health check and a server check during shutdown. It returns an error if the server
+// stopped before responding.
 func askWhoStops(t *testing.T) error {
 	t.Helper()
 	s, addr := startServer(t)
-	p := connectClient(t, addr, true, rpctest.Options{}) // who acknowledges nothing has a second left
+	p := connectClient(t, addr, true, rpctest.Options{}) // a mute client delays the shutdown by a second
 	ended := make(chan error, 1)
 	go func() { ended <- s.Shutdown(t.Context()) }()
 	p.next("ConnectResetRequest")
@@ -546,12 +550,12 @@ func askWhoStops(t *testing.T) error {
 	}
 	takes, err2 := p.Call(t.Context(), "ServerCheckRequest", []byte(`{}`))
 	if err2 == nil && (takes.Int("resultCode") != 500 || takes.Int("errorCode") != 300) {
-		t.Errorf("of whoever comes: %s", takes) // 500 would be taken for a yes by Go's SDK, which then waits for nothing
+		t.Errorf("of whoever comes: %s", takes) // the Go SDK would treat 500 as success and then wait in vain
 	}
 	return errors.Join(err, err2, <-ended)
 }
 
-func TestNothingIsLeftOfAThousandClients(t *testing.T) {
+func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	s, addr := startServer(t)
 	connectClient(t, addr, false, rpctest.Options{}).Close()
 	registered(t, s, 0)
@@ -584,7 +588,7 @@ func TestNothingIsLeftOfAThousandClients(t *testing.T) {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)
 	}
 	sum := s.cfg.Ledger.Summary()
-	sum.Pushes, sum.Acks, sum.Resent = 0, 0, 0 // they count what was; a client that was slow to leave may have been told of b again
+	sum.Pushes, sum.Acks, sum.Resent = 0, 0, 0 // cumulative counters; a client that was slow to disconnect may have been notified of b
 	if sum != (delivery.Summary{}) {
 		t.Errorf("the ledger knows %+v", sum)
 	}

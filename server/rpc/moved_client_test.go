@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-func TestInstancesOfAClientThatWentStayWhileItIsAwaited(t *testing.T) {
+func TestInstancesOfMovedClientAreKeptTemporarily(t *testing.T) {
 	r, _ := naming.New(naming.Config{Node: "n1"})
 	r.Copies()
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}

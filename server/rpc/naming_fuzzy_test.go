@@ -8,7 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// serviceWatcher returns a client of naming and what it is told, but for what it loses: neither heard nor acknowledged.
+// serviceWatcher returns a naming client and its pushes. Each value sent on lose drops one push without
+// acknowledging it.
 func serviceWatcher(t *testing.T, addr string) (c *rpctest.Client, pushes chan rpctest.Message, lose chan struct{}) {
 	t.Helper()
 	pushes, lose = make(chan rpctest.Message, 100), make(chan struct{}, 1)
@@ -42,7 +43,7 @@ func vanish(t *testing.T, c *rpctest.Client, name string) {
 	mustCall(t, c, "InstanceRequest", service(name, fields{"type": "deregisterInstance", "instance": instanceAt(80, nil)}))
 }
 
-// contexts returns what a message of a first difference says, by service.
+// contexts adds the changes in a sync request to told, by service key, and returns told.
 func contexts(m rpctest.Message, told map[string]string) map[string]string {
 	for _, x := range m.Field("contexts").([]any) {
 		told[x.(fields)["serviceKey"].(string)] = x.(fields)["changedType"].(string)
@@ -55,7 +56,7 @@ const (
 	serviceChange = "NamingFuzzyWatchChangeNotifyRequest"
 )
 
-func TestAFuzzyWatchOfServicesTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) {
+func TestServiceFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 	s := servertest.Start(t)
 	c, pushes, lose := serviceWatcher(t, s.GRPC)
 	pub, _ := namingClient(t, s.GRPC, true)
@@ -79,7 +80,7 @@ func TestAFuzzyWatchOfServicesTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) 
 	if len(told) != 25 || told["public@@g@@f.24"] != "ADD_SERVICE" || told["public@@g@@f.gone"] != "DELETE_SERVICE" || told["public@@g@@f.00"] != "" {
 		t.Errorf("told of %v", told)
 	}
-	// Unlike of configurations, the end is a message of its own, with an empty list.
+	// Unlike for configurations, the finish message counts as one batch and has an empty list.
 	if m := next(t, pushes, serviceSync); m.Text("syncType") != "FINISH_FUZZY_WATCH_INIT_NOTIFY" || m.Int("totalBatch") != 1 || m.Int("currentBatch") != 1 || len(contexts(m, told)) != 25 {
 		t.Error(m)
 	}
@@ -89,15 +90,15 @@ func TestAFuzzyWatchOfServicesTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) 
 			t.Errorf("want %s of %s: %s", how, key, m)
 		}
 	}
-	changed("public@@g@@f.gone", "DELETE_SERVICE") // once more, as Java's client takes it for known in the difference
+	changed("public@@g@@f.gone", "DELETE_SERVICE") // sent again, because the Java SDK ignores removals in the initial sync
 	appear(t, pub, "f.new")
 	changed("public@@g@@f.new", "ADD_SERVICE")
-	appear(t, pub, "f.new")                                                                  // with other instances alone it is no news
-	mustCall(t, c, "SubscribeServiceRequest", service("f.asked", fields{"subscribe": true})) // nor is one without instances
+	appear(t, pub, "f.new")                                                                  // an instance change causes no fuzzy watch push
+	mustCall(t, c, "SubscribeServiceRequest", service("f.asked", fields{"subscribe": true})) // nor does a service without instances
 	lose <- struct{}{}
-	vanish(t, pub, "f.new") // gone with its last instance, not when it is cleaned, and told again as the first time is lost
+	vanish(t, pub, "f.new") // pushed as soon as the last instance is removed; the first push is lost and resent
 	changed("public@@g@@f.new", "DELETE_SERVICE")
-	// Persistent instances count too, and all of a connection go with it.
+	// Persistent instances count too, and closing a connection removes its instances.
 	mustCall(t, pub, "PersistentInstanceRequest", service("f.p", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
 	changed("public@@g@@f.p", "ADD_SERVICE")
 	other, _ := namingClient(t, s.GRPC, true)
@@ -114,8 +115,8 @@ func TestAFuzzyWatchOfServicesTellsWhatIsThereAndWhatComesAndGoes(t *testing.T) 
 	}
 }
 
-// TestAFuzzyWatchWithoutReceivedKeysBeginsToo is what Nacos breaks on.
-func TestAFuzzyWatchWithoutReceivedKeysBeginsToo(t *testing.T) {
+// Nacos fails on a watch without receivedGroupKeys.
+func TestServiceFuzzyWatchWorksWithoutReceivedKeys(t *testing.T) {
 	s := servertest.Start(t)
 	c, pushes, _ := serviceWatcher(t, s.GRPC)
 	appear(t, c, "a")
@@ -128,7 +129,7 @@ func TestAFuzzyWatchWithoutReceivedKeysBeginsToo(t *testing.T) {
 	}
 }
 
-func TestFuzzyWatchesOfServicesAreLimitedAsInNacos(t *testing.T) {
+func TestServiceFuzzyWatchLimitsMatchNacos(t *testing.T) {
 	s := servertest.Start(t)
 	c, _, _ := serviceWatcher(t, s.GRPC)
 	watch := func(pattern, kind string) rpctest.Message {

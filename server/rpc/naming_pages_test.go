@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// Clients ask for the first page of 2³¹−1 names, or for page 0, and mean all.
-func TestAPageMayHaveTheNamesOfAllServices(t *testing.T) {
+// To list all services, clients request page 0 or 1 with a page size of 2³¹−1.
+func TestServiceListReturnsAllNamesOnOnePage(t *testing.T) {
 	s := servertest.Start(t)
 	const n = 10_001
 	for i := range n {

@@ -11,15 +11,15 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// Who subscribes and never reads costs what is under way to it, no more, and holds up nobody. Once it reads, it is
-// told of the latest.
-func TestSubscribersThatNeverReadHoldUpNobody(t *testing.T) {
+// A subscriber that never reads costs only the data in flight and blocks no other client. When it resumes
+// reading, it gets the latest state.
+func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 	s := servertest.Start(t)
 	const slow, hosts, changes = 4, 200, 30
 	read := make(chan struct{})
 	var once sync.Once
 	release := func() { once.Do(func() { close(read) }) }
-	defer release() // a client that is closed waits for what it reads
+	defer release() // closing a client waits for its push handler
 	var told [slow]chan info
 	for n := range slow {
 		told[n] = make(chan info, 10*changes)
@@ -61,8 +61,8 @@ func TestSubscribersThatNeverReadHoldUpNobody(t *testing.T) {
 	}
 }
 
-// The first thing that a client is told may be large. SDKs of Java never answer the SetupAckRequest before it.
-func TestTheFirstPushMayBeLarge(t *testing.T) {
+// The Java SDK never acknowledges the SetupAckRequest, which must not block a large first push.
+func TestFirstPushMayBeLarge(t *testing.T) {
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	pub, _ := namingClient(t, s.GRPC, true)
@@ -72,15 +72,15 @@ func TestTheFirstPushMayBeLarge(t *testing.T) {
 		want += fmt.Sprint(i+1, " ")
 	}
 	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances}))
-	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true})) // and told once more
+	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true})) // also causes a push
 	until(t, told, want)
 	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances[:1]}))
 	until(t, told, "1 ")
 }
 
-// Who reads at once is told of many changes as fast as it acknowledges them, however long the lists are: what has to
-// wait for it to read is neither refused nor told late.
-func TestManyLongListsAreToldOneAfterTheOther(t *testing.T) {
+// A client that reads promptly gets large pushes as fast as it acknowledges them. Pushes that have to wait
+// for it must not fail and be resent later.
+func TestManyLargePushesArriveWithoutResends(t *testing.T) {
 	s := servertest.Start(t)
 	const services, hosts = 40, 80 // about 25 KiB each
 	sub, told := namingClient(t, s.GRPC, true)
@@ -118,7 +118,7 @@ func TestManyLongListsAreToldOneAfterTheOther(t *testing.T) {
 	}
 }
 
-func TestTheSwitchSaysWhenClientsAskAgain(t *testing.T) {
+func TestCacheMillisFollowsSwitch(t *testing.T) {
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	for _, want := range []string{"10000", "30000", "10000"} {

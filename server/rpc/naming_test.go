@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// info is what a client reads of a service.
+// info is the serviceInfo that a client receives.
 type info struct {
 	Name, GroupName, Clusters string
 	CacheMillis, LastRefTime  int64
@@ -50,7 +50,7 @@ func infoOf(t *testing.T, m rpctest.Message) (i info) {
 	return i
 }
 
-// ports are those of the hosts.
+// ports returns the ports of the hosts, each followed by a space.
 func (i info) ports() string {
 	text := ""
 	for _, h := range i.Hosts {
@@ -61,7 +61,7 @@ func (i info) ports() string {
 
 var namingSetup = map[string]any{"clientVersion": "Nacos-Java-Client:v3.1.1", "tenant": "", "labels": map[string]any{"source": "sdk", "module": "naming", "AppName": "shop"}, "abilityTable": map[string]any{}}
 
-// namingClient returns a client, and what it is told of services.
+// namingClient returns a naming client and a channel of its service pushes.
 func namingClient(t *testing.T, addr string, acks bool) (*rpctest.Client, chan info) {
 	t.Helper()
 	told := make(chan info, 1000)
@@ -91,7 +91,7 @@ func service(name string, more fields) fields {
 	return f
 }
 
-// until reads what a client is told until it is as wanted.
+// until reads pushes until one has exactly the wanted ports.
 func until(t *testing.T, told chan info, want string) info {
 	t.Helper()
 	last := ""
@@ -107,7 +107,7 @@ func until(t *testing.T, told chan info, want string) info {
 	}
 }
 
-func TestAnInstanceIsRegisteredFoundToldAndGone(t *testing.T) {
+func TestInstanceLifecycle(t *testing.T) {
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	if i := infoOf(t, call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true, "clusters": ""}))); len(i.Hosts) != 0 || i.Name != "s" || i.GroupName != "g" || i.CacheMillis != 10000 {
@@ -124,11 +124,11 @@ func TestAnInstanceIsRegisteredFoundToldAndGone(t *testing.T) {
 		h.InstanceID != "10.0.0.1#80#null#g@@s" {
 		t.Errorf("%+v", h)
 	}
-	// Who asks right after registering sees it, at once.
+	// A query right after the registration already sees the instance.
 	if i := infoOf(t, call(t, pub, "ServiceQueryRequest", service("s", fields{"healthyOnly": true}))); i.ports() != "80 " {
 		t.Errorf("queried %+v", i)
 	}
-	// A second registration of the connection takes the place of the first.
+	// A second registration on the same connection replaces the first.
 	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(81, nil)}))
 	until(t, told, "81 ")
 	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": []fields{instanceAt(82, nil), instanceAt(83, fields{"clusterName": "c2"})}}))
@@ -148,7 +148,7 @@ func TestAnInstanceIsRegisteredFoundToldAndGone(t *testing.T) {
 	}
 }
 
-func TestAKilledClientIsGone(t *testing.T) {
+func TestDisconnectRemovesInstance(t *testing.T) {
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
@@ -161,7 +161,7 @@ func TestAKilledClientIsGone(t *testing.T) {
 	t.Logf("it took %v", clock.Mono().Sub(start))
 }
 
-func TestInstancesStayWhileTheirClientGoesWhereItWasSent(t *testing.T) {
+func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
@@ -182,7 +182,7 @@ func TestInstancesStayWhileTheirClientGoesWhereItWasSent(t *testing.T) {
 			t.Fatal(res.Status)
 		}
 	}
-	time.Sleep(2 * time.Second) // they agree, as a client does before it goes
+	time.Sleep(2 * time.Second) // let the clients acknowledge the reset before they disconnect
 	start := clock.Mono()
 	for _, c := range []*rpctest.Client{comes, lost, dies} {
 		c.Close()
@@ -190,7 +190,7 @@ func TestInstancesStayWhileTheirClientGoesWhereItWasSent(t *testing.T) {
 	if i := <-told; i.ports() != "80 81 " {
 		t.Errorf("when they were gone there were %s", i.ports())
 	}
-	provide(80) // it came again, with another connection
+	provide(80) // the client returns on a new connection
 	for {
 		i := <-told
 		if i.ports() == "80 81 " {
@@ -203,20 +203,20 @@ func TestInstancesStayWhileTheirClientGoesWhereItWasSent(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotAcknowledgedIsToldAgainWithTheNewestState(t *testing.T) {
+func TestUnacknowledgedServicePushIsResent(t *testing.T) {
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, false)
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
 	pub, _ := namingClient(t, s.GRPC, true)
 	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
 	first := until(t, told, "80 ")
-	again := until(t, told, "80 ") // after five seconds without an answer, and one more
+	again := until(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
 	if again.LastRefTime != first.LastRefTime {
 		t.Errorf("told of another state: %d, then %d", first.LastRefTime, again.LastRefTime)
 	}
 }
 
-func TestPersistentInstancesOutliveTheirConnectionAndARestart(t *testing.T) {
+func TestPersistentInstancesSurviveDisconnectAndRestart(t *testing.T) {
 	dir := t.TempDir()
 	s := servertest.Start(t, servertest.InDir(dir))
 	c, _ := namingClient(t, s.GRPC, true)
@@ -236,7 +236,7 @@ func TestPersistentInstancesOutliveTheirConnectionAndARestart(t *testing.T) {
 	if i := infoOf(t, call(t, c, "ServiceQueryRequest", service("p", nil))); i.ports() != "80 " || i.Hosts[0].Ephemeral {
 		t.Errorf("after the restart: %+v", i)
 	}
-	for range 2 { // taking away what is not there succeeds
+	for range 2 { // deregistering a missing instance succeeds
 		if m := call(t, c, "PersistentInstanceRequest", service("p", fields{"type": "deregisterInstance", "instance": instanceAt(80, nil)})); m.Int("resultCode") != 200 {
 			t.Error(m)
 		}
@@ -246,7 +246,7 @@ func TestPersistentInstancesOutliveTheirConnectionAndARestart(t *testing.T) {
 	}
 }
 
-func TestWrongRequestsOfNamingAreRefused(t *testing.T) {
+func TestInvalidNamingRequestsAreRejected(t *testing.T) {
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	plain := dial(t, s.GRPC, rpctest.Options{})
@@ -281,21 +281,20 @@ func TestWrongRequestsOfNamingAreRefused(t *testing.T) {
 	}
 }
 
-// TestASubscriberIsToldOnceMoreWhatItWasAnswered is for clients that subscribe again after a reconnect and do not
-// read the answer.
-func TestASubscriberIsToldOnceMoreWhatItWasAnswered(t *testing.T) {
+// Some clients resubscribe after a reconnect and ignore the response, so they need a push.
+func TestSubscribeAlsoPushesCurrentState(t *testing.T) {
 	s := servertest.Start(t)
 	pub, _ := namingClient(t, s.GRPC, true)
 	mustCall(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
 	sub, told := namingClient(t, s.GRPC, true)
-	for range 2 { // also when it was subscribed before
+	for range 2 { // also for a repeated subscription
 		answer := infoOf(t, mustCall(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true})))
 		if i := until(t, told, "80 "); i.LastRefTime != answer.LastRefTime {
 			t.Errorf("told of %d, answered %d", i.LastRefTime, answer.LastRefTime)
 		}
 	}
 	mustCall(t, sub, "SubscribeServiceRequest", service("none", fields{"subscribe": true}))
-	if i := until(t, told, ""); i.Name != "none" { // also of a service that there is not
+	if i := until(t, told, ""); i.Name != "none" { // also for an unknown service
 		t.Errorf("told of %+v", i)
 	}
 }

@@ -10,24 +10,24 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// register asks for an instance of a service to be registered.
+// register sends a registration request for one instance.
 func register(t *testing.T, c *rpctest.Client, name string, i fields) rpctest.Message {
 	t.Helper()
 	return call(t, c, "InstanceRequest", service(name, fields{"type": "registerInstance", "instance": i}))
 }
 
-// batch asks for several.
+// batch sends a batch registration request.
 func batch(t *testing.T, c *rpctest.Client, name string, list ...fields) rpctest.Message {
 	t.Helper()
 	return call(t, c, "BatchInstanceRequest", service(name, fields{"type": "batchRegisterInstance", "instances": append([]fields{}, list...)}))
 }
 
-func TestAnInstanceReadsBackAsLibrariesExpectIt(t *testing.T) {
+func TestInstanceFieldsMatchSDKExpectations(t *testing.T) {
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	for name, tt := range map[string]struct {
 		sent fields
-		want string // of the host, as JSON
+		want string // expected part of the host's JSON
 	}{
 		"without a cluster, as Java":  {nil, `"instanceId":"10.0.0.1#80#null#g@@s"`},
 		"with a blank one, as Go":     {fields{"clusterName": ""}, `"instanceId":"10.0.0.1#80##g@@s"`},
@@ -54,7 +54,7 @@ func TestAnInstanceReadsBackAsLibrariesExpectIt(t *testing.T) {
 	}
 }
 
-func TestWhatAConnectionRegisteredIsOnePublicationForEachService(t *testing.T) {
+func TestConnectionHasOneRegistrationPerService(t *testing.T) {
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	other, _ := namingClient(t, s.GRPC, true)
@@ -92,7 +92,7 @@ func TestWhatAConnectionRegisteredIsOnePublicationForEachService(t *testing.T) {
 	shown("nothing wrong is registered", "90 ")
 }
 
-func TestWhatASubscriberSees(t *testing.T) {
+func TestQueryAndSubscriptionFilters(t *testing.T) {
 	s := servertest.Start(t)
 	pub, _ := namingClient(t, s.GRPC, true)
 	sub, told := namingClient(t, s.GRPC, true)
@@ -127,7 +127,7 @@ func TestWhatASubscriberSees(t *testing.T) {
 	}
 	register(t, pub, "s", instanceAt(87, fields{"clusterName": "c2"}))
 	mustCall(t, sub, "SubscribeServiceRequest", service("other", fields{"subscribe": true}))
-	for end, other := time.After(10*time.Second), false; !other; { // which comes after what else it would have been told
+	for end, other := time.After(10*time.Second), false; !other; { // any unwanted push would arrive before this one
 		select {
 		case i := <-told:
 			if other = i.Name == "other"; !other {
@@ -142,7 +142,7 @@ func TestWhatASubscriberSees(t *testing.T) {
 	}
 }
 
-func TestPagesOfServices(t *testing.T) {
+func TestServiceListPaging(t *testing.T) {
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	for _, name := range []string{"a", "b", "c"} {

@@ -2,5 +2,5 @@
 
 package rpc
 
-// racing says that the race detector is there, whose records of goroutines and allocations count as memory, too.
+// racing reports whether the race detector is on, which increases memory use.
 const racing = true

@@ -34,7 +34,7 @@ func call(t *testing.T, c *rpctest.Client, typ string, body any) rpctest.Message
 
 type fields = map[string]any
 
-func TestAPublishIsReadAndPushed(t *testing.T) {
+func TestPublishIsPushedAndReadable(t *testing.T) {
 	s := servertest.Start(t)
 	pushes := make(chan rpctest.Message, 10)
 	for name, addr := range map[string]string{"gRPC's own port": s.GRPC, "the HTTP port": s.URL[len("http://"):]} {

@@ -20,7 +20,7 @@ func TestShutdownDisconnectsClientsThatIgnoreResets(t *testing.T) {
 		for first := true; ; first = false {
 			m, err := p.Call(t.Context(), "ConfigBatchListenRequest", []byte(`{"configListenContexts":[{"dataId":"a","group":"g","md5":""}]}`))
 			if err != nil {
-				return // as when a server is gone
+				return // the server has closed the connection
 			}
 			if m.Int("resultCode") != 200 {
 				refusal <- m.String()

@@ -11,9 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
-// TestHangingUpOnWhoDoesNotReadWaitsForNothing has a write under way to a client over TLS that does not read: whoever
-// looks after all clients must not wait for it.
-func TestHangingUpOnWhoDoesNotReadWaitsForNothing(t *testing.T) {
+// TestHangUpDoesNotWaitForBlockedTLSWrite hangs up on a TLS client that doesn't read while a write to it
+// is blocked. Waiting would stall the monitor of all connections.
+func TestHangUpDoesNotWaitForBlockedTLSWrite(t *testing.T) {
 	files := securetest.Files(t, time.Hour)
 	certificate, err := tlsconf.Load(files.Cert, files.Key)
 	if err != nil {

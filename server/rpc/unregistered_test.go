@@ -7,9 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// TestCallsWithoutTheirConnectionNameTheProxy sends calls as they arrive through a proxy that opens a connection for
-// each.
-func TestCallsWithoutTheirConnectionNameTheProxy(t *testing.T) {
+// TestUnregisteredCallErrorHintsAtProxy simulates a proxy that opens a new connection for each call.
+func TestUnregisteredCallErrorHintsAtProxy(t *testing.T) {
 	_, addr := startServer(t)
 	stray := func() *testClient { return connectClient(t, addr, false, rpctest.Options{NoSetup: true}) }
 	for range splitThreshold {

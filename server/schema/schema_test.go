@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// direct is a journal that decides at once.
+// direct is an in-memory journal that applies commands synchronously.
 type direct struct{ *State }
 
 func (d direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
@@ -56,7 +56,7 @@ func TestRuleMatches(t *testing.T) {
 	}
 }
 
-func TestScanContinues(t *testing.T) {
+func TestScanResumesFromCursor(t *testing.T) {
 	var contents []*Content
 	for i := range 250 {
 		contents = append(contents, &Content{Key: key(fmt.Sprintf("dev/g/%03d.yml", 249-i)), Text: fmt.Appendf(nil, "port: %d", i%2)})
@@ -66,7 +66,7 @@ func TestScanContinues(t *testing.T) {
 	r := Rule{Name: "a", Namespaces: []string{"dev"}, Group: "*", DataID: "*", Schema: `{"properties":{"port":{"minimum":1}}}`}
 	checked, broken, next, rounds := 0, 0, "", 0
 	for {
-		out, err := s.Scan(t.Context(), r, next, 0) // one content each time
+		out, err := s.Scan(t.Context(), r, next, 0) // no time budget, so the scan stops early
 		if err != nil || out.Matching != 250 || out.Checked > 250 {
 			t.Fatalf("%+v %v", out, err)
 		}

@@ -44,7 +44,7 @@ services:
       JVM_XMX: 512m
 `
 
-func TestComposeFileOfNacosIsUnderstood(t *testing.T) {
+func TestNacosComposeFileIsUnderstood(t *testing.T) {
 	var file struct {
 		Services map[string]struct{ Environment map[string]string }
 	}
@@ -87,7 +87,7 @@ func TestComposeFileOfNacosIsUnderstood(t *testing.T) {
 	}
 }
 
-func TestManifestsOfNacos(t *testing.T) {
+func TestNacosEnvironmentVariables(t *testing.T) {
 	for _, c := range []struct {
 		name, env string // a variable per line
 		want      map[string]string

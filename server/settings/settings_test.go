@@ -48,7 +48,7 @@ func TestDefaultsAreValidAndShown(t *testing.T) {
 	}
 }
 
-func TestFlagWinsOverEnvironmentOverFileOverDefault(t *testing.T) {
+func TestPrecedenceIsFlagEnvironmentFileDefault(t *testing.T) {
 	path := write(t, "history-retention: 7\nlog-format: json\nmax-config-size: 1MiB\ntrusted-proxies: [10.0.0.1, 10.1.0.0/16]\n")
 	s, warnings, err := Load(Input{
 		Flags:   map[string]string{"history-retention": "9", "config": path},
@@ -80,12 +80,12 @@ func TestFlagWinsOverEnvironmentOverFileOverDefault(t *testing.T) {
 	}
 }
 
-func TestWrongSettingsNameSettingValueSourceAndWhatIsRight(t *testing.T) {
+func TestInvalidSettingErrorNamesValueSourceAndFix(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		flags map[string]string
 		env   []string
-		want  string // a part of the error
+		want  string // part of the error
 	}{
 		{name: "a number that is none", flags: map[string]string{"history-retention": "30d"},
 			want: `history-retention "30d" (flag --history-retention): must be a whole number such as 30`},
@@ -175,7 +175,7 @@ func TestWrongSettingsNameSettingValueSourceAndWhatIsRight(t *testing.T) {
 	}
 }
 
-func TestWhatAClusterNeeds(t *testing.T) {
+func TestClusterKeyAndNodeAddresses(t *testing.T) {
 	file := write(t, "  a key that is long enough\n")
 	s, _, err := Load(Input{Flags: map[string]string{"mode": "cluster", "members": "a:1", "cluster-key-file": file}, Environ: []string{"NACRE_CLUSTER_KEY=another key, long enough"}})
 	if err != nil {
@@ -203,7 +203,7 @@ func TestWhatAClusterNeeds(t *testing.T) {
 	}
 }
 
-func TestAllThatIsWrongIsSaidAtOnce(t *testing.T) {
+func TestAllInvalidSettingsAreReportedTogether(t *testing.T) {
 	_, _, err := Load(Input{Flags: map[string]string{"mode": "cluster", "log-format": "xml", "http-addr": "0.0.0.0:1"}})
 	for _, want := range []string{"mode ", "log-format ", "http-addr "} {
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -212,7 +212,7 @@ func TestAllThatIsWrongIsSaidAtOnce(t *testing.T) {
 	}
 }
 
-func TestAddressesThatAreAccepted(t *testing.T) {
+func TestValidHTTPAddressesAreAccepted(t *testing.T) {
 	for _, flags := range []map[string]string{
 		{"http-addr": "127.0.0.1:0"},
 		{"http-addr": "127.9.9.9:8848"},
@@ -228,7 +228,7 @@ func TestAddressesThatAreAccepted(t *testing.T) {
 	}
 }
 
-func TestFilesThatAreRefused(t *testing.T) {
+func TestInvalidSettingsFilesAreRejected(t *testing.T) {
 	for _, tc := range []struct{ name, text, want string }{
 		{"an unknown setting, with the one that was meant", "log-format: json\nmax-conf-size: 1MiB\n", `line 2: unknown setting "max-conf-size"; did you mean max-config-size?`},
 		{"an unknown setting that resembles none", "replication: 3\n", `line 1: unknown setting "replication"`},
@@ -252,7 +252,7 @@ func TestFilesThatAreRefused(t *testing.T) {
 	}
 }
 
-func TestUnknownEnvironmentVariablesAreMentioned(t *testing.T) {
+func TestUnknownEnvironmentVariablesCauseWarning(t *testing.T) {
 	_, warnings, err := Load(Input{Environ: []string{
 		"NACRE_HTPP_ADDR=127.0.0.1:1", "NACRE_SERVICE_HOST=10.0.0.1", "NACRE_PORT=tcp://10.0.0.1:8848", "NACRE_PORT_8848_TCP=x",
 		"NACRE_ADMIN_PASSWORD=x", "NACRE_TEST_CLOCK_OFFSET=/x",
@@ -281,7 +281,7 @@ func TestRemovedSettingsAreAcceptedWithAWarning(t *testing.T) {
 	}
 }
 
-func TestPathsAreTakenAsTyped(t *testing.T) {
+func TestPathPrefixIsNormalized(t *testing.T) {
 	for typed, want := range map[string]string{"nacre": "/nacre", "/nacre/": "/nacre", " /a/b ": "/a/b", "/": "/", "": ""} {
 		s, _, err := Load(Input{Flags: map[string]string{"path-prefix": typed}})
 		if err != nil || s.PathPrefix != want {
@@ -325,7 +325,7 @@ func write(t *testing.T, text string) string {
 	return path
 }
 
-func TestGRPCIsWhereSDKsLookForIt(t *testing.T) {
+func TestGRPCPortDefaultsToHTTPPortPlus1000(t *testing.T) {
 	for _, tc := range []struct{ http, grpc, want string }{
 		{"127.0.0.1:8848", "", "127.0.0.1:9848"},
 		{"[::1]:8848", "", "[::1]:9848"},
@@ -339,7 +339,7 @@ func TestGRPCIsWhereSDKsLookForIt(t *testing.T) {
 	}
 }
 
-func TestSecretsAreWhatIsInNoReport(t *testing.T) {
+func TestSecretsListsValuesToRedact(t *testing.T) {
 	s := Default()
 	if got := s.Secrets(); len(got) != 0 {
 		t.Errorf("the defaults have secrets: %q", got)

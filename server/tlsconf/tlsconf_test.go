@@ -18,7 +18,7 @@ import (
 
 const day = 24 * time.Hour
 
-func TestNewFilesAreTakenAndThoseThatDoNotFitAreNot(t *testing.T) {
+func TestReloadAcceptsOnlyMatchingCertificateAndKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		files := securetest.Files(t, day)
 		c, err := tlsconf.Load(files.Cert, files.Key)
@@ -67,7 +67,7 @@ func TestNewFilesAreTakenAndThoseThatDoNotFitAreNot(t *testing.T) {
 	})
 }
 
-func TestACertificateIsDueBeforeItEnds(t *testing.T) {
+func TestCertificateIsDueBeforeExpiry(t *testing.T) {
 	for left, want := range map[time.Duration]bool{-day: true, 20 * day: true, 22 * day: false, 300 * day: false} {
 		files := securetest.Files(t, left)
 		c, err := tlsconf.Load(files.Cert, files.Key)
@@ -80,7 +80,7 @@ func TestACertificateIsDueBeforeItEnds(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoCertificateIsRefusedWithItsName(t *testing.T) {
+func TestLoadErrorsNameCause(t *testing.T) {
 	files, other := securetest.Files(t, day), securetest.Files(t, day)
 	for _, c := range []struct{ cert, key, want string }{
 		{"/nowhere", files.Key, "/nowhere: no such file"},

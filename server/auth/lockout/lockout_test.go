@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestLocksDoubleUpToAnHour(t *testing.T) {
+func TestLockoutDoublesUpToOneHour(t *testing.T) {
 	g, now := New(5), time.UnixMilli(1_800_000_000_000)
 	fail := func() error {
 		end, err := g.Begin("admin", now)

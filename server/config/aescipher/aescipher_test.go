@@ -7,8 +7,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestCipherTextOfThePlugin compares with the result of openssl for the plugin's parameters.
-func TestCipherTextOfThePlugin(t *testing.T) {
+// The expected ciphertext was computed with openssl, using the parameters of the Nacos AES plugin.
+func TestCiphertextMatchesNacosPlugin(t *testing.T) {
 	const key = "MDAxMTIyMzM0NDU1NjY3Nzg4OTlhYWJiY2NkZGVlZmY=" // 00112233445566778899aabbccddeeff
 	const want = "f8ef547c499454872ed0d4f0818b850c"
 	if text, ok := Encrypt(key, []byte("nacos")); !ok || string(text) != want {
@@ -29,7 +29,7 @@ func TestCipherTextOfThePlugin(t *testing.T) {
 	}
 }
 
-func TestEachContentComesBack(t *testing.T) {
+func TestEncryptDecryptRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		content, key := []byte(rapid.String().Draw(t, "content")), NewKey()
 		text, ok := Encrypt(key, content)

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestPercentRulesAreChecked(t *testing.T) {
+func TestPercentRuleValidation(t *testing.T) {
 	for expr, want := range map[string]bool{"1": true, "10": true, "100": true, "0": false, "101": false, "-1": false, "": false, "10%": false, "+5": false, "05": false, "1.5": false} {
 		r := Rule{Type: RulePercent, Version: RuleVersion, Expr: expr, Priority: PriorityPercent}
 		if err := r.Check(); (err == nil) != want {
@@ -21,7 +21,8 @@ func TestPercentRulesAreChecked(t *testing.T) {
 	}
 }
 
-// TestClientsKeepTheirPercentile has fixed values, because a change would move clients during an upgrade.
+// TestClientsKeepTheirPercentile uses fixed values, because a different hash would move clients in or out of
+// a canary during an upgrade.
 func TestClientsKeepTheirPercentile(t *testing.T) {
 	shop := map[string]string{LabelApp: "shop"}
 	for _, tc := range []struct {
@@ -39,7 +40,7 @@ func TestClientsKeepTheirPercentile(t *testing.T) {
 
 func TestPercentRulesWidenMonotonicallyAndMatchTheirShare(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		// Pods of one application in a network, as a deployment creates them.
+		// The pods of one deployment: same application, consecutive addresses.
 		const clients = 2000
 		app := rapid.StringMatching(`[a-z]{0,12}`).Draw(t, "app")
 		ip := netip.AddrFrom4([4]byte(rapid.SliceOfN(rapid.Byte(), 4, 4).Draw(t, "network")))

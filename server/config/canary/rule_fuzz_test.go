@@ -6,8 +6,8 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// FuzzGrayRule reads rules as they stand in a database that other servers may have written: a rule is
-// read or refused, and what was read is written and read as the same.
+// FuzzGrayRule parses rules that other servers may have written to the database. Each must be rejected
+// cleanly or survive a round trip.
 func FuzzGrayRule(f *testing.F) {
 	for _, s := range []string{
 		BetaRule("10.0.0.1,10.0.0.2").JSON(), TagRule("blue").JSON(), LabelRule("region=hz,sh&&env=prod||a=b").JSON(), `{"type":"beta","version":"1.0.0","expr":"1.1.1.1","priority":"2147483647"}`,

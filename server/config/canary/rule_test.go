@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestAddressesAreReadAsPeopleTypeThem(t *testing.T) {
+func TestParseAddressesAcceptsCommonFormats(t *testing.T) {
 	for list, want := range map[string]string{
 		"10.0.0.1":              "10.0.0.1",
 		"10.0.0.1,10.0.0.2":     "10.0.0.1,10.0.0.2",
@@ -69,13 +69,13 @@ func TestRulesMatchTheirClients(t *testing.T) {
 		{LabelRule("region=hz&&env=prod||app=pay"), labelled("app", "pay"), true},
 		{LabelRule("app=pay||region=hz&&env=prod"), labelled("region", "hz", "app", "x"), false},
 		{LabelRule("AppName=shop"), labelled(), true},
-		{LabelRule("source=sdk"), labelled(), false}, // not one of the application's own
+		{LabelRule("source=sdk"), labelled(), false}, // not an application label
 		{LabelRule("ClientIp=10.0.0.9"), labelled("region", "hz"), true},
 		{Rule{Type: RuleLabel, Version: RuleVersionLabels, Expr: "region&&env=prod"}, labelled("env", "prod"), false},
 		{Rule{Type: "unknown", Version: RuleVersion, Expr: "5"}, labelled(), false},
 		{PercentRule(100), Client{IP: "10.0.0.1"}, true},
 		{PercentRule(100), labelled(), true},
-		{PercentRule(100), Client{}, false}, // the published content is that for a client without properties
+		{PercentRule(100), Client{}, false}, // a client without an address or labels gets the formal content
 		{Rule{Type: RulePercent, Version: RuleVersion, Expr: "all"}, labelled(), false},
 	} {
 		if got := tc.rule.Matches(tc.client); got != tc.want {
@@ -84,7 +84,7 @@ func TestRulesMatchTheirClients(t *testing.T) {
 	}
 }
 
-func TestLabelRulesAreChecked(t *testing.T) {
+func TestLabelRuleValidation(t *testing.T) {
 	for expr, want := range map[string]string{
 		"region=hz,sh&&env=prod||app=pay": "", "a-b_c.d:e=1": "",
 		"": "no expression", "region": `"region" is not a label condition`, "region=": `"region=" is not a label condition`, "=hz": "is not a label condition", "region=h z": "is not a label condition",

@@ -19,7 +19,7 @@ import (
 
 var exportedAt = time.Date(2024, 1, 2, 3, 4, 5, 0, time.UTC)
 
-func TestWhatAnExportHolds(t *testing.T) {
+func TestExportContents(t *testing.T) {
 	d := newDomain()
 	a := d.publish(t, "ns", "gza", "gz.a.yaml", "a: 1\n")
 	if _, err := d.Publish(t.Context(), someone, config.PublishRequest{Key: config.Key{Namespace: "ns", Group: "gzb", DataID: "gz.b"}, Content: []byte("plain 文")}); err != nil {
@@ -73,13 +73,13 @@ func TestWhatAnExportHolds(t *testing.T) {
 	}
 }
 
-func TestTheFileNameHasTheTime(t *testing.T) {
+func TestExportFileNameContainsTime(t *testing.T) {
 	if got := FileName(time.Date(2024, 1, 2, 3, 4, 5, 0, time.UTC)); got != "nacos_config_export_20240102030405.zip" {
 		t.Error(got)
 	}
 }
 
-func TestWhatIsExportedIsImportedAgain(t *testing.T) {
+func TestExportImportRoundTrip(t *testing.T) {
 	text := rapid.StringOfN(rapid.RuneFrom([]rune("aZ09 _.-:#'\"\\\n\r\t,[]{}&*!|>%@`~=中é\u2028\u0085\u00a0\x7f\x01\U0001F600")), 0, 12, -1)
 	word := rapid.OneOf(text, rapid.SampledFrom([]string{"true", "null", "~", "1e3", "0x1F", "2024-01-02", "12:30:45", "- a", "a: b", "no", ".inf", "=", "<<", "? x", "---", "..."}))
 	rapid.Check(t, func(t *rapid.T) {
@@ -135,7 +135,7 @@ func FuzzScalar(f *testing.F) {
 	})
 }
 
-func TestClones(t *testing.T) {
+func TestClone(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		ns     string

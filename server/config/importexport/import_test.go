@@ -22,12 +22,12 @@ import (
 
 var someone = config.Actor{User: "alice", IP: "10.0.0.1"}
 
-func TestWhatAnImportDoes(t *testing.T) {
+func TestImportReport(t *testing.T) {
 	v1 := []file{{"gza/a.yaml", "a: 1\n"}, {"gzb/b", "plain 文"}, {".meta.yml", "gza.a~yaml.app=app1\r\n"}}
 	v2 := []file{{"c/c", "{}"}, {"c/extra", "x"}, {"top", "y"}, {".metadata.yml", "metadata:\n- appName: app2\n  dataId: c\n  desc: d\n  group: c\n  type: json\n- appName: null\n  dataId: missing\n  desc: null\n  group: c\n  type: text\n"}}
 	for _, c := range []struct {
 		name   string
-		there  []string // group/dataId that exist before
+		there  []string // group/dataId of existing configurations
 		files  []file
 		policy string
 		want   Report
@@ -90,7 +90,7 @@ func TestWhatAnImportDoes(t *testing.T) {
 	}
 }
 
-func TestImportedConfigurationsHaveTheirAttributes(t *testing.T) {
+func TestImportSetsAttributes(t *testing.T) {
 	d := newDomain()
 	v1 := zipOf(t, file{"g/a.yml", "a: 1\n"}, file{"g/b.JSON", "{}"}, file{"g/c", "\ufeffplain 文\r\n"}, file{".meta.yml", "g.a~yml.app=app1\r\ng.c.app=app3\n"})
 	if _, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: publicNS, File: v1, Size: v1.Size(), Policy: config.Abort}); err != nil {
@@ -122,7 +122,7 @@ func TestImportedConfigurationsHaveTheirAttributes(t *testing.T) {
 	}
 }
 
-func TestArchivesThatAreRefusedAsAWhole(t *testing.T) {
+func TestImportRejectsInvalidArchives(t *testing.T) {
 	ok := []file{{"g/a", "x"}}
 	whole := zipOf(t, file{"g/a", strings.Repeat("abcdefgh", 1000)})
 	cut := make([]byte, whole.Size()-30)
@@ -186,7 +186,7 @@ func TestArchivesThatAreRefusedAsAWhole(t *testing.T) {
 	}
 }
 
-func TestAnImportGoesInBoundedCommands(t *testing.T) {
+func TestImportIsSplitIntoBoundedCommands(t *testing.T) {
 	d := newDomain()
 	var files []file
 	for i := range 250 {
@@ -214,7 +214,7 @@ func TestAnImportGoesInBoundedCommands(t *testing.T) {
 	}
 }
 
-func TestPolicies(t *testing.T) {
+func TestParsePolicy(t *testing.T) {
 	for word, want := range map[string]config.IfPresent{"": config.Abort, "ABORT": config.Abort, "SKIP": config.Skip, "OVERWRITE": config.Overwrite} {
 		if got, err := ParsePolicy(word); err != nil || got != want {
 			t.Errorf("%q is %v, %v", word, got, err)
@@ -225,7 +225,7 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// discards stands in for a service whose memory is not to be measured.
+// discards is a config service that drops what is published and records the peak heap size.
 type discards struct {
 	*domain
 	peak uint64
@@ -240,7 +240,7 @@ func (d *discards) PublishEach(_ context.Context, _ config.Actor, drafts []confi
 	return make([]config.Outcome, len(drafts)), nil
 }
 
-func TestAnImportDoesNotUnpackTheArchiveIntoMemory(t *testing.T) {
+func TestImportStreamsArchive(t *testing.T) {
 	f, err := os.Create(filepath.Join(t.TempDir(), "large.zip"))
 	if err != nil {
 		t.Fatal(err)
@@ -332,7 +332,7 @@ func FuzzMetadata(f *testing.F) {
 	})
 }
 
-func FuzzCheckTextInPieces(f *testing.F) {
+func FuzzCheckTextInChunks(f *testing.F) {
 	f.Add([]byte("a中\xff"), uint8(1))
 	f.Fuzz(func(t *testing.T, b []byte, step uint8) {
 		var c textCheck
@@ -351,8 +351,8 @@ func FuzzCheckTextInPieces(f *testing.F) {
 // asciiBlank are the characters that make a content blank.
 const asciiBlank = "\x00\x01\x02\x03\x04\x05\x06\x07\x08\t\n\x0b\x0c\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\x1b\x1c\x1d\x1e\x1f "
 
-// A page numbers what it shows by the places in the archive, of which some can be no configuration.
-func TestWhatIsChosenIsToldByItsPlace(t *testing.T) {
+// The console selects items by their index in the archive, and that index also counts invalid items.
+func TestChooseUsesArchiveIndexDespiteInvalidItems(t *testing.T) {
 	d := newDomain()
 	held := d.publish(t, publicNS, "g", "b", "old")
 	f := zipOf(t, file{"g/x", "x"}, file{"g/a", "new"}, file{"g/b", "new"}, file{".metadata.yml",

@@ -17,7 +17,7 @@ func numbered(n int) []file {
 	return files
 }
 
-func TestAnImportThatLosesTheLeaderSaysHowMuchIsDoneAndCanBeRepeated(t *testing.T) {
+func TestInterruptedImportReportsProgressAndCanBeRetried(t *testing.T) {
 	d := newDomain()
 	z := zipOf(t, numbered(250)...)
 	req := ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Skip}
@@ -39,7 +39,7 @@ func TestAnImportThatLosesTheLeaderSaysHowMuchIsDoneAndCanBeRepeated(t *testing.
 	}
 }
 
-func TestAnImportForWhichTheQuotaHasNoRoomWritesNothing(t *testing.T) {
+func TestImportOverQuotaWritesNothing(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		ns    string

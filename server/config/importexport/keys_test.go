@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// exportOf returns what a domain exports of a namespace.
+// exportOf exports a namespace as a ZIP archive.
 func (d *domain) exportOf(t *testing.T, ns string, form Form) *bytes.Reader {
 	t.Helper()
 	entries, err := d.transfers().Select(t.Context(), Selection{Namespace: ns})
@@ -56,7 +56,7 @@ func TestEncryptedConfigurationsKeepTheirDataKey(t *testing.T) {
 	}
 }
 
-func TestContentWithoutADataKeyReplacesNoEncryptedOne(t *testing.T) {
+func TestImportWithoutDataKeyProtectsEncryptedContent(t *testing.T) {
 	name := Name{"g", "cipher-a"}
 	for _, c := range []struct {
 		name, content string
@@ -92,7 +92,7 @@ func TestContentWithoutADataKeyReplacesNoEncryptedOne(t *testing.T) {
 	}
 }
 
-func TestAttributesThatAnArchiveDoesNotHaveStay(t *testing.T) {
+func TestImportKeepsAttributesMissingFromArchive(t *testing.T) {
 	desc, use, effect, schema := "main routes", "ops", "all", "{}"
 	whole := config.PublishRequest{
 		Key: config.Key{Namespace: "ns", Group: "g", DataID: "routes"}, Content: []byte("a: 1"), Attributes: config.Attributes{Type: "yaml", Tags: []string{"core"}, Desc: &desc, Use: &use, Effect: &effect, Schema: &schema},
@@ -126,8 +126,8 @@ func TestAttributesThatAnArchiveDoesNotHaveStay(t *testing.T) {
 	}
 }
 
-// Rows of Nacos may have no type, and its own exports leave the type out then.
-func TestAConfigurationWithoutATypeIsExportedAndImported(t *testing.T) {
+// Rows written by Nacos may have no type, in which case Nacos omits it from its exports.
+func TestExportAndImportWithoutType(t *testing.T) {
 	var b bytes.Buffer
 	entry := &config.Entry{Key: config.Key{Namespace: "ns", Group: "g", DataID: "old.yaml"}, ID: 1, Content: []byte("a: 1")}
 	if _, err := Write(&b, []*config.Entry{entry}, FormV2, exportedAt); err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestHistorySaysWhatWasImportedAndWhatACloneIsOf(t *testing.T) {
+func TestHistoryNotesImportAndCloneSource(t *testing.T) {
 	d := newDomain()
 	e := d.publish(t, "ns1", "g", "a", "content")
 	file := zipOf(t, file{"g/b", "imported"})

@@ -15,10 +15,10 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// appleDouble is how files begin that macOS puts beside others.
+// appleDouble is the header of the ._ files that macOS adds to archives.
 const appleDouble = "\x00\x05\x16\x07\x00\x02\x00\x00Mac OS X        "
 
-// under returns files in a folder.
+// under returns the files with folder prepended to their names.
 func under(folder string, files []file) []file {
 	out := slices.Clone(files)
 	for i := range out {
@@ -58,7 +58,7 @@ func tarOf(t *testing.T, compressed bool, files ...file) *bytes.Reader {
 	return bytes.NewReader(b.Bytes())
 }
 
-func TestAnExportThatWasPackedAgainIsTheSame(t *testing.T) {
+func TestRepackedExportImportsTheSame(t *testing.T) {
 	contents := []file{{"G5/app.yml", "port: 8080\n"}, {"G5/b", "x"}, {"G6/c.json", "{}"}}
 	metadata := file{".metadata.yml", "metadata:\n- {dataId: c.json, group: G6, type: json, desc: d}\n- {dataId: app.yml, group: G5, type: yaml}\n- {dataId: b, group: G5, type: xml}\n"}
 	backslashes := func(files []file) []file {
@@ -130,7 +130,7 @@ func TestAnExportThatWasPackedAgainIsTheSame(t *testing.T) {
 	}
 }
 
-func TestArchivesThatCanNotBeReadNameTheCause(t *testing.T) {
+func TestUnreadableArchiveErrorNamesCause(t *testing.T) {
 	var locked bytes.Buffer
 	z := zip.NewWriter(&locked)
 	if _, err := z.CreateRaw(&zip.FileHeader{Name: "g/a", Flags: 1}); err != nil {

@@ -17,15 +17,15 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// domain is the real service and its decisions, without anything durable beneath.
+// domain is the real config service on an in-memory journal.
 type domain struct {
 	*config.Service
 	state    *config.State
-	commands int // how many were decided
-	largest  int // bytes of the largest
+	commands int // number of commands decided
+	largest  int // size of the largest command in bytes
 	calls    []int
-	notes    []config.Note // of history's rows
-	// failAt is the command that fails because there is no leader, 0 for none.
+	notes    []config.Note // notes of the history entries
+	// failAt is the 1-based number of the command that fails with "no leader", or 0 for none.
 	failAt int
 }
 
@@ -66,7 +66,7 @@ func (d *domain) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 	return journal.Result{Index: uint64(d.commands), Outcome: out}, err
 }
 
-// List implements the part of config.Queries that transfers use.
+// List implements the part of config.Queries that exports and clones use.
 func (d *domain) List(_ context.Context, f config.Filter) (config.Page[*config.Entry], error) {
 	var page config.Page[*config.Entry]
 	d.state.Each(func(k config.Key, it *config.Item) bool {
@@ -89,7 +89,7 @@ func (d *domain) List(_ context.Context, f config.Filter) (config.Page[*config.E
 	return page, nil
 }
 
-// like stands in for the pattern of SQL: '_' is one character.
+// like approximates SQL's LIKE, where '_' matches one character.
 func like(pattern, s string) bool {
 	ok, _ := path.Match(strings.ReplaceAll(pattern, "_", "?"), s)
 	return pattern == "" || ok
@@ -128,7 +128,7 @@ func (d *domain) transfers() *Service {
 	return New(d, func(ns string) bool { return strings.HasPrefix(ns, "ns") }, Limits{})
 }
 
-// publish writes a configuration with attributes. One whose dataId says that it is encrypted has the data key "k=".
+// publish publishes a configuration with attributes. If the data ID marks it as encrypted, its data key is "k=".
 func (d *domain) publish(t testing.TB, ns, group, dataID, content string) *config.Entry {
 	t.Helper()
 	app, desc, key := "app1", "dd", ""
@@ -151,7 +151,7 @@ func (d *domain) entry(ns, group, dataID string) *config.Entry {
 	return nil
 }
 
-// file is an entry of an archive in the making.
+// file is an entry of an archive.
 type file struct{ name, content string }
 
 func zipOf(t testing.TB, files ...file) *bytes.Reader {

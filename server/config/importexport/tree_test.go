@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-func TestFilesAndConfigurationsHaveOneNameForEachOther(t *testing.T) {
+func TestLayoutMapsPathsAndNames(t *testing.T) {
 	for _, c := range []struct{ name, root, path, group, dataID string }{
 		{"as in Nacos' ZIP", "", "DEFAULT_GROUP/app.yaml", "DEFAULT_GROUP", "app.yaml"},
 		{"at the root", "DEFAULT_GROUP", "hosts", "DEFAULT_GROUP", "hosts"},
@@ -50,7 +50,7 @@ func TestFilesAndConfigurationsHaveOneNameForEachOther(t *testing.T) {
 	}
 }
 
-func TestTheDocumentedNamesAreTheRealOnes(t *testing.T) {
+func TestDocumentedPathExamplesAreCorrect(t *testing.T) {
 	b, err := os.ReadFile("../../../docs/import.md")
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestTheDocumentedNamesAreTheRealOnes(t *testing.T) {
 	}
 }
 
-func TestPathsWithoutANameAreReported(t *testing.T) {
+func TestUnmappablePathsAreErrors(t *testing.T) {
 	for _, c := range []struct{ name, root, path, want string }{
 		{"the folder that has the root group's name", "DEFAULT_GROUP", "DEFAULT_GROUP/app.yaml", "--root-group"},
 		{"a file at the root where every group has a folder", "", "README", "not in a group folder"},
@@ -84,7 +84,7 @@ func TestPathsWithoutANameAreReported(t *testing.T) {
 	}
 }
 
-// pathGen draws paths with a leaning to what the rule has to tell apart.
+// pathGen draws paths, favoring the edge cases of the escaping rules.
 func pathGen() *rapid.Generator[string] {
 	part := rapid.OneOf(
 		rapid.StringOfN(rapid.RuneFrom([]rune("aZ0_.-:= @%中\x01")), 1, 8, -1),
@@ -99,7 +99,7 @@ func layoutGen() *rapid.Generator[Layout] {
 	return rapid.Map(rapid.SampledFrom([]string{"", "DEFAULT_GROUP", "a", "a:b"}), func(g string) Layout { return Layout{RootGroup: g} })
 }
 
-func TestAFileComesBackUnderItsPath(t *testing.T) {
+func TestPathRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l, path := layoutGen().Draw(t, "layout"), pathGen().Draw(t, "path")
 		n, err := l.Key(path)
@@ -115,7 +115,7 @@ func TestAFileComesBackUnderItsPath(t *testing.T) {
 	})
 }
 
-func TestAConfigurationComesBackUnderItsName(t *testing.T) {
+func TestNameRoundTrips(t *testing.T) {
 	name := rapid.OneOf(
 		rapid.StringOfN(rapid.RuneFrom([]rune("aAF03_.-:::")), 1, 12, -1),
 		rapid.SampledFrom([]string{".", "..", "a:..:b", "::3D", "::3Da::3A", "::00", "::2F", "::2E", "::2E::2E", "a:::41"}),

@@ -117,7 +117,7 @@ func TestUnusableFilesAreIgnored(t *testing.T) {
 	}
 }
 
-// TestFileFormat fails if the file's fields change, which servers of other versions read.
+// TestFileFormat fails if the file's fields change. Servers of other versions read this file.
 func TestFileFormat(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "charts")
 	at := clock.NewFixed(time.UnixMilli(1_800_000_000_000))

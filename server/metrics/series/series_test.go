@@ -21,7 +21,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// run runs a series of these figures for a while, on the clock of a synctest bubble.
+// run samples the sources for d. It must be called in a synctest bubble.
 func run(t *testing.T, d time.Duration, sources ...Source) *Series {
 	t.Helper()
 	s := New(clock.System{}, sources)
@@ -46,7 +46,7 @@ func read(t *testing.T, s *Series, rang string, names ...string) Table {
 	return table
 }
 
-func TestFiguresAreHeldForTheirRange(t *testing.T) {
+func TestSamplesAreKeptForEachRange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		n := 0.0
@@ -80,7 +80,7 @@ func TestFiguresAreHeldForTheirRange(t *testing.T) {
 	})
 }
 
-func TestAYoungServerHasWhatItHas(t *testing.T) {
+func TestReadBeforeRangeIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := run(t, 12*time.Second, Source{Name: "one", Read: func() float64 { return 1 }}, Source{Name: "nan", Read: math.NaN})
 		table := read(t, s, Hour, "nan", "one")
@@ -96,7 +96,7 @@ func TestAYoungServerHasWhatItHas(t *testing.T) {
 	})
 }
 
-func TestWhatIsNotKnownIsRefusedInWords(t *testing.T) {
+func TestUnknownRangeOrMetricListsValidValues(t *testing.T) {
 	s := New(clock.System{}, []Source{{Name: "a"}, {Name: "b"}})
 	for _, c := range []struct{ rang, name, want string }{{"2h", "a", "one of 15m, 1h, 24h"}, {"1h", "c", "one of a, b"}} {
 		if _, err := s.Read(c.rang, c.name); fault.KindOf(err) != fault.Invalid || !strings.Contains(fault.TextOf(err), c.want) {
@@ -105,13 +105,13 @@ func TestWhatIsNotKnownIsRefusedInWords(t *testing.T) {
 	}
 }
 
-func TestWhatWasSleptThroughIsEmpty(t *testing.T) {
+func TestMissedSamplesAreGaps(t *testing.T) {
 	at := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s := New(at, []Source{{Name: "one", Read: func() float64 { return 1 }}})
 	s.sample()
 	at.Add(20 * time.Second)
 	s.sample()
-	at.Add(-time.Hour) // somebody set the clock
+	at.Add(-time.Hour) // the clock is set back
 	s.sample()
 	table := read(t, s, Hour)
 	if b, _ := json.Marshal(table.Lines[0].Values); string(b) != "[1,null,null,null,1,1]" {
@@ -127,7 +127,7 @@ func TestWhatWasSleptThroughIsEmpty(t *testing.T) {
 	}
 }
 
-func TestARateIsPerSecond(t *testing.T) {
+func TestRateIsPerSecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var n uint64 = 1000
 		r := Rate(func() uint64 { return n })
@@ -147,7 +147,7 @@ func TestARateIsPerSecond(t *testing.T) {
 	})
 }
 
-func TestAQuantileIsThatOfWhatCameSince(t *testing.T) {
+func TestQuantileCoversOnlyNewObservations(t *testing.T) {
 	b := Buckets{Bounds: []float64{.001, .002, .004, math.Inf(1)}, Counts: make([]uint64, 4)}
 	observe := func(values ...float64) {
 		for _, v := range values {
@@ -175,7 +175,7 @@ func TestAQuantileIsThatOfWhatCameSince(t *testing.T) {
 	}
 }
 
-func TestAQuantileIsWithinItsBucket(t *testing.T) {
+func TestQuantileIsWithinItsBucket(t *testing.T) {
 	bounds := []float64{1, 2, 4, 8, 16, math.Inf(1)}
 	rapid.Check(t, func(t *rapid.T) {
 		values := rapid.SliceOfN(rapid.Float64Range(0.01, 15.9), 1, 50).Draw(t, "values")
@@ -201,7 +201,7 @@ func TestAQuantileIsWithinItsBucket(t *testing.T) {
 	})
 }
 
-func TestTheMemoryIsFixed(t *testing.T) {
+func TestMemoryIsBounded(t *testing.T) {
 	var sources []Source
 	for i := range 30 {
 		sources = append(sources, Source{Name: fmt.Sprint(i), Read: rand.Float64})

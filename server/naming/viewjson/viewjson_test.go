@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-func TestInstancesReadBackAsTheyWere(t *testing.T) {
+func TestInstanceJSONRoundTrips(t *testing.T) {
 	text := rapid.StringOf(rapid.OneOf(rapid.Rune(), rapid.RuneFrom([]rune("\"\\\n\x00a<é"))))
 	rapid.Check(t, func(t *rapid.T) {
 		k := naming.Key{Namespace: "public", Group: rapid.StringMatching(`[a-z]{1,9}`).Draw(t, "group"), Name: text.Filter(func(s string) bool { return s != "" }).Draw(t, "name")}

@@ -30,7 +30,7 @@ func TestLongMessagesKeepTheirLink(t *testing.T) {
 	}
 }
 
-func TestSlackTextsAreCutAfterEscaping(t *testing.T) {
+func TestSlackTextIsTruncatedAfterEscaping(t *testing.T) {
 	for _, tt := range []struct{ text, want string }{
 		{"a&b", "a&amp;b"},
 		{"a&bc", "a&amp;bc"},

@@ -27,14 +27,14 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// request is a request that a receiver got.
+// request is a request recorded by a receiver.
 type request struct {
 	header http.Header
 	query  string
 	body   string
 }
 
-// receiver is an HTTP server on loopback that answers with a function.
+// receiver is an HTTP server on loopback that records requests.
 type receiver struct {
 	*httptest.Server
 	mu  sync.Mutex
@@ -109,7 +109,7 @@ func finished(t *testing.T, s *notify.Service, target string, n int) []*notify.D
 	}
 }
 
-// hostile is a message in which all texts from users try to do more than to be read.
+// hostile returns a message whose user-supplied texts contain mentions, markup and a mail header.
 func hostile() notify.Message {
 	return notify.Message{Type: notify.ConfigChanged, AtMs: 1_720_000_000_000, Total: 1, Items: []notify.Item{{
 		Action: notify.ActionPublished, Namespace: "prod", NamespaceName: "Prod", Group: "g", DataID: "a<!channel>.yml", User: "<@U1> @all",
@@ -314,7 +314,7 @@ func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
 	}
 }
 
-func TestTestMessagesDontWait(t *testing.T) {
+func TestTestMessagesBypassQueue(t *testing.T) {
 	s, _ := notifytest.New(nil)
 	v := receive(t, func(n int, w http.ResponseWriter, _ *http.Request) {
 		if n == 1 {

@@ -20,7 +20,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// sources are the events and conditions of a test.
+// sources provides fake events and conditions to the watcher.
 type sources struct {
 	service *notify.Service
 	feed    *feed.Feed
@@ -150,13 +150,13 @@ func TestEventsAndConditionsAreGroupedAndSurviveALeaderChange(t *testing.T) {
 	}
 	stop()
 
-	// A new leader sends what happened in between, and nothing twice.
+	// A new leader sends the changes made while there was no leader, without duplicates.
 	s.publish(2)
 	stop = s.lead(t)
 	want = append(want, "config.changed 2")
 	s.wait(t, want...)
 	s.mu.Lock()
-	s.silent = true // a node that doesn't respond ends no conditions
+	s.silent = true // an unresponsive node must not end its conditions
 	s.mu.Unlock()
 	s.set(many(1)...)
 	s.publish(1)

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-func TestAnEnvelopeIsReadAsItWasWritten(t *testing.T) {
+func TestEnvelopeRoundTrips(t *testing.T) {
 	for _, body := range []string{"", "{}", strings.Repeat("x", 200), strings.Repeat("y", 1<<20)} {
 		b := Encode("ConfigQueryResponse", "10.0.0.1", []byte(body))
 		m, err := Decode(b)
@@ -23,7 +23,7 @@ func TestAnEnvelopeIsReadAsItWasWritten(t *testing.T) {
 	}
 }
 
-func TestHeadersAreFoundWithoutCase(t *testing.T) {
+func TestHeaderLookupIgnoresCase(t *testing.T) {
 	b := rpctest.Message{Type: "X", Headers: map[string]string{"accessToken": "t", "App": "a"}, Body: []byte("{}")}.Marshal()
 	m, err := Decode(b)
 	if err != nil || m.Header("ACCESSTOKEN") != "t" || m.Header("app") != "a" || m.Header("other") != "" {

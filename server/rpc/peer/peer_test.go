@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// nodes are a set of nodes that know each other's addresses.
+// nodes is an address book shared by the test's nodes.
 type nodes struct {
 	mu    sync.Mutex
 	addrs map[string]string
@@ -41,7 +41,7 @@ func (n *nodes) move(id, addr string) {
 	n.addrs[id] = addr
 }
 
-// start runs a node that answers handlers until stop is called, which the test's end does too.
+// start runs a node with the given handlers until stop is called or the test ends.
 func (n *nodes) start(t testing.TB, id string, handlers map[string]Handler) (s *Server, stop func()) {
 	t.Helper()
 	l, err := link.New(link.Config{Key: []byte("a key that is long enough"), Self: func() link.Identity { return link.Identity{Node: id} }})
@@ -80,7 +80,7 @@ func within(t *testing.T) context.Context {
 	return ctx
 }
 
-func TestACallIsAnswered(t *testing.T) {
+func TestCallReturnsResponse(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
 	n.start(t, "b", map[string]Handler{"test/echo": echo, "test/other": nil, "view/echo": echo})
@@ -98,7 +98,7 @@ func TestACallIsAnswered(t *testing.T) {
 	}
 }
 
-func TestErrorsComeBackAsTheyAre(t *testing.T) {
+func TestCallPropagatesFaultsAndHidesInternalErrors(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
 	n.start(t, "b", map[string]Handler{
@@ -128,7 +128,7 @@ func TestErrorsComeBackAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestWhoCannotBeReachedIsUnavailable(t *testing.T) {
+func TestUnreachableNodeIsUnavailable(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
 	if _, err := a.Call(within(t), "b", "test/echo", nil); fault.KindOf(err) != fault.Unavailable || fault.CodeOf(err) != NotSent {
@@ -148,7 +148,7 @@ func TestWhoCannotBeReachedIsUnavailable(t *testing.T) {
 	}
 }
 
-func TestANodeIsFoundAtItsNewAddress(t *testing.T) {
+func TestCallFollowsAddressChange(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
 	handlers := map[string]Handler{"test/echo": echo}
@@ -163,7 +163,7 @@ func TestANodeIsFoundAtItsNewAddress(t *testing.T) {
 	}
 }
 
-func TestANodeThatComesBackIsCalledAgain(t *testing.T) {
+func TestCallWorksAfterForget(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
 	n.start(t, "c", map[string]Handler{"test/echo": echo})
