@@ -62,8 +62,8 @@ func metadata(names ...string) entry {
 	return entry{name: metadataV2, text: b.String()}
 }
 
-// liar returns an archive with an entry of size bytes whose header declares a different size, says.
-func liar(says uint64, size int64) []byte {
+// zipWithWrongSize returns an archive with an entry of size bytes whose header declares a different size, says.
+func zipWithWrongSize(says uint64, size int64) []byte {
 	var packed, b bytes.Buffer
 	c, _ := flate.NewWriter(&packed, flate.BestSpeed)
 	_, _ = io.CopyN(c, zeros{}, size)
@@ -82,7 +82,7 @@ func liar(says uint64, size int64) []byte {
 
 func TestImportRejectsMalformedArchives(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	a := attacked(t, 900<<20)
+	a := startTarget(t, 900<<20)
 	before := a.configs()
 	good := zipOf(metadata("g/a", "g/b"), entry{name: "g/a", text: strings.Repeat("abc\n", 1000)}, entry{name: "g/b", text: "b"})
 	flipped := slices.Clone(good)
@@ -105,8 +105,8 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 		"metadata that nest deeply":        zipOf(entry{name: metadataV2, text: strings.Repeat("[", 200_000)}),
 		"more entries than are allowed":    zipOf(many...),
 		"more bytes than are allowed":      zipOf(append(wide, metadata(wideNames...))...),
-		"an entry that lies":               liar(10, 300<<20),
-		"an entry that lies the other way": liar(1<<40, 10),
+		"an entry that lies":               zipWithWrongSize(10, 300<<20),
+		"an entry that lies the other way": zipWithWrongSize(1<<40, 10),
 		"cut in its directory":             good[:len(good)-30],
 		"cut in an entry":                  good[:60],
 		"a flipped byte":                   flipped,

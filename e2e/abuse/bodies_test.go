@@ -18,7 +18,7 @@ import (
 const publishHead = "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: h\r\nContent-Type: application/x-www-form-urlencoded\r\n"
 
 func TestTruncatedBodyWritesNothing(t *testing.T) {
-	a := attacked(t, 900<<20)
+	a := startTarget(t, 900<<20)
 	before := a.configs()
 	form := "dataId=half&group=DEFAULT_GROUP&content=abc"
 	kinds := map[string]string{
@@ -36,7 +36,7 @@ func TestTruncatedBodyWritesNothing(t *testing.T) {
 			_, _ = io.WriteString(c, text)
 			_ = c.CloseWrite()
 			// After a half-close, the server may either send an error response or close the connection.
-			if status, body, err := answer(bufio.NewReader(c)); err == nil && status != 400 {
+			if status, body, err := readResponse(bufio.NewReader(c)); err == nil && status != 400 {
 				t.Errorf("answer %d %q", status, body)
 			}
 		})
@@ -79,7 +79,7 @@ func TestTruncatedBodyWritesNothing(t *testing.T) {
 }
 
 func TestContentSizeLimit(t *testing.T) {
-	a := attacked(t, 1500<<20)
+	a := startTarget(t, 1500<<20)
 	const most = 10 << 20
 	type path struct{ url, group string }
 	paths := map[string]path{
@@ -118,7 +118,7 @@ func TestContentSizeLimit(t *testing.T) {
 }
 
 func TestHeaderSizeLimit(t *testing.T) {
-	a := attacked(t, 600<<20)
+	a := startTarget(t, 600<<20)
 	content := strings.Repeat("old python sdk. ", 500<<10/16)
 	publish := func(dataID, content string) (int, string) {
 		return a.do(a.request("POST", "/nacos/v1/cs/configs?dataId="+dataID+"&group=DEFAULT_GROUP&content="+strings.ReplaceAll(content, " ", "+"), "text/plain", nil))
@@ -138,7 +138,7 @@ func TestHeaderSizeLimit(t *testing.T) {
 }
 
 func TestUnusualContentIsStoredExactlyOrRejected(t *testing.T) {
-	a := attacked(t, 600<<20)
+	a := startTarget(t, 600<<20)
 	kept := map[string]string{
 		"bom": "\xef\xbb\xbfa: b\n", "crlf": "a=b\r\n\r\n\tc=d\r", "emoji": "👩‍👩‍👧‍👦 \U0001F1E9\U0001F1EA e\u0301", "nul": "a\x00b\x00", "nul-first": "\x00x",
 		"controls": "\x01\x02x\x7f\x1b[0m", "nonchars": "\ufffe\uffff\U0010ffff\u2028x", "replacement": "\ufffd", "percent": "100%25 %zz + & = ;", "spaces": "  x  \n",
@@ -206,7 +206,7 @@ func (a *target) publish(how, dataID string, content []byte) *http.Request {
 
 // If the server decompressed bodies, a few hundred kilobytes could exhaust its memory.
 func TestRequestBodiesAreNeverDecompressed(t *testing.T) {
-	a := attacked(t, 400<<20)
+	a := startTarget(t, 400<<20)
 	before := a.configs()
 	const boundary = "bound"
 	part := "--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f.zip\"\r\n\r\n"

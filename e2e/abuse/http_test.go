@@ -12,7 +12,7 @@ import (
 )
 
 func TestMalformedHTTPIsRejected(t *testing.T) {
-	a := attacked(t, 400<<20)
+	a := startTarget(t, 400<<20)
 	before := a.configs()
 	random := rand.New(rand.NewPCG(1, 2))
 	garbage := make([]byte, 64<<10)
@@ -55,7 +55,7 @@ func TestMalformedHTTPIsRejected(t *testing.T) {
 }
 
 func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
-	a := attacked(t, 400<<20)
+	a := startTarget(t, 400<<20)
 	const count = 2000
 	var b strings.Builder
 	for i := range count {
@@ -67,7 +67,7 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 	r := bufio.NewReader(c)
 	for i := range count {
 		for _, want := range []string{"true", fmt.Sprint(i)} {
-			if status, body, err := answer(r); err != nil || status != 200 || body != want {
+			if status, body, err := readResponse(r); err != nil || status != 200 || body != want {
 				t.Fatalf("answer %d: %d %.200q %v, want %q", i, status, body, err, want)
 			}
 		}
@@ -77,7 +77,7 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 // Headers and small bodies must arrive within ten seconds, even if the client keeps sending bytes.
 func TestSlowClientsTimeOut(t *testing.T) {
 	t.Parallel()
-	a := attacked(t, 400<<20)
+	a := startTarget(t, 400<<20)
 	type ended struct {
 		kind string
 		text string

@@ -15,7 +15,7 @@ import (
 )
 
 func TestInvalidNamesAreRejectedWithoutWrites(t *testing.T) {
-	a := attacked(t, 400<<20)
+	a := startTarget(t, 400<<20)
 	a.calm() // so that only this test can change the revision
 	before := a.figures()
 	bad := []string{"a b", "a/b", `a\b`, "a*", "a\x00b", "a\nb", "a;b", "<a>", "a\"b", "a%b", "ä", "界", "😀", "a\xffb", "a&b=c", "a+b", "${x}"}
@@ -99,7 +99,7 @@ func (a *target) createNamespaces(count int) (refusals []string) {
 	var group sync.WaitGroup
 	var mu sync.Mutex
 	var next atomic.Int64
-	client := &http.Client{Timeout: patience, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+	client := &http.Client{Timeout: waitTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 	defer client.CloseIdleConnections()
 	for range 64 {
 		group.Go(func() {
@@ -119,7 +119,7 @@ func (a *target) createNamespaces(count int) (refusals []string) {
 }
 
 func TestNamespacesAreLimited(t *testing.T) {
-	a := attacked(t, 300<<20, servertest.With(func(s *settings.Settings) { s.MaxNamespaces = 1000 }))
+	a := startTarget(t, 300<<20, servertest.With(func(s *settings.Settings) { s.MaxNamespaces = 1000 }))
 	refusals := a.createNamespaces(1010)
 	if len(refusals) != 10 {
 		t.Errorf("%d of 1,010 were refused, not 10", len(refusals))
@@ -137,7 +137,7 @@ func TestNamespacesAreLimited(t *testing.T) {
 func TestTwentyThousandNamespacesAreListedAndPaged(t *testing.T) {
 	t.Parallel()
 	const count = 20_000
-	a := attacked(t, 600<<20)
+	a := startTarget(t, 600<<20)
 	start := time.Now()
 	if refusals := a.createNamespaces(count); len(refusals) > 0 {
 		t.Fatalf("%d were refused, first %s", len(refusals), refusals[0])

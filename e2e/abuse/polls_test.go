@@ -40,14 +40,14 @@ func (a *target) waiting(clients, keys int64) {
 }
 
 func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
-	a := attacked(t, 600<<20)
+	a := startTarget(t, 600<<20)
 	type told struct {
 		status int
 		body   string
 	}
 	answers := make(chan told, 1)
 	go func() {
-		status, body, err := exchange(&http.Client{Timeout: patience}, a.poll(listening(10_000, "")))
+		status, body, err := exchange(&http.Client{Timeout: waitTimeout}, a.poll(listening(10_000, "")))
 		if err != nil {
 			body = err.Error()
 		}
@@ -83,7 +83,7 @@ func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
 }
 
 func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
-	a := attacked(t, 600<<20)
+	a := startTarget(t, 600<<20)
 	const clients = 2000
 	head := "POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\n"
 	body := url.Values{"Listening-Configs": {listening(3, "")}}.Encode()
@@ -118,7 +118,7 @@ func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
 
 // A client that never reads must cost no more memory than its socket buffers.
 func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
-	a := attacked(t, 900<<20)
+	a := startTarget(t, 900<<20)
 	body := url.Values{"Listening-Configs": {listening(5000, "differs")}}.Encode()
 	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 	var group sync.WaitGroup
@@ -145,7 +145,7 @@ func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 	}
 	c := a.dial()
 	go func() { _, _ = io.WriteString(c, request) }()
-	status, text, err := answer(bufio.NewReader(c))
+	status, text, err := readResponse(bufio.NewReader(c))
 	if err == nil && (status != 200 || strings.Count(text, "%01") != 5000) {
 		err = errors.New("not all keys were told")
 	}

@@ -24,8 +24,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// patience is the timeout for every wait in these tests.
-const patience = 40 * time.Second
+// waitTimeout is the timeout for every wait in these tests.
+const waitTimeout = 40 * time.Second
 
 // target is the server under test, with a well-behaved client and a memory monitor running beside it.
 type target struct {
@@ -35,9 +35,9 @@ type target struct {
 	calm func() // stops the well-behaved client and the memory monitor
 }
 
-// attacked starts a server and a client that publishes and reads until the test ends. The test fails if one
+// startTarget starts a server and a client that publishes and reads until the test ends. The test fails if one
 // of these requests fails, or if the process (server and test together) ever uses more than maxMemory bytes.
-func attacked(t *testing.T, maxMemory uint64, opts ...servertest.Option) *target {
+func startTarget(t *testing.T, maxMemory uint64, opts ...servertest.Option) *target {
 	t.Helper()
 	s := servertest.Start(t, opts...)
 	a := &target{Server: s, t: t, addr: strings.TrimPrefix(s.URL, "http://")}
@@ -81,12 +81,12 @@ func (a *target) restarted(maxMemory uint64) *target {
 	if err := a.Stop(); err != nil {
 		a.t.Fatal(err)
 	}
-	return attacked(a.t, maxMemory, servertest.InDir(a.Dir))
+	return startTarget(a.t, maxMemory, servertest.InDir(a.Dir))
 }
 
 // neighbour publishes and reads until ctx ends.
 func (a *target) neighbour(ctx context.Context, served *atomic.Int64) {
-	client := &http.Client{Timeout: patience, Transport: &http.Transport{}}
+	client := &http.Client{Timeout: waitTimeout, Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -152,7 +152,7 @@ func (a *target) request(method, path, kind string, body io.Reader) *http.Reques
 // do sends a request and returns the status and body of the response.
 func (a *target) do(req *http.Request) (int, string) {
 	a.t.Helper()
-	client := &http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Timeout: waitTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	status, body, err := exchange(client, req)
 	if err != nil {
 		a.t.Fatalf("%s %.100s: %v", req.Method, req.URL.Path, err)
@@ -180,13 +180,13 @@ func (a *target) get(dataID string) (content string, ok bool) {
 	return body, status == 200
 }
 
-// figures is the part of /nacre/v1/status that the tests use.
-type figures struct {
+// serverStatus is the part of /nacre/v1/status that the tests use.
+type serverStatus struct {
 	Revision uint64
 	Counts   struct{ Configs, Namespaces, WaitingClients, WaitingKeys int64 }
 }
 
-func (a *target) figures() (f figures) {
+func (a *target) figures() (f serverStatus) {
 	a.t.Helper()
 	status, body := a.do(a.form("GET", "/nacre/v1/status", nil))
 	if err := json.Unmarshal([]byte(body), &f); status != 200 || err != nil {
@@ -203,7 +203,7 @@ func (a *target) configs() int64 {
 
 // until polls condition until it returns nil. On timeout it returns the last error.
 func until(condition func() error) error {
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitTimeout)
 	for {
 		err := condition()
 		if err == nil || time.Now().After(deadline) {
@@ -221,12 +221,12 @@ func (a *target) dial() *net.TCPConn {
 		a.t.Fatal(err)
 	}
 	a.t.Cleanup(func() { c.Close() })
-	_ = c.SetDeadline(time.Now().Add(patience))
+	_ = c.SetDeadline(time.Now().Add(waitTimeout))
 	return c.(*net.TCPConn)
 }
 
-// answer reads one HTTP response.
-func answer(r *bufio.Reader) (int, string, error) {
+// readResponse reads one HTTP response.
+func readResponse(r *bufio.Reader) (int, string, error) {
 	res, err := http.ReadResponse(r, nil)
 	if err != nil {
 		return 0, "", err
@@ -242,5 +242,5 @@ func (a *target) raw(text []byte) (int, string, error) {
 	c := a.dial()
 	defer c.Close()
 	go func() { _, _ = io.Copy(c, bytes.NewReader(text)) }() // the server may stop reading early
-	return answer(bufio.NewReader(c))
+	return readResponse(bufio.NewReader(c))
 }

@@ -127,8 +127,8 @@ func instances(ctx context.Context, p *process.Process, service string) ([]strin
 	return out, err
 }
 
-// haveAll returns an error unless every node lists exactly the instances of apps.
-func haveAll(ctx context.Context, nodes []*process.Process, apps []*app) error {
+// checkInstances returns an error unless every node lists exactly the instances of apps.
+func checkInstances(ctx context.Context, nodes []*process.Process, apps []*app) error {
 	want := make(map[string][]string)
 	for _, a := range apps {
 		want[a.service] = append(want[a.service], a.address())
@@ -148,7 +148,7 @@ func haveAll(ctx context.Context, nodes []*process.Process, apps []*app) error {
 	return nil
 }
 
-var publisher = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: doers}}
+var publisher = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: loadWorkers}}
 
 // publish publishes a configuration and returns nil if the server acknowledged it.
 func publish(ctx context.Context, at, dataID, content string) error {

@@ -101,7 +101,7 @@ func (c *client) call(ctx context.Context, typ string, body map[string]any) (rpc
 	return m, err
 }
 
-func about(service string) map[string]any {
+func serviceRequest(service string) map[string]any {
 	return map[string]any{"namespace": "public", "groupName": group, "serviceName": service}
 }
 
@@ -123,7 +123,7 @@ func (c *client) instance(n int, weight float64) map[string]any {
 
 // register registers the nth instance, or changes its weight.
 func (c *client) register(ctx context.Context, service string, n int, weight float64) error {
-	body := about(service)
+	body := serviceRequest(service)
 	body["type"] = "registerInstance"
 	body["instance"] = c.instance(n, weight)
 	_, err := c.call(ctx, "InstanceRequest", body)
@@ -132,7 +132,7 @@ func (c *client) register(ctx context.Context, service string, n int, weight flo
 
 // registerMany registers n instances of one service at once.
 func (c *client) registerMany(ctx context.Context, service string, n int) error {
-	body := about(service)
+	body := serviceRequest(service)
 	body["type"] = "batchRegisterInstance"
 	all := make([]map[string]any, n)
 	for i := range all {
@@ -144,7 +144,7 @@ func (c *client) registerMany(ctx context.Context, service string, n int) error 
 }
 
 func (c *client) subscribe(ctx context.Context, service string) error {
-	body := about(service)
+	body := serviceRequest(service)
 	body["subscribe"] = true
 	m, err := c.call(ctx, "SubscribeServiceRequest", body)
 	c.learn(service, versionOf(m.Body))
@@ -153,6 +153,6 @@ func (c *client) subscribe(ctx context.Context, service string) error {
 
 // query returns the server's current version of a service.
 func (c *client) query(ctx context.Context, service string) (int64, error) {
-	m, err := c.call(ctx, "ServiceQueryRequest", about(service))
+	m, err := c.call(ctx, "ServiceQueryRequest", serviceRequest(service))
 	return versionOf(m.Body), err
 }

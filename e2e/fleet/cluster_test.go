@@ -31,8 +31,8 @@ func running(k *process.Cluster, nodes ...int) []*process.Process {
 	return out
 }
 
-// reads returns an error unless the node serves the given content for dataID.
-func reads(ctx context.Context, p *process.Process, dataID, content string) error {
+// checkContent returns an error unless the node serves the given content for dataID.
+func checkContent(ctx context.Context, p *process.Process, dataID, content string) error {
 	got, err := p.Body(ctx, "/nacos/v1/cs/configs?group="+group+"&dataId="+url.QueryEscape(dataID))
 	if err == nil && string(got) != content {
 		err = fmt.Errorf("%s reads %q for %s, not %q", p.URL, got, dataID, content)
@@ -45,7 +45,7 @@ func TestLeaderFailoverLosesNoWrites(t *testing.T) {
 	ctx := t.Context()
 	var took sample
 	written := 0
-	for range setting(t, "NACRE_FLEET_KILLS", 3) {
+	for range envInt(t, "NACRE_FLEET_KILLS", 3) {
 		leader := k.Leader(ctx)
 		other := (leader + 1) % 3
 		for range 50 { // the last of these may not have reached every follower
@@ -63,7 +63,7 @@ func TestLeaderFailoverLosesNoWrites(t *testing.T) {
 	}
 	for i := 1; i <= written; i++ {
 		for n := range 3 {
-			until(t, 10*time.Second, func() error { return reads(ctx, k.Node(n), "k"+strconv.Itoa(i), "v") })
+			until(t, 10*time.Second, func() error { return checkContent(ctx, k.Node(n), "k"+strconv.Itoa(i), "v") })
 		}
 	}
 	t.Logf("leader killed to next acknowledged publish: %s; %d acknowledged, 0 lost", &took, written)
@@ -73,16 +73,16 @@ func TestPublishReachesOtherNodes(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
 	var took sample
-	for i := range 30 * setting(t, "NACRE_FLEET_KILLS", 3) / 3 {
+	for i := range 30 * envInt(t, "NACRE_FLEET_KILLS", 3) / 3 {
 		content := strconv.Itoa(i)
 		from := time.Now()
 		if err := mustPublish(ctx, k.URL(i%3), "seen", content); err != nil {
 			t.Fatal(err)
 		}
 		for _, n := range []int{(i + 1) % 3, (i + 2) % 3} {
-			for reads(ctx, k.Node(n), "seen", content) != nil {
+			for checkContent(ctx, k.Node(n), "seen", content) != nil {
 				if time.Since(from) > 10*time.Second {
-					t.Fatal(reads(ctx, k.Node(n), "seen", content))
+					t.Fatal(checkContent(ctx, k.Node(n), "seen", content))
 				}
 			}
 		}
@@ -102,15 +102,15 @@ func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 	}
 	start(t, stay)
 	all := []int{0, 1, 2}
-	until(t, 10*time.Second, func() error { return haveAll(ctx, running(k, all...), stay) })
+	until(t, 10*time.Second, func() error { return checkInstances(ctx, running(k, all...), stay) })
 
 	var crash sample
 	for i := range 9 {
 		one := &app{number: 100 + i, cluster: k, service: "life", only: i % 3}
 		stop := start(t, []*app{one})
-		until(t, 10*time.Second, func() error { return haveAll(ctx, running(k, all...), append([]*app{one}, stay...)) })
+		until(t, 10*time.Second, func() error { return checkInstances(ctx, running(k, all...), append([]*app{one}, stay...)) })
 		stop()
-		crash.add(until(t, 30*time.Second, func() error { return haveAll(ctx, running(k, all...), stay) }))
+		crash.add(until(t, 30*time.Second, func() error { return checkInstances(ctx, running(k, all...), stay) }))
 	}
 	t.Logf("a client's connection ends to gone on all nodes: %s", &crash)
 
@@ -148,23 +148,23 @@ func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 				}
 			}
 		}
-		return haveAll(ctx, running(k, others...), stay)
+		return checkInstances(ctx, running(k, others...), stay)
 	})
 	t.Logf("a node dies with a client: that one's instance is gone on the others after %v; instances of living clients were missing for %v at the longest",
 		time.Since(from).Round(time.Millisecond), longest)
 	k.Start(dead)
-	until(t, 30*time.Second, func() error { return haveAll(ctx, running(k, all...), stay) })
+	until(t, 30*time.Second, func() error { return checkInstances(ctx, running(k, all...), stay) })
 }
 
 func TestInstancesReturnAfterAllNodesAreKilled(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
-	apps := make([]*app, setting(t, "NACRE_FLEET_APPS", 200))
+	apps := make([]*app, envInt(t, "NACRE_FLEET_APPS", 200))
 	for i := range apps {
 		apps[i] = &app{number: i, cluster: k, service: "app" + strconv.Itoa(i%20), only: -1}
 	}
 	start(t, apps)
-	until(t, 30*time.Second, func() error { return haveAll(ctx, running(k, 0, 1, 2), apps) })
+	until(t, 30*time.Second, func() error { return checkInstances(ctx, running(k, 0, 1, 2), apps) })
 	for _, p := range running(k, 0, 1, 2) {
 		_ = p.Signal(syscall.SIGKILL)
 	}
@@ -174,17 +174,17 @@ func TestInstancesReturnAfterAllNodesAreKilled(t *testing.T) {
 	from := time.Now()
 	k.Start(0, 1, 2)
 	ready := time.Since(from)
-	until(t, 60*time.Second, func() error { return haveAll(ctx, running(k, 0, 1, 2), apps) })
+	until(t, 60*time.Second, func() error { return checkInstances(ctx, running(k, 0, 1, 2), apps) })
 	t.Logf("all nodes killed and started: ready after %v, all %d instances on each node after %v, none twice", ready.Round(time.Millisecond), len(apps), time.Since(from).Round(time.Millisecond))
 }
 
 func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
-	configs := setting(t, "NACRE_FLEET_CONFIGS", 2000)
+	configs := envInt(t, "NACRE_FLEET_CONFIGS", 2000)
 	content := strings.Repeat("0123456789abcdef", 64)
 	leader := k.Leader(ctx)
-	parallel(t, configs, doers, func(i int) error { return mustPublish(ctx, k.URL(leader), "join"+strconv.Itoa(i), content) })
+	parallel(t, configs, loadWorkers, func(i int) error { return mustPublish(ctx, k.URL(leader), "join"+strconv.Itoa(i), content) })
 	batches := make([]*client, max(1, configs/2/100))
 	parallel(t, len(batches), workers, func(i int) (err error) {
 		if batches[i], err = dial(ctx, k.GRPC(i%3), i); err == nil {
@@ -225,7 +225,7 @@ func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 	meanwhile := took.String()
 	stop()
 	wg.Wait()
-	until(t, 30*time.Second, func() error { return reads(ctx, k.Node(joined), "join"+strconv.Itoa(configs-1), content) })
+	until(t, 30*time.Second, func() error { return checkContent(ctx, k.Node(joined), "join"+strconv.Itoa(configs-1), content) })
 	for _, name := range []string{"nacre_configs", "nacre_naming_instances"} {
 		until(t, 10*time.Second, func() error {
 			want, err := k.Node(leader).Metric(ctx, name)

@@ -38,9 +38,9 @@ const (
 	perService        = 20
 	heartbeatEvery    = 5 * time.Second
 	workers           = 16 // goroutines that connect, register and subscribe
-	doers             = 64 // goroutines that generate steady load
+	loadWorkers       = 64 // goroutines that generate steady load
 	listsPerSecond    = 500
-	restWithin        = 20 * time.Second
+	convergeTimeout   = 20 * time.Second
 )
 
 func (f *fleet) usage() process.Usage {
@@ -61,8 +61,8 @@ func (f *fleet) metric(name string) float64 {
 	return v
 }
 
-// setting returns a number from the environment.
-func setting(t *testing.T, name string, byDefault int) int {
+// envInt returns a number from the environment.
+func envInt(t *testing.T, name string, byDefault int) int {
 	text := os.Getenv(name)
 	if text == "" {
 		return byDefault
@@ -90,8 +90,8 @@ func (f *fleet) service(client, n int) string {
 }
 
 func TestAllSubscribersConvergeUnderLoad(t *testing.T) {
-	f := &fleet{t: t, lasts: time.Duration(setting(t, "NACRE_FLEET_SECONDS", 2)) * time.Second}
-	f.clients = make([]*client, setting(t, "NACRE_FLEET_CLIENTS", 100))
+	f := &fleet{t: t, lasts: time.Duration(envInt(t, "NACRE_FLEET_SECONDS", 2)) * time.Second}
+	f.clients = make([]*client, envInt(t, "NACRE_FLEET_CLIENTS", 100))
 	f.server = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir()})
 	ctx, cancel := context.WithCancel(t.Context())
 	var alive sync.WaitGroup
@@ -183,7 +183,7 @@ func (f *fleet) steadily(ctx context.Context, perSecond float64, do func(n int) 
 	var next atomic.Int64
 	var wg sync.WaitGroup
 	begun := time.Now()
-	for range doers {
+	for range loadWorkers {
 		wg.Go(func() {
 			for {
 				n := int(next.Add(1)) - 1
@@ -227,7 +227,7 @@ func (f *fleet) idle(ctx context.Context) {
 
 // list queries instance lists over HTTP at a constant rate for the given duration, or until ctx ends.
 func (f *fleet) list(ctx context.Context, lasts time.Duration, meanwhile string) {
-	h := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: doers}}
+	h := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: loadWorkers}}
 	defer h.CloseIdleConnections()
 	var took sample
 	ctx, cancel := context.WithTimeout(ctx, lasts)
@@ -318,12 +318,12 @@ func (f *fleet) atRest() {
 		return nil
 	}
 	var err error
-	for end := time.Now().Add(restWithin); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(convergeTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if err = check(); err == nil {
 			return
 		}
 	}
-	f.t.Fatalf("after %v: %v\n%s", restWithin, err, f.server.Log())
+	f.t.Fatalf("after %v: %v\n%s", convergeTimeout, err, f.server.Log())
 }
 
 // sample is a set of measured durations.

@@ -12,19 +12,19 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 )
 
-// held is the resource usage of a node.
-type held struct{ goroutines, files, mib float64 }
+// resourceUsage is the resource usage of a node.
+type resourceUsage struct{ goroutines, files, mib float64 }
 
-func (h held) String() string {
+func (h resourceUsage) String() string {
 	return fmt.Sprintf("%.0f goroutines, %.0f files, %.0f MiB of its own", h.goroutines, h.files, h.mib)
 }
 
-func holds(ctx context.Context, p *process.Process) (held, error) {
+func usageOf(ctx context.Context, p *process.Process) (resourceUsage, error) {
 	u, err := p.Usage()
 	if err != nil {
-		return held{}, err
+		return resourceUsage{}, err
 	}
-	h := held{mib: float64(u.Own) / (1 << 20)}
+	h := resourceUsage{mib: float64(u.Own) / (1 << 20)}
 	for name, into := range map[string]*float64{"go_goroutines": &h.goroutines, "process_open_fds": &h.files} {
 		v, err := p.Metric(ctx, name)
 		if err != nil {
@@ -38,11 +38,11 @@ func holds(ctx context.Context, p *process.Process) (held, error) {
 func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 	k := cluster(t)
 	ctx := t.Context()
-	lasts := time.Duration(setting(t, "NACRE_FLEET_SOAK", 10)) * time.Second
-	var before [3]held
+	lasts := time.Duration(envInt(t, "NACRE_FLEET_SOAK", 10)) * time.Second
+	var before [3]resourceUsage
 	for i := range before {
 		var err error
-		if before[i], err = holds(ctx, k.Node(i)); err != nil {
+		if before[i], err = usageOf(ctx, k.Node(i)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -57,7 +57,7 @@ func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 				if err := mustPublish(busy, k.URL(n%3), id, content); err != nil && busy.Err() == nil {
 					t.Error(err)
 				}
-				if err := reads(busy, k.Node(n%3), id, content); err != nil && busy.Err() == nil {
+				if err := checkContent(busy, k.Node(n%3), id, content); err != nil && busy.Err() == nil {
 					t.Error(err)
 				}
 				sleep(busy, 10*time.Millisecond)
@@ -77,7 +77,7 @@ func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 	for part := range 10 {
 		sleep(busy, lasts/10)
 		for i := range 3 {
-			if h, err := holds(ctx, k.Node(i)); err != nil {
+			if h, err := usageOf(ctx, k.Node(i)); err != nil {
 				t.Error(err)
 			} else {
 				t.Logf("after %d tenths node %d has %s", part+1, i, h)
@@ -91,7 +91,7 @@ func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 	const more = 30
 	for i := range 3 {
 		until(t, 60*time.Second, func() error {
-			h, err := holds(ctx, k.Node(i))
+			h, err := usageOf(ctx, k.Node(i))
 			if err == nil && (h.goroutines > before[i].goroutines+more || h.files > before[i].files+more) {
 				err = fmt.Errorf("without clients node %d has %s, it had %s at first", i, h, before[i])
 			}

@@ -17,16 +17,16 @@ func showType(w *row, a *recordedAnswer) bool {
 	return ok
 }
 
-// allAttributes restores the attributes that Nacos cleared on update.
-func allAttributes(v any) any {
+// restoreAttributes restores the attributes that Nacos cleared on update.
+func restoreAttributes(v any) any {
 	body := v.(map[string]any)
 	body["type"], body["desc"], body["use"], body["effect"], body["schema"], body["tenant"] = "yaml", "d 描述", "u", "e", "s", ""
 	return body
 }
 
-// typeAndDescription applies edit, if not nil, and then restores the type and description that Nacos cleared
-// in a history entry.
-func typeAndDescription(edit func(any) any) func(any) any {
+// restoreTypeAndDescription applies edit, if not nil, and then restores the type and description that Nacos
+// cleared in a history entry.
+func restoreTypeAndDescription(edit func(any) any) func(any) any {
 	return func(v any) any {
 		if edit != nil {
 			v = edit(v)

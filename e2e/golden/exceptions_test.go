@@ -33,13 +33,13 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "config-v1", row: "ops derby", reason: "there is no SQL endpoint to switch on", status: 200,
 		body: `{"code":500,"message":"The current storage mode is not Derby","data":null,"noRight":false}`},
 
-	{file: "config-history", row: "list", reason: grayHistory + "; " + attributesStay, edit: typeAndDescription(oneRowMore),
+	{file: "config-history", row: "list", reason: grayHistory + "; " + attributesStay, edit: restoreTypeAndDescription(oneRowMore),
 		capture: map[string]string{"nid:newest": "pageItems.0.id", "nid:second": "pageItems.2.id", "nid:oldest": "pageItems.5.id"}},
-	{file: "config-history", row: "list page 2", reason: grayHistory + "; " + attributesStay, edit: typeAndDescription(shiftedPage)},
-	{file: "config-history", row: "detail second", reason: attributesStay, edit: typeAndDescription(nil)},
-	{file: "config-history", row: "v2 detail pair", reason: attributesStay, edit: typeAndDescription(nil)},
-	{file: "config-v1", row: "show all after update without metadata", reason: attributesStay, edit: allAttributes},
-	{file: "config-v1", row: "show all after empty config_tags", reason: attributesStay, edit: allAttributes},
+	{file: "config-history", row: "list page 2", reason: grayHistory + "; " + attributesStay, edit: restoreTypeAndDescription(shiftedPage)},
+	{file: "config-history", row: "detail second", reason: attributesStay, edit: restoreTypeAndDescription(nil)},
+	{file: "config-history", row: "v2 detail pair", reason: attributesStay, edit: restoreTypeAndDescription(nil)},
+	{file: "config-v1", row: "show all after update without metadata", reason: attributesStay, edit: restoreAttributes},
+	{file: "config-v1", row: "show all after empty config_tags", reason: attributesStay, edit: restoreAttributes},
 	{file: "config-search", row: "blur underscore", reason: "only a star is a wildcard", edit: func(v any) any {
 		body := v.(map[string]any)
 		body["totalCount"] = json.Number("1")
@@ -65,8 +65,8 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "config-gray", row: "beta stop after formal delete", reason: "the variant is gone with the formal content, there is nothing to stop", status: 200,
 		body: `{"code":500,"message":"remove beta data error","data":false,"noRight":false}`},
 
-	{file: "config-search", row: "accurate two tags", reason: "a configuration is found once, not once for each of its tags", edit: foundOnce},
-	{file: "config-search", row: "blur two tags", reason: "a configuration is found once, not once for each of its tags", edit: foundOnce},
+	{file: "config-search", row: "accurate two tags", reason: "a configuration is found once, not once for each of its tags", edit: dropDuplicateItem},
+	{file: "config-search", row: "blur two tags", reason: "a configuration is found once, not once for each of its tags", edit: dropDuplicateItem},
 
 	{file: "config-export-import-clone", row: "export by dataId without ids", reason: "no ids and blank ids are the same", status: 200,
 		zip: []zipEntry{{"gzb/gz.b", "plain 文"}}},
@@ -143,13 +143,13 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "operator-core-console", row: "raft leader (1.x)", reason: documented, status: 200, body: `{"leader":"<text>"}`},
 	{file: "operator-core-console", row: "GET /prometheus", reason: "it is there without being switched on", status: 200, body: "<any>"},
 	{file: "operator-core-console", row: "core simple nodes", reason: otherMachine, status: 200, body: `{"code":200,"message":null,"data":["<any>"],"noRight":false}`},
-	{file: "operator-core-console", row: "GET /v2/core/loader/cluster", reason: otherMachine, edit: loadOfMachine},
-	{file: "operator-core-console", row: "GET /v3/admin/core/loader/cluster", reason: otherMachine, edit: loadOfMachine},
+	{file: "operator-core-console", row: "GET /v2/core/loader/cluster", reason: otherMachine, edit: maskMachineLoad},
+	{file: "operator-core-console", row: "GET /v3/admin/core/loader/cluster", reason: otherMachine, edit: maskMachineLoad},
 	{file: "operator-core-console", row: "console GET /v3/console/nope", reason: "404 as on every other path", status: 404, body: noPage},
 	{file: "operator-core-console", row: "v1 console path on the main port", reason: ownConsole, status: 200, body: "<any>"},
 	{file: "operator-core-console", row: "v1 console health on the main port", reason: ownConsole, status: 200, body: "OK"},
 
-	{file: "v2", row: "client list", reason: wholeServer, edit: ofWholeServer},
+	{file: "v2", row: "client list", reason: wholeServer, edit: maskServerTotals},
 	{file: "v2", row: "publishers", reason: "they are shown also where no address is asked for", status: 200,
 		body: `{"code":0,"message":"success","data":[{"clientId":"10.7.0.1:80#true","ip":"10.7.0.1","port":80,"cluster":"DEFAULT"},
 			{"clientId":"10.7.0.2:80#true","ip":"10.7.0.2","port":80,"cluster":"c1"}]}`},
@@ -161,17 +161,17 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	}},
 	{file: "v2", row: "register bad metadata", reason: "the recorded 500 is a fault", status: 400,
 		body: `{"code":21002,"message":"instance metadata error","data":"metadata format incorrect:zz"}`},
-	{file: "v2", row: "service list", reason: wholeServer, edit: ofWholeServer},
+	{file: "v2", row: "service list", reason: wholeServer, edit: maskServerTotals},
 	{file: "v2", row: "service list bad page", reason: "the recorded 500 is a fault", status: 400, body: notANumber},
-	{file: "v2", row: "service list page 0", reason: wholeServer, edit: ofWholeServer},
-	{file: "v2", row: "metrics all", reason: wholeServer, edit: ofWholeServer},
-	{file: "v3-client-admin-console", row: "admin metrics all", reason: wholeServer, edit: ofWholeServer},
-	{file: "v3-client-admin-console", row: "admin client list", reason: wholeServer, edit: ofWholeServer},
-	{file: "operator-core-console", row: "metrics onlyStatus=false", reason: wholeServer, edit: ofWholeServer},
+	{file: "v2", row: "service list page 0", reason: wholeServer, edit: maskServerTotals},
+	{file: "v2", row: "metrics all", reason: wholeServer, edit: maskServerTotals},
+	{file: "v3-client-admin-console", row: "admin metrics all", reason: wholeServer, edit: maskServerTotals},
+	{file: "v3-client-admin-console", row: "admin client list", reason: wholeServer, edit: maskServerTotals},
+	{file: "operator-core-console", row: "metrics onlyStatus=false", reason: wholeServer, edit: maskServerTotals},
 	{file: "operator-core-console", row: "health server", reason: wholeServer, status: 200,
 		body: `{"msg":"Hello! I am Nacos-Naming and healthy! total services: <count>, local port:<port>"}`},
-	{file: "sdk-java1", row: "GET /v1/ns/service/list", reason: wholeServer, edit: ofWholeServer},
-	{file: "sdk-java1", row: "with user and password: GET /v1/ns/service/list", reason: wholeServer, edit: ofWholeServer},
+	{file: "sdk-java1", row: "GET /v1/ns/service/list", reason: wholeServer, edit: maskServerTotals},
+	{file: "sdk-java1", row: "with user and password: GET /v1/ns/service/list", reason: wholeServer, edit: maskServerTotals},
 
 	{file: "naming-instance-v1", row: "beat malformed json", reason: "the recorded 500 is a fault", status: 400,
 		body: "Param 'beat' is illegal, it should be the JSON of a heartbeat"},
@@ -202,7 +202,7 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "naming-service-catalog-v1", row: "create bad threshold", reason: "taken as Nacos takes it: all are shown as healthy, always", status: 200, body: "ok"},
 	{file: "naming-service-catalog-v1", row: "create threshold not a number", reason: "the recorded 500 is a fault", status: 400,
 		body: "caused: Method parameter 'protectThreshold': Failed to convert <text>"},
-	{file: "naming-service-catalog-v1", row: "list page not a number", reason: wholeServer, edit: ofWholeServer},
+	{file: "naming-service-catalog-v1", row: "list page not a number", reason: wholeServer, edit: maskServerTotals},
 	{file: "naming-service-catalog-v1", row: "catalog services with instances", reason: "the recorded 500 is a fault; as 2.5 says", status: 200,
 		body: "[" + catalogOf("gk.0", "10.6.0.0") + "," + catalogOf("gk.1", "10.6.0.1") + `,{"namespace":"nsk","groupName":"gkk","serviceName":"gk.empty","clusterMap":{},
 			"metadata":{},"protectThreshold":0.0,"selector":{"type":"none","contextType":"NONE"},"ephemeral":false}]`},
@@ -237,8 +237,8 @@ func catalogOf(service, ip string) string {
 		"selector":{"type":"none","contextType":"NONE"},"ephemeral":true}`
 }
 
-// ofWholeServer replaces counts and lists with placeholders, as they depend on all data in the server.
-func ofWholeServer(v any) any {
+// maskServerTotals replaces counts and lists with placeholders, as they depend on all data in the server.
+func maskServerTotals(v any) any {
 	open := func(o map[string]any) {
 		for k, one := range o {
 			switch one.(type) {
@@ -301,15 +301,15 @@ func shiftedPage(v any) any {
 	return v
 }
 
-// foundOnce removes the duplicate first item from a recorded page.
-func foundOnce(v any) any {
+// dropDuplicateItem removes the duplicate first item from a recorded page.
+func dropDuplicateItem(v any) any {
 	p := page(totals(2, 1)(v))
 	p["pageItems"] = p["pageItems"].([]any)[1:]
 	return v
 }
 
-// loadOfMachine replaces the machine-specific values in a cluster load response with placeholders.
-func loadOfMachine(v any) any {
+// maskMachineLoad replaces the machine-specific values in a cluster load response with placeholders.
+func maskMachineLoad(v any) any {
 	body := v.(map[string]any)
 	if data, ok := body["data"].(map[string]any); ok { // v3
 		body = data

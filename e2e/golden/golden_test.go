@@ -80,7 +80,7 @@ func TestRecordedExchanges(t *testing.T) {
 			start(t, tl, nil).file(f)
 		}
 	})
-	t.Run("logins", func(t *testing.T) { askingForLogins(t, tl).file("auth") })
+	t.Run("logins", func(t *testing.T) { startWithAuth(t, tl).file("auth") })
 	t.Run("long polls", func(t *testing.T) { start(t, tl, nil).listener() })
 	tl.report(t)
 }

@@ -11,13 +11,13 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// longer replaces the recorded passwords, which are too short for Nacre.
-var longer = strings.NewReplacer("Adm1n-pw", "Adm1n-pw-of-the-recording", "Us3r-pw", "Us3r-pw-of-the-recording", "N3w-pw", "N3w-pw-of-the-recording",
+// longerPasswords replaces the recorded passwords, which are too short for Nacre.
+var longerPasswords = strings.NewReplacer("Adm1n-pw", "Adm1n-pw-of-the-recording", "Us3r-pw", "Us3r-pw-of-the-recording", "N3w-pw", "N3w-pw-of-the-recording",
 	"Again1", "Again1-of-the-recording", "Again2", "Again2-of-the-recording")
 
-// askingForLogins starts a server with authentication on and the administrator of the recording.
-func askingForLogins(t *testing.T, tl *tally) *replay {
-	srv := servertest.Start(t, servertest.AdminPassword(longer.Replace("Adm1n-pw")), servertest.With(func(s *settings.Settings) {
+// startWithAuth starts a server with authentication on and the administrator of the recording.
+func startWithAuth(t *testing.T, tl *tally) *replay {
+	srv := servertest.Start(t, servertest.AdminPassword(longerPasswords.Replace("Adm1n-pw")), servertest.With(func(s *settings.Settings) {
 		s.TrustedProxies, s.Auth = []string{"127.0.0.1"}, true
 	}))
 	return &replay{t: t, host: strings.TrimPrefix(srv.URL, "http://"), captured: map[string]string{}, tally: tl, users: srv.Users()}
@@ -28,7 +28,7 @@ const withLogin = "with user and password"
 
 // loggedIn returns a replay for the withLogin rows, which all use the administrator's token.
 func (r *replay) loggedIn() *replay {
-	in := askingForLogins(r.t, r.tally)
+	in := startWithAuth(r.t, r.tally)
 	token, err := in.users.AccessTokens.Issue(in.users.User("nacos"))
 	if err != nil {
 		r.t.Fatal(err)

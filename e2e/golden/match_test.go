@@ -224,7 +224,7 @@ func (m *matcher) body(want any, got []byte) {
 			}
 			return
 		}
-		if !m.sameText(w, string(got)) && !sameChanged(w, string(got)) {
+		if !m.sameText(w, string(got)) && !sameChangedKeys(w, string(got)) {
 			m.say("body", "is %q, want %q", got, w)
 		}
 	default:
@@ -237,8 +237,8 @@ func (m *matcher) body(want any, got []byte) {
 	}
 }
 
-// sameChanged reports whether two long poll responses list the same keys, in any order.
-func sameChanged(want, got string) bool {
+// sameChangedKeys reports whether two long poll responses list the same keys, in any order.
+func sameChangedKeys(want, got string) bool {
 	if !strings.HasSuffix(want, "%01\n") || !strings.HasSuffix(got, "%01\n") {
 		return false
 	}

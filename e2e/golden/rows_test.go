@@ -76,7 +76,7 @@ func load(t *testing.T, name string) []row {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b = []byte(longer.Replace(string(b)))
+	b = []byte(longerPasswords.Replace(string(b)))
 	var rows []row
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()

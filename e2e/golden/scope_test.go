@@ -17,15 +17,15 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// laterParts lists the path prefixes that Nacre doesn't implement, with the reason.
-var laterParts = []struct{ prefix, part string }{
+// unimplementedPaths lists the path prefixes that Nacre doesn't implement, with the reason.
+var unimplementedPaths = []struct{ prefix, part string }{
 	{"/nacos/v3/admin/ai", "not planned"}, {"/nacos/v3/console/ai", "not planned"},
 	{"/nacos/actuator", "operations"}, {"/nacos/serverlist", "not in 3.1"},
 }
 
 // outOfScope returns the reason to skip a row, or "" to replay it.
 func outOfScope(w *row) string {
-	for _, p := range laterParts {
+	for _, p := range unimplementedPaths {
 		if strings.HasPrefix(w.path(), p.prefix) {
 			return p.part
 		}
@@ -51,7 +51,7 @@ type difference struct {
 	apply        func(*row, *recordedAnswer) bool
 }
 
-func old(w *row) bool {
+func isV1OrV2(w *row) bool {
 	return strings.HasPrefix(w.path(), "/nacos/v1/") || strings.HasPrefix(w.path(), "/nacos/v2/")
 }
 
@@ -80,16 +80,16 @@ var compatibility = regexp.MustCompile("`nacos\\.core\\.api\\.compatibility\\.([
 
 var differences = append(storageDifferences(), []difference{
 	{"tenant of the default namespace", "2.5 stores and shows it as '', 3.1 as 'public'", func(w *row, a *recordedAnswer) bool {
-		return old(w) && replaceField(a, "tenant", "public", "")
+		return isV1OrV2(w) && replaceField(a, "tenant", "public", "")
 	}},
 	{"id of the default namespace", "2.5 lists it as '', 3.1 as 'public'", func(w *row, a *recordedAnswer) bool {
-		return old(w) && !strings.Contains(w.path(), "/ns/") && replaceField(a, "namespace", "public", "")
+		return isV1OrV2(w) && !strings.Contains(w.path(), "/ns/") && replaceField(a, "namespace", "public", "")
 	}},
 	{"type of custom namespaces", "2 up to 2.5, 1 in 3.x", func(w *row, a *recordedAnswer) bool {
-		return old(w) && strings.Contains(w.path(), "namespace") && replaceField(a, "type", json.Number("1"), json.Number("2"))
+		return isV1OrV2(w) && strings.Contains(w.path(), "namespace") && replaceField(a, "type", json.Number("1"), json.Number("2"))
 	}},
 	{"name of a quota row", "2.5 calls it tenant or group, 3.1 namespaceId or groupName", func(w *row, a *recordedAnswer) bool {
-		if !old(w) || !strings.HasSuffix(w.path(), "/capacity") {
+		if !isV1OrV2(w) || !strings.HasSuffix(w.path(), "/capacity") {
 			return false
 		}
 		one := renameField(a, "namespaceId", "tenant")

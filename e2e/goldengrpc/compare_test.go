@@ -11,16 +11,16 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// wording lists the messages that must match exactly, because SDKs compare them or users search for them.
+// exactMessages lists the messages that must match exactly, because SDKs compare them or users search for them.
 // Other messages only have to be non-empty.
-var wording = []string{
+var exactMessages = []string{
 	"config data not exist", "Cas publish fail, server md5 may have changed.", "Connection is unregistered.",
 	"Server is starting,please try later.", "content is blank : ", "content is blank : null", "invalid group : ", "invalid dataId : ",
 	"errCode: 101, errMsg: Nacos deserialize failed.  ",
 }
 
-func worded(message string) bool {
-	return strings.HasPrefix(message, "Param check invalid:") || slices.Contains(wording, message)
+func isExactMessage(message string) bool {
+	return strings.HasPrefix(message, "Param check invalid:") || slices.Contains(exactMessages, message)
 }
 
 // differences lists how a response or push differs from the recording. connection is the expected connection ID.
@@ -53,7 +53,7 @@ func differences(want *record, got rpctest.Message, connection string) []string 
 				continue
 			}
 		case "message":
-			if text, _ := was.(string); !worded(text) {
+			if text, _ := was.(string); !isExactMessage(text) {
 				if is == "" {
 					differ("message is blank")
 				}

@@ -56,25 +56,25 @@ var exceptions = map[string]exception{
 	"raw 22/9":    {why: cleaned, is: services(9, rawServices...)},
 	"raw 22/11":   {why: cleaned, is: services(9, rawServices...)},
 
-	"raw 3/39":       {why: once, hosts: oneOf83},
-	"raw 3/43":       {why: once, hosts: oneOf83},
-	"raw 3/45":       {why: defaults, hosts: are(host("G@@raw.s", "10.5.0.1", 80, nil), host("G@@raw.s", "10.5.0.4", 83, map[string]any{"metadata": map[string]any{"dup": "1"}, "instanceIdGenerator": nil}), ownID)},
+	"raw 3/39":       {why: once, hosts: dropDuplicateHost},
+	"raw 3/43":       {why: once, hosts: dropDuplicateHost},
+	"raw 3/45":       {why: defaults, hosts: fixedHosts(host("G@@raw.s", "10.5.0.1", 80, nil), host("G@@raw.s", "10.5.0.4", 83, map[string]any{"metadata": map[string]any{"dup": "1"}, "instanceIdGenerator": nil}), ownID)},
 	"raw 3/47":       {why: defaults, info: map[string]any{"groupName": "DEFAULT_GROUP"}},
 	"raw 3/11":       {why: ranged, is: refused},
 	"raw 3/33":       {why: ranged, is: services(0)},
 	"raw 3/35":       {why: ranged, is: services(0)},
 	"raw 22/23":      {why: ranged, is: refused},
-	"raw 22/25":      {why: ranged, hosts: are(host("G@@raw.n", "10.5.0.1", 80, map[string]any{"instanceId": "10.5.0.1#80##G@@raw.n", "weight": 2.0, "metadata": map[string]any{"n": "5", "b": "true"}, "instanceIdGenerator": nil}))},
-	"raw 22/29":      {why: stale, hosts: weightless},
+	"raw 22/25":      {why: ranged, hosts: fixedHosts(host("G@@raw.n", "10.5.0.1", 80, map[string]any{"instanceId": "10.5.0.1#80##G@@raw.n", "weight": 2.0, "metadata": map[string]any{"n": "5", "b": "true"}, "instanceIdGenerator": nil}))},
+	"raw 22/29":      {why: stale, hosts: withZeroWeights},
 	"raw 22/31":      {why: ranged, is: refused},
-	"raw 22/33":      {why: ranged, hosts: weightless},
-	"java3-auth 4/7": {why: departed, hosts: are()},
+	"raw 22/33":      {why: ranged, hosts: withZeroWeights},
+	"java3-auth 4/7": {why: departed, hosts: fixedHosts()},
 	"raw-auth 2/15":  {why: closed, is: noLock("Code: 401, Message: User not found! Please check user exist or password is right!.")},
 	"raw-auth 2/27":  {why: closed, is: noLock("Code: 401, Message: token invalid!.")},
 	"raw-auth 1/37":  {why: stale, is: found("x", "9dd4e461268c8034f5c8564e155c67a6")},
 	"raw-auth 1/39":  {why: stale, is: map[string]any{"changedConfigs": []any{map[string]any{"dataId": "raw.auth", "group": "G", "tenant": ""}}}},
 
-	"java3 12/9": {why: stale, hosts: are(host("DEFAULT_GROUP@@g3.reset", "10.9.2.1", 1, nil))},
+	"java3 12/9": {why: stale, hosts: fixedHosts(host("DEFAULT_GROUP@@g3.reset", "10.9.2.1", 1, nil))},
 	"java3 7#37": {why: vanished, is: map[string]any{"contexts": []any{map[string]any{"serviceKey": "public@@DEFAULT_GROUP@@g3.s1", "changedType": "ADD_SERVICE"}}}},
 }
 
@@ -104,17 +104,19 @@ var ownID = host("G@@raw.s", "10.5.0.2", 81, map[string]any{
 	"metadata": map[string]any{"a": "b", "preserved.heart.beat.timeout": "20000"}, "instanceIdGenerator": nil,
 })
 
-func are(list ...any) func([]any) []any { return func([]any) []any { return append([]any{}, list...) } }
+func fixedHosts(list ...any) func([]any) []any {
+	return func([]any) []any { return append([]any{}, list...) }
+}
 
-// oneOf83 drops the first of the two instances with port 83.
-func oneOf83(list []any) []any {
+// dropDuplicateHost drops the first of the two instances with port 83.
+func dropDuplicateHost(list []any) []any {
 	return slices.DeleteFunc(list, func(h any) bool {
 		m := h.(map[string]any)
 		return m["port"] == 83.0 && len(m["metadata"].(map[string]any)) == 0
 	})
 }
 
-func weightless(list []any) []any {
+func withZeroWeights(list []any) []any {
 	for _, h := range list {
 		h.(map[string]any)["weight"] = 0.0
 	}
@@ -148,9 +150,9 @@ func (e exception) apply(body map[string]any) {
 	}
 }
 
-// untold lists pushes that are allowed although the recording lacks them, mostly because the connection
+// extraPushes lists pushes that are allowed although the recording lacks them, mostly because the connection
 // closed right after the change, before Nacos could send them.
-var untold = map[string]bool{
+var extraPushes = map[string]bool{
 	"go 1 ConfigChangeNotifyRequest gg.later DEFAULT_GROUP":                  true,
 	"java3 6 ConfigFuzzyWatchChangeNotifyRequest g3.f1+DEFAULT_GROUP+public": true,
 	"java3 6 ConfigFuzzyWatchChangeNotifyRequest g3.f2+DEFAULT_GROUP+public": true,
@@ -164,10 +166,10 @@ var untold = map[string]bool{
 	"raw 24 NamingFuzzyWatchSyncRequest public>>G>>nomatch*": true,
 }
 
-// unsaid lists recorded pushes that Nacre doesn't send, with the reason.
-var unsaid = map[string]string{
+// omittedPushes lists recorded pushes that Nacre doesn't send, with the reason.
+var omittedPushes = map[string]string{
 	"raw 3#71": "registrations that change nothing",
 }
 
-// slow lists queries whose result depends on a health probe. They are retried until they match.
-var slow = map[string]bool{"raw 9/73": true}
+// probeDependent lists queries whose result depends on a health probe. They are retried until they match.
+var probeDependent = map[string]bool{"raw 9/73": true}

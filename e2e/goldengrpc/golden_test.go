@@ -34,7 +34,7 @@ func TestRecordedTranscripts(t *testing.T) {
 // TestRecordedTranscriptDuringStartup replays requests that were sent before the server was ready.
 func TestRecordedTranscriptDuringStartup(t *testing.T) {
 	var ready atomic.Bool
-	addr := starting(t, &ready)
+	addr := startBareServer(t, &ready)
 	newReplay(t, "starting", addr).run(func(rest []record) {
 		if ready.Load() || rest[0].Call != "unary" || !rest[0].fromClient() {
 			return
@@ -51,8 +51,8 @@ func TestRecordedTranscriptDuringStartup(t *testing.T) {
 	}
 }
 
-// starting runs a gRPC server without storage, whose readiness is controlled by ready.
-func starting(t *testing.T, ready *atomic.Bool) (addr string) {
+// startBareServer runs a gRPC server without storage, whose readiness is controlled by ready.
+func startBareServer(t *testing.T, ready *atomic.Bool) (addr string) {
 	configs, state := config.New(clock.System{}, config.Options{})
 	ledger := delivery.New(delivery.Config{Clock: clock.System{}, Item: state.Get, Revision: state.Revision})
 	s := rpc.New(rpc.Config{

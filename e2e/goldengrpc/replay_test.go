@@ -154,7 +154,7 @@ func (r *replay) call(rec *record, rest []record, step string) {
 	defer cancel()
 	id := fmt.Sprintf("%s %d/%d", r.name, rec.Conn, rec.Stream)
 	got, err := c.CallWith(ctx, rec.Type, r.headers(rec), body(rec))
-	for err == nil && slow[id] && len(differences(&rest[at], got, c.ConnectionID)) > 0 {
+	for err == nil && probeDependent[id] && len(differences(&rest[at], got, c.ConnectionID)) > 0 {
 		<-time.After(50 * time.Millisecond)
 		got, err = c.CallWith(ctx, rec.Type, r.headers(rec), body(rec))
 	}
@@ -260,7 +260,7 @@ func (r *replay) await(rec *record, step string) {
 	}
 	c := r.conn(rec.Conn)
 	of := fmt.Sprintf("%s %d#%s", r.name, rec.Conn, id)
-	if w := unsaid[of]; w != "" {
+	if w := omittedPushes[of]; w != "" {
 		why = w
 	}
 	if why != "" {
@@ -375,14 +375,14 @@ func (r *replay) tooLarge(c *conn, step string) {
 	}
 }
 
-// leftOver checks that every unmatched push is a repetition or listed in untold.
+// leftOver checks that every unmatched push is a repetition or listed in extraPushes.
 func (r *replay) leftOver() {
 	for n, c := range r.conns {
 		c.mu.Lock()
 		for _, m := range c.queue {
 			told, ok := c.told[keyOf(m)]
 			switch {
-			case untold[fmt.Sprintf("%s %d %s", r.name, n, keyOf(m))]:
+			case extraPushes[fmt.Sprintf("%s %d %s", r.name, n, keyOf(m))]:
 			case m.Type == "NotifySubscriberRequest" && c.last[keyOf(m)] != nil && len(differences(c.last[keyOf(m)], m, c.ConnectionID)) == 0:
 				r.repeated++ // repeats the last recorded push
 			case ok && m.Type != "NotifySubscriberRequest" && clock.Since(clock.System{}, told) >= repetition, m.Type == "ClientDetectionRequest":

@@ -43,7 +43,7 @@ func load(t *testing.T, name string) []record {
 	var out []record
 	lines := bufio.NewScanner(f)
 	lines.Buffer(nil, 1<<20)
-	ports := probed(t, name)
+	ports := openProbedPorts(t, name)
 	for lines.Scan() {
 		var r record
 		if err := json.Unmarshal([]byte(ports.Replace(lines.Text())), &r); err != nil {
@@ -57,9 +57,9 @@ func load(t *testing.T, name string) []record {
 	return out
 }
 
-// probed opens a listener for each port that was open during the recording, and returns a replacer from the
-// recorded ports to the new ones.
-func probed(t *testing.T, name string) *strings.Replacer {
+// openProbedPorts opens a listener for each port that was open during the recording, and returns a replacer
+// from the recorded ports to the new ones.
+func openProbedPorts(t *testing.T, name string) *strings.Replacer {
 	if name != "raw" {
 		return strings.NewReplacer()
 	}

@@ -18,8 +18,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// wanted is the number of input files. If /etc has fewer, files of installed packages fill the gap.
-const wanted = 1000
+// wantedFiles is the number of input files. If /etc has fewer, files of installed packages fill the gap.
+const wantedFiles = 1000
 
 // snapshot copies the machine's configuration files, links included, so that nothing changes under a test.
 func snapshot(t *testing.T) (dir string, links int) {
@@ -47,7 +47,7 @@ func snapshot(t *testing.T) (dir string, links int) {
 	etc := n
 	for _, top := range []string{"/usr/lib", "/usr/share"} {
 		if err := filepath.WalkDir(top, func(p string, d fs.DirEntry, err error) error {
-			if n >= wanted {
+			if n >= wantedFiles {
 				return fs.SkipAll
 			}
 			if err == nil && d.IsDir() && strings.Contains(d.Name(), "sdk") {
@@ -148,7 +148,7 @@ func TestEtcFilesRoundTrip(t *testing.T) {
 	if n := number(t, out, "result", "updated"); n != len(changed) {
 		t.Errorf("%d were updated, %d were changed", n, len(changed))
 	}
-	checkTold(t, told, changed, layout)
+	checkPollResponse(t, told, changed, layout)
 	checkServed(t, s, "etc", files, layout)
 
 	to := t.TempDir()
@@ -189,8 +189,8 @@ func change(t *testing.T, dir string, files tree) []string {
 	return changed
 }
 
-// checkTold waits for the long poll response and checks that it names one of the changed files.
-func checkTold(t *testing.T, told <-chan string, changed []string, layout importexport.Layout) {
+// checkPollResponse waits for the long poll response and checks that it names one of the changed files.
+func checkPollResponse(t *testing.T, told <-chan string, changed []string, layout importexport.Layout) {
 	t.Helper()
 	select {
 	case answer := <-told:

@@ -67,8 +67,8 @@ de.codecentric:spring-boot-admin-server-ui:3.3.4
 io.seata:seata-server:1.7.1
 `)
 
-// leastJars is the minimum number of jars that must contain configuration files.
-const leastJars = 30
+// minJars is the minimum number of jars that must contain configuration files.
+const minJars = 30
 
 // jars returns a folder with the artifacts, cached outside the checkout. NACRE_TEST_CACHE overrides the location.
 func jars(t *testing.T) string {
@@ -137,9 +137,9 @@ func jarName(artifact string) string {
 	return p[1] + "-" + p[2] + ".jar"
 }
 
-// configuresSpring reports whether a file is Spring configuration: application*.yml, .yaml or .properties,
+// isSpringConfig reports whether a file is Spring configuration: application*.yml, .yaml or .properties,
 // logback*.xml or META-INF/spring*.
-func configuresSpring(name string) bool {
+func isSpringConfig(name string) bool {
 	base, ext := path.Base(name), path.Ext(name)
 	switch {
 	case strings.HasSuffix(name, "/"):
@@ -167,7 +167,7 @@ func unpack(t *testing.T, dir string) tree {
 		}
 		before := len(files)
 		for _, f := range z.File {
-			if !configuresSpring(f.Name) {
+			if !isSpringConfig(f.Name) {
 				continue
 			}
 			in, err := f.Open()
@@ -192,7 +192,7 @@ func unpack(t *testing.T, dir string) tree {
 			seen++
 		}
 	}
-	if seen < leastJars {
+	if seen < minJars {
 		t.Fatalf("only %d jars have files that configure Spring", seen)
 	}
 	for _, kind := range []string{"application", "logback", "META-INF/spring"} {
@@ -233,7 +233,7 @@ func TestSpringConfigFilesRoundTrip(t *testing.T) {
 	if n := number(t, out, "result", "updated"); n != len(changed) {
 		t.Errorf("%d were updated, %d were changed", n, len(changed))
 	}
-	checkTold(t, told, changed, layout)
+	checkPollResponse(t, told, changed, layout)
 
 	to := t.TempDir()
 	must(t, s, "export", "--namespace", "spring", "--out", to)

@@ -21,8 +21,8 @@ var (
 	repoPath     = regexp.MustCompile(`(?:^|[ =])\.?/?((?:packaging|e2e|scripts|docs)/[\w./-]+)`)
 )
 
-// TestCheckOnlyBlocksUseExistingCommands checks the ```sh check blocks: the shell must be able to parse them, and the commands,
-// flags, make targets and files in them must exist.
+// TestCheckOnlyBlocksUseExistingCommands checks the ```sh check blocks: the shell must be able to parse them,
+// and the commands, flags, make targets and files in them must exist.
 func TestCheckOnlyBlocksUseExistingCommands(t *testing.T) {
 	makefile := read(t, "Makefile")
 	unrun := 0

@@ -82,8 +82,8 @@ func (k *key) place(content string, since int) (int, error) {
 	return 0, fmt.Errorf("%s: %.40q (value %d) was seen after value %d", k.id, content, k.at[content], since)
 }
 
-// world is the shared state of a test run.
-type world struct {
+// testRun is the shared state of a test run.
+type testRun struct {
 	t          *testing.T
 	http, grpc string
 	keys       []*key
@@ -95,7 +95,7 @@ type world struct {
 	err []error
 }
 
-func (w *world) fail(err error) {
+func (w *testRun) fail(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.err) < 10 {
@@ -103,7 +103,7 @@ func (w *world) fail(err error) {
 	}
 }
 
-func (w *world) failed() bool {
+func (w *testRun) failed() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return len(w.err) > 0
@@ -112,7 +112,7 @@ func (w *world) failed() bool {
 // view is one client's copy of the keys it listens to.
 type view struct {
 	name string
-	w    *world
+	w    *testRun
 
 	mu    sync.Mutex
 	keys  []*key
@@ -120,7 +120,7 @@ type view struct {
 	place []int
 }
 
-func newView(w *world, name string, keys []*key) *view {
+func newView(w *testRun, name string, keys []*key) *view {
 	return &view{name: name, w: w, keys: keys, value: make([]string, len(keys)), place: make([]int, len(keys))}
 }
 
@@ -167,9 +167,9 @@ func (v *view) index(id string) int {
 	return -1
 }
 
-// setting is the size of a run. With NACRE_MODEL_DELIVERIES, the run continues until clients have read that
+// runSize is the size of a run. With NACRE_MODEL_DELIVERIES, the run continues until clients have read that
 // many values.
-type setting struct {
+type runSize struct {
 	grpc, http, keys, perClient int
 	time                        time.Duration
 	deliveries                  int64
@@ -177,8 +177,8 @@ type setting struct {
 	pause                       time.Duration // between two changes of one publisher
 }
 
-func settings(t *testing.T) setting {
-	s := setting{grpc: 40, http: 20, keys: 12, perClient: 5, time: 25 * time.Second, restarts: true, pause: 10 * time.Millisecond}
+func settings(t *testing.T) runSize {
+	s := runSize{grpc: 40, http: 20, keys: 12, perClient: 5, time: 25 * time.Second, restarts: true, pause: 10 * time.Millisecond}
 	if testing.Short() {
 		s.time = 8 * time.Second
 	}
@@ -197,7 +197,7 @@ func TestAllClientsConvergeDespiteFaults(t *testing.T) {
 	s := settings(t)
 	dir := t.TempDir()
 	p := process.Start(t, process.Config{Binary: binary, Dir: dir})
-	w := &world{t: t, http: p.URL, grpc: p.GRPC}
+	w := &testRun{t: t, http: p.URL, grpc: p.GRPC}
 	for i := range s.keys {
 		w.keys = append(w.keys, newKey(i))
 	}
@@ -280,7 +280,7 @@ func distinct(keys []*key) []*key {
 
 // disturb periodically restarts the server, with SIGKILL or gracefully, until the run is over. It returns the
 // last process.
-func (w *world) disturb(ctx context.Context, s setting, p *process.Process, again process.Config) *process.Process {
+func (w *testRun) disturb(ctx context.Context, s runSize, p *process.Process, again process.Config) *process.Process {
 	end := time.Now().Add(s.time)
 	const every = 4 * time.Second
 	for n := 0; time.Now().Before(end) && !w.failed(); n++ {
@@ -304,7 +304,7 @@ func (w *world) disturb(ctx context.Context, s setting, p *process.Process, agai
 }
 
 // final reads the server's final values and checks that no acknowledged write was lost.
-func (w *world) final() map[*key]string {
+func (w *testRun) final() map[*key]string {
 	out := make(map[*key]string, len(w.keys))
 	c := newHTTP()
 	for _, k := range w.keys {

@@ -16,7 +16,7 @@ import (
 
 // publisher changes its own keys sequentially.
 type publisher struct {
-	w     *world
+	w     *testRun
 	keys  []*key
 	grpc  bool
 	pause time.Duration

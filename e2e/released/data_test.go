@@ -51,12 +51,12 @@ func TestReleasedDataFolderOpens(t *testing.T) {
 	dir := t.TempDir()
 	unpack(t, "testdata/data.tgz", dir)
 	data := filepath.Join(dir, "data")
-	s := servertest.Start(t, servertest.InDir(data), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(soonAfter()))
+	s := servertest.Start(t, servertest.InDir(data), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(clockAfterRelease()))
 	token := login(t, s.URL, "nacos", password)
 	for _, e := range exchanges(t, "answers.json") {
 		compare(t, s.URL, token, e, nil)
 	}
-	if got := ask(t, s.URL+"/nacos/v1/cs/configs?tenant=dev&dataId=odd.name.xml&group=DEFAULT_GROUP", login(t, s.URL, "reader", "reader of dev 55")); got != "<a/>" {
+	if got := getBody(t, s.URL+"/nacos/v1/cs/configs?tenant=dev&dataId=odd.name.xml&group=DEFAULT_GROUP", login(t, s.URL, "reader", "reader of dev 55")); got != "<a/>" {
 		t.Errorf("the user with a permission reads %v", got)
 	}
 	if _, err := os.Stat(filepath.Join(data, "audit", "0000000000000001.jsonl")); err != nil {
@@ -95,7 +95,7 @@ func TestReleasedMySQLTablesOpen(t *testing.T) {
 
 // TestReleasedBackupRestores imports a backup made by the released version into an empty server.
 func TestReleasedBackupRestores(t *testing.T) {
-	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(soonAfter()))
+	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(clockAfterRelease()))
 	nacre(t, s.URL, "import", "--everything", "testdata/everything.gz", "--policy", "overwrite", "-y")
 	token := login(t, s.URL, "nacos", password)
 	for _, e := range exchanges(t, "answers.json") {
@@ -114,7 +114,7 @@ func TestReleasedZIPExportImports(t *testing.T) {
 			continue
 		}
 		answer := e.Answer.(map[string]any)
-		got, _ := ask(t, s.URL+e.Get, "").(map[string]any)
+		got, _ := getBody(t, s.URL+e.Get, "").(map[string]any)
 		for _, field := range []string{"content", "type", "desc", "appName", "tags"} {
 			if fmt.Sprint(got[field]) != fmt.Sprint(answer[field]) {
 				t.Errorf("%s: %s is %v, was %v", e.Get, field, got[field], answer[field])
@@ -123,8 +123,8 @@ func TestReleasedZIPExportImports(t *testing.T) {
 	}
 }
 
-// soonAfter returns a clock fixed at one minute after the data was stored.
-func soonAfter() clock.Clock { return clock.NewFixed(time.UnixMilli(1798084400000)) }
+// clockAfterRelease returns a clock fixed at one minute after the data was stored.
+func clockAfterRelease() clock.Clock { return clock.NewFixed(time.UnixMilli(1798084400000)) }
 
 // volatile lists fields that depend on the time of the request or are visible only to their owner.
 var volatile = map[string]bool{"leftMs": true, "lastRefTime": true, "lastBeat": true, "healthy": true, "token": true, "checksum": true}
@@ -132,10 +132,10 @@ var volatile = map[string]bool{"leftMs": true, "lastRefTime": true, "lastBeat": 
 // compare reports each field of the recorded response that is now missing or different.
 func compare(t *testing.T, base, token string, e exchange, differs map[string]bool) {
 	t.Helper()
-	missing(ask(t, base+e.Get, token), e.Answer, e.Get, differs, t.Errorf)
+	reportDifferences(getBody(t, base+e.Get, token), e.Answer, e.Get, differs, t.Errorf)
 }
 
-func missing(got, want any, at string, differs map[string]bool, report func(string, ...any)) {
+func reportDifferences(got, want any, at string, differs map[string]bool, report func(string, ...any)) {
 	switch want := want.(type) {
 	case map[string]any:
 		have, _ := got.(map[string]any)
@@ -143,7 +143,7 @@ func missing(got, want any, at string, differs map[string]bool, report func(stri
 			if now, ok := have[name]; !ok {
 				report("%s has no %s any more", at, name)
 			} else if !volatile[name] && !differs[name] {
-				missing(now, value, at+" "+name, differs, report)
+				reportDifferences(now, value, at+" "+name, differs, report)
 			}
 		}
 	case []any:
@@ -153,7 +153,7 @@ func missing(got, want any, at string, differs map[string]bool, report func(stri
 			return
 		}
 		for i := range want {
-			missing(have[i], want[i], fmt.Sprintf("%s[%d]", at, i), differs, report)
+			reportDifferences(have[i], want[i], fmt.Sprintf("%s[%d]", at, i), differs, report)
 		}
 	default:
 		if got != want {
@@ -176,8 +176,8 @@ func login(t *testing.T, base, user, password string) string {
 	return answer.AccessToken
 }
 
-// ask returns the body of a GET request, decoded if it is JSON.
-func ask(t *testing.T, address, token string) any {
+// getBody returns the body of a GET request, decoded if it is JSON.
+func getBody(t *testing.T, address, token string) any {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)
 	if err != nil {

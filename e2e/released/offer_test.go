@@ -26,8 +26,9 @@ var update = flag.Bool("update", false, "write testdata/offer.txt anew")
 
 const offerFile = "testdata/offer.txt"
 
-// TestReleasedInterfacesStillExist checks that this version has all settings, commands, flags, routes and metrics of
-// the released version, and all operations, parameters and fields of its OpenAPI document. Additions are allowed.
+// TestReleasedInterfacesStillExist checks that this version has all settings, commands, flags, routes and
+// metrics of the released version, and all operations, parameters and fields of its OpenAPI document.
+// Additions are allowed.
 func TestReleasedInterfacesStillExist(t *testing.T) {
 	offer := currentOffer(t)
 	if *update {

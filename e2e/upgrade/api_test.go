@@ -116,8 +116,8 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// severe returns the lines of a log that contain errors or panics.
-func severe(log string) (lines []string) {
+// errorLines returns the lines of a log that contain errors or panics.
+func errorLines(log string) (lines []string) {
 	for line := range strings.Lines(log) {
 		if strings.Contains(line, "level=ERROR") || strings.Contains(line, "panic") {
 			lines = append(lines, line)

@@ -30,10 +30,10 @@ func testRollingUpgrade(t *testing.T, storage ...string) {
 		Binary: released, Dir: t.TempDir(), Args: append([]string{"--auth", "on"}, storage...), Env: []string{"NACRE_ADMIN_PASSWORD=" + adminPassword},
 	})
 	token := login(t, k.URL(0), "nacos", adminPassword)
-	paths := slices.Clone(compared)
+	paths := slices.Clone(comparedPaths)
 	change := func(node int, tag string) {
 		changeEverything(t, k.URL(node), token, tag)
-		paths = append(paths, comparedOf(tag)...)
+		paths = append(paths, comparedPathsOf(tag)...)
 	}
 	change(0, "released")
 	l := startLoad(t, k, token)
@@ -74,7 +74,7 @@ func testRollingUpgrade(t *testing.T, storage ...string) {
 	l.check(t)
 	sameOnAllNodes(t, k, token, paths...)
 	for i := range k.Len() {
-		for _, line := range severe(k.Node(i).Log()) {
+		for _, line := range errorLines(k.Node(i).Log()) {
 			t.Errorf("node %d: %s", i, line)
 		}
 	}
@@ -133,15 +133,15 @@ func changeEverything(t *testing.T, base, token, tag string) {
 	must(t, token, http.MethodPost, base+"/nacre/v1/locks", map[string]any{"key": "lock-" + tag, "owner": tag, "leaseMs": 1800000})
 }
 
-// compared contains paths for which all nodes must return the same data.
-var compared = []string{
+// comparedPaths contains paths for which all nodes must return the same data.
+var comparedPaths = []string{
 	"/nacre/v1/namespaces?size=500", "/nacre/v1/deleted?size=500", "/nacre/v1/locks?size=500",
 	"/nacos/v1/auth/users?search=accurate&pageNo=1&pageSize=500", "/nacos/v1/auth/roles?search=accurate&pageNo=1&pageSize=500",
 	"/nacos/v1/auth/permissions?search=accurate&pageNo=1&pageSize=500",
 }
 
-// comparedOf returns the paths to compare for the objects that changeEverything created with this tag.
-func comparedOf(tag string) []string {
+// comparedPathsOf returns the paths to compare for the objects that changeEverything created with this tag.
+func comparedPathsOf(tag string) []string {
 	group, service := "group="+tag, "group="+tag+"&service=db"
 	return []string{
 		"/nacre/v1/configs?namespace=public&" + group, "/nacre/v1/config?dataId=app.yml&" + group, "/nacre/v1/versions?dataId=app.yml&" + group,

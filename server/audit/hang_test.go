@@ -12,24 +12,24 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// stuck is a file whose writes block until disk is closed.
-type stuck struct {
+// blockedFile is a file whose writes block until disk is closed.
+type blockedFile struct {
 	file
 	disk chan struct{}
 }
 
-func (f stuck) Write(p []byte) (int, error) {
+func (f blockedFile) Write(p []byte) (int, error) {
 	<-f.disk
 	return f.file.Write(p)
 }
 
-// runStuck runs a log whose writes block until disk is closed. cancel stops Run, and ended is closed when Run
-// returns.
-func runStuck(t *testing.T) (l *Log, disk chan struct{}, cancel context.CancelFunc, ended chan struct{}) {
+// runWithBlockedDisk runs a log whose writes block until disk is closed. cancel stops Run, and ended is
+// closed when Run returns.
+func runWithBlockedDisk(t *testing.T) (l *Log, disk chan struct{}, cancel context.CancelFunc, ended chan struct{}) {
 	disk, ended = make(chan struct{}), make(chan struct{})
 	l = open(t, Options{Dir: t.TempDir(), newFile: func(dir string, first uint64) (file, string, error) {
 		f, path, err := newFile(dir, first)
-		return stuck{f, disk}, path, err
+		return blockedFile{f, disk}, path, err
 	}})
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { defer close(ended); l.Run(ctx) }()
@@ -39,7 +39,7 @@ func runStuck(t *testing.T) (l *Log, disk chan struct{}, cancel context.CancelFu
 
 func TestHungDiskBlocksWritersOnlyBriefly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, disk, cancel, ended := runStuck(t)
+		l, disk, cancel, ended := runWithBlockedDisk(t)
 		began := time.Now()
 		for range maxQueuedEvents + 100 {
 			l.Note("", journal.AuditRecord{Action: "login"}, nil)
@@ -55,7 +55,7 @@ func TestHungDiskBlocksWritersOnlyBriefly(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Error(err)
 		}
-		verified(t, l.opts.Dir)
+		mustVerify(t, l.opts.Dir)
 		page, err := Find(l.opts.Dir, Filter{Action: ActionGap}, 0, 10)
 		if err != nil || len(page.Entries) != 1 || !strings.HasPrefix(page.Entries[0].Part, "100 lines") {
 			t.Errorf("noted is %v, %v", page.Entries, err)
@@ -65,7 +65,7 @@ func TestHungDiskBlocksWritersOnlyBriefly(t *testing.T) {
 
 func TestHungDiskDoesNotBlockShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, disk, cancel, ended := runStuck(t)
+		l, disk, cancel, ended := runWithBlockedDisk(t)
 		cancel()
 		if err := l.Close(); err == nil {
 			t.Error("all is said to be written")
@@ -78,20 +78,20 @@ func TestHungDiskDoesNotBlockShutdown(t *testing.T) {
 func TestEmptyLastFileIsNotTampering(t *testing.T) {
 	dir := t.TempDir()
 	l := open(t, Options{Dir: dir})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	l.Note("", journal.AuditRecord{Action: "login"}, nil)
 	stop()
-	if err := os.WriteFile(pathOf(dir, verified(t, dir).Lines+1), nil, 0o600); err != nil {
+	if err := os.WriteFile(pathOf(dir, mustVerify(t, dir).Lines+1), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	running(t, open(t, Options{Dir: dir}))()
-	verified(t, dir)
+	startLog(t, open(t, Options{Dir: dir}))()
+	mustVerify(t, dir)
 }
 
 func TestTimeFilterHandlesClockGoingBack(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	for _, at := range []time.Duration{10 * time.Hour, 6 * time.Hour, 12 * time.Hour} {
 		now.Set(time.Unix(1e9, 0).Add(at))
 		l.Note("", journal.AuditRecord{Action: "login"}, nil)

@@ -29,8 +29,8 @@ type outcome struct{ err error }
 
 func (o outcome) Err() error { return o.err }
 
-// named returns one audit record per command, with the command's body as the name.
-func named(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
+// recordsFromBody returns one audit record per command, with the command's body as the name.
+func recordsFromBody(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
 	if cmd.Kind == 0 {
 		return nil
 	}
@@ -46,7 +46,7 @@ func open(t testing.TB, o Options) *Log {
 		o.Clock = clock.System{}
 	}
 	if o.Records == nil {
-		o.Records = named
+		o.Records = recordsFromBody
 	}
 	l, err := Open(o)
 	if err != nil {
@@ -55,8 +55,8 @@ func open(t testing.TB, o Options) *Log {
 	return l
 }
 
-// running runs a log until the returned function is called.
-func running(t testing.TB, l *Log) (stop func()) {
+// startLog runs a log until the returned function is called.
+func startLog(t testing.TB, l *Log) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() { defer close(done); l.Run(ctx) }()
@@ -92,7 +92,7 @@ func entries(t testing.TB, dir string) (all []Entry) {
 	return all
 }
 
-func verified(t testing.TB, dir string) Report {
+func mustVerify(t testing.TB, dir string) Report {
 	t.Helper()
 	r, err := VerifyDir(dir)
 	if err != nil || r.Wrong != nil {
@@ -109,7 +109,7 @@ func (f journalFunc) Submit(_ context.Context, cmd journal.Command) (journal.Res
 
 func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 	l := open(t, Options{})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	answers := map[string]error{"b": fault.New(fault.Conflict, "somebody was faster"), "c": fault.New(fault.Unavailable, "not confirmed"), "d": fault.New(fault.Limited, "too many wait")}
 	j := l.Around(journalFunc(func(cmd journal.Command) (journal.Result, error) {
 		err := answers[string(cmd.Body)]
@@ -152,7 +152,7 @@ func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 			t.Errorf("line %d is\n%+v, want\n%+v", i+1, e, w)
 		}
 	}
-	if r := verified(t, l.opts.Dir); r.Lines != uint64(len(want))+1 { // plus the stop entry
+	if r := mustVerify(t, l.opts.Dir); r.Lines != uint64(len(want))+1 { // plus the stop entry
 		t.Errorf("%d lines were checked", r.Lines)
 	}
 }
@@ -161,19 +161,19 @@ func TestLogContinuesAfterRestart(t *testing.T) {
 	dir := t.TempDir()
 	for range 3 {
 		l := open(t, Options{Dir: dir})
-		stop := running(t, l)
+		stop := startLog(t, l)
 		l.Note("", journal.AuditRecord{Action: "login"}, nil)
 		stop()
 	}
-	if r := verified(t, dir); r.Lines != 1+3*3 || r.Files != 1 {
+	if r := mustVerify(t, dir); r.Lines != 1+3*3 || r.Files != 1 {
 		t.Errorf("checked were %+v", r)
 	}
 }
 
-// written creates a log with logins of the users a to h, starting at line 3, and returns its path.
-func written(t testing.TB) string {
+// writeSampleLog creates a log with logins of the users a to h, starting at line 3, and returns its path.
+func writeSampleLog(t testing.TB) string {
 	l := open(t, Options{})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	for _, user := range "abcdefgh" {
 		l.Note("", journal.AuditRecord{Action: "login", User: string(user)}, nil)
 	}
@@ -206,7 +206,7 @@ func TestVerifyDetectsTampering(t *testing.T) {
 		{"reordered", func(l [][]byte) [][]byte { l[4], l[5] = l[5], l[4]; return l }, 5, "missing"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			path := written(t)
+			path := writeSampleLog(t)
 			b, err := os.ReadFile(path)
 			if err != nil {
 				t.Fatal(err)
@@ -224,18 +224,18 @@ func TestVerifyDetectsTampering(t *testing.T) {
 }
 
 func TestTornLineIsTruncatedAndRecorded(t *testing.T) {
-	path := written(t)
+	path := writeSampleLog(t)
 	b, _ := os.ReadFile(path)
 	half := b[:len(b)-40]
 	if err := os.WriteFile(path, half, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := verified(t, filepath.Dir(path)); r.Last != 10 {
+	if r := mustVerify(t, filepath.Dir(path)); r.Last != 10 {
 		t.Errorf("beside a server that writes, line %d is the last", r.Last)
 	}
 	l := open(t, Options{Dir: filepath.Dir(path)})
-	running(t, l)()
-	verified(t, l.opts.Dir)
+	startLog(t, l)()
+	mustVerify(t, l.opts.Dir)
 	if e := entries(t, l.opts.Dir); e[10].Action != ActionCut || e[10].Seq != 11 || e[11].Action != ActionStart {
 		t.Errorf("after the cut come %+v", e[10:])
 	}
@@ -243,14 +243,14 @@ func TestTornLineIsTruncatedAndRecorded(t *testing.T) {
 
 func TestTamperedTailStartsNewFile(t *testing.T) {
 	for name, end := range map[string]string{"a line": "nothing\n", "a long one": strings.Repeat("x", maxLine+readBlockSize+1) + "\n"} {
-		path := written(t)
+		path := writeSampleLog(t)
 		f, _ := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
 		_, err := f.WriteString(end)
 		if err := errors.Join(err, f.Close()); err != nil {
 			t.Fatal(err)
 		}
 		l := open(t, Options{Dir: filepath.Dir(path)})
-		running(t, l)()
+		startLog(t, l)()
 		r, err := VerifyDir(l.opts.Dir)
 		if err != nil || r.Wrong == nil || r.Wrong.Line != 12 {
 			t.Errorf("%s: found was %v, %v", name, r.Wrong, err)
@@ -261,19 +261,19 @@ func TestTamperedTailStartsNewFile(t *testing.T) {
 	}
 }
 
-// unsynced is a file that skips fsync.
-type unsynced struct{ *os.File }
+// noSyncFile is a file that skips fsync.
+type noSyncFile struct{ *os.File }
 
-func (unsynced) Sync() error { return nil }
+func (noSyncFile) Sync() error { return nil }
 
 func TestRetentionDeletesOldFilesAndKeepsChainValid(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now, mono: now.Now, MaxSize: 64 << 10, Keep: 3 * 24 * time.Hour, newFile: func(dir string, first uint64) (file, string, error) {
 		path := pathOf(dir, first)
 		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND|os.O_EXCL, 0o600)
-		return unsynced{f}, path, err
+		return noSyncFile{f}, path, err
 	}})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	note := func(n int) {
 		for range n {
 			l.Note("", journal.AuditRecord{Action: "login", User: strings.Repeat("u", 100)}, nil)
@@ -283,7 +283,7 @@ func TestRetentionDeletesOldFilesAndKeepsChainValid(t *testing.T) {
 	for range 100 {
 		note(20)
 	}
-	r := verified(t, l.opts.Dir)
+	r := mustVerify(t, l.opts.Dir)
 	size := int64(0)
 	found, _ := segments(l.opts.Dir)
 	for _, f := range found {
@@ -297,7 +297,7 @@ func TestRetentionDeletesOldFilesAndKeepsChainValid(t *testing.T) {
 		note(1)
 	}
 	stop()
-	r = verified(t, l.opts.Dir)
+	r = mustVerify(t, l.opts.Dir)
 	if r.Lines > 4*3 || r.Files < 3 {
 		t.Errorf("after five days there are %d lines in %d files", r.Lines, r.Files)
 	}
@@ -309,13 +309,13 @@ func TestRetentionDeletesOldFilesAndKeepsChainValid(t *testing.T) {
 	}
 }
 
-// weak is a file whose writes fail halfway while refuse is set.
-type weak struct {
+// failingFile is a file whose writes fail halfway while refuse is set.
+type failingFile struct {
 	file
 	refuse *atomic.Bool
 }
 
-func (w weak) Write(b []byte) (int, error) {
+func (w failingFile) Write(b []byte) (int, error) {
 	if w.refuse.Load() {
 		n, _ := w.file.Write(b[:len(b)/2])
 		return n, errors.New("no space left on device")
@@ -329,9 +329,9 @@ func TestFailedWritesAreRecordedAsGap(t *testing.T) {
 	refuse.Store(true)
 	l := open(t, Options{Log: slog.New(slog.NewTextHandler(&log, nil)), newFile: func(dir string, first uint64) (file, string, error) {
 		f, path, err := newFile(dir, first)
-		return weak{f, &refuse}, path, err
+		return failingFile{f, &refuse}, path, err
 	}})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	for range 3 {
 		l.Note("", journal.AuditRecord{Action: "login"}, nil)
 		l.Written(t.Context())
@@ -344,7 +344,7 @@ func TestFailedWritesAreRecordedAsGap(t *testing.T) {
 	l.Written(t.Context())
 	refuse.Store(false)
 	stop()
-	verified(t, l.opts.Dir)
+	mustVerify(t, l.opts.Dir)
 	var got []string
 	for _, e := range entries(t, l.opts.Dir) {
 		got = append(got, strings.TrimSuffix(e.Action+" "+e.Part[:min(len(e.Part), 7)], " "))
@@ -361,9 +361,9 @@ func TestGapIsRecordedWithoutFurtherEvents(t *testing.T) {
 	var refuse atomic.Bool
 	l := open(t, Options{newFile: func(dir string, first uint64) (file, string, error) {
 		f, path, err := newFile(dir, first)
-		return weak{f, &refuse}, path, err
+		return failingFile{f, &refuse}, path, err
 	}})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	defer stop()
 	l.Written(t.Context())
 	refuse.Store(true)
@@ -396,10 +396,10 @@ func TestWritersWaitWhenTheQueueIsFull(t *testing.T) {
 		if n := noted.Load(); n != maxQueuedEvents {
 			t.Errorf("%d did not wait, before anything was written", n)
 		}
-		stop := running(t, l)
+		stop := startLog(t, l)
 		all.Wait()
 		stop()
-		if r := verified(t, l.opts.Dir); r.Lines != 2*maxQueuedEvents+3 {
+		if r := mustVerify(t, l.opts.Dir); r.Lines != 2*maxQueuedEvents+3 {
 			t.Errorf("%d lines", r.Lines)
 		}
 	})
@@ -408,7 +408,7 @@ func TestWritersWaitWhenTheQueueIsFull(t *testing.T) {
 func TestFindFiltersAndPagesNewestFirst(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now, MaxSize: 1 << 20})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	for i := range 3000 {
 		now.Add(time.Second)
 		d := journal.AuditRecord{Action: "config.publish", User: []string{"ann", "bob"}[i%2], IP: "10.0.0.1", Namespace: "public", Group: "Shop", Name: "app.yaml", Revision: uint64(i + 1)}
@@ -466,7 +466,7 @@ func TestFindFiltersAndPagesNewestFirst(t *testing.T) {
 func TestCheckDetectsTamperingWhileRunning(t *testing.T) {
 	now := clock.NewFixed(time.Unix(1e9, 0))
 	l := open(t, Options{Clock: now, MaxSize: 64 << 10})
-	stop := running(t, l)
+	stop := startLog(t, l)
 	for range 200 {
 		l.Note("", journal.AuditRecord{Action: "login", User: strings.Repeat("u", 100)}, nil)
 		if l.waitingNow() > 10 {
@@ -519,7 +519,7 @@ func (l *Log) waitingNow() int {
 
 func BenchmarkFindNoMatch(b *testing.B) {
 	l := open(b, Options{})
-	stop := running(b, l)
+	stop := startLog(b, l)
 	for range 100_000 {
 		l.Note("v1", journal.AuditRecord{Action: "config.publish", User: "ann", IP: "10.0.0.1", Namespace: "public", Group: "DEFAULT_GROUP", Name: "application.yaml", Revision: 7}, nil)
 	}
@@ -566,7 +566,7 @@ func FuzzLines(f *testing.F) {
 
 func BenchmarkAround(b *testing.B) {
 	l := open(b, Options{})
-	stop := running(b, l)
+	stop := startLog(b, l)
 	done := journal.Result{Outcome: outcome{}}
 	j := l.Around(journalFunc(func(journal.Command) (journal.Result, error) { return done, nil }))
 	ctx := journal.WithSource(b.Context(), journal.ByV3)

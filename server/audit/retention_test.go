@@ -17,7 +17,7 @@ func TestClockChangesDeleteNoLines(t *testing.T) {
 		t.Helper()
 		now.Add(clockBy)
 		l := open(t, Options{Dir: dir, Clock: now, mono: ran.Now, Keep: 10 * day})
-		stop := running(t, l)
+		stop := startLog(t, l)
 		for range days {
 			now.Add(day)
 			ran.Add(day)
@@ -25,7 +25,7 @@ func TestClockChangesDeleteNoLines(t *testing.T) {
 			l.Written(t.Context())
 		}
 		stop()
-		return verified(t, dir)
+		return mustVerify(t, dir)
 	}
 	for i, clockBy := range []time.Duration{0, 31 * day, -31 * day, 31 * day, -20 * 365 * day, 20 * 365 * day} {
 		if r := run(clockBy, 1); r.First != 1 {

@@ -18,8 +18,8 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is an in-memory journal that applies commands synchronously.
-type direct struct {
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct {
 	mu       sync.Mutex
 	state    *State
 	others   journal.Domains // API tokens and second factors
@@ -27,7 +27,7 @@ type direct struct {
 	err      error
 }
 
-func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.err != nil {
@@ -43,17 +43,17 @@ const (
 	other = "seventeen quiet lighthouses"
 )
 
-func start(t *testing.T) (*Service, *direct, *clock.Fixed) {
+func start(t *testing.T) (*Service, *memoryJournal, *clock.Fixed) {
 	t.Helper()
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s, state := New(now, Options{})
 	s.Accounts.hasher.Cost = bcrypt.MinCost // the race detector makes bcrypt slow
-	j := &direct{state: state, others: journal.Domains{s.APITokens.tokens, s.TwoFactor.factors}}
+	j := &memoryJournal{state: state, others: journal.Domains{s.APITokens.tokens, s.TwoFactor.factors}}
 	s.Use(j)
 	return s, j, now
 }
 
-func withAdmin(t *testing.T) (*Service, *direct, *clock.Fixed) {
+func withAdmin(t *testing.T) (*Service, *memoryJournal, *clock.Fixed) {
 	t.Helper()
 	s, j, now := start(t)
 	if created, err := s.Setup.AddFirst(t.Context(), "admin", right); !created || err != nil {
@@ -374,7 +374,7 @@ func TestSessionLimitEvictsOldest(t *testing.T) {
 func TestRunSweepsSessionsAndReportsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, state := New(clock.System{}, Options{})
-		j := &direct{state: state}
+		j := &memoryJournal{state: state}
 		s.Use(j)
 		ctx, cancel := context.WithCancel(t.Context())
 		state.LoadUser(&User{Name: "u"})

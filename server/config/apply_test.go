@@ -10,22 +10,22 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// heard is a State that records its events and change notifications.
-type heard struct {
+// recordingState is a State that records its events and change notifications.
+type recordingState struct {
 	*State
 	told    []Event
 	changed map[Key]string
 }
 
-func hearing() *heard {
-	h := &heard{changed: map[Key]string{}}
+func newRecordingState() *recordingState {
+	h := &recordingState{changed: map[Key]string{}}
 	h.State = NewState(func(k Key, _, after *Item) { h.changed[k] = after.MD5For(canary.Client{}) })
 	h.onEvent = func(x Event) { h.told = append(h.told, x) }
 	return h
 }
 
-// present returns the current value in s of each changed row, as a later scan of the database would see it.
-func present(s *State, changes []journal.Change) []journal.Change {
+// currentRows returns the current value in s of each changed row, as a later scan of the database would see it.
+func currentRows(s *State, changes []journal.Change) []journal.Change {
 	var rows []journal.Change
 	for _, c := range changes {
 		switch c := c.(type) {
@@ -55,12 +55,12 @@ func present(s *State, changes []journal.Change) []journal.Change {
 // current rows, and sees some of them twice.
 func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		a, near, far := hearing(), hearing(), hearing()
+		a, near, far := newRecordingState(), newRecordingState(), newRecordingState()
 		var owed, last []journal.Change
 		catchUp := func() {
-			far.ApplyExternal(append(last, present(a.State, owed)...)...)
+			far.ApplyExternal(append(last, currentRows(a.State, owed)...)...)
 			far.Reach(a.Revision())
-			last, owed = present(a.State, owed), nil
+			last, owed = currentRows(a.State, owed), nil
 		}
 		for range rapid.IntRange(1, 60).Draw(rt, "n") {
 			kind, m := drawCommand(rt)
@@ -77,7 +77,7 @@ func TestApplyExternalMatchesDecide(t *testing.T) {
 			}
 		}
 		catchUp()
-		for name, s := range map[string]*heard{"near": near, "far": far} {
+		for name, s := range map[string]*recordingState{"near": near, "far": far} {
 			if !reflect.DeepEqual(dump(a.State), dump(s.State)) || a.Sums().Now.Revision != s.Sums().Now.Revision || a.Sums().Now.Sum != s.Sums().Now.Sum || !reflect.DeepEqual(a.capacity, s.capacity) {
 				rt.Fatalf("%s holds %+v, not %+v", name, dump(s.State), dump(a.State))
 			}
@@ -95,7 +95,7 @@ func TestApplyExternalMatchesDecide(t *testing.T) {
 }
 
 func TestApplyExternalIgnoresOlderRevisions(t *testing.T) {
-	s := hearing()
+	s := newRecordingState()
 	_, first := mustDecide(t, s.State, KindPublish, publishPB("one"))
 	_, gray := mustDecide(t, s.State, KindPublish, grayPB(canary.GrayBeta, canary.BetaRule("10.0.0.9"), "g1"))
 	mustDecide(t, s.State, KindPublish, publishPB("two"))
@@ -110,7 +110,7 @@ func TestApplyExternalIgnoresOlderRevisions(t *testing.T) {
 
 // A configuration that was deleted and then restored from a backup has its old revision again.
 func TestApplyExternalAcceptsRecreatedConfigWithOlderRevision(t *testing.T) {
-	s := hearing()
+	s := newRecordingState()
 	mustDecide(t, s.State, KindPublish, publishPB("one"))
 	mustDecide(t, s.State, KindPublish, publishPB("two"))
 	held := s.Get(key("public", "g", "a")).Formal
@@ -125,7 +125,7 @@ func TestApplyExternalAcceptsRecreatedConfigWithOlderRevision(t *testing.T) {
 
 // TestExternalChangeWithoutHistoryEmitsOneEvent covers a row that was edited directly in the database.
 func TestExternalChangeWithoutHistoryEmitsOneEvent(t *testing.T) {
-	s := hearing()
+	s := newRecordingState()
 	e := &Entry{Key: testKey, ID: 7, Revision: 3, MD5: "m", SrcUser: "alice", SrcIP: "10.0.0.1"}
 	changed := *e
 	changed.MD5 = "n" // a direct edit doesn't change the revision

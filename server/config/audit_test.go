@@ -10,8 +10,8 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// TestPublishAuditRecordMatchesFullDecode compares the audit record from the partial decoder with one built from the
-// full message.
+// TestPublishAuditRecordMatchesFullDecode compares the audit record from the partial decoder with one built
+// from the full message.
 func TestPublishAuditRecordMatchesFullDecode(t *testing.T) {
 	key, by := &configpb.Key{Namespace: "dev", Group: "g", DataId: "app-é.yaml"}, &configpb.Actor{User: "ann", Ip: "10.0.0.7"}
 	for _, p := range []*configpb.Publish{

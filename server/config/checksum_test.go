@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/config/configpb"
 )
 
-// scanned recomputes a state's checksum from scratch.
-func scanned(s *State) (sum uint64) {
+// fullChecksum recomputes a state's checksum from scratch.
+func fullChecksum(s *State) (sum uint64) {
 	s.Each(func(k Key, it *Item) bool {
 		sum += fingerprint(k, it)
 		return true
@@ -40,8 +40,8 @@ func TestIncrementalChecksumMatchesFullScan(t *testing.T) {
 				p.Key = k
 				mustDecide(t, one, KindPublish, p)
 			}
-			if got := s.Sums().Now; got.Sum != scanned(s) || got.Revision != s.Revision() {
-				rt.Fatalf("the sum is %+v at revision %d, a scan has %d", got, s.Revision(), scanned(s))
+			if got := s.Sums().Now; got.Sum != fullChecksum(s) || got.Revision != s.Revision() {
+				rt.Fatalf("the sum is %+v at revision %d, a scan has %d", got, s.Revision(), fullChecksum(s))
 			}
 		}
 		if at, same, found := s.Sums().Compare(other.Sums()); !found || !same || at != s.Revision() {

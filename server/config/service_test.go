@@ -12,13 +12,13 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is an in-memory journal that applies commands synchronously.
-type direct struct {
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct {
 	mu    sync.Mutex
 	state *State
 }
 
-func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	out, _, err := d.state.Decide(cmd)
@@ -27,7 +27,7 @@ func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 
 func newService(t testing.TB) *Service {
 	s, state := New(clock.NewFixed(time.UnixMilli(1_700_000_000_000)), Options{MaxContent: 1 << 20})
-	s.Use(&direct{state: state}, nil)
+	s.Use(&memoryJournal{state: state}, nil)
 	return s
 }
 
@@ -112,14 +112,14 @@ func TestBatchSkipsSecretsWithoutChecks(t *testing.T) {
 	}
 }
 
-// late is a journal that runs first before the next command, to simulate a change that this node hasn't
+// laggingJournal is a journal that runs first before the next command, to simulate a change that this node hasn't
 // applied yet.
-type late struct {
+type laggingJournal struct {
 	journal.Journal
 	first func()
 }
 
-func (l *late) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+func (l *laggingJournal) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 	if first := l.first; first != nil {
 		l.first = nil
 		first()
@@ -135,7 +135,7 @@ func TestBatchCreatesWhatAnotherNodeDeleted(t *testing.T) {
 		if _, err := s.Publish(t.Context(), Actor{}, PublishRequest{Key: testKey, Content: []byte("old")}); err != nil {
 			t.Fatal(err)
 		}
-		s.journal = &late{s.journal, func() {
+		s.journal = &laggingJournal{s.journal, func() {
 			if _, err := s.Remove(t.Context(), Actor{}, testKey, "", Note{}); err != nil {
 				t.Error(err)
 			}

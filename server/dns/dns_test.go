@@ -30,7 +30,7 @@ type testServer struct {
 	unavailable error // returned by the readiness check
 }
 
-func newWorld() *testServer {
+func newTestServer() *testServer {
 	r, _ := naming.New(naming.Config{})
 	w := &testServer{client: r.Open(naming.Client{ID: "c", IP: "10.0.0.1"}, nil)}
 	w.Server = New(r, func() error { return w.unavailable }, slog.New(slog.DiscardHandler))
@@ -45,7 +45,7 @@ func (w *testServer) register(t interface{ Fatal(...any) }, service string, inst
 	}
 }
 
-func at(ip string, port int, weight float64) naming.Instance {
+func instanceAt(ip string, port int, weight float64) naming.Instance {
 	return naming.Instance{IP: ip, Port: port, Weight: weight, Healthy: true, Enabled: true}
 }
 
@@ -53,8 +53,8 @@ func query(name, kind string) *lib.Msg {
 	return new(lib.Msg).SetQuestion(name, lib.StringToType[kind])
 }
 
-// shown returns the sorted data of the records, without names and TTLs.
-func shown(rrs []lib.RR) string {
+// recordData returns the sorted data of the records, without names and TTLs.
+func recordData(rrs []lib.RR) string {
 	var out []string
 	for _, rr := range rrs {
 		if rr.Header().Rrtype != lib.TypeOPT {
@@ -66,16 +66,16 @@ func shown(rrs []lib.RR) string {
 }
 
 func TestNameResolution(t *testing.T) {
-	w := newWorld()
-	sick, off := at("10.0.0.3", 80, 1), at("10.0.0.4", 80, 1)
+	w := newTestServer()
+	sick, off := instanceAt("10.0.0.3", 80, 1), instanceAt("10.0.0.4", 80, 1)
 	sick.Healthy, off.Enabled = false, false
-	w.register(t, "public/DEFAULT_GROUP/orders", at("10.0.0.1", 80, 1), at("10.0.0.2", 81, 2.5), at("fd00::1", 80, 1), sick, off, at("10.0.0.5", 80, 0))
-	w.register(t, "dev/my.group/com.shop.Orders", at("10.0.1.1", 80, 1), at("10.0.1.1", 81, 1))
-	w.register(t, "dev/G/UPPER", at("10.0.2.1", 80, 1))
-	w.register(t, "dev/G/upper", at("10.0.2.2", 80, 1))
-	w.register(t, "dev/G/providers:Shop:1.0", at("10.0.3.1", 80, 1))
+	w.register(t, "public/DEFAULT_GROUP/orders", instanceAt("10.0.0.1", 80, 1), instanceAt("10.0.0.2", 81, 2.5), instanceAt("fd00::1", 80, 1), sick, off, instanceAt("10.0.0.5", 80, 0))
+	w.register(t, "dev/my.group/com.shop.Orders", instanceAt("10.0.1.1", 80, 1), instanceAt("10.0.1.1", 81, 1))
+	w.register(t, "dev/G/UPPER", instanceAt("10.0.2.1", 80, 1))
+	w.register(t, "dev/G/upper", instanceAt("10.0.2.2", 80, 1))
+	w.register(t, "dev/G/providers:Shop:1.0", instanceAt("10.0.3.1", 80, 1))
 	w.register(t, "dev/G/sick", sick)
-	w.register(t, "dev/G/hosts", at("db.example.org", 3306, 1), at("not/a/host", 1, 1))
+	w.register(t, "dev/G/hosts", instanceAt("db.example.org", 3306, 1), instanceAt("not/a/host", 1, 1))
 	const ok, none = "NOERROR", "NXDOMAIN"
 	for _, tc := range []struct{ test, name, kind, rcode, want string }{
 		{"addresses of the healthy enabled instances", "orders.DEFAULT_GROUP.public.nacre.", "A", ok, "10.0.0.1, 10.0.0.2"},
@@ -115,8 +115,8 @@ func TestNameResolution(t *testing.T) {
 	} {
 		t.Run(tc.test, func(t *testing.T) {
 			m := w.reply(query(tc.name, tc.kind), true)
-			if got := lib.RcodeToString[m.Rcode]; got != tc.rcode || shown(m.Answer) != tc.want {
-				t.Errorf("%s %s: %s %q, want %s %q", tc.name, tc.kind, got, shown(m.Answer), tc.rcode, tc.want)
+			if got := lib.RcodeToString[m.Rcode]; got != tc.rcode || recordData(m.Answer) != tc.want {
+				t.Errorf("%s %s: %s %q, want %s %q", tc.name, tc.kind, got, recordData(m.Answer), tc.rcode, tc.want)
 			}
 			if refused := tc.rcode == "REFUSED"; m.Authoritative == refused || (len(m.Ns) == 1) != (tc.want == "" && !refused) {
 				t.Errorf("authoritative %t, authority %v", m.Authoritative, m.Ns)
@@ -131,19 +131,19 @@ func TestNameResolution(t *testing.T) {
 			}
 		})
 	}
-	if m := w.reply(query("orders.DEFAULT_GROUP.public.nacre.", "SRV"), true); shown(m.Extra) != "10.0.0.1, 10.0.0.2, fd00::1" {
-		t.Errorf("addresses beside places: %s", shown(m.Extra))
+	if m := w.reply(query("orders.DEFAULT_GROUP.public.nacre.", "SRV"), true); recordData(m.Extra) != "10.0.0.1, 10.0.0.2, fd00::1" {
+		t.Errorf("addresses beside places: %s", recordData(m.Extra))
 	}
 }
 
 func TestNewServiceResolvesImmediatelyAndCaseInsensitivelyLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld()
+		w := newTestServer()
 		count := func(name string) int { return len(w.reply(query(name, "A"), true).Answer) }
 		if count("a.g.dev.nacre.") != 0 {
 			t.Error("there is something of nothing")
 		}
-		w.register(t, "dev/g/a", at("10.0.0.1", 80, 1))
+		w.register(t, "dev/g/a", instanceAt("10.0.0.1", 80, 1))
 		if count("a.g.dev.nacre.") != 1 {
 			t.Error("a new service is not found")
 		}
@@ -159,19 +159,19 @@ func TestNewServiceResolvesImmediatelyAndCaseInsensitivelyLater(t *testing.T) {
 }
 
 func TestProtectThresholdIncludesUnhealthyInstances(t *testing.T) {
-	w := newWorld()
-	sick := at("10.0.0.2", 80, 1)
+	w := newTestServer()
+	sick := instanceAt("10.0.0.2", 80, 1)
 	sick.Healthy = false
-	w.register(t, "dev/g/a", at("10.0.0.1", 80, 1), sick)
+	w.register(t, "dev/g/a", instanceAt("10.0.0.1", 80, 1), sick)
 	w.registry.State().Load(naming.ServiceChange{After: &naming.Service{Key: naming.Key{Namespace: "dev", Group: "g", Name: "a"}, Ephemeral: true, ProtectThreshold: 0.6}})
-	if got := shown(w.reply(query("a.g.dev.nacre.", "A"), true).Answer); got != "10.0.0.1, 10.0.0.2" {
+	if got := recordData(w.reply(query("a.g.dev.nacre.", "A"), true).Answer); got != "10.0.0.1, 10.0.0.2" {
 		t.Errorf("half of them are healthy, six tenths are to be: %s", got)
 	}
 }
 
 func TestRecordOrderFollowsWeights(t *testing.T) {
-	w := newWorld()
-	w.register(t, "dev/g/a", at("10.0.0.1", 80, 1), at("10.0.0.2", 80, 9))
+	w := newTestServer()
+	w.register(t, "dev/g/a", instanceAt("10.0.0.1", 80, 1), instanceAt("10.0.0.2", 80, 9))
 	const tries = 4000
 	first := 0
 	for range tries {
@@ -185,10 +185,10 @@ func TestRecordOrderFollowsWeights(t *testing.T) {
 }
 
 func TestResponseSizeIsBounded(t *testing.T) {
-	w := newWorld()
+	w := newTestServer()
 	var many []naming.Instance
 	for i := range 300 {
-		many = append(many, at(fmt.Sprintf("10.0.%d.%d", i/100, i%100), 80, float64(i%7+1)))
+		many = append(many, instanceAt(fmt.Sprintf("10.0.%d.%d", i/100, i%100), 80, float64(i%7+1)))
 	}
 	w.register(t, "dev/g/a", many...)
 	for _, tc := range []struct {
@@ -223,10 +223,10 @@ func TestResponseSizeIsBounded(t *testing.T) {
 }
 
 func TestAdditionalRecordsAreDroppedBeforeSRVRecords(t *testing.T) {
-	w := newWorld()
+	w := newTestServer()
 	var some []naming.Instance
 	for i := range 10 {
-		some = append(some, at(fmt.Sprintf("10.0.0.%d", i), 80, 1))
+		some = append(some, instanceAt(fmt.Sprintf("10.0.0.%d", i), 80, 1))
 	}
 	w.register(t, "dev/g/a", some...)
 	if m := w.reply(query("a.g.dev.nacre.", "SRV"), false); m.Truncated || len(m.Answer) != 10 || len(m.Extra) != 0 {
@@ -235,7 +235,7 @@ func TestAdditionalRecordsAreDroppedBeforeSRVRecords(t *testing.T) {
 }
 
 func TestUnsupportedQueriesAreRejected(t *testing.T) {
-	w := newWorld()
+	w := newTestServer()
 	update := query("nacre.", "SOA")
 	update.Opcode = lib.OpcodeNotify
 	version := query("nacre.", "SOA")
@@ -263,8 +263,8 @@ func TestUnsupportedQueriesAreRejected(t *testing.T) {
 // A node with missing or stale state must fail, as it does over HTTP and gRPC. The resolver then tries
 // another node and caches nothing.
 func TestUnavailableNodeReturnsServerFailure(t *testing.T) {
-	w := newWorld()
-	w.register(t, "public/g/s", at("10.0.0.1", 80, 1))
+	w := newTestServer()
+	w.register(t, "public/g/s", instanceAt("10.0.0.1", 80, 1))
 	w.unavailable = errors.New("no leader is known yet")
 	for _, name := range []string{"s.g.public.nacre.", "other.g.public.nacre.", "nacre."} {
 		m := w.reply(query(name, "A"), false)
@@ -276,16 +276,16 @@ func TestUnavailableNodeReturnsServerFailure(t *testing.T) {
 		t.Errorf("a name of another zone: %v", m)
 	}
 	w.unavailable = nil
-	if m := w.reply(query("s.g.public.nacre.", "A"), false); shown(m.Answer) != "10.0.0.1" {
+	if m := w.reply(query("s.g.public.nacre.", "A"), false); recordData(m.Answer) != "10.0.0.1" {
 		t.Errorf("once it has all: %v", m)
 	}
 }
 
-// TestEveryValidServiceNameResolves registers services with random valid names and queries them, both with every byte
-// escaped and in folded form.
+// TestEveryValidServiceNameResolves registers services with random valid names and queries them, both with
+// every byte escaped and in folded form.
 func TestEveryValidServiceNameResolves(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := newWorld()
+		w := newTestServer()
 		k := naming.Key{
 			Namespace: rapid.StringMatching(`[a-zA-Z0-9_-]{1,20}`).Draw(t, "namespace"),
 			Group:     rapid.StringMatching(`[a-zA-Z0-9_.:-]{1,20}`).Draw(t, "group"),
@@ -295,7 +295,7 @@ func TestEveryValidServiceNameResolves(t *testing.T) {
 		if resource.CheckServiceKey(k) != nil || slices.ContainsFunc(labels, func(l string) bool { return l == "" || len(l) > 63 }) {
 			t.Skip("DNS has no such name")
 		}
-		w.register(t, k.Namespace+"/"+k.Group+"/"+k.Name, at("10.0.0.1", 80, 1))
+		w.register(t, k.Namespace+"/"+k.Group+"/"+k.Name, instanceAt("10.0.0.1", 80, 1))
 		var name strings.Builder
 		for _, l := range labels {
 			for _, c := range []byte(l) {
@@ -312,7 +312,7 @@ func TestEveryValidServiceNameResolves(t *testing.T) {
 			if err := q.Unpack(b); err != nil {
 				t.Fatal(err)
 			}
-			if m := w.reply(q, false); shown(m.Answer) != "10.0.0.1" {
+			if m := w.reply(q, false); recordData(m.Answer) != "10.0.0.1" {
 				t.Fatalf("%s as %s: %v", k, asked, m)
 			}
 		}
@@ -335,8 +335,8 @@ func TestAddressNameRoundTrips(t *testing.T) {
 }
 
 func FuzzReply(f *testing.F) {
-	w := newWorld()
-	w.register(f, "public/DEFAULT_GROUP/orders", at("10.0.0.1", 80, 1), at("fd00::1", 81, 2), at("db.example.org", 3306, 1))
+	w := newTestServer()
+	w.register(f, "public/DEFAULT_GROUP/orders", instanceAt("10.0.0.1", 80, 1), instanceAt("fd00::1", 81, 2), instanceAt("db.example.org", 3306, 1))
 	for _, kind := range []string{"A", "AAAA", "SRV", "ANY", "SOA"} {
 		for _, name := range []string{"orders.DEFAULT_GROUP.public.nacre.", "nacre.", `a\.b\000.x.nacre.`, "1-2-3-4.ip.nacre."} {
 			q := query(name, kind)

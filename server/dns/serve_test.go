@@ -45,20 +45,20 @@ func ask(t *testing.T, network, addr string, q *lib.Msg) *lib.Msg {
 }
 
 func TestQueriesOverUDPAndTCP(t *testing.T) {
-	w := newWorld()
-	w.register(t, "public/DEFAULT_GROUP/orders", at("10.0.0.1", 80, 1))
+	w := newTestServer()
+	w.register(t, "public/DEFAULT_GROUP/orders", instanceAt("10.0.0.1", 80, 1))
 	addr := start(t, w)
 	for _, network := range []string{"udp", "tcp"} {
 		m := ask(t, network, addr, query("orders.DEFAULT_GROUP.public.nacre.", "A"))
-		if shown(m.Answer) != "10.0.0.1" || !m.Authoritative || m.RecursionAvailable {
+		if recordData(m.Answer) != "10.0.0.1" || !m.Authoritative || m.RecursionAvailable {
 			t.Errorf("over %s: %v", network, m)
 		}
 	}
 }
 
 func TestServerSurvivesMalformedPackets(t *testing.T) {
-	w := newWorld()
-	w.register(t, "public/DEFAULT_GROUP/orders", at("10.0.0.1", 80, 1))
+	w := newTestServer()
+	w.register(t, "public/DEFAULT_GROUP/orders", instanceAt("10.0.0.1", 80, 1))
 	addr := start(t, w)
 	good := query("orders.DEFAULT_GROUP.public.nacre.", "A")
 	whole, err := good.Pack()
@@ -90,14 +90,14 @@ func TestServerSurvivesMalformedPackets(t *testing.T) {
 		tcp.Close()
 	}
 	for _, network := range []string{"udp", "tcp"} {
-		if m := ask(t, network, addr, good); shown(m.Answer) != "10.0.0.1" {
+		if m := ask(t, network, addr, good); recordData(m.Answer) != "10.0.0.1" {
 			t.Errorf("over %s, afterwards: %v", network, m)
 		}
 	}
 }
 
 func TestShutdownAfterIdleConnection(t *testing.T) {
-	addr := start(t, newWorld())
+	addr := start(t, newTestServer())
 	idle, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestShutdownAfterIdleConnection(t *testing.T) {
 }
 
 func TestListenFailsOnAddressInUse(t *testing.T) {
-	addr := start(t, newWorld())
+	addr := start(t, newTestServer())
 	if _, _, err := Listen(addr); err == nil {
 		t.Error("two listen on one address")
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// direct is an in-memory journal that applies commands synchronously. It also serves as the draft store.
-type direct struct {
+// memoryJournal is an in-memory journal that applies commands synchronously. It also serves as the draft store.
+type memoryJournal struct {
 	mu       sync.Mutex
 	state    *State
 	rows     map[string]*Draft
@@ -26,7 +26,7 @@ type direct struct {
 
 func rowKey(user string, k resource.ConfigKey) string { return user + "/" + k.String() }
 
-func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.err != nil {
@@ -45,17 +45,17 @@ func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 	return journal.Result{Outcome: out}, err
 }
 
-func (d *direct) Draft(_ context.Context, user string, key resource.ConfigKey) (*Draft, error) {
+func (d *memoryJournal) Draft(_ context.Context, user string, key resource.ConfigKey) (*Draft, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.rows[rowKey(user, key)], d.err
 }
 
-func start(t *testing.T) (*Service, *direct, *clock.Fixed) {
+func start(t *testing.T) (*Service, *memoryJournal, *clock.Fixed) {
 	t.Helper()
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s, state := New(now, Options{MaxContent: 1 << 20})
-	j := &direct{state: state, rows: map[string]*Draft{}}
+	j := &memoryJournal{state: state, rows: map[string]*Draft{}}
 	s.Use(j, j)
 	return s, j, now
 }
@@ -205,7 +205,7 @@ func TestDraftCountAndSizeLimits(t *testing.T) {
 func TestOldDraftsAreDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, state := New(clock.System{}, Options{})
-		j := &direct{state: state, rows: map[string]*Draft{}}
+		j := &memoryJournal{state: state, rows: map[string]*Draft{}}
 		s.Use(j, j)
 		ctx, cancel := context.WithCancel(t.Context())
 		failures, done := 0, make(chan error)
@@ -282,7 +282,7 @@ func TestClockChangesDropNoDrafts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := clock.NewFixed(time.Now())
 		s, state := New(now, Options{})
-		j := &direct{state: state, rows: map[string]*Draft{}}
+		j := &memoryJournal{state: state, rows: map[string]*Draft{}}
 		s.Use(j, j)
 		save := func(name string) {
 			if _, err := s.Save(t.Context(), Draft{User: "alice", Key: key(name)}, 0); err != nil {

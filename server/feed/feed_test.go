@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func opened(size int) *Feed {
+func openFeed(size int) *Feed {
 	f := New(clock.NewFixed(time.UnixMilli(5000)), size)
 	f.Open()
 	return f
@@ -30,7 +30,7 @@ func TestAppendBeforeOpenIsDropped(t *testing.T) {
 }
 
 func TestSequenceNumbersAreGaplessAndIncreaseAcrossRestarts(t *testing.T) {
-	f := opened(10)
+	f := openFeed(10)
 	for range 3 {
 		f.Append(Event{Kind: ConfigPublished})
 	}
@@ -54,7 +54,7 @@ func TestSequenceNumbersAreGaplessAndIncreaseAcrossRestarts(t *testing.T) {
 }
 
 func TestRingIsBoundedByBytes(t *testing.T) {
-	f := opened(1 << 16)
+	f := openFeed(1 << 16)
 	large := strings.Repeat("x", 1<<20)
 	for range 200 {
 		f.Append(Event{Kind: ServerState, Text: large})
@@ -68,7 +68,7 @@ func TestRingIsBoundedByBytes(t *testing.T) {
 func TestReaderGetsEachEventOnceOrMissedCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.IntRange(1, 20).Draw(t, "size")
-		f := opened(size)
+		f := openFeed(size)
 		kinds := []Kind{ConfigPublished, ClientGone}
 		fl := Filter{}
 		if rapid.Bool().Draw(t, "filtered") {
@@ -166,7 +166,7 @@ func FuzzParseFilter(f *testing.F) {
 }
 
 func TestManyReadersSeeTheSameOrder(t *testing.T) {
-	f := opened(1 << 16)
+	f := openFeed(1 << 16)
 	const events, readers, writers = 10_000, 8, 4
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -207,7 +207,7 @@ func TestManyReadersSeeTheSameOrder(t *testing.T) {
 }
 
 func TestWaitEndsWhenContextIsCanceled(t *testing.T) {
-	f := opened(10)
+	f := openFeed(10)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := f.Wait(ctx, f.Last()); !errors.Is(err, context.Canceled) {
@@ -216,7 +216,7 @@ func TestWaitEndsWhenContextIsCanceled(t *testing.T) {
 }
 
 func TestCursorFromAnotherProcessReportsMissedEvents(t *testing.T) {
-	f := opened(10)
+	f := openFeed(10)
 	for range 25 {
 		f.Append(Event{Kind: ServerState})
 	}
@@ -238,7 +238,7 @@ func TestCursorFromAnotherProcessReportsMissedEvents(t *testing.T) {
 			}
 		})
 	}
-	if b := opened(10).Since(1, &Filter{}, 100); b.Missed != 1 {
+	if b := openFeed(10).Since(1, &Filter{}, 100); b.Missed != 1 {
 		t.Errorf("of an empty feed %d are missed, 1 stands for those that nobody knows of", b.Missed)
 	}
 }
@@ -246,7 +246,7 @@ func TestCursorFromAnotherProcessReportsMissedEvents(t *testing.T) {
 func TestRingGrowsThenDropsOldest(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.IntRange(1, 700).Draw(t, "size")
-		f := opened(size)
+		f := openFeed(size)
 		after, appended, seen := f.Last(), uint64(0), uint64(0)
 		for range rapid.IntRange(1, 40).Draw(t, "rounds") {
 			for range rapid.IntRange(0, 300).Draw(t, "events") {
@@ -268,7 +268,7 @@ func TestRingGrowsThenDropsOldest(t *testing.T) {
 }
 
 func BenchmarkAppend(b *testing.B) {
-	f := opened(0)
+	f := openFeed(0)
 	b.ReportAllocs()
 	for b.Loop() {
 		f.Append(Event{Kind: ConfigPublished, Namespace: "public", Group: "g", DataID: "app.yaml"})

@@ -9,7 +9,7 @@ import (
 
 func TestLatestReturnsLastMatchingEvents(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		f := opened(rapid.SampledFrom([]int{1, 7, 3000, 6000}).Draw(t, "size"))
+		f := openFeed(rapid.SampledFrom([]int{1, 7, 3000, 6000}).Draw(t, "size"))
 		n := rapid.IntRange(0, 9000).Draw(t, "events")
 		every := rapid.IntRange(1, 4000).Draw(t, "every")
 		for i := range n {

@@ -71,7 +71,7 @@ type claimedLock struct {
 	by             *node
 }
 
-const worldLease = 100_000
+const simulatedLease = 100_000
 
 func (w *simulation) send(f *pendingCommand, kind journal.Kind, m proto.Message) {
 	f.askedMs, f.cmd, f.at = w.ms, command(w.t, kind, m), -1
@@ -134,7 +134,7 @@ func (w *simulation) step() {
 	key := rapid.SampledFrom([]string{"a", "b"}).Draw(w.t, "key")
 	switch rapid.SampledFrom([]string{"wait", "wait", "journal", "journal", "apply", "catch up", "catch up", "acquire", "acquire", "acquire", "renew", "release", "expire", "restart"}).Draw(w.t, "step") {
 	case "wait":
-		w.ms += rapid.SampledFrom([]int64{1, 10, worldLease / 2, worldLease - 20, worldLease + worldLease/driftShare + 50}).Draw(w.t, "ms")
+		w.ms += rapid.SampledFrom([]int64{1, 10, simulatedLease / 2, simulatedLease - 20, simulatedLease + simulatedLease/driftShare + 50}).Draw(w.t, "ms")
 	case "journal":
 		var waiting []*pendingCommand
 		for _, f := range w.flights {
@@ -157,12 +157,12 @@ func (w *simulation) step() {
 			n.apply(len(w.log))
 		}
 	case "acquire":
-		lease := rapid.SampledFrom([]int64{1, worldLease / 2, worldLease}).Draw(w.t, "lease")
+		lease := rapid.SampledFrom([]int64{1, simulatedLease / 2, simulatedLease}).Draw(w.t, "lease")
 		w.send(&pendingCommand{by: n, lease: lease}, KindAcquire, &lockpb.Acquire{Key: key, LeaseMs: lease, AtMs: clock.Millis(clock.NewFixed(n.now())), Lapsed: n.leases.expiredLease(n.state.Get(key))})
 	case "renew":
 		for _, c := range w.claims {
 			if c.key == key && c.tillMs > w.ms {
-				w.send(&pendingCommand{by: c.by, lease: worldLease, renews: c}, KindRenew, &lockpb.Renew{Key: key, Token: c.token, LeaseMs: worldLease})
+				w.send(&pendingCommand{by: c.by, lease: simulatedLease, renews: c}, KindRenew, &lockpb.Renew{Key: key, Token: c.token, LeaseMs: simulatedLease})
 			}
 		}
 	case "release":

@@ -14,14 +14,14 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is an in-memory journal that applies commands synchronously.
-type direct struct {
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct {
 	mu    sync.Mutex
 	state *State
 	fail  error
 }
 
-func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.fail != nil {
@@ -33,11 +33,11 @@ func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 
 var alice = Actor{User: "alice", IP: "10.0.0.7"}
 
-// running returns a service that runs until the test ends.
-func running(t *testing.T, o Options) (*Service, *direct) {
+// startService returns a service that runs until the test ends.
+func startService(t *testing.T, o Options) (*Service, *memoryJournal) {
 	t.Helper()
 	s, state := New(clock.System{}, o)
-	j := &direct{state: state}
+	j := &memoryJournal{state: state}
 	s.Use(j)
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -52,7 +52,7 @@ func running(t *testing.T, o Options) (*Service, *direct) {
 func TestLeaseExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told []string
-		s, j := running(t, Options{OnEvent: func(h Event) { told = append(told, h.Op+" "+h.Lock.Key) }})
+		s, j := startService(t, Options{OnEvent: func(h Event) { told = append(told, h.Op+" "+h.Lock.Key) }})
 		ctx, start := t.Context(), time.Now()
 		for key, lease := range map[string]time.Duration{"long": time.Minute, "short": 10 * time.Second} {
 			if _, err := s.Acquire(ctx, alice, Request{Key: key, Owner: "o", Lease: lease}); err != nil {
@@ -92,7 +92,7 @@ func TestLeaseExpires(t *testing.T) {
 
 func TestFollowerExpiresLeasesLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := running(t, Options{Leads: func() bool { return false }})
+		s, _ := startService(t, Options{Leads: func() bool { return false }})
 		if _, err := s.Acquire(t.Context(), alice, Request{Key: "a", Lease: 10 * time.Second}); err != nil {
 			t.Fatal(err)
 		}
@@ -113,7 +113,7 @@ func TestFollowerExpiresLeasesLater(t *testing.T) {
 
 func TestWaitersAcquireInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := running(t, Options{MaxWaiting: 3})
+		s, _ := startService(t, Options{MaxWaiting: 3})
 		ctx := t.Context()
 		first, err := s.Acquire(ctx, alice, Request{Key: "a", Owner: "first", Lease: time.Minute})
 		if err != nil {
@@ -157,7 +157,7 @@ func TestWaitersAcquireInOrder(t *testing.T) {
 }
 
 func TestAcquireRejectsInvalidRequests(t *testing.T) {
-	s, _ := running(t, Options{MaxCount: 1})
+	s, _ := startService(t, Options{MaxCount: 1})
 	good := Request{Key: "a", Owner: "o", Lease: time.Minute}
 	for name, change := range map[string]func(*Request){
 		"no key": func(r *Request) { r.Key = " " }, "a key that is too long": func(r *Request) { r.Key = strings.Repeat("世", MaxKey+1) },

@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 )
 
-func full() Sources {
+func allSources() Sources {
 	return Sources{
 		Writes:  func() Writes { return Writes{Published: 7, Removed: 1, Refused: 2, Failed: 3} },
 		Held:    func() Held { return Held{Configs: 4, Grays: 1, Namespaces: 2, ContentBytes: 4096} },
@@ -55,7 +55,7 @@ func text(t *testing.T, r *Registry) string {
 }
 
 func TestMetricsOfAllSourcesAreExported(t *testing.T) {
-	r := New(full())
+	r := New(allSources())
 	r.Reads("v1").Inc()
 	r.GroupSize().Observe(3)
 	r.FsyncSeconds().Observe(.001)
@@ -101,7 +101,7 @@ func TestMetricsOfAllSourcesAreExported(t *testing.T) {
 }
 
 func TestNamesFollowPrometheusConventions(t *testing.T) {
-	r := New(full())
+	r := New(allSources())
 	r.Requests().Count("/", 200)
 	problems, err := promlint.New(strings.NewReader(text(t, r))).Lint()
 	if err != nil {

@@ -13,14 +13,14 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is an in-memory journal that applies commands synchronously.
-type direct struct {
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct {
 	mu      sync.Mutex
 	state   *State
 	changes []journal.Change
 }
 
-func (d *direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	out, changes, err := d.state.Decide(cmd)
@@ -34,7 +34,7 @@ func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 	ctx := context.Background()
 	now := clock.NewFixed(time.UnixMilli(1000))
 	s, state := New(now, Options{MaxCount: 3})
-	j := &direct{state: state}
+	j := &memoryJournal{state: state}
 	s.Use(j)
 	for _, tt := range []struct {
 		name           string
@@ -93,7 +93,7 @@ func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 func TestEachChangeEmitsEventWithActor(t *testing.T) {
 	var told []Event
 	s, state := New(clock.NewFixed(time.UnixMilli(1000)), Options{OnEvent: func(h Event) { told = append(told, h) }})
-	s.Use(&direct{state: state})
+	s.Use(&memoryJournal{state: state})
 	ctx := context.Background()
 	_ = s.Create(ctx, alice, "dev", "Dev", "")
 	_ = s.Create(ctx, alice, "dev", "again", "")

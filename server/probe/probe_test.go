@@ -42,9 +42,9 @@ func listen(t *testing.T) net.Listener {
 	return ln
 }
 
-// lasting listens on a port below the ephemeral range, so that the system doesn't hand it out again after it
-// is closed.
-func lasting(t *testing.T) net.Listener {
+// listenOnStablePort listens on a port below the ephemeral range, so that the system doesn't hand it out
+// again after it is closed.
+func listenOnStablePort(t *testing.T) net.Listener {
 	t.Helper()
 	for range 1000 {
 		if ln, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(12000+rand.IntN(18000))); err == nil {
@@ -56,9 +56,9 @@ func lasting(t *testing.T) net.Listener {
 	return nil
 }
 
-// nobody returns the address of a closed port.
-func nobody(t *testing.T) string {
-	ln := lasting(t)
+// closedAddress returns the address of a closed port.
+func closedAddress(t *testing.T) string {
+	ln := listenOnStablePort(t)
 	ln.Close()
 	return ln.Addr().String()
 }
@@ -74,7 +74,7 @@ func TestTCPProbe(t *testing.T) {
 	if r := p.Ask(t.Context(), Checker{Type: TCP}, listen(t).Addr().String()); !r.OK {
 		t.Errorf("somebody listens: %+v", r)
 	}
-	if r := p.Ask(t.Context(), Checker{Type: TCP}, nobody(t)); r.OK || !r.Certain || r.Text != "connection refused" {
+	if r := p.Ask(t.Context(), Checker{Type: TCP}, closedAddress(t)); r.OK || !r.Certain || r.Text != "connection refused" {
 		t.Errorf("nobody listens: %+v", r)
 	}
 	if r := p.Ask(t.Context(), Checker{Type: TCP}, "no port"); r.OK {
@@ -84,7 +84,7 @@ func TestTCPProbe(t *testing.T) {
 
 func TestNoneProbeAlwaysSucceeds(t *testing.T) {
 	for _, typ := range []string{None, "", "SPI"} {
-		if r := prober(t).Ask(t.Context(), Checker{Type: typ}, nobody(t)); !r.OK {
+		if r := prober(t).Ask(t.Context(), Checker{Type: typ}, closedAddress(t)); !r.OK {
 			t.Errorf("%q: %+v", typ, r)
 		}
 	}
@@ -137,7 +137,7 @@ func TestHTTPProbeChecksStatus(t *testing.T) {
 	if seen := seen.Load(); seen.Header.Get("X-A") != "b" || seen.Host != "shop.example" {
 		t.Errorf("headers arrived as %v, host %s", seen.Header, seen.Host)
 	}
-	if r := p.Ask(t.Context(), Checker{Type: HTTP}, nobody(t)); r.OK || !r.Certain {
+	if r := p.Ask(t.Context(), Checker{Type: HTTP}, closedAddress(t)); r.OK || !r.Certain {
 		t.Errorf("nobody listens: %+v", r)
 	}
 }
@@ -161,7 +161,7 @@ func TestGRPCProbeCallsHealthService(t *testing.T) {
 	if r := p.Ask(t.Context(), Checker{Type: GRPC, Service: "nobody"}, at); r.OK || !r.Certain {
 		t.Errorf("an unknown service: %+v", r)
 	}
-	if r := p.Ask(t.Context(), Checker{Type: GRPC}, nobody(t)); r.OK || !r.Certain {
+	if r := p.Ask(t.Context(), Checker{Type: GRPC}, closedAddress(t)); r.OK || !r.Certain {
 		t.Errorf("nobody listens: %+v", r)
 	}
 	silent := listen(t)
@@ -192,7 +192,7 @@ func TestMySQLProbeRunsCommand(t *testing.T) {
 	if r := p.Ask(t.Context(), c, cfg.Addr); r.OK || !r.Certain {
 		t.Errorf("a wrong password: %+v", r)
 	}
-	if r := p.Ask(t.Context(), c, nobody(t)); r.OK || !r.Certain {
+	if r := p.Ask(t.Context(), c, closedAddress(t)); r.OK || !r.Certain {
 		t.Errorf("nobody listens: %+v", r)
 	}
 	if r := p.Ask(t.Context(), c, listen(t).Addr().String()); r.OK || r.Certain {

@@ -53,13 +53,13 @@ func (r *registry) healths() (list []bool) {
 	return list
 }
 
-// all assigns every instance to this node.
-func all(string) bool { return true }
+// probeAll assigns every instance to this node.
+func probeAll(string) bool { return true }
 
-// usual is the default pace of TCP probes.
-var usual = pace{time.Second, 5 * time.Second, .75}
+// defaultPace is the default pace of TCP probes.
+var defaultPace = pace{time.Second, 5 * time.Second, .75}
 
-func soon(t *testing.T, what string, ok func() bool) {
+func waitFor(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := clock.Mono().Add(20 * time.Second); !ok(); time.Sleep(5 * time.Millisecond) {
 		if clock.Mono().After(end) {
@@ -76,7 +76,7 @@ func persistent(ln net.Addr, healthy bool) *naming.Persistent {
 
 func TestHealthFollowsProbeResults(t *testing.T) {
 	reg := &registry{switches: switches.Values{HealthCheckEnabled: true, CheckTimes: 3, TCPHealth: switches.HealthParams{Max: 5000, Min: 1000, Factor: .75}}}
-	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, all, Networks{})
+	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, probeAll, Networks{})
 	var mu sync.Mutex
 	var now *naming.Persistent
 	reg.told = func(f naming.ProbeResult) { // as the registry does after applying the command
@@ -93,18 +93,18 @@ func TestHealthFollowsProbeResults(t *testing.T) {
 	defer run.Wait()
 	defer cancel()
 
-	ln := lasting(t)
+	ln := listenOnStablePort(t)
 	now = persistent(ln.Addr(), true)
 	ln.Close()
 	r.Changed(nil, now)
-	soon(t, "a refused port is unhealthy at once", func() bool { return slices.Equal(reg.healths(), []bool{false}) })
+	waitFor(t, "a refused port is unhealthy at once", func() bool { return slices.Equal(reg.healths(), []bool{false}) })
 	again, err := net.Listen("tcp", ln.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer again.Close()
 	r.ClusterChanged(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "DEFAULT") // triggers an immediate probe
-	soon(t, "it is healthy after three probes", func() bool { return slices.Equal(reg.healths(), []bool{false, true}) })
+	waitFor(t, "it is healthy after three probes", func() bool { return slices.Equal(reg.healths(), []bool{false, true}) })
 	mu.Lock()
 	defer mu.Unlock()
 	r.Changed(now, nil)
@@ -115,7 +115,7 @@ func TestHealthFollowsProbeResults(t *testing.T) {
 
 func TestHealthFlipsAfterEnoughResults(t *testing.T) {
 	reg := &registry{switches: switches.Values{CheckTimes: 3}}
-	r := NewRunner(reg, nil, all, Networks{})
+	r := NewRunner(reg, nil, probeAll, Networks{})
 	x := &target{healthy: true}
 	yes, no, sure := Result{OK: true, Text: "y"}, Result{Text: "n"}, Result{Certain: true, Text: "s"}
 	for i, step := range []struct {
@@ -124,11 +124,11 @@ func TestHealthFlipsAfterEnoughResults(t *testing.T) {
 	}{
 		{yes, false, true}, {no, false, true}, {no, false, false}, {yes, false, true}, {no, false, true}, {no, false, false}, {no, true, false}, {sure, true, true},
 	} {
-		if flips, news := r.recordResult(x, usual, true, step.result); flips != step.flips || news != step.news {
+		if flips, news := r.recordResult(x, defaultPace, true, step.result); flips != step.flips || news != step.news {
 			t.Errorf("step %d: flips %v, news %v", i, flips, news)
 		}
 	}
-	if x.interval < usual.min || x.interval > usual.max {
+	if x.interval < defaultPace.min || x.interval > defaultPace.max {
 		t.Errorf("asked each %v", x.interval)
 	}
 	if flips, _ := r.recordResult(x, pace{}, false, Result{}); flips || x.interval != idleSleep {
@@ -138,7 +138,7 @@ func TestHealthFlipsAfterEnoughResults(t *testing.T) {
 
 func TestProbingCanBeSwitchedOff(t *testing.T) {
 	reg := &registry{}
-	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, all, Networks{})
+	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, probeAll, Networks{})
 	ctx, cancel := context.WithCancel(t.Context())
 	var run sync.WaitGroup
 	run.Go(func() { _ = r.Run(ctx) })
@@ -176,15 +176,15 @@ func TestOnlyAssignedNodeProbesInstance(t *testing.T) {
 	p := persistent(ln.Addr(), true)
 	ln.Close()
 	r.Changed(nil, p)
-	soon(t, "another node asks it", func() bool { return r.Len() == 0 })
+	waitFor(t, "another node asks it", func() bool { return r.Len() == 0 })
 	if got := reg.healths(); len(got) != 0 {
 		t.Errorf("found %v of an instance that another node asks", got)
 	}
 	mine.Store(true)
 	r.Reassign()
-	soon(t, "it is asked once it is to be", func() bool { return len(reg.healths()) > 0 })
+	waitFor(t, "it is asked once it is to be", func() bool { return len(reg.healths()) > 0 })
 	mine.Store(false)
-	soon(t, "and no longer, once it is not", func() bool { return r.Len() == 0 })
+	waitFor(t, "and no longer, once it is not", func() bool { return r.Len() == 0 })
 	r.Changed(p, nil)
 	if len(r.targets) != 0 || len(r.unassigned) != 0 || len(r.queue) != 0 {
 		t.Errorf("%d targets, %d of others, %d in the queue after it went", len(r.targets), len(r.unassigned), len(r.queue))
@@ -194,7 +194,7 @@ func TestOnlyAssignedNodeProbesInstance(t *testing.T) {
 func TestProbeIntervalFollowsSwitches(t *testing.T) {
 	registry, _ := naming.New(naming.Config{})
 	sw := registry.Switches()
-	for checker, want := range map[string]pace{TCP: usual, GRPC: usual, HTTP: {500 * time.Millisecond, 5 * time.Second, .85}, MySQL: {2 * time.Second, 3 * time.Second, .65}} {
+	for checker, want := range map[string]pace{TCP: defaultPace, GRPC: defaultPace, HTTP: {500 * time.Millisecond, 5 * time.Second, .85}, MySQL: {2 * time.Second, 3 * time.Second, .65}} {
 		if p, ok := paceOf(sw, checker); !ok || p != want {
 			t.Errorf("%s is asked %+v", checker, p)
 		}
@@ -216,7 +216,7 @@ func (r *Runner) due(result Result) (asked []*target) {
 		asked = append(asked, t)
 	}
 	for _, t := range asked {
-		r.recordResult(t, usual, true, result)
+		r.recordResult(t, defaultPace, true, result)
 		r.requeue(t, !result.OK && result.Took >= timeoutThreshold)
 	}
 	return asked
@@ -224,7 +224,7 @@ func (r *Runner) due(result Result) (asked []*target) {
 
 func TestUnresponsiveInstancesDoNotDelayOtherProbes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := NewRunner(&registry{switches: switches.Values{CheckTimes: 3}}, nil, all, Networks{})
+		r := NewRunner(&registry{switches: switches.Values{CheckTimes: 3}}, nil, probeAll, Networks{})
 		at := func(n int, healthy bool) *naming.Persistent {
 			return persistent(&net.TCPAddr{IP: net.IPv4(10, 0, byte(n>>8), byte(n)), Port: 80}, healthy)
 		}
@@ -252,7 +252,7 @@ func TestUnresponsiveInstancesDoNotDelayOtherProbes(t *testing.T) {
 			}
 		}
 		for _, x := range r.targets {
-			if x.probes < 20 || x.interval < usual.max-100*time.Millisecond {
+			if x.probes < 20 || x.interval < defaultPace.max-100*time.Millisecond {
 				t.Fatalf("%v was asked %d times, and is each %v", x.instance, x.probes, x.interval)
 			}
 		}
@@ -266,7 +266,7 @@ func TestUnresponsiveInstancesDoNotDelayOtherProbes(t *testing.T) {
 }
 
 func TestInstancesAreIndexedByCluster(t *testing.T) {
-	r := NewRunner(&registry{}, nil, all, Networks{})
+	r := NewRunner(&registry{}, nil, probeAll, Networks{})
 	var list []*naming.Persistent
 	for n := range 100 {
 		p := persistent(&net.TCPAddr{IP: net.IPv4(10, 0, 0, byte(n)), Port: 80}, true)
@@ -306,7 +306,7 @@ func TestInstancesAreProbedAtTheirOwnAddress(t *testing.T) {
 			reg.told = func(naming.ProbeResult) {}
 			r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster {
 				return &naming.Cluster{Key: k, Name: cluster, Checker: naming.Checker{Type: naming.CheckTCP}}
-			}, all, Networks{})
+			}, probeAll, Networks{})
 			p := persistent(ln.Addr(), false)
 			p.Instance.IP = tc.ip
 			r.Changed(nil, p)

@@ -10,10 +10,10 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// direct is an in-memory journal that applies commands synchronously.
-type direct struct{ state *State }
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct{ state *State }
 
-func (d direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	out, _, err := d.state.Decide(cmd)
 	return journal.Result{Outcome: out}, err
 }
@@ -22,7 +22,7 @@ func TestSweepDeletesOnlyClosedRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := clock.NewFixed(time.Now())
 		s, state := New(now, Options{})
-		s.Use(direct{state}, nil)
+		s.Use(memoryJournal{state}, nil)
 		ctx, alice := t.Context(), Actor{User: "alice"}
 		var ids []uint64
 		for range 2 {
@@ -67,7 +67,7 @@ func TestSweepDeletesOnlyClosedRequests(t *testing.T) {
 
 func TestPublishOverridesConcurrentWithdrawal(t *testing.T) {
 	s, state := New(clock.System{}, Options{})
-	s.Use(direct{state}, nil)
+	s.Use(memoryJournal{state}, nil)
 	ctx, alice := t.Context(), Actor{User: "alice"}
 	r, err := s.Open(ctx, alice, &Request{
 		Namespace: "prod", Direct: true, PublishMs: time.Now().Add(time.Hour).UnixMilli(), Items: []Item{{Group: "g", DataID: "a"}},

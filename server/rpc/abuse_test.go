@@ -21,8 +21,8 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// raw is a client that writes HTTP/2 frames directly and reads only on request.
-type raw struct {
+// rawClient is a client that writes HTTP/2 frames directly and reads only on request.
+type rawClient struct {
 	net.Conn
 	*http2.Framer
 	t    testing.TB
@@ -30,21 +30,21 @@ type raw struct {
 }
 
 // dialRaw connects with the given per-stream receive window in bytes.
-func dialRaw(t testing.TB, addr string, window uint32) *raw {
+func dialRaw(t testing.TB, addr string, window uint32) *rawClient {
 	t.Helper()
-	nc, err := net.DialTimeout("tcp", addr, patience)
+	nc, err := net.DialTimeout("tcp", addr, waitTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { nc.Close() })
-	r := &raw{Conn: nc, Framer: http2.NewFramer(nc, nc), t: t, next: 1}
+	r := &rawClient{Conn: nc, Framer: http2.NewFramer(nc, nc), t: t, next: 1}
 	_, err = io.WriteString(nc, http2.ClientPreface)
 	r.must(err)
 	r.must(r.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: window}))
 	return r
 }
 
-func (r *raw) must(err error) {
+func (r *rawClient) must(err error) {
 	r.t.Helper()
 	if err != nil {
 		r.t.Fatal(err)
@@ -52,7 +52,7 @@ func (r *raw) must(err error) {
 }
 
 // open starts a call and returns its stream ID.
-func (r *raw) open(path string) uint32 {
+func (r *rawClient) open(path string) uint32 {
 	r.t.Helper()
 	var head bytes.Buffer
 	enc := hpack.NewEncoder(&head)
@@ -72,15 +72,15 @@ func framed(message []byte) []byte {
 	return append(b, message...)
 }
 
-func (r *raw) send(stream uint32, typ, body string, end bool) {
+func (r *rawClient) send(stream uint32, typ, body string, end bool) {
 	r.t.Helper()
 	r.must(r.WriteData(stream, end, framed(rpctest.Message{Type: typ, ClientIP: "10.9.9.9", Body: []byte(body)}.Marshal())))
 }
 
 // until reads frames until f returns true.
-func (r *raw) until(f func(http2.Frame) bool) {
+func (r *rawClient) until(f func(http2.Frame) bool) {
 	r.t.Helper()
-	r.must(r.SetReadDeadline(clock.Mono().Add(patience)))
+	r.must(r.SetReadDeadline(clock.Mono().Add(waitTimeout)))
 	for {
 		frame, err := r.ReadFrame()
 		if err != nil {
@@ -92,7 +92,7 @@ func (r *raw) until(f func(http2.Frame) bool) {
 	}
 }
 
-const introduction = `{"clientVersion":"Nacos-Java-Client:v3.1.1","labels":{"source":"sdk","module":"config"},"abilityTable":{}}`
+const setupBody = `{"clientVersion":"Nacos-Java-Client:v3.1.1","labels":{"source":"sdk","module":"config"},"abilityTable":{}}`
 
 func TestGarbageClosesOnlyItsOwnConnection(t *testing.T) {
 	s, addr := startServer(t)
@@ -144,7 +144,7 @@ func TestMalformedMessageIsIgnoredOnStreamAndRejectedInCall(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	if _, err := p.CallRaw(ctx, []byte{0xff, 0xff}); err == nil {
 		t.Error("a call that is no message was answered")
@@ -185,7 +185,7 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 		r := dialRaw(t, addr, 0)
 		stream := r.open("/BiRequestStream/requestBiStream")
 		for range 900 { // each is acknowledged: 150 KiB that the client never reads
-			r.send(stream, "ConnectionSetupRequest", introduction, false)
+			r.send(stream, "ConnectionSetupRequest", setupBody, false)
 		}
 		until(t, func() error {
 			for _, c := range s.Conns() {
@@ -227,13 +227,13 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 		c.mu.Unlock()
 	}
 	monitorAfterActivity(s, silenceTimeout-time.Second)
-	registered(t, s, n+1)
+	waitRegistered(t, s, n+1)
 	good.call("HealthCheckRequest", `{}`)
 	for _, c := range s.Conns() { // active clients that don't read are closed only after unreadTimeout
 		c.link.active.Add(int64(unreadTimeout))
 	}
 	monitorAfter(s, unreadTimeout+time.Second)
-	registered(t, s, 1)
+	waitRegistered(t, s, 1)
 }
 
 func TestSlowReaderReceivesAllPushes(t *testing.T) {
@@ -390,7 +390,7 @@ func TestIdleClientMemoryIsBounded(t *testing.T) {
 	before := memoryInUse()
 	for i := range n {
 		r := dialRaw(t, addr, 65535)
-		r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", introduction, false)
+		r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", setupBody, false)
 		data := func(f http2.Frame) bool { return f.Header().Type == http2.FrameData }
 		r.until(data)
 		r.send(r.open("/Request/request"), "ConfigBatchListenRequest", listen, true)
@@ -401,11 +401,11 @@ func TestIdleClientMemoryIsBounded(t *testing.T) {
 		}
 		r.Framer = nil // exclude the client's own memory
 	}
-	registered(t, s, n+1)
+	waitRegistered(t, s, n+1)
 	each := (memoryInUse() - before) / n
 	t.Logf("a client that listens for 10 configurations costs %d bytes of heap and stacks", each)
 	limit := int64(36 << 10)
-	if racing {
+	if raceEnabled {
 		limit = 48 << 10
 	}
 	if each > limit {

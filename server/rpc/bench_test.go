@@ -26,7 +26,7 @@ const javaQuery = `{"headers":{},"dataId":"orders.properties","group":"DEFAULT_G
 // BenchmarkQuery measures the dispatch of a query whose response is cached.
 func BenchmarkQuery(b *testing.B) {
 	s := inMemory(b)
-	l, _ := attached(s, "10.1.2.3")
+	l, _ := attachClient(s, "10.1.2.3")
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`"}`)
 	envelope := payload.Encode("ConfigQueryRequest", "10.1.2.3", []byte(javaQuery))
 	b.ReportAllocs()
@@ -44,7 +44,7 @@ func BenchmarkQuery(b *testing.B) {
 // BenchmarkQueryCanary measures a query that matches a canary release by IP address.
 func BenchmarkQueryCanary(b *testing.B) {
 	s := inMemory(b)
-	l, _ := attached(s, "10.1.2.3")
+	l, _ := attachClient(s, "10.1.2.3")
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"formal"}`)
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`","additionMap":{"betaIps":"10.1.2.3"}}`)
 	m := request("ConfigQueryRequest", javaQuery)
@@ -59,7 +59,7 @@ func BenchmarkQueryCanary(b *testing.B) {
 // BenchmarkPublish measures a publish without listeners or storage.
 func BenchmarkPublish(b *testing.B) {
 	s := inMemory(b)
-	l, _ := attached(s, "10.1.2.3")
+	l, _ := attachClient(s, "10.1.2.3")
 	m := request("ConfigPublishRequest", `{"headers":{},"dataId":"orders.properties","group":"DEFAULT_GROUP","tenant":"public","content":"`+content+`","additionMap":{"encryptedDataKey":"","type":"yaml"},"module":"config"}`)
 	b.ReportAllocs()
 	for b.Loop() {
@@ -72,7 +72,7 @@ func BenchmarkPublish(b *testing.B) {
 // BenchmarkListen measures a repeated listen for 10 unchanged configurations.
 func BenchmarkListen(b *testing.B) {
 	s := inMemory(b)
-	l, _ := attached(s, "10.1.2.3")
+	l, _ := attachClient(s, "10.1.2.3")
 	var contexts []string
 	for i := range 10 {
 		publishNow(b, s, l, fmt.Sprintf(`{"dataId":"a%d","group":"DEFAULT_GROUP","content":"x"}`, i))
@@ -110,11 +110,11 @@ func BenchmarkPush(b *testing.B) {
 // listeners returns a publisher's link and n connections that listen to one configuration.
 func listeners(tb testing.TB, s *Server, n int) (*link, []*Conn) {
 	tb.Helper()
-	publisher, _ := attached(s, "10.9.9.9")
+	publisher, _ := attachClient(s, "10.9.9.9")
 	conns := make([]*Conn, n)
 	for i := range conns {
 		var l *link
-		l, conns[i] = attached(s, fmt.Sprintf("10.1.%d.%d", i/250, i%250))
+		l, conns[i] = attachClient(s, fmt.Sprintf("10.1.%d.%d", i/250, i%250))
 		tenant := []string{`"tenant":"public",`, ``, `"tenant":"",`}[i%3]
 		s.handleRequest(context.Background(), l, request("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"G",`+tenant+`"md5":""}]}`))
 	}
@@ -142,8 +142,8 @@ func TestListenersShareEncodedPush(t *testing.T) {
 
 func TestQueriesShareEncodedResponse(t *testing.T) {
 	s := inMemory(t)
-	a, _ := attached(s, "10.1.2.3")
-	b, _ := attached(s, "10.1.2.4")
+	a, _ := attachClient(s, "10.1.2.3")
+	b, _ := attachClient(s, "10.1.2.4")
 	ask := func(l *link, body string) *byte {
 		return &s.handleRequest(context.Background(), l, request("ConfigQueryRequest", body)).b[0]
 	}
@@ -183,7 +183,7 @@ func TestResponseCacheIsBounded(t *testing.T) {
 		{"contents of which each is too large", 9 << 20, 4, 12, 9 << 20, largeBudget},
 	} {
 		s := inMemory(t)
-		l, _ := attached(s, "10.1.2.3")
+		l, _ := attachClient(s, "10.1.2.3")
 		text := strings.Repeat("x", r.size)
 		for i := range r.queries {
 			if i < r.keys {

@@ -19,7 +19,7 @@ import (
 
 // unfinished opens calls that each announce a message of size bytes but send only sent bytes, as fast as flow
 // control allows.
-func (r *raw) unfinished(calls, size, sent int) error {
+func (r *rawClient) unfinished(calls, size, sent int) error {
 	r.t.Helper()
 	room := make(map[uint32]int)
 	all := 65535
@@ -64,7 +64,7 @@ func (r *raw) unfinished(calls, size, sent int) error {
 				}
 			case err := <-failed:
 				return err
-			case <-time.After(patience):
+			case <-time.After(waitTimeout):
 				return fmt.Errorf("no window update came")
 			}
 		}
@@ -139,8 +139,8 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 	good := connectClient(t, addr, false, rpctest.Options{})
 	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", 5<<20)+`"}`)
 	r := dialRaw(t, addr, 0)
-	r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", strings.ReplaceAll(introduction, `,"abilityTable":{}`, ""), false)
-	registered(t, s, 2)
+	r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", strings.ReplaceAll(setupBody, `,"abilityTable":{}`, ""), false)
+	waitRegistered(t, s, 2)
 	var l *link
 	for _, c := range s.Conns() {
 		if c.Client.IP == "10.9.9.9" {
@@ -189,7 +189,7 @@ func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
 	for range 3 { // clients with huge flow-control windows and full sockets
 		r := dialRaw(t, addr, 1<<31-1)
 		r.must(r.WriteWindowUpdate(0, 1<<31-1-65535))
-		r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", introduction, false)
+		r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", setupBody, false)
 		until(t, func() error {
 			for _, c := range s.Conns() {
 				if c.Client.Remote == r.LocalAddr().String() {
@@ -202,7 +202,7 @@ func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
 			r.send(r.open("/Request/request"), "ConfigQueryRequest", `{"dataId":"a","group":"g"}`, true)
 		}
 	}
-	registered(t, s, 4)
+	waitRegistered(t, s, 4)
 	until(t, func() error { // so that no late request counts as activity
 		if n := s.requests.Load(); n < 2+3*5 {
 			return fmt.Errorf("%d requests came", n)

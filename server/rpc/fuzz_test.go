@@ -50,7 +50,7 @@ func fuzzRequest(f *testing.F, typ string, seeds []string, check func(t *testing
 		f.Add([]byte(seed))
 	}
 	s := inMemory(f)
-	l, c := attached(s, "10.1.2.3")
+	l, c := attachClient(s, "10.1.2.3")
 	for _, body := range []string{
 		`{"dataId":"a","group":"G","content":"one","additionMap":{"type":"json"}}`, `{"dataId":"a","group":"G","content":"two","additionMap":{"tag":"t"}}`,
 		`{"dataId":"b","group":"G","content":"three","additionMap":{"betaIps":"10.1.2.3"}}`,
@@ -161,7 +161,7 @@ func FuzzEnvelope(f *testing.F) {
 		f.Add(payload.Encode(typ, "1.2.3.4", []byte(`{"dataId":"a","group":"G"}`)))
 	}
 	s := inMemory(f)
-	l, _ := attached(s, "10.1.2.3")
+	l, _ := attachClient(s, "10.1.2.3")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := payload.Decode(b)
 		if err != nil {
@@ -202,7 +202,7 @@ func FuzzClientResponse(f *testing.F) {
 	}
 	s := inMemory(f)
 	f.Fuzz(func(t *testing.T, body []byte) {
-		_, c := attached(s, "10.1.2.3")
+		_, c := attachClient(s, "10.1.2.3")
 		defer c.end()
 		settled := 0
 		var metrics json.RawMessage

@@ -45,9 +45,9 @@ func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	return s, ln.Addr().String()
 }
 
-// patience is the timeout for waits in tests. It is below silenceTimeout, so that the server's own timer
+// waitTimeout is the timeout for waits in tests. It is below silenceTimeout, so that the server's own timer
 // can't do what a test means to trigger.
-const patience = 15 * time.Second
+const waitTimeout = 15 * time.Second
 
 // testClient is a client with a queue of the messages it has received.
 type testClient struct {
@@ -88,14 +88,14 @@ func (p *testClient) call(typ, body string) rpctest.Message {
 // next waits for the next server message of the given type.
 func (p *testClient) next(typ string) rpctest.Message {
 	p.t.Helper()
-	for limit := time.After(patience); ; {
+	for limit := time.After(waitTimeout); ; {
 		select {
 		case m := <-p.sent:
 			if m.Type == typ {
 				return m
 			}
 		case <-limit:
-			p.t.Fatalf("no %s came within %v", typ, patience)
+			p.t.Fatalf("no %s came within %v", typ, waitTimeout)
 		}
 	}
 }
@@ -106,8 +106,8 @@ func (p *testClient) waitEnd() error {
 	select {
 	case <-p.Ended():
 		return p.Err()
-	case <-time.After(patience):
-		p.t.Fatalf("the stream did not end within %v", patience)
+	case <-time.After(waitTimeout):
+		p.t.Fatalf("the stream did not end within %v", waitTimeout)
 		return nil
 	}
 }
@@ -147,7 +147,7 @@ func monitorAt(s *Server, now int64) {
 // until polls what until it returns nil. On timeout the test fails with the last error.
 func until(t testing.TB, what func() error) {
 	t.Helper()
-	for end := clock.Mono().Add(patience); ; time.Sleep(2 * time.Millisecond) {
+	for end := clock.Mono().Add(waitTimeout); ; time.Sleep(2 * time.Millisecond) {
 		err := what()
 		if err == nil {
 			return
@@ -158,7 +158,7 @@ func until(t testing.TB, what func() error) {
 	}
 }
 
-func registered(t testing.TB, s *Server, n int64) {
+func waitRegistered(t testing.TB, s *Server, n int64) {
 	t.Helper()
 	until(t, func() error {
 		if got := s.Stats().Registered; got != n {

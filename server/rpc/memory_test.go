@@ -18,14 +18,14 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
-// memory is an in-memory journal that applies commands synchronously.
-type memory struct {
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct {
 	mu    sync.Mutex
 	state *config.State
 }
 
 // Submit implements journal.Journal.
-func (m *memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (m *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	out, _, err := m.state.Decide(cmd)
@@ -35,7 +35,7 @@ func (m *memory) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 // inMemory returns a server without storage. It is neither listening nor running.
 func inMemory(tb testing.TB) *Server {
 	tb.Helper()
-	m := &memory{}
+	m := &memoryJournal{}
 	ledger := delivery.New(delivery.Config{
 		Clock: clock.System{},
 		Item:  func(k config.Key) *config.Item { return m.state.Get(k) }, Revision: func() uint64 { return m.state.Revision() },
@@ -60,8 +60,8 @@ func (s *sink) SendMsg(m any) error {
 	return nil
 }
 
-// attached returns a registered client connection without a socket.
-func attached(s *Server, ip string) (*link, *Conn) {
+// attachClient returns a registered client connection without a socket.
+func attachClient(s *Server, ip string) (*link, *Conn) {
 	l := &link{srv: s, id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
 	c := &Conn{srv: s, link: l, sdk: true, stream: &sink{}, Client: delivery.Client{ID: l.id, Transport: delivery.GRPC, IP: ip}}
 	c.Session = s.cfg.Ledger.Open(c.Client, c)

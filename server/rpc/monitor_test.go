@@ -174,7 +174,7 @@ func TestNewStreamReplacesStreamOfSilentClient(t *testing.T) {
 		}
 		return nil
 	})
-	registered(t, s, 1)
+	waitRegistered(t, s, 1)
 	if n := s.sdks.Load(); n != 1 || before.Open() {
 		t.Errorf("%d clients are counted", n)
 	}
@@ -231,7 +231,7 @@ func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 				t.Fatalf("%d listen", n)
 			}
 			leave(p)
-			registered(t, s, 0)
+			waitRegistered(t, s, 0)
 			until(t, func() error {
 				if n := len(s.cfg.Ledger.ListeningsOfConfig(key)); n != 0 {
 					return fmt.Errorf("%d listen still", n)
@@ -288,7 +288,7 @@ func TestSilentClientsGetDetectionRequest(t *testing.T) {
 			t.Errorf("the %s client was closed", name)
 		}
 	}
-	registered(t, s, 3)
+	waitRegistered(t, s, 3)
 	if n := s.Stats().TimedOut; n != 1 {
 		t.Errorf("%d were closed", n)
 	}
@@ -492,17 +492,18 @@ func TestRequestsAboveRateLimitAreDelayedAndRejected(t *testing.T) {
 }
 
 func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
-	took := end(t)
+	took := measureShutdown(t)
 	for again := 2; took > shutdownWait+time.Second && again > 0; again-- { // retry in case the machine stalled
-		took = end(t)
+		took = measureShutdown(t)
 	}
 	if took > shutdownWait+time.Second {
 		t.Errorf("it took %v: one who does not answer held it up", took)
 	}
 }
 
-// end shuts down a server with three clients, one of them unresponsive, and returns how long that took.
-func end(t *testing.T) time.Duration {
+// measureShutdown shuts down a server with three clients, one of them unresponsive, and returns how long that
+// took.
+func measureShutdown(t *testing.T) time.Duration {
 	t.Helper()
 	s, addr := startServer(t)
 	clients := []*testClient{connectClient(t, addr, false, rpctest.Options{}), connectClient(t, addr, true, rpctest.Options{}), connectClient(t, addr, false, rpctest.Options{Setup: setupWith(nil, sdk)})}
@@ -526,18 +527,18 @@ func end(t *testing.T) time.Duration {
 
 // The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
 func TestHealthCheckFailsDuringShutdown(t *testing.T) {
-	err := askWhoStops(t)
+	err := checkDuringShutdown(t)
 	for again := 2; err != nil && again > 0; again-- { // retry in case the machine stalled during the one-second window
-		err = askWhoStops(t)
+		err = checkDuringShutdown(t)
 	}
 	if err != nil {
 		t.Error(err)
 	}
 }
 
-// askWhoStops sends a health check and a server check during shutdown. It returns an error if the server
+// checkDuringShutdown sends a health check and a server check during shutdown. It returns an error if the server
 // stopped before responding.
-func askWhoStops(t *testing.T) error {
+func checkDuringShutdown(t *testing.T) error {
 	t.Helper()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, true, rpctest.Options{}) // a mute client delays the shutdown by a second
@@ -558,7 +559,7 @@ func askWhoStops(t *testing.T) error {
 func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	s, addr := startServer(t)
 	connectClient(t, addr, false, rpctest.Options{}).Close()
-	registered(t, s, 0)
+	waitRegistered(t, s, 0)
 	before := goleak.IgnoreCurrent()
 	var all sync.WaitGroup
 	for range 8 {
@@ -582,7 +583,7 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 		})
 	}
 	all.Wait()
-	registered(t, s, 0)
+	waitRegistered(t, s, 0)
 	until(t, func() error { return goleak.Find(before) })
 	if st := s.Stats(); st.Open != 0 || s.sdks.Load() != 0 || len(s.perIP) != 0 {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)

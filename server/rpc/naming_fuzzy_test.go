@@ -33,12 +33,12 @@ func mustCall(t *testing.T, c *rpctest.Client, typ string, body fields) rpctest.
 	return m
 }
 
-func appear(t *testing.T, c *rpctest.Client, name string) {
+func registerService(t *testing.T, c *rpctest.Client, name string) {
 	t.Helper()
 	mustCall(t, c, "InstanceRequest", service(name, fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
 }
 
-func vanish(t *testing.T, c *rpctest.Client, name string) {
+func deregisterService(t *testing.T, c *rpctest.Client, name string) {
 	t.Helper()
 	mustCall(t, c, "InstanceRequest", service(name, fields{"type": "deregisterInstance", "instance": instanceAt(80, nil)}))
 }
@@ -61,9 +61,9 @@ func TestServiceFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 	c, pushes, lose := serviceWatcher(t, s.GRPC)
 	pub, _ := namingClient(t, s.GRPC, true)
 	for i := range 25 {
-		appear(t, pub, fmt.Sprintf("f.%02d", i))
+		registerService(t, pub, fmt.Sprintf("f.%02d", i))
 	}
-	appear(t, pub, "other")
+	registerService(t, pub, "other")
 	watch := fields{"namespace": "public", "groupKeyPattern": "public>>g>>f.*", "watchType": "WATCH", "initializing": true,
 		"receivedGroupKeys": []string{"public@@g@@f.00", "public@@g@@f.gone", "no key"}}
 	if m := mustCall(t, c, "NamingFuzzyWatchRequest", watch); m.Type != "NamingFuzzyWatchResponse" {
@@ -91,24 +91,24 @@ func TestServiceFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 		}
 	}
 	changed("public@@g@@f.gone", "DELETE_SERVICE") // sent again, because the Java SDK ignores removals in the initial sync
-	appear(t, pub, "f.new")
+	registerService(t, pub, "f.new")
 	changed("public@@g@@f.new", "ADD_SERVICE")
-	appear(t, pub, "f.new")                                                                  // an instance change causes no fuzzy watch push
+	registerService(t, pub, "f.new")                                                         // an instance change causes no fuzzy watch push
 	mustCall(t, c, "SubscribeServiceRequest", service("f.asked", fields{"subscribe": true})) // nor does a service without instances
 	lose <- struct{}{}
-	vanish(t, pub, "f.new") // pushed as soon as the last instance is removed; the first push is lost and resent
+	deregisterService(t, pub, "f.new") // pushed as soon as the last instance is removed; the first push is lost and resent
 	changed("public@@g@@f.new", "DELETE_SERVICE")
 	// Persistent instances count too, and closing a connection removes its instances.
 	mustCall(t, pub, "PersistentInstanceRequest", service("f.p", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
 	changed("public@@g@@f.p", "ADD_SERVICE")
 	other, _ := namingClient(t, s.GRPC, true)
-	appear(t, other, "f.short")
+	registerService(t, other, "f.short")
 	changed("public@@g@@f.short", "ADD_SERVICE")
 	other.Close()
 	changed("public@@g@@f.short", "DELETE_SERVICE")
 
 	mustCall(t, c, "NamingFuzzyWatchRequest", fields{"groupKeyPattern": "public>>g>>f.*", "watchType": "CANCEL_WATCH"})
-	appear(t, pub, "f.later")
+	registerService(t, pub, "f.later")
 	mustCall(t, c, "NamingFuzzyWatchRequest", fields{"groupKeyPattern": "public>>g>>other", "watchType": "WATCH", "receivedGroupKeys": []string{}})
 	if m := next(t, pushes, serviceSync); m.Text("syncType") != "FUZZY_WATCH_DIFF_SYNC_NOTIFY" || m.Text("groupKeyPattern") != "public>>g>>other" {
 		t.Errorf("after the first watch was cancelled: %s", m)
@@ -119,7 +119,7 @@ func TestServiceFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 func TestServiceFuzzyWatchWorksWithoutReceivedKeys(t *testing.T) {
 	s := servertest.Start(t)
 	c, pushes, _ := serviceWatcher(t, s.GRPC)
-	appear(t, c, "a")
+	registerService(t, c, "a")
 	mustCall(t, c, "NamingFuzzyWatchRequest", fields{"namespace": "public", "groupKeyPattern": "public>>*>>*", "watchType": "WATCH", "initializing": true})
 	if m := next(t, pushes, serviceSync); contexts(m, map[string]string{})["public@@g@@a"] != "ADD_SERVICE" {
 		t.Error(m)
@@ -157,7 +157,7 @@ func TestServiceFuzzyWatchLimitsMatchNacos(t *testing.T) {
 	}
 	pub, _ := namingClient(t, s.GRPC, true)
 	for i := range 501 {
-		appear(t, pub, fmt.Sprintf("many.%d", i))
+		registerService(t, pub, fmt.Sprintf("many.%d", i))
 	}
 	if m := call(t, pub, "NamingFuzzyWatchRequest", fields{"groupKeyPattern": "public>>g>>many*", "watchType": "WATCH", "initializing": true}); m.Int("errorCode") != 50311 || m.Int("resultCode") != 500 {
 		t.Errorf("more than 500 match: %s", m)

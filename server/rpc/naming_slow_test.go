@@ -48,7 +48,7 @@ func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 		if m := call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances})); m.Int("resultCode") != 200 {
 			t.Fatal(m)
 		}
-		until(t, seen, last)
+		waitForPorts(t, seen, last)
 	}
 	for _, x := range s.Naming().Queries.Subscribers(naming.Key{Namespace: "public", Group: "g", Name: "s"}) {
 		if quick := x.Client.ID == quick.ConnectionID; !quick && x.InSync {
@@ -57,7 +57,7 @@ func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 	}
 	release()
 	for n := range slow {
-		until(t, told[n], last)
+		waitForPorts(t, told[n], last)
 	}
 }
 
@@ -73,9 +73,9 @@ func TestFirstPushMayBeLarge(t *testing.T) {
 	}
 	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances}))
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true})) // also causes a push
-	until(t, told, want)
+	waitForPorts(t, told, want)
 	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances[:1]}))
-	until(t, told, "1 ")
+	waitForPorts(t, told, "1 ")
 }
 
 // A client that reads promptly gets large pushes as fast as it acknowledges them. Pushes that have to wait

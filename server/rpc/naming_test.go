@@ -91,8 +91,8 @@ func service(name string, more fields) fields {
 	return f
 }
 
-// until reads pushes until one has exactly the wanted ports.
-func until(t *testing.T, told chan info, want string) info {
+// waitForPorts reads pushes until one has exactly the wanted ports.
+func waitForPorts(t *testing.T, told chan info, want string) info {
 	t.Helper()
 	last := ""
 	for end := time.After(10 * time.Second); ; {
@@ -118,7 +118,7 @@ func TestInstanceLifecycle(t *testing.T) {
 	if m.Type != "InstanceResponse" || m.Int("resultCode") != 200 || m.Text("type") != "registerInstance" {
 		t.Fatal(m)
 	}
-	i := until(t, told, "80 ")
+	i := waitForPorts(t, told, "80 ")
 	h := i.Hosts[0]
 	if h.IP != "10.0.0.1" || h.Weight != 2.5 || !h.Healthy || !h.Enabled || !h.Ephemeral || h.ClusterName != "DEFAULT" || h.ServiceName != "g@@s" || h.Metadata["a"] != "世界" ||
 		h.InstanceID != "10.0.0.1#80#null#g@@s" {
@@ -130,9 +130,9 @@ func TestInstanceLifecycle(t *testing.T) {
 	}
 	// A second registration on the same connection replaces the first.
 	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(81, nil)}))
-	until(t, told, "81 ")
+	waitForPorts(t, told, "81 ")
 	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": []fields{instanceAt(82, nil), instanceAt(83, fields{"clusterName": "c2"})}}))
-	if i := until(t, told, "82 83 "); i.LastRefTime == 0 {
+	if i := waitForPorts(t, told, "82 83 "); i.LastRefTime == 0 {
 		t.Errorf("%+v", i)
 	}
 	if i := infoOf(t, call(t, pub, "ServiceQueryRequest", service("s", fields{"cluster": "c2"}))); i.ports() != "83 " || i.Clusters != "c2" {
@@ -142,7 +142,7 @@ func TestInstanceLifecycle(t *testing.T) {
 		t.Errorf("listed %s", m)
 	}
 	pub.Close()
-	until(t, told, "")
+	waitForPorts(t, told, "")
 	if m := call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": false, "clusters": "x"})); infoOf(t, m).Clusters != "x" || m.Int("resultCode") != 200 {
 		t.Errorf("unsubscribed: %s", m)
 	}
@@ -154,10 +154,10 @@ func TestDisconnectRemovesInstance(t *testing.T) {
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
 	pub, _ := namingClient(t, s.GRPC, true)
 	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
-	until(t, told, "80 ")
+	waitForPorts(t, told, "80 ")
 	start := clock.Mono()
 	pub.Close()
-	until(t, told, "")
+	waitForPorts(t, told, "")
 	t.Logf("it took %v", clock.Mono().Sub(start))
 }
 
@@ -171,7 +171,7 @@ func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 		return c
 	}
 	comes, lost, dies := provide(80), provide(81), provide(82)
-	until(t, told, "80 81 82 ")
+	waitForPorts(t, told, "80 81 82 ")
 	for _, c := range []*rpctest.Client{comes, lost} {
 		res, err := http.Post(s.URL+"/nacos/v3/admin/core/loader/reloadClient?redirectAddress=127.0.0.1:1&connectionId="+url.QueryEscape(c.ConnectionID), "", nil)
 		if err != nil {
@@ -209,8 +209,8 @@ func TestUnacknowledgedServicePushIsResent(t *testing.T) {
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
 	pub, _ := namingClient(t, s.GRPC, true)
 	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
-	first := until(t, told, "80 ")
-	again := until(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
+	first := waitForPorts(t, told, "80 ")
+	again := waitForPorts(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
 	if again.LastRefTime != first.LastRefTime {
 		t.Errorf("told of another state: %d, then %d", first.LastRefTime, again.LastRefTime)
 	}
@@ -289,12 +289,12 @@ func TestSubscribeAlsoPushesCurrentState(t *testing.T) {
 	sub, told := namingClient(t, s.GRPC, true)
 	for range 2 { // also for a repeated subscription
 		answer := infoOf(t, mustCall(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true})))
-		if i := until(t, told, "80 "); i.LastRefTime != answer.LastRefTime {
+		if i := waitForPorts(t, told, "80 "); i.LastRefTime != answer.LastRefTime {
 			t.Errorf("told of %d, answered %d", i.LastRefTime, answer.LastRefTime)
 		}
 	}
 	mustCall(t, sub, "SubscribeServiceRequest", service("none", fields{"subscribe": true}))
-	if i := until(t, told, ""); i.Name != "none" { // also for an unknown service
+	if i := waitForPorts(t, told, ""); i.Name != "none" { // also for an unknown service
 		t.Errorf("told of %+v", i)
 	}
 }

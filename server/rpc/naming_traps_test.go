@@ -113,15 +113,15 @@ func TestQueryAndSubscriptionFilters(t *testing.T) {
 	if answer.ports() != "81 " || answer.Clusters != "c1" {
 		t.Errorf("subscribed to a cluster: %+v", answer)
 	}
-	if i := until(t, told, "81 "); i.Clusters != "c1" {
+	if i := waitForPorts(t, told, "81 "); i.Clusters != "c1" {
 		t.Errorf("told of %q", i.Clusters)
 	}
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true, "clusters": "c2"}))
-	if i := until(t, told, "84 "); i.Clusters != "c2" {
+	if i := waitForPorts(t, told, "84 "); i.Clusters != "c2" {
 		t.Errorf("the second subscription does not take the place of the first: told of %q", i.Clusters)
 	}
 	batch(t, pub, "s", instanceAt(85, fields{"clusterName": "c1"}), instanceAt(86, fields{"clusterName": "c2"}))
-	until(t, told, "86 ")
+	waitForPorts(t, told, "86 ")
 	if i := infoOf(t, call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": false, "clusters": "c1"}))); i.ports() != "85 " || i.Clusters != "c1" {
 		t.Errorf("unsubscribed: %+v", i)
 	}

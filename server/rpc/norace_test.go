@@ -2,4 +2,4 @@
 
 package rpc
 
-const racing = false
+const raceEnabled = false

@@ -2,5 +2,5 @@
 
 package rpc
 
-// racing reports whether the race detector is on, which increases memory use.
-const racing = true
+// raceEnabled reports whether the race detector is on, which increases memory use.
+const raceEnabled = true

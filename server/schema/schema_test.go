@@ -14,10 +14,10 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// direct is an in-memory journal that applies commands synchronously.
-type direct struct{ *State }
+// memoryJournal is an in-memory journal that applies commands synchronously.
+type memoryJournal struct{ *State }
 
-func (d direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	out, _, err := d.Decide(cmd)
 	return journal.Result{Outcome: out}, err
 }
@@ -30,7 +30,7 @@ func service(contents ...*Content) *Service {
 			}
 		}
 	}})
-	s.Use(direct{state})
+	s.Use(memoryJournal{state})
 	return s
 }
 

@@ -84,8 +84,8 @@ func TestSealedContentsOpenOnlyWithTheirKeys(t *testing.T) {
 	}
 }
 
-// TestAddUsesRewrappedRootKeyAfterRotation adds a root key wrapped before a rotation to a keyring that has only the
-// new master key.
+// TestAddUsesRewrappedRootKeyAfterRotation adds a root key wrapped before a rotation to a keyring that has
+// only the new master key.
 func TestAddUsesRewrappedRootKeyAfterRotation(t *testing.T) {
 	former, current := master(t, strings.Repeat("a", 32)), master(t, strings.Repeat("b", 32))
 	before, both := former.wrap(newRoot(), 7), NewKeyring(current, former)

@@ -18,14 +18,14 @@ const startsFile = "BENCH_TEST_STARTS"
 // TestMain runs a fake r-nacos instead of the tests if this binary was started by Start.
 func TestMain(m *testing.M) {
 	if port := os.Getenv("RNACOS_HTTP_PORT"); port != "" {
-		serveStandIn(port)
+		serveFakeRNacos(port)
 	}
 	os.Exit(m.Run())
 }
 
-// serveStandIn is the fake r-nacos. Its first start acknowledges publishes but loses them, as the real one sometimes
-// does.
-func serveStandIn(port string) {
+// serveFakeRNacos is the fake r-nacos. Its first start acknowledges publishes but loses them, as the real one
+// sometimes does.
+func serveFakeRNacos(port string) {
 	file := os.Getenv(startsFile)
 	starts, _ := os.ReadFile(file) // missing at the first start
 	if err := os.WriteFile(file, append(starts, 'x'), 0o600); err != nil {

@@ -22,7 +22,7 @@ var exportedAt = time.Date(2024, 1, 2, 3, 4, 5, 0, time.UTC)
 func TestExportContents(t *testing.T) {
 	d := newDomain()
 	a := d.publish(t, "ns", "gza", "gz.a.yaml", "a: 1\n")
-	if _, err := d.Publish(t.Context(), someone, config.PublishRequest{Key: config.Key{Namespace: "ns", Group: "gzb", DataID: "gz.b"}, Content: []byte("plain 文")}); err != nil {
+	if _, err := d.Publish(t.Context(), testActor, config.PublishRequest{Key: config.Key{Namespace: "ns", Group: "gzb", DataID: "gz.b"}, Content: []byte("plain 文")}); err != nil {
 		t.Fatal(err)
 	}
 	other := d.publish(t, publicNS, "gza", "gz.a.yaml", "other")
@@ -94,7 +94,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 				Key: config.Key{Namespace: "ns", Group: fmt.Sprint("g", i), DataID: dataID}, Content: []byte("x" + text.Draw(t, "content")),
 				Attributes: config.Attributes{Type: rapid.SampledFrom([]string{"yaml", "json", "text", "unset"}).Draw(t, "type"), AppName: app, Desc: &desc, Owner: &owner},
 			}
-			if _, err := from.Publish(ctx, someone, draft); err != nil {
+			if _, err := from.Publish(ctx, testActor, draft); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -106,7 +106,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 		if _, err := Write(&b, entries, FormV2, exportedAt); err != nil {
 			t.Fatal(err)
 		}
-		r, err := to.transfers().Import(ctx, someone, ImportRequest{Namespace: "ns", File: bytes.NewReader(b.Bytes()), Size: int64(b.Len()), Policy: config.Abort})
+		r, err := to.transfers().Import(ctx, testActor, ImportRequest{Namespace: "ns", File: bytes.NewReader(b.Bytes()), Size: int64(b.Len()), Policy: config.Abort})
 		if err != nil || r.Succeeded != n {
 			t.Fatalf("%+v %v", r, err)
 		}
@@ -166,12 +166,12 @@ func TestClone(t *testing.T) {
 			e := d.publish(t, "ns", "g", "a.yaml", "a: 1\n")
 			d.publish(t, "ns", "g", "b.yaml", "b: 1\n")
 			if c.twice {
-				if _, err := d.transfers().Clone(t.Context(), someone, c.ns, c.picks(e.ID), config.Abort); err != nil {
+				if _, err := d.transfers().Clone(t.Context(), testActor, c.ns, c.picks(e.ID), config.Abort); err != nil {
 					t.Fatal(err)
 				}
 			}
 			before := d.commands
-			got, err := d.transfers().Clone(t.Context(), someone, c.ns, c.picks(e.ID), c.policy)
+			got, err := d.transfers().Clone(t.Context(), testActor, c.ns, c.picks(e.ID), c.policy)
 			if c.code != "" {
 				if fault.CodeOf(err) != c.code || fault.KindOf(err) != c.kind || d.commands != before {
 					t.Errorf("got %v, %d commands", err, d.commands-before)

@@ -20,7 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-var someone = config.Actor{User: "alice", IP: "10.0.0.1"}
+var testActor = config.Actor{User: "alice", IP: "10.0.0.1"}
 
 func TestImportReport(t *testing.T) {
 	v1 := []file{{"gza/a.yaml", "a: 1\n"}, {"gzb/b", "plain 文"}, {".meta.yml", "gza.a~yaml.app=app1\r\n"}}
@@ -79,7 +79,7 @@ func TestImportReport(t *testing.T) {
 				t.Fatal(err)
 			}
 			z := zipOf(t, c.files...)
-			got, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: policy})
+			got, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: policy})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -93,11 +93,11 @@ func TestImportReport(t *testing.T) {
 func TestImportSetsAttributes(t *testing.T) {
 	d := newDomain()
 	v1 := zipOf(t, file{"g/a.yml", "a: 1\n"}, file{"g/b.JSON", "{}"}, file{"g/c", "\ufeffplain 文\r\n"}, file{".meta.yml", "g.a~yml.app=app1\r\ng.c.app=app3\n"})
-	if _, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: publicNS, File: v1, Size: v1.Size(), Policy: config.Abort}); err != nil {
+	if _, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: publicNS, File: v1, Size: v1.Size(), Policy: config.Abort}); err != nil {
 		t.Fatal(err)
 	}
 	v2 := zipOf(t, file{"g/d", "x"}, file{".metadata.yml", "metadata:\n- appName: 'app: 4'\n  configTags: x,y\n  dataId: d\n  desc: |-\n    two\n    lines\n  group: g\n  type: toml\n"})
-	if _, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: publicNS, File: v2, Size: v2.Size(), Policy: config.Abort}); err != nil {
+	if _, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: publicNS, File: v2, Size: v2.Size(), Policy: config.Abort}); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ dataID, content, typ, app, tags, desc string }{
@@ -175,7 +175,7 @@ func TestImportRejectsInvalidArchives(t *testing.T) {
 			if c.zip != nil {
 				req.File, req.Size = c.zip, c.zip.Size()
 			}
-			_, err := s.Import(t.Context(), someone, req)
+			_, err := s.Import(t.Context(), testActor, req)
 			if fault.CodeOf(err) != c.code || fault.KindOf(err) != c.kind {
 				t.Errorf("got %v (code %q, kind %s), want code %q, kind %s", err, fault.CodeOf(err), fault.KindOf(err), c.code, c.kind)
 			}
@@ -196,7 +196,7 @@ func TestImportIsSplitIntoBoundedCommands(t *testing.T) {
 		files = append(files, file{fmt.Sprintf("h/%d", i), strings.Repeat("x", 600<<10)})
 	}
 	z := zipOf(t, files...)
-	r, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Skip})
+	r, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Skip})
 	if err != nil || r.Succeeded != 255 {
 		t.Fatal(r, err)
 	}
@@ -208,7 +208,7 @@ func TestImportIsSplitIntoBoundedCommands(t *testing.T) {
 			t.Errorf("one command has %d configurations", n)
 		}
 	}
-	again, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Abort})
+	again, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Abort})
 	if err != nil || again.Succeeded != 0 || len(again.Failed) != 1 || len(again.Skipped) != 254 {
 		t.Errorf("again: %d succeeded, %d failed, %d skipped, %v", again.Succeeded, len(again.Failed), len(again.Skipped), err)
 	}
@@ -225,14 +225,14 @@ func TestParsePolicy(t *testing.T) {
 	}
 }
 
-// discards is a config service that drops what is published and records the peak heap size.
-type discards struct {
+// discardingService is a config service that drops what is published and records the peak heap size.
+type discardingService struct {
 	*domain
 	peak uint64
 	n    int
 }
 
-func (d *discards) PublishEach(_ context.Context, _ config.Actor, drafts []config.PublishRequest, _ config.IfPresent) ([]config.Outcome, error) {
+func (d *discardingService) PublishEach(_ context.Context, _ config.Actor, drafts []config.PublishRequest, _ config.IfPresent) ([]config.Outcome, error) {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	d.peak = max(d.peak, m.HeapInuse)
@@ -272,9 +272,9 @@ func TestImportStreamsArchive(t *testing.T) {
 	runtime.GC()
 	var before runtime.MemStats
 	runtime.ReadMemStats(&before)
-	d := &discards{domain: newDomain()}
+	d := &discardingService{domain: newDomain()}
 	s := New(d, func(string) bool { return true }, Limits{})
-	if _, err := s.Import(t.Context(), someone, ImportRequest{Namespace: "ns", File: f, Size: info.Size()}); err != nil || d.n != n {
+	if _, err := s.Import(t.Context(), testActor, ImportRequest{Namespace: "ns", File: f, Size: info.Size()}); err != nil || d.n != n {
 		t.Fatal(d.n, err)
 	}
 	if grown := int64(d.peak) - int64(before.HeapInuse); grown > 32<<20 {
@@ -358,7 +358,7 @@ func TestChooseUsesArchiveIndexDespiteInvalidItems(t *testing.T) {
 	f := zipOf(t, file{"g/x", "x"}, file{"g/a", "new"}, file{"g/b", "new"}, file{".metadata.yml",
 		"metadata:\n- dataId: x\n  group: g\n  type: text\n  desc: " + strings.Repeat("y", config.MaxDesc+1) + "\n- dataId: a\n  group: g\n  type: text\n- dataId: b\n  group: g\n  type: text\n"})
 	ticked := map[int]bool{0: true, 1: true}
-	_, err := d.transfers().Import(t.Context(), someone, ImportRequest{
+	_, err := d.transfers().Import(t.Context(), testActor, ImportRequest{
 		Namespace: publicNS, File: f, Size: f.Size(), Policy: config.Overwrite,
 		Choose: func(place int, _ *Item) Choice { return Choice{Leave: !ticked[place]} },
 	})

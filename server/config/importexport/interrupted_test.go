@@ -22,7 +22,7 @@ func TestInterruptedImportReportsProgressAndCanBeRetried(t *testing.T) {
 	z := zipOf(t, numbered(250)...)
 	req := ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Skip}
 	d.failAt = 2
-	r, err := d.transfers().Import(t.Context(), someone, req)
+	r, err := d.transfers().Import(t.Context(), testActor, req)
 	if r.Succeeded != 100 || fault.KindOf(err) != fault.Unavailable || !strings.Contains(fault.TextOf(err), "100 of 250 configurations were imported, then: there is no leader") {
 		t.Errorf("%d succeeded, %v", r.Succeeded, err)
 	}
@@ -30,11 +30,11 @@ func TestInterruptedImportReportsProgressAndCanBeRetried(t *testing.T) {
 		t.Errorf("%d are there", n)
 	}
 	d.failAt = 0
-	if r, err := d.transfers().Import(t.Context(), someone, req); err != nil || r.Succeeded != 150 || len(r.Skipped) != 100 || d.CountIn("ns") != 250 {
+	if r, err := d.transfers().Import(t.Context(), testActor, req); err != nil || r.Succeeded != 150 || len(r.Skipped) != 100 || d.CountIn("ns") != 250 {
 		t.Errorf("again: %d succeeded, %d skipped, %v", r.Succeeded, len(r.Skipped), err)
 	}
 	d.failAt = d.commands + 1
-	if _, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: "ns2", File: z, Size: z.Size()}); fault.TextOf(err) != "there is no leader" {
+	if _, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: "ns2", File: z, Size: z.Size()}); fault.TextOf(err) != "there is no leader" {
 		t.Errorf("nothing was written, and the error is %v", err)
 	}
 }
@@ -57,7 +57,7 @@ func TestImportOverQuotaWritesNothing(t *testing.T) {
 			d := newDomainWith(c.quota)
 			d.publish(t, c.ns, "g", "000", "there")
 			z := zipOf(t, numbered(6)...)
-			_, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: c.ns, File: z, Size: z.Size(), Policy: config.Overwrite})
+			_, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: c.ns, File: z, Size: z.Size(), Policy: config.Overwrite})
 			if fault.CodeOf(err) != c.code || fault.TextOf(err) != c.text {
 				t.Errorf("got %v", err)
 			}

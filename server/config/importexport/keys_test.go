@@ -26,7 +26,7 @@ func (d *domain) exportOf(t *testing.T, ns string, form Form) *bytes.Reader {
 
 func (d *domain) importOf(t *testing.T, ns string, archive *bytes.Reader, policy config.IfPresent) Report {
 	t.Helper()
-	r, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: ns, File: archive, Size: archive.Size(), Policy: policy})
+	r, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: ns, File: archive, Size: archive.Size(), Policy: policy})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func TestEncryptedConfigurationsKeepTheirDataKey(t *testing.T) {
 			d := newDomain()
 			d.publish(t, "ns", "g", "cipher-kms-db.yaml", "ciphertext 1")
 			z := d.exportOf(t, "ns", form)
-			if _, err := d.Publish(t.Context(), someone, config.PublishRequest{
+			if _, err := d.Publish(t.Context(), testActor, config.PublishRequest{
 				Key: config.Key{Namespace: "ns", Group: "g", DataID: "cipher-kms-db.yaml"}, Content: []byte("ciphertext 2"), Attributes: config.Attributes{EncryptedDataKey: "key 2"},
 			}); err != nil {
 				t.Fatal(err)
@@ -75,7 +75,7 @@ func TestImportWithoutDataKeyProtectsEncryptedContent(t *testing.T) {
 				d.publish(t, "ns", name.Group, name.DataID, "old")
 			}
 			z := zipOf(t, file{name.String(), c.content})
-			got, err := d.transfers().Import(t.Context(), someone, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Overwrite, AllowMissingKeys: c.allow})
+			got, err := d.transfers().Import(t.Context(), testActor, ImportRequest{Namespace: "ns", File: z, Size: z.Size(), Policy: config.Overwrite, AllowMissingKeys: c.allow})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -113,7 +113,7 @@ func TestImportKeepsAttributesMissingFromArchive(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := newDomain()
-			if _, err := d.Publish(t.Context(), someone, whole); err != nil {
+			if _, err := d.Publish(t.Context(), testActor, whole); err != nil {
 				t.Fatal(err)
 			}
 			d.importOf(t, "ns", zipOf(t, append(c.metadata, file{"g/routes", "a: 2"})...), config.Overwrite)

@@ -73,7 +73,7 @@ func echo(_ context.Context, from string, body []byte) ([]byte, error) {
 	return append([]byte(from+" "), body...), nil
 }
 
-func within(t *testing.T) context.Context {
+func timeoutContext(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	t.Cleanup(cancel)
@@ -86,13 +86,13 @@ func TestCallReturnsResponse(t *testing.T) {
 	n.start(t, "b", map[string]Handler{"test/echo": echo, "test/other": nil, "view/echo": echo})
 	large := bytes.Repeat([]byte("x"), 11<<20)
 	for _, body := range [][]byte{nil, []byte("body"), large} {
-		out, err := a.Call(within(t), "b", "test/echo", body)
+		out, err := a.Call(timeoutContext(t), "b", "test/echo", body)
 		if err != nil || !bytes.Equal(out, append([]byte("a "), body...)) {
 			t.Fatalf("got %d bytes, %v", len(out), err)
 		}
 	}
 	addr, _ := n.addr("b")
-	from, out, err := a.CallAddr(within(t), addr, "view/echo", []byte("you"))
+	from, out, err := a.CallAddr(timeoutContext(t), addr, "view/echo", []byte("you"))
 	if err != nil || from != "b" || string(out) != "a you" {
 		t.Fatalf("asked: %q from %q, %v", out, from, err)
 	}
@@ -112,12 +112,12 @@ func TestCallPropagatesFaultsAndHidesInternalErrors(t *testing.T) {
 			return nil, ctx.Err()
 		},
 	})
-	_, err := a.Call(within(t), "b", "test/conflict", nil)
+	_, err := a.Call(timeoutContext(t), "b", "test/conflict", nil)
 	if fault.KindOf(err) != fault.Conflict || fault.TextOf(err) != "ein Satz – mit Strichen" || fault.CodeOf(err) != "some" {
 		t.Errorf("a fault came as %v", err)
 	}
 	for _, method := range []string{"test/secret", "test/panic", "test/none"} {
-		if _, err := a.Call(within(t), "b", method, nil); fault.KindOf(err) != fault.Internal || bytes.Contains([]byte(err.Error()), []byte("secret")) {
+		if _, err := a.Call(timeoutContext(t), "b", method, nil); fault.KindOf(err) != fault.Internal || bytes.Contains([]byte(err.Error()), []byte("secret")) {
 			t.Errorf("%s came as %v", method, err)
 		}
 	}
@@ -131,19 +131,19 @@ func TestCallPropagatesFaultsAndHidesInternalErrors(t *testing.T) {
 func TestUnreachableNodeIsUnavailable(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
-	if _, err := a.Call(within(t), "b", "test/echo", nil); fault.KindOf(err) != fault.Unavailable || fault.CodeOf(err) != NotSent {
+	if _, err := a.Call(timeoutContext(t), "b", "test/echo", nil); fault.KindOf(err) != fault.Unavailable || fault.CodeOf(err) != NotSent {
 		t.Fatalf("an unknown node: %v", err)
 	}
 	_, stop := n.start(t, "b", map[string]Handler{"test/echo": echo})
-	if _, err := a.Call(within(t), "b", "test/echo", nil); err != nil {
+	if _, err := a.Call(timeoutContext(t), "b", "test/echo", nil); err != nil {
 		t.Fatal(err)
 	}
 	stop()
-	if _, err := a.Call(within(t), "b", "test/echo", nil); fault.KindOf(err) != fault.Unavailable {
+	if _, err := a.Call(timeoutContext(t), "b", "test/echo", nil); fault.KindOf(err) != fault.Unavailable {
 		t.Fatalf("a node that is gone: %v", err)
 	}
 	n.move("c", n.addrs["a"])
-	if _, err := a.Call(within(t), "c", "test/echo", nil); fault.KindOf(err) != fault.Unavailable {
+	if _, err := a.Call(timeoutContext(t), "c", "test/echo", nil); fault.KindOf(err) != fault.Unavailable {
 		t.Fatalf("another node is at its address: %v", err)
 	}
 }
@@ -153,12 +153,12 @@ func TestCallFollowsAddressChange(t *testing.T) {
 	a, _ := n.start(t, "a", nil)
 	handlers := map[string]Handler{"test/echo": echo}
 	_, stop := n.start(t, "b", handlers)
-	if _, err := a.Call(within(t), "b", "test/echo", nil); err != nil {
+	if _, err := a.Call(timeoutContext(t), "b", "test/echo", nil); err != nil {
 		t.Fatal(err)
 	}
 	stop()
 	n.start(t, "b", handlers)
-	if _, err := a.Call(within(t), "b", "test/echo", nil); err != nil {
+	if _, err := a.Call(timeoutContext(t), "b", "test/echo", nil); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -168,7 +168,7 @@ func TestCallWorksAfterForget(t *testing.T) {
 	a, _ := n.start(t, "a", nil)
 	n.start(t, "c", map[string]Handler{"test/echo": echo})
 	a.Forget("c")
-	if _, err := a.Call(within(t), "c", "test/echo", nil); err != nil {
+	if _, err := a.Call(timeoutContext(t), "c", "test/echo", nil); err != nil {
 		t.Fatal(err)
 	}
 }
