@@ -83,8 +83,8 @@ func journalDomains() (all []string) {
 	return all
 }
 
-// strangers returns one layer per package, so that none may import another.
-func strangers(dirs []string) (all []layer) {
+// isolatedLayers returns one layer per package, so that none may import another.
+func isolatedLayers(dirs []string) (all []layer) {
 	for _, dir := range dirs {
 		all = append(all, layer{"domains know no other domain", []string{dir}, with(small, []string{dir})})
 	}
@@ -95,7 +95,7 @@ func with(lists ...[]string) []string { return slices.Concat(lists...) }
 
 // layers defines the allowed imports. A package belongs to the first layer that matches. A package without a
 // layer fails the test, so each new package must be assigned one.
-var layers = slices.Concat(strangers(domains), []layer{
+var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"small packages import nothing of ours but small ones", small, small},
 	{"approvals know the domains", []string{"server/approval"}, with(small, domains, []string{"server/approval"})},
 	{"archives know the domains", []string{"server/backup"}, with(small, domains, []string{"server/backup"})},

@@ -64,14 +64,14 @@ func TestAssetsLoadNoExternalResources(t *testing.T) {
 // add to them.
 func TestBundleSizeLimits(t *testing.T) {
 	page := map[string]int{}
-	load(t, page, manifest["console.js"])
-	load(t, page, manifest["console.css"])
+	addSizes(t, page, manifest["console.js"])
+	addSizes(t, page, manifest["console.css"])
 	for _, c := range []struct {
 		name string
 		most int // KiB
 	}{{"editor.js", 250}, {"chart.js", 40}} {
 		all := maps.Clone(page)
-		load(t, all, manifest[c.name])
+		addSizes(t, all, manifest[c.name])
 		if got := sum(all) - sum(page); got > c.most<<10 {
 			t.Errorf("%s adds %d KiB, more than %d", c.name, got>>10, c.most)
 		} else {
@@ -90,9 +90,9 @@ var (
 	lazy     = regexp.MustCompile(`import\("\./([^"]+)"\)`)
 )
 
-// load adds the gzipped sizes of file and its imports to sizes. Lazy imports count too, except for other entry
+// addSizes adds the gzipped sizes of file and its imports to sizes. Lazy imports count too, except for other entry
 // points, which are measured separately.
-func load(t *testing.T, sizes map[string]int, file string) {
+func addSizes(t *testing.T, sizes map[string]int, file string) {
 	t.Helper()
 	if _, done := sizes[file]; done {
 		return
@@ -115,11 +115,11 @@ func load(t *testing.T, sizes map[string]int, file string) {
 		entries[hashed] = true
 	}
 	for _, m := range imported.FindAllSubmatch(b, -1) {
-		load(t, sizes, string(m[1]))
+		addSizes(t, sizes, string(m[1]))
 	}
 	for _, m := range lazy.FindAllSubmatch(b, -1) {
 		if !entries[string(m[1])] {
-			load(t, sizes, string(m[1]))
+			addSizes(t, sizes, string(m[1]))
 		}
 	}
 }

@@ -248,7 +248,7 @@ func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
 		// Another user publishes just before the import's command is applied.
 		other, state := config.New(clock.System{}, config.Options{})
 		_ = state
-		other.Use(direct{b.held}, b)
+		other.Use(directJournal{b.held}, b)
 		for _, id := range []string{"new", "old"} {
 			if _, err := other.Publish(context.Background(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("meanwhile")}); err != nil {
 				t.Error(err)
@@ -265,10 +265,10 @@ func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
 	}
 }
 
-// direct is a journal that applies commands directly to the state.
-type direct struct{ state *config.State }
+// directJournal is a journal that applies commands directly to the state.
+type directJournal struct{ state *config.State }
 
-func (d direct) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d directJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	out, _, err := d.state.Decide(cmd)
 	return journal.Result{Outcome: out}, err
 }

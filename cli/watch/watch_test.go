@@ -63,8 +63,8 @@ func (h *testFeed) serve(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// breaking proxies connections to addr and cuts each one mid-line after the given number of response bytes.
-func breaking(t *testing.T, addr string, after int64) (string, func() int) {
+// cuttingProxy proxies connections to addr and cuts each one mid-line after the given number of response bytes.
+func cuttingProxy(t *testing.T, addr string, after int64) (string, func() int) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -104,8 +104,8 @@ func breaking(t *testing.T, addr string, after int64) (string, func() int) {
 	}
 }
 
-// lines is a writer that closes full once it has received want lines.
-type lines struct {
+// lineCounter is a writer that closes full once it has received want lines.
+type lineCounter struct {
 	mu   sync.Mutex
 	b    bytes.Buffer
 	n    int
@@ -113,9 +113,11 @@ type lines struct {
 	full chan struct{}
 }
 
-func newLines(want int) *lines { return &lines{want: want, full: make(chan struct{})} }
+func newLineCounter(want int) *lineCounter {
+	return &lineCounter{want: want, full: make(chan struct{})}
+}
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *lineCounter) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.n += bytes.Count(p, []byte("\n"))
@@ -126,18 +128,18 @@ func (l *lines) Write(p []byte) (int, error) {
 	return l.b.Write(p)
 }
 
-func (l *lines) String() string {
+func (l *lineCounter) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.String()
 }
 
-// watched runs the command until it has printed want lines, and returns its stdout and stderr.
-func watched(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr string) {
+// runWatch runs the command until it has printed want lines, and returns its stdout and stderr.
+func runWatch(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr string) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	out, errOut := newLines(want), newLines(0)
+	out, errOut := newLineCounter(want), newLineCounter(0)
 	if c.timing == (timing{}) {
 		c.timing = timing{minBackoff: time.Millisecond, maxBackoff: 10 * time.Millisecond, idleTimeout: 30 * time.Second}
 	}
@@ -166,9 +168,9 @@ func watched(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr string
 func TestWatchPrintsEventsExactlyOnceAcrossReconnects(t *testing.T) {
 	const n = 10_000
 	h := NewTestFeed(t, 0)
-	addr, cuts := breaking(t, h.Addr, 150_001)
+	addr, cuts := cuttingProxy(t, h.Addr, 150_001)
 	start := h.Last()
-	out, _ := watched(t, n, Cmd{Since: strconv.FormatUint(start, 10), JSON: true, ServerFlags: client.ServerFlags{Server: "http://" + addr}}, func() {
+	out, _ := runWatch(t, n, Cmd{Since: strconv.FormatUint(start, 10), JSON: true, ServerFlags: client.ServerFlags{Server: "http://" + addr}}, func() {
 		for i := range n {
 			h.Append(feed.Event{Kind: feed.ConfigPublished, Namespace: "public", Group: "DEFAULT_GROUP", DataID: fmt.Sprint(i)})
 		}
@@ -200,7 +202,7 @@ func TestWatchPrintsOneLinePerEvent(t *testing.T) {
 	} {
 		h.Append(e)
 	}
-	out, stderr := watched(t, 5, Cmd{Since: "0", ServerFlags: client.ServerFlags{Server: "http://" + h.Addr}}, nil)
+	out, stderr := runWatch(t, 5, Cmd{Since: "0", ServerFlags: client.ServerFlags{Server: "http://" + h.Addr}}, nil)
 	got := strings.Split(strings.TrimSuffix(out, "\n"), "\n")
 	for i, want := range []string{
 		"config.published  dev/g/app.yaml  revision 42  by alice  from 10.0.0.7",
@@ -227,14 +229,14 @@ func TestWatchFiltersAndReportsGaps(t *testing.T) {
 	}
 	since := strconv.FormatUint(begin, 10)
 	server := client.ServerFlags{Server: "http://" + h.Addr}
-	out, stderr := watched(t, 1, Cmd{Since: since, Namespace: "dev", Kind: "config", Text: "aPP28", ServerFlags: server}, nil)
+	out, stderr := runWatch(t, 1, Cmd{Since: since, Namespace: "dev", Kind: "config", Text: "aPP28", ServerFlags: server}, nil)
 	if !strings.Contains(out, "dev/g/App28") || strings.Count(out, "\n") != 1 {
 		t.Errorf("stdout:\n%s", out)
 	}
 	if !strings.Contains(stderr, "missed at least 50 events") {
 		t.Errorf("stderr:\n%s", stderr)
 	}
-	out, _ = watched(t, 2, Cmd{Since: since, Text: "aPP28", JSON: true, ServerFlags: server}, nil)
+	out, _ = runWatch(t, 2, Cmd{Since: since, Text: "aPP28", JSON: true, ServerFlags: server}, nil)
 	if !strings.HasPrefix(out, `{"kind":"gap","missed":50}`) {
 		t.Errorf("stdout with --json:\n%s", out)
 	}
@@ -276,7 +278,7 @@ func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 		_, _ = io.Copy(second, to)
 	})
 	c := Cmd{ServerFlags: client.ServerFlags{Server: "http://" + stuck.Addr().String()}, timing: timing{minBackoff: time.Millisecond, maxBackoff: time.Millisecond, idleTimeout: 200 * time.Millisecond}}
-	out, stderr := watched(t, 1, c, nil)
+	out, stderr := runWatch(t, 1, c, nil)
 	if !strings.Contains(out, "there") || !strings.Contains(stderr, "reconnecting") {
 		t.Errorf("stdout:\n%s\nstderr:\n%s", out, stderr)
 	}

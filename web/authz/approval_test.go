@@ -19,7 +19,7 @@ import (
 // TestProtectedNamespaceRequiresApprovalByAnotherUser tries each way to change a configuration in a namespace that requires an
 // approval: as a user who may write there, as the author of a request, and without a login.
 func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
 	k := config.Key{Namespace: "prod", Group: "g", DataID: "a"}
 	for user, action := range map[string]string{"alice": auth.ReadWrite, "bob": auth.ReadWrite, "carol": auth.EmergencyWrite, "eve": auth.Read} {

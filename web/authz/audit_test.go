@@ -33,16 +33,16 @@ func linesSince(t *testing.T, s *servertest.Server, last uint64) ([]audit.Entry,
 	return page.Entries[:n], last
 }
 
-// changesNothing matches non-GET routes that aren't audited: queries, heartbeats, and no-ops that exist only for
+// unauditedRoutes matches non-GET routes that aren't audited: queries, heartbeats, and no-ops that exist only for
 // compatibility.
-var changesNothing = regexp.MustCompile(`/(health/server|push/state|service/names|catalog/instances|instance/list|instance/beat|ops/localCache)$`)
+var unauditedRoutes = regexp.MustCompile(`/(health/server|push/state|service/names|catalog/instances|instance/list|instance/beat|ops/localCache)$`)
 
 // failed matches response bodies that report an error or that nothing was updated.
 var failed = regexp.MustCompile(`"code":([1-9]\d{2,5}),|"updated":\[\]`)
 
 // TestEachChangeWritesOneAuditEntry calls every route as an administrator and as a user without permissions.
 func TestEachChangeWritesOneAuditEntry(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {
 		t.Fatal(err)
@@ -55,17 +55,17 @@ func TestEachChangeWritesOneAuditEntry(t *testing.T) {
 		if s.Users().User("dev") == nil {
 			_ = s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs")
 		}
-		_, _ = askAs(t, s, admin, http.MethodPost, "/nacos/v1/console/namespaces", map[string][]string{"customNamespaceId": {"dev"}, "namespaceName": {"x"}})
+		_, _ = requestAs(t, s, admin, http.MethodPost, "/nacos/v1/console/namespaces", map[string][]string{"customNamespaceId": {"dev"}, "namespaceName": {"x"}})
 	}
-	said := spellings()[0]
+	said := namespaceVariants()[0]
 	said.Set("password", password)
 	for name, value := range map[string]string{"namespaceShowName": "x", "logName": "x", "logLevel": "info", "count": "5", "connectionId": "x"} {
 		said.Set(name, value)
 	}
 	done, refused := 0, 0
-	for _, route := range guarded(s) {
+	for _, route := range guardedRoutes(s) {
 		method, path, _ := strings.Cut(route, " ")
-		if method == http.MethodGet || changesNothing.MatchString(path) {
+		if method == http.MethodGet || unauditedRoutes.MatchString(path) {
 			continue
 		}
 		if method != http.MethodPost || !strings.Contains(path, "/auth/user") {
@@ -74,7 +74,7 @@ func TestEachChangeWritesOneAuditEntry(t *testing.T) {
 			_ = s.Users().Accounts.RemoveUser(ctx, by, "dev")
 		}
 		_, last := linesSince(t, s, 0)
-		status, body := askAs(t, s, admin, method, path, said)
+		status, body := requestAs(t, s, admin, method, path, said)
 		lines, last := linesSince(t, s, last)
 		if status < 300 && !(failed.MatchString(body) && !strings.Contains(body, `"code":200,`)) && !slices.Contains(open, route) {
 			if done++; len(lines) != 1 || lines[0].Result != audit.Done || lines[0].User != "nacos" || lines[0].IP == "" || lines[0].Via == "" {
@@ -87,7 +87,7 @@ func TestEachChangeWritesOneAuditEntry(t *testing.T) {
 		if route == "PUT /nacos/v3/auth/user" { // same denial as in v1, which is logged only once in ten minutes
 			continue
 		}
-		status, _ = askAs(t, s, guest, method, path, said)
+		status, _ = requestAs(t, s, guest, method, path, said)
 		if lines, _ = linesSince(t, s, last); status == http.StatusForbidden {
 			if refused++; len(lines) != 1 || lines[0].Result != audit.Refused || lines[0].User != "guest" || lines[0].Action != "access.denied" || lines[0].Part != route && lines[0].Part != "user.password" {
 				t.Errorf("%s is refused and leaves %s", route, actions(lines))

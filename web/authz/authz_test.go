@@ -31,8 +31,8 @@ var open = []string{
 
 var part = regexp.MustCompile(`[:*][a-zA-Z]*`)
 
-// guarded returns the API routes, with sample values for path parameters.
-func guarded(s *servertest.Server) []string {
+// guardedRoutes returns the API routes, with sample values for path parameters.
+func guardedRoutes(s *servertest.Server) []string {
 	var all []string
 	for _, route := range s.Routes() {
 		method, path, _ := strings.Cut(route, " ")
@@ -54,7 +54,7 @@ func TestProtectedRoutesRequireLogin(t *testing.T) {
 		{"accessToken", "AUTH_DISABLED"}, {"X-Forwarded-For", "127.0.0.1"}, {"X-Original-URL", "/livez"}, {"X-HTTP-Method-Override", "GET"},
 		{"Authorization", "Bearer eyJhbGciOiJub25lIn0.eyJzdWIiOiJuYWNvcyIsImV4cCI6OTk5OTk5OTk5OX0."},
 	}
-	routes := guarded(s)
+	routes := guardedRoutes(s)
 	if len(routes) < 250 {
 		t.Fatalf("only %d routes were found", len(routes))
 	}

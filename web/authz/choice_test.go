@@ -11,8 +11,8 @@ import (
 // Query parameters select the handler of /nacos/v1/cs/configs. A parameter that doesn't select a handler must
 // not change the required permission.
 func TestActionParametersDoNotBypassPermissions(t *testing.T) {
-	s, prod, _ := fenced(t)
-	revoke(t, s) // only dev:open:* remains
+	s, prod, _ := startWithDevUser(t)
+	restrictToOpenGroup(t, s) // only dev:open:* remains
 	own := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: own, Content: []byte(secret)}); err != nil {
 		t.Fatal(err)

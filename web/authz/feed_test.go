@@ -52,7 +52,7 @@ func readFeed(t *testing.T, s *servertest.Server, login string) (all []feed.Even
 }
 
 func TestFeedShowsOnlyReadableEvents(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	locks := map[string]uint64{}
 	for key, user := range map[string]string{"of dev": "dev", "of nacos": "nacos"} {
 		l, err := s.Locks().Acquire(t.Context(), lock.Actor{User: user}, lock.Request{Key: key, Owner: "w1", Lease: time.Minute})
@@ -104,7 +104,7 @@ func TestFeedShowsOnlyReadableEvents(t *testing.T) {
 }
 
 func TestFeedEndsWhenUserIsDeleted(t *testing.T) {
-	s, prod, _ := fenced(t)
+	s, prod, _ := startWithDevUser(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL+"/nacre/v1/feed", nil)

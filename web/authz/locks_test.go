@@ -10,7 +10,7 @@ import (
 )
 
 func TestLocksBelongToTheUserThatAcquiredThem(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
 		t.Fatal(err)
 	}

@@ -23,8 +23,8 @@ func loginOf(user string) string {
 	return "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+password))
 }
 
-// revoke restricts the user created by fenced to the group "open" in the namespace dev.
-func revoke(t *testing.T, s *servertest.Server) {
+// restrictToOpenGroup restricts the user created by startWithDevUser to the group "open" in the namespace dev.
+func restrictToOpenGroup(t *testing.T, s *servertest.Server) {
 	t.Helper()
 	by := auth.Actor{User: "nacos"}
 	if _, err := s.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "devs", Resource: "dev:open:*", Action: auth.ReadWrite}); err != nil {
@@ -36,7 +36,7 @@ func revoke(t *testing.T, s *servertest.Server) {
 }
 
 func TestLongPollHidesUnreadableChanges(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	for _, take := range []bool{false, true} {
 		form := url.Values{"Listening-Configs": {"a\x02g\x02\x02dev\x01b\x02open\x02\x02dev\x01"}}
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL+"/nacos/v1/cs/configs/listener", strings.NewReader(form.Encode()))
@@ -56,7 +56,7 @@ func TestLongPollHidesUnreadableChanges(t *testing.T) {
 			answer <- strconv.Itoa(res.StatusCode) + string(body)
 		}()
 		for end := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
-			if _, body := askAs(t, s, adminLogin, http.MethodGet, "/nacre/v1/status", nil); strings.Contains(body, `"waitingClients":1`) {
+			if _, body := requestAs(t, s, adminLogin, http.MethodGet, "/nacre/v1/status", nil); strings.Contains(body, `"waitingClients":1`) {
 				break
 			}
 			if time.Now().After(end) {
@@ -65,7 +65,7 @@ func TestLongPollHidesUnreadableChanges(t *testing.T) {
 		}
 		want := "200a%02g%02dev%01\n"
 		if take {
-			revoke(t, s)
+			restrictToOpenGroup(t, s)
 			want = "200"
 		}
 		k := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
@@ -82,7 +82,7 @@ func TestLongPollHidesUnreadableChanges(t *testing.T) {
 }
 
 func TestUDPPushStopsWhenPermissionIsRevoked(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	conn, err := net.ListenPacket("udp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -106,7 +106,7 @@ func TestUDPPushStopsWhenPermissionIsRevoked(t *testing.T) {
 			t.Fatalf("nobody subscribes to %s", k)
 		}
 	}
-	revoke(t, s)
+	restrictToOpenGroup(t, s)
 	for _, k := range keys {
 		if err := s.Naming().HTTP.Register(naming.Actor{}, k, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true}); err != nil {
 			t.Fatal(err)

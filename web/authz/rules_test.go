@@ -18,9 +18,9 @@ import (
 
 const secret = "nobody of dev may see this"
 
-// fenced starts a server with a user who has full access to the namespace dev only. The namespaces prod and
+// startWithDevUser starts a server with a user who has full access to the namespace dev only. The namespaces prod and
 // public each contain a configuration and a service.
-func fenced(t *testing.T) (s *servertest.Server, prod config.Key, service naming.Key) {
+func startWithDevUser(t *testing.T) (s *servertest.Server, prod config.Key, service naming.Key) {
 	s = start(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil {
@@ -43,9 +43,9 @@ func fenced(t *testing.T) (s *servertest.Server, prod config.Key, service naming
 	return s, prod, service
 }
 
-// spellings returns request parameters that select the namespace in every possible way, mixing permitted and
+// namespaceVariants returns request parameters that select the namespace in every possible way, mixing permitted and
 // forbidden namespaces.
-func spellings() (all []url.Values) {
+func namespaceVariants() (all []url.Values) {
 	base := url.Values{
 		"dataId": {"a"}, "group": {"g"}, "groupName": {"g"}, "serviceName": {"a"}, "pageNo": {"1"}, "pageSize": {"10"}, "ip": {"10.0.0.1"}, "port": {"80"}, "ephemeral": {"false"},
 		"content": {"changed"}, "weight": {"3"}, "enabled": {"false"}, "role": {"r"}, "username": {"dev"}, "newPassword": {password}, "resource": {"*:*:*"}, "action": {"rw"},
@@ -76,14 +76,14 @@ func spellings() (all []url.Values) {
 }
 
 func TestNamespaceWriterCannotAccessOtherNamespaces(t *testing.T) {
-	s, prod, service := fenced(t)
+	s, prod, service := startWithDevUser(t)
 	before := s.Configs().Revision()
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	done := map[string]int{}
-	for _, route := range guarded(s) {
+	for _, route := range guardedRoutes(s) {
 		method, path, _ := strings.Cut(route, " ")
-		for _, said := range spellings() {
-			status, body := askAs(t, s, login, method, path, said)
+		for _, said := range namespaceVariants() {
+			status, body := requestAs(t, s, login, method, path, said)
 			if strings.Contains(body, secret) {
 				t.Errorf("%s with %s shows %.300s", route, said.Encode(), body)
 				break
@@ -116,7 +116,7 @@ func TestNamespaceWriterCannotAccessOtherNamespaces(t *testing.T) {
 var anyMethodReads = regexp.MustCompile(`/ns/(service/names|catalog/instances|instance/statuses|instance/statuses/x)$|/console/ns/instance/list$`)
 
 func TestReadOnlyUserCannotWrite(t *testing.T) {
-	s, prod, service := fenced(t)
+	s, prod, service := startWithDevUser(t)
 	by := auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(t.Context(), by, "viewer", password, "viewers"); err != nil {
 		t.Fatal(err)
@@ -129,9 +129,9 @@ func TestReadOnlyUserCannotWrite(t *testing.T) {
 	harmless := map[string]bool{ // these change nothing, or only the user's own data
 		"POST /nacos/v1/cs/configs/listener": true, "PUT /nacos/v1/auth/users": true, "PUT /nacos/v3/auth/user": true, "POST /nacre/v1/validate": true,
 	}
-	for _, route := range guarded(s) {
+	for _, route := range guardedRoutes(s) {
 		method, path, _ := strings.Cut(route, " ")
-		status, _ := askAs(t, s, login, method, path, spellings()[7])
+		status, _ := requestAs(t, s, login, method, path, namespaceVariants()[7])
 		if r := s.Configs().Revision(); r != before && !strings.HasSuffix(path, "/capacity") { // reading a quota creates it, as in Nacos
 			t.Errorf("%s changes something: %d", route, status)
 		}
@@ -147,15 +147,15 @@ func TestReadOnlyUserCannotWrite(t *testing.T) {
 }
 
 func TestRepeatedKeyParameterIsRejected(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
-	if status, body := askAs(t, s, login, http.MethodGet, "/nacos/v1/cs/configs", url.Values{"tenant": {"dev", "prod"}, "dataId": {"a"}, "group": {"g"}}); status != 400 || !strings.Contains(body, "twice") {
+	if status, body := requestAs(t, s, login, http.MethodGet, "/nacos/v1/cs/configs", url.Values{"tenant": {"dev", "prod"}, "dataId": {"a"}, "group": {"g"}}); status != 400 || !strings.Contains(body, "twice") {
 		t.Errorf("%d %s", status, body)
 	}
 }
 
-// askAs sends the parameters in the query for GET and DELETE, and as a form otherwise.
-func askAs(t *testing.T, s *servertest.Server, login, method, path string, said url.Values) (int, string) {
+// requestAs sends the parameters in the query for GET and DELETE, and as a form otherwise.
+func requestAs(t *testing.T, s *servertest.Server, login, method, path string, said url.Values) (int, string) {
 	t.Helper()
 	target, body := s.URL+path, io.Reader(nil)
 	if method == http.MethodGet || method == http.MethodDelete {
@@ -184,7 +184,7 @@ func askAs(t *testing.T, s *servertest.Server, login, method, path string, said 
 }
 
 func TestNativeAPIEnforcesNamespacePermissions(t *testing.T) {
-	s, prod, _ := fenced(t)
+	s, prod, _ := startWithDevUser(t)
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	put := func(query, content string) int {
 		t.Helper()

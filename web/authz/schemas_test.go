@@ -10,7 +10,7 @@ import (
 
 // TestRulesFollowPermissions lets dev, who may write the namespace dev, manage validation rules there and nowhere else.
 func TestRulesFollowPermissions(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	body := func(namespace string) string {
 		return `{"namespaces":["` + namespace + `"],"dataId":"*","schema":"{}"}`
 	}

@@ -15,10 +15,10 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 )
 
-// TestViewersGetNoSecrets sends all requests of ofDev for a user who may view and write, and edits what the user gets.
+// TestViewersGetNoSecrets sends all requests of devRequests for a user who may view and write, and edits what the user gets.
 func TestViewersGetNoSecrets(t *testing.T) {
-	s, _, _ := fenced(t)
-	marked(t, s)
+	s, _, _ := startWithDevUser(t)
+	seedMarkedData(t, s)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	for user, action := range map[string]string{"viewer": auth.ViewWrite, "deployer": auth.Write} {
 		if err := s.Users().Accounts.AddUser(ctx, by, user, password, user+"s"); err != nil {
@@ -66,7 +66,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 		}
 		return status, body
 	}
-	for _, one := range ofDev {
+	for _, one := range devRequests {
 		method, target, _ := strings.Cut(fill.Replace(one.request), " ")
 		if one.writes || method != http.MethodGet || strings.HasSuffix(target, "=SET") { // there is no change set
 			continue

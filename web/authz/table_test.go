@@ -15,9 +15,9 @@ import (
 // mark is a text in the configurations and instances of the namespace dev. A response that contains it shows data of dev.
 const mark = "marked"
 
-// marked creates the objects that the requests in ofDev access: the same configurations and instances in the namespaces
+// seedMarkedData creates the objects that the requests in devRequests access: the same configurations and instances in the namespaces
 // dev and prod. It returns the row ID of configuration "a" in each namespace.
-func marked(t *testing.T, s *servertest.Server) (ids map[string]string) {
+func seedMarkedData(t *testing.T, s *servertest.Server) (ids map[string]string) {
 	t.Helper()
 	ctx, ids := t.Context(), map[string]string{}
 	for _, ns := range []string{"dev", "prod"} {
@@ -44,9 +44,9 @@ func marked(t *testing.T, s *servertest.Server) (ids map[string]string) {
 	return ids
 }
 
-// ofDev contains requests that access only the namespace dev. ID stands for the row ID of its configuration, NID for the
+// devRequests contains requests that access only the namespace dev. ID stands for the row ID of its configuration, NID for the
 // ID of a history entry, REV for the revision of the configuration, and SET for the ID of a change set.
-var ofDev = []struct {
+var devRequests = []struct {
 	request string
 	form    string // form or JSON body
 	writes  bool
@@ -126,8 +126,8 @@ var ofDev = []struct {
 }
 
 func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
-	s, _, _ := fenced(t)
-	ids := marked(t, s)
+	s, _, _ := startWithDevUser(t)
+	ids := seedMarkedData(t, s)
 	by := auth.Actor{User: "nacos"}
 	for user, action := range map[string]string{"reader": auth.Read, "writer": auth.Write, "stranger": ""} {
 		if err := s.Users().Accounts.AddUser(t.Context(), by, user, password, user+"s"); err != nil {
@@ -149,7 +149,7 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 		t.Fatal(err)
 	}
 	fill := strings.NewReplacer("SET", set[0].Set, "NID", wireID(rows.Items[0].NID), "ID", ids["dev"], "REV", wireID(int64(s.Configs().Item(k).Formal.Revision)))
-	for _, one := range ofDev {
+	for _, one := range devRequests {
 		method, target, _ := strings.Cut(fill.Replace(one.request), " ")
 		for _, user := range []string{"stranger", "reader", "writer"} { // the writer comes last, because it may delete what the others request
 			status, body := send(t, s, loginOf(user), method, target, one.form)
@@ -179,11 +179,11 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 			t.Errorf("the %s clones from another namespace: %d %s", user, status, answer)
 		}
 	}
-	// Publish the configuration again, because the last request of ofDev deleted it.
+	// Publish the configuration again, because the last request of devRequests deleted it.
 	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte(mark)}); err != nil {
 		t.Fatal(err)
 	}
-	if status, _ := askAs(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", url.Values{"customNamespaceId": {"dev"}, "namespaceName": {"x"}}); status != http.StatusOK {
+	if status, _ := requestAs(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", url.Values{"customNamespaceId": {"dev"}, "namespaceName": {"x"}}); status != http.StatusOK {
 		t.Fatal(status)
 	}
 	own := wireID(s.Configs().Item(k).Formal.ID)
@@ -201,9 +201,9 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 }
 
 func TestNamespacesAreShownToTheirUsers(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	for _, id := range []string{"dev", "prod"} {
-		if status, _ := askAs(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", url.Values{"customNamespaceId": {id}, "namespaceName": {"name of " + id}}); status != http.StatusOK {
+		if status, _ := requestAs(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", url.Values{"customNamespaceId": {id}, "namespaceName": {"name of " + id}}); status != http.StatusOK {
 			t.Fatal(status)
 		}
 	}
@@ -216,7 +216,7 @@ func TestNamespacesAreShownToTheirUsers(t *testing.T) {
 	}
 	for _, path := range []string{"/nacos/v1/console/namespaces", "/nacos/v2/console/namespace/list", "/nacos/v3/admin/core/namespace/list", "/nacos/v3/console/core/namespace/list", "/nacre/v1/namespaces"} {
 		for login, want := range map[string][3]bool{adminLogin: {true, true, true}, devLogin: {true, false, false}, loginOf("guest"): {}} {
-			status, body := askAs(t, s, login, http.MethodGet, path, nil)
+			status, body := requestAs(t, s, login, http.MethodGet, path, nil)
 			if got := [3]bool{strings.Contains(body, "name of dev"), strings.Contains(body, "name of prod"), strings.Contains(body, "Default")}; status != http.StatusOK || got != want {
 				t.Errorf("%s shows dev, prod and public as %v, want %v: %d %s", path, got, want, status, body)
 			}

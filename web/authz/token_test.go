@@ -12,8 +12,8 @@ import (
 
 // TestTokensAreLimitedToTheirScope sends the requests for the namespace dev with an administrator's API tokens.
 func TestTokensAreLimitedToTheirScope(t *testing.T) {
-	s, _, _ := fenced(t)
-	ids := marked(t, s)
+	s, _, _ := startWithDevUser(t)
+	ids := seedMarkedData(t, s)
 	login := func(access string, namespaces ...string) string {
 		secret, _, err := s.Users().APITokens.Create(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: access + strings.Join(namespaces, "-"), Access: access, Namespaces: namespaces})
 		if err != nil {
@@ -27,7 +27,7 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 		t.Fatal(rows, err)
 	}
 	fill := strings.NewReplacer("NID", wireID(rows.Items[0].NID), "ID", ids["dev"], "REV", "1")
-	for _, one := range ofDev {
+	for _, one := range devRequests {
 		if strings.Contains(one.request, "SET") {
 			continue
 		}

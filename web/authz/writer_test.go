@@ -57,7 +57,7 @@ func upload(t *testing.T, s *servertest.Server, login, target string, files ...s
 }
 
 func TestNamespaceWritersCanImportArchives(t *testing.T) {
-	s, _, _ := fenced(t)
+	s, _, _ := startWithDevUser(t)
 	if status, body := send(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", "customNamespaceId=dev&namespaceName=dev"); status != http.StatusOK {
 		t.Fatal(status, body)
 	}
@@ -74,7 +74,7 @@ func TestNamespaceWritersCanImportArchives(t *testing.T) {
 			t.Errorf("%sprod is answered with %d %s", path, status, body)
 		}
 	}
-	revoke(t, s) // only the group "open" remains
+	restrictToOpenGroup(t, s) // only the group "open" remains
 	for i, path := range paths {
 		name := string(rune('p'+i)) + ".txt"
 		status, body := upload(t, s, devLogin, path+"dev", "g/"+name, "open/"+name)
@@ -87,7 +87,7 @@ func TestNamespaceWritersCanImportArchives(t *testing.T) {
 }
 
 func TestNamespaceWritersCanPromoteCanaries(t *testing.T) {
-	s, prod, _ := fenced(t)
+	s, prod, _ := startWithDevUser(t)
 	own := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	for _, k := range []config.Key{own, prod} {
 		for _, more := range []string{"formal", "variant&betaIps=10.0.0.9"} {

@@ -30,7 +30,7 @@ func withTeams(t *testing.T) (*site, func(resource, action string) *browser) {
 		name := strings.Repeat("u", n)
 		s.post("/console/users", fields("name", name, "password", password, "role", name)).is(303)
 		s.post("/console/users/permit", fields("role", name, "resource", resource, "action", action)).is(303)
-		b := s.another(t)
+		b := s.newBrowser(t)
 		b.tryLogin(name, password).is(303)
 		b.csrf = first(csrfField, b.get("/console/account").body)
 		return b
@@ -90,7 +90,7 @@ func TestWritersChangeTheirNamespace(t *testing.T) {
 	writer.follow(writer.post("/console/configs/delete", selection("pay/cards"))).is(200, "2 configurations")
 	writer.get("/console/deleted?ns=dev").is(200, "cards", "Restore")
 	file := zipOf(t, [2]string{"shop/new", "x"})
-	writer.follow(writer.post("/console/transfer/confirm", hidden(writer.follow(writer.upload("dev", file))))).is(200, "Imported 1")
+	writer.follow(writer.post("/console/transfer/confirm", importForm(writer.follow(writer.upload("dev", file))))).is(200, "Imported 1")
 	writer.upload("prod", file).is(403)
 	if s.entry("prod", "shop", "new") != nil {
 		t.Error("imported to a namespace of others")
@@ -160,7 +160,7 @@ func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
 	shop.post("/console/configs/delete", selection("pay/cards")).is(403)
 
 	file := zipOf(t, [2]string{"shop/new", "x"}, [2]string{"pay/cards", "x"})
-	form := hidden(shop.follow(shop.upload("dev", file)).is(200, "No permission 1"))
+	form := importForm(shop.follow(shop.upload("dev", file)).is(200, "No permission 1"))
 	form.Add("row", "1") // the preview has no checkbox for it
 	shop.follow(shop.post("/console/transfer/confirm", form)).is(200, "Imported 1", "no permission to change cards")
 	if got := s.entry("dev", "pay", "cards"); string(got.Content) != "v: 1" {

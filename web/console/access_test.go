@@ -43,7 +43,7 @@ func TestUsersWithoutPermissionsSeeNothing(t *testing.T) {
 	s := signedIn(t, servertest.With(withAuth))
 	s.post("/console/namespaces", fields("id", "dev", "name", "Development")).is(303)
 	s.post("/console/users", fields("name", "shop", "password", password, "role", "reader")).is(303)
-	shop := s.another(t)
+	shop := s.newBrowser(t)
 	shop.tryLogin("shop", password).to("/")
 	for _, path := range append(routes(t, "GET"), "/", "/nacos") {
 		switch path {
@@ -99,7 +99,7 @@ func TestNamespaceIsRemembered(t *testing.T) {
 
 	s.post("/console/users", fields("name", "tester", "password", password, "role", "testers")).is(303)
 	s.post("/console/users/permit", fields("role", "testers", "resource", "test:*:*", "action", "r")).is(303)
-	tester := s.another(t)
+	tester := s.newBrowser(t)
 	tester.tryLogin("tester", password).is(303)
 	if got := current(tester, "/"); got != "test" {
 		t.Errorf("a user who may only read test sees %s", got)
@@ -112,7 +112,7 @@ func TestNamespaceIsRemembered(t *testing.T) {
 func TestFeedEndsWhenPermissionIsRevoked(t *testing.T) {
 	s := signedIn(t, servertest.With(withAuth))
 	s.post("/console/users", url.Values{"name": {"viewer"}, "password": {password}, "role": {"viewers"}}).is(303)
-	viewer := s.another(t)
+	viewer := s.newBrowser(t)
 	viewer.tryLogin("viewer", password).is(303)
 	if _, res, err := viewer.dial(); err == nil || res == nil || res.StatusCode != http.StatusForbidden {
 		t.Fatalf("without the right: %v", err)
@@ -125,7 +125,7 @@ func TestFeedEndsWhenPermissionIsRevoked(t *testing.T) {
 		t.Fatal(err)
 	}
 	req.SetBasicAuth("viewer", password) // authenticate like nacre watch
-	stream, err := s.another(t).client.Do(req)
+	stream, err := s.newBrowser(t).client.Do(req)
 	if err != nil || stream.StatusCode != http.StatusOK {
 		t.Fatalf("a program with a login: %v, %v", stream, err)
 	}

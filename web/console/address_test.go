@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// rooted matches attributes whose value is an absolute path.
-var rooted = regexp.MustCompile(`([a-z-]+)="(/[^"/][^"]*|/)"`)
+// absolutePathAttr matches attributes whose value is an absolute path.
+var absolutePathAttr = regexp.MustCompile(`([a-z-]+)="(/[^"/][^"]*|/)"`)
 
 // TestAllLinksUsePathPrefix crawls the console while it is served under a path prefix.
 func TestAllLinksUsePathPrefix(t *testing.T) {
@@ -37,7 +37,7 @@ func TestAllLinksUsePathPrefix(t *testing.T) {
 		if !strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") {
 			continue
 		}
-		for _, link := range rooted.FindAllStringSubmatch(a.body, -1) {
+		for _, link := range absolutePathAttr.FindAllStringSubmatch(a.body, -1) {
 			below, ok := strings.CutPrefix(link[2], "/tools/nacre")
 			if ok && link[1] == "href" {
 				todo = append(todo, strings.ReplaceAll(below, "&amp;", "&"))

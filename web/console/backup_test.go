@@ -173,7 +173,7 @@ func TestIdlePageDoesNotExtendSession(t *testing.T) {
 	s := newSite(t, servertest.With(func(s *settings.Settings) { s.ConsoleSessionIdle = idle }))
 	s.clock.stop()
 	s.login()
-	used := s.another(t)
+	used := s.newBrowser(t)
 	used.login()
 	for range 2 {
 		s.later(idle * 2 / 5)

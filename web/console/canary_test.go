@@ -22,7 +22,7 @@ func (s *site) pod(ip, app string, labels map[string]string, dataID string) cana
 		all["app_"+k] = v
 	}
 	c := delivery.Client{ID: ip, Transport: delivery.GRPC, IP: ip, Remote: ip + ":1", App: app, SDK: "test:v1", Labels: all}
-	session := s.Delivery().Open(c, nobody{})
+	session := s.Delivery().Open(c, noopNotifier{})
 	s.t.Cleanup(session.Close)
 	if _, err := session.Listen([]delivery.Watch{{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID}, MD5: "-"}}); err != nil {
 		s.t.Fatal(err)
@@ -45,7 +45,7 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	sees := func(percent int) string { return fmt.Sprintf("%d of 30 subscribed clients match", matching[percent]) }
 	receive := func(percent int) string { return fmt.Sprintf("%d clients receive this canary", matching[percent]) }
 
-	review := s.reviewed("a.txt", "content", "two\r\n").is(http.StatusOK, sees(10), "Published", "zone=z1 10 clients", "shop 30 clients")
+	review := s.editAndReview("a.txt", "content", "two\r\n").is(http.StatusOK, sees(10), "Published", "zone=z1 10 clients", "shop 30 clients")
 	again := s.postParts(reviewPath, review.form(publishPath, "for", "some", "percent", "50", "do", "clients"), nil).is(http.StatusOK, sees(50))
 	if f := again.form(publishPath); f.Get("for") != "some" || f.Get("percent") != "50" {
 		t.Errorf("the choice was lost: %v", f)
@@ -53,12 +53,12 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	s.postParts(publishPath, review.form(publishPath, "for", "some", "percent", "0"), nil).is(http.StatusBadRequest, "Enter a whole number from 1 to 100.")
 	s.follow(s.postParts(publishPath, review.form(publishPath, "for", "some"), nil)).is(http.StatusOK, "10% of all clients", receive(10))
 	first := s.gray("a.txt", canary.GrayPercent)
-	if first == nil || first.Rule != canary.PercentRule(10) || string(first.Content) != "two\n" || string(s.held("a.txt").Content) != "one\n" {
+	if first == nil || first.Rule != canary.PercentRule(10) || string(first.Content) != "two\n" || string(s.storedEntry("a.txt").Content) != "one\n" {
 		t.Fatalf("the canary is %+v", first)
 	}
 
-	s.get(canaryPath+"/clients"+keyIn("a.txt", "gray", "percent", "by", "percent", "percent", "50")).is(http.StatusOK, sees(50), "canary percent")
-	open := s.get(canaryPath+keyIn("a.txt", "widen", "percent")).is(http.StatusOK, "Clients of this canary", sees(10))
+	s.get(canaryPath+"/clients"+keyQuery("a.txt", "gray", "percent", "by", "percent", "percent", "50")).is(http.StatusOK, sees(50), "canary percent")
+	open := s.get(canaryPath+keyQuery("a.txt", "widen", "percent")).is(http.StatusOK, "Clients of this canary", sees(10))
 	s.post(widenPath, open.form(widenPath, "percent", "101")).is(http.StatusBadRequest, "Enter a whole number from 1 to 100.")
 	s.post(widenPath, open.form(widenPath, "percent", "50", "do", "clients")).is(http.StatusOK, sees(50))
 	widened := s.follow(s.post(widenPath, open.form(widenPath, "percent", "50"))).is(http.StatusOK, "50% of all clients", receive(50))
@@ -69,7 +69,7 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	}
 	s.post(widenPath, open.form(widenPath, "percent", "90")).is(http.StatusConflict, "Check the rollout")
 
-	open = s.get(canaryPath + keyIn("a.txt", "widen", "percent"))
+	open = s.get(canaryPath + keyQuery("a.txt", "widen", "percent"))
 	s.follow(s.post(widenPath, open.form(widenPath, "by", "app", "client-app", "shop", "other-apps", "pay"))).is(http.StatusOK, "Clients of shop, pay", "30 clients receive this canary")
 	if s.gray("a.txt", canary.GrayPercent) != nil {
 		t.Error("the canary for a percentage is still there")
@@ -78,7 +78,7 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	if g := s.gray("a.txt", name); g == nil || g.Rule != canary.LabelRule("AppName=shop,pay") || string(g.Content) != "two\n" {
 		t.Fatalf("the canary is %+v", g)
 	}
-	open = s.get(canaryPath+keyIn("a.txt", "widen", name)).is(http.StatusOK, "30 of 30 subscribed clients match")
+	open = s.get(canaryPath+keyQuery("a.txt", "widen", name)).is(http.StatusOK, "30 of 30 subscribed clients match")
 	if f := open.form(widenPath); f.Get("client-app") != "shop" || f.Get("other-apps") != "pay" {
 		t.Errorf("the applications are offered as %v", f)
 	}
@@ -90,9 +90,9 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	}
 	s.post(widenPath, open.form(widenPath, "by", "label", "other-labels", "zone")).is(http.StatusBadRequest, "Enter labels as key=value")
 
-	page := s.get(canaryPath + keyIn("a.txt"))
+	page := s.get(canaryPath + keyQuery("a.txt"))
 	s.post(canaryPath+"/promote", page.form(canaryPath+"/promote")).is(http.StatusSeeOther)
-	if got := string(s.held("a.txt").Content); got != "two\n" || len(s.Configs().Item(s.held("a.txt").Key).Grays) != 0 {
+	if got := string(s.storedEntry("a.txt").Content); got != "two\n" || len(s.Configs().Item(s.storedEntry("a.txt").Key).Grays) != 0 {
 		t.Errorf("after promoting, all clients receive %q", got)
 	}
 }
@@ -102,7 +102,7 @@ func TestWideningDoesNotOverwriteOtherCanaryKind(t *testing.T) {
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}})
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("B"), Gray: &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(5)}})
-	open := s.get(canaryPath + keyIn("a.txt", "widen", "beta"))
+	open := s.get(canaryPath + keyQuery("a.txt", "widen", "beta"))
 	s.post(widenPath, open.form(widenPath, "by", "percent", "percent", "20")).is(http.StatusBadRequest, "Another canary of this type exists: 5% of all clients.")
 	if a, b := s.gray("a.txt", "beta"), s.gray("a.txt", "percent"); string(a.Content) != "A" || string(b.Content) != "B" || b.Rule != canary.PercentRule(5) {
 		t.Errorf("%+v, %+v", a, b)
@@ -116,11 +116,11 @@ func TestCanaryConfirmationsNameTheClientsThatChange(t *testing.T) {
 		s.pod(ip, "shop", nil, "a.txt")
 	}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}})
-	s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "1 client will find no configuration", "All 3 subscribed clients receive this version").
+	s.get(canaryPath+keyQuery("a.txt")).is(http.StatusOK, "1 client will find no configuration", "All 3 subscribed clients receive this version").
 		hides("return to the published version", "The replaced version")
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("B"), Gray: &config.GrayTarget{Name: "other", Rule: canary.LabelRule("AppName=pay")}})
-	s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "1 client returns to the published version", "2 of 3 subscribed clients receive this version", "The replaced version")
+	s.get(canaryPath+keyQuery("a.txt")).is(http.StatusOK, "1 client returns to the published version", "2 of 3 subscribed clients receive this version", "The replaced version")
 }
 
 func TestWideningInProductionRequiresConfirmation(t *testing.T) {
@@ -128,7 +128,7 @@ func TestWideningInProductionRequiresConfirmation(t *testing.T) {
 	s.namespace("prod", "live")
 	k := config.Key{Namespace: "prod", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(5)}})
-	open := s.get(canaryPath+keyIn("a.txt", "ns", "prod", "widen", "percent")).is(http.StatusOK, "Type live to confirm")
+	open := s.get(canaryPath+keyQuery("a.txt", "ns", "prod", "widen", "percent")).is(http.StatusOK, "Type live to confirm")
 	again := s.post(widenPath, open.form(widenPath, "percent", "40", "typed", "prod")).is(http.StatusBadRequest, "The name does not match.")
 	if f := again.form(widenPath); f.Get("percent") != "40" || s.Configs().Item(k).Gray(canary.GrayPercent).Rule != canary.PercentRule(5) {
 		t.Errorf("the form has %v", f)
@@ -143,8 +143,8 @@ func TestReadersSeeCanariesWithoutButtons(t *testing.T) {
 	s := signedIn(t, servertest.With(withAuth))
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(5)}})
-	s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "Change clients", "Promote", "Stop canary")
+	s.get(canaryPath+keyQuery("a.txt")).is(http.StatusOK, "Change clients", "Promote", "Stop canary")
 	reader := s.member(t, "reader", "public:*:*", "r")
-	reader.get(canaryPath+keyIn("a.txt", "widen", "percent")).is(http.StatusOK, "5% of all clients").hides("Promote", "Stop canary", "Change clients")
+	reader.get(canaryPath+keyQuery("a.txt", "widen", "percent")).is(http.StatusOK, "5% of all clients").hides("Promote", "Stop canary", "Change clients")
 	reader.post(widenPath, fields("ns", "public", "group", "DEFAULT_GROUP", "dataId", "a.txt", "gray", "percent", "by", "percent", "percent", "50")).is(http.StatusForbidden)
 }

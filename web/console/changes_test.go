@@ -77,7 +77,7 @@ func TestChangeCanBeUndoneFromDiffPage(t *testing.T) {
 	older := s.get(link(change, "← Revision [0-9]+")).is(200, "port: 2", "Restore", "Undo this change")
 	s.get(link(older, "Revision [0-9]+ →")).is(200, "port: 3")
 	undo := s.get(link(change, "Undo this change")).is(200, "port: 2")
-	s.follow(s.post("/console/config/restore", filled(undo))).is(200)
+	s.follow(s.post("/console/config/restore", formValues(undo))).is(200)
 	if got := s.content(k); got != "port: 2 # dev\n" {
 		t.Errorf("after undoing: %q", got)
 	}
@@ -110,8 +110,8 @@ func TestSpringProfilesAreMatched(t *testing.T) {
 
 	href := first(regexp.MustCompile(`href="([^"]+)"[^>]*><bdi>order-service-prod`), s.get(compare).body)
 	lines := s.get(href).is(200, "prod (current): order-service-prod.yml", "test: order-service-test.yml", "timeout: 3s")
-	review := s.post("/console/compare/lines", filled(lines)).is(200, "Review order-service-prod.yml", "timeout: 3s")
-	form := filled(review)
+	review := s.post("/console/compare/lines", formValues(lines)).is(200, "Review order-service-prod.yml", "timeout: 3s")
+	form := formValues(review)
 	form.Set("typed", "prod")
 	s.follow(s.post("/console/config/publish", form)).is(200)
 	if got := s.content(config.Key{Namespace: "prod", Group: "g", DataID: "order-service-prod.yml"}); got != "url: prod\ntimeout: 3s\n" {
@@ -161,7 +161,7 @@ func TestChangeSetIsRevertedAsOneChange(t *testing.T) {
 	reader.get(first(link, changes.body)).is(200, "port: 7", "1 more configuration").hides("port: 8", "Revert change")
 	reader.post("/console/changes/set", fields("set", regexp.MustCompile("[^=]+$").FindString(first(link, changes.body)))).is(404)
 
-	done := s.follow(s.post("/console/changes/set", filled(one))).is(200, "Change of 2 configurations", "Reverted")
+	done := s.follow(s.post("/console/changes/set", formValues(one))).is(200, "Change of 2 configurations", "Reverted")
 	if got := s.content(shop); got != before {
 		t.Errorf("after reverting: %q", got)
 	}
@@ -169,6 +169,6 @@ func TestChangeSetIsRevertedAsOneChange(t *testing.T) {
 		t.Error("the page doesn't say that the change was reverted")
 	}
 	s.get(first(link, changes.body)).is(200, "can no longer be reverted", "dev/pay/app.yml").hides("Revert change")
-	s.post("/console/changes/set", filled(one)).is(409, "changed since")
+	s.post("/console/changes/set", formValues(one)).is(409, "changed since")
 	s.get("/console/changes/set?set=x").is(404, "not found")
 }

@@ -28,7 +28,7 @@ func (l *listener) Notify() {
 	}
 }
 
-func (s *site) connects(c delivery.Client) *listener {
+func (s *site) connectListener(c delivery.Client) *listener {
 	c.Transport, c.ConnectedMs = delivery.GRPC, s.clock.Now().UnixMilli()
 	l := &listener{t: s.t, owed: make(chan struct{}, 1)}
 	l.Session = s.Delivery().Open(c, l)
@@ -36,16 +36,16 @@ func (s *site) connects(c delivery.Client) *listener {
 	return l
 }
 
-// listens subscribes the client to k and reports content as its cached content.
-func (l *listener) listens(k config.Key, content string) {
+// listen subscribes the client to k and reports content as its cached content.
+func (l *listener) listen(k config.Key, content string) {
 	l.t.Helper()
 	if _, err := l.Listen([]delivery.Watch{{Key: k, MD5: config.MD5([]byte(content))}}); err != nil {
 		l.t.Fatal(err)
 	}
 }
 
-// told waits for a push and acknowledges it if ack is true.
-func (l *listener) told(ack bool) {
+// awaitPush waits for a push and acknowledges it if ack is true.
+func (l *listener) awaitPush(ack bool) {
 	l.t.Helper()
 	for {
 		select {
@@ -66,26 +66,26 @@ var appKey = config.Key{Namespace: "public", Group: "g", DataID: "app.yaml"}
 
 const listenersOf = "/console/config/clients?ns=public&group=g&dataId=app.yaml"
 
-// two returns a site with two clients that listen to appKey. The client "quick-id" has the latest content, which has the
+// siteWithTwoClients returns a site with two clients that listen to appKey. The client "quick-id" has the latest content, which has the
 // returned revision. The client slow has been out of date for 42 s.
-func two(t *testing.T) (s *site, slow *listener, revision uint64) {
+func siteWithTwoClients(t *testing.T) (s *site, slow *listener, revision uint64) {
 	s = signedIn(t)
 	s.clock.stop()
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
-	quick := s.connects(delivery.Client{ID: "quick-id", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "orders", SDK: "Nacos-Java-Client:v3.1.0", Labels: map[string]string{"app_zone": "east", "module": "config"}})
-	slow = s.connects(delivery.Client{ID: "slow-id", IP: "172.16.0.2", Remote: "10.0.0.2:5002", App: "=2+3", SDK: "Nacos-Go-Client:v2.2.7"})
-	quick.listens(appKey, "a: 1")
-	slow.listens(appKey, "a: 1")
+	quick := s.connectListener(delivery.Client{ID: "quick-id", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "orders", SDK: "Nacos-Java-Client:v3.1.0", Labels: map[string]string{"app_zone": "east", "module": "config"}})
+	slow = s.connectListener(delivery.Client{ID: "slow-id", IP: "172.16.0.2", Remote: "10.0.0.2:5002", App: "=2+3", SDK: "Nacos-Go-Client:v2.2.7"})
+	quick.listen(appKey, "a: 1")
+	slow.listen(appKey, "a: 1")
 	revision = s.publish("public", "g", "app.yaml", "a: 2", "alice")
-	quick.told(true)
-	quick.listens(appKey, "a: 2")
-	slow.told(false)
+	quick.awaitPush(true)
+	quick.listen(appKey, "a: 2")
+	slow.awaitPush(false)
 	s.later(42 * time.Second)
 	return s, slow, revision
 }
 
 func TestListenersPageShowsSyncState(t *testing.T) {
-	s, slow, _ := two(t)
+	s, slow, _ := siteWithTwoClients(t)
 	a := s.get(listenersOf).is(200, "1 of 2 in sync", "1 out of date, longest for 42 s", "10.0.0.1:5001", "orders", "Java 3.1.0", "zone=east",
 		"10.0.0.2:5002", "172.16.0.2", "Pending for 42 s", config.MD5([]byte("a: 1"))[:8], config.MD5([]byte("a: 2"))[:8], "Never", "Notify 1 client")
 	a.hides("module=config", "All 2")
@@ -109,14 +109,14 @@ func TestListenersPageShowsSyncState(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { s.get(listenersOf+tc.query).is(200, tc.shown, "1 of 2 in sync").hides(tc.gone) })
 	}
-	slow.listens(appKey, "a: 2")
+	slow.listen(appKey, "a: 2")
 	if a := s.get(listenersOf).is(200, "All 2 in sync"); !strings.Contains(a.body, `data-pace="3000"`) {
 		t.Error("the page is read anew as often as while somebody is behind")
 	}
 }
 
 func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
-	s, slow, revision := two(t)
+	s, slow, revision := siteWithTwoClients(t)
 	after := listenersOf + "&published=" + number(revision)
 	s.get(after).is(200, "1 of 2 in sync", "Revision "+number(revision)+" was published 42 s ago.")
 	s.later(-41600 * time.Millisecond)
@@ -124,7 +124,7 @@ func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
 		t.Error("the page is not read anew at once")
 	}
 	s.later(41600 * time.Millisecond)
-	slow.listens(appKey, "a: 2")
+	slow.listen(appKey, "a: 2")
 	s.get(after).is(200, "All 2 in sync after 42.0 s")
 	s.publish("public", "g", "app.yaml", "a: 3", "bob")
 	s.get(after).is(200, "0 of 2 in sync", "A newer revision has been published")
@@ -132,7 +132,7 @@ func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
 }
 
 func TestStaleClientsCanBeNotifiedAgain(t *testing.T) {
-	s, slow, _ := two(t)
+	s, slow, _ := siteWithTwoClients(t)
 	form := url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"app.yaml"}, "back": {listenersOf + "&state=behind"}}
 	select {
 	case <-slow.owed: // the server may have retried the push by itself
@@ -140,7 +140,7 @@ func TestStaleClientsCanBeNotifiedAgain(t *testing.T) {
 	}
 	slow.TakePending(nil, 10)
 	a := s.post("/console/config/clients/again", form)
-	slow.told(false)
+	slow.awaitPush(false)
 	if at := a.Header.Get("Location"); !strings.HasPrefix(at, "/console/config/clients?") || !strings.Contains(at, "state=behind") {
 		t.Errorf("it goes on to %q", at)
 	}
@@ -153,11 +153,11 @@ func TestStaleClientsCanBeNotifiedAgain(t *testing.T) {
 	}
 	s.post("/console/config/clients/again", url.Values{"csrf": {"x"}}).is(http.StatusForbidden)
 	s.post("/console/config/clients/again", url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a b"}}).is(http.StatusBadRequest)
-	s.another(t).post("/console/config/clients/again", form).is(http.StatusUnauthorized, "Sign in")
+	s.newBrowser(t).post("/console/config/clients/again", form).is(http.StatusUnauthorized, "Sign in")
 }
 
 func TestListenersExportAsCSV(t *testing.T) {
-	s, _, revision := two(t)
+	s, _, revision := siteWithTwoClients(t)
 	a := s.get("/console/config/clients.csv?ns=public&group=g&dataId=app.yaml")
 	if a.StatusCode != 200 || !strings.HasPrefix(a.Header.Get("Content-Type"), "text/csv") || !strings.Contains(a.Header.Get("Content-Disposition"), "app.yaml-clients.csv") {
 		t.Fatalf("%d %v", a.StatusCode, a.Header)
@@ -178,7 +178,7 @@ func TestListenersExportAsCSV(t *testing.T) {
 }
 
 func TestClientListAndDetailPages(t *testing.T) {
-	s, slow, _ := two(t)
+	s, slow, _ := siteWithTwoClients(t)
 	s.get("/console/clients").is(200, "gRPC clients 2", "Out of date 1", "10.0.0.1:5001", "10.0.0.2:5002", "1 out of date", "In sync")
 	s.get("/console/clients?state=behind").is(200, "10.0.0.2:5002").hides("10.0.0.1:5001")
 	s.get("/console/clients?text=orders").is(200, "10.0.0.1:5001").hides("10.0.0.2:5002")
@@ -197,8 +197,8 @@ func TestClientSuppliedTextIsEscaped(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	const evil = `<img src=x onerror=alert(1)>`
-	c := s.connects(delivery.Client{ID: `"><script>`, IP: evil, Remote: "[::1]:7", App: evil, SDK: evil, Tag: evil, Labels: map[string]string{"app_" + evil: evil}})
-	c.listens(appKey, "a: 1")
+	c := s.connectListener(delivery.Client{ID: `"><script>`, IP: evil, Remote: "[::1]:7", App: evil, SDK: evil, Tag: evil, Labels: map[string]string{"app_" + evil: evil}})
+	c.listen(appKey, "a: 1")
 	for _, path := range []string{listenersOf, "/console/clients", "/console/client?id=" + url.QueryEscape(`"><script>`)} {
 		if a := s.get(path).is(200, evil, "[::1]:7"); strings.Contains(a.body, "<img src=x") || strings.Contains(a.body, `"><script>`) {
 			t.Errorf("%s has it as markup", path)
@@ -207,9 +207,9 @@ func TestClientSuppliedTextIsEscaped(t *testing.T) {
 }
 
 func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
-	s, _, _ := two(t)
-	s.registers("orders", "10.0.0.1", 80)
-	s.registers("orders", "10.0.0.9", 81)
+	s, _, _ := siteWithTwoClients(t)
+	s.register("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.9", 81)
 	udp := s.Naming().Open(naming.Client{ID: "10.0.0.1:54000#udp", Kind: naming.UDPClient, IP: "10.0.0.1", Port: 54000, Remote: "10.0.0.1:54000", SDK: "Nacos-Java-Client:v1.4.8"}, &watcher{owed: make(chan struct{}, 1)})
 	if _, err := udp.Subscribe(ordersKey, ""); err != nil {
 		t.Fatal(err)
@@ -228,10 +228,10 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 	s.get("/console/clients?transport=persistent").is(200, "No matching clients")
 	s.get("/console/clients?text=0.9:8").is(200, "10.0.0.9:81").hides("10.0.0.1")
 	s.get("/console/clients?state=behind").is(200, "10.0.0.2:5002").hides("10.0.0.9:81").hides("10.0.0.1:5001")
-	s.get("/console/clients?sort=address").order("10.0.0.1:80", "10.0.0.1:5001", "10.0.0.1:54000", "10.0.0.2:5002", "10.0.0.9:81")
-	s.get("/console/clients?sort=-address").order("10.0.0.9:81", "10.0.0.2:5002", "10.0.0.1:54000")
-	s.get("/console/clients?sort=-registers").order("10.0.0.1:5001", "10.0.0.2:5002")
-	s.get("/console/clients?sort=state").order("1 out of date", "In sync")
+	s.get("/console/clients?sort=address").wantOrder("10.0.0.1:80", "10.0.0.1:5001", "10.0.0.1:54000", "10.0.0.2:5002", "10.0.0.9:81")
+	s.get("/console/clients?sort=-address").wantOrder("10.0.0.9:81", "10.0.0.2:5002", "10.0.0.1:54000")
+	s.get("/console/clients?sort=-registers").wantOrder("10.0.0.1:5001", "10.0.0.2:5002")
+	s.get("/console/clients?sort=state").wantOrder("1 out of date", "In sync")
 	if a := s.get("/console/clients?sort=name&text=10.0"); !strings.Contains(a.body, `aria-sort="ascending"><a href="/console/clients?sort=-name&amp;text=10.0"`) || !strings.Contains(a.body, `name="sort" value="name"`) {
 		t.Error("the heading doesn't reverse the order, or the filter loses it")
 	}
@@ -250,7 +250,7 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 	if _, err := quick.Subscribe(ordersKey, ""); err != nil {
 		t.Fatal(err)
 	}
-	s.registers("orders", "10.0.0.3", 80)
+	s.register("orders", "10.0.0.3", 80)
 	select {
 	case <-n.owed:
 	case <-time.After(10 * time.Second):
@@ -264,8 +264,8 @@ func TestClientPaginationSpansConfigAndNamingClients(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	for i := range 60 {
-		s.connects(delivery.Client{ID: fmt.Sprintf("c%02d", i), IP: "10.0.1.1", Remote: fmt.Sprintf("10.0.1.1:%d", 6000+i)})
-		s.registers("orders", fmt.Sprintf("10.0.2.%d", i), 80)
+		s.connectListener(delivery.Client{ID: fmt.Sprintf("c%02d", i), IP: "10.0.1.1", Remote: fmt.Sprintf("10.0.1.1:%d", 6000+i)})
+		s.register("orders", fmt.Sprintf("10.0.2.%d", i), 80)
 	}
 	first, second := s.get("/console/clients"), s.get("/console/clients?page=2")
 	first.is(200, "10.0.1.1:6000", "10.0.1.1:6059", "10.0.2.0:80")

@@ -59,7 +59,7 @@ func TestOverviewCountsMatchServer(t *testing.T) {
 	}
 	s.remove(config.Key{Namespace: "public", Group: "g", DataID: "c2"})
 	k := config.Key{Namespace: "public", Group: "g", DataID: "c0"}
-	s.connects(delivery.Client{ID: "c1", IP: "10.1.2.3"}).listens(k, "content")
+	s.connectListener(delivery.Client{ID: "c1", IP: "10.1.2.3"}).listen(k, "content")
 	s.get("/").is(200, "Namespaces 2 Configurations 2 Changed in 24 h 2 Services 0 Unhealthy services 0 Clients 1 Out of date 0")
 	by, svc := naming.Actor{IP: "10.0.0.9"}, naming.Key{Namespace: "public", Group: "g", Name: "svc"}
 	for _, port := range []int{80, 81} {

@@ -15,8 +15,8 @@ var (
 	textarea = regexp.MustCompile(`(?s)<textarea name="content"[^>]*>\n?(.*?)</textarea>`)
 )
 
-// filled returns the values that a browser would submit for the page's unmodified forms.
-func filled(a answer) url.Values {
+// formValues returns the values that a browser would submit for the page's unmodified forms.
+func formValues(a answer) url.Values {
 	f := url.Values{}
 	for _, m := range inputs.FindAllStringSubmatch(a.body, -1) {
 		if m[1] == "hidden" || regexp.MustCompile(`\bchecked\b`).MatchString(m[4]) {
@@ -59,12 +59,12 @@ func TestCompareCopiesMissingLinesAndKeepsValues(t *testing.T) {
 	s := twoNamespaces(t)
 	const lines = "/console/compare/lines"
 	page := s.get(lines+"?from=dev&ns=live&group=g&dataId=orders.yaml").is(200, "Select the lines that Live takes from Development")
-	form := filled(page)
+	form := formValues(page)
 	if n := len(form["take"]); n != 1 {
 		t.Fatalf("%d places are ticked, want the one that is missing", n)
 	}
 	review := s.post(lines, form).is(200, "Review orders.yaml", "1 key added")
-	s.follow(s.post("/console/config/publish", filled(review))).is(200, "orders.yaml")
+	s.follow(s.post("/console/config/publish", formValues(review))).is(200, "orders.yaml")
 	k := config.Key{Namespace: "live", Group: "g", DataID: "orders.yaml"}
 	if got := string(s.Configs().Item(k).Formal.Content); got != "url: live\ntimeout: 3s\npool: 50\n" {
 		t.Errorf("published is %q", got)
@@ -89,11 +89,11 @@ func TestCompareCopiesMissingLinesAndKeepsValues(t *testing.T) {
 
 func TestCompareCopiesMissingConfig(t *testing.T) {
 	s := twoNamespaces(t)
-	form := filled(s.get("/console/compare/lines?from=dev&ns=live&group=g&dataId=new.json").is(200, "takes from Development"))
+	form := formValues(s.get("/console/compare/lines?from=dev&ns=live&group=g&dataId=new.json").is(200, "takes from Development"))
 	s.post("/console/compare/lines", form).is(200, "Review new.json", "1 key added")
 
 	copied := s.post("/console/configs/clone", url.Values{"ns": {"dev"}, "target": {"live"}, "row": {"ns=dev&group=g&dataId=new.json"}, "back": {"/console/compare?from=dev&ns=live"}}).is(200, "new.json", "new")
-	form = filled(copied)
+	form = formValues(copied)
 	form.Set("step", "clone")
 	form.Set("target", "live")
 	s.follow(s.post("/console/configs/clone", form).is(303)).is(200, "Compare namespaces").hides("new.json")

@@ -25,7 +25,7 @@ func TestDraftsArePublishedTogether(t *testing.T) {
 	s.get("/console/configs?ns=dev").is(200, "3 drafts")
 
 	const at = "/console/configs/drafts?ns=dev"
-	form := filled(s.get(at).is(200, "a: 2", "c: 3", "has errors", "Open draft"))
+	form := formValues(s.get(at).is(200, "a: 2", "c: 3", "has errors", "Open draft"))
 	if len(form["take"]) != 2 {
 		t.Fatalf("selected are %q", form["take"])
 	}
@@ -50,7 +50,7 @@ func TestDraftsArePublishedTogether(t *testing.T) {
 
 	save("a.yml", "a: 3\n", s.Configs().Item(edited).Formal.Revision, "owner", "payments")
 	save("another.yml", "d: 4\n", 0)
-	form = filled(s.get(at).is(200, "a: 3", "d: 4", "Owner: payments"))
+	form = formValues(s.get(at).is(200, "a: 3", "d: 4", "Owner: payments"))
 	s.publish("dev", "g", "a.yml", "a: 9\n", "bob")
 	s.post(at, form).is(409, "Nothing was published")
 	if s.Configs().Item(config.Key{Namespace: "dev", Group: "g", DataID: "another.yml"}) != nil {

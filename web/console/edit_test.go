@@ -22,8 +22,8 @@ const (
 	reviewPath = "/console/config/review"
 )
 
-// keyIn returns the query for a configuration in the default namespace and group.
-func keyIn(dataID string, more ...string) string {
+// keyQuery returns the query for a configuration in the default namespace and group.
+func keyQuery(dataID string, more ...string) string {
 	q := url.Values{"ns": {"public"}, "group": {"DEFAULT_GROUP"}, "dataId": {dataID}}
 	for i := 0; i+1 < len(more); i += 2 {
 		q.Set(more[i], more[i+1])
@@ -97,19 +97,19 @@ func attr(n *html.Node, name string) string {
 	return ""
 }
 
-// reviewed opens the editor of a configuration, makes the changes and returns the review.
-func (s *site) reviewed(dataID string, changes ...string) answer {
+// editAndReview opens the editor of a configuration, makes the changes and returns the review.
+func (s *site) editAndReview(dataID string, changes ...string) answer {
 	s.t.Helper()
-	return s.postParts(reviewPath, s.get(editPath+keyIn(dataID)).form(reviewPath, changes...), nil)
+	return s.postParts(reviewPath, s.get(editPath+keyQuery(dataID)).form(reviewPath, changes...), nil)
 }
 
-// published makes the changes in the editor and publishes them.
-func (s *site) published(dataID string, changes ...string) answer {
+// editAndPublish makes the changes in the editor and publishes them.
+func (s *site) editAndPublish(dataID string, changes ...string) answer {
 	s.t.Helper()
-	return s.postParts(publishPath, s.reviewed(dataID, changes...).is(http.StatusOK).form(publishPath), nil)
+	return s.postParts(publishPath, s.editAndReview(dataID, changes...).is(http.StatusOK).form(publishPath), nil)
 }
 
-func (s *site) held(dataID string) *config.Entry {
+func (s *site) storedEntry(dataID string) *config.Entry {
 	s.t.Helper()
 	it := s.Configs().Item(config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID})
 	if it == nil {
@@ -123,9 +123,9 @@ func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
 	form := s.get(newPath+"?ns=public").is(http.StatusOK, "New configuration").form(reviewPath, "dataId", "a.yaml", "content", "x: 1\r\ny: é\r\n", "desc", "what for", "tags", "one, two，three", "app", "shop")
 	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml", "2 keys added", "No subscribed clients", "2 lines added", "YAML")
 	done := s.postParts(publishPath, review.form(publishPath, "comment", "the first"), nil)
-	revision := s.held("a.yaml").Revision
-	done.to("/console/config/clients" + keyIn("a.yaml", "published", uintText(revision)))
-	e := s.held("a.yaml")
+	revision := s.storedEntry("a.yaml").Revision
+	done.to("/console/config/clients" + keyQuery("a.yaml", "published", uintText(revision)))
+	e := s.storedEntry("a.yaml")
 	if string(e.Content) != "x: 1\ny: é\n" || e.Type != "yaml" || *e.Desc != "what for" || e.AppName != "shop" || !slices.Equal(e.Tags, []string{"one", "two", "three"}) || e.SrcUser != admin {
 		t.Errorf("published %+v %q", e, e.Content)
 	}
@@ -133,7 +133,7 @@ func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].Comment != "the first" {
 		t.Errorf("history is %+v, %v", list, err)
 	}
-	s.get(editPath+keyIn("a.yaml")).is(http.StatusOK, "Edit a.yaml").hides("Draft saved")
+	s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "Edit a.yaml").hides("Draft saved")
 }
 
 func TestEditorShowsFieldErrorsAndKeepsInput(t *testing.T) {
@@ -189,11 +189,11 @@ func TestEditorPreservesLineEndingsAndCharacters(t *testing.T) {
 		"odd.txt":   {"\n\n </textarea><b>&amp;\t \u202eשלום 😀\ufeff\x01 ", "", "\n\n </textarea><b>&amp;\t \u202eשלום 😀\ufeff\x01 more"},
 	} {
 		s.publish("public", "DEFAULT_GROUP", name, tc.before, "alice")
-		page := s.get(editPath+keyIn(name)).is(http.StatusOK, tc.says)
+		page := s.get(editPath+keyQuery(name)).is(http.StatusOK, tc.says)
 		form := page.form(reviewPath)
 		s.postParts(reviewPath, form, nil).is(http.StatusOK, map[bool]string{false: "No changes", true: "Changes"}[name == "mixed.txt"])
-		s.published(name, "content", form.Get("content")+"more")
-		if got := string(s.held(name).Content); got != tc.after {
+		s.editAndPublish(name, "content", form.Get("content")+"more")
+		if got := string(s.storedEntry(name).Content); got != tc.after {
 			t.Errorf("%s: %q, want %q", name, got, tc.after)
 		}
 	}
@@ -202,25 +202,25 @@ func TestEditorPreservesLineEndingsAndCharacters(t *testing.T) {
 func TestContentWithNULIsNotEditable(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "nul", "a\x00b", "alice")
-	s.get(editPath+keyIn("nul")).is(http.StatusOK, "Cannot edit this content", "Back to configuration")
+	s.get(editPath+keyQuery("nul")).is(http.StatusOK, "Cannot edit this content", "Back to configuration")
 }
 
 func TestEditorWarnsAboutTypeMismatch(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
-	s.get(editPath+keyIn("a.yaml")).is(http.StatusOK, "The content looks like YAML, but the type is Text")
+	s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "The content looks like YAML, but the type is Text")
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "a\n", "alice")
-	s.get(editPath + keyIn("a.txt")).hides("It looks like")
+	s.get(editPath + keyQuery("a.txt")).hides("It looks like")
 }
 
 func TestEditorKeepsAttributesMissingFromForm(t *testing.T) {
 	s := signedIn(t)
 	use, effect, schema := "use", "effect", "schema"
 	s.publishAs("alice", config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}, Content: []byte("cipher"), Attributes: config.Attributes{Type: "unset", Use: &use, Effect: &effect, Schema: &schema, EncryptedDataKey: "secret"}})
-	s.get(editPath+keyIn("a")).is(http.StatusOK, "Clients have encrypted this content")
-	s.reviewed("a", "desc", "new").is(http.StatusOK, "Attributes", "added Description new", "No differences")
-	s.published("a", "desc", "new")
-	e := s.held("a")
+	s.get(editPath+keyQuery("a")).is(http.StatusOK, "Clients have encrypted this content")
+	s.editAndReview("a", "desc", "new").is(http.StatusOK, "Attributes", "added Description new", "No differences")
+	s.editAndPublish("a", "desc", "new")
+	e := s.storedEntry("a")
 	if *e.Use != use || *e.Effect != effect || *e.Schema != schema || e.EncryptedDataKey != "secret" || e.Type != "unset" || *e.Desc != "new" {
 		t.Errorf("%+v", e)
 	}
@@ -263,7 +263,7 @@ func TestEditorCheckAndFormatEndpoints(t *testing.T) {
 func TestFormatWorksWithoutJavaScript(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.json", `{"a":1}`, "alice")
-	form := s.get(editPath+keyIn("a.json")).form(reviewPath, "type", "json", "do", "layout")
+	form := s.get(editPath+keyQuery("a.json")).form(reviewPath, "type", "json", "do", "layout")
 	if got := s.postParts(reviewPath, form, nil).is(http.StatusOK).form(reviewPath).Get("content"); got != "{\r\n  \"a\": 1\r\n}\r\n" {
 		t.Errorf("%q", got)
 	}
@@ -274,7 +274,7 @@ func TestFormatWorksWithoutJavaScript(t *testing.T) {
 func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "x: 1\n", "alice")
-	at := "/console/draft" + keyIn("a.yaml", "base", uintText(s.held("a.yaml").Revision))
+	at := "/console/draft" + keyQuery("a.yaml", "base", uintText(s.storedEntry("a.yaml").Revision))
 	save := func(content, version string, status int) string {
 		t.Helper()
 		a := s.post(at, url.Values{"content": {content}, "type": {"yaml"}, "desc": {"d"}, "version": {version}}).is(status)
@@ -288,37 +288,37 @@ func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 	if held := save("x: 3\n", "0", http.StatusConflict); held != v1 {
 		t.Errorf("a second tab is told of version %s, want %s", held, v1)
 	}
-	page := s.get(editPath+keyIn("a.yaml")).is(http.StatusOK, "Draft saved", "Discard draft")
+	page := s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "Draft saved", "Discard draft")
 	if f := page.form(reviewPath); f.Get("content") != "x: 2\r\n" || f.Get("desc") != "d" || f.Get("draft") != v1 {
 		t.Errorf("the draft is offered as %v", f)
 	}
 	s.post(at, url.Values{"content": {"x: 1\n"}, "type": {""}, "version": {v1}}).is(http.StatusOK)
 	s.follow(s.post("/console/draft/drop", page.form("/console/draft/drop"))).is(http.StatusOK)
-	s.get(editPath + keyIn("a.yaml")).hides("Draft saved")
+	s.get(editPath + keyQuery("a.yaml")).hides("Draft saved")
 	if v := save("x: 1\n", "0", http.StatusOK); v == "0" {
 		t.Error("a description alone is a draft, too")
 	}
 
-	s.post("/console/draft"+keyIn("new.yaml"), url.Values{"content": {""}, "version": {"0"}}).is(http.StatusOK, `"version":0`)
-	s.post("/console/draft"+keyIn("new.yaml"), url.Values{"content": {"y: 1\n"}, "version": {"0"}}).is(http.StatusOK)
+	s.post("/console/draft"+keyQuery("new.yaml"), url.Values{"content": {""}, "version": {"0"}}).is(http.StatusOK, `"version":0`)
+	s.post("/console/draft"+keyQuery("new.yaml"), url.Values{"content": {"y: 1\n"}, "version": {"0"}}).is(http.StatusOK)
 	s.get(newPath+"?ns=public").is(http.StatusOK, "Unpublished drafts", "new.yaml").hides("a.yaml")
-	s.published("new.yaml")
+	s.editAndPublish("new.yaml")
 	s.get(newPath+"?ns=public").hides("Unpublished drafts", "new.yaml")
 }
 
 func TestDraftEqualToPublishedContentIsDiscarded(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
-	at := "/console/draft" + keyIn("a.txt", "base", uintText(s.held("a.txt").Revision))
+	at := "/console/draft" + keyQuery("a.txt", "base", uintText(s.storedEntry("a.txt").Revision))
 	first := regexp.MustCompile(`"version":(\d+)`).FindStringSubmatch(s.post(at, url.Values{"content": {"two"}, "type": {"text"}, "version": {"0"}}).is(http.StatusOK).body)[1]
 	s.post(at, url.Values{"content": {"one"}, "type": {"text"}, "version": {first}}).is(http.StatusOK, `{"version":0}`)
-	s.get(editPath + keyIn("a.txt")).hides("Draft saved")
+	s.get(editPath + keyQuery("a.txt")).hides("Draft saved")
 }
 
 func TestEditorReportsConcurrentChanges(t *testing.T) {
 	s := signedIn(t)
 	was := s.publish("public", "DEFAULT_GROUP", "a", "1", "alice")
-	at := editPath + "/others" + keyIn("a", "base", uintText(was))
+	at := editPath + "/others" + keyQuery("a", "base", uintText(was))
 	s.get(at).is(http.StatusOK).hides("published")
 	s.publish("public", "DEFAULT_GROUP", "a", "2", "bob")
 	s.get(at).is(http.StatusOK, "bob published a newer version just now")

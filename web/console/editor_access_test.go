@@ -14,7 +14,7 @@ func (s *site) member(t *testing.T, name, resource, action string) *browser {
 	t.Helper()
 	s.post("/console/users", fields("name", name, "password", password, "role", name+"s")).is(303)
 	s.post("/console/users/permit", fields("role", name+"s", "resource", resource, "action", action)).is(303)
-	b := s.another(t)
+	b := s.newBrowser(t)
 	b.tryLogin(name, password).is(303)
 	if b.csrf = first(csrfField, b.get("/console/account").body); b.csrf == "" {
 		t.Fatal("the page has no CSRF token")

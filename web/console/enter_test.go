@@ -60,8 +60,8 @@ func TestSetupLinkCreatesFirstAdminOnce(t *testing.T) {
 	}
 	s.follow(done).is(200, "first configuration")
 	s.get(link).is(410)
-	s.another(t).get(link).is(410)
-	other := s.another(t)
+	s.newBrowser(t).get(link).is(410)
+	other := s.newBrowser(t)
 	entry := first(entryField, other.get("/console/login").body)
 	other.post(link, url.Values{"entry": {entry}, "username": {"eve"}, "password": {password}, "again": {password}}).is(410)
 }
@@ -89,7 +89,7 @@ func TestLoginRedirectsOnlyToLocalPages(t *testing.T) {
 	for back, want := range map[string]string{
 		"/console/configs?ns=dev": "/console/configs?ns=dev", "https://evil.example/": "/", "//evil.example": "/", `/\evil.example`: "/", "javascript:alert(1)": "/", "": "/",
 	} {
-		b := s.another(t)
+		b := s.newBrowser(t)
 		entry := first(entryField, b.get("/console/login").body)
 		a := b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}, "back": {back}}).is(303)
 		if got := a.Header.Get("Location"); got != want {
@@ -103,7 +103,7 @@ func TestFailedLoginsLockKnownAndUnknownUsers(t *testing.T) {
 	said := map[string][]string{}
 	for _, user := range []string{admin, "nobody"} {
 		for range 6 {
-			a := s.another(t).tryLogin(user, "not the password")
+			a := s.newBrowser(t).tryLogin(user, "not the password")
 			said[user] = append(said[user], a.Status+regexp.MustCompile(`[0-9]+ s\b`).ReplaceAllString(text(a.body), "N s"))
 		}
 	}
@@ -130,7 +130,7 @@ func TestLogoutEndsSessionImmediately(t *testing.T) {
 
 func TestSessionsCanBeRevokedAndExpire(t *testing.T) {
 	s := signedIn(t)
-	other := s.another(t)
+	other := s.newBrowser(t)
 	other.login()
 	other.get("/console/account").is(200)
 	s.follow(s.post("/console/account/end", url.Values{"session": {"others"}})).is(200)
@@ -156,7 +156,7 @@ func port(u string) string { return u[strings.LastIndexByte(u, ':')+1:] }
 
 func TestFormsRequireCSRFTokenAndSameOrigin(t *testing.T) {
 	s := signedIn(t)
-	other := s.another(t)
+	other := s.newBrowser(t)
 	other.login()
 	form := func(csrf string) url.Values { return url.Values{"csrf": {csrf}, "session": {"others"}} }
 	for name, tc := range map[string]struct {
@@ -187,7 +187,7 @@ func TestCrossSiteLoginIsRejected(t *testing.T) {
 	s.post("/console/login", url.Values{"username": {admin}, "password": {password}}).is(403)
 	entry := first(entryField, s.get("/console/login").body)
 	form := url.Values{"username": {admin}, "password": {password}, "entry": {entry}}
-	s.another(t).post("/console/login", form).is(403)
+	s.newBrowser(t).post("/console/login", form).is(403)
 	s.post("/console/login", form, "Origin", "https://evil.example").is(403)
 	s.post("/console/login", form, "Origin", s.url).is(303)
 }
@@ -195,7 +195,7 @@ func TestCrossSiteLoginIsRejected(t *testing.T) {
 func TestPasswordChangeRequiresOldPassword(t *testing.T) {
 	const next = "battery staple horse 9"
 	s := signedIn(t)
-	other := s.another(t)
+	other := s.newBrowser(t)
 	other.login()
 	form := func(old, pw, again string) url.Values { return url.Values{"old": {old}, "new": {pw}, "again": {again}} }
 	s.post("/console/account/password", form("wrong password", next, next)).is(400)
@@ -204,6 +204,6 @@ func TestPasswordChangeRequiresOldPassword(t *testing.T) {
 	other.get("/console/account").is(200)
 	s.follow(s.post("/console/account/password", form(password, next, next))).is(200)
 	other.get("/console/account").is(303)
-	s.another(t).tryLogin(admin, password).is(401)
-	s.another(t).tryLogin(admin, next).is(303)
+	s.newBrowser(t).tryLogin(admin, password).is(401)
+	s.newBrowser(t).tryLogin(admin, next).is(303)
 }

@@ -28,8 +28,8 @@ func TestFeedPageWorksWithoutJavaScript(t *testing.T) {
 	s.namespace("dev", "Development")
 	s.publish("dev", "g", "first", "1", "")
 	revision := s.publish("public", "g", "app.yaml", "a: 1", "alice")
-	c := s.connects(delivery.Client{ID: "c1", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "orders", SDK: "Nacos-Go-Client:v2.2.7"})
-	c.listens(appKey, "a: 1")
+	c := s.connectListener(delivery.Client{ID: "c1", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "orders", SDK: "Nacos-Go-Client:v2.2.7"})
+	c.listen(appKey, "a: 1")
 	a := s.get("/console/feed").is(200, "alice published app.yaml", "revision "+number(revision), "unknown user at 10.0.0.9 published first", "dev / g", "orders 10.0.0.1 connected", "created namespace Development", "Server state: ready")
 	if strings.Index(a.body, ">app.yaml<") > strings.Index(a.body, ">first<") {
 		t.Error("the newest is not the first")
@@ -125,7 +125,7 @@ func TestFeedSocketEndsWithSession(t *testing.T) {
 	if err := read(); !errors.As(err, &bye) || bye.Code != feedws.CloseEnded {
 		t.Errorf("after the session: %v", err)
 	}
-	s.another(t).get("/nacre/v1/feed", "Cookie", kept).is(http.StatusForbidden)
+	s.newBrowser(t).get("/nacre/v1/feed", "Cookie", kept).is(http.StatusForbidden)
 	header := http.Header{"Origin": {s.url}, "Cookie": {kept}}
 	if _, res, err := websocket.DefaultDialer.Dial("ws"+strings.TrimPrefix(s.url, "http")+feedws.Path, header); err == nil || res == nil || res.StatusCode != http.StatusForbidden {
 		t.Errorf("a session that has ended opens the feed: %v", err)

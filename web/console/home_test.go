@@ -80,7 +80,7 @@ func TestCommandsOmitShellUnsafeHost(t *testing.T) {
 		"a'b":                "http://127.0.0.1:0/nacos",
 	} {
 		t.Run(host, func(t *testing.T) {
-			b := s.another(t)
+			b := s.newBrowser(t)
 			b.host = host
 			b.login()
 			b.get("/").is(200, want)

@@ -12,19 +12,19 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 )
 
-// markupTricks are payloads that inject markup into a page that doesn't escape them.
-var markupTricks = []string{
+// markupPayloads are payloads that inject markup into a page that doesn't escape them.
+var markupPayloads = []string{
 	`<img src=x onerror=alert(1)>`, `"><svg/onload=alert(1)>`, `'><script>alert(1)</script>`, `</textarea><script>alert(1)</script>`, `</title><script>alert(1)</script>`,
 	`javascript:alert(1)`, `" autofocus onfocus=alert(1) x="`, `{{constructor.constructor('alert(1)')()}}`, `<!--`, `]]><script>alert(1)</script>`, "\u202e<b>right to left", "\x00\xff<i>",
 }
 
-// alive are fragments that indicate an unescaped payload or an attribute that runs a script.
-var alive = []string{
+// injectedFragments are fragments that indicate an unescaped payload or an attribute that runs a script.
+var injectedFragments = []string{
 	"<img src=x", "<svg/onload", "<script>", "<b>right", "<i>", "<!--", `" autofocus onfocus`, ` href="javascript:`, ` src="javascript:`, `action="javascript:`, `hx-get="javascript:`, ` href="data:`, `" onerror=`, `" onload=`, `" onclick=`, `" hx-on`,
 }
 
-// harmless fails the test if the response is a server error or contains injected markup.
-func (a answer) harmless() {
+// wantNoInjection fails the test if the response is a server error or contains injected markup.
+func (a answer) wantNoInjection() {
 	a.t.Helper()
 	if a.StatusCode >= 500 {
 		a.t.Errorf("%s %s: %d %s", a.Request.Method, a.Request.URL, a.StatusCode, text(a.body))
@@ -33,7 +33,7 @@ func (a answer) harmless() {
 		return
 	}
 	page := strings.ToLower(a.body)
-	for _, s := range alive {
+	for _, s := range injectedFragments {
 		if at := strings.Index(page, s); at >= 0 {
 			a.t.Errorf("%s %s has %q", a.Request.Method, a.Request.URL, page[max(at-60, 0):min(at+60, len(page))])
 		}
@@ -44,11 +44,11 @@ func (a answer) harmless() {
 // parameters.
 var keyNames = []string{"ns", "group", "dataId", "id", "v", "from", "gray", "row", "base"}
 
-// tricky calls use with hostile parameters: first one at a time with the worst values, then all names together
+// eachHostileQuery calls use with hostile parameters: first one at a time with the worst values, then all names together
 // and all keyNames together with each value.
-func tricky(names []string, with func() url.Values, use func(name, value string, q url.Values)) {
-	worst := []string{markupTricks[0], "\x00\xff<i>"}
-	values := append([]string{"-1", "18446744073709551615", "9223372036854775807", "184467440737095518", "1e9", "%", strings.Repeat("x", 5000), "\r\nSet-Cookie: a=b"}, markupTricks...)
+func eachHostileQuery(names []string, with func() url.Values, use func(name, value string, q url.Values)) {
+	worst := []string{markupPayloads[0], "\x00\xff<i>"}
+	values := append([]string{"-1", "18446744073709551615", "9223372036854775807", "184467440737095518", "1e9", "%", strings.Repeat("x", 5000), "\r\nSet-Cookie: a=b"}, markupPayloads...)
 	for _, value := range worst {
 		for _, name := range append(keyNames, names...) {
 			q := with()
@@ -77,7 +77,7 @@ func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 	s.publish(k.Namespace, k.Group, k.DataID, "a: 2", admin)
 	names := []string{"q", "page", "all", "to", "before", "published", "state", "text", "transport", "range", "kinds", "back", "view", "space", "lang", "theme", "col", "left", "get", "typed", "comment", "type", "auto"}
 	with := func() url.Values {
-		q := ofConfig(k)
+		q := configParams(k)
 		q.Del("row")
 		q.Set("v", fmt.Sprint(first))
 		q.Set("from", fmt.Sprint(first))
@@ -86,9 +86,9 @@ func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 	inside := regexp.MustCompile(`^/($|[a-z])`)
 	for _, path := range routes(t, "GET") {
 		t.Run(path, func(t *testing.T) {
-			tricky(names, with, func(name, value string, q url.Values) {
+			eachHostileQuery(names, with, func(name, value string, q url.Values) {
 				a := s.get(path + "?" + q.Encode())
-				a.harmless()
+				a.wantNoInjection()
 				if to := a.Header.Get("Location"); to != "" && !inside.MatchString(to) {
 					t.Errorf("%s=%q leads to %s", name, value, to)
 				}
@@ -108,7 +108,7 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
 	names := []string{"content", "type", "desc", "tags", "app", "comment", "typed", "others", "ip", "by", "percent", "other-apps", "other-labels", "draft", "version", "eol", "do", "for", "canary", "now", "revision", "target", "step", "back", "name", "policy", "client", "old", "new", "again"}
 	with := func() url.Values {
-		f := ofConfig(k)
+		f := configParams(k)
 		f.Set("content", "a: 1")
 		f.Set("typed", "no") // fail confirmations, so nothing that later forms need is deleted
 		f.Set("base", fmt.Sprint(revision))
@@ -119,7 +119,7 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 			continue
 		}
 		t.Run(path, func(t *testing.T) {
-			tricky(names, with, func(_, _ string, f url.Values) { s.post(path, f).harmless() })
+			eachHostileQuery(names, with, func(_, _ string, f url.Values) { s.post(path, f).wantNoInjection() })
 		})
 		if it := s.Configs().Item(k); it == nil || it.Formal == nil {
 			revision = s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
@@ -129,7 +129,7 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 
 func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 	s := signedIn(t)
-	for i, trick := range markupTricks {
+	for i, trick := range markupPayloads {
 		trick = strings.ToValidUTF8(strings.ReplaceAll(trick, "\x00", ""), "")
 		id := fmt.Sprintf("trick-%d", i)
 		s.namespace(id, fmt.Sprintf("n%d", i))
@@ -140,35 +140,35 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 		revision := s.publishAs(trick, d)
 		d.Content, d.Gray = []byte("gray "+trick), &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.9")}
 		s.publishAs(trick, d)
-		l := s.connects(delivery.Client{ID: "id " + trick, IP: "10.0.0.9", Remote: trick, App: trick, SDK: trick, Tag: trick, Labels: map[string]string{"l": trick, trick: "x"}})
-		l.listens(k, "old")
+		l := s.connectListener(delivery.Client{ID: "id " + trick, IP: "10.0.0.9", Remote: trick, App: trick, SDK: trick, Tag: trick, Labels: map[string]string{"l": trick, trick: "x"}})
+		l.listen(k, "old")
 		s.publishAs(trick, config.PublishRequest{Key: config.Key{Namespace: id, Group: "g", DataID: "gone"}, Content: []byte(trick), Attributes: config.Attributes{Desc: &desc, AppName: desc}})
 		if _, err := s.Configs().Remove(t.Context(), config.Actor{User: trick, IP: trick}, config.Key{Namespace: id, Group: "g", DataID: "gone"}, "", config.Note{Comment: trick}); err != nil {
 			t.Fatal(err)
 		}
 		s.post("/console/draft", url.Values{"ns": {id}, "group": {"g"}, "dataId": {"a.txt"}, "content": {trick + "draft"}, "desc": {trick}, "tags": {trick}, "app": {trick}, "base": {fmt.Sprint(revision)}, "version": {"0"}}, "Accept", "application/json").is(200)
-		q := ofConfig(k)
+		q := configParams(k)
 		q.Del("row")
 		q.Set("v", fmt.Sprint(revision))
 		q.Set("from", fmt.Sprint(revision))
 		q.Set("id", "id "+trick)
 		q.Set("q", "draft")
 		for _, path := range append(routes(t, "GET"), "/") {
-			s.get(path + "?" + q.Encode()).harmless()
+			s.get(path + "?" + q.Encode()).wantNoInjection()
 			q.Del("q")
 		}
-		s.get("/console/namespaces/edit?id=" + id).harmless()
-		s.get("/console/configs?all=1&q=" + url.QueryEscape(trick)).harmless()
+		s.get("/console/namespaces/edit?id=" + id).wantNoInjection()
+		s.get("/console/configs?all=1&q=" + url.QueryEscape(trick)).wantNoInjection()
 		raw := s.get("/console/config/raw?" + q.Encode()).is(200)
 		if kind := raw.Header.Get("Content-Type"); kind != "text/plain; charset=utf-8" || !strings.Contains(raw.Header.Get("Content-Security-Policy"), "sandbox") {
 			t.Errorf("a raw content is %s, %v", kind, raw.Header)
 		}
 	}
 	// The User-Agent is shown on the sessions page.
-	b := s.another(t)
+	b := s.newBrowser(t)
 	entry := first(entryField, b.get("/console/login").body)
-	b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}}, "User-Agent", markupTricks[0]).is(303)
-	s.get("/console/account").is(200, markupTricks[0]).harmless()
+	b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}}, "User-Agent", markupPayloads[0]).is(303)
+	s.get("/console/account").is(200, markupPayloads[0]).wantNoInjection()
 }
 
 func TestNamespaceParameterCannotInjectIntoCommands(t *testing.T) {

@@ -12,19 +12,19 @@ import (
 
 var laidField = regexp.MustCompile(`name="laid" value="([^"]+)"`)
 
-// laid returns the hidden form field that identifies the override shown on an instance's page.
-func (s *site) laid(page string) string {
+// overrideField returns the hidden form field that identifies the override shown on an instance's page.
+func (s *site) overrideField(page string) string {
 	s.t.Helper()
 	return first(laidField, s.get(page).body)
 }
 
 func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
-	of := ofService(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "enabled", "", "weight", "2", "metadata", "")
-	page := pageOf("/console/instance", ofService(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster))
-	of.Set("laid", s.laid(page))
+	of := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "enabled", "", "weight", "2", "metadata", "")
+	page := pageOf("/console/instance", serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster))
+	of.Set("laid", s.overrideField(page))
 
 	off := false
 	if err := s.Naming().Overrides.Set(t.Context(), naming.Actor{User: "bob"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
@@ -34,7 +34,7 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	if !strings.Contains(a.body, `name="weight" type="text" value="2"`) {
 		t.Error("what was typed is lost")
 	}
-	if s.seen(ordersKey, id.IP) != nil {
+	if s.visibleInstance(ordersKey, id.IP) != nil {
 		t.Fatal("it is online again")
 	}
 	of.Set("laid", first(laidField, a.body)) // the user has seen the conflict and submits anyway
@@ -46,7 +46,7 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	}
 	s.post("/console/instance", of).is(409, "10.0.0.7 changed this instance just now", "Overridden by 10.0.0.7, just now")
 
-	of.Set("laid", s.laid(page))
+	of.Set("laid", s.overrideField(page))
 	if _, err := s.Naming().Overrides.Clear(t.Context(), naming.Actor{User: "bob"}, ordersKey, id); err != nil {
 		t.Fatal(err)
 	}
@@ -56,17 +56,17 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 
 func TestHeartbeatTimesAreNotRounded(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80, "metadata",
+	s.register("orders", "10.0.0.1", 80, "metadata",
 		`{"preserved.heart.beat.interval":"2500","preserved.heart.beat.timeout":"150000","preserved.ip.delete.timeout":"600000"}`)
-	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT"))).
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT"))).
 		is(200, "Every 2,500 ms; unhealthy after 150 s, removed after 10 min")
 }
 
 func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
-	form, ip := ofService(ordersKey, "do", "offline"), func(i int) string { return fmt.Sprintf("10.0.0.%d", i) }
+	form, ip := serviceParams(ordersKey, "do", "offline"), func(i int) string { return fmt.Sprintf("10.0.0.%d", i) }
 	for i := range 60 {
-		s.registers("orders", ip(i), 80)
+		s.register("orders", ip(i), 80)
 		form.Add("row", rowOfInstance(ip(i), 80, "DEFAULT"))
 	}
 	for _, do := range []string{"offline", "drain"} {
@@ -76,11 +76,11 @@ func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 	form.Set("do", "offline")
 	form.Set("typed", "6")
 	s.post("/console/service/instances", form).is(400, "Type 60 to confirm. Nothing was changed.")
-	if s.seen(ordersKey, ip(59)) == nil {
+	if s.visibleInstance(ordersKey, ip(59)) == nil {
 		t.Fatal("it is offline before anybody was sure")
 	}
 	form.Set("typed", "60")
-	if page := s.follow(s.post("/console/service/instances", form)); !strings.Contains(page.body, "60 instances are offline.") || s.seen(ordersKey, ip(59)) != nil {
+	if page := s.follow(s.post("/console/service/instances", form)); !strings.Contains(page.body, "60 instances are offline.") || s.visibleInstance(ordersKey, ip(59)) != nil {
 		t.Error("they are not offline, or nothing says so")
 	}
 	form.Del("typed")
@@ -90,8 +90,8 @@ func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 	}
 	form.Set("do", "offline")
 	form["row"] = form["row"][:20]
-	s.undoes(s.follow(s.post("/console/service/instances", form)))
-	if s.seen(ordersKey, ip(0)) == nil {
+	s.undo(s.follow(s.post("/console/service/instances", form)))
+	if s.visibleInstance(ordersKey, ip(0)) == nil {
 		t.Error("what fits into the message is not taken back")
 	}
 }
@@ -100,10 +100,10 @@ func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "production")
 	k := naming.Key{Namespace: "prod", Group: "DEFAULT_GROUP", Name: "orders"}
-	s.registers("orders", "10.0.0.1", 80, "namespaceId", "prod")
-	form := ofService(k, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
+	s.register("orders", "10.0.0.1", 80, "namespaceId", "prod")
+	form := serviceParams(k, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
 	s.post("/console/service/instances", form).is(200, "Take offline: 10.0.0.1:80", "No other instance is serving.", "Type production to confirm")
-	if s.seen(k, "10.0.0.1") == nil {
+	if s.visibleInstance(k, "10.0.0.1") == nil {
 		t.Fatal("it is offline before anybody was sure")
 	}
 	form.Set("typed", "production")
@@ -113,50 +113,50 @@ func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 	s.follow(s.post("/console/service/instances", form)).is(200, "1 of 1 healthy")
 
 	for i := range 3 { // the others keep serving, and it can be undone, so one click is enough
-		s.registers("orders", fmt.Sprintf("10.0.0.%d", 2+i), 80, "namespaceId", "prod")
+		s.register("orders", fmt.Sprintf("10.0.0.%d", 2+i), 80, "namespaceId", "prod")
 	}
 	form.Set("do", "offline")
 	page := s.follow(s.post("/console/service/instances", form)).is(200, "Offline, by nacos")
 	if !strings.Contains(page.body, "10.0.0.1:80 is offline. 3 other instances keep serving.") {
 		t.Error("nothing says what keeps serving")
 	}
-	if s.undoes(page); s.seen(k, "10.0.0.1") == nil {
+	if s.undo(page); s.visibleInstance(k, "10.0.0.1") == nil {
 		t.Error("undo does not bring it back")
 	}
 }
 
 func TestActionAndUndoKeepFilter(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
-	s.registers("orders", "10.0.0.2", 80)
-	at := pageOf("/console/service", ofService(ordersKey, "text", "10.0.0.1"))
+	s.register("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.2", 80)
+	at := pageOf("/console/service", serviceParams(ordersKey, "text", "10.0.0.1"))
 	a := s.get(at)
 	live := a.body[strings.Index(a.body, `id="live"`):]
 	if form := strings.Index(live, `id="chosen"`); form < 0 || form > strings.Index(live, `class="bulk"`) {
 		t.Error("the form of the rows is not read anew with them, so it has the address that the page had at first")
 	}
-	page := s.follow(s.post("/console/service/instances", ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline", "back", at)).to(at))
-	if !strings.Contains(s.undoes(page).Request.URL.RawQuery, "text=10.0.0.1") {
+	page := s.follow(s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline", "back", at)).to(at))
+	if !strings.Contains(s.undo(page).Request.URL.RawQuery, "text=10.0.0.1") {
 		t.Error("taking it back leads to another list")
 	}
 }
 
 func TestPageNumberPastEndShowsLastPage(t *testing.T) {
-	s, _, _ := two(t)
-	s.registers("orders", "10.0.0.1", 80)
+	s, _, _ := siteWithTwoClients(t)
+	s.register("orders", "10.0.0.1", 80)
 	c := s.Naming().Open(naming.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000"}, &watcher{owed: make(chan struct{}, 1)})
 	t.Cleanup(func() { c.Close("the test ended") })
 	if _, err := c.Subscribe(ordersKey, ""); err != nil {
 		t.Fatal(err)
 	}
 	for path, shown := range map[string]string{
-		"/console/services?page=7":                                                 "orders DEFAULT_GROUP",
-		"/console/clients?page=7":                                                  "10.0.0.1:5001",
-		listenersOf + "&page=7":                                                    "10.0.0.1:5001",
-		pageOf("/console/service", ofService(ordersKey, "page", "7")):              "10.0.0.1:80",
-		pageOf("/console/service/subscribers", ofService(ordersKey, "page", "7")):  "10.0.0.7:5000",
-		"/console/client?id=quick-id&page=7":                                       "app.yaml",
-		"/console/client?" + url.Values{"id": {"c-1"}, "services": {"7"}}.Encode(): "orders public",
+		"/console/services?page=7": "orders DEFAULT_GROUP",
+		"/console/clients?page=7":  "10.0.0.1:5001",
+		listenersOf + "&page=7":    "10.0.0.1:5001",
+		pageOf("/console/service", serviceParams(ordersKey, "page", "7")):             "10.0.0.1:80",
+		pageOf("/console/service/subscribers", serviceParams(ordersKey, "page", "7")): "10.0.0.7:5000",
+		"/console/client?id=quick-id&page=7":                                          "app.yaml",
+		"/console/client?" + url.Values{"id": {"c-1"}, "services": {"7"}}.Encode():    "orders public",
 	} {
 		s.get(path).is(200, shown)
 	}
@@ -164,7 +164,7 @@ func TestPageNumberPastEndShowsLastPage(t *testing.T) {
 
 func TestOpenServicePageReportsRemovedService(t *testing.T) {
 	s := signedIn(t)
-	a := s.get(pageOf("/console/service", ofService(ordersKey, "text", "x"))).is(404, "Service not found")
+	a := s.get(pageOf("/console/service", serviceParams(ordersKey, "text", "x"))).is(404, "Service not found")
 	for _, want := range []string{`<div id="service-state"></div>`, `<div id="live" hx-get="/console/service?group=DEFAULT_GROUP&amp;name=orders&amp;ns=public&amp;text=x"`} {
 		if !strings.Contains(a.body, want) {
 			t.Errorf("what the page reads anew has no %s", want)
@@ -175,8 +175,8 @@ func TestOpenServicePageReportsRemovedService(t *testing.T) {
 func TestUnhealthyInstancesTileLinksToTheirServices(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
-	s.registers("well", "10.0.0.1", 80)
-	s.registers("ill", "10.0.0.2", 80, "namespaceId", "dev", "healthy", "false")
+	s.register("well", "10.0.0.1", 80)
+	s.register("ill", "10.0.0.2", 80, "namespaceId", "dev", "healthy", "false")
 	href := first(regexp.MustCompile(`href="(/console/services[^"]*show=unhealthy)"`), s.get("/").body)
 	s.get(href).is(200, "ill DEFAULT_GROUP", "0 of 1 healthy")
 }

@@ -6,13 +6,13 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 	for _, do := range []string{"online", "clear", "offline"} {
 		t.Run(do, func(t *testing.T) {
 			s := signedIn(t)
-			s.registers("orders", "10.0.0.1", 80)
-			of := ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "3600", "wait", "60")
+			s.register("orders", "10.0.0.1", 80)
+			of := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "3600", "wait", "60")
 			s.follow(s.post("/console/service/instances", of)).is(200, "10.0.0.1:80")
-			id := s.seen(ordersKey, "10.0.0.1").Of()
+			id := s.visibleInstance(ordersKey, "10.0.0.1").Of()
 			was := s.Naming().State().Override(ordersKey, id).Drain
 			of.Set("do", do)
-			s.undoes(s.follow(s.post("/console/service/instances", of)))
+			s.undo(s.follow(s.post("/console/service/instances", of)))
 			o := s.Naming().State().Override(ordersKey, id)
 			if o == nil || o.Enabled != nil || o.Drain.UntilMs-o.Drain.FromMs != was.UntilMs-was.FromMs || o.Drain.OfflineMs-o.Drain.UntilMs != was.OfflineMs-was.UntilMs {
 				t.Fatalf("%+v lies there, want the drain %+v", o, was)
@@ -24,16 +24,16 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 	}
 	t.Run("that is over", func(t *testing.T) {
 		s := signedIn(t)
-		s.registers("orders", "10.0.0.1", 80)
-		of := ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "0", "wait", "0")
+		s.register("orders", "10.0.0.1", 80)
+		of := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "0", "wait", "0")
 		s.follow(s.post("/console/service/instances", of))
 		of.Set("do", "online")
 		page := s.follow(s.post("/console/service/instances", of))
-		if s.seen(ordersKey, "10.0.0.1") == nil {
+		if s.visibleInstance(ordersKey, "10.0.0.1") == nil {
 			t.Fatal("not online")
 		}
-		s.undoes(page)
-		if s.seen(ordersKey, "10.0.0.1") != nil {
+		s.undo(page)
+		if s.visibleInstance(ordersKey, "10.0.0.1") != nil {
 			t.Error("the drain was brought back, and clients still find the instance")
 		}
 	})
@@ -41,28 +41,28 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 
 func TestIPv6InstanceIsFoundByDisplayedAddress(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "fd00::1", 80)
+	s.register("orders", "fd00::1", 80)
 	for _, text := range []string{"[fd00::1]:80", "fd00::1", "fd00"} {
-		s.get(pageOf("/console/service", ofService(ordersKey, "text", text))).is(200, "[fd00::1]:80 Healthy")
+		s.get(pageOf("/console/service", serviceParams(ordersKey, "text", text))).is(200, "[fd00::1]:80 Healthy")
 	}
 	k := ordersKey
 	k.Name = "bills"
-	s.registers("bills", "[fd00::2]", 80)
-	s.get(pageOf("/console/service", ofService(k))).is(200, "[fd00::2]:80").hides("[[")
+	s.register("bills", "[fd00::2]", 80)
+	s.get(pageOf("/console/service", serviceParams(k))).is(200, "[fd00::2]:80").hides("[[")
 }
 
 func TestUndoRemovalRestoresInstance(t *testing.T) {
 	s := signedIn(t)
-	s.registers("db", "127.0.0.1", 30899, "ephemeral", "false", "healthy", "false")
+	s.register("db", "127.0.0.1", 30899, "ephemeral", "false", "healthy", "false")
 	k := ordersKey
 	k.Name = "db"
-	was := *s.seen(k, "127.0.0.1")
-	page := s.follow(s.post("/console/instance/remove", ofService(k, "ip", "127.0.0.1", "port", "30899", "cluster", "DEFAULT")))
-	if s.seen(k, "127.0.0.1") != nil {
+	was := *s.visibleInstance(k, "127.0.0.1")
+	page := s.follow(s.post("/console/instance/remove", serviceParams(k, "ip", "127.0.0.1", "port", "30899", "cluster", "DEFAULT")))
+	if s.visibleInstance(k, "127.0.0.1") != nil {
 		t.Fatal("still there")
 	}
-	s.undoes(page)
-	is := *s.seen(k, "127.0.0.1")
+	s.undo(page)
+	is := *s.visibleInstance(k, "127.0.0.1")
 	if a, b := string(was.AppendID(nil, k)), string(is.AppendID(nil, k)); a == "" || a != b || was.Healthy != is.Healthy {
 		t.Errorf("it was %q, healthy %t, and is %q, healthy %t", a, was.Healthy, b, is.Healthy)
 	}

@@ -88,7 +88,7 @@ func TestStandaloneServerExplainsClusterSetup(t *testing.T) {
 			t.Errorf("%q stands in a command: %s", wrong, code)
 		}
 	}
-	reader := s.another(t)
+	reader := s.newBrowser(t)
 	reader.tryLogin(s.reader(t), password).is(303)
 	reader.get("/console/cluster/add").is(403, "Administrators only")
 }

@@ -20,7 +20,7 @@ func TestDirectoryUsersSignIn(t *testing.T) {
 	s.get("/console/users/user?user=LDAP_carl").is(200, "ROLE_ADMIN", "LDAP_carl")
 	s.get("/console/audit").is(200, "Updated a user from LDAP")
 	s.get("/nacre/v1/ldap").is(200, `"configured":true`, `{"step":"base","ok":true,"text":"`+ldaptest.Base+`"}`)
-	reader := s.another(t)
+	reader := s.newBrowser(t)
 	reader.tryLogin("anna", ldaptest.Password).is(303) // without a role
 	reader.get("/").is(403, "LDAP_anna has no permission")
 	s.get("/console/users/user?user=LDAP_anna").is(200, "signs in with a directory account (LDAP)")

@@ -15,8 +15,8 @@ var (
 	takeable = regexp.MustCompile(`name="take" value="([^"]+)"([^>]*)>`)
 )
 
-// listed returns the names in the list, in its order.
-func listed(a answer) string {
+// listedNames returns the names in the list, in its order.
+func listedNames(a answer) string {
 	var names []string
 	for _, m := range rowName.FindAllStringSubmatch(a.body, -1) {
 		names = append(names, strings.TrimSpace(m[1]))
@@ -35,7 +35,7 @@ func TestListIsSortedByColumns(t *testing.T) {
 		"": "b a c", "sort=-group": "c a b", "sort=name": "a b c", "sort=-name": "c b a", "sort=modified": "b a c", "sort=-modified": "c a b",
 		"sort=size": "c a b", "sort=-size&q=x": "b a c", "sort=nonsense": "b a c", "sort=-name&all=1": "c b a",
 	} {
-		if got := listed(s.get("/console/configs?" + query)); got != want {
+		if got := listedNames(s.get("/console/configs?" + query)); got != want {
 			t.Errorf("%q: %s, want %s", query, got, want)
 		}
 	}
@@ -47,7 +47,7 @@ func TestListIsSortedByColumns(t *testing.T) {
 	// A change of tags alone is a modification, too.
 	s.later(1e9)
 	s.describe("public", "g1", "b", "xxx", "text", "", "new")
-	if got := listed(s.get("/console/configs?sort=-modified")); got != "b c a" {
+	if got := listedNames(s.get("/console/configs?sort=-modified")); got != "b c a" {
 		t.Errorf("after a change of tags: %s", got)
 	}
 }
@@ -68,7 +68,7 @@ func TestListIsFilteredWithoutOperators(t *testing.T) {
 	for query, want := range map[string]string{
 		"group=orders": "a.yaml b.json", "type=yaml": "a.yaml c.yaml", "group=orders&type=yaml": "a.yaml", "group=orders&all=1&type=yaml": "d.yaml a.yaml", "group=orders&q=x": "a.yaml",
 	} {
-		if got := listed(s.get("/console/configs?" + query)); got != want {
+		if got := listedNames(s.get("/console/configs?" + query)); got != want {
 			t.Errorf("%q: %s, want %s", query, got, want)
 		}
 	}

@@ -290,15 +290,15 @@ func TestPaletteFindsConfigsAndNamespaces(t *testing.T) {
 	s.get("/console/find?q=", "Accept", "application/json").is(200, `{"groups":[]}`)
 }
 
-// quiet is a client that ignores notifications.
-type quiet struct{}
+// silentClient is a client that ignores notifications.
+type silentClient struct{}
 
-func (quiet) Notify() {}
+func (silentClient) Notify() {}
 
-// listens connects a client that listens to a configuration. md5 is the MD5 of the content that the client has.
-func (s *site) listens(id, ns, group, dataID, md5 string) {
+// listenWithMD5 connects a client that listens to a configuration. md5 is the MD5 of the content that the client has.
+func (s *site) listenWithMD5(id, ns, group, dataID, md5 string) {
 	s.t.Helper()
-	session := s.Delivery().Open(delivery.Client{ID: id, Transport: delivery.GRPC, IP: "10.0.0.1", App: "shop", SDK: "test"}, quiet{})
+	session := s.Delivery().Open(delivery.Client{ID: id, Transport: delivery.GRPC, IP: "10.0.0.1", App: "shop", SDK: "test"}, silentClient{})
 	s.t.Cleanup(session.Close)
 	if _, err := session.Listen([]delivery.Watch{{Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, MD5: md5}}); err != nil {
 		s.t.Fatal(err)
@@ -310,9 +310,9 @@ func TestListShowsSubscriberSyncState(t *testing.T) {
 	s.publish("public", "g", "idle", "x", "")
 	s.publish("public", "g", "fresh", "x", "")
 	s.publish("public", "g", "stale", "x", "")
-	s.listens("one", "public", "g", "fresh", config.MD5([]byte("x")))
-	s.listens("two", "public", "g", "stale", config.MD5([]byte("x")))
-	s.listens("three", "public", "g", "stale", config.MD5([]byte("old")))
+	s.listenWithMD5("one", "public", "g", "fresh", config.MD5([]byte("x")))
+	s.listenWithMD5("two", "public", "g", "stale", config.MD5([]byte("x")))
+	s.listenWithMD5("three", "public", "g", "stale", config.MD5([]byte("old")))
 	s.get("/console/configs").is(200, "idle", "No subscribers", "1 of 1 in sync", "1 of 2 in sync")
 	s.get("/console/configs?q=listener:behind").is(200, "1 of 3", "stale")
 	s.get("/console/configs?q=listener:none").is(200, "1 of 3", "idle")

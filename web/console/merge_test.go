@@ -12,7 +12,7 @@ func TestConcurrentEditsAreMerged(t *testing.T) {
 	const before, theirs, mine = "a: 1\nb: 2\nc: 3\nd: 4\n", "a: 10\nb: 2\nc: 3\nd: 4\n", "a: 1\r\nb: 2\r\nc: 3\r\nd: 40\r\n"
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", before, "alice")
-	opened := s.get(editPath + keyIn("a.yaml")).form(reviewPath)
+	opened := s.get(editPath + keyQuery("a.yaml")).form(reviewPath)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", theirs, "bob")
 	opened.Set("content", mine)
 	opened.Set("desc", "mine")
@@ -23,7 +23,7 @@ func TestConcurrentEditsAreMerged(t *testing.T) {
 	}
 	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "1 key changed")
 	s.postParts(publishPath, review.form(publishPath), nil).is(http.StatusSeeOther)
-	if got := string(s.held("a.yaml").Content); got != "a: 10\nb: 2\nc: 3\nd: 40\n" {
+	if got := string(s.storedEntry("a.yaml").Content); got != "a: 10\nb: 2\nc: 3\nd: 40\n" {
 		t.Errorf("published %q", got)
 	}
 }
@@ -31,7 +31,7 @@ func TestConcurrentEditsAreMerged(t *testing.T) {
 func TestMergeConflictsAreResolvedByUser(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
-	opened := s.get(editPath + keyIn("a.yaml")).form(reviewPath)
+	opened := s.get(editPath + keyQuery("a.yaml")).form(reviewPath)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 2\n", "bob")
 	opened.Set("content", "a: 3\r\n")
 	merged := s.postParts(reviewPath, opened, nil).is(http.StatusConflict, "1 conflict is marked below.")
@@ -47,10 +47,10 @@ func TestMergeConflictsAreResolvedByUser(t *testing.T) {
 func TestChangeAfterReviewIsNotOverwritten(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
-	review := s.reviewed("a.txt", "content", "mine\r\n").form(publishPath)
+	review := s.editAndReview("a.txt", "content", "mine\r\n").form(publishPath)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\ntwo\n", "bob")
 	s.postParts(publishPath, review, nil).is(http.StatusConflict, "bob published a newer version", "mine")
-	if got := string(s.held("a.txt").Content); got != "one\ntwo\n" {
+	if got := string(s.storedEntry("a.txt").Content); got != "one\ntwo\n" {
 		t.Errorf("%q", got)
 	}
 }
@@ -69,14 +69,14 @@ func TestCreateDoesNotOverwriteConcurrentlyCreatedConfig(t *testing.T) {
 func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
-	form := s.get(editPath+keyIn("a.txt")).form(reviewPath, "content", "mine\r\n")
+	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "content", "mine\r\n")
 	if _, err := s.Configs().Remove(t.Context(), config.Actor{User: "carol"}, config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
 	gone := s.postParts(reviewPath, form, nil).is(http.StatusConflict, "carol deleted this configuration", "publishing recreates it")
 	review := s.postParts(reviewPath, gone.form(reviewPath), nil).is(http.StatusOK, "1 line added")
 	s.postParts(publishPath, review.form(publishPath), nil).is(http.StatusSeeOther)
-	if got := string(s.held("a.txt").Content); got != "mine\n" {
+	if got := string(s.storedEntry("a.txt").Content); got != "mine\n" {
 		t.Errorf("%q", got)
 	}
 }
@@ -86,7 +86,7 @@ func TestAttributesAreMerged(t *testing.T) {
 	desc := "first"
 	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, Content: []byte("one\n"), Attributes: config.Attributes{Desc: &desc, Tags: []string{"x"}}}
 	s.publishAs("alice", d)
-	form := s.get(editPath+keyIn("a.txt")).form(reviewPath, "tags", "x, mine")
+	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "tags", "x, mine")
 	theirs := "theirs"
 	d.Desc = &theirs
 	s.publishAs("bob", d)

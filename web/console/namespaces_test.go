@@ -49,7 +49,7 @@ func TestCreateUpdateAndDeleteNamespace(t *testing.T) {
 func TestNamespaceWithServicesCannotBeDeleted(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
-	s.registers("orders", "10.0.0.1", 80, "namespaceId", "dev")
+	s.register("orders", "10.0.0.1", 80, "namespaceId", "dev")
 	const held = "This namespace still has 1 service with 1 instance."
 	s.get("/console/namespaces").is(200, held)
 	s.post("/console/namespaces/remove", url.Values{"id": {"dev"}}).is(409, "Development: "+held)

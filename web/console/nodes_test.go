@@ -22,8 +22,8 @@ func nodes(t *testing.T, opts ...servertest.Option) (*servertest.Nodes, []*site)
 	c := servertest.Cluster(t, 3, append(opts, servertest.AdminPassword(password))...)
 	var sites []*site
 	for _, s := range c.Nodes {
-		one := &site{Server: s, clock: &shifted{}}
-		one.browser = one.another(t)
+		one := &site{Server: s, clock: &testClock{}}
+		one.browser = one.newBrowser(t)
 		until(t, func() string { // the administrator's account exists once all nodes are up
 			for _, m := range s.Members().All() {
 				if m.State != cluster.Up {
@@ -87,7 +87,7 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 			}
 			return ""
 		})
-		s.connects(delivery.Client{ID: "c" + string(rune('1'+i)), IP: "10.1.2.3", Remote: "10.1.2.3:1"}).listens(k, "content")
+		s.connectListener(delivery.Client{ID: "c" + string(rune('1'+i)), IP: "10.1.2.3", Remote: "10.1.2.3:1"}).listen(k, "content")
 	}
 	res, err := http.PostForm(sites[0].URL+"/nacos/v1/ns/instance", url.Values{"serviceName": {"beats"}, "ip": {"10.0.0.1"}, "port": {"80"}, "metadata": {"preserved.ip.delete.timeout=600000"}})
 	if err != nil || res.StatusCode != http.StatusOK {
@@ -173,7 +173,7 @@ func TestClusterPageOmitsLogWithSharedDatabase(t *testing.T) {
 
 func TestOpenPagesDetectReadOnlyNode(t *testing.T) {
 	_, sites := nodes(t)
-	stranger := sites[0].another(t) // the status is available without a login
+	stranger := sites[0].newBrowser(t) // the status is available without a login
 	if a := stranger.get("/console/standing"); a.StatusCode != http.StatusOK || a.body != "" {
 		t.Fatalf("%d %s", a.StatusCode, a.body)
 	}
@@ -192,11 +192,11 @@ func TestOpenPagesDetectReadOnlyNode(t *testing.T) {
 func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 	_, sites := nodes(t)
 	s, k := sites[0], naming.Key{Namespace: "public", Group: "g", Name: "db"}
-	s.post("/console/services/new", ofService(k, "kind", "persistent")).is(303)
-	s.post("/console/service/add", ofService(k, "ip", "10.0.0.1", "port", "3306")).is(303)
-	c := sites[1].connects(delivery.Client{ID: "far", IP: "10.1.2.3", Remote: "10.1.2.3:1"})
+	s.post("/console/services/new", serviceParams(k, "kind", "persistent")).is(303)
+	s.post("/console/service/add", serviceParams(k, "ip", "10.0.0.1", "port", "3306")).is(303)
+	c := sites[1].connectListener(delivery.Client{ID: "far", IP: "10.1.2.3", Remote: "10.1.2.3:1"})
 	s.shows("/console/client?id=far", "10.1.2.3:1")
-	s.shows(pageOf("/console/service", ofService(k)), "10.0.0.1:3306")
+	s.shows(pageOf("/console/service", serviceParams(k)), "10.0.0.1:3306")
 	c.Close()
 	for _, other := range sites[1:] {
 		if err := other.Stop(); err != nil {
@@ -204,18 +204,18 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 		}
 	}
 	s.shows("/console/client?id=far", "Client not found", "Some nodes did not respond", strings.TrimPrefix(sites[1].URL, "http://"))
-	for _, path := range []string{"/console/services?ns=public", pageOf("/console/service", ofService(k))} {
+	for _, path := range []string{"/console/services?ns=public", pageOf("/console/service", serviceParams(k))} {
 		s.shows(path, "Some nodes did not respond. Their data is not included")
 	}
 
-	one := ofService(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
-	laid := s.laid(pageOf("/console/instance", one))
+	one := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
+	laid := s.overrideField(pageOf("/console/instance", one))
 	for path, form := range map[string]url.Values{
-		"/console/services/new":     ofService(naming.Key{Namespace: "public", Group: "g", Name: "other"}),
-		"/console/service/settings": ofService(k),
-		"/console/service/cluster":  ofService(k, "cluster", "HZ", "checker", "TCP"),
-		"/console/service/add":      ofService(k, "ip", "10.0.0.2", "port", "3306"),
-		"/console/instance":         ofService(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT", "weight", "2", "laid", laid),
+		"/console/services/new":     serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "other"}),
+		"/console/service/settings": serviceParams(k),
+		"/console/service/cluster":  serviceParams(k, "cluster", "HZ", "checker", "TCP"),
+		"/console/service/add":      serviceParams(k, "ip", "10.0.0.2", "port", "3306"),
+		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT", "weight", "2", "laid", laid),
 	} {
 		form.Set("metadata", `{"typed":"with care"}`)
 		if a := s.post(path, form); a.StatusCode != http.StatusServiceUnavailable || !strings.Contains(html.UnescapeString(a.body), `{"typed":"with care"}`) || !strings.Contains(a.body, `role="alert"`) {
@@ -233,8 +233,8 @@ func TestListenerSearchIncludesAllNodes(t *testing.T) {
 	for _, other := range sites[1:] {
 		other.shows("/console/configs", "stale.txt")
 	}
-	sites[1].listens("one", "public", "g", "synced.txt", config.MD5([]byte("x")))
-	sites[2].listens("two", "public", "g", "stale.txt", config.MD5([]byte("old")))
+	sites[1].listenWithMD5("one", "public", "g", "synced.txt", config.MD5([]byte("x")))
+	sites[2].listenWithMD5("two", "public", "g", "stale.txt", config.MD5([]byte("old")))
 	s.shows("/console/configs?q=listener:none", "1 of 3", "unused.txt")
 	s.shows("/console/configs?q=listener:any", "2 of 3", "synced.txt", "stale.txt")
 	s.shows("/console/configs?q=listener:behind", "1 of 3", "stale.txt")

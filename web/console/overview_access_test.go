@@ -32,7 +32,7 @@ func TestOverviewShowsOnlyReadableResources(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s.connects(delivery.Client{ID: "c1", IP: "10.1.2.3"}).listens(config.Key{Namespace: "prod", Group: "shop", DataID: "secret.yaml"}, "a: 1")
+	s.connectListener(delivery.Client{ID: "c1", IP: "10.1.2.3"}).listen(config.Key{Namespace: "prod", Group: "shop", DataID: "secret.yaml"}, "a: 1")
 	const admins = "Namespaces 3 Configurations 3 Changed in 24 h 3 Services 2 Unhealthy services 2 2 instances Clients 2 Out of date 0" // the owner of the persistent instances counts as a client
 	s.get("/").is(200, admins, "cart.yaml", "loans.yaml", "secret.yaml", "Prometheus metrics")
 	hidden := []string{"secret.yaml", "carol", "prod", "Clients", "Prometheus metrics", "View as table", "curl"}

@@ -24,31 +24,31 @@ func TestOwnerIsPublishedShownAndRestored(t *testing.T) {
 	s := signedIn(t)
 	const group = "DEFAULT_GROUP"
 	s.publish("public", group, "a.yaml", "x: 1\n", "")
-	s.published("a.yaml", "owner", `Team "A" <b>`)
+	s.editAndPublish("a.yaml", "owner", `Team "A" <b>`)
 	if got := s.ownerOf("public", group, "a.yaml"); got != `Team "A" <b>` {
 		t.Fatalf("the owner is %q", got)
 	}
 	filter := regexp.MustCompile(`<a class="chip" href="([^"]+)"><span>Owner:`)
 	for _, tab := range []string{"", "/clients", "/history"} {
-		a := s.get("/console/config"+tab+keyIn("a.yaml")).is(http.StatusOK, `Owner: Team "A" <b>`)
+		a := s.get("/console/config"+tab+keyQuery("a.yaml")).is(http.StatusOK, `Owner: Team "A" <b>`)
 		link := filter.FindStringSubmatch(a.body)
 		if link == nil {
 			t.Fatalf("the owner on %q is not a link", tab)
 		}
 		s.get(strings.ReplaceAll(link[1], "&amp;", "&")).is(http.StatusOK, "1 of 1 configuration", "a.yaml")
 	}
-	before := s.held("a.yaml").Revision
-	s.reviewed("a.yaml", "owner", "").is(http.StatusOK, "removed Owner")
-	s.published("a.yaml", "owner", "")
-	if s.held("a.yaml").Owner != nil {
+	before := s.storedEntry("a.yaml").Revision
+	s.editAndReview("a.yaml", "owner", "").is(http.StatusOK, "removed Owner")
+	s.editAndPublish("a.yaml", "owner", "")
+	if s.storedEntry("a.yaml").Owner != nil {
 		t.Error("an empty field must remove the owner")
 	}
-	s.get("/console/config" + keyIn("a.yaml")).is(http.StatusOK).hides("Owner:")
-	s.post("/console/config/restore", keyOf(s.held("a.yaml").Key, "v", revision(before), "now", revision(s.held("a.yaml").Revision))).is(http.StatusSeeOther)
+	s.get("/console/config" + keyQuery("a.yaml")).is(http.StatusOK).hides("Owner:")
+	s.post("/console/config/restore", keyOf(s.storedEntry("a.yaml").Key, "v", revision(before), "now", revision(s.storedEntry("a.yaml").Revision))).is(http.StatusSeeOther)
 	if got := s.ownerOf("public", group, "a.yaml"); got != `Team "A" <b>` {
 		t.Errorf("the restored owner is %q", got)
 	}
-	s.reviewed("a.yaml", "owner", strings.Repeat("x", 129)).is(http.StatusBadRequest, "Must not exceed 128 characters")
+	s.editAndReview("a.yaml", "owner", strings.Repeat("x", 129)).is(http.StatusBadRequest, "Must not exceed 128 characters")
 }
 
 func TestDeniedUsersSeeTheOwner(t *testing.T) {
@@ -67,20 +67,20 @@ func TestDeniedUsersSeeTheOwner(t *testing.T) {
 func TestDraftKeepsOwner(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "x: 1\n", "")
-	s.published("a.yaml", "owner", "payments")
-	editor := s.get(editPath + keyIn("a.yaml")).is(http.StatusOK)
+	s.editAndPublish("a.yaml", "owner", "payments")
+	editor := s.get(editPath + keyQuery("a.yaml")).is(http.StatusOK)
 	sent := regexp.MustCompile(`data-draft-with="([^"]*)"`).FindStringSubmatch(editor.body)
 	if sent == nil || sent[1] != "desc tags app owner" {
 		t.Errorf("the script saves %q with the draft", sent)
 	}
-	at := "/console/draft" + keyIn("a.yaml", "base", uintText(s.held("a.yaml").Revision))
+	at := "/console/draft" + keyQuery("a.yaml", "base", uintText(s.storedEntry("a.yaml").Revision))
 	form := url.Values{"content": {"x: 1\n"}, "type": {"text"}, "owner": {"search"}, "version": {"0"}}
 	s.post(at, form).is(http.StatusOK).hides(`"version":0`)
-	page := s.get(editPath+keyIn("a.yaml")).is(http.StatusOK, "Draft saved")
+	page := s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "Draft saved")
 	if got := page.form(reviewPath).Get("owner"); got != "search" {
 		t.Errorf("the draft has the owner %q", got)
 	}
-	s.published("a.yaml")
+	s.editAndPublish("a.yaml")
 	if got := s.ownerOf("public", "DEFAULT_GROUP", "a.yaml"); got != "search" {
 		t.Errorf("the published owner is %q", got)
 	}
@@ -124,13 +124,13 @@ func TestCopiesKeepOwner(t *testing.T) {
 	}
 
 	file := []byte(s.get("/console/transfer/export?ns=public").is(http.StatusOK).body)
-	s.follow(s.post("/console/transfer/confirm", hidden(s.follow(s.upload("test", file)).is(http.StatusOK, "New 1")))).is(http.StatusOK)
+	s.follow(s.post("/console/transfer/confirm", importForm(s.follow(s.upload("test", file)).is(http.StatusOK, "New 1")))).is(http.StatusOK)
 	if got := s.ownerOf("test", "g", "a"); got != owner {
 		t.Errorf("the imported owner is %q", got)
 	}
 	s.publishAs("", config.PublishRequest{Key: config.Key{Namespace: "test", Group: "g", DataID: "a"}, Content: []byte("y"), Attributes: config.Attributes{Owner: &other}})
 	without := zipOf(t, [2]string{"g/a", "z"}, [2]string{".metadata.yml", "metadata:\n- dataId: a\n  group: g\n  type: text\n"})
-	review := overwrites(s.follow(s.upload("test", without)).is(http.StatusOK))
+	review := importFormAllRows(s.follow(s.upload("test", without)).is(http.StatusOK))
 	s.follow(s.post("/console/transfer/confirm", review)).is(http.StatusOK)
 	if e := s.entry("test", "g", "a"); string(e.Content) != "z" || e.Get(config.FieldOwner) != other {
 		t.Errorf("an import without owners leaves %q with %q", e.Content, e.Get(config.FieldOwner))
@@ -139,12 +139,12 @@ func TestCopiesKeepOwner(t *testing.T) {
 
 func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
-	s.registers("stock", "10.0.0.2", 80)
+	s.register("orders", "10.0.0.1", 80)
+	s.register("stock", "10.0.0.2", 80)
 	if a := s.get("/console/services").is(http.StatusOK, "orders"); strings.Contains(a.body, ">Owner</th>") {
 		t.Error("the list has a column without owners")
 	}
-	settings := pageOf("/console/service/settings", ofService(ordersKey))
+	settings := pageOf("/console/service/settings", serviceParams(ordersKey))
 	save := func(owner, metadata string) answer {
 		t.Helper()
 		return s.post("/console/service/settings", s.get(settings).form("/console/service/settings#problem", "owner", owner, "metadata", metadata))
@@ -159,7 +159,7 @@ func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
 	save("search", `{"owner":"billing"}`).is(http.StatusBadRequest, "The metadata has another owner: billing")
 	save("", `{"owner":"Team pay"}`).is(http.StatusSeeOther)
 
-	link := regexp.MustCompile(`<a class="chip" href="([^"]+)"><span>Owner:`).FindStringSubmatch(s.get(pageOf("/console/service", ofService(ordersKey))).is(http.StatusOK, "Owner: Team pay").body)
+	link := regexp.MustCompile(`<a class="chip" href="([^"]+)"><span>Owner:`).FindStringSubmatch(s.get(pageOf("/console/service", serviceParams(ordersKey))).is(http.StatusOK, "Owner: Team pay").body)
 	if link == nil {
 		t.Fatal("the owner is not a link")
 	}
@@ -167,7 +167,7 @@ func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
 	if a := s.get("/console/services?owner=pay").is(http.StatusOK, "orders DEFAULT_GROUP", "All owners Team pay").hides("stock"); !strings.Contains(a.body, `<option value="pay" selected`) {
 		t.Error("the filter doesn't show the chosen owner")
 	}
-	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT"))).is(http.StatusOK, "Owner Team pay")
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT"))).is(http.StatusOK, "Owner Team pay")
 	for search, found := range map[string]bool{
 		"owner:PAY": true, "ord owner:pay": true, `owner:"team p`: true, "owner:pay 10.0.0.1": true, "owner:": true,
 		"owner:search": false, "stock owner:pay": false, "owner:pay 10.0.0.2": false,

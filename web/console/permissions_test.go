@@ -36,7 +36,7 @@ func TestPermissionCheckAgreesWithConsole(t *testing.T) {
 				resource, action, _ := strings.Cut(grant, " ")
 				s.post("/console/users", fields("name", user, "password", password, "role", user+"-role")).is(303)
 				s.post("/console/users/permit", fields("role", user+"-role", "resource", resource, "action", action)).is(303)
-				b := s.another(t)
+				b := s.newBrowser(t)
 				b.tryLogin(user, password).is(303)
 				b.csrf = first(csrfField, b.get("/console/account").body)
 				for _, ns := range []string{"dev", "test"} {

@@ -19,15 +19,15 @@ const (
 
 func uintText(n uint64) string { return strconv.FormatUint(n, 10) }
 
-// nobody is a client that ignores notifications.
-type nobody struct{}
+// noopNotifier is a client that ignores notifications.
+type noopNotifier struct{}
 
-func (nobody) Notify() {}
+func (noopNotifier) Notify() {}
 
 // listen connects a client that listens to a configuration in the default group.
 func (s *site) listen(id, ip, app, dataID string) {
 	s.t.Helper()
-	session := s.Delivery().Open(delivery.Client{ID: id, Transport: delivery.GRPC, IP: ip, Remote: ip + ":1", App: app, SDK: "test:v1"}, nobody{})
+	session := s.Delivery().Open(delivery.Client{ID: id, Transport: delivery.GRPC, IP: ip, Remote: ip + ":1", App: app, SDK: "test:v1"}, noopNotifier{})
 	s.t.Cleanup(session.Close)
 	if _, err := session.Listen([]delivery.Watch{{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID}, MD5: "-"}}); err != nil {
 		s.t.Fatal(err)
@@ -41,7 +41,7 @@ func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
 	s.listen("2", "10.0.0.3", "shop", "a.properties")
 	s.listen("3", "10.0.0.10", "<b>pay", "a.properties")
 	change := []string{"content", "a=1\r\nb=20\r\nd=4 \r\n", "type", "properties"}
-	review := s.reviewed("a.properties", change...).is(http.StatusOK,
+	review := s.editAndReview("a.properties", change...).is(http.StatusOK,
 		"1 key changed · 1 key added · 1 key removed", "removed c", "changed b", "3 subscribed clients", "shop 2", "<b>pay 1", "test:v1 3", "trailing white space is part of the value", "changed Type Text → Properties")
 	if a, b := strings.Index(review.body, "10.0.0.3"), strings.Index(review.body, "10.0.0.10"); a < 0 || b < a {
 		t.Error("addresses are not in their order")
@@ -60,10 +60,10 @@ func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
 func TestUnchangedConfigIsNotPublished(t *testing.T) {
 	s := signedIn(t)
 	was := s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
-	s.reviewed("a.txt").is(http.StatusOK, "No changes")
-	form := s.reviewed("a.txt", "content", "two\r\n").form(publishPath, "content", "one\r\n")
+	s.editAndReview("a.txt").is(http.StatusOK, "No changes")
+	form := s.editAndReview("a.txt", "content", "two\r\n").form(publishPath, "content", "one\r\n")
 	s.postParts(publishPath, form, nil).is(http.StatusOK, "Nothing was published")
-	if got := s.held("a.txt").Revision; got != was {
+	if got := s.storedEntry("a.txt").Revision; got != was {
 		t.Errorf("revision %d, was %d", got, was)
 	}
 }
@@ -71,15 +71,15 @@ func TestUnchangedConfigIsNotPublished(t *testing.T) {
 func TestPublishCanBeUndoneFromResultPage(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
-	page := s.follow(s.published("a.txt", "content", "two\r\n")).is(http.StatusOK)
+	page := s.follow(s.editAndPublish("a.txt", "content", "two\r\n")).is(http.StatusOK)
 	undo := page.form("/console/config/restore")
 	s.post("/console/config/restore", undo).is(http.StatusSeeOther)
-	if got := string(s.held("a.txt").Content); got != "one\n" {
+	if got := string(s.storedEntry("a.txt").Content); got != "one\n" {
 		t.Fatalf("%q", got)
 	}
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "three\n", "bob")
 	s.post("/console/config/restore", undo).is(http.StatusConflict)
-	if got := string(s.held("a.txt").Content); got != "three\n" {
+	if got := string(s.storedEntry("a.txt").Content); got != "three\n" {
 		t.Errorf("what was changed again is now %q", got)
 	}
 }
@@ -102,7 +102,7 @@ func TestPublishInProductionRequiresConfirmation(t *testing.T) {
 func TestInvalidPublishFormIsShownAgain(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
-	review := s.reviewed("a.txt", "content", "two")
+	review := s.editAndReview("a.txt", "content", "two")
 	for name, tc := range map[string]struct {
 		fields []string
 		says   string
@@ -118,7 +118,7 @@ func TestInvalidPublishFormIsShownAgain(t *testing.T) {
 			t.Errorf("%s: %v", name, got)
 		}
 	}
-	if got := string(s.held("a.txt").Content); got != "one" {
+	if got := string(s.storedEntry("a.txt").Content); got != "one" {
 		t.Errorf("%q was published", got)
 	}
 }
@@ -141,18 +141,18 @@ func TestCanaryIsStartedChangedPromotedAndStopped(t *testing.T) {
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	s.listen("1", "10.0.0.2", "shop", "a.txt")
 	s.listen("2", "10.0.0.3", "shop", "a.txt")
-	s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "No canary", "Start canary")
+	s.get(canaryPath+keyQuery("a.txt")).is(http.StatusOK, "No canary", "Start canary")
 
-	form := s.reviewed("a.txt", "content", "two\r\n").form(publishPath, "for", "some", "by", "ip", "others", "10.0.0.9 10.0.0.2")
+	form := s.editAndReview("a.txt", "content", "two\r\n").form(publishPath, "for", "some", "by", "ip", "others", "10.0.0.9 10.0.0.2")
 	form["ip"] = []string{"10.0.0.2"}
 	s.follow(s.postParts(publishPath, form, nil)).is(http.StatusOK)
-	if g := s.gray("a.txt", "beta"); g == nil || g.Rule.Expr != "10.0.0.2,10.0.0.9" || string(g.Content) != "two\n" || string(s.held("a.txt").Content) != "one\n" {
+	if g := s.gray("a.txt", "beta"); g == nil || g.Rule.Expr != "10.0.0.2,10.0.0.9" || string(g.Content) != "two\n" || string(s.storedEntry("a.txt").Content) != "one\n" {
 		t.Fatalf("the canary is %+v", g)
 	}
-	page := s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "Canary beta", "Clients at 10.0.0.2, 10.0.0.9", "1 client receives this canary", "10.0.0.2 shop test:v1", "1 line added", "2 subscribed clients")
-	s.get(editPath + keyIn("a.txt")).hides("Draft saved")
+	page := s.get(canaryPath+keyQuery("a.txt")).is(http.StatusOK, "Canary beta", "Clients at 10.0.0.2, 10.0.0.9", "1 client receives this canary", "10.0.0.2 shop test:v1", "1 line added", "2 subscribed clients")
+	s.get(editPath + keyQuery("a.txt")).hides("Draft saved")
 
-	edited := s.get(editPath+keyIn("a.txt", "gray", "beta")).is(http.StatusOK, "canary beta").form(reviewPath, "content", "three\r\n")
+	edited := s.get(editPath+keyQuery("a.txt", "gray", "beta")).is(http.StatusOK, "canary beta").form(reviewPath, "content", "three\r\n")
 	review := s.postParts(reviewPath, edited, nil).is(http.StatusOK, "1 client receives this canary")
 	if f := review.form(publishPath); f.Get("ip") != "10.0.0.2" || f.Get("others") != "10.0.0.9" || f.Get("for") != "some" {
 		t.Errorf("the addresses are offered as %v", f)
@@ -166,17 +166,17 @@ func TestCanaryIsStartedChangedPromotedAndStopped(t *testing.T) {
 	if s.gray("a.txt", "beta") == nil {
 		t.Fatal("one that was changed after it was looked at was promoted")
 	}
-	page = s.get(canaryPath + keyIn("a.txt"))
+	page = s.get(canaryPath + keyQuery("a.txt"))
 	s.post(canaryPath+"/promote", page.form(canaryPath+"/promote")).is(http.StatusSeeOther)
-	if s.gray("a.txt", "beta") != nil || string(s.held("a.txt").Content) != "three\n" {
+	if s.gray("a.txt", "beta") != nil || string(s.storedEntry("a.txt").Content) != "three\n" {
 		t.Fatal("it was not promoted")
 	}
 	s.follow(s.post(canaryPath+"/stop", page.form(canaryPath+"/stop"))).is(http.StatusOK, "No canary")
-	if s.held("a.txt") == nil {
+	if s.storedEntry("a.txt") == nil {
 		t.Fatal("stopping what is not there took the configuration away")
 	}
 	s.post(canaryPath+"/stop", url.Values{"ns": {"public"}, "group": {"DEFAULT_GROUP"}, "dataId": {"a.txt"}, "gray": {""}}).is(http.StatusSeeOther)
-	if s.held("a.txt") == nil {
+	if s.storedEntry("a.txt") == nil {
 		t.Fatal("a canary without a name took the configuration away")
 	}
 }
@@ -185,21 +185,21 @@ func TestTagCanaryKeepsItsRule(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("tagged"), Gray: &config.GrayTarget{Name: "tag_blue", Rule: canary.TagRule("blue")}})
-	s.get(canaryPath+keyIn("a.txt")).is(http.StatusOK, "Clients with the tag blue", "all other clients see no content")
-	form := s.get(editPath+keyIn("a.txt", "gray", "tag_blue")).form(reviewPath, "content", "more")
+	s.get(canaryPath+keyQuery("a.txt")).is(http.StatusOK, "Clients with the tag blue", "all other clients see no content")
+	form := s.get(editPath+keyQuery("a.txt", "gray", "tag_blue")).form(reviewPath, "content", "more")
 	s.postParts(publishPath, s.postParts(reviewPath, form, nil).is(http.StatusOK).hides("Other addresses").form(publishPath), nil).is(http.StatusSeeOther)
-	if g := s.gray("a.txt", "tag_blue"); g.Rule != canary.TagRule("blue") || string(g.Content) != "more" || s.held("a.txt") != nil {
+	if g := s.gray("a.txt", "tag_blue"); g.Rule != canary.TagRule("blue") || string(g.Content) != "more" || s.storedEntry("a.txt") != nil {
 		t.Errorf("%+v", g)
 	}
-	s.post(canaryPath+"/stop", s.get(canaryPath+keyIn("a.txt")).form(canaryPath+"/stop")).to(canaryPath + keyIn("a.txt"))
-	s.get(editPath + keyIn("a.txt", "gray", "tag_blue")).to(canaryPath + keyIn("a.txt"))
+	s.post(canaryPath+"/stop", s.get(canaryPath+keyQuery("a.txt")).form(canaryPath+"/stop")).to(canaryPath + keyQuery("a.txt"))
+	s.get(editPath + keyQuery("a.txt", "gray", "tag_blue")).to(canaryPath + keyQuery("a.txt"))
 }
 
 func TestCanaryDoesNotOverwriteConcurrentCanary(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
-	review := s.reviewed("a.txt", "content", "two").form(publishPath, "for", "some", "by", "ip", "others", "10.0.0.1")
+	review := s.editAndReview("a.txt", "content", "two").form(publishPath, "for", "some", "by", "ip", "others", "10.0.0.1")
 	s.publishAs("bob", config.PublishRequest{Key: k, Content: []byte("bob's"), Gray: &config.GrayTarget{Name: "beta", Rule: canary.BetaRule("10.0.0.7")}})
 	s.postParts(publishPath, review, nil).is(http.StatusConflict, "Replaces the current canary: Clients at 10.0.0.7.")
 	if g := s.gray("a.txt", "beta"); string(g.Content) != "bob's" {

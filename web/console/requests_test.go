@@ -24,10 +24,10 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	const key = "?ns=prod&group=shop&dataId=app.yml"
 	before := s.content(k)
-	edit := filled(alice.get("/console/config/edit" + key))
+	edit := formValues(alice.get("/console/config/edit" + key))
 	edit.Set("content", "port: 3\nhost: a\n")
 	dialog := alice.post("/console/config/review", edit).is(200, "Changes in prod require the approval of another user", "Request approval").hides("Publish without approval")
-	form := filled(dialog)
+	form := formValues(dialog)
 	form.Set("comment", "new port")
 	form.Del("do")
 	asked := alice.post("/console/config/publish", form)
@@ -37,7 +37,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	}
 	at := asked.Header.Get("Location")
 
-	mine := filled(request)
+	mine := formValues(request)
 	mine.Set("do", "approve")
 	alice.post("/console/requests/request", mine).is(403, "must be reviewed by another user")
 
@@ -65,10 +65,10 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 
 	// Deleting and restoring also require approval. An administrator can bypass it by giving a reason.
 	alice.follow(alice.post("/console/config/delete", fields("ns", "prod", "group", "shop", "dataId", "app.yml"))).is(200, "Request 2", "Deletes")
-	edit = filled(s.get("/console/config/edit" + key))
+	edit = formValues(s.get("/console/config/edit" + key))
 	edit.Set("content", "port: 4\n")
 	dialog = s.post("/console/config/review", edit).is(200, "Publish without approval")
-	form = filled(dialog)
+	form = formValues(dialog)
 	form.Set("do", "bypass")
 	s.post("/console/config/publish", form).is(400, "Enter the reason")
 	form.Set("comment", "outage")
@@ -79,9 +79,9 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	s.get("/console/audit?action=emergency").is(200, "Published without approval", "outage")
 
 	// In other namespaces, changes can be scheduled.
-	edit = filled(s.get("/console/config/edit" + shopKey))
+	edit = formValues(s.get("/console/config/edit" + shopKey))
 	edit.Set("content", "port: 5\n")
-	form = filled(s.post("/console/config/review", edit).is(200, "Publish later"))
+	form = formValues(s.post("/console/config/review", edit).is(200, "Publish later"))
 	form.Set("do", "schedule")
 	s.post("/console/config/publish", form).is(400, "Enter a date and time")
 	form.Set("publishAt", s.clock.Now().Add(2*time.Hour).UTC().Format("2006-01-02T15:04"))

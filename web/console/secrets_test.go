@@ -24,7 +24,7 @@ func TestPagesHideSecrets(t *testing.T) {
 		s.post("/console/namespaces", fields("id", id, "name", id)).is(303)
 	}
 	s.post("/console/users", fields("name", "vera", "password", password, "access-dev", "vw", "access-test", "rw")).is(303)
-	vera := s.another(t)
+	vera := s.newBrowser(t)
 	vera.tryLogin("vera", password).is(303)
 	vera.csrf = first(csrfField, vera.get("/console/account").body)
 

@@ -40,8 +40,8 @@ func routes(t *testing.T, method string) (paths []string) {
 	return paths
 }
 
-// ofConfig returns the parameters that identify a configuration.
-func ofConfig(k config.Key) url.Values {
+// configParams returns the parameters that identify a configuration.
+func configParams(k config.Key) url.Values {
 	return url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}, "row": {url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}}.Encode()}}
 }
 
@@ -49,12 +49,12 @@ func TestAllFormsRequireCSRFToken(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "kept"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
-	other, gone, stranger := s.another(t), s.another(t), s.another(t)
+	other, gone, stranger := s.newBrowser(t), s.newBrowser(t), s.newBrowser(t)
 	other.login()
 	gone.login()
 	replayed := gone.csrf
 	gone.post("/console/logout", nil).is(303)
-	form := ofConfig(k)
+	form := configParams(k)
 	for name, value := range map[string]string{
 		"content": "a: 2", "type": "yaml", "base": fmt.Sprint(revision), "v": fmt.Sprint(revision), "now": fmt.Sprint(revision), "session": "others", "do": "", "id": "new-namespace", "name": "new",
 	} {
@@ -113,9 +113,9 @@ func TestPagesArePrivate(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
-	stranger := s.another(t)
+	stranger := s.newBrowser(t)
 	for _, path := range routes(t, "GET") {
-		q := ofConfig(k)
+		q := configParams(k)
 		q.Set("v", fmt.Sprint(revision))
 		q.Set("from", fmt.Sprint(revision))
 		at := path + "?" + q.Encode()
@@ -166,7 +166,7 @@ func TestSessionCookieNameDependsOnPortAndScheme(t *testing.T) {
 		{"by a scheme that is none", "nacre.example", "x\"'", "nacre_session", false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			b := s.another(t)
+			b := s.newBrowser(t)
 			b.host = tc.host
 			header := []string{"X-Forwarded-Proto", tc.proto}
 			page := b.get("/console/login", header...)
@@ -215,7 +215,7 @@ func TestLoginReplacesPreviousSession(t *testing.T) {
 		t.Fatalf("the session is %q", before.Value)
 	}
 	// A second tab still shows the login.
-	stranger := s.another(t)
+	stranger := s.newBrowser(t)
 	page := stranger.get("/console/login")
 	a = stranger.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {first(entryField, page.body)}},
 		"Cookie", stranger.cookies()+"; "+before.Name+"="+before.Value).is(303)
@@ -235,7 +235,7 @@ func TestSetupLinkWorksForOnlyOneBrowser(t *testing.T) {
 	var all sync.WaitGroup
 	begin := make(chan struct{})
 	for i := range n {
-		b := s.another(t)
+		b := s.newBrowser(t)
 		entry := first(entryField, b.get(link).is(200).body)
 		all.Go(func() {
 			<-begin
@@ -289,7 +289,7 @@ func TestFlashMessageIsBoundToSession(t *testing.T) {
 	if said == nil || !said.HttpOnly || said.MaxAge > 60 {
 		t.Fatalf("%+v", said)
 	}
-	other := s.another(t)
+	other := s.newBrowser(t)
 	other.login()
 	if a := other.get("/console/configs", "Cookie", other.cookies()+"; "+said.Name+"="+said.Value); strings.Contains(a.body, `class="toast`) {
 		t.Error("another session shows it")
@@ -307,8 +307,8 @@ func TestFlashMessageIsBoundToSession(t *testing.T) {
 	}
 }
 
-// carried returns the hidden fields in the page's main element.
-func (a answer) carried() url.Values {
+// hiddenFields returns the hidden fields in the page's main element.
+func (a answer) hiddenFields() url.Values {
 	out := url.Values{}
 	for _, m := range regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)"`).FindAllStringSubmatch(a.body[strings.Index(a.body, "<main"):], -1) {
 		out.Add(html.UnescapeString(m[1]), html.UnescapeString(m[2]))
@@ -318,18 +318,18 @@ func (a answer) carried() url.Values {
 
 func TestBulkActionResumesAfterLogin(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
-	s.registers("orders", "10.0.0.2", 80)
-	form := ofService(ordersKey, "do", "offline")
+	s.register("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.2", 80)
+	form := serviceParams(ordersKey, "do", "offline")
 	form["row"] = []string{rowOfInstance("10.0.0.1", 80, "DEFAULT"), rowOfInstance("10.0.0.2", 80, "DEFAULT")}
 	form.Set("csrf", s.csrf)
 	s.post("/console/logout", nil).is(303)
-	login := s.post("/console/service/instances", form, "Origin", s.url).is(401, "Sign in").carried()
+	login := s.post("/console/service/instances", form, "Origin", s.url).is(401, "Sign in").hiddenFields()
 	login.Set("username", admin)
 	login.Set("password", password)
-	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").carried()
+	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").hiddenFields()
 	s.follow(s.postParts("/console/service/instances", again, nil)).is(200, "All offline")
-	if s.seen(ordersKey, "10.0.0.1") != nil || s.seen(ordersKey, "10.0.0.2") != nil {
+	if s.visibleInstance(ordersKey, "10.0.0.1") != nil || s.visibleInstance(ordersKey, "10.0.0.2") != nil {
 		t.Error("they are online")
 	}
 }
@@ -339,8 +339,8 @@ func TestLoginPageOmitsNotificationSecrets(t *testing.T) {
 	form := url.Values{"name": {"ops"}, "url": {"http://127.0.0.1/hunter2"}, "key": {"hunter2"}, "csrf": {s.csrf}}
 	s.post("/console/logout", nil).is(303)
 	a := s.post("/console/notifications/new", form, "Origin", s.url).is(401, "Sign in")
-	if a.carried().Get("carried.name") != "ops" || strings.Contains(a.body, "hunter2") {
-		t.Errorf("the login page contains %v", a.carried())
+	if a.hiddenFields().Get("carried.name") != "ops" || strings.Contains(a.body, "hunter2") {
+		t.Errorf("the login page contains %v", a.hiddenFields())
 	}
 }
 
@@ -349,7 +349,7 @@ func TestFormInputSurvivesSessionExpiry(t *testing.T) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.txt"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "old", admin)
 	typed := "line\r\n\r\n<b>" + strings.Repeat("much ", 1000)
-	form := ofConfig(k)
+	form := configParams(k)
 	form.Del("row")
 	for name, value := range map[string]string{"content": typed, "type": "text", "base": fmt.Sprint(revision), "draft": "0", "comment": "why"} {
 		form.Set(name, value)
@@ -358,23 +358,23 @@ func TestFormInputSurvivesSessionExpiry(t *testing.T) {
 	s.post("/console/logout", nil).is(303)
 	form.Set("csrf", stale)
 	a := s.postParts("/console/config/publish?view=split", form, nil, "Origin", s.url).is(401, "Sign in", "session has expired")
-	a.harmless()
-	wrong := a.carried()
+	a.wantNoInjection()
+	wrong := a.hiddenFields()
 	if wrong.Get("carried.csrf") != "" {
 		t.Error("the login carries the token")
 	}
 	wrong.Set("username", admin)
 	wrong.Set("password", "not the password")
 	a = s.postParts("/console/login", wrong, nil).is(401)
-	right := a.carried()
+	right := a.hiddenFields()
 	right.Set("username", admin)
 	right.Set("password", password)
 	a = s.postParts("/console/login", right, nil).is(200, "Submit again?", "why", "<b>much")
-	a.harmless()
+	a.wantNoInjection()
 	if it := s.Configs().Item(k); string(it.Formal.Content) != "old" {
 		t.Fatal("it was sent without the person's will")
 	}
-	again := a.carried()
+	again := a.hiddenFields()
 	if action := first(regexp.MustCompile(`<main[\s\S]*<form[^>]* action="([^"]+)"`), a.body); action != "/console/config/publish?view=split" {
 		t.Errorf("it goes to %s", action)
 	}
@@ -403,11 +403,11 @@ func TestFormFromPreviousSessionIsOfferedOnlyToSameOrigin(t *testing.T) {
 	for to, token := range map[string]string{
 		"https://evil.example/console/": stale, "//evil/console/": stale, "/nacos/v1/cs/configs": stale, "/console": stale, "/console/namespaces": "", "/console/configs": stale[:len(stale)-1], "/console/config": "." + stale,
 	} {
-		b := s.another(t)
+		b := s.newBrowser(t)
 		entry := first(entryField, b.get("/console/login").body)
 		b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}, "carried": {to}, "carriedToken": {token}, "carried.a": {"b"}}).is(303)
 	}
-	b := s.another(t)
+	b := s.newBrowser(t)
 	if a := b.post("/console/account/password", url.Values{"csrf": {stale}, "old": {"my old secret"}, "new": {"my new secret"}}, "Origin", s.url).is(401); strings.Contains(a.body, "secret") {
 		t.Error("the page has a password")
 	}
@@ -463,7 +463,7 @@ func TestDuplicateSubmitsApplyOnce(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.txt"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "old", admin)
-	form := ofConfig(k)
+	form := configParams(k)
 	form.Set("content", "new")
 	form.Set("type", "text")
 	form.Set("base", fmt.Sprint(revision))
@@ -487,7 +487,7 @@ func TestFormPublishesMaximumSizeContent(t *testing.T) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "large.txt"}
 	line := strings.Repeat("x", 15)
 	content := strings.Repeat(line+"\n", (10<<20)/16)
-	form := ofConfig(k)
+	form := configParams(k)
 	form.Set("content", strings.ReplaceAll(content, "\n", "\r\n")) // as browsers send it
 	form.Set("type", "text")
 	s.postParts("/console/config/publish", form, nil).is(303)
@@ -569,7 +569,7 @@ func TestAPIRejectsCrossSiteRequests(t *testing.T) {
 
 func TestCrossSiteLinkReachesPageWhenSignedIn(t *testing.T) {
 	s := signedIn(t)
-	k, stranger := s.cookies(), s.another(t)
+	k, stranger := s.cookies(), s.newBrowser(t)
 	for name, header := range map[string][]string{
 		"as browsers say":   {"Sec-Fetch-Site", "cross-site", "Sec-Fetch-Mode", "navigate"},
 		"from another port": {"Sec-Fetch-Site", "same-site", "Sec-Fetch-Mode", "navigate"},

@@ -39,37 +39,37 @@ func TestServicesFollowPermissions(t *testing.T) {
 	k, hidden := naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, naming.Key{Namespace: "secret", Group: "g", Name: "vault"}
 	s.connection("c1", k, "10.0.0.1")
 	s.connection("c2", hidden, "10.0.0.2")
-	one := ofService(k, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
-	offline := ofService(k, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
+	one := serviceParams(k, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
+	offline := serviceParams(k, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
 
 	reader.get("/console/services?ns=dev").is(http.StatusOK, "orders").hides("New service")
-	reader.get(pageOf("/console/service", ofService(k))).is(http.StatusOK, "10.0.0.1:80").hides("Take offline", "Start draining", "Delete")
-	reader.get(pageOf("/console/service/subscribers", ofService(k))).is(http.StatusOK)
-	settings := reader.get(pageOf("/console/service/settings", ofService(k))).is(http.StatusOK, "Protection threshold").hides("Save", "Add cluster")
+	reader.get(pageOf("/console/service", serviceParams(k))).is(http.StatusOK, "10.0.0.1:80").hides("Take offline", "Start draining", "Delete")
+	reader.get(pageOf("/console/service/subscribers", serviceParams(k))).is(http.StatusOK)
+	settings := reader.get(pageOf("/console/service/settings", serviceParams(k))).is(http.StatusOK, "Protection threshold").hides("Save", "Add cluster")
 	if strings.Contains(settings.body, "<textarea") {
 		t.Error("the settings are a form for a reader")
 	}
-	reader.get(pageOf("/console/service/cluster", ofService(k, "cluster", "DEFAULT"))).is(http.StatusOK, "TCP").hides("Save")
+	reader.get(pageOf("/console/service/cluster", serviceParams(k, "cluster", "DEFAULT"))).is(http.StatusOK, "TCP").hides("Save")
 	reader.get(pageOf("/console/instance", one)).is(http.StatusOK, "Healthy").hides("Take offline", "Start draining", "Apply")
 	reader.get("/console/services/new?ns=dev").is(http.StatusForbidden, "permission denied")
-	reader.get(pageOf("/console/service/add", ofService(k))).is(http.StatusForbidden)
+	reader.get(pageOf("/console/service/add", serviceParams(k))).is(http.StatusForbidden)
 	reader.post("/console/service/instances", offline).is(http.StatusForbidden)
-	reader.post("/console/service/delete", ofService(k)).is(http.StatusForbidden)
-	if s.seen(k, "10.0.0.1") == nil {
+	reader.post("/console/service/delete", serviceParams(k)).is(http.StatusForbidden)
+	if s.visibleInstance(k, "10.0.0.1") == nil {
 		t.Fatal("a reader took the instance offline")
 	}
 	for path, form := range map[string]url.Values{
-		"/console/services/new":     ofService(naming.Key{Namespace: "dev", Group: "g", Name: "new"}, "metadata", `{"typed":"yes"}`),
-		"/console/service/settings": ofService(k, "metadata", `{"typed":"yes"}`),
-		"/console/service/cluster":  ofService(k, "cluster", "DEFAULT", "checker", "TCP", "metadata", `{"typed":"yes"}`),
-		"/console/service/add":      ofService(k, "ip", "10.0.0.9", "port", "80", "metadata", `{"typed":"yes"}`),
-		"/console/instance":         ofService(k, "ip", "10.0.0.1", "port", "80", "laid", "0", "metadata", `{"typed":"yes"}`),
+		"/console/services/new":     serviceParams(naming.Key{Namespace: "dev", Group: "g", Name: "new"}, "metadata", `{"typed":"yes"}`),
+		"/console/service/settings": serviceParams(k, "metadata", `{"typed":"yes"}`),
+		"/console/service/cluster":  serviceParams(k, "cluster", "DEFAULT", "checker", "TCP", "metadata", `{"typed":"yes"}`),
+		"/console/service/add":      serviceParams(k, "ip", "10.0.0.9", "port", "80", "metadata", `{"typed":"yes"}`),
+		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "80", "laid", "0", "metadata", `{"typed":"yes"}`),
 	} {
 		reader.post(path, form).is(http.StatusForbidden, "permission denied", `{"typed":"yes"}`)
 		shop.post(path, form).is(http.StatusForbidden, "permission denied").hides("10.0.0.1")
 	}
 	for _, path := range []string{"/console/service", "/console/service/subscribers", "/console/service/settings", "/console/instance"} {
-		reader.get(pageOf(path, ofService(hidden, "ip", "10.0.0.2", "port", "80"))).is(http.StatusForbidden).hides("10.0.0.2")
+		reader.get(pageOf(path, serviceParams(hidden, "ip", "10.0.0.2", "port", "80"))).is(http.StatusForbidden).hides("10.0.0.2")
 		shop.get(pageOf(path, one)).is(http.StatusForbidden).hides("10.0.0.1")
 	}
 	reader.get("/console/services?ns=secret").is(http.StatusForbidden).hides("vault")
@@ -80,8 +80,8 @@ func TestServicesFollowPermissions(t *testing.T) {
 	writer.get("/console/services?ns=dev").is(http.StatusOK, "New service")
 	writer.get(pageOf("/console/instance", one)).is(http.StatusOK, "Take offline", "Apply")
 	writer.follow(writer.post("/console/service/instances", offline)).is(http.StatusOK, "Bring online")
-	writer.post("/console/services/new", ofService(naming.Key{Namespace: "secret", Group: "g", Name: "new"})).is(http.StatusForbidden)
-	writer.follow(writer.post("/console/services/new", ofService(naming.Key{Namespace: "dev", Group: "g", Name: "new"}))).is(http.StatusOK, "new")
+	writer.post("/console/services/new", serviceParams(naming.Key{Namespace: "secret", Group: "g", Name: "new"})).is(http.StatusForbidden)
+	writer.follow(writer.post("/console/services/new", serviceParams(naming.Key{Namespace: "dev", Group: "g", Name: "new"}))).is(http.StatusOK, "new")
 }
 
 func TestClientsFollowPermissions(t *testing.T) {
@@ -90,13 +90,13 @@ func TestClientsFollowPermissions(t *testing.T) {
 	for _, k := range []config.Key{inShop, inGroup, inSecret} {
 		s.publish(k.Namespace, k.Group, k.DataID, "x", admin)
 	}
-	both := s.connects(delivery.Client{ID: "both", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "both"})
-	both.listens(inShop, "x")
-	both.listens(inSecret, "x")
-	s.connects(delivery.Client{ID: "secret", IP: "10.0.0.2", Remote: "10.0.0.2:5001", App: "safe"}).listens(inSecret, "x")
-	s.connects(delivery.Client{ID: "group", IP: "10.0.0.3", Remote: "10.0.0.3:5001", App: "till"}).listens(inGroup, "x")
-	s.connects(delivery.Client{ID: "idle", IP: "10.0.0.4", Remote: "10.0.0.4:5001", App: "idle", Tenant: "dev"})
-	s.connects(delivery.Client{ID: "services", IP: "10.0.0.5", Remote: "10.0.0.5:5001", App: "seller"})
+	both := s.connectListener(delivery.Client{ID: "both", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "both"})
+	both.listen(inShop, "x")
+	both.listen(inSecret, "x")
+	s.connectListener(delivery.Client{ID: "secret", IP: "10.0.0.2", Remote: "10.0.0.2:5001", App: "safe"}).listen(inSecret, "x")
+	s.connectListener(delivery.Client{ID: "group", IP: "10.0.0.3", Remote: "10.0.0.3:5001", App: "till"}).listen(inGroup, "x")
+	s.connectListener(delivery.Client{ID: "idle", IP: "10.0.0.4", Remote: "10.0.0.4:5001", App: "idle", Tenant: "dev"})
+	s.connectListener(delivery.Client{ID: "services", IP: "10.0.0.5", Remote: "10.0.0.5:5001", App: "seller"})
 	s.connection("services", naming.Key{Namespace: "dev", Group: "g", Name: "sales"}, "10.0.0.5")
 	s.Naming().HTTP.Register(naming.Actor{}, naming.Key{Namespace: "secret", Group: "g", Name: "vault"}, naming.Instance{IP: "10.0.0.6", Port: 80, Weight: 1, Healthy: true, Enabled: true})
 

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 )
 
-// order fails the test unless the page shows the texts in this order.
-func (a answer) order(texts ...string) {
+// wantOrder fails the test unless the page shows the texts in this order.
+func (a answer) wantOrder(texts ...string) {
 	a.t.Helper()
 	rest := text(a.body)
 	for _, want := range texts {
@@ -29,11 +29,11 @@ func (a answer) order(texts ...string) {
 func TestServicesAreCountedInAllNamespaces(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("dev", "Development")
-	s.registers("well", "10.0.0.1", 80)
-	s.registers("ill", "10.0.0.2", 80, "healthy", "false")
-	s.registers("ill", "10.0.0.3", 80, "healthy", "false")
-	s.registers("worse", "10.0.0.4", 80, "namespaceId", "dev", "healthy", "false")
-	s.registers("away", "10.0.0.5", 80, "namespaceId", "dev", "healthy", "false", "enabled", "false")
+	s.register("well", "10.0.0.1", 80)
+	s.register("ill", "10.0.0.2", 80, "healthy", "false")
+	s.register("ill", "10.0.0.3", 80, "healthy", "false")
+	s.register("worse", "10.0.0.4", 80, "namespaceId", "dev", "healthy", "false")
+	s.register("away", "10.0.0.5", 80, "namespaceId", "dev", "healthy", "false", "enabled", "false")
 	s.get("/console/services?ns=public").is(http.StatusOK, "2 services", "ill", "well").hides("worse", "Development")
 	s.get("/console/services?ns=public&all=1").is(http.StatusOK, "4 services", "worse DEFAULT_GROUP Development", "away DEFAULT_GROUP Development All offline")
 	s.get("/console/services?all=1&show=unhealthy").is(http.StatusOK, "3 unhealthy instances in 2 services", "ill", "worse").hides("well", "away")
@@ -42,23 +42,23 @@ func TestServicesAreCountedInAllNamespaces(t *testing.T) {
 func TestServiceListsAreSorted(t *testing.T) {
 	s := signedIn(t)
 	for i, name := range []string{"a", "b", "b", "c", "c", "c"} {
-		s.registers(name+"-service", fmt.Sprintf("10.0.0.%d", i), 80, "weight", fmt.Sprint(10-i))
+		s.register(name+"-service", fmt.Sprintf("10.0.0.%d", i), 80, "weight", fmt.Sprint(10-i))
 	}
-	s.get("/console/services?sort=-instances").order("c-service", "b-service", "a-service")
-	s.get("/console/services?sort=instances").order("a-service", "b-service", "c-service")
-	s.get("/console/services?sort=nothing").is(http.StatusOK).order("a-service", "b-service", "c-service")
+	s.get("/console/services?sort=-instances").wantOrder("c-service", "b-service", "a-service")
+	s.get("/console/services?sort=instances").wantOrder("a-service", "b-service", "c-service")
+	s.get("/console/services?sort=nothing").is(http.StatusOK).wantOrder("a-service", "b-service", "c-service")
 	if a := s.get("/console/services?sort=-name"); !strings.Contains(a.body, `aria-sort="descending"`) || !strings.Contains(a.body, `sort=name`) {
 		t.Error("the heading does not say how the list is sorted, or does not reverse it")
 	}
 	k := ordersKey
 	k.Name = "c-service"
-	s.get(pageOf("/console/service", ofService(k, "sort", "weight"))).order("10.0.0.5", "10.0.0.4", "10.0.0.3")
-	s.get(pageOf("/console/service", ofService(k, "sort", "-weight"))).order("10.0.0.3", "10.0.0.4", "10.0.0.5")
+	s.get(pageOf("/console/service", serviceParams(k, "sort", "weight"))).wantOrder("10.0.0.5", "10.0.0.4", "10.0.0.3")
+	s.get(pageOf("/console/service", serviceParams(k, "sort", "-weight"))).wantOrder("10.0.0.3", "10.0.0.4", "10.0.0.5")
 }
 
 func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
 	s := signedIn(t)
-	s.registers("db", "127.0.0.1", 30899, "ephemeral", "false")
+	s.register("db", "127.0.0.1", 30899, "ephemeral", "false")
 	k := ordersKey
 	k.Name = "db"
 	id := naming.InstanceID{IP: "127.0.0.1", Port: 30899, Cluster: "DEFAULT"}
@@ -67,18 +67,18 @@ func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Naming().RecordProbe(probe)
-	s.get(pageOf("/console/service", ofService(k))).is(http.StatusOK, "127.0.0.1:30899 Unhealthy no answer within 1 s")
-	s.get(pageOf("/console/instance", ofService(k, "ip", id.IP, "port", "30899"))).order("Unhealthy", "no answer within 1 s", "Effective values")
+	s.get(pageOf("/console/service", serviceParams(k))).is(http.StatusOK, "127.0.0.1:30899 Unhealthy no answer within 1 s")
+	s.get(pageOf("/console/instance", serviceParams(k, "ip", id.IP, "port", "30899"))).wantOrder("Unhealthy", "no answer within 1 s", "Effective values")
 }
 
 func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
-	s.registers("orders", "10.0.0.2", 80)
-	s.post("/console/service/instances", ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")).is(http.StatusSeeOther)
-	s.get(pageOf("/console/service", ofService(ordersKey))).is(http.StatusOK, "1 of 1 healthy", "10.0.0.1:80 Offline, by nacos just now", "10.0.0.2:80 Healthy")
-	s.get(pageOf("/console/service", ofService(ordersKey, "state", "healthy"))).is(http.StatusOK, "10.0.0.2:80").hides("10.0.0.1:80")
-	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(http.StatusOK, "Offline, by nacos", "Values when online").hides("Effective values")
+	s.register("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.2", 80)
+	s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")).is(http.StatusSeeOther)
+	s.get(pageOf("/console/service", serviceParams(ordersKey))).is(http.StatusOK, "1 of 1 healthy", "10.0.0.1:80 Offline, by nacos just now", "10.0.0.2:80 Healthy")
+	s.get(pageOf("/console/service", serviceParams(ordersKey, "state", "healthy"))).is(http.StatusOK, "10.0.0.2:80").hides("10.0.0.1:80")
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(http.StatusOK, "Offline, by nacos", "Values when online").hides("Effective values")
 }
 
 func TestClientsHaveNameAndRealNamespace(t *testing.T) {
@@ -86,10 +86,10 @@ func TestClientsHaveNameAndRealNamespace(t *testing.T) {
 	s.namespace("dev", "Development")
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "app.yaml"}
 	s.publish("dev", "g", "app.yaml", "x", admin)
-	s.connects(delivery.Client{ID: "labeled", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "till"}).listens(k, "x")
-	s.connects(delivery.Client{ID: "seller", IP: "10.0.0.2", Remote: "10.0.0.2:5001", App: "unknown"})
+	s.connectListener(delivery.Client{ID: "labeled", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "till"}).listen(k, "x")
+	s.connectListener(delivery.Client{ID: "seller", IP: "10.0.0.2", Remote: "10.0.0.2:5001", App: "unknown"})
 	s.connection("seller", naming.Key{Namespace: "dev", Group: "g", Name: "sales"}, "10.0.0.2")
-	s.connects(delivery.Client{ID: "nameless", IP: "10.0.0.3", Remote: "10.0.0.3:5001"})
+	s.connectListener(delivery.Client{ID: "nameless", IP: "10.0.0.3", Remote: "10.0.0.3:5001"})
 	a := s.get("/console/clients").is(http.StatusOK, "till 10.0.0.1:5001", "sales 10.0.0.2:5001", "10.0.0.3:5001", "Development 1 In sync", "Development 1 Registered")
 	a.hides("public", "Unnamed", "10.0.0.3:5001 10.0.0.3:5001")
 	s.get("/console/client?id=seller").is(http.StatusOK, "sales", "Namespace Development")
@@ -99,8 +99,8 @@ func TestClientsHaveNameAndRealNamespace(t *testing.T) {
 func TestInstancesAreSortedByAddress(t *testing.T) {
 	s := signedIn(t)
 	for _, ip := range []string{"10.0.0.10", "10.0.0.9", "10.0.0.100"} {
-		s.registers(ordersKey.Name, ip, 80)
+		s.register(ordersKey.Name, ip, 80)
 	}
-	s.get(pageOf("/console/service", ofService(ordersKey))).order("10.0.0.9:", "10.0.0.10:", "10.0.0.100:")
-	s.get(pageOf("/console/service", ofService(ordersKey, "sort", "-name"))).order("10.0.0.100:", "10.0.0.10:", "10.0.0.9:")
+	s.get(pageOf("/console/service", serviceParams(ordersKey))).wantOrder("10.0.0.9:", "10.0.0.10:", "10.0.0.100:")
+	s.get(pageOf("/console/service", serviceParams(ordersKey, "sort", "-name"))).wantOrder("10.0.0.100:", "10.0.0.10:", "10.0.0.9:")
 }

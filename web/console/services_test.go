@@ -16,8 +16,8 @@ import (
 
 var ordersKey = naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
-// registers registers an instance through the v1 API. more holds name-value pairs.
-func (s *site) registers(service, ip string, port int, more ...string) {
+// register registers an instance through the v1 API. more holds name-value pairs.
+func (s *site) register(service, ip string, port int, more ...string) {
 	s.t.Helper()
 	form := url.Values{"serviceName": {service}, "ip": {ip}, "port": {fmt.Sprint(port)}}
 	for i := 0; i+1 < len(more); i += 2 {
@@ -33,8 +33,8 @@ func (s *site) registers(service, ip string, port int, more ...string) {
 	}
 }
 
-// ofService returns the parameters that identify a service, plus the name-value pairs in more.
-func ofService(k naming.Key, more ...string) url.Values {
+// serviceParams returns the parameters that identify a service, plus the name-value pairs in more.
+func serviceParams(k naming.Key, more ...string) url.Values {
 	q := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "name": {k.Name}}
 	for i := 0; i+1 < len(more); i += 2 {
 		q.Set(more[i], more[i+1])
@@ -48,8 +48,8 @@ func rowOfInstance(ip string, port int, cluster string) string {
 	return url.Values{"ip": {ip}, "port": {fmt.Sprint(port)}, "cluster": {cluster}}.Encode()
 }
 
-// seen returns the instance as clients see it, or nil if they don't.
-func (s *site) seen(k naming.Key, ip string) *naming.Instance {
+// visibleInstance returns the instance as clients see it, or nil if they don't.
+func (s *site) visibleInstance(k naming.Key, ip string) *naming.Instance {
 	for _, i := range s.Naming().Lookup(k, naming.Query{}).Hosts {
 		if i.IP == ip {
 			return i
@@ -58,8 +58,8 @@ func (s *site) seen(k naming.Key, ip string) *naming.Instance {
 	return nil
 }
 
-// undoes submits the undo form in the page's toast.
-func (s *site) undoes(page answer) answer {
+// undo submits the undo form in the page's toast.
+func (s *site) undo(page answer) answer {
 	s.t.Helper()
 	at := strings.Index(page.body, `id="toasts"`)
 	if at < 0 || !strings.Contains(page.body[at:], "data-undo") {
@@ -79,10 +79,10 @@ func (s *site) undoes(page answer) answer {
 func TestServicesAreListedAndFiltered(t *testing.T) {
 	s := signedIn(t)
 	s.get("/console/services").is(200, "No services in this namespace", "Connect application")
-	s.registers("orders", "10.0.0.1", 80)
-	s.registers("orders", "10.0.0.2", 80, "clusterName", "HZ", "enabled", "false")
-	s.registers("other@@payments", "10.0.0.3", 80)
-	s.registers("mysql", "10.0.0.4", 3306, "ephemeral", "false")
+	s.register("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.2", 80, "clusterName", "HZ", "enabled", "false")
+	s.register("other@@payments", "10.0.0.3", 80)
+	s.register("mysql", "10.0.0.4", 3306, "ephemeral", "false")
 	if err := s.Naming().Commands.CreateService(t.Context(), naming.Actor{User: admin}, naming.Service{Key: naming.Key{Namespace: "public", Group: "g", Name: "empty"}, ProtectThreshold: 0.25}); err != nil {
 		t.Fatal(err)
 	}
@@ -109,76 +109,76 @@ func TestServicesAreListedAndFiltered(t *testing.T) {
 
 func TestOfflineInstancesStayOffline(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80, "weight", "2", "metadata", `{"zone":"east"}`)
-	s.registers("orders", "10.0.0.2", 80, "clusterName", "HZ")
-	of := pageOf("/console/service", ofService(ordersKey))
+	s.register("orders", "10.0.0.1", 80, "weight", "2", "metadata", `{"zone":"east"}`)
+	s.register("orders", "10.0.0.2", 80, "clusterName", "HZ")
+	of := pageOf("/console/service", serviceParams(ordersKey))
 	s.get(of).is(200, "2 of 2 healthy", "10.0.0.1:80 Healthy DEFAULT 2 zone=east", "10.0.0.2:80 Healthy HZ", "Take offline")
 	s.get(of+"&cluster=HZ").is(200, "10.0.0.2:80").hides("10.0.0.1:80")
 	s.get(of+"&text=ZONE%3Deast").is(200, "10.0.0.1:80").hides("10.0.0.2:80")
 	s.get(of+"&state=offline").is(200, "No matching instances")
 
-	form := ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
+	form := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
 	page := s.follow(s.post("/console/service/instances", form)).is(200, "1 offline", "Offline, by nacos just now", "Bring online").hides("10.0.0.1:80 Healthy")
 	if !strings.Contains(page.body, "10.0.0.1:80 is offline") {
 		t.Error("nothing says that it is done")
 	}
 	for range 10 {
-		s.registers("orders", "10.0.0.1", 80, "weight", "2")
-		if s.seen(ordersKey, "10.0.0.1") != nil {
+		s.register("orders", "10.0.0.1", 80, "weight", "2")
+		if s.visibleInstance(ordersKey, "10.0.0.1") != nil {
 			t.Fatal("a registration brings it back")
 		}
 	}
 	s.get(of+"&state=offline").is(200, "10.0.0.1:80").hides("10.0.0.2:80")
-	s.undoes(page)
-	if s.seen(ordersKey, "10.0.0.1") == nil || s.Naming().State().Override(ordersKey, naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}) != nil {
+	s.undo(page)
+	if s.visibleInstance(ordersKey, "10.0.0.1") == nil || s.Naming().State().Override(ordersKey, naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}) != nil {
 		t.Error("it is not taken back")
 	}
 
 	form["row"] = []string{rowOfInstance("10.0.0.1", 80, "DEFAULT"), rowOfInstance("10.0.0.2", 80, "HZ")}
 	page = s.follow(s.post("/console/service/instances", form))
-	if !strings.Contains(page.body, "2 instances are offline") || s.seen(ordersKey, "10.0.0.1") != nil || s.seen(ordersKey, "10.0.0.2") != nil {
+	if !strings.Contains(page.body, "2 instances are offline") || s.visibleInstance(ordersKey, "10.0.0.1") != nil || s.visibleInstance(ordersKey, "10.0.0.2") != nil {
 		t.Error("several are not taken offline")
 	}
 	page.is(200, "All offline")
 	form.Set("do", "online")
 	s.follow(s.post("/console/service/instances", form))
-	if s.seen(ordersKey, "10.0.0.1") == nil || s.seen(ordersKey, "10.0.0.2") == nil {
+	if s.visibleInstance(ordersKey, "10.0.0.1") == nil || s.visibleInstance(ordersKey, "10.0.0.2") == nil {
 		t.Error("several are not taken online")
 	}
 	form.Set("do", "nothing")
 	s.post("/console/service/instances", form).is(400)
-	s.post("/console/service/instances", ofService(ordersKey, "row", "ip=&port=x", "do", "offline")).is(400)
-	s.post("/console/service/instances", ofService(ordersKey, "do", "offline")).is(303)
+	s.post("/console/service/instances", serviceParams(ordersKey, "row", "ip=&port=x", "do", "offline")).is(400)
+	s.post("/console/service/instances", serviceParams(ordersKey, "do", "offline")).is(303)
 	s.post("/console/service/instances", url.Values{"csrf": {"x"}}).is(403)
 }
 
 func TestInstanceRegisteredOfflineCanBeOverridden(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80, "enabled", "false")
-	s.follow(s.post("/console/service/instances", ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "online"))).is(200, "Take offline")
-	if s.seen(ordersKey, "10.0.0.1") == nil {
+	s.register("orders", "10.0.0.1", 80, "enabled", "false")
+	s.follow(s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "online"))).is(200, "Take offline")
+	if s.visibleInstance(ordersKey, "10.0.0.1") == nil {
 		t.Error("it is not online")
 	}
 }
 
 func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80, "metadata", `{"zone":"east"}`)
-	of := ofService(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
+	s.register("orders", "10.0.0.1", 80, "metadata", `{"zone":"east"}`)
+	of := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
 	one := pageOf("/console/instance", of)
 	s.get(one).is(200, "10.0.0.1:80", "healthy", "Online", "Events", "registered", "by 127.0.0.1", "No overrides", "zone east", "As registered: Online")
 	typed := func(weight, metadata, enabled string) url.Values {
-		q := ofService(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT", "weight", weight, "metadata", metadata, "enabled", enabled)
-		q.Set("laid", s.laid(one))
+		q := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT", "weight", weight, "metadata", metadata, "enabled", enabled)
+		q.Set("laid", s.overrideField(one))
 		return q
 	}
 	page := s.follow(s.post("/console/instance", typed("0.5", `{"zone":"west","canary":true,"n":1}`, ""))).is(200, "Overridden by nacos", "0.5 · registered as 1", "zone west", "canary true", "Overridden", "Reset overrides")
-	if i := s.seen(ordersKey, "10.0.0.1"); i.Weight != 0.5 || len(i.Metadata) != 3 {
+	if i := s.visibleInstance(ordersKey, "10.0.0.1"); i.Weight != 0.5 || len(i.Metadata) != 3 {
 		t.Errorf("clients see %+v", i)
 	}
 	s.get(one, "Accept-Language", "zh-CN").is(200, "权重 0.5, 元数据 3 项", "手动修改")
 	s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("registered as 1")
-	s.undoes(page) // undo the first change, which leaves no override
+	s.undo(page) // undo the first change, which leaves no override
 	s.get(one).is(200, "No overrides", "Override removed")
 	for name, tc := range map[string]struct{ weight, metadata, says string }{
 		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000."},
@@ -196,23 +196,23 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 			}
 		})
 	}
-	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.9.9.9", "port", "80"))).is(404, "no events are recorded")
-	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.9.9.9", "port", "x"))).is(400)
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.9.9.9", "port", "80"))).is(404, "no events are recorded")
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.9.9.9", "port", "x"))).is(400)
 	s.Naming().HTTP.Deregister(naming.Actor{IP: "10.0.0.1"}, ordersKey, "10.0.0.1", 80)
 	s.get(one).is(404, "Removed just now", "removed")
 }
 
 func TestDrainButtonDrainsInstance(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
-	of := ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "600", "wait", "30")
+	s.register("orders", "10.0.0.1", 80)
+	of := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "600", "wait", "30")
 	page := s.follow(s.post("/console/service/instances", of)).is(200, "Draining, offline in 10 min")
-	if i := s.seen(ordersKey, "10.0.0.1"); i == nil || i.Weight >= 1 || i.Weight <= 0 {
+	if i := s.visibleInstance(ordersKey, "10.0.0.1"); i == nil || i.Weight >= 1 || i.Weight <= 0 {
 		t.Errorf("clients see %+v", i)
 	}
-	s.get(pageOf("/console/instance", ofService(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(200, "Stop draining")
-	s.undoes(page)
-	if i := s.seen(ordersKey, "10.0.0.1"); i == nil || i.Weight != 1 {
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(200, "Stop draining")
+	s.undo(page)
+	if i := s.visibleInstance(ordersKey, "10.0.0.1"); i == nil || i.Weight != 1 {
 		t.Errorf("after it was taken back clients see %+v", i)
 	}
 	of.Set("over", "0")
@@ -227,24 +227,24 @@ func TestDrainButtonDrainsInstance(t *testing.T) {
 
 func TestDrainContinuesAfterWeightChange(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
 	typed := func(weight string) url.Values {
-		q := ofService(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster)
-		laid := s.laid(pageOf("/console/instance", q))
-		return ofService(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "weight", weight, "metadata", "", "enabled", "", "laid", laid)
+		q := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster)
+		laid := s.overrideField(pageOf("/console/instance", q))
+		return serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "weight", weight, "metadata", "", "enabled", "", "laid", laid)
 	}
 	drained := func() bool {
 		o := s.Naming().State().Override(ordersKey, id)
 		return o != nil && o.Drain != naming.Drain{}
 	}
 	s.follow(s.post("/console/instance", typed("5"))).is(200)
-	s.follow(s.post("/console/service/instances", ofService(ordersKey, "row", rowOfInstance(id.IP, id.Port, id.Cluster), "do", "drain", "over", "600", "wait", "0"))).is(200)
+	s.follow(s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance(id.IP, id.Port, id.Cluster), "do", "drain", "over", "600", "wait", "0"))).is(200)
 	page := s.follow(s.post("/console/instance", typed(""))).is(200)
 	if o := s.Naming().State().Override(ordersKey, id); !drained() || o.Weight != nil {
 		t.Errorf("over it lies %v", o)
 	}
-	if s.undoes(page); !drained() {
+	if s.undo(page); !drained() {
 		t.Error("to take back the change of the weight ended the drain")
 	}
 }
@@ -252,53 +252,53 @@ func TestDrainContinuesAfterWeightChange(t *testing.T) {
 func TestAddAndRemovePersistentInstance(t *testing.T) {
 	s := signedIn(t)
 	k := naming.Key{Namespace: "public", Group: "g", Name: "mysql"}
-	s.get(pageOf("/console/service", ofService(k))).is(404, "Service not found", "Create service")
-	create := ofService(k, "kind", "persistent", "threshold", "0.5", "metadata", `{"team":"data"}`, "selector", "label", "expression", "CONSUMER.label.zone = PROVIDER.label.zone")
+	s.get(pageOf("/console/service", serviceParams(k))).is(404, "Service not found", "Create service")
+	create := serviceParams(k, "kind", "persistent", "threshold", "0.5", "metadata", `{"team":"data"}`, "selector", "label", "expression", "CONSUMER.label.zone = PROVIDER.label.zone")
 	s.follow(s.post("/console/services/new", create)).is(200, "mysql", "No instances", "Persistent", "Add instance")
 	s.post("/console/services/new", create).is(409, "This service already exists.")
-	s.post("/console/services/new", ofService(naming.Key{Namespace: "public", Group: "g", Name: "a b"})).is(400, "Service names: up to 512")
-	s.post("/console/services/new", ofService(naming.Key{Namespace: "public", Group: "g", Name: "x"}, "threshold", "2", "selector", "label", "expression", "?", "metadata", "x")).is(400, "from 0 to 1", "Invalid expression", "Enter a JSON object")
+	s.post("/console/services/new", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "a b"})).is(400, "Service names: up to 512")
+	s.post("/console/services/new", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "x"}, "threshold", "2", "selector", "label", "expression", "?", "metadata", "x")).is(400, "from 0 to 1", "Invalid expression", "Enter a JSON object")
 
-	add := ofService(k, "ip", "10.0.0.1", "port", "3306", "weight", "3", "metadata", `{"role":"primary"}`)
+	add := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "weight", "3", "metadata", `{"role":"primary"}`)
 	s.follow(s.post("/console/service/add", add)).is(200, "10.0.0.1:3306", "role=primary", "nacos", "1 of 1 healthy")
-	s.post("/console/service/add", ofService(k, "ip", "", "port", "99999", "weight", "x")).is(400, "This field is required", "from 0 to 65,535", "from 0 to 10,000")
-	of := ofService(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
+	s.post("/console/service/add", serviceParams(k, "ip", "", "port", "99999", "weight", "x")).is(400, "This field is required", "from 0 to 65,535", "from 0 to 10,000")
+	of := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
 	s.get(pageOf("/console/instance", of)).is(200, "Persistent", "TCP", "Remove this instance?")
-	s.post("/console/service/delete", ofService(k)).is(400)
+	s.post("/console/service/delete", serviceParams(k)).is(400)
 	page := s.follow(s.post("/console/instance/remove", of)).is(200, "No instances")
-	s.undoes(page).is(200, "10.0.0.1:3306", "role=primary")
-	if i := s.seen(k, "10.0.0.1"); i == nil || i.Weight != 3 || i.Ephemeral {
+	s.undo(page).is(200, "10.0.0.1:3306", "role=primary")
+	if i := s.visibleInstance(k, "10.0.0.1"); i == nil || i.Weight != 3 || i.Ephemeral {
 		t.Errorf("it came back as %+v", i)
 	}
-	s.post("/console/instance/remove", ofService(k, "ip", "10.9.9.9", "port", "1")).is(404)
+	s.post("/console/instance/remove", serviceParams(k, "ip", "10.9.9.9", "port", "1")).is(404)
 	s.post("/console/instance/remove", of).is(303)
-	s.follow(s.post("/console/service/delete", ofService(k))).hides("mysql")
-	s.registers("orders", "10.0.0.1", 80)
-	s.post("/console/service/add", ofService(ordersKey, "ip", "10.0.0.1", "port", "3306")).is(400, "This service has ephemeral instances")
+	s.follow(s.post("/console/service/delete", serviceParams(k))).hides("mysql")
+	s.register("orders", "10.0.0.1", 80)
+	s.post("/console/service/add", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "3306")).is(400, "This service has ephemeral instances")
 }
 
 func TestDeletingProductionServiceRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("prod", "production")
 	k := naming.Key{Namespace: "prod", Group: "g", Name: "orders"}
-	s.post("/console/services/new", ofService(k)).is(303)
-	s.get(pageOf("/console/service", ofService(k))).is(200, "Type production to confirm")
-	s.post("/console/service/delete", ofService(k)).is(400, "Type production to confirm")
-	s.post("/console/service/delete", ofService(k, "typed", "production")).is(303)
+	s.post("/console/services/new", serviceParams(k)).is(303)
+	s.get(pageOf("/console/service", serviceParams(k))).is(200, "Type production to confirm")
+	s.post("/console/service/delete", serviceParams(k)).is(400, "Type production to confirm")
+	s.post("/console/service/delete", serviceParams(k, "typed", "production")).is(303)
 }
 
 func TestServiceAndClusterSettings(t *testing.T) {
 	s := signedIn(t)
-	s.registers("orders", "10.0.0.1", 3306, "ephemeral", "false")
-	settings := pageOf("/console/service/settings", ofService(ordersKey))
+	s.register("orders", "10.0.0.1", 3306, "ephemeral", "false")
+	settings := pageOf("/console/service/settings", serviceParams(ordersKey))
 	s.get(settings).is(200, "Protection threshold", "DEFAULT TCP")
-	page := s.follow(s.post("/console/service/settings", ofService(ordersKey, "threshold", "1", "metadata", `{"a":"b"}`, "selector", "none"))).is(200, "Settings by nacos")
+	page := s.follow(s.post("/console/service/settings", serviceParams(ordersKey, "threshold", "1", "metadata", `{"a":"b"}`, "selector", "none"))).is(200, "Settings by nacos")
 	if d := s.Naming().State().Service(ordersKey); d.ProtectThreshold != 1 || d.Ephemeral || len(d.Metadata) != 1 || !strings.Contains(page.body, `value="1"`) {
 		t.Errorf("it is described as %+v", d)
 	}
-	s.post("/console/service/settings", ofService(ordersKey, "threshold", "-0.1")).is(400, "from 0 to 1")
-	s.get(pageOf("/console/service/cluster", ofService(ordersKey, "cluster", "DEFAULT"))).is(200, "Cluster DEFAULT", "Health check")
-	cluster := ofService(ordersKey, "cluster", "DEFAULT", "checker", "MYSQL", "ownPort", "true", "user", "probe", "password", "secret", "command", "SELECT 2")
+	s.post("/console/service/settings", serviceParams(ordersKey, "threshold", "-0.1")).is(400, "from 0 to 1")
+	s.get(pageOf("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT"))).is(200, "Cluster DEFAULT", "Health check")
+	cluster := serviceParams(ordersKey, "cluster", "DEFAULT", "checker", "MYSQL", "ownPort", "true", "user", "probe", "password", "secret", "command", "SELECT 2")
 	s.follow(s.post("/console/service/cluster", cluster)).is(200, "MySQL")
 	cluster.Del("password")
 	cluster.Set("command", "SELECT 3")
@@ -306,16 +306,16 @@ func TestServiceAndClusterSettings(t *testing.T) {
 	if c := s.Naming().State().Cluster(ordersKey, "DEFAULT"); c.Checker.Password != "secret" || c.Checker.Command != "SELECT 3" || !c.UseInstancePort {
 		t.Errorf("it is described as %+v", c)
 	}
-	if a := s.get(pageOf("/console/service/cluster", ofService(ordersKey, "cluster", "DEFAULT"))); strings.Contains(a.body, "secret") {
+	if a := s.get(pageOf("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT"))); strings.Contains(a.body, "secret") {
 		t.Error("the page shows the password")
 	}
-	s.post("/console/service/cluster", ofService(ordersKey, "cluster", "a_b", "checker", "TCP", "port", "99999")).is(400, "from 0 to 65,535")
-	s.follow(s.post("/console/service/cluster", ofService(ordersKey, "cluster", "DEFAULT", "checker", "NONE"))).is(200, "None: set manually")
-	one := pageOf("/console/instance", ofService(ordersKey, "ip", "10.0.0.1", "port", "3306"))
+	s.post("/console/service/cluster", serviceParams(ordersKey, "cluster", "a_b", "checker", "TCP", "port", "99999")).is(400, "from 0 to 65,535")
+	s.follow(s.post("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT", "checker", "NONE"))).is(200, "None: set manually")
+	one := pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "3306"))
 	s.get(one).is(200, "Mark unhealthy")
-	s.post("/console/service/instances", ofService(ordersKey, "row", rowOfInstance("10.0.0.1", 3306, "DEFAULT"), "do", "unhealthy")).is(303)
+	s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 3306, "DEFAULT"), "do", "unhealthy")).is(303)
 	s.get(one).is(200, "Unhealthy", "Mark healthy")
-	s.get(pageOf("/console/service", ofService(ordersKey))).is(200, "Protection active")
+	s.get(pageOf("/console/service", serviceParams(ordersKey))).is(200, "Protection active")
 }
 
 // watcher is a naming client that the test controls.
@@ -331,7 +331,7 @@ func (w *watcher) Notify() {
 func TestSubscriberListAndClientPage(t *testing.T) {
 	s := signedIn(t)
 	s.get("/console/services").is(200)
-	s.registers("orders", "10.0.0.1", 80)
+	s.register("orders", "10.0.0.1", 80)
 	n := &watcher{owed: make(chan struct{}, 1)}
 	c := s.Naming().Open(naming.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000", App: "shop", SDK: "Nacos-Go-Client:v2.2.7", ConnectedMs: s.clock.Now().UnixMilli()}, n)
 	t.Cleanup(func() { c.Close("the test ended") })
@@ -341,11 +341,11 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 	if err := c.Register(naming.Key{Namespace: "public", Group: "g", Name: "shop"}, naming.Instance{IP: "10.0.0.7", Port: 8080, Weight: 1, Enabled: true, Healthy: true}); err != nil {
 		t.Fatal(err)
 	}
-	subscribers := pageOf("/console/service/subscribers", ofService(ordersKey))
+	subscribers := pageOf("/console/service/subscribers", serviceParams(ordersKey))
 	s.get(subscribers).is(200, "10.0.0.7:5000", "shop", "Go 2.2.7", "DEFAULT", "In sync")
 	s.get(subscribers+"&text=SHOP").is(200, "10.0.0.7:5000")
 	s.get(subscribers+"&text=nobody").is(200, "No matching clients").hides("10.0.0.7:5000")
-	s.registers("orders", "10.0.0.2", 80)
+	s.register("orders", "10.0.0.2", 80)
 	for deadline := time.After(10 * time.Second); ; {
 		select {
 		case <-n.owed:
@@ -361,40 +361,40 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 	s.get(subscribers).is(200, "In sync").hides("Pending")
 	s.get("/console/client?id=c-1").is(200, "Registered services: 1", "shop public / g", "10.0.0.7:8080", "Subscribed services: 1", "orders public / DEFAULT_GROUP", "In sync")
 	s.get("/console/client?id="+url.QueryEscape("10.0.0.1:80#true")).is(200, "Registered services: 1", "HTTP heartbeats", "10.0.0.1:80")
-	s.get(pageOf("/console/service", ofService(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "10.0.0.7:8080 Healthy 1 shop")
-	s.get(pageOf("/console/service/subscribers", ofService(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "No subscribers")
+	s.get(pageOf("/console/service", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "10.0.0.7:8080 Healthy 1 shop")
+	s.get(pageOf("/console/service/subscribers", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "No subscribers")
 }
 
 func TestServicePagesEscapeClientInput(t *testing.T) {
 	s := signedIn(t)
 	const evil = `<img/src=x/onerror=alert(1)>`
 	k := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: evil + `"><script>`}
-	s.registers(k.Name, evil, 80, "metadata", `{"<img src=x onerror=alert(1)>":"\"><svg/onload=alert(1)>"}`)
+	s.register(k.Name, evil, 80, "metadata", `{"<img src=x onerror=alert(1)>":"\"><svg/onload=alert(1)>"}`)
 	c := s.Naming().Open(naming.Client{ID: `"><script>`, IP: evil, Remote: evil, App: `<img src=x>`, SDK: `"><svg/onload=alert(1)>`}, &watcher{owed: make(chan struct{}, 1)})
 	t.Cleanup(func() { c.Close("the test ended") })
 	if _, err := c.Subscribe(k, ""); err != nil {
 		t.Fatal(err)
 	}
-	paths := []string{"/console/services", "/console/client?id=" + url.QueryEscape(`"><script>`), pageOf("/console/instance", ofService(k, "ip", evil, "port", "80"))}
+	paths := []string{"/console/services", "/console/client?id=" + url.QueryEscape(`"><script>`), pageOf("/console/instance", serviceParams(k, "ip", evil, "port", "80"))}
 	for _, path := range []string{"/console/service", "/console/service/subscribers", "/console/service/settings", "/console/service/add", "/console/service/cluster", "/console/services/new"} {
-		paths = append(paths, pageOf(path, ofService(k)))
+		paths = append(paths, pageOf(path, serviceParams(k)))
 	}
 	for _, path := range paths {
 		for _, lang := range []string{"en", "zh-CN"} {
 			a := s.get(path, "Accept-Language", lang)
-			a.is(200).harmless()
+			a.is(200).wantNoInjection()
 			if strings.Contains(a.body, evil) {
 				t.Errorf("%s has it as markup", path)
 			}
 		}
 	}
-	for _, trick := range markupTricks {
+	for _, trick := range markupPayloads {
 		for _, name := range []string{"text", "group", "name", "ip", "port", "cluster", "state", "show", "page", "services", "ns"} {
-			q := ofService(ordersKey, "ip", "10.0.0.1", "port", "80")
+			q := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80")
 			q.Set(name, trick)
 			for _, path := range []string{"/console/services", "/console/service", "/console/service/subscribers", "/console/instance", "/console/client"} {
 				if slices.Contains([]string{"name", "group", "ns", "ip", "port", "cluster"}, name) || path != "/console/client" {
-					s.get(pageOf(path, q)).harmless()
+					s.get(pageOf(path, q)).wantNoInjection()
 				}
 			}
 		}

@@ -13,7 +13,7 @@ import (
 func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 	p := newProvider(t)
 	p.info = map[string]any{"sub": "1", "preferred_username": "ann", "groups": []string{"shop"}}
-	s := siteWith(t, p)
+	s := siteWithSSO(t, p)
 	for _, tt := range []struct {
 		name   string
 		claims jwt.MapClaims // of the ID token
@@ -29,7 +29,7 @@ func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 		{"no answer", nil, map[string]any{}, 403, ""},
 	} {
 		p.claims, p.info = tt.claims, tt.info
-		s.another(t).through(t, p, "/console/login/sso").is(tt.status)
+		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(tt.status)
 		if got := strings.Join(s.Users().User("ann").Roles, " "); got != tt.roles {
 			t.Errorf("%s: the roles are %q, want %q", tt.name, got, tt.roles)
 		}
@@ -41,7 +41,7 @@ func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
 	p := newProvider(t)
 	p.info = map[string]any{}
-	s := siteWith(t, p)
+	s := siteWithSSO(t, p)
 	overage := jwt.MapClaims{
 		"preferred_username": "ann", "_claim_names": map[string]string{"groups": "src1"},
 		"_claim_sources": map[string]any{"src1": map[string]string{"endpoint": "https://graph.example/getMemberObjects"}},
@@ -56,10 +56,10 @@ func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
 		{"UserInfo fails", jwt.MapClaims{"preferred_username": "ann"}, "503"},
 	} {
 		p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": []string{"operators", "shop"}}
-		s.another(t).through(t, p, "/console/login/sso").is(200)
+		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(200)
 		p.claims = tt.claims
-		ann := s.another(t)
-		if page := ann.further(ann.through(t, p, "/console/login/sso")).is(200).body; !strings.Contains(page, "Your roles are unchanged") || !strings.Contains(page, tt.reason) {
+		ann := s.newBrowser(t)
+		if page := ann.followRefresh(ann.loginViaProvider(t, p, "/console/login/sso")).is(200).body; !strings.Contains(page, "Your roles are unchanged") || !strings.Contains(page, tt.reason) {
 			t.Errorf("%s: the console doesn't say why", tt.name)
 		}
 		if got := strings.Join(s.Users().User("ann").Roles, " "); got != auth.RoleAdmin+" shop-reader" {

@@ -94,15 +94,15 @@ func newProvider(t *testing.T) *provider {
 	return p
 }
 
-// siteWith starts a server that uses p for single sign-on.
-func siteWith(t *testing.T, p *provider) *site {
+// siteWithSSO starts a server that uses p for single sign-on.
+func siteWithSSO(t *testing.T, p *provider) *site {
 	return newSite(t, servertest.With(func(s *settings.Settings) {
 		s.OIDCIssuer, s.OIDCClientID, s.OIDCClientSecret, s.OIDCRoles = p.URL, "nacre", "secret", []string{"operators=ROLE_ADMIN", "shop=shop-reader"}
 	}))
 }
 
-// through follows the redirects to the provider and back, and returns the final response.
-func (b *browser) through(t *testing.T, p *provider, from string) answer {
+// loginViaProvider follows the redirects to the provider and back, and returns the final response.
+func (b *browser) loginViaProvider(t *testing.T, p *provider, from string) answer {
 	t.Helper()
 	to := b.get(from).is(303).Header.Get("Location")
 	client := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
@@ -119,8 +119,8 @@ func (b *browser) through(t *testing.T, p *provider, from string) answer {
 	return b.get(back.RequestURI())
 }
 
-// further follows the Refresh header of a response.
-func (b *browser) further(a answer) answer {
+// followRefresh follows the Refresh header of a response.
+func (b *browser) followRefresh(a answer) answer {
 	b.t.Helper()
 	_, to, ok := strings.Cut(a.is(200).Header.Get("Refresh"), "url=")
 	if !ok {
@@ -131,11 +131,11 @@ func (b *browser) further(a answer) answer {
 
 func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 	p := newProvider(t)
-	s := siteWith(t, p)
+	s := siteWithSSO(t, p)
 	s.get("/console/login?back=/console/users").is(200, "Single sign-on")
 	p.claims = jwt.MapClaims{"preferred_username": "ann@example.com", "groups": []string{"operators", "all"}}
 	const sso = "/console/login/sso?back=/console/users"
-	s.further(s.through(t, p, sso)).is(200, "ann@example.com", "ROLE_ADMIN")
+	s.followRefresh(s.loginViaProvider(t, p, sso)).is(200, "ann@example.com", "ROLE_ADMIN")
 	s.get("/console/account").is(200, "have no password here")
 	if scope := p.asked.Get("scope"); !strings.Contains(scope, "groups") {
 		t.Errorf("asked is for %q", scope)
@@ -146,35 +146,35 @@ func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.claims["groups"] = []string{"shop"}
-	reader := s.another(t)
-	reader.through(t, p, sso).is(200)
+	reader := s.newBrowser(t)
+	reader.loginViaProvider(t, p, sso).is(200)
 	reader.get("/").is(403, "has no permission for any namespace")
 	if got := strings.Join(s.Users().User("ann@example.com").Roles, " "); got != "given-here shop-reader" {
 		t.Errorf("the roles are %s", got)
 	}
-	if a := s.another(t).tryLogin("ann@example.com", "{oidc}"); a.StatusCode != http.StatusUnauthorized {
+	if a := s.newBrowser(t).tryLogin("ann@example.com", "{oidc}"); a.StatusCode != http.StatusUnauthorized {
 		t.Errorf("a password is answered with %d", a.StatusCode)
 	}
 }
 
 func TestSSORejectsInvalidLogins(t *testing.T) {
 	p := newProvider(t)
-	s := siteWith(t, p)
+	s := siteWithSSO(t, p)
 	const sso = "/console/login/sso"
 	p.claims = jwt.MapClaims{"preferred_username": admin}
-	s.through(t, p, sso).is(403, "with a local password")
+	s.loginViaProvider(t, p, sso).is(403, "with a local password")
 	p.claims = jwt.MapClaims{"preferred_username": "no name <b>"}
-	s.through(t, p, sso).is(403, "Single sign-on failed")
+	s.loginViaProvider(t, p, sso).is(403, "Single sign-on failed")
 	p.claims = jwt.MapClaims{"name": "Ann"}
-	s.through(t, p, sso).is(403, "oidc-name-claim")
+	s.loginViaProvider(t, p, sso).is(403, "oidc-name-claim")
 	p.claims = jwt.MapClaims{"preferred_username": "ann"}
 	for _, p.broken = range []string{"nonce", "aud", "iss"} {
-		s.through(t, p, sso).is(403, "Single sign-on failed")
+		s.loginViaProvider(t, p, sso).is(403, "Single sign-on failed")
 	}
 	p.broken = ""
-	s.another(t).through(t, p, sso).is(200)
+	s.newBrowser(t).loginViaProvider(t, p, sso).is(200)
 	p.claims["sub"] = "2"
-	s.through(t, p, sso).is(403, "another account of the identity provider")
+	s.loginViaProvider(t, p, sso).is(403, "another account of the identity provider")
 	delete(p.claims, "sub")
 
 	s.get("/console/login/sso/return?code=x&state=y").is(403, "started in another browser")
@@ -188,15 +188,15 @@ func TestSSORejectsInvalidLogins(t *testing.T) {
 	s.get("/console/login/sso/return?error=access_denied&error_description=not+today&state="+to.Query().Get("state")).is(403, "access_denied not today")
 	s.get(sso + "?back=https://elsewhere.example/").is(303)
 	p.Close()
-	siteWith(t, p).get(sso).is(503, "is unreachable or its response is invalid")
+	siteWithSSO(t, p).get(sso).is(503, "is unreachable or its response is invalid")
 }
 
 func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann"}
-	s := siteWith(t, p)
+	s := siteWithSSO(t, p)
 	first := s.get("/console/login/sso?back=/console/" + strings.Repeat("x", 3000)).is(303)
-	s.through(t, p, "/console/login/sso").is(200)
+	s.loginViaProvider(t, p, "/console/login/sso").is(200)
 	to, err := url.Parse(first.Header.Get("Location"))
 	if err != nil {
 		t.Fatal(err)
@@ -210,9 +210,9 @@ func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
 func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
-	s := siteWith(t, p)
-	ann := s.another(t)
-	ann.through(t, p, "/console/login/sso").is(200)
+	s := siteWithSSO(t, p)
+	ann := s.newBrowser(t)
+	ann.loginViaProvider(t, p, "/console/login/sso").is(200)
 	s.login()
 	s.get("/console/users/user?user=ann").is(200, "signs in through single sign-on", "Sign out everywhere").hides("Set the password")
 	if err := s.Users().Accounts.ResetPassword(t.Context(), auth.Actor{User: admin}, "ann", password); fault.CodeOf(err) != auth.CodeForeign {
@@ -225,15 +225,15 @@ func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
 func TestFormSurvivesSSOLoginInAnotherTab(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
-	s := siteWith(t, p)
-	s.further(s.through(t, p, "/console/login/sso"))
+	s := siteWithSSO(t, p)
+	s.followRefresh(s.loginViaProvider(t, p, "/console/login/sso"))
 	s.csrf = first(csrfField, s.get("/console/account").is(200).body)
 	if _, err := s.Users().Sessions.EndAll(t.Context(), auth.Actor{User: admin}, "ann", ""); err != nil {
 		t.Fatal(err)
 	}
 	page := s.post("/console/namespaces", url.Values{"name": {"what was typed"}}, "Origin", s.URL).is(401, "Continue")
-	s.through(t, p, "/console/login/sso").is(200) // in another tab
-	form := filled(page)
+	s.loginViaProvider(t, p, "/console/login/sso").is(200) // in another tab
+	form := formValues(page)
 	form.Set("do", "on")
 	s.post("/console/login", form, "Origin", s.URL).is(200, "what was typed")
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
-// started returns the server settings that result from a command shown on a page.
-func started(t *testing.T, command, environ string) (got settings.Settings) {
+// settingsFromCommand returns the server settings that result from a command shown on a page.
+func settingsFromCommand(t *testing.T, command, environ string) (got settings.Settings) {
 	t.Helper()
 	words, err := exec.CommandContext(t.Context(), "sh", "-c", "nacre() { printf '%s\\0' \"$@\"; }\n"+command).Output()
 	if err != nil {
@@ -52,7 +52,7 @@ func TestAddNodeCommandsKeepServerSettings(t *testing.T) {
 	s.client.Transport.(*http.Transport).TLSClientConfig = files.Client(t)
 	s.login()
 	page := s.get("/console/cluster/add?this=10.0.0.1:8848&at=10.0.0.2:8848").is(200, "Valid for the address of the new machine: certificate in "+files.Cert)
-	this, next := started(t, codeOf(page.body, "first"), "NACRE_CLUSTER_KEY="+key), started(t, codeOf(page.body, "next"), "NACRE_CLUSTER_KEY="+key)
+	this, next := settingsFromCommand(t, codeOf(page.body, "first"), "NACRE_CLUSTER_KEY="+key), settingsFromCommand(t, codeOf(page.body, "next"), "NACRE_CLUSTER_KEY="+key)
 	for _, got := range []settings.Settings{this, next} {
 		if !got.TLSOnly || got.TLSCertFile != files.Cert || got.TLSKeyFile != files.Key || got.Mode != settings.ModeCluster || len(got.Members) != 2 {
 			t.Errorf("it is started with %+v", got)

@@ -32,14 +32,14 @@ func TestMain(m *testing.M) {
 // admin and password are the administrator's credentials on every site.
 const admin, password = "nacos", "correct horse battery"
 
-// shifted is a system clock that tests can advance and stop.
-type shifted struct {
+// testClock is a system clock that tests can advance and stop.
+type testClock struct {
 	clock.System
 	by    atomic.Int64
 	still atomic.Pointer[time.Time] // the time at which it was stopped
 }
 
-func (c *shifted) Now() time.Time {
+func (c *testClock) Now() time.Time {
 	now := c.System.Now()
 	if at := c.still.Load(); at != nil {
 		now = *at
@@ -48,7 +48,7 @@ func (c *shifted) Now() time.Time {
 }
 
 // stop freezes the clock, so that only the test advances it.
-func (c *shifted) stop() {
+func (c *testClock) stop() {
 	now := c.System.Now()
 	c.still.Store(&now)
 }
@@ -57,8 +57,8 @@ func (c *shifted) stop() {
 type site struct {
 	*servertest.Server
 	*browser
-	clock *shifted
-	log   *lines
+	clock *testClock
+	log   *logRecorder
 }
 
 // newSite starts a server with an administrator. Its browser is not signed in yet.
@@ -69,10 +69,10 @@ func newSite(t *testing.T, opts ...servertest.Option) *site {
 
 func newSiteWith(t *testing.T, opts ...servertest.Option) *site {
 	t.Helper()
-	s := &site{clock: &shifted{}, log: newLines()}
+	s := &site{clock: &testClock{}, log: newLogRecorder()}
 	s.Server = servertest.Start(t, append([]servertest.Option{servertest.OnClock(s.clock), servertest.LogTo(s.log)}, opts...)...)
 	s.log.wait(t, regexp.MustCompile(`^(serving) `)) // the administrator exists from this point
-	s.browser = s.another(t)
+	s.browser = s.newBrowser(t)
 	return s
 }
 
@@ -84,8 +84,8 @@ func signedIn(t *testing.T, opts ...servertest.Option) *site {
 	return s
 }
 
-// another returns a new browser with its own cookies.
-func (s *site) another(t *testing.T) *browser {
+// newBrowser returns a new browser with its own cookies.
+func (s *site) newBrowser(t *testing.T) *browser {
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		t.Fatal(err)
@@ -323,20 +323,22 @@ func text(page string) string {
 	return strings.TrimSpace(blanks.ReplaceAllString(html.UnescapeString(markup.ReplaceAllString(page, " ")), " "))
 }
 
-// lines collects the server's log lines.
-type lines struct {
+// logRecorder collects the server's log lines.
+type logRecorder struct {
 	mu    sync.Mutex
 	held  []string
 	added chan struct{}
 }
 
-func newLines() *lines { return &lines{added: make(chan struct{}, 1)} }
+func newLogRecorder() *logRecorder { return &logRecorder{added: make(chan struct{}, 1)} }
 
-func (l *lines) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelInfo }
-func (l *lines) WithAttrs([]slog.Attr) slog.Handler               { return l }
-func (l *lines) WithGroup(string) slog.Handler                    { return l }
+func (l *logRecorder) Enabled(_ context.Context, level slog.Level) bool {
+	return level >= slog.LevelInfo
+}
+func (l *logRecorder) WithAttrs([]slog.Attr) slog.Handler { return l }
+func (l *logRecorder) WithGroup(string) slog.Handler      { return l }
 
-func (l *lines) Handle(_ context.Context, r slog.Record) error {
+func (l *logRecorder) Handle(_ context.Context, r slog.Record) error {
 	line := r.Message
 	r.Attrs(func(a slog.Attr) bool {
 		line += " " + a.String()
@@ -353,7 +355,7 @@ func (l *lines) Handle(_ context.Context, r slog.Record) error {
 }
 
 // wait waits for a log line that matches re and returns the first capture group.
-func (l *lines) wait(t *testing.T, re *regexp.Regexp) string {
+func (l *logRecorder) wait(t *testing.T, re *regexp.Regexp) string {
 	t.Helper()
 	for end := time.After(30 * time.Second); ; {
 		l.mu.Lock()

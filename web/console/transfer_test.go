@@ -40,9 +40,9 @@ func (b *browser) upload(ns string, file []byte) answer {
 	return b.postParts("/console/transfer/import", url.Values{"ns": {ns}}, map[string][]byte{"file": file})
 }
 
-// overwrites returns the form of an import preview with all rows ticked, including those that overwrite a configuration.
-func overwrites(a answer) url.Values {
-	f := hidden(a)
+// importFormAllRows returns the form of an import preview with all rows ticked, including those that overwrite a configuration.
+func importFormAllRows(a answer) url.Values {
+	f := importForm(a)
 	f.Del("row")
 	for _, m := range regexp.MustCompile(`name="row" value="([^"]*)"`).FindAllStringSubmatch(a.body, -1) {
 		f.Add("row", m[1])
@@ -50,8 +50,8 @@ func overwrites(a answer) url.Values {
 	return f
 }
 
-// hidden returns the form of an import preview as the page shows it, with the rows that are ticked by default.
-func hidden(a answer) url.Values {
+// importForm returns the form of an import preview as the page shows it, with the rows that are ticked by default.
+func importForm(a answer) url.Values {
 	f := url.Values{}
 	for _, m := range regexp.MustCompile(`name="(id|seen|last)" value="([^"]*)"`).FindAllStringSubmatch(a.body, -1) {
 		f.Set(m[1], m[2])
@@ -75,11 +75,11 @@ func TestImportShowsPreview(t *testing.T) {
 	where := sent.Header.Get("Location")
 	s.get(where+"&row=1").is(200, "− old =1", "+ new =1", "other")
 	s.get(where + "&row=99").is(404)
-	s.another(t).get(where).is(303) // not signed in
-	if ticked := hidden(dry)["row"]; len(ticked) != 2 {
+	s.newBrowser(t).get(where).is(303) // not signed in
+	if ticked := importForm(dry)["row"]; len(ticked) != 2 {
 		t.Errorf("%v are ticked, want the new ones", ticked)
 	}
-	form := overwrites(dry)
+	form := importFormAllRows(dry)
 	if len(form["row"]) != 3 || form.Get("seen") != revision(other) {
 		t.Fatalf("the form has %v", form)
 	}
@@ -106,12 +106,12 @@ func TestImportKeepsExistingAndConcurrentlyChangedConfigs(t *testing.T) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish("public", "g", "a", "old", "")
 	file := zipOf(t, [2]string{"g/a", "new"}, [2]string{"g/b", "new"})
-	form := hidden(s.follow(s.upload("public", file)))
+	form := importForm(s.follow(s.upload("public", file)))
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1 configuration", "Skipped")
 	if s.content(k) != "old" {
 		t.Error("it was replaced")
 	}
-	form = overwrites(s.follow(s.upload("public", file)))
+	form = importFormAllRows(s.follow(s.upload("public", file)))
 	s.publish("public", "g", "a", "newer", "bob")
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 0 configurations", "Failed", "changed since the preview")
 	if s.content(k) != "newer" {
@@ -125,11 +125,11 @@ func TestImportIntoProductionRequiresConfirmation(t *testing.T) {
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	dry := s.follow(s.upload("p1", zipOf(t, [2]string{"g/a", "1"}, [2]string{"g/b", "2"}))).is(200, "Type Production to confirm")
-	form := hidden(dry)
+	form := importForm(dry)
 	form["row"] = form["row"][:1]
 	form.Set("typed", "production")
 	again := s.post("/console/transfer/confirm", form).is(400, "Type Production to confirm")
-	if got := hidden(again); len(got["row"]) != 1 {
+	if got := importForm(again); len(got["row"]) != 1 {
 		t.Errorf("what was chosen is forgotten: %v", got)
 	}
 	form.Set("typed", "Production")
@@ -160,7 +160,7 @@ func TestInvalidImportFilesShowError(t *testing.T) {
 	s.post("/console/transfer/confirm", url.Values{"id": {"x"}}).is(410)
 	where := s.upload("public", ok).is(303).Header.Get("Location")
 	s.get(where).is(200)
-	other := s.another(t)
+	other := s.newBrowser(t)
 	other.login()
 	other.get(where).is(410) // only the session that uploaded the file can see the import
 	s.later(16 * time.Minute)
@@ -174,7 +174,7 @@ func TestLargeImport(t *testing.T) {
 		entries = append(entries, [2]string{fmt.Sprintf("g/c%04d", i), fmt.Sprintf("v: %d", i)})
 	}
 	dry := s.follow(s.upload("public", zipOf(t, entries...))).is(200, "New 2,500", "1,500 more")
-	s.follow(s.post("/console/transfer/confirm", hidden(dry))).is(200, "Imported 2,500 configurations")
+	s.follow(s.post("/console/transfer/confirm", importForm(dry))).is(200, "Imported 2,500 configurations")
 	if n := s.Configs().CountIn("public"); n != 2500 {
 		t.Errorf("%d are there", n)
 	}
@@ -184,12 +184,12 @@ func TestLargeImport(t *testing.T) {
 		entries[i][1] += "0"
 	}
 	last := config.Key{Namespace: "public", Group: "g", DataID: "c2499"}
-	form := hidden(s.follow(s.upload("public", zipOf(t, entries...))).is(200, "Also overwrite 1,500 existing configurations that are not listed"))
+	form := importForm(s.follow(s.upload("public", zipOf(t, entries...))).is(200, "Also overwrite 1,500 existing configurations that are not listed"))
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 0 configurations")
 	if got := s.content(last); got != "v: 2499" {
 		t.Errorf("the last one is %q", got)
 	}
-	form = hidden(s.follow(s.upload("public", zipOf(t, entries...))))
+	form = importForm(s.follow(s.upload("public", zipOf(t, entries...))))
 	form.Set("rest", "overwrite")
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1,500 configurations")
 	if got := s.content(last); got != "v: 24990" {
@@ -210,7 +210,7 @@ func TestExportContainsSelectionAndCanBeImported(t *testing.T) {
 		t.Fatalf("%v %+v", err, z)
 	}
 	s.get("/console/transfer/export?ns=public&dataId=x*").is(404, "Nothing to export")
-	form := hidden(s.follow(s.upload("dev", file)).is(200, "Import preview for Development", "New 1"))
+	form := importForm(s.follow(s.upload("dev", file)).is(200, "Import preview for Development", "New 1"))
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1 configuration")
 	if e := s.Configs().Item(config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}).Formal; e.Type != "yaml" || *e.Desc != "words" {
 		t.Errorf("%+v", e)
@@ -222,12 +222,12 @@ func TestImportWithoutDataKeyOverwritesEncryptedConfigOnlyIfSelected(t *testing.
 	k := config.Key{Namespace: "public", Group: "g", DataID: "cipher-a"}
 	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("old"), Attributes: config.Attributes{EncryptedDataKey: "key"}})
 	file := zipOf(t, [2]string{"export/g/cipher-a", "new"}, [2]string{"__MACOSX/export/g/._cipher-a", "x"})
-	form := overwrites(s.follow(s.upload("public", file)).is(200, "Conflicts 1", "Invalid 0", "the data key is missing", "Overwrite encrypted configurations that have no data key in the file"))
+	form := importFormAllRows(s.follow(s.upload("public", file)).is(200, "Conflicts 1", "Invalid 0", "the data key is missing", "Overwrite encrypted configurations that have no data key in the file"))
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 0 configurations", "Failed")
 	if s.content(k) != "old" {
 		t.Error("it was replaced")
 	}
-	form = overwrites(s.follow(s.upload("public", file)))
+	form = importFormAllRows(s.follow(s.upload("public", file)))
 	form.Set("keys", "allow")
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1 configuration", "Imported with warnings")
 	if s.content(k) != "new" {

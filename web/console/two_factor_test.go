@@ -25,7 +25,7 @@ func TestTwoFactorLoginCanBeRequired(t *testing.T) {
 	s.member(t, "ann", "*:*:*", "r").get("/console/configs").is(200)
 
 	s.later(time.Second)
-	b := s.another(t)
+	b := s.newBrowser(t)
 	b.tryLogin(admin, password).is(303)
 	for _, path := range []string{"/", "/console/configs", "/console/account/tokens"} {
 		if a := b.get(path).is(303); a.Header.Get("Location") != "/console/account/two-factor" {

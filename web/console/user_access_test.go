@@ -16,7 +16,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	}
 	s.get("/console/users/new").is(200, "All namespaces None View Read Edit", "The dev None View Read Edit")
 	a := s.post("/console/users", fields("name", "anna", "access-*", "", "access-dev", "r", "access-live", "")).is(200, "Password of anna", "dev-reader")
-	anna := s.another(t)
+	anna := s.newBrowser(t)
 	anna.tryLogin("anna", first(madeUp, a.body)).is(303)
 	anna.csrf = first(csrfField, anna.get("/console/account").body)
 	anna.get("/console/configs?ns=dev").is(200, "dev.yaml")
@@ -31,7 +31,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	}
 	s.get("/console/users").is(200, "anna The dev: Edit · The live: Read")
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(200)
-	if s.undoes(edit); !slices.Equal(s.Users().User("anna").Roles, []string{"dev-reader"}) {
+	if s.undo(edit); !slices.Equal(s.Users().User("anna").Roles, []string{"dev-reader"}) {
 		t.Errorf("after undoing it, anna has the roles %v", s.Users().User("anna").Roles)
 	}
 	anna.post("/console/config/delete", change).is(403)

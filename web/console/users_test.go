@@ -30,7 +30,7 @@ func TestCreateAndDeleteUsers(t *testing.T) {
 		t.Errorf("its roles are %v", u.Roles)
 	}
 	a := s.post("/console/users", fields("name", "billing")).is(200, "Password of billing", "not shown again")
-	s.another(t).tryLogin("billing", first(madeUp, a.body)).is(303)
+	s.newBrowser(t).tryLogin("billing", first(madeUp, a.body)).is(303)
 	s.get("/console/users").is(200, "billing").hides("Password of")
 	s.get("/console/users?q=READER").is(200, "shop").hides("billing")
 	s.get("/console/find?q=SHO").is(200, `"kind":"users"`, "/console/users/user?user=shop")
@@ -69,7 +69,7 @@ func TestCreateAndDeleteUsers(t *testing.T) {
 func TestPasswordReset(t *testing.T) {
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "password", password)).is(303)
-	shop := s.another(t)
+	shop := s.newBrowser(t)
 	shop.tryLogin("shop", password).is(303)
 	s.get("/console/users/user?user=shop").is(200, "1 active", "Last active")
 	s.post("/console/users/password", fields("user", "shop", "password", "tiny-one")).is(400, "at least 12 characters")
@@ -78,7 +78,7 @@ func TestPasswordReset(t *testing.T) {
 	a := s.post("/console/users/password", fields("user", "shop")).is(200, "Password of shop")
 	shop.tryLogin("shop", first(madeUp, a.body)).is(303)
 	s.post("/console/users/password", fields("user", admin, "password", "battery staple horse 9")).to("/console/account")
-	s.another(t).tryLogin(admin, password).is(303)
+	s.newBrowser(t).tryLogin(admin, password).is(303)
 }
 
 func TestRolesAreGrantedAndRevoked(t *testing.T) {
@@ -97,7 +97,7 @@ func TestRolesAreGrantedAndRevoked(t *testing.T) {
 		if s.Users().User("shop").HasRole("reader") {
 			t.Error("it has the role still")
 		}
-		if s.undoes(a); !s.Users().User("shop").HasRole("reader") {
+		if s.undo(a); !s.Users().User("shop").HasRole("reader") {
 			t.Error("what was undone is not undone")
 		}
 	}
@@ -132,7 +132,7 @@ func TestPermissionsUsePatterns(t *testing.T) {
 		for _, p := range s.Users().Accounts.Permissions() {
 			made = append(made, p.Resource)
 			a := s.follow(s.post("/console/users/permit", fields("role", "reader", "resource", p.Resource, "action", p.Action, "take", "true"))).is(200)
-			if s.undoes(a); !slices.Contains(s.Users().Accounts.Permissions(), p) {
+			if s.undo(a); !slices.Contains(s.Users().Accounts.Permissions(), p) {
 				t.Errorf("%v is not back", p)
 			}
 			s.post("/console/users/permit", fields("role", "reader", "resource", p.Resource, "action", p.Action, "take", "true")).is(303)
@@ -190,10 +190,10 @@ func TestPasswordMustBeReenteredAfterSessionExpiry(t *testing.T) {
 	before := s.Users().User("shop").Hash
 	form := fields("user", "shop", "password", "what the application has already", "csrf", s.csrf)
 	s.post("/console/logout", nil).is(303)
-	login := s.post("/console/users/password", form, "Origin", s.url).is(401, "Sign in").hides("what the application has").carried()
+	login := s.post("/console/users/password", form, "Origin", s.url).is(401, "Sign in").hides("what the application has").hiddenFields()
 	login.Set("username", admin)
 	login.Set("password", password)
-	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").hides("passwordTyped</").carried()
+	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").hides("passwordTyped</").hiddenFields()
 	s.postParts("/console/users/password", again, nil).is(400, "Enter the password again")
 	if s.Users().User("shop").Hash != before {
 		t.Error("it has a password that nobody chose")
@@ -205,7 +205,7 @@ func TestDraftsAreDeletedWithTheirUser(t *testing.T) {
 	add := func(password string) *browser {
 		t.Helper()
 		s.post("/console/users", fields("name", "alice", "password", password, "roles", auth.RoleAdmin)).is(303)
-		b := s.another(t)
+		b := s.newBrowser(t)
 		b.tryLogin("alice", password).is(303)
 		b.csrf = first(csrfField, b.get("/console/account").body)
 		return b

@@ -94,7 +94,7 @@ func read(t *testing.T, c *websocket.Conn) message {
 	return m
 }
 
-func closed(t *testing.T, c *websocket.Conn, code int, reason string) {
+func wantClosed(t *testing.T, c *websocket.Conn, code int, reason string) {
 	t.Helper()
 	_ = c.SetReadDeadline(time.Now().Add(20 * time.Second))
 	for {
@@ -252,7 +252,7 @@ func TestSlowReaderIsClosedWithStatusCode(t *testing.T) {
 		r.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: strings.Repeat("x", 200)})
 	}
 	waitFor(t, func() bool { _, cut := r.feed.Readers(); return cut == 1 })
-	closed(t, c, feedws.CloseSlow, "too slow")
+	wantClosed(t, c, feedws.CloseSlow, "too slow")
 	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 1 })
 	r.feed.Append(feed.Event{Kind: feed.ServerState, Text: "last"})
 	if m := read(t, other); m.Events[0].Text != "last" {
@@ -264,7 +264,7 @@ func TestShutdownIsAnnouncedToReaders(t *testing.T) {
 	r := start(t, 10)
 	c := r.dial(t, "")
 	r.stop()
-	closed(t, c, websocket.CloseGoingAway, "stopping")
+	wantClosed(t, c, websocket.CloseGoingAway, "stopping")
 	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
 }
 
@@ -340,7 +340,7 @@ func TestBadMessagesEndTheConnectionWithAReason(t *testing.T) {
 			if err := c.WriteMessage(websocket.TextMessage, []byte(text)); err != nil {
 				t.Fatal(err)
 			}
-			closed(t, c, feedws.CloseInvalid, "")
+			wantClosed(t, c, feedws.CloseInvalid, "")
 		})
 	}
 	t.Run("too many", func(t *testing.T) {
@@ -350,7 +350,7 @@ func TestBadMessagesEndTheConnectionWithAReason(t *testing.T) {
 				break
 			}
 		}
-		closed(t, c, feedws.CloseInvalid, "too many")
+		wantClosed(t, c, feedws.CloseInvalid, "too many")
 	})
 	t.Run("a huge one", func(t *testing.T) {
 		c := start(t, 10).dial(t, "")

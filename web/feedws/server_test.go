@@ -53,8 +53,8 @@ func TestServerSendsPublishAndShutdownEvents(t *testing.T) {
 	if m := read(t, all); len(m.Events) != 1 || m.Events[0].Text != "stopping" {
 		t.Fatalf("in the end came %+v", m)
 	}
-	closed(t, all, websocket.CloseGoingAway, "stopping")
-	closed(t, configs, websocket.CloseGoingAway, "stopping")
+	wantClosed(t, all, websocket.CloseGoingAway, "stopping")
+	wantClosed(t, configs, websocket.CloseGoingAway, "stopping")
 	if err := <-stopped; err != nil {
 		t.Error(err)
 	}
@@ -95,7 +95,7 @@ func TestServerValidatesHandshake(t *testing.T) {
 		"an old version":    "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 8\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n",
 		"no upgrade at all": "",
 	} {
-		if line := raw(t, host, "GET "+feedws.Path+" HTTP/1.1\r\nHost: x\r\n"+header+"\r\n"); !strings.HasPrefix(line, "HTTP/1.1 4") {
+		if line := rawStatusLine(t, host, "GET "+feedws.Path+" HTTP/1.1\r\nHost: x\r\n"+header+"\r\n"); !strings.HasPrefix(line, "HTTP/1.1 4") {
 			t.Errorf("%s: %q", name, line)
 		}
 	}
@@ -119,8 +119,8 @@ func FuzzBytes(f *testing.F) {
 	})
 }
 
-// raw sends a raw request and returns the status line.
-func raw(t *testing.T, host, request string) string {
+// rawStatusLine sends a raw request and returns the status line.
+func rawStatusLine(t *testing.T, host, request string) string {
 	t.Helper()
 	c, err := net.Dial("tcp", host)
 	if err != nil {

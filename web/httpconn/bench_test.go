@@ -12,8 +12,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// plain starts the standard fasthttp server as a baseline.
-func plain(b *testing.B) string {
+// startBaseline starts the standard fasthttp server as a baseline.
+func startBaseline(b *testing.B) string {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		b.Fatal(err)
@@ -29,7 +29,7 @@ func plain(b *testing.B) string {
 func BenchmarkRequest(b *testing.B) {
 	ours := func(b *testing.B) string { return start(b, nil).addr }
 	req := []byte("GET /a HTTP/1.1\r\nHost: h\r\nX: xxxxxxxx\r\n\r\n")
-	for name, addr := range map[string]func(*testing.B) string{"ours": ours, "fasthttp": plain} {
+	for name, addr := range map[string]func(*testing.B) string{"ours": ours, "fasthttp": startBaseline} {
 		b.Run("kept/"+name, func(b *testing.B) {
 			a := addr(b)
 			b.ReportAllocs()
@@ -78,9 +78,9 @@ func BenchmarkMemoryPerIdleConnection(b *testing.B) {
 			const n = 2000
 			for b.Loop() {
 				s := start(b, func(c *Config) { c.IdleRelease = 10 * time.Millisecond })
-				req, _ := head("/a", size)
+				req, _ := requestOfSize("/a", size)
 				buf := make([]byte, 1024)
-				before := memory()
+				before := memoryInUse()
 				conns := make([]net.Conn, n)
 				for i := range conns {
 					c, err := net.Dial("tcp", s.addr)
@@ -103,7 +103,7 @@ func BenchmarkMemoryPerIdleConnection(b *testing.B) {
 					return nil
 				})
 				// This includes the client side of the connection.
-				b.ReportMetric((memory()-before)/n, "B/connection")
+				b.ReportMetric((memoryInUse()-before)/n, "B/connection")
 				for _, c := range conns {
 					c.Close()
 				}
@@ -112,7 +112,7 @@ func BenchmarkMemoryPerIdleConnection(b *testing.B) {
 	}
 }
 
-func memory() float64 {
+func memoryInUse() float64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats

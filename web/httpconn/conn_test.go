@@ -55,12 +55,12 @@ func onError(ctx *fasthttp.RequestCtx, err error) {
 	}
 }
 
-type running struct {
+type testServer struct {
 	*Server
 	addr string
 }
 
-func start(t testing.TB, change func(*Config)) running {
+func start(t testing.TB, change func(*Config)) testServer {
 	t.Helper()
 	cfg := Config{Handler: echo, ErrorHandler: onError, TLS: overTLS.forServer()}
 	if change != nil {
@@ -86,7 +86,7 @@ func start(t testing.TB, change func(*Config)) running {
 			t.Errorf("serve: %v", err)
 		}
 	})
-	return running{s, ln.Addr().String()}
+	return testServer{s, ln.Addr().String()}
 }
 
 func dial(t testing.TB, addr string) (net.Conn, *bufio.Reader) {
@@ -103,14 +103,14 @@ func dial(t testing.TB, addr string) (net.Conn, *bufio.Reader) {
 	return c, bufio.NewReader(c)
 }
 
-// head returns a request of exactly size bytes.
-func head(path string, size int) (string, int) {
+// requestOfSize returns a request of exactly size bytes.
+func requestOfSize(path string, size int) (string, int) {
 	frame := "GET " + path + " HTTP/1.1\r\nHost: h\r\nX: \r\n\r\n"
 	n := size - len(frame)
 	return strings.Replace(frame, "X: ", "X: "+strings.Repeat("x", n), 1), n
 }
 
-func answerOf(t testing.TB, r *bufio.Reader) (int, string) {
+func readResponse(t testing.TB, r *bufio.Reader) (int, string) {
 	t.Helper()
 	resp, err := http.ReadResponse(r, nil)
 	if err != nil {
@@ -148,16 +148,16 @@ func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
 		for _, size := range sizes {
 			t.Run(fmt.Sprintf("%s/%d", name, size), func(t *testing.T) {
 				c, r := dial(t, s.addr)
-				small, ns := head("/a", 100)
-				big, nb := head("/b", size)
+				small, ns := requestOfSize("/a", 100)
+				big, nb := requestOfSize("/b", size)
 				// Send it on a new connection, after a small request, and pipelined between small requests.
 				for range 2 {
 					send(t, c, big)
-					if code, body := answerOf(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /b", nb) {
+					if code, body := readResponse(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /b", nb) {
 						t.Fatalf("got %d %q", code, body)
 					}
 					send(t, c, small)
-					if code, body := answerOf(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /a", ns) {
+					if code, body := readResponse(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /a", ns) {
 						t.Fatalf("got %d %q", code, body)
 					}
 				}
@@ -166,7 +166,7 @@ func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
 					fmt.Sprintf("x=%d body=0 /a", ns), fmt.Sprintf("x=%d body=0 /b", nb),
 					fmt.Sprintf("x=%d body=0 /a", ns), fmt.Sprintf("x=%d body=0 /a", ns),
 				} {
-					if code, body := answerOf(t, r); code != 200 || body != want {
+					if code, body := readResponse(t, r); code != 200 || body != want {
 						t.Fatalf("pipelined answer %d: got %d %q, want %q", i, code, body, want)
 					}
 				}
@@ -187,7 +187,7 @@ func TestLargeHeaderWorksBeforeAndAfterBody(t *testing.T) {
 				strings.Repeat("x", x), body, strings.Repeat("b", body))
 			go func() { _, _ = io.WriteString(c, req+req) }()
 			for range 2 {
-				if code, got := answerOf(t, r); code != 200 || got != fmt.Sprintf("x=%d body=%d /p", x, body) {
+				if code, got := readResponse(t, r); code != 200 || got != fmt.Sprintf("x=%d body=%d /p", x, body) {
 					t.Fatalf("x=%d body=%d: got %d %q", x, body, code, got)
 				}
 			}
@@ -199,9 +199,9 @@ func TestOversizedHeaderReturns431(t *testing.T) {
 	s := start(t, nil)
 	for _, size := range []int{512<<10 + 1, 600 << 10, 3 << 20} {
 		c, r := dial(t, s.addr)
-		big, _ := head("/b", size)
+		big, _ := requestOfSize("/b", size)
 		go func() { _, _ = io.WriteString(c, big) }()
-		if code, body := answerOf(t, r); code != 431 || body != "head too large" {
+		if code, body := readResponse(t, r); code != 431 || body != "head too large" {
 			t.Fatalf("%d: got %d %q", size, code, body)
 		}
 		if _, err := r.ReadByte(); err != io.EOF {
@@ -215,7 +215,7 @@ func TestOversizedBodyIsRejectedWhileClientKeepsSending(t *testing.T) {
 	c, r := dial(t, s.addr)
 	fmt.Fprintf(c, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n", 20<<20)
 	go func() { _, _ = c.Write(make([]byte, 20<<20)) }()
-	if code, body := answerOf(t, r); code != 413 || body != "body too large" {
+	if code, body := readResponse(t, r); code != 413 || body != "body too large" {
 		t.Fatalf("got %d %q", code, body)
 	}
 }
@@ -231,7 +231,7 @@ func TestTooManyConcurrentLargeHeadersReturn503(t *testing.T) {
 			echo(ctx)
 		}
 	})
-	big, _ := head("/b", 20<<10)
+	big, _ := requestOfSize("/b", 20<<10)
 	codes := make(chan int, 3)
 	for range 3 {
 		c, r := dial(t, s.addr)
@@ -271,7 +271,7 @@ func TestHTTP2IsRejectedOrHandedOverWithPreface(t *testing.T) {
 		s := start(t, nil)
 		c, r := dial(t, s.addr)
 		send(c, pieces)
-		if code, _ := answerOf(t, r); code != 505 {
+		if code, _ := readResponse(t, r); code != 505 {
 			t.Fatalf("pieces %v: got %d", pieces, code)
 		}
 		got := make(chan string, 1)
@@ -299,10 +299,10 @@ func TestIdleConnectionIsReleasedReusedAndClosed(t *testing.T) {
 	t.Parallel()
 	s := start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = 4 * time.Second })
 	c, r := dial(t, s.addr)
-	req, n := head("/a", 200)
+	req, n := requestOfSize("/a", 200)
 	for range 3 {
 		_, _ = io.WriteString(c, req)
-		if code, body := answerOf(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /a", n) {
+		if code, body := readResponse(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /a", n) {
 			t.Fatalf("got %d %q", code, body)
 		}
 		eventually(t, func() error {
@@ -334,11 +334,11 @@ func TestShutdownFinishesActiveRequestAndClosesIdleConnections(t *testing.T) {
 	go func() { served <- s.Serve(ln) }()
 	fresh, _ := dial(t, ln.Addr().String())
 	kept, keptR := dial(t, ln.Addr().String())
-	req, _ := head("/a", 100)
+	req, _ := requestOfSize("/a", 100)
 	_, _ = io.WriteString(kept, req)
-	answerOf(t, keptR)
+	readResponse(t, keptR)
 	busy, busyR := dial(t, ln.Addr().String())
-	req, _ = head("/wait", 100)
+	req, _ = requestOfSize("/wait", 100)
 	_, _ = io.WriteString(busy, req)
 	<-entered
 	down := make(chan error, 1)
@@ -353,7 +353,7 @@ func TestShutdownFinishesActiveRequestAndClosesIdleConnections(t *testing.T) {
 		}
 	}
 	close(release)
-	if code, _ := answerOf(t, busyR); code != 200 {
+	if code, _ := readResponse(t, busyR); code != 200 {
 		t.Fatalf("got %d", code)
 	}
 	if err := <-down; err != nil {
@@ -405,7 +405,7 @@ func TestSlowHeaderReturns408(t *testing.T) {
 			time.Sleep(5 * time.Millisecond)
 		}
 	}()
-	if code, _ := answerOf(t, r); code != 408 {
+	if code, _ := readResponse(t, r); code != 408 {
 		t.Fatalf("got %d", code)
 	}
 	if d := time.Since(begin); d > 10*time.Second {
@@ -419,7 +419,7 @@ func TestOversizedTrailerIsRejected(t *testing.T) {
 	go func() {
 		_, _ = io.WriteString(c, "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\nX: "+strings.Repeat("x", 40<<10)+"\r\n\r\n")
 	}()
-	if code, _ := answerOf(t, r); code != 431 && code != 400 {
+	if code, _ := readResponse(t, r); code != 431 && code != 400 {
 		t.Fatalf("got %d", code)
 	}
 }
@@ -442,7 +442,7 @@ func TestHijackedConnectionClosesOnHandlerReturnOrShutdown(t *testing.T) {
 	for range 2 {
 		c, r := dial(t, s.addr)
 		_, _ = io.WriteString(c, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-		if code, _ := answerOf(t, r); code != 200 {
+		if code, _ := readResponse(t, r); code != 200 {
 			t.Fatalf("got %d", code)
 		}
 		_, _ = io.WriteString(c, "x")
@@ -463,32 +463,32 @@ func TestHijackedConnectionClosesOnHandlerReturnOrShutdown(t *testing.T) {
 	}
 }
 
-type taker struct {
+type detachOwner struct {
 	c    *Conn
 	gone atomic.Int32
 	got  chan struct{}
 }
 
-func (o *taker) Detached()     { close(o.got) }
-func (o *taker) Disconnected() { o.gone.Add(1) }
+func (o *detachOwner) Detached()     { close(o.got) }
+func (o *detachOwner) Disconnected() { o.gone.Add(1) }
 
 func TestDetachedConnectionIsAnsweredByOwnerAndReused(t *testing.T) {
-	owners := make(chan *taker, 100)
+	owners := make(chan *detachOwner, 100)
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			if string(ctx.Path()) != "/park" {
 				echo(ctx)
 				return
 			}
-			o := &taker{got: make(chan struct{})}
+			o := &detachOwner{got: make(chan struct{})}
 			o.c, _ = Of(ctx)
 			Detach(ctx, o)
 			owners <- o
 		}
 	})
-	park, _ := head("/park", 100)
-	after, n := head("/a", 300)
-	big, nb := head("/b", 100<<10)
+	park, _ := requestOfSize("/park", 100)
+	after, n := requestOfSize("/a", 300)
+	big, nb := requestOfSize("/b", 100<<10)
 	want, wantBig := fmt.Sprintf("x=%d body=0 /a", n), fmt.Sprintf("x=%d body=0 /b", nb)
 	w := NewWriter()
 	const resp = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
@@ -506,16 +506,16 @@ func TestDetachedConnectionIsAnsweredByOwnerAndReused(t *testing.T) {
 				t.Fatal(err)
 			}
 			o.c.Resume()
-			if _, body := answerOf(t, r); body != "ok" {
+			if _, body := readResponse(t, r); body != "ok" {
 				t.Fatalf("got %q", body)
 			}
 			if !early {
 				go func() { _, _ = io.WriteString(c, after+big) }()
 			}
-			if _, body := answerOf(t, r); body != want {
+			if _, body := readResponse(t, r); body != want {
 				t.Fatalf("got %q", body)
 			}
-			if _, body := answerOf(t, r); body != wantBig {
+			if _, body := readResponse(t, r); body != wantBig {
 				t.Fatalf("got %q", body)
 			}
 		}
@@ -547,7 +547,7 @@ func TestManyConcurrentConnections(t *testing.T) {
 			defer c.Close()
 			r := bufio.NewReader(c)
 			for _, size := range []int{100, 17 << 10, 300} {
-				req, n := head("/a", size)
+				req, n := requestOfSize("/a", size)
 				_, _ = io.WriteString(c, req)
 				resp, err := http.ReadResponse(r, nil)
 				if err != nil {

@@ -35,7 +35,7 @@ func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 			}
 			_, _ = io.WriteString(c, tt.end)
 		}()
-		if code, _ := answerOf(t, r); code != tt.code {
+		if code, _ := readResponse(t, r); code != tt.code {
 			t.Errorf("%s: %d, want %d", tt.name, code, tt.code)
 		}
 	}
@@ -64,7 +64,7 @@ func TestTricklingBodyTimesOut(t *testing.T) {
 				time.Sleep(50 * time.Millisecond)
 			}
 		}()
-		if code, _ := answerOf(t, r); code != tt.code {
+		if code, _ := readResponse(t, r); code != tt.code {
 			t.Errorf("%s: %d, want %d", tt.name, code, tt.code)
 		}
 	}
@@ -85,7 +85,7 @@ func TestHijackedConnectionHasNoBodyTimeout(t *testing.T) {
 	})
 	c, r := dial(t, s.addr)
 	_, _ = io.WriteString(c, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-	if code, _ := answerOf(t, r); code != 200 {
+	if code, _ := readResponse(t, r); code != 200 {
 		t.Fatalf("got %d", code)
 	}
 	time.Sleep(300 * time.Millisecond)

@@ -15,11 +15,11 @@ import (
 )
 
 // overTLS makes start and dial use TLS if it is not nil.
-var overTLS *ends
+var overTLS *tlsConfigs
 
-type ends struct{ server, client *tls.Config }
+type tlsConfigs struct{ server, client *tls.Config }
 
-func (e *ends) forServer() *tls.Config {
+func (e *tlsConfigs) forServer() *tls.Config {
 	if e == nil {
 		return nil
 	}
@@ -33,7 +33,7 @@ func useTLS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	overTLS = &ends{c.Config(), files.Client(t)}
+	overTLS = &tlsConfigs{c.Config(), files.Client(t)}
 	t.Cleanup(func() { overTLS = nil })
 }
 
@@ -69,7 +69,7 @@ func testALargeAnswer(t *testing.T) {
 	c, r := dial(t, s.addr)
 	for range 3 {
 		_, _ = io.WriteString(c, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-		if _, body := answerOf(t, r); len(body) != size {
+		if _, body := readResponse(t, r); len(body) != size {
 			t.Fatalf("%d bytes came of %d", len(body), size)
 		}
 	}

@@ -36,7 +36,7 @@ func TestUploadedFilesStayInMemoryIfConfigured(t *testing.T) {
 		go func() {
 			_, _ = fmt.Fprintf(c, "POST / HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 		}()
-		if code, got := answerOf(t, r); code != 200 || got != fmt.Sprintf("size=%d disk=%t", 17<<20, !inMemory) {
+		if code, got := readResponse(t, r); code != 200 || got != fmt.Sprintf("size=%d disk=%t", 17<<20, !inMemory) {
 			t.Errorf("in memory: %t, got %d %q", inMemory, code, got)
 		}
 	}

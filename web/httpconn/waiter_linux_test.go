@@ -11,21 +11,21 @@ import (
 // The event goroutine can be delayed between seeing a pipelined request and switching to watch only for a
 // disconnect. By then that request may have been served, and the connection may be waiting for the next one.
 func TestLateEventForPipelinedRequestDoesNotStallConnection(t *testing.T) {
-	owners := make(chan *taker, 1)
+	owners := make(chan *detachOwner, 1)
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			if string(ctx.Path()) != "/park" {
 				echo(ctx)
 				return
 			}
-			o := &taker{got: make(chan struct{})}
+			o := &detachOwner{got: make(chan struct{})}
 			o.c, _ = Of(ctx)
 			Detach(ctx, o)
 			owners <- o
 		}
 	})
 	c, r := dial(t, s.addr)
-	park, _ := head("/park", 100)
+	park, _ := requestOfSize("/park", 100)
 	_, _ = io.WriteString(c, park)
 	o := <-owners
 	<-o.got
@@ -43,12 +43,12 @@ func TestLateEventForPipelinedRequestDoesNotStallConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.c.Resume()
-	if _, body := answerOf(t, r); body != "ok" {
+	if _, body := readResponse(t, r); body != "ok" {
 		t.Fatalf("got %q", body)
 	}
-	next, n := head("/next", 100)
+	next, n := requestOfSize("/next", 100)
 	_, _ = io.WriteString(c, next)
-	if _, body := answerOf(t, r); body != fmt.Sprintf("x=%d body=0 /next", n) {
+	if _, body := readResponse(t, r); body != fmt.Sprintf("x=%d body=0 /next", n) {
 		t.Fatalf("got %q", body)
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// sized answers a request for /N with N bytes.
-func sized(ctx *fasthttp.RequestCtx) {
+// sizedHandler answers a request for /N with N bytes.
+func sizedHandler(ctx *fasthttp.RequestCtx) {
 	n, err := strconv.Atoi(string(ctx.Path()[1:]))
 	if err != nil {
 		ctx.Error("not a number", fasthttp.StatusBadRequest)
@@ -38,7 +38,7 @@ var numbers = sync.OnceValue(func() string {
 })
 
 func TestResponsesOfAllSizesArriveIntact(t *testing.T) {
-	s := start(t, func(c *Config) { c.Handler = sized })
+	s := start(t, func(c *Config) { c.Handler = sizedHandler })
 	sizes := []int{0, 1, 9000, 2 * writeBuffer, 100_000, 3 << 20}
 	for n := writeBuffer - 300; n <= writeBuffer+10; n++ { // includes sizes where header and body fill the buffer exactly
 		sizes = append(sizes, n)
@@ -48,7 +48,7 @@ func TestResponsesOfAllSizesArriveIntact(t *testing.T) {
 	}
 	check := func(r *bufio.Reader, n int) {
 		t.Helper()
-		if code, body := answerOf(t, r); code != 200 || body != bodyOf(n) {
+		if code, body := readResponse(t, r); code != 200 || body != bodyOf(n) {
 			t.Fatalf("%d: got %d and %d bytes", n, code, len(body))
 		}
 	}
@@ -78,7 +78,7 @@ func TestResponsesOfAllSizesArriveIntact(t *testing.T) {
 }
 
 func TestResponseLargerThanBufferIsSentInOneWrite(t *testing.T) {
-	s := start(t, func(c *Config) { c.Handler = sized })
+	s := start(t, func(c *Config) { c.Handler = sizedHandler })
 	c, _ := dial(t, s.addr)
 	b := make([]byte, 64<<10)
 	for range 100 {
@@ -94,7 +94,7 @@ func TestHEADResponseWithLargeHeaderIsFlushed(t *testing.T) {
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			ctx.Response.Header.Set("X", strings.Repeat("x", 2*writeBuffer))
-			sized(ctx)
+			sizedHandler(ctx)
 		}
 	})
 	c, r := dial(t, s.addr)
@@ -113,7 +113,7 @@ func TestStreamChunksAreFlushed(t *testing.T) {
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			if string(ctx.Path()) != "/stream" {
-				sized(ctx)
+				sizedHandler(ctx)
 				return
 			}
 			ctx.SetBodyStreamWriter(func(w *bufio.Writer) {
@@ -131,7 +131,7 @@ func TestStreamChunksAreFlushed(t *testing.T) {
 	})
 	c, r := dial(t, s.addr)
 	_, _ = io.WriteString(c, "GET /6000 HTTP/1.1\r\nHost: h\r\n\r\nGET /stream HTTP/1.1\r\nHost: h\r\n\r\n")
-	if code, body := answerOf(t, r); code != 200 || body != bodyOf(6000) {
+	if code, body := readResponse(t, r); code != 200 || body != bodyOf(6000) {
 		t.Fatalf("got %d and %d bytes", code, len(body))
 	}
 	resp, err := http.ReadResponse(r, nil)

@@ -101,16 +101,16 @@ func (r *rig) fire() int {
 	return len(list)
 }
 
-func (r *rig) holdingNow() int {
+func (r *rig) waitingCount() int {
 	r.Parker.mu.Lock()
 	defer r.Parker.mu.Unlock()
 	return len(r.holds)
 }
 
-func (r *rig) awaitHolding(t testing.TB, n int) {
+func (r *rig) awaitWaiting(t testing.TB, n int) {
 	t.Helper()
 	eventually(t, func() error {
-		if got := r.holdingNow(); got != n {
+		if got := r.waitingCount(); got != n {
 			return fmt.Errorf("%d polls wait, want %d", got, n)
 		}
 		return nil
@@ -182,7 +182,7 @@ func TestChangeAnswersPollAndConnectionIsReused(t *testing.T) {
 	c, br := dial(t, r.addr)
 	for range 50 {
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
-		r.awaitHolding(t, 1)
+		r.awaitWaiting(t, 1)
 		r.fire()
 		resp := mustRead(t, br, 200, "d")
 		for name, want := range map[string]string{"Content-Type": "application/json;charset=UTF-8", "Pragma": "no-cache", "Expires": "0",
@@ -217,7 +217,7 @@ func TestPollReturnsEmptyAfterHoldTime(t *testing.T) {
 	c, br := dial(t, r.addr)
 	long, longR := dial(t, r.addr)
 	_, _ = io.WriteString(long, poll(time.Minute, ""))
-	r.awaitHolding(t, 1)
+	r.awaitWaiting(t, 1)
 	start := time.Now()
 	_, _ = io.WriteString(c, poll(100*time.Millisecond, ""))
 	mustRead(t, br, 200, "")
@@ -236,20 +236,20 @@ func TestPipelinedRequestsAreAnsweredAfterPoll(t *testing.T) {
 		c, br := dial(t, r.addr)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 		if pieces {
-			r.awaitHolding(t, 1)
+			r.awaitWaiting(t, 1)
 		}
 		_, _ = io.WriteString(c, poll(time.Millisecond, "")+poll(time.Millisecond, ""))
-		r.awaitHolding(t, 1)
+		r.awaitWaiting(t, 1)
 		r.fire()
 		for _, want := range []string{"d", "", ""} {
 			mustRead(t, br, 200, want)
 		}
 		// A disconnect of such a client is still detected.
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
-		r.awaitHolding(t, 1)
+		r.awaitWaiting(t, 1)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 		c.Close()
-		r.awaitHolding(t, 0)
+		r.awaitWaiting(t, 0)
 	}
 }
 
@@ -261,7 +261,7 @@ func TestPollHonorsConnectionClose(t *testing.T) {
 	} {
 		c, br := dial(t, r.addr)
 		_, _ = io.WriteString(c, req)
-		r.awaitHolding(t, 1)
+		r.awaitWaiting(t, 1)
 		r.fire()
 		if resp := mustRead(t, br, 200, "d"); !resp.Close {
 			t.Fatal("not announced")
@@ -280,14 +280,14 @@ func TestDisconnectFreesPoll(t *testing.T) {
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 		list = append(list, c)
 	}
-	r.awaitHolding(t, 50)
+	r.awaitWaiting(t, 50)
 	for i, c := range list {
 		if i%2 == 0 {
 			_ = c.(*net.TCPConn).SetLinger(0) // close with a TCP reset
 		}
 		c.Close()
 	}
-	r.awaitHolding(t, 0)
+	r.awaitWaiting(t, 0)
 	eventually(t, func() error {
 		if s := r.Stats(); s.Gone != 50 || r.ended.Load() != 50 || r.srv.Stats().Open != 0 {
 			return fmt.Errorf("%+v, ended %d, open %d", s, r.ended.Load(), r.srv.Stats().Open)
@@ -303,12 +303,12 @@ func TestPollsOverLimitAreRejected(t *testing.T) {
 		c, _ := dial(t, r.addr)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 	}
-	r.awaitHolding(t, 2)
+	r.awaitWaiting(t, 2)
 	c, br := dial(t, r.addr)
 	_, _ = io.WriteString(c, poll(time.Minute, ""))
 	mustRead(t, br, 503, "too many long polls, the limit of 2 is reached")
 	r.fire()
-	r.awaitHolding(t, 0)
+	r.awaitWaiting(t, 0)
 	_, _ = io.WriteString(c, poll(time.Millisecond, ""))
 	mustRead(t, br, 200, "")
 	r.awaitEnded(t, 4)
@@ -322,7 +322,7 @@ func TestStalledClientDoesNotDelayOtherPolls(t *testing.T) {
 		c, _ := dial(t, r.addr)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 	}
-	r.awaitHolding(t, 8)
+	r.awaitWaiting(t, 8)
 	r.fire()
 	eventually(t, func() error {
 		if n := r.Stats().Slow; n != 8 {
@@ -334,7 +334,7 @@ func TestStalledClientDoesNotDelayOtherPolls(t *testing.T) {
 	c, br := dial(t, r.addr)
 	start := time.Now()
 	_, _ = io.WriteString(c, poll(time.Minute, ""))
-	r.awaitHolding(t, 1)
+	r.awaitWaiting(t, 1)
 	r.fire()
 	mustRead(t, br, 200, "d")
 	if d := time.Since(start); d > slow-time.Second {
@@ -349,7 +349,7 @@ func TestStalledClientDoesNotDelayOtherPolls(t *testing.T) {
 	// A client that does read receives the whole response.
 	r.size.Store(20 << 20)
 	_, _ = io.WriteString(c, poll(time.Minute, ""))
-	r.awaitHolding(t, 1)
+	r.awaitWaiting(t, 1)
 	r.fire()
 	_, body, err := read(br)
 	if err != nil || len(body) != 20<<20+1 {
@@ -372,7 +372,7 @@ func TestDrainAnswersWaitingAndNewPolls(t *testing.T) {
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 		list = append(list, client{c, br})
 	}
-	r.awaitHolding(t, 500)
+	r.awaitWaiting(t, 500)
 	late, lateR := dial(t, r.addr)
 	start := time.Now()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
@@ -533,13 +533,13 @@ func BenchmarkMemoryPerWaitingPoll(b *testing.B) {
 			}
 			return nil
 		})
-		before := memory()
+		before := memoryInUse()
 		req := []byte(poll(time.Minute, ""))
 		for _, c := range conns {
 			_, _ = c.Write(req)
 		}
-		r.awaitHolding(b, n)
-		after := memory()
+		r.awaitWaiting(b, n)
+		after := memoryInUse()
 		b.ReportMetric((after-before)/n, "B/poll")
 		r.mu.Lock()
 		r.polls = nil
@@ -547,11 +547,11 @@ func BenchmarkMemoryPerWaitingPoll(b *testing.B) {
 		for _, c := range conns {
 			c.Close()
 		}
-		r.awaitHolding(b, 0)
+		r.awaitWaiting(b, 0)
 	}
 }
 
-func memory() float64 {
+func memoryInUse() float64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats

@@ -49,7 +49,7 @@ type testPusher struct {
 	push *Pusher
 }
 
-func newWorld(t testing.TB, c naming.Config, claimed bool) *testPusher {
+func newTestPusher(t testing.TB, c naming.Config, claimed bool) *testPusher {
 	c.Clock = clock.System{}
 	registry, _ := naming.New(c)
 	w := &testPusher{Registry: registry, t: t, push: New(Config{Registry: registry, Log: slog.New(slog.DiscardHandler), Claimed: claimed})}
@@ -118,7 +118,7 @@ func (w *testPusher) listener() *listener {
 	return &listener{w.t, conn, conn.LocalAddr().(*net.UDPAddr).Port}
 }
 
-func (w *testPusher) ask(l *listener, name, clusters string) {
+func (w *testPusher) subscribe(l *listener, name, clusters string) {
 	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", ReportedIP: "192.0.2.1", Port: l.port, Agent: java}, key(name), clusters)
 }
 
@@ -150,7 +150,7 @@ func (l *listener) read() datagram {
 	return x
 }
 
-func (l *listener) say(to net.Addr, text string) {
+func (l *listener) send(to net.Addr, text string) {
 	l.t.Helper()
 	if _, err := l.conn.WriteTo([]byte(text), to); err != nil {
 		l.t.Fatal(err)
@@ -162,9 +162,9 @@ func ack(number uint64) string {
 }
 
 func TestChangeIsPushedAndAcknowledged(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "")
 	if s := w.Queries.Subscribers(key("s")); len(s) != 1 || s[0].Client.ID != fmt.Sprintf("127.0.0.1:%d#udp", l.port) || s[0].Client.IP != "192.0.2.1" || s[0].Client.Port != l.port || s[0].Client.SDK != java {
 		t.Fatalf("%+v", s)
 	}
@@ -177,7 +177,7 @@ func TestChangeIsPushedAndAcknowledged(t *testing.T) {
 	if len(x.raw) >= compressFrom || x.raw[0] != '{' {
 		t.Errorf("a small datagram is compressed: %d bytes", len(x.raw))
 	}
-	l.say(x.from, ack(x.Number))
+	l.send(x.from, ack(x.Number))
 	w.until("acknowledged", func() bool { return w.Stats().Acks == 1 })
 	if s := w.Queries.Subscribers(key("s")); !s[0].InSync || s[0].AckedMs == 0 {
 		t.Errorf("%+v", s)
@@ -188,14 +188,14 @@ func TestChangeIsPushedAndAcknowledged(t *testing.T) {
 	if again.Number == x.Number || len(again.info.Hosts) != 2 || again.info.LastRefTime <= x.info.LastRefTime {
 		t.Fatalf("%s after %s", again.raw, x.raw)
 	}
-	l.say(x.from, `{"lastRefTime":`+strconv.FormatUint(again.Number, 10)+`,"type":"push-ack"}`)
+	l.send(x.from, `{"lastRefTime":`+strconv.FormatUint(again.Number, 10)+`,"type":"push-ack"}`)
 	w.until("acknowledged", func() bool { return w.Stats().Acks == 2 })
 }
 
 func TestLargeViewIsCompressed(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "")
 	session := w.Open(naming.Client{ID: "pub"}, nil)
 	var hosts []naming.Instance
 	for port := range 1000 {
@@ -218,17 +218,17 @@ func TestLargeViewIsCompressed(t *testing.T) {
 }
 
 func TestLostDatagramIsResent(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "")
 	w.register("s", host(80))
-	first := l.read() // treat this one as lost
-	w.ask(l, "s", "") // polling is not an ack: clients may discard the response
+	first := l.read()       // treat this one as lost
+	w.subscribe(l, "s", "") // polling is not an ack: clients may discard the response
 	second := l.read()
 	if !bytes.Equal(first.raw, second.raw) {
 		t.Errorf("%s after %s", second.raw, first.raw)
 	}
-	l.say(second.from, ack(second.Number))
+	l.send(second.from, ack(second.Number))
 	w.until("acknowledged", func() bool { return w.Stats().Acks == 1 && w.Stats().PendingClients == 0 })
 	if s := w.Stats(); s.Pushes != 2 || s.Resent != 1 {
 		t.Errorf("%+v", s)
@@ -236,29 +236,29 @@ func TestLostDatagramIsResent(t *testing.T) {
 }
 
 func TestInvalidAcksAreIgnored(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l, stranger, other := w.listener(), w.listener(), w.listener()
-	w.ask(l, "s", "")
-	w.ask(other, "t", "")
+	w.subscribe(l, "s", "")
+	w.subscribe(other, "t", "")
 	w.register("s", host(80))
 	w.register("t", host(80))
 	x, y := l.read(), other.read()
-	stranger.say(x.from, ack(x.Number))
-	other.say(x.from, ack(x.Number)) // a subscriber, but not the recipient of this push
+	stranger.send(x.from, ack(x.Number))
+	other.send(x.from, ack(x.Number)) // a subscriber, but not the recipient of this push
 	for _, text := range []string{
 		"", "{}", "null", "[]", "\x00\xff", strings.Repeat("[", 60_000), ack(x.Number + 1), ack(0), `{"type":"push-ack"}`, `{"type":"push-ack","lastRefTime":null}`,
 		`{"type":"push-ack","lastRefTime":"-1"}`, `{"type":"push-ack","lastRefTime":"99999999999999999999"}`, `{"type":"push-ack","lastRefTime":["` + strconv.FormatUint(x.Number, 10) + `"]}`,
 		strings.Replace(ack(x.Number), "push-ack", "unknown-ack", 1), strings.Replace(ack(x.Number), "push-ack", "dump-ack", 1), ack(x.Number) + "}",
 	} {
-		l.say(x.from, text)
+		l.send(x.from, text)
 	}
-	other.say(y.from, ack(y.Number))
-	other.say(y.from, ack(y.Number)) // duplicate ack
+	other.send(y.from, ack(y.Number))
+	other.send(y.from, ack(y.Number)) // duplicate ack
 	w.until("the one is acknowledged", func() bool { return w.Queries.Subscribers(key("t"))[0].InSync })
 	if s := w.Queries.Subscribers(key("s")); s[0].InSync || w.Stats().Acks != 1 {
 		t.Fatalf("%+v, %+v", s, w.Stats())
 	}
-	l.say(x.from, ack(x.Number))
+	l.send(x.from, ack(x.Number))
 	w.until("acknowledged", func() bool { return w.Queries.Subscribers(key("s"))[0].InSync })
 	if n := w.Stats().Acks; n != 2 {
 		t.Errorf("%d acknowledgements", n)
@@ -266,40 +266,40 @@ func TestInvalidAcksAreIgnored(t *testing.T) {
 }
 
 func TestAckOfOlderPushIsIgnored(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "")
 	w.register("s", host(80))
 	first := l.read()
 	w.register("s", host(81))
 	second := l.read()
-	l.say(first.from, ack(first.Number))
+	l.send(first.from, ack(first.Number))
 	w.register("other", host(80))
-	w.ask(l, "other", "")
+	w.subscribe(l, "other", "")
 	w.register("other", host(81))
 	third := l.read()
-	l.say(third.from, ack(third.Number))
+	l.send(third.from, ack(third.Number))
 	w.until("the later one is acknowledged", func() bool { return w.Queries.Subscribers(key("other"))[0].InSync })
 	if w.Queries.Subscribers(key("s"))[0].InSync {
 		t.Error("an old datagram was acknowledged for a new one")
 	}
-	l.say(second.from, ack(second.Number))
+	l.send(second.from, ack(second.Number))
 	w.until("acknowledged", func() bool { return w.Queries.Subscribers(key("s"))[0].InSync })
 }
 
 func TestSubscriptionExpiresWithoutPolling(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l, other := w.listener(), w.listener()
-	w.ask(l, "s", "")
-	w.ask(l, "t", "")
-	w.ask(other, "s", "")
+	w.subscribe(l, "s", "")
+	w.subscribe(l, "t", "")
+	w.subscribe(other, "s", "")
 	later := func(d time.Duration) {
 		w.push.mu.Lock()
 		w.push.epoch = w.push.epoch.Add(-d)
 		w.push.mu.Unlock()
 	}
 	later(15 * time.Second)
-	w.ask(l, "t", "")
+	w.subscribe(l, "t", "")
 	later(15 * time.Second)
 	w.until("two of three are gone", func() bool { return w.Stats().Subscriptions == 1 && w.Stats().UDPClients == 1 })
 	w.register("t", host(80))
@@ -314,7 +314,7 @@ func TestSubscriptionExpiresWithoutPolling(t *testing.T) {
 	}
 	w.push.mu.Unlock()
 	// The client subscribes again.
-	w.ask(l, "t", "")
+	w.subscribe(l, "t", "")
 	w.register("t", host(81))
 	if x := l.read(); len(x.info.Hosts) != 2 {
 		t.Errorf("%s", x.raw)
@@ -352,9 +352,9 @@ func TestPushTargetAddress(t *testing.T) {
 }
 
 func TestOversizedPushIsNotSent(t *testing.T) {
-	w := newWorld(t, naming.Config{MaxMetadata: 1 << 20}, false)
+	w := newTestPusher(t, naming.Config{MaxMetadata: 1 << 20}, false)
 	l, short := w.listener(), w.listener()
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "")
 	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", Port: short.port, Agent: "Nacos-Go-Client:v1.1.4"}, key("s"), "")
 	noise := func(n int) naming.Instance { // an instance with incompressible metadata
 		b := make([]byte, n)
@@ -370,7 +370,7 @@ func TestOversizedPushIsNotSent(t *testing.T) {
 	if len(x.raw) < maxDatagramOfGo {
 		t.Fatalf("%d bytes prove nothing", len(x.raw))
 	}
-	l.say(x.from, ack(x.Number))
+	l.send(x.from, ack(x.Number))
 	w.until("nothing is owed", func() bool { return w.Stats().PendingClients == 0 })
 	w.register("s", noise(100_000))
 	w.until("it was looked at", func() bool { return w.Stats().Pushes == 4 && w.Stats().PendingClients == 0 })
@@ -380,18 +380,18 @@ func TestOversizedPushIsNotSent(t *testing.T) {
 		if len(x.info.Hosts) != 1 || len(x.raw) > 1000 {
 			t.Errorf("%d bytes, %d hosts", len(x.raw), len(x.info.Hosts))
 		}
-		l.say(x.from, ack(x.Number))
+		l.send(x.from, ack(x.Number))
 	}
 	w.until("nothing is owed", func() bool { return w.Stats().PendingClients == 0 })
 }
 
 func TestSubscriptionLimitsAreEnforced(t *testing.T) {
-	w := newWorld(t, naming.Config{MaxSubscribed: 1, MaxSubscriptions: 2}, false)
+	w := newTestPusher(t, naming.Config{MaxSubscribed: 1, MaxSubscriptions: 2}, false)
 	l, other, third := w.listener(), w.listener(), w.listener()
-	w.ask(l, "s", "")
-	w.ask(l, "t", "") // exceeds the per-client limit
-	w.ask(other, "s", "")
-	w.ask(third, "s", "") // exceeds the total limit
+	w.subscribe(l, "s", "")
+	w.subscribe(l, "t", "") // exceeds the per-client limit
+	w.subscribe(other, "s", "")
+	w.subscribe(third, "s", "") // exceeds the total limit
 	if s := w.Stats(); s.Subscriptions != 2 || s.UDPClients != 2 {
 		t.Errorf("%+v", s)
 	}
@@ -403,10 +403,10 @@ func TestSubscriptionLimitsAreEnforced(t *testing.T) {
 }
 
 func TestNewClusterFilterReplacesPrevious(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
-	w.ask(l, "s", "a")
-	w.ask(l, "s", "b")
+	w.subscribe(l, "s", "a")
+	w.subscribe(l, "s", "b")
 	i := host(80)
 	i.Cluster = "a"
 	w.register("s", i)
@@ -419,14 +419,14 @@ func TestNewClusterFilterReplacesPrevious(t *testing.T) {
 }
 
 func TestClientResubscribesAfterSessionClose(t *testing.T) {
-	w := newWorld(t, naming.Config{}, false)
+	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "")
 	if !w.CloseClient(fmt.Sprintf("127.0.0.1:%d#udp", l.port), "an operator") {
 		t.Fatal("no such client")
 	}
-	w.ask(l, "s", "") // detects the closed session
-	w.ask(l, "s", "")
+	w.subscribe(l, "s", "") // detects the closed session
+	w.subscribe(l, "s", "")
 	w.register("s", host(80))
 	l.read()
 	if s := w.Stats(); s.UDPClients != 1 || s.Subscriptions != 1 {
@@ -437,7 +437,7 @@ func TestClientResubscribesAfterSessionClose(t *testing.T) {
 // TestConcurrentClientsReceiveLatestState has clients subscribe, acknowledge some pushes and leave while
 // services change. In the end, each client must have seen the latest state of its services.
 func TestConcurrentClientsReceiveLatestState(t *testing.T) {
-	w := newWorld(t, naming.Config{Delay: 5 * time.Millisecond}, false)
+	w := newTestPusher(t, naming.Config{Delay: 5 * time.Millisecond}, false)
 	const clients, services, changes = 20, 10, 50
 	var all sync.WaitGroup
 	asking := make(chan struct{})
@@ -447,7 +447,7 @@ func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 		ready.Add(1)
 		all.Go(func() {
 			for s := range services {
-				w.ask(l, strconv.Itoa(s), "")
+				w.subscribe(l, strconv.Itoa(s), "")
 			}
 			ready.Done()
 			<-asking
@@ -455,13 +455,13 @@ func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 			for seen := 0; seen < services; {
 				x := l.read()
 				if rand.IntN(4) > 0 || n%2 == 0 {
-					l.say(x.from, ack(x.Number))
+					l.send(x.from, ack(x.Number))
 				}
 				if len(x.info.Hosts) >= last[x.info.Name] && len(x.info.Hosts) == changes && last[x.info.Name] < changes {
 					seen++
 				}
 				last[x.info.Name] = max(last[x.info.Name], len(x.info.Hosts))
-				w.ask(l, strings.TrimPrefix(x.info.Name, "DEFAULT_GROUP@@"), "")
+				w.subscribe(l, strings.TrimPrefix(x.info.Name, "DEFAULT_GROUP@@"), "")
 			}
 		})
 	}

@@ -17,23 +17,23 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// askable simulates n connected clients. A client for which says returns "" times out after 3 s.
-type askable struct {
+// fakeClients simulates n connected clients. A client for which says returns "" times out after 3 s.
+type fakeClients struct {
 	n     int
 	says  func(id string) string
 	asked atomic.Int64
 }
 
-func (a *askable) Connected() []Connected {
+func (a *fakeClients) Connected() []Connected {
 	out := make([]Connected, a.n)
 	for i := range out {
 		out[i] = Connected{Client: delivery.Client{ID: fmt.Sprint(i), IP: "10.1.2.3"}, SDK: true}
 	}
 	return append(out, Connected{Client: delivery.Client{ID: "elsewhere", IP: "10.1.2.4"}})
 }
-func (a *askable) LimitClients(int, string, string)     {}
-func (a *askable) Redirect(string, string, string) bool { return false }
-func (a *askable) QueryCache(ctx context.Context, id string, _ config.Key) (json.RawMessage, error) {
+func (a *fakeClients) LimitClients(int, string, string)     {}
+func (a *fakeClients) Redirect(string, string, string) bool { return false }
+func (a *fakeClients) QueryCache(ctx context.Context, id string, _ config.Key) (json.RawMessage, error) {
 	a.asked.Add(1)
 	if text := a.says(id); text != "" {
 		return json.RawMessage(text), nil
@@ -68,7 +68,7 @@ func TestClientMetricsBoundsTimeAndMemory(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				began := clock.System{}.Now()
-				d := Deps{Clients: &askable{n: 5000, says: tc.says}, Log: slog.New(slog.DiscardHandler)}
+				d := Deps{Clients: &fakeClients{n: 5000, says: tc.says}, Log: slog.New(slog.DiscardHandler)}
 				got := d.ClientMetrics(t.Context(), "10.1.2.3", config.Key{Namespace: "public", Group: "g", DataID: "a"})
 				if took := clock.Since(clock.System{}, began); took > tc.most || !tc.check(got) {
 					t.Errorf("%d answers after %s", len(got), took)

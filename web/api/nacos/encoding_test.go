@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// realContents are typical configuration contents.
-var realContents = map[string]string{
+// sampleContents are typical configuration contents.
+var sampleContents = map[string]string{
 	"a word":                "HelloWorld",
 	"a path":                "/data/shop/files",
 	"properties":            "useLocalCache=true\nserver.port=8080\n",
@@ -45,15 +45,15 @@ var encoders = map[string]struct {
 }{
 	"Go, Java and browsers' forms": {url.QueryEscape, false},
 	"curl and encodeURIComponent":  {func(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }, false},
-	"Python's quote":               {keeping("/", "%20"), false},
-	"JavaScript":                   {keeping("!'()*", "%20"), false},
-	"Spring's UriComponents":       {keeping(":@/?!$'()*,;", "%20"), true},
-	"axios":                        {keeping(":$,[]", "+"), true},
-	"AngularJS":                    {keeping("@:$,;", "+"), false},
+	"Python's quote":               {encoderKeeping("/", "%20"), false},
+	"JavaScript":                   {encoderKeeping("!'()*", "%20"), false},
+	"Spring's UriComponents":       {encoderKeeping(":@/?!$'()*,;", "%20"), true},
+	"axios":                        {encoderKeeping(":$,[]", "+"), true},
+	"AngularJS":                    {encoderKeeping("@:$,;", "+"), false},
 	"only what must be":            {strings.NewReplacer("%", "%25", "&", "%26", "+", "%2B").Replace, false},
 }
 
-func keeping(chars, space string) func(string) string {
+func encoderKeeping(chars, space string) func(string) string {
 	return func(s string) string {
 		s = strings.ReplaceAll(url.QueryEscape(s), "+", space)
 		for _, c := range chars {
@@ -63,8 +63,8 @@ func keeping(chars, space string) func(string) string {
 	}
 }
 
-// published returns the content that a publish with these parameters would store, or the error.
-func published(t *testing.T, parameters string, form bool) (string, error) {
+// publishedContent returns the content that a publish with these parameters would store, or the error.
+func publishedContent(t *testing.T, parameters string, form bool) (string, error) {
 	t.Helper()
 	var p Params
 	if err := p.ParseText([]byte(parameters)); err != nil {
@@ -89,7 +89,7 @@ func published(t *testing.T, parameters string, form bool) (string, error) {
 func TestEncodedContentIsAccepted(t *testing.T) {
 	more := []string{"", "&", "&type=yaml&appName=&username=u&password=p", "&traceId=7", "&sign=a%2Bb%3D&ts=1&x=y", "&_=1735000000&a-b.c=d"}
 	for name, e := range encoders {
-		for what, content := range realContents {
+		for what, content := range sampleContents {
 			for _, after := range more {
 				parameters := "dataId=a&group=g&content=" + e.encode(content) + after
 				if name == "only what must be" && strings.Trim(after, "&") != "" && !strings.Contains(content, "&") {
@@ -99,7 +99,7 @@ func TestEncodedContentIsAccepted(t *testing.T) {
 					if form && e.query {
 						continue
 					}
-					if got, err := published(t, parameters, form); err != nil || got != content {
+					if got, err := publishedContent(t, parameters, form); err != nil || got != content {
 						t.Errorf("%s of %s, form %t: got %q, %v; sent %s", what, name, form, got, err, parameters)
 					}
 				}
@@ -111,11 +111,11 @@ func TestEncodedContentIsAccepted(t *testing.T) {
 // Unencoded content is either stored intact or rejected with a hint on how to encode it. It is never corrupted.
 func TestUnencodedContentIsStoredIntactOrRejected(t *testing.T) {
 	refused := 0
-	for what, content := range realContents {
+	for what, content := range sampleContents {
 		for _, parameters := range []string{
 			"dataId=a&group=g&content=" + content, "content=" + content + "&dataId=a&group=g", "dataId=a&group=g&content=" + content + "&type=yaml&tenant=dev",
 		} {
-			got, err := published(t, parameters, true)
+			got, err := publishedContent(t, parameters, true)
 			switch {
 			case err == nil && got != content:
 				t.Errorf("%s became %q; sent %s", what, got, parameters)
@@ -142,7 +142,7 @@ func TestUnencodedContentErrorNamesCause(t *testing.T) {
 		{"dataId=a&group=g&content=rate: 100%", "'%' that is not followed by two hexadecimal digits"},
 	} {
 		for _, form := range []bool{true, false} {
-			if _, err := published(t, tc.parameters, form); err == nil || !strings.Contains(err.Error(), tc.want) {
+			if _, err := publishedContent(t, tc.parameters, form); err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("%s, form %t: got %v, want %s", tc.parameters, form, err, tc.want)
 			}
 		}
@@ -162,7 +162,7 @@ func TestPartiallyEncodedContentIsAccepted(t *testing.T) {
 		"Angular's form, and more":        {`content=server:%0A%20%20port:%208080&env=dev&dataId=a&group=g`, "server:\n  port: 8080", true},
 		"a rule with labels behind it":    {`dataId=a&group=g&content=a: 1&grayName=tagv2_x&grayRuleExp=region%3Dhz`, `a: 1`, true},
 	} {
-		if got, err := published(t, tc.sent, tc.form); err != nil || got != tc.want {
+		if got, err := publishedContent(t, tc.sent, tc.form); err != nil || got != tc.want {
 			t.Errorf("%s: got %q, %v, want %q", what, got, err, tc.want)
 		}
 	}
@@ -170,7 +170,7 @@ func TestPartiallyEncodedContentIsAccepted(t *testing.T) {
 
 // With quadratic complexity, this would take minutes.
 func TestManyParametersAfterContentTakeLinearTime(t *testing.T) {
-	if _, err := published(t, "dataId=a&group=g&content=hello"+strings.Repeat("&password=1", 200_000), true); err != nil {
+	if _, err := publishedContent(t, "dataId=a&group=g&content=hello"+strings.Repeat("&password=1", 200_000), true); err != nil {
 		t.Error(err)
 	}
 }

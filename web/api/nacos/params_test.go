@@ -44,7 +44,7 @@ func TestParametersComeFromQueryAndBody(t *testing.T) {
 			if tc.contentType != "" {
 				req.Header.Set("Content-Type", tc.contentType)
 			}
-			if got := parsed(t, req); !cmp.Equal(got, tc.want) {
+			if got := parseRequestParams(t, req); !cmp.Equal(got, tc.want) {
 				t.Fatal(cmp.Diff(got, tc.want))
 			}
 		})
@@ -63,13 +63,13 @@ func TestMultipartFieldsAreParameters(t *testing.T) {
 	req := httptest.NewRequest("POST", "/x?group=g", strings.NewReader(b.String()))
 	req.Header.Set("Content-Type", w.FormDataContentType())
 	filter := map[string]string{"dataId": "a", "group": "g", "content": "a & b\n中"}
-	if got := parsed(t, req); !cmp.Equal(got, filter) {
+	if got := parseRequestParams(t, req); !cmp.Equal(got, filter) {
 		t.Fatal(cmp.Diff(got, filter))
 	}
 }
 
-// parsed sends req through a Fiber app and returns the parameters that its handler saw.
-func parsed(t *testing.T, req *http.Request) map[string]string {
+// parseRequestParams sends req through a Fiber app and returns the parameters that its handler saw.
+func parseRequestParams(t *testing.T, req *http.Request) map[string]string {
 	t.Helper()
 	got := map[string]string{}
 	app := fiber.New()

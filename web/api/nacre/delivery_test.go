@@ -154,7 +154,7 @@ func TestLongPollAppearsInDeliveryStatus(t *testing.T) {
 	}
 	answer := make(chan string, 2)
 	go poll(config.MD5([]byte("one")), answer)
-	first := eventually(t, s, "inSync", true)
+	first := awaitListener(t, s, "inSync", true)
 	if c := first.Client; c.AppName != "shop" || c.SDK != "Nacos-Java-Client:v1.4.6" || c.Transport != "http" || c.IP != "127.0.0.1" || !strings.HasPrefix(c.Remote, "127.0.0.1:") {
 		t.Errorf("the client is %+v", c)
 	}
@@ -162,9 +162,9 @@ func TestLongPollAppearsInDeliveryStatus(t *testing.T) {
 	if got := <-answer; got != "a%02DEFAULT_GROUP%01\n" {
 		t.Fatalf("answered %q", got)
 	}
-	eventually(t, s, "behind", false)
+	awaitListener(t, s, "behind", false)
 	go poll(config.MD5([]byte("two")), answer)
-	if again := eventually(t, s, "inSync", true); again.Client.ID != first.Client.ID || again.MD5 != config.MD5([]byte("two")) {
+	if again := awaitListener(t, s, "inSync", true); again.Client.ID != first.Client.ID || again.MD5 != config.MD5([]byte("two")) {
 		t.Errorf("back it is %+v, before it was %+v", again, first)
 	}
 	apitest.Publish(t, s.Configs(), map[string]string{"public/DEFAULT_GROUP/a": "three"})
@@ -178,8 +178,8 @@ type deliveryRow struct {
 	Connected bool
 }
 
-// eventually waits until the only listener of configuration "a" has the given state, and returns it.
-func eventually(t *testing.T, s *servertest.Server, state string, connected bool) deliveryRow {
+// awaitListener waits until the only listener of configuration "a" has the given state, and returns it.
+func awaitListener(t *testing.T, s *servertest.Server, state string, connected bool) deliveryRow {
 	t.Helper()
 	var last string
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {

@@ -38,8 +38,8 @@ func (s serverEvent) event(t *testing.T) feed.Event {
 	return e
 }
 
-// follower reads the feed of a server.
-type follower struct {
+// feedReader reads the feed of a server.
+type feedReader struct {
 	t    *testing.T
 	body io.Closer
 	in   *bufio.Reader
@@ -47,7 +47,7 @@ type follower struct {
 	at uint64
 }
 
-func follow(t *testing.T, url, query string, header ...string) *follower {
+func follow(t *testing.T, url, query string, header ...string) *feedReader {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	t.Cleanup(cancel)
@@ -66,13 +66,13 @@ func follow(t *testing.T, url, query string, header ...string) *follower {
 	if res.StatusCode != http.StatusOK || res.Header.Get("Content-Type") != "text/event-stream" {
 		t.Fatalf("%d %v", res.StatusCode, res.Header)
 	}
-	f := &follower{t: t, body: res.Body, in: bufio.NewReader(res.Body)}
+	f := &feedReader{t: t, body: res.Body, in: bufio.NewReader(res.Body)}
 	f.at = f.next().id
 	return f
 }
 
 // next returns the next event, even if it has no data.
-func (f *follower) next() serverEvent {
+func (f *feedReader) next() serverEvent {
 	f.t.Helper()
 	s, err := f.read()
 	if err != nil {
@@ -81,7 +81,7 @@ func (f *follower) next() serverEvent {
 	return s
 }
 
-func (f *follower) read() (serverEvent, error) {
+func (f *feedReader) read() (serverEvent, error) {
 	var s serverEvent
 	for {
 		line, err := f.in.ReadString('\n')

@@ -16,7 +16,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 )
 
-func document1(t *testing.T) map[string]any {
+func openAPIDocument(t *testing.T) map[string]any {
 	t.Helper()
 	doc, err := Decoded(Document("test"))
 	if err != nil {
@@ -43,10 +43,10 @@ func TestRoutesMatchDocumentedPaths(t *testing.T) {
 	routes := make(map[string]bool)
 	for _, r := range app.GetRoutes(true) {
 		if strings.HasPrefix(r.Path, Prefix) && !strings.HasSuffix(r.Path, "*") {
-			routes[braces(r.Path)] = true
+			routes[openAPIPath(r.Path)] = true
 		}
 	}
-	documented := document1(t)["paths"].(map[string]any)
+	documented := openAPIDocument(t)["paths"].(map[string]any)
 	for path := range documented {
 		if !routes[path] {
 			t.Errorf("%s is documented and does not exist", path)
@@ -59,8 +59,8 @@ func TestRoutesMatchDocumentedPaths(t *testing.T) {
 	}
 }
 
-// braces converts a Fiber path to OpenAPI syntax.
-func braces(path string) string {
+// openAPIPath converts a Fiber path to OpenAPI syntax.
+func openAPIPath(path string) string {
 	parts := strings.Split(path, "/")
 	for i, p := range parts {
 		if name, ok := strings.CutPrefix(p, ":"); ok {
@@ -71,7 +71,7 @@ func braces(path string) string {
 }
 
 func TestOpenAPIDocumentIsValid(t *testing.T) {
-	doc := document1(t)
+	doc := openAPIDocument(t)
 	if doc["openapi"] != "3.1.0" {
 		t.Errorf("openapi is %v", doc["openapi"])
 	}
@@ -129,7 +129,7 @@ func checkRefs(t *testing.T, doc map[string]any, at any) {
 }
 
 func TestExamplesMatchSchemas(t *testing.T) {
-	doc := document1(t)
+	doc := openAPIDocument(t)
 	n := 0
 	check := func(where string, response map[string]any) {
 		content, _ := response["content"].(map[string]any)

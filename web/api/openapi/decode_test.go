@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-type everything struct {
+type allFieldTypes struct {
 	Text     string   `query:"text" doc:"x"`
 	Required string   `query:"required" required:"true" doc:"x"`
 	Word     string   `query:"word" enum:"a,b" default:"a" doc:"x"`
@@ -24,8 +24,8 @@ type everything struct {
 	Header   string   `header:"X-Head" doc:"x"`
 }
 
-// decoded decodes a request with the given query and X-Head header.
-func decoded(query, header string) (everything, error) {
+// decodeTestQuery decodes a request with the given query and X-Head header.
+func decodeTestQuery(query, header string) (allFieldTypes, error) {
 	app := fiber.New()
 	ctx := &fasthttp.RequestCtx{}
 	ctx.Request.SetRequestURI("/?" + query)
@@ -34,18 +34,18 @@ func decoded(query, header string) (everything, error) {
 	}
 	c := app.AcquireCtx(ctx)
 	defer app.ReleaseCtx(c)
-	var in everything
+	var in allFieldTypes
 	err := Decode(c, &in)
 	return in, err
 }
 
 func TestParameterDecodingAndErrors(t *testing.T) {
-	in, err := decoded("text=a+b%C3%A9&required=x&word=b&number=3&big=-5&unsigned=8&flag=true&words=a,b&words=c&numbers=1,,2", "head")
+	in, err := decodeTestQuery("text=a+b%C3%A9&required=x&word=b&number=3&big=-5&unsigned=8&flag=true&words=a,b&words=c&numbers=1,,2", "head")
 	if err != nil || in.Text != "a bé" || in.Word != "b" || in.Number != 3 || in.Big != -5 || in.Unsigned != 8 || !in.Flag ||
 		strings.Join(in.Words, " ") != "a b c" || len(in.Numbers) != 2 || in.Header != "head" {
 		t.Errorf("got %+v, %v", in, err)
 	}
-	if in, err = decoded("required=x&number=&flag=", ""); err != nil || in.Number != 7 || in.Word != "a" || in.Flag {
+	if in, err = decodeTestQuery("required=x&number=&flag=", ""); err != nil || in.Number != 7 || in.Word != "a" || in.Flag {
 		t.Errorf("defaults: got %+v, %v", in, err)
 	}
 	for query, want := range map[string]string{
@@ -62,7 +62,7 @@ func TestParameterDecodingAndErrors(t *testing.T) {
 		"required=x&words=a,b,c,d":   `parameter "words" has 4 values, at most 3 are allowed`,
 		"required=x&numbers=1,two,3": `parameter "numbers" contains "two", must contain only integers`,
 	} {
-		if _, err := decoded(query, ""); fault.KindOf(err) != fault.Invalid || fault.TextOf(err) != want {
+		if _, err := decodeTestQuery(query, ""); fault.KindOf(err) != fault.Invalid || fault.TextOf(err) != want {
 			t.Errorf("%q: got %v", query, err)
 		}
 	}
@@ -99,7 +99,7 @@ func FuzzQuery(f *testing.F) {
 		f.Add(q)
 	}
 	f.Fuzz(func(t *testing.T, query string) {
-		in, err := decoded(strings.ReplaceAll(query, "#", ""), "")
+		in, err := decodeTestQuery(strings.ReplaceAll(query, "#", ""), "")
 		if err != nil {
 			if fault.KindOf(err) != fault.Invalid || !utf8.ValidString(fault.TextOf(err)) {
 				t.Fatalf("%q: %v", query, err)

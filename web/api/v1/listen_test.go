@@ -101,8 +101,8 @@ func (s *polls) settle(t *testing.T) {
 	})
 }
 
-// wait starts a poll in the background and returns a channel for its response.
-func (s *polls) wait(t *testing.T, listening string, header map[string]string) <-chan string {
+// startPoll starts a poll in the background and returns a channel for its response.
+func (s *polls) startPoll(t *testing.T, listening string, header map[string]string) <-chan string {
 	t.Helper()
 	s.settle(t)
 	out := make(chan string, 1)
@@ -147,8 +147,8 @@ func eventually(t *testing.T, check func() error) {
 	t.Fatal(err)
 }
 
-// answered checks the response to a poll started by wait.
-func (s *polls) answered(t *testing.T, out <-chan string, want string) {
+// wantResponse checks the response to a poll started by startPoll.
+func (s *polls) wantResponse(t *testing.T, out <-chan string, want string) {
 	t.Helper()
 	select {
 	case got := <-out:
@@ -172,45 +172,45 @@ func TestPollsWaitForChanges(t *testing.T) {
 		}
 	}
 	t.Run("are told of the one key that changed, each as it spelled the namespace", func(t *testing.T) {
-		plain := s.wait(t, entry("a", "g", md5("one"))+entry("b", "g", md5("one"), "dev"), nil)
-		blank := s.wait(t, entry("a", "g", md5("one"), ""), nil)
-		public := s.wait(t, entry("a", "g", md5("one"), "public")+entry("none", "g", ""), nil)
+		plain := s.startPoll(t, entry("a", "g", md5("one"))+entry("b", "g", md5("one"), "dev"), nil)
+		blank := s.startPoll(t, entry("a", "g", md5("one"), ""), nil)
+		public := s.startPoll(t, entry("a", "g", md5("one"), "public")+entry("none", "g", ""), nil)
 		publish("public", "a", "one", nil) // unchanged content notifies no listener
 		publish("public", "a", "two", nil)
-		s.answered(t, plain, "200 a%02g%01\n")
-		s.answered(t, blank, "200 a%02g%01\n")
-		s.answered(t, public, "200 a%02g%02public%01\n")
+		s.wantResponse(t, plain, "200 a%02g%01\n")
+		s.wantResponse(t, blank, "200 a%02g%01\n")
+		s.wantResponse(t, public, "200 a%02g%02public%01\n")
 	})
 	t.Run("are told of a namespace", func(t *testing.T) {
-		out := s.wait(t, entry("b", "g", md5("one"), "dev"), nil)
+		out := s.startPoll(t, entry("b", "g", md5("one"), "dev"), nil)
 		publish("dev", "b", "two", nil)
-		s.answered(t, out, "200 b%02g%02dev%01\n")
+		s.wantResponse(t, out, "200 b%02g%02dev%01\n")
 	})
 	t.Run("are told of what is created and deleted", func(t *testing.T) {
-		out := s.wait(t, entry("new", "g", ""), nil)
+		out := s.startPoll(t, entry("new", "g", ""), nil)
 		publish("public", "new", "x", nil)
-		s.answered(t, out, "200 new%02g%01\n")
-		out = s.wait(t, entry("new", "g", md5("x")), nil)
+		s.wantResponse(t, out, "200 new%02g%01\n")
+		out = s.startPoll(t, entry("new", "g", md5("x")), nil)
 		if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "new"}, "", config.Note{}); err != nil {
 			t.Fatal(err)
 		}
-		s.answered(t, out, "200 new%02g%01\n")
+		s.wantResponse(t, out, "200 new%02g%01\n")
 	})
 	t.Run("are told of a variant when it is for them", func(t *testing.T) {
-		tagged := s.wait(t, entry("a", "g", md5("two")), map[string]string{"Vipserver-Tag": "blue"})
-		inBeta := s.wait(t, entry("a", "g", md5("two")), map[string]string{"X-Forwarded-For": "10.0.0.1"})
-		other := s.wait(t, entry("a", "g", md5("two")), nil)
+		tagged := s.startPoll(t, entry("a", "g", md5("two")), map[string]string{"Vipserver-Tag": "blue"})
+		inBeta := s.startPoll(t, entry("a", "g", md5("two")), map[string]string{"X-Forwarded-For": "10.0.0.1"})
+		other := s.startPoll(t, entry("a", "g", md5("two")), nil)
 		publish("public", "a", "tagged", &config.GrayTarget{Name: "tag_blue", Rule: canary.TagRule("blue")})
-		s.answered(t, tagged, "200 a%02g%01\n")
+		s.wantResponse(t, tagged, "200 a%02g%01\n")
 		publish("public", "a", "beta", &config.GrayTarget{Name: "beta", Rule: canary.BetaRule("10.0.0.1")})
-		s.answered(t, inBeta, "200 a%02g%01\n")
+		s.wantResponse(t, inBeta, "200 a%02g%01\n")
 		select {
 		case got := <-other:
 			t.Fatalf("a client that sees no change was answered %q", got)
 		default:
 		}
 		publish("public", "a", "three", nil)
-		s.answered(t, other, "200 a%02g%01\n")
+		s.wantResponse(t, other, "200 a%02g%01\n")
 	})
 	t.Run("are told of a canary for a percentage when they are in it", func(t *testing.T) {
 		read := func(ip, want string) {
@@ -230,16 +230,16 @@ func TestPollsWaitForChanges(t *testing.T) {
 			}
 		}
 		waits := func(ip, content string) <-chan string {
-			return s.wait(t, entry("a", "g", md5(content)), map[string]string{"X-Forwarded-For": ip})
+			return s.startPoll(t, entry("a", "g", md5(content)), map[string]string{"X-Forwarded-For": ip})
 		}
 		first, second, other := waits(few, "three"), waits(more, "three"), waits(none, "three")
 		publish("public", "a", "canary", &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(30)})
-		s.answered(t, first, "200 a%02g%01\n")
+		s.wantResponse(t, first, "200 a%02g%01\n")
 		read(few, "canary")
 		read(more, "three")
 		kept := waits(few, "canary")
 		publish("public", "a", "canary", &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(60)})
-		s.answered(t, second, "200 a%02g%01\n")
+		s.wantResponse(t, second, "200 a%02g%01\n")
 		read(more, "canary")
 		read(none, "three")
 		select {
@@ -252,13 +252,13 @@ func TestPollsWaitForChanges(t *testing.T) {
 		if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, canary.GrayPercent, config.Note{}); err != nil {
 			t.Fatal(err)
 		}
-		s.answered(t, kept, "200 a%02g%01\n")
+		s.wantResponse(t, kept, "200 a%02g%01\n")
 		publish("public", "a", "four", nil)
-		s.answered(t, other, "200 a%02g%01\n")
+		s.wantResponse(t, other, "200 a%02g%01\n")
 		publish("public", "a", "three", nil)
 	})
 	t.Run("show up in the queries of listeners", func(t *testing.T) {
-		s.wait(t, entry("a", "g", md5("three"))+entry("b", "g", md5("two"), "dev"), nil)
+		s.startPoll(t, entry("a", "g", md5("three"))+entry("b", "g", md5("two"), "dev"), nil)
 		run(t, s.Server, []scenario{
 			{Name: "of a configuration", Method: "GET", Path: configs + "/listener?dataId=b&group=g&tenant=dev", Want: `{"collectStatus":200,"lisentersGroupkeyStatus":{"127.0.0.1":"` + md5("two") + `"}}`},
 			{Name: "of an address", Method: "GET", Path: "/nacos/v1/cs/listener?ip=127.0.0.1", Want: `{"collectStatus":200,"lisentersGroupkeyStatus":{"a+g":"` + md5("three") + `"}}`},
@@ -268,7 +268,7 @@ func TestPollsWaitForChanges(t *testing.T) {
 		})
 	})
 	t.Run("are answered with nothing when the server stops", func(t *testing.T) {
-		out := s.wait(t, entry("a", "g", md5("three")), nil)
+		out := s.startPoll(t, entry("a", "g", md5("three")), nil)
 		done := make(chan error, 1)
 		go func() { done <- s.Stop() }()
 		select {

@@ -412,9 +412,9 @@ func TestOversizedParametersAreRejected(t *testing.T) {
 	})
 }
 
-// An override that an application sets ends with its instance, so the next instance at that address doesn't
+// An override that an application sets is temporary, so the next instance at that address doesn't
 // inherit it.
-func TestOverridesFromV1APIEndWithInstance(t *testing.T) {
+func TestOverridesFromV1APIAreTemporary(t *testing.T) {
 	s := start(t, nil)
 	run(t, s, []scenario{
 		done("one", "POST", instanceAt, instance()), done("another", "POST", instanceAt, atPort("81")), done("a third", "POST", instanceAt, atPort("82")),

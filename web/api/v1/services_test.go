@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// listed requests path and returns the number of names in the response and the total that it reports.
-func listed(t *testing.T, s *servertest.Server, path string) (names, count int) {
+// countServiceNames requests path and returns the number of names in the response and the total that it reports.
+func countServiceNames(t *testing.T, s *servertest.Server, path string) (names, count int) {
 	t.Helper()
 	res, err := http.Get(s.URL + path)
 	if err != nil {
@@ -48,7 +48,7 @@ func TestClientCanListAllServiceNames(t *testing.T) {
 		"/nacos/v1/ns/service/list?groupName=g&pageNo=1&pageSize=2147483647", "/nacos/v1/ns/service/list?groupName=g&pageNo=0&pageSize=2147483647",
 		"/nacos/v1/ns/service/names?namespaceId=public&expr=s",
 	} {
-		if names, count := listed(t, s, path); names != n || count != n {
+		if names, count := countServiceNames(t, s, path); names != n || count != n {
 			t.Errorf("%s: %d names, counted %d, want %d", path, names, count, n)
 		}
 	}

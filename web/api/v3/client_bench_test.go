@@ -17,10 +17,10 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// memory is a journal that applies commands immediately.
-type memory struct{ state *config.State }
+// memoryJournal is a journal that applies commands immediately.
+type memoryJournal struct{ state *config.State }
 
-func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (m memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	out, _, err := m.state.Decide(cmd)
 	return journal.Result{Outcome: out}, err
 }
@@ -28,7 +28,7 @@ func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, 
 // BenchmarkClientGet compares the hot path with a bare handler that returns the same bytes.
 func BenchmarkClientGet(b *testing.B) {
 	s, state := config.New(clock.System{}, config.Options{})
-	s.Use(memory{state}, nil)
+	s.Use(memoryJournal{state}, nil)
 	content := strings.Repeat("server:\n  port: 8080\n  name: shop-0123456789-abcdefghij\n", 19)[:1024]
 	if _, err := s.Publish(b.Context(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "app.yaml"}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml"}}); err != nil {
 		b.Fatal(err)

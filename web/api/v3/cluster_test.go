@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// sent sends a request with a JSON body and returns the status and response body.
-func sent(t *testing.T, method, address, body string) string {
+// sendJSON sends a request with a JSON body and returns the status and response body.
+func sendJSON(t *testing.T, method, address, body string) string {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, address, strings.NewReader(body))
 	if err != nil {
@@ -49,7 +49,7 @@ func TestClusterOperationsOnStandaloneServer(t *testing.T) {
 		{"health", "GET", "/nacos/v2/core/cluster/node/self/health", "", `200 {"code":0,"message":"success","data":"UP"}`},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if got := sent(t, tc.method, s.URL+tc.path, tc.body); !strings.HasPrefix(got, tc.want) {
+			if got := sendJSON(t, tc.method, s.URL+tc.path, tc.body); !strings.HasPrefix(got, tc.want) {
 				t.Errorf("got %s, want %s", got, tc.want)
 			}
 		})

@@ -22,10 +22,10 @@ import (
 	v3 "github.com/nacre-server/nacre/web/api/v3"
 )
 
-// memory is a journal that applies commands immediately.
-type memory struct{ state *naming.State }
+// memoryJournal is a journal that applies commands immediately.
+type memoryJournal struct{ state *naming.State }
 
-func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (m memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	out, _, err := m.state.Decide(cmd)
 	return journal.Result{Outcome: out}, err
 }
@@ -34,7 +34,7 @@ func (m memory) Submit(_ context.Context, cmd journal.Command) (journal.Result, 
 // responses labeled as JSON must be valid JSON.
 func FuzzNaming(f *testing.F) {
 	registry, state := naming.New(naming.Config{Clock: clock.System{}, MaxInstances: 1000, MaxServices: 1000})
-	registry.Use(memory{state})
+	registry.Use(memoryJournal{state})
 	deps := nacos.Deps{
 		Naming: registry, Nodes: clusterquery.New(clusterquery.Config{Naming: registry}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 		Switches: nacos.Switches{Clients: true, Admins: true, Console: true}, Machine: new(machine.Meter),

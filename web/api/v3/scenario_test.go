@@ -50,10 +50,10 @@ func missing(name string) string {
 
 func invalid(data string) string { return refused(20002, "parameter validate error", data) }
 
-func trusting(s *settings.Settings) { s.TrustedProxies = []string{"127.0.0.1"} }
+func trustProxies(s *settings.Settings) { s.TrustedProxies = []string{"127.0.0.1"} }
 
 func TestClientAPIReadsConfig(t *testing.T) {
-	s := servertest.Start(t, servertest.With(trusting))
+	s := servertest.Start(t, servertest.With(trustProxies))
 	odd := "quote \" backslash \\ tab \t line\r\n control \x01 é 中 \U0001F600 \u2028"
 	quoted, _ := json.Marshal(odd)
 	var text string
@@ -396,7 +396,7 @@ func TestStateHealthAndOperations(t *testing.T) {
 }
 
 func TestListenerQueryShowsLongPoll(t *testing.T) {
-	s := servertest.Start(t, servertest.With(trusting))
+	s := servertest.Start(t, servertest.With(trustProxies))
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "hello world"})
 	const md5 = "5eb63bbbe01eeed093cb22bb8f5acdc3"
 	done := make(chan error, 1)

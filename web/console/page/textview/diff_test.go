@@ -21,8 +21,8 @@ func newRequest(query string) *page.Request {
 	return &page.Request{Ctx: ctx, Secrets: page.Secrets{Revealed: true}, Format: page.Format{Words: i18n.All[0]}}
 }
 
-// shown returns the lines on one side of a diff and checks their line numbers.
-func shown(t *rapid.T, d components.Diff, left bool) []string {
+// sideLines returns the lines on one side of a diff and checks their line numbers.
+func sideLines(t *rapid.T, d components.Diff, left bool) []string {
 	var lines []string
 	for _, p := range d.Sections {
 		for _, row := range p.Rows {
@@ -94,7 +94,7 @@ func TestDiffShowsBothTexts(t *testing.T) {
 				text string
 				left bool
 			}{{a, true}, {b, false}} {
-				if got, want := shown(t, d, s.left), linesOf(s.text); strings.Join(got, "\n") != strings.Join(want, "\n") || len(got) != len(want) {
+				if got, want := sideLines(t, d, s.left), linesOf(s.text); strings.Join(got, "\n") != strings.Join(want, "\n") || len(got) != len(want) {
 					t.Fatalf("of %q the page shows %q", s.text, got)
 				}
 			}
