@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/event"
 	"github.com/nacre-server/nacre/server/failpoint"
 	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/outbox"
 	"github.com/nacre-server/nacre/server/resource"
 )
 
@@ -144,8 +145,7 @@ type Session struct {
 	revision uint64 // grows with each change of its publications; see bumpRevision
 	pubs     keyedList[*publication]
 	subs     keyedList[*subscription]
-	ready    list           // subscriptions whose push is due
-	sent     list           // subscriptions whose push was sent, but not acknowledged
+	outbox   outbox.Queue[*subscription]
 	mayRead  func(Key) bool // see SetReadPermission
 	closed   bool
 	partial  bool // the copy lacks instances that the client's node still has
@@ -483,7 +483,7 @@ func (c *Session) MarkMoving() {
 		return
 	}
 	subs := c.subs.list
-	c.subs, c.ready, c.sent = keyedList[*subscription]{}, list{}, list{}
+	c.subs, c.outbox = keyedList[*subscription]{}, outbox.Queue[*subscription]{}
 	c.registry.pendingSessions.Remove(c)
 	c.mu.Unlock()
 	for _, x := range subs {
@@ -505,7 +505,7 @@ func (c *Session) Close(reason string) {
 	}
 	c.closed = true
 	pubs, subs := c.pubs.list, c.subs.list
-	c.pubs, c.subs, c.ready, c.sent = keyedList[*publication]{}, keyedList[*subscription]{}, list{}, list{}
+	c.pubs, c.subs, c.outbox = keyedList[*publication]{}, keyedList[*subscription]{}, outbox.Queue[*subscription]{}
 	r.pendingSessions.Remove(c)
 	detail := "connection closed: " + reason
 	if c.client.Kind == HeartbeatClient {

@@ -168,7 +168,7 @@ func (q *Queries) selected(f ClientFilter) []*Session {
 func (c *Session) hasPending() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.ready.head != nil || c.sent.head != nil
+	return !c.outbox.Empty()
 }
 
 func contains(text string, in ...string) bool {

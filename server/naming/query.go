@@ -368,8 +368,8 @@ func (q *Queries) Subscribers(k Key) []Subscriber {
 
 func (x *subscription) describe() Subscriber {
 	return Subscriber{
-		Client: *x.session.client, Clusters: x.clusters, SinceMs: x.sinceMs, PushedMs: x.pushedMs, AckedMs: x.ackedMs,
-		InSync: x.view == nil, Attempts: int(x.attempt),
+		Client: *x.session.client, Clusters: x.clusters, SinceMs: x.sinceMs, PushedMs: x.PushedMs, AckedMs: x.AckedMs,
+		InSync: x.view == nil, Attempts: int(x.Attempts),
 	}
 }
 
@@ -422,7 +422,7 @@ func (r *Registry) Stats() Stats {
 	out := Stats{
 		Services: int64(len(r.Queries.keys())), Instances: c.instances.Load(), Subscriptions: c.subscriptions.Load(),
 		Connections: c.clients[GRPCClient].Load(), HeartbeatClients: c.clients[HeartbeatClient].Load(), PersistentClients: c.clients[PersistentClient].Load(), UDPClients: c.clients[UDPClient].Load(), Copies: c.copies.Load(),
-		Pushes: c.pushes.Load(), Acks: c.acks.Load(), Resent: c.resent.Load(),
+		Pushes: c.Pushes.Load(), Acks: c.Acks.Load(), Resent: c.Resent.Load(),
 		Registered: c.registered.Load(), Deregistered: c.deregistered.Load(), Beats: c.heartbeats.Load(), Unhealthy: c.unhealthy.Load(), Expired: c.expired.Load(),
 	}
 	out.MeanAckMs, out.SlowestAckMs = -1, -1

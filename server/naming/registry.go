@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/fuzzy"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/naming/switches"
+	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Config configures a Registry. Zero values mean the defaults.
@@ -145,11 +146,11 @@ type Registry struct {
 
 // counters has the metrics that Stats returns.
 type counters struct {
+	outbox.Counters
 	services, instances, subscriptions, copies atomic.Int64
 	clients                                    [4]atomic.Int64 // by ClientKind
-	pushes, acks, resent                       atomic.Uint64
-	ackMs                                      atomic.Uint64 // total time from pushes to their acknowledgements
-	ackCount                                   atomic.Uint64 // number of acknowledgements in ackMs
+	ackMs                                      atomic.Uint64   // total time from pushes to their acknowledgements
+	ackCount                                   atomic.Uint64   // number of acknowledgements in ackMs
 	slowestMs                                  atomic.Int64
 	// passes counts full passes over a service's list of instances. Tests use it to check that changes need
 	// few passes.

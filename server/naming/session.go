@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/failpoint"
 	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Notifier is called when pushes of a session are due. Notify must not block, and must make sure that
@@ -36,59 +37,18 @@ const (
 // subscription is a client's subscription to a service. The service's lock guards the index (at), the
 // session's lock all other fields. Changes of clusters and sentRevision need both locks.
 type subscription struct {
+	outbox.Delivery[*subscription] // RetryAt is in registry time
+
 	service      *service
 	session      *Session
-	prev, next   *subscription // in the session's list
 	clusters     string
-	view         *View  // the view to send; nil when the client has acknowledged the latest one
+	view         *View  // the view to send; nil unless the delivery is pending
 	sentRevision uint64 // the revision of the view that was last sent
-	due          int64  // when to send the view again, in registry time
-
-	pushedMs, ackedMs, sinceMs int64
-
-	at      int32
-	attempt uint16
-	ready   bool // true: in the session's ready list; false: in its sent list, if view is not nil
+	sinceMs      int64
+	at           int32
 }
 
 func (x *subscription) serviceKey() *Key { return &x.service.key }
-
-// list is a linked list of subscriptions.
-type list struct{ head, tail *subscription }
-
-func (l *list) push(x *subscription) {
-	x.prev, x.next = l.tail, nil
-	if l.tail == nil {
-		l.head = x
-	} else {
-		l.tail.next = x
-	}
-	l.tail = x
-}
-
-func (l *list) pushFront(x *subscription) {
-	x.prev, x.next = nil, l.head
-	if l.head == nil {
-		l.tail = x
-	} else {
-		l.head.prev = x
-	}
-	l.head = x
-}
-
-func (l *list) remove(x *subscription) {
-	if x.prev == nil {
-		l.head = x.next
-	} else {
-		x.prev.next = x.next
-	}
-	if x.next == nil {
-		l.tail = x.prev
-	} else {
-		x.next.prev = x.prev
-	}
-	x.prev, x.next = nil, nil
-}
 
 // Subscribe returns the enabled instances of a service in the given clusters, and from then on pushes each
 // change to the client. Subscribing again replaces the clusters. It returns an Invalid fault if a name is
@@ -127,7 +87,7 @@ func (c *Session) Subscribe(k Key, clusters string) (*View, error) {
 	}
 	x.clusters = v.Clusters
 	c.clearPending(x)
-	x.sentRevision, x.attempt = v.Revision, 0
+	x.sentRevision, x.Attempts = v.Revision, 0
 	return v, nil
 }
 
@@ -205,14 +165,12 @@ func (c *Session) setPending(x *subscription, v *View) bool {
 		if c.registry.pendingSessions.Add(c) {
 			c.registry.wakeRun()
 		}
-	case x.ready:
-		x.view, x.attempt = v, 0
+	case !x.Waiting():
+		x.view, x.Attempts = v, 0
 		return false // the client was notified already, and TakePending will return the newer view
-	default:
-		c.sent.remove(x)
 	}
-	x.view, x.attempt, x.ready = v, 0, true
-	c.ready.push(x)
+	x.view, x.Attempts = v, 0
+	c.outbox.MarkReady(x)
 	return true
 }
 
@@ -221,13 +179,9 @@ func (c *Session) clearPending(x *subscription) {
 	if x.view == nil {
 		return
 	}
-	if x.ready {
-		c.ready.remove(x)
-	} else {
-		c.sent.remove(x)
-	}
-	x.view, x.ready = nil, false
-	if c.ready.head == nil && c.sent.head == nil {
+	x.view = nil
+	c.outbox.Remove(x)
+	if c.outbox.Empty() {
 		c.registry.pendingSessions.Remove(c)
 	}
 }
@@ -247,7 +201,7 @@ func (c *Session) TakePending(dst []Push, limit int) []Push {
 	r := c.registry
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ready.head == nil {
+	if c.outbox.Next() == nil {
 		return dst
 	}
 	now, wall := r.mono(), r.wall()
@@ -255,25 +209,15 @@ func (c *Session) TakePending(dst []Push, limit int) []Push {
 	if c.client.Kind == UDPClient {
 		wait = udpRetryDelay
 	}
-	for limit > 0 && c.ready.head != nil {
-		x := c.ready.head
-		c.ready.remove(x)
-		x.ready = false
-		c.sent.push(x)
+	for x := c.outbox.Next(); x != nil && limit > 0; x = c.outbox.Next() {
 		if c.mayRead != nil && !c.mayRead(x.service.key) {
-			x.due = now + int64(withheldRetryDelay)
+			c.outbox.Postpone(x, now+int64(withheldRetryDelay))
 			continue
 		}
 		limit--
-		x.due, x.pushedMs, x.sentRevision = now+int64(wait), wall, x.view.Revision
-		if x.attempt < 1<<16-1 {
-			x.attempt++
-		}
-		r.counts.pushes.Add(1)
-		if x.attempt > 1 {
-			r.counts.resent.Add(1)
-		}
-		dst = append(dst, Push{View: x.view, Attempt: int(x.attempt)})
+		x.sentRevision = x.view.Revision
+		c.outbox.MarkSent(x, wall, now+int64(wait), &r.counts.Counters)
+		dst = append(dst, Push{View: x.view, Attempt: int(x.Attempts)})
 	}
 	return dst
 }
@@ -284,19 +228,19 @@ func (c *Session) Requeue(views []Push) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, p := range slices.Backward(views) {
-		x, exists := c.subs.find(&p.View.Key)
-		if !exists || x.view != p.View || x.ready {
-			continue // a newer view is pending
-		}
-		c.sent.remove(x)
-		x.ready = true
-		c.ready.pushFront(x)
-		x.attempt--
-		c.registry.counts.pushes.Add(^uint64(0))
-		if p.Attempt > 1 {
-			c.registry.counts.resent.Add(^uint64(0))
+		if x := c.waitingFor(p.View); x != nil {
+			c.outbox.UndoSent(x, &c.registry.counts.Counters)
 		}
 	}
+}
+
+// waitingFor returns the subscription that is waiting for the result of pushing v. It returns nil if a newer view
+// or a retry is pending instead. The caller holds c.mu.
+func (c *Session) waitingFor(v *View) *subscription {
+	if x, exists := c.subs.find(&v.Key); exists && x.view == v && x.Waiting() {
+		return x
+	}
+	return nil
 }
 
 // Acked records that the client acknowledged a push.
@@ -319,20 +263,20 @@ func (c *Session) DropPending(v *View) {
 func (c *Session) completePush(v *View, ok bool) {
 	r := c.registry
 	if ok {
-		r.counts.acks.Add(1)
+		r.counts.Acks.Add(1)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	x, exists := c.subs.find(&v.Key)
-	if !exists || x.view != v || x.ready {
-		return // a newer view is pending
-	}
-	if !ok {
-		x.due = r.mono() + int64(refusedRetryDelay)
+	x := c.waitingFor(v)
+	if x == nil {
 		return
 	}
-	x.ackedMs = r.wall()
-	elapsed := max(x.ackedMs-x.pushedMs, 0)
+	if !ok {
+		x.RetryAt = r.mono() + int64(refusedRetryDelay)
+		return
+	}
+	x.AckedMs = r.wall()
+	elapsed := max(x.AckedMs-x.PushedMs, 0)
 	r.counts.acked(elapsed)
 	if r.cfg.Acked != nil {
 		r.cfg.Acked(time.Duration(elapsed) * time.Millisecond)
@@ -340,25 +284,21 @@ func (c *Session) completePush(v *View, ok bool) {
 	c.clearPending(x)
 }
 
-// requeueUnacknowledged puts pushes that were not acknowledged in time back into the ready list. It reports
-// whether that list has any push.
+// requeueUnacknowledged marks pushes that were not acknowledged in time as ready. It reports whether
+// TakePending has views to return.
 func (c *Session) requeueUnacknowledged(now int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var next *subscription
-	for x := c.sent.head; x != nil; x = next {
-		next = x.next
+	for x := range c.outbox.All {
 		switch {
-		case x.due > now:
-		case c.client.Kind == UDPClient && x.attempt >= udpAttempts:
+		case !x.Overdue(now):
+		case c.client.Kind == UDPClient && x.Attempts >= udpAttempts:
 			c.clearPending(x)
 		default:
-			c.sent.remove(x)
-			x.ready = true
-			c.ready.push(x)
+			c.outbox.MarkReady(x)
 		}
 	}
-	return c.ready.head != nil
+	return c.outbox.Next() != nil
 }
 
 // updateSubscribers computes the current views of the subscribers of s. It appends the sessions that must be

@@ -26,6 +26,7 @@ import (
 	"github.com/nacre-server/nacre/server/event"
 	"github.com/nacre-server/nacre/server/failpoint"
 	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Client transports.
@@ -95,7 +96,7 @@ type Ledger struct {
 
 	listenings, behind        atomic.Int64
 	waitingPolls, waitingKeys atomic.Int64
-	pushes, acks, resent      atomic.Uint64
+	counts                    outbox.Counters
 }
 
 // New returns an empty ledger. The caller must call Changed for every change, and Run once.
@@ -180,8 +181,8 @@ func (l *Ledger) updateListeners(t *topic, after *config.Item, toNotify []*Sessi
 		}
 		e.loops = 0
 		switch {
-		case e.flags&behind == 0 && e.md5 == want:
-		case e.flags&(behind|notified) == behind && e.md5 == want:
+		case !e.Pending() && e.md5 == want:
+		case e.Pending() && e.flags&notified == 0 && e.md5 == want:
 			s.markInSync(e)
 		// The client was already notified of this change, because its last listen request was compared with
 		// the new content.

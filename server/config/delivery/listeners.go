@@ -118,10 +118,8 @@ func (l *Ledger) NotifyAgain(k config.Key, id string) int {
 				continue
 			}
 			s.mu.Lock()
-			if e.flags&behind != 0 && !s.closed {
-				s.unlink(e)
-				e.flags |= ready
-				s.ready.push(e)
+			if e.Pending() && !s.closed {
+				s.outbox.MarkReady(e)
 				toNotify = append(toNotify, s)
 			}
 			s.mu.Unlock()

@@ -141,7 +141,7 @@ func (s *PollClient) retainKeys(ws []Watch) {
 func (s *PollClient) Wait(w Waiter) (changed []config.Key) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for e := s.sent.head; e != nil; e = e.next {
+	for e := range s.outbox.All {
 		changed = append(changed, e.topic.key)
 	}
 	if len(changed) == 0 {

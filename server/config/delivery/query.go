@@ -53,7 +53,7 @@ func (s *Session) listening(e *entry) Listening {
 	t := e.topic
 	x := Listening{
 		Client: s.describe(), Key: t.key, MD5: e.md5, WantMD5: t.item.MD5For(s.ruleClient()), Revision: e.revision,
-		PushedMs: e.pushedMs, AckedMs: e.ackedMs, ListenedMs: e.listenedMs, Attempts: int(e.attempt), Loops: int(e.loops),
+		PushedMs: e.PushedMs, AckedMs: e.AckedMs, ListenedMs: e.listenedMs, Attempts: int(e.Attempts), Loops: int(e.loops),
 	}
 	if t.item != nil {
 		if g := t.item.Match(s.ruleClient()); g != nil {
@@ -70,11 +70,11 @@ func (s *Session) listening(e *entry) Listening {
 // state returns the delivery state of e. Its session must be locked.
 func (e *entry) state(wallMs int64) State {
 	switch {
-	case e.flags&behind == 0:
+	case !e.Pending():
 		return InSync
 	case e.loops >= loopThreshold && wallMs-e.listenedMs < loopTimeoutMs:
 		return Looping
-	case e.attempt > 1 && e.ackedMs == 0:
+	case e.Attempts > 1 && e.AckedMs == 0:
 		return NeverAcked
 	}
 	return Behind
@@ -289,7 +289,7 @@ func (l *Ledger) ClientsIn(scope Scope, f ClientFilter, pendingServices map[stri
 			continue
 		}
 		s.mu.Lock()
-		ok := !s.closed && (!f.Behind || pendingServices[s.client.ID] || s.ready.head != nil || s.sent.head != nil)
+		ok := !s.closed && (!f.Behind || pendingServices[s.client.ID] || !s.outbox.Empty())
 		if ok && want != "" {
 			c := s.describe()
 			ok = c.contains(want)
@@ -336,7 +336,7 @@ func (s *Session) state(readable func(config.Key) bool) ClientState {
 			continue
 		}
 		x.Listenings++
-		if e.flags&behind != 0 {
+		if e.Pending() {
 			x.Behind++
 		}
 		if !slices.Contains(x.Namespaces, e.topic.key.Namespace) {
@@ -374,7 +374,7 @@ type Summary struct {
 func (l *Ledger) Summary() Summary {
 	x := Summary{
 		Listenings: int(l.listenings.Load()), Behind: int(l.behind.Load()),
-		Pushes: l.pushes.Load(), Acks: l.acks.Load(), Resent: l.resent.Load(),
+		Pushes: l.counts.Pushes.Load(), Acks: l.counts.Acks.Load(), Resent: l.counts.Resent.Load(),
 	}
 	l.sessions.mu.RLock()
 	for _, s := range l.sessions.list {
@@ -386,21 +386,15 @@ func (l *Ledger) Summary() Summary {
 	}
 	l.sessions.mu.RUnlock()
 	wall := l.wall()
-	count := func(e *entry) {
-		switch e.state(wall) {
-		case Looping:
-			x.Looping++
-		case NeverAcked:
-			x.NeverAcked++
-		}
-	}
 	for _, s := range l.pending.AppendTo(nil) {
 		s.mu.Lock()
-		for e := s.ready.head; e != nil; e = e.next {
-			count(e)
-		}
-		for e := s.sent.head; e != nil; e = e.next {
-			count(e)
+		for e := range s.outbox.All {
+			switch e.state(wall) {
+			case Looping:
+				x.Looping++
+			case NeverAcked:
+				x.NeverAcked++
+			}
 		}
 		s.mu.Unlock()
 	}

@@ -75,7 +75,7 @@ func (l *Ledger) scan(batch []*Session) []*Session {
 	return batch[:0]
 }
 
-// requeueOverdue moves notifications that are due for a retry to the ready list, and reports subscriptions
+// requeueOverdue marks notifications that are due for a retry as ready, and reports subscriptions
 // that have been out of date for too long. It returns whether TakePending has changes to return.
 func (s *Session) requeueOverdue(now, wall int64) bool {
 	s.mu.Lock()
@@ -83,20 +83,13 @@ func (s *Session) requeueOverdue(now, wall int64) bool {
 	if s.closed {
 		return false
 	}
-	for e := s.ready.head; e != nil; e = e.next {
+	for e := range s.outbox.All {
 		s.reportBehind(e, wall)
-	}
-	var next *entry
-	for e := s.sent.head; e != nil; e = next {
-		next = e.next
-		s.reportBehind(e, wall)
-		if s.notifier != nil && e.due <= now {
-			s.sent.remove(e)
-			e.flags |= ready
-			s.ready.push(e)
+		if s.notifier != nil && e.Overdue(now) {
+			s.outbox.MarkReady(e)
 		}
 	}
-	return s.ready.head != nil
+	return s.outbox.Next() != nil
 }
 
 func (s *Session) reportBehind(e *entry, wall int64) {

@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/event"
 	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Watch is one key in a listen request, with the MD5 of the content that the client has.
@@ -54,56 +55,28 @@ const (
 
 // Flags of an entry.
 const (
-	behind    uint8 = 1 << iota // not confirmed to have the expected content
-	notified                    // was notified since its last listen request, so its content is unknown
-	ready                       // the entry is in Session.ready; if only behind is set, it is in Session.sent
+	notified  uint8 = 1 << iota // was notified since its last listen request, so its content is unknown
 	wasInSync                   // was in sync at least once
 	reported                    // reported as out of date
 )
 
-// entry is the subscription of one client to one key. It is guarded by its session, except for topicIndex,
-// which is guarded by the shard of the topic.
+// entry is the subscription of one client to one key. Its delivery is pending until the client is confirmed to
+// have the expected content. It is guarded by its session, except for topicIndex, which is guarded by the shard
+// of the topic.
 type entry struct {
-	topic      *topic
-	session    *Session
-	prev, next *entry // in Session.ready or Session.sent
-	md5        string // reported by the client
-	revision   uint64 // the pending revision
-	due        int64  // time of the next notification, on the clock of Ledger.mono
+	outbox.Delivery[*entry] // RetryAt is on the clock of Ledger.mono
 
-	pushedMs, ackedMs, listenedMs, sinceMs int64
+	topic    *topic
+	session  *Session
+	md5      string // reported by the client
+	revision uint64 // the pending revision
+
+	listenedMs, sinceMs int64
 
 	topicIndex int32
-	attempt    uint16
 	loops      uint8 // consecutive listen requests with the same wrong MD5
 	spelling   uint8
 	flags      uint8
-}
-
-type list struct{ head, tail *entry }
-
-func (l *list) push(e *entry) {
-	e.prev, e.next = l.tail, nil
-	if l.tail == nil {
-		l.head = e
-	} else {
-		l.tail.next = e
-	}
-	l.tail = e
-}
-
-func (l *list) remove(e *entry) {
-	if e.prev == nil {
-		l.head = e.next
-	} else {
-		e.prev.next = e.next
-	}
-	if e.next == nil {
-		l.tail = e.prev
-	} else {
-		e.next.prev = e.prev
-	}
-	e.prev, e.next = nil, nil
 }
 
 // indexThreshold is the number of subscriptions above which a session uses a map to find them.
@@ -121,8 +94,7 @@ type Session struct {
 	mu      sync.Mutex
 	entries []*entry
 	index   map[*topic]int32 // positions in entries; nil up to indexThreshold entries
-	ready   list             // changes to send
-	sent    list             // changes waiting for a confirmation or a retry
+	outbox  outbox.Queue[*entry]
 
 	position    int32 // index in Ledger.sessions, guarded by the lock of that list
 	event.Place       // in Ledger.pending
@@ -256,11 +228,12 @@ func (s *Session) recordListen(e *entry, md5, want string) (differs bool) {
 			e.md5 = strings.Clone(truncateMD5(md5))
 		}
 	}
-	if e.revision != t.revision || e.flags&behind == 0 {
-		e.attempt = 0
+	if e.revision != t.revision || !e.Pending() {
+		e.Attempts = 0
 	}
 	s.markPending(e, t.revision, now)
-	s.scheduleRetry(e, relistenRetryDelay(e.attempt))
+	e.flags |= notified // by the response
+	s.outbox.Postpone(e, s.ledger.mono()+int64(relistenRetryDelay(e.Attempts)))
 	return true
 }
 
@@ -271,52 +244,32 @@ func truncateMD5(md5 string) string { return md5[:min(len(md5), 64)] }
 // markPending marks revision as pending for e and schedules its first notification.
 func (s *Session) markPending(e *entry, revision uint64, nowMs int64) {
 	l := s.ledger
-	if e.flags&behind == 0 {
-		e.flags |= behind
+	if !e.Pending() {
 		e.sinceMs = nowMs
 		e.topic.behind++
 		l.behind.Add(1)
 		if l.pending.Add(s) {
 			l.wakeRun()
 		}
-	} else {
-		s.unlink(e)
 	}
 	if e.revision != revision {
-		e.revision, e.attempt = revision, 0
+		e.revision, e.Attempts = revision, 0
 	}
-	if s.notifier == nil { // Changed notifies a waiting poll; without one, the next poll detects the change
-		if s.polling {
-			e.flags |= notified
-			e.pushedMs = nowMs
-		}
-		s.sent.push(e)
+	if s.notifier != nil {
+		s.outbox.MarkReady(e)
 		return
 	}
-	e.flags |= ready
-	s.ready.push(e)
-}
-
-// scheduleRetry schedules the next notification of e after d. e must be out of date and notified already.
-func (s *Session) scheduleRetry(e *entry, d time.Duration) {
-	s.unlink(e)
-	e.flags |= notified
-	s.sent.push(e)
-	e.due = s.ledger.mono() + int64(d)
-}
-
-func (s *Session) unlink(e *entry) {
-	if e.flags&ready != 0 {
-		e.flags &^= ready
-		s.ready.remove(e)
-	} else {
-		s.sent.remove(e)
+	// Changed notifies a waiting poll; without one, the next poll detects the change. Polls have no retries.
+	if s.polling {
+		e.flags |= notified
+		e.PushedMs = nowMs
 	}
+	s.outbox.Postpone(e, 0)
 }
 
 // markInSync marks e as in sync. The shard of its topic and the session must be locked.
 func (s *Session) markInSync(e *entry) {
-	if e.flags&behind == 0 {
+	if !e.Pending() {
 		return
 	}
 	s.removePending(e)
@@ -332,11 +285,10 @@ func (s *Session) markInSync(e *entry) {
 	}
 }
 
-// removePending removes e from the lists of pending changes. The session must be locked.
+// removePending removes e from the outbox. The session must be locked.
 func (s *Session) removePending(e *entry) {
-	s.unlink(e)
-	e.flags &^= behind
-	if s.ready.head == nil && s.sent.head == nil {
+	s.outbox.Remove(e)
+	if s.outbox.Empty() {
 		s.ledger.pending.Remove(s)
 	}
 }
@@ -355,7 +307,7 @@ func (s *Session) Unlisten(keys []config.Key) {
 			}
 			was := false
 			if e != nil {
-				if was = e.flags&behind != 0; was {
+				if was = e.Pending(); was {
 					s.removePending(e)
 				}
 				s.removeEntry(i)
@@ -384,29 +336,19 @@ func (s *Session) TakePending(dst []Push, most int) []Push {
 	l := s.ledger
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.ready.head == nil {
+	if s.closed || s.outbox.Next() == nil {
 		return dst
 	}
-	now := l.wall()
-	for most > 0 && s.ready.head != nil {
-		e := s.ready.head
+	now, wall := l.mono(), l.wall()
+	for e := s.outbox.Next(); e != nil && most > 0; e = s.outbox.Next() {
 		if s.canRead != nil && !s.canRead(e.topic.key) {
-			s.unlink(e)
-			s.sent.push(e)
-			e.due = l.mono() + int64(permissionRetryDelay)
+			s.outbox.Postpone(e, now+int64(permissionRetryDelay))
 			continue
 		}
 		most--
-		if e.attempt < 1<<16-1 {
-			e.attempt++
-		}
-		e.pushedMs = now
-		s.scheduleRetry(e, ackTimeout)
-		l.pushes.Add(1)
-		if e.attempt > 1 {
-			l.resent.Add(1)
-		}
-		dst = append(dst, Push{Key: e.topic.key, Revision: e.revision, Spelling: e.spelling, Attempt: int(e.attempt)})
+		e.flags |= notified
+		s.outbox.MarkSent(e, wall, now+int64(ackTimeout), &l.counts)
+		dst = append(dst, Push{Key: e.topic.key, Revision: e.revision, Spelling: e.spelling, Attempt: int(e.Attempts)})
 	}
 	return dst
 }
@@ -421,7 +363,7 @@ func (s *Session) PushFailed(k config.Key, revision uint64) { s.recordPushResult
 func (s *Session) recordPushResult(k config.Key, revision uint64, ok bool) {
 	l := s.ledger
 	if ok {
-		l.acks.Add(1)
+		l.counts.Acks.Add(1)
 	}
 	e := s.lockAndFind(k)
 	defer s.mu.Unlock()
@@ -429,13 +371,13 @@ func (s *Session) recordPushResult(k config.Key, revision uint64, ok bool) {
 		return
 	}
 	if ok {
-		e.ackedMs = l.wall()
+		e.AckedMs = l.wall()
 		if l.cfg.Acked != nil && e.revision == revision {
-			l.cfg.Acked(time.Duration(max(e.ackedMs-e.pushedMs, 0)) * time.Millisecond)
+			l.cfg.Acked(time.Duration(max(e.AckedMs-e.PushedMs, 0)) * time.Millisecond)
 		}
 	}
-	if e.flags&(behind|ready) == behind && e.revision == revision && s.notifier != nil {
-		e.due = l.mono() + int64(retryDelay(e.attempt))
+	if e.Waiting() && e.revision == revision && s.notifier != nil {
+		e.RetryAt = l.mono() + int64(retryDelay(e.Attempts))
 	}
 }
 
@@ -491,11 +433,11 @@ func (s *Session) Close() {
 	for _, e := range s.entries {
 		sh, hash := l.shard(e.topic.key)
 		sh.mu.Lock()
-		sh.removeEntry(l, hash, e, e.flags&behind != 0)
+		sh.removeEntry(l, hash, e, e.Pending())
 		sh.mu.Unlock()
 	}
 	s.mu.Lock()
-	s.entries, s.index, s.ready, s.sent = nil, nil, list{}, list{}
+	s.entries, s.index, s.outbox = nil, nil, outbox.Queue[*entry]{}
 	s.mu.Unlock()
 	l.sessions.remove(s)
 	l.events.add(l, Event{Kind: ClientGone, Client: s.describe()})

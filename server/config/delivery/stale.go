@@ -14,11 +14,9 @@ func (l *Ledger) CountBehindSince(ms int64) (clients int) {
 func (s *Session) behindSince(ms int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, list := range []*list{&s.ready, &s.sent} {
-		for e := list.head; e != nil; e = e.next {
-			if e.flags&behind != 0 && e.sinceMs <= ms {
-				return true
-			}
+	for e := range s.outbox.All {
+		if e.sinceMs <= ms {
+			return true
 		}
 	}
 	return false
