@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/event"
 	"github.com/nacre-server/nacre/server/failpoint"
 	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/keyed"
 	"github.com/nacre-server/nacre/server/outbox"
 	"github.com/nacre-server/nacre/server/resource"
 )
@@ -58,75 +59,11 @@ type Client struct {
 	ConnectedMs int64
 }
 
-// keyedList is a list of a client's publications or subscriptions, at most one per service. Long lists have
-// an index.
-type keyedList[V interface{ serviceKey() *Key }] struct {
-	list  []V
-	index map[Key]int32
-}
-
-// indexThreshold is the length above which a keyed list has an index.
-const indexThreshold = 16
-
-func (k *keyedList[V]) find(key *Key) (v V, ok bool) {
-	if k.index != nil {
-		i, ok := k.index[*key]
-		if !ok {
-			return v, false
-		}
-		return k.list[i], true
-	}
-	for _, v := range k.list {
-		if *v.serviceKey() == *key {
-			return v, true
-		}
-	}
-	return v, false
-}
-
-func (k *keyedList[V]) add(v V) {
-	k.list = append(k.list, v)
-	switch n := len(k.list); {
-	case k.index != nil:
-		k.index[*v.serviceKey()] = int32(n - 1)
-	case n > indexThreshold:
-		k.index = make(map[Key]int32, 2*n)
-		for i, x := range k.list {
-			k.index[*x.serviceKey()] = int32(i)
-		}
-	}
-}
-
-func (k *keyedList[V]) remove(key *Key) {
-	at := -1
-	if k.index != nil {
-		i, ok := k.index[*key]
-		if !ok {
-			return
-		}
-		at = int(i)
-		delete(k.index, *key)
-	} else {
-		for i, v := range k.list {
-			if *v.serviceKey() == *key {
-				at = i
-			}
-		}
-		if at < 0 {
-			return
-		}
-	}
-	last := len(k.list) - 1
-	if at != last {
-		k.list[at] = k.list[last]
-		if k.index != nil {
-			k.index[*k.list[at].serviceKey()] = int32(at)
-		}
-	}
-	var none V
-	k.list[last] = none
-	k.list = k.list[:last]
-}
+// A client has at most one publication and one subscription per service.
+type (
+	publications  = keyed.List[Key, *publication]
+	subscriptions = keyed.List[Key, *subscription]
+)
 
 // Session is a client with its registered instances and its subscriptions. Its methods are safe for
 // concurrent use.
@@ -143,8 +80,8 @@ type Session struct {
 
 	mu       sync.Mutex
 	revision uint64 // grows with each change of its publications; see bumpRevision
-	pubs     keyedList[*publication]
-	subs     keyedList[*subscription]
+	pubs     publications
+	subs     subscriptions
 	outbox   outbox.Queue[*subscription]
 	mayRead  func(Key) bool // see SetReadPermission
 	closed   bool
@@ -164,7 +101,7 @@ func (c *Session) Client() *Client { return c.client }
 func (c *Session) Publishes() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.pubs.list) > 0
+	return c.pubs.Len() > 0
 }
 
 // publication is the set of instances that one client registered in one service. The service's lock guards
@@ -178,7 +115,7 @@ type publication struct {
 	heartbeat *heartbeat // set for a client that sends heartbeats
 }
 
-func (p *publication) serviceKey() *Key { return &p.service.key }
+func (p *publication) Key() Key { return p.service.key }
 
 // Open returns the session of a newly connected client. An existing session with the same id is closed,
 // because the client has reconnected. The notifier n is called when pushes are due. It may be nil for a
@@ -381,7 +318,7 @@ func (c *Session) getOrCreatePublication(s *service, n int, decided bool) (*publ
 	if c.closed {
 		return nil, fault.New(fault.Unavailable, "the client is disconnected").WithCode(CodeGone)
 	}
-	p, exists := c.pubs.find(&s.key)
+	p, exists := c.pubs.Find(s.key)
 	more := n
 	if exists {
 		more -= len(p.entries)
@@ -393,7 +330,7 @@ func (c *Session) getOrCreatePublication(s *service, n int, decided bool) (*publ
 		if all := r.counts.instances.Load() + int64(more); all > r.cfg.MaxInstances {
 			return nil, fault.New(fault.Limited, "there would be %d instances, at most %d are allowed (setting max-instances)", all, r.cfg.MaxInstances).WithCode(CodeLimit)
 		}
-		if all := len(c.pubs.list); !exists && all >= r.cfg.MaxPublished {
+		if all := c.pubs.Len(); !exists && all >= r.cfg.MaxPublished {
 			return nil, fault.New(fault.Limited, "client %s has instances in %d services, the maximum (setting max-services-per-client)", c.client.ID, all).WithCode(CodeLimit)
 		}
 	}
@@ -402,7 +339,7 @@ func (c *Session) getOrCreatePublication(s *service, n int, decided bool) (*publ
 		if c.client.Kind == HeartbeatClient {
 			p.heartbeat = newHeartbeat(p)
 		}
-		c.pubs.add(p)
+		c.pubs.Add(p)
 	}
 	c.RecordActivity()
 	return p, nil
@@ -433,12 +370,12 @@ func (c *Session) unpublish(k Key, reason, by string) bool {
 // s.mu.
 func (s *service) removeClientLocked(c *Session, reason, by string) bool {
 	c.mu.Lock()
-	p, exists := c.pubs.find(&s.key)
+	p, exists := c.pubs.Find(s.key)
 	if exists {
-		c.pubs.remove(&s.key)
+		c.pubs.Remove(s.key)
 		c.bumpRevision(reason)
 	}
-	last := exists && len(c.pubs.list) == 0 && (c.client.Kind == HeartbeatClient || c.client.Kind == PersistentClient)
+	last := exists && c.pubs.Len() == 0 && (c.client.Kind == HeartbeatClient || c.client.Kind == PersistentClient)
 	if last {
 		c.closed = true
 	}
@@ -482,8 +419,8 @@ func (c *Session) MarkMoving() {
 		c.mu.Unlock()
 		return
 	}
-	subs := c.subs.list
-	c.subs, c.outbox = keyedList[*subscription]{}, outbox.Queue[*subscription]{}
+	subs := c.subs.Items()
+	c.subs, c.outbox = subscriptions{}, outbox.Queue[*subscription]{}
 	c.registry.pendingSessions.Remove(c)
 	c.mu.Unlock()
 	for _, x := range subs {
@@ -504,8 +441,8 @@ func (c *Session) Close(reason string) {
 		return
 	}
 	c.closed = true
-	pubs, subs := c.pubs.list, c.subs.list
-	c.pubs, c.subs, c.outbox = keyedList[*publication]{}, keyedList[*subscription]{}, outbox.Queue[*subscription]{}
+	pubs, subs := c.pubs.Items(), c.subs.Items()
+	c.pubs, c.subs, c.outbox = publications{}, subscriptions{}, outbox.Queue[*subscription]{}
 	r.pendingSessions.Remove(c)
 	detail := "connection closed: " + reason
 	if c.client.Kind == HeartbeatClient {

@@ -42,8 +42,8 @@ func (q *Queries) ClientOf(id string) (ClientState, bool) {
 	}
 	c.mu.Lock()
 	out := ClientState{Client: *c.client, Revision: c.revision, SeenMs: c.lastSeen.Load()}
-	pubs := slices.Clone(c.pubs.list)
-	for _, x := range c.subs.list {
+	pubs := slices.Clone(c.pubs.Items())
+	for _, x := range c.subs.Items() {
 		out.Subscribed = append(out.Subscribed, Subscribed{x.service.key, x.describe()})
 	}
 	c.mu.Unlock()
@@ -190,12 +190,12 @@ func (c *Session) summary(readable func(Key) bool) ClientSummary {
 		}
 		return true
 	}
-	for _, p := range c.pubs.list {
+	for _, p := range c.pubs.Items() {
 		if add(&out.Published, p.service) && (out.Service == "" || p.service.key.Name < out.Service) {
 			out.Service = p.service.key.Name
 		}
 	}
-	for _, x := range c.subs.list {
+	for _, x := range c.subs.Items() {
 		if add(&out.Subscribed, x.service) && x.view != nil {
 			out.Behind++
 		}

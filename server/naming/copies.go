@@ -130,7 +130,7 @@ func (c *Copies) ClientsOfRun(node string, incarnation uint64) (ClientList, bool
 		out := ClientList{Incarnation: r.incarnation, AsOf: r.revisions.Load(), NewestRefMs: r.localRefMs.Load()}
 		c.each(func(s *Session) {
 			s.mu.Lock()
-			if len(s.pubs.list) > 0 && s.revision > 0 {
+			if s.pubs.Len() > 0 && s.revision > 0 {
 				out.Versions = append(out.Versions, Version{s.client.ID, s.revision})
 			}
 			s.mu.Unlock()
@@ -254,7 +254,7 @@ func (c *Copies) encode(node string, incarnation uint64, change ClientChange, ma
 func (c *Session) snapshot() (revision uint64, pubs []*namingpb.Publication) {
 	c.mu.Lock()
 	revision = c.revision
-	list := append([]*publication(nil), c.pubs.list...)
+	list := append([]*publication(nil), c.pubs.Items()...)
 	c.mu.Unlock()
 	for _, p := range list {
 		x := &namingpb.Publication{Key: keyPB(p.service.key), SinceMs: p.sinceMs}

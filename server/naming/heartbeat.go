@@ -246,7 +246,7 @@ func (h *HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatR
 	exists := false
 	if c != nil {
 		c.mu.Lock()
-		p, exists = c.pubs.find(&k)
+		p, exists = c.pubs.Find(k)
 		c.mu.Unlock()
 	}
 	if !exists && h.owners != nil && h.r.copies.takeOver(a, k) {
@@ -380,7 +380,7 @@ func (s *service) setHealth(e *entry, healthy bool, reason, by string) {
 // closeIfUnused closes the session of a HeartbeatClient that has no publications.
 func (c *Session) closeIfUnused() {
 	c.mu.Lock()
-	unused := len(c.pubs.list) == 0 && !c.closed
+	unused := c.pubs.Len() == 0 && !c.closed
 	if unused {
 		c.closed = true
 	}

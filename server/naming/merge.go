@@ -226,7 +226,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 		}
 	}
 	s.mu.Lock()
-	exists := slices.Clone(s.pubs.list)
+	exists := slices.Clone(s.pubs.Items())
 	s.mu.Unlock()
 	for _, p := range exists {
 		if want[p.service.key] == nil {
@@ -239,14 +239,14 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 			continue // can't happen: the limit is ignored
 		}
 		s.mu.Lock()
-		p, exists := s.pubs.find(&k)
+		p, exists := s.pubs.Find(k)
 		if exists && p.service != svc { // the service was dropped and created again in the meantime
-			s.pubs.remove(&k)
+			s.pubs.Remove(k)
 			exists = false
 		}
 		if !exists {
 			p = &publication{session: s, service: svc, sinceMs: x.since}
-			s.pubs.add(p)
+			s.pubs.Add(p)
 		}
 		s.mu.Unlock()
 		if svc.put(p, x.list, x.seqs, s.client.ID) {
@@ -289,8 +289,8 @@ func (c *Copies) dropCopy(t *runCopies, id string, revision uint64, reason strin
 func (c *Session) closeCopy(reason string) {
 	r := c.registry
 	c.mu.Lock()
-	pubs := c.pubs.list
-	c.pubs, c.closed = keyedList[*publication]{}, true
+	pubs := c.pubs.Items()
+	c.pubs, c.closed = publications{}, true
 	c.mu.Unlock()
 	r.counts.copies.Add(-1)
 	for _, p := range pubs {
@@ -304,7 +304,7 @@ func (c *Session) closeCopy(reason string) {
 func (c *Session) unpublishCopy(p *publication, reason string) {
 	p.service.mu.Lock()
 	c.mu.Lock()
-	c.pubs.remove(&p.service.key)
+	c.pubs.Remove(p.service.key)
 	c.mu.Unlock()
 	p.service.unpublishLocked(p, reason, c.client.ID)
 	c.registry.release(p.service)

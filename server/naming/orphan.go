@@ -116,7 +116,7 @@ func (c *Copies) orphanRun(t *runCopies, left time.Duration) {
 // parameter after has the instances that were registered and then deregistered on another node.
 func (c *Copies) dropSuperseded(s *Session, after map[*entry]bool) {
 	s.mu.Lock()
-	pubs := slices.Clone(s.pubs.list)
+	pubs := slices.Clone(s.pubs.Items())
 	s.mu.Unlock()
 	for _, p := range pubs {
 		p.service.mu.Lock()
@@ -208,7 +208,7 @@ func (c *Copies) SetOrphanAlive(o Orphan, alive bool) { o.session.responds.Store
 // addresses returns up to maxOrphanAddresses different addresses of instances that the client published.
 func (c *Session) addresses() (list []string) {
 	c.mu.Lock()
-	pubs := slices.Clone(c.pubs.list)
+	pubs := slices.Clone(c.pubs.Items())
 	c.mu.Unlock()
 	for _, p := range pubs {
 		p.service.mu.Lock()
@@ -294,7 +294,7 @@ func (r *Registry) unpublishOrphaned(removed []*entry) {
 			c.revision, c.partial = 0, true // incomplete: requested again if the node comes back
 		} else {
 			if len(p.entries) == 0 {
-				c.pubs.remove(&p.service.key)
+				c.pubs.Remove(p.service.key)
 			}
 			c.bumpRevision("the client went to another server")
 		}
@@ -427,7 +427,7 @@ const replicationDelay = time.Second
 func (c *Session) DeregisterInstance(k Key, i Instance) bool {
 	r := c.registry
 	c.mu.Lock()
-	p, exists := c.pubs.find(&k)
+	p, exists := c.pubs.Find(k)
 	replicated := exists && r.wall()-p.sinceMs > replicationDelay.Milliseconds()
 	c.mu.Unlock()
 	existed := c.Deregister(k)

@@ -48,7 +48,7 @@ type subscription struct {
 	at           int32
 }
 
-func (x *subscription) serviceKey() *Key { return &x.service.key }
+func (x *subscription) Key() Key { return x.service.key }
 
 // Subscribe returns the enabled instances of a service in the given clusters, and from then on pushes each
 // change to the client. Subscribing again replaces the clusters. It returns an Invalid fault if a name is
@@ -72,9 +72,9 @@ func (c *Session) Subscribe(k Key, clusters string) (*View, error) {
 	if c.closed {
 		return nil, fault.New(fault.Unavailable, "the client is disconnected").WithCode(CodeGone)
 	}
-	x, exists := c.subs.find(&k)
+	x, exists := c.subs.Find(k)
 	if !exists {
-		if n := len(c.subs.list); n >= r.cfg.MaxSubscribed {
+		if n := c.subs.Len(); n >= r.cfg.MaxSubscribed {
 			return nil, fault.New(fault.Limited, "client %s is subscribed to %d services, the maximum (setting max-subscriptions-per-client)", c.client.ID, n).WithCode(CodeLimit)
 		}
 		if n := r.counts.subscriptions.Add(1); n > r.cfg.MaxSubscriptions {
@@ -83,7 +83,7 @@ func (c *Session) Subscribe(k Key, clusters string) (*View, error) {
 		}
 		x = &subscription{service: s, session: c, at: int32(len(s.subs)), sinceMs: r.wall()}
 		s.subs = append(s.subs, x)
-		c.subs.add(x)
+		c.subs.Add(x)
 	}
 	x.clusters = v.Clusters
 	c.clearPending(x)
@@ -95,7 +95,7 @@ func (c *Session) Subscribe(k Key, clusters string) (*View, error) {
 func (c *Session) Subscribes(k Key, clusters string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	x, exists := c.subs.find(&k)
+	x, exists := c.subs.Find(k)
 	return exists && x.clusters == clusters
 }
 
@@ -111,7 +111,7 @@ func (c *Session) PushCurrent(k Key) {
 	}
 	defer c.registry.release(s)
 	c.mu.Lock()
-	x, exists := c.subs.find(&k)
+	x, exists := c.subs.Find(k)
 	if exists {
 		x.sentRevision = noRevision
 	}
@@ -130,10 +130,10 @@ func (c *Session) Unsubscribe(k Key) bool {
 	}
 	defer c.registry.release(s)
 	c.mu.Lock()
-	x, exists := c.subs.find(&k)
+	x, exists := c.subs.Find(k)
 	if exists {
 		c.clearPending(x)
-		c.subs.remove(&k)
+		c.subs.Remove(k)
 	}
 	c.mu.Unlock()
 	if exists {
@@ -237,7 +237,7 @@ func (c *Session) Requeue(views []Push) {
 // waitingFor returns the subscription that is waiting for the result of pushing v. It returns nil if a newer view
 // or a retry is pending instead. The caller holds c.mu.
 func (c *Session) waitingFor(v *View) *subscription {
-	if x, exists := c.subs.find(&v.Key); exists && x.view == v && x.Waiting() {
+	if x, exists := c.subs.Find(v.Key); exists && x.view == v && x.Waiting() {
 		return x
 	}
 	return nil
@@ -255,7 +255,7 @@ func (c *Session) PushFailed(v *View) { c.completePush(v, false) }
 func (c *Session) DropPending(v *View) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if x, exists := c.subs.find(&v.Key); exists && x.view == v {
+	if x, exists := c.subs.Find(v.Key); exists && x.view == v {
 		c.clearPending(x)
 	}
 }

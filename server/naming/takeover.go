@@ -44,7 +44,7 @@ func (c *Copies) deregisterCopies(id string, k Key) (existed bool, nodes []strin
 	defer c.mu.Unlock()
 	for _, s := range c.copiesOf(id) {
 		s.mu.Lock()
-		p, exists := s.pubs.find(&k)
+		p, exists := s.pubs.Find(k)
 		s.mu.Unlock()
 		switch {
 		case !exists:
@@ -103,7 +103,7 @@ func (c *Copies) takeOver(a clientAddr, k Key) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, exists := s.pubs.find(&k)
+	_, exists := s.pubs.Find(k)
 	return exists
 }
 
@@ -113,7 +113,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 	r := c.registry
 	a := clientAddr{addr{copied.client.IP, copied.client.Port}, true}
 	copied.mu.Lock()
-	pubs := append([]*publication(nil), copied.pubs.list...)
+	pubs := append([]*publication(nil), copied.pubs.Items()...)
 	copied.mu.Unlock()
 	session := r.addrSession(a)
 	for _, p := range pubs {
@@ -133,7 +133,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 		}
 		if session != nil {
 			session.mu.Lock()
-			ownPub, exists := session.pubs.find(&p.service.key)
+			ownPub, exists := session.pubs.Find(p.service.key)
 			session.mu.Unlock()
 			if exists {
 				if healthy {
@@ -238,11 +238,11 @@ func (c *Copies) isCovered(s *Session, node string) bool {
 		return false
 	}
 	s.mu.Lock()
-	pubs := append([]*publication(nil), s.pubs.list...)
+	pubs := append([]*publication(nil), s.pubs.Items()...)
 	s.mu.Unlock()
 	for _, p := range pubs {
 		remote.mu.Lock()
-		q, exists := remote.pubs.find(&p.service.key)
+		q, exists := remote.pubs.Find(p.service.key)
 		remote.mu.Unlock()
 		if !exists || !p.isCoveredBy(q) {
 			return false

@@ -112,7 +112,7 @@ func (l *Ledger) Poll(p Poller, ws []Watch) (client *PollClient, changed []int, 
 			changed = append(changed, i)
 		}
 	}
-	if len(s.entries) > len(ws) {
+	if s.entries.Len() > len(ws) {
 		s.retainKeys(ws)
 	}
 	l.events.flush(l)
@@ -127,7 +127,7 @@ func (s *PollClient) retainKeys(ws []Watch) {
 	}
 	var gone []config.Key
 	s.mu.Lock()
-	for _, e := range s.entries {
+	for _, e := range s.entries.Items() {
 		if _, ok := kept[e.topic.key]; !ok {
 			gone = append(gone, e.topic.key)
 		}
@@ -147,7 +147,7 @@ func (s *PollClient) Wait(w Waiter) (changed []config.Key) {
 	if len(changed) == 0 {
 		s.waiter = w
 		s.ledger.waitingPolls.Add(1)
-		s.ledger.waitingKeys.Add(int64(len(s.entries)))
+		s.ledger.waitingKeys.Add(int64(s.entries.Len()))
 	}
 	return changed
 }
@@ -156,7 +156,7 @@ func (s *PollClient) Wait(w Waiter) (changed []config.Key) {
 func (s *PollClient) stopWaiting() (w Waiter) {
 	if w, s.waiter = s.waiter, nil; w != nil {
 		s.ledger.waitingPolls.Add(-1)
-		s.ledger.waitingKeys.Add(-int64(len(s.entries)))
+		s.ledger.waitingKeys.Add(-int64(s.entries.Len()))
 	}
 	return w
 }
@@ -242,7 +242,7 @@ func (t *pollClientTable) sharedClient(p Poller) *Client {
 func (s *PollClient) listensForAny(ws []Watch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, e := range s.entries[:min(len(s.entries), maxKeyComparisons)] {
+	for _, e := range s.entries.Items()[:min(s.entries.Len(), maxKeyComparisons)] {
 		if slices.ContainsFunc(ws[:min(len(ws), maxKeyComparisons)], func(w Watch) bool { return w.Key == e.topic.key }) {
 			return true
 		}

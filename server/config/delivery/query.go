@@ -146,7 +146,7 @@ func (l *Ledger) listening(e *entry) (x Listening, ok bool) {
 	defer sh.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, held := s.find(e.topic); held != e || s.closed {
+	if current, _ := s.entries.Find(e.topic); current != e || s.closed {
 		return Listening{}, false
 	}
 	return s.listening(e), true
@@ -182,7 +182,7 @@ func compareSessions(a, b *Session) int {
 // listeningsOf returns the subscriptions of a session, ordered by key.
 func (l *Ledger) listeningsOf(s *Session) []Listening {
 	s.mu.Lock()
-	entries := slices.Clone(s.entries)
+	entries := slices.Clone(s.entries.Items())
 	s.mu.Unlock()
 	out := make([]Listening, 0, len(entries))
 	for _, e := range entries {
@@ -294,7 +294,7 @@ func (l *Ledger) ClientsIn(scope Scope, f ClientFilter, pendingServices map[stri
 			c := s.describe()
 			ok = c.contains(want)
 		}
-		idle := len(s.entries) == 0
+		idle := s.entries.Len() == 0
 		s.mu.Unlock()
 		if ok && scope.Readable != nil {
 			x := s.state(scope.Readable)
@@ -331,7 +331,7 @@ func (s *Session) state(readable func(config.Key) bool) ClientState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := ClientState{Client: s.describe(), Connected: s.pollClient == nil || s.polling}
-	for _, e := range s.entries {
+	for _, e := range s.entries.Items() {
 		if readable != nil && !readable(e.topic.key) {
 			continue
 		}

@@ -1,7 +1,6 @@
 package delivery
 
 import (
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/event"
 	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/keyed"
 	"github.com/nacre-server/nacre/server/outbox"
 )
 
@@ -79,8 +79,11 @@ type entry struct {
 	flags      uint8
 }
 
-// indexThreshold is the number of subscriptions above which a session uses a map to find them.
-const indexThreshold = 16
+// Key returns the key of e in Session.entries.
+func (e *entry) Key() *topic { return e.topic }
+
+// maxScannedEntries is the number of subscriptions up to which lockAndFind compares all their keys.
+const maxScannedEntries = 16
 
 // Session is the state of one listening client. Its methods are safe for concurrent use.
 type Session struct {
@@ -92,8 +95,7 @@ type Session struct {
 	pollClient *PollClient           // nil unless the client polls
 
 	mu      sync.Mutex
-	entries []*entry
-	index   map[*topic]int32 // positions in entries; nil up to indexThreshold entries
+	entries keyed.List[*topic, *entry]
 	outbox  outbox.Queue[*entry]
 
 	position    int32 // index in Ledger.sessions, guarded by the lock of that list
@@ -104,47 +106,6 @@ type Session struct {
 
 func (s *Session) ruleClient() canary.Client {
 	return canary.Client{IP: s.ip, Tag: s.client.Tag, Labels: s.client.Labels}
-}
-
-func (s *Session) find(t *topic) (int, *entry) {
-	if s.index != nil {
-		if i, ok := s.index[t]; ok {
-			return int(i), s.entries[i]
-		}
-		return -1, nil
-	}
-	for i, e := range s.entries {
-		if e.topic == t {
-			return i, e
-		}
-	}
-	return -1, nil
-}
-
-func (s *Session) add(e *entry) {
-	s.entries = append(s.entries, e)
-	switch n := len(s.entries); {
-	case s.index != nil:
-		s.index[e.topic] = int32(n - 1)
-	case n > indexThreshold:
-		s.index = make(map[*topic]int32, 2*n)
-		for i, x := range s.entries {
-			s.index[x.topic] = int32(i)
-		}
-	}
-}
-
-func (s *Session) removeEntry(i int) {
-	last := len(s.entries) - 1
-	if s.index != nil {
-		delete(s.index, s.entries[i].topic)
-		if i != last {
-			s.index[s.entries[last].topic] = int32(i)
-		}
-	}
-	s.entries[i] = s.entries[last]
-	s.entries[last] = nil
-	s.entries = s.entries[:last]
 }
 
 // Listen handles a listen request: it records the MD5s that the client has, and subscribes the client to new
@@ -174,8 +135,8 @@ func (s *Session) listen(k config.Key, md5 string, spelling uint8) (differs bool
 	t := sh.findOrCreate(l, hash, k)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, e := s.find(t)
-	if e == nil || s.closed {
+	e, exists := s.entries.Find(t)
+	if !exists || s.closed {
 		if e, err = s.addListening(t); err != nil {
 			if len(t.entries) == 0 {
 				sh.removeTopic(hash, t)
@@ -193,7 +154,7 @@ func (s *Session) addListening(t *topic) (*entry, error) {
 	if s.closed {
 		return nil, fault.New(fault.Unavailable, "the client is gone")
 	}
-	if n := len(s.entries); n >= l.cfg.MaxPerSession {
+	if n := s.entries.Len(); n >= l.cfg.MaxPerSession {
 		return nil, fault.New(fault.Limited, "the client listens for %d keys already, at most %d are allowed for one", n, l.cfg.MaxPerSession)
 	}
 	if n := l.listenings.Add(1); n > l.cfg.MaxListenings {
@@ -202,7 +163,7 @@ func (s *Session) addListening(t *topic) (*entry, error) {
 	}
 	e := &entry{topic: t, session: s, topicIndex: int32(len(t.entries))}
 	t.entries = append(t.entries, e)
-	s.add(e)
+	s.entries.Add(e)
 	return e, nil
 }
 
@@ -301,7 +262,7 @@ func (s *Session) Unlisten(keys []config.Key) {
 		sh.mu.Lock()
 		if t := sh.find(hash, k); t != nil {
 			s.mu.Lock()
-			i, e := s.find(t)
+			e, _ := s.entries.Find(t)
 			if s.closed {
 				e = nil // Close removes all entries
 			}
@@ -310,7 +271,7 @@ func (s *Session) Unlisten(keys []config.Key) {
 				if was = e.Pending(); was {
 					s.removePending(e)
 				}
-				s.removeEntry(i)
+				s.entries.Remove(t)
 			}
 			s.mu.Unlock()
 			if e != nil {
@@ -385,9 +346,11 @@ func (s *Session) recordPushResult(k config.Key, revision uint64, ok bool) {
 // lock the key's shard, for which all clients that acknowledge one change would compete.
 func (s *Session) lockAndFind(k config.Key) *entry {
 	s.mu.Lock()
-	if s.index == nil {
-		if i := slices.IndexFunc(s.entries, func(e *entry) bool { return e.topic.key == k }); i >= 0 {
-			return s.entries[i]
+	if s.entries.Len() <= maxScannedEntries {
+		for _, e := range s.entries.Items() {
+			if e.topic.key == k {
+				return e
+			}
 		}
 		return nil
 	}
@@ -397,7 +360,7 @@ func (s *Session) lockAndFind(k config.Key) *entry {
 	t := sh.find(hash, k)
 	sh.mu.Unlock()
 	s.mu.Lock()
-	_, e := s.find(t)
+	e, _ := s.entries.Find(t)
 	return e
 }
 
@@ -430,14 +393,14 @@ func (s *Session) Close() {
 	l.pending.Remove(s)
 	s.mu.Unlock()
 	// No other goroutine modifies the entries of a closed session.
-	for _, e := range s.entries {
+	for _, e := range s.entries.Items() {
 		sh, hash := l.shard(e.topic.key)
 		sh.mu.Lock()
 		sh.removeEntry(l, hash, e, e.Pending())
 		sh.mu.Unlock()
 	}
 	s.mu.Lock()
-	s.entries, s.index, s.outbox = nil, nil, outbox.Queue[*entry]{}
+	s.entries, s.outbox = keyed.List[*topic, *entry]{}, outbox.Queue[*entry]{}
 	s.mu.Unlock()
 	l.sessions.remove(s)
 	l.events.add(l, Event{Kind: ClientGone, Client: s.describe()})
