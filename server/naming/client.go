@@ -2,6 +2,7 @@ package naming
 
 import (
 	"hash/maphash"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -419,14 +420,10 @@ func (c *Session) MarkMoving() {
 		c.mu.Unlock()
 		return
 	}
-	subs := c.subs.Items()
-	c.subs, c.outbox = subscriptions{}, outbox.Queue[*subscription]{}
-	c.registry.pendingSessions.Remove(c)
+	subs := slices.Clone(c.subs.Items())
 	c.mu.Unlock()
 	for _, x := range subs {
-		x.service.mu.Lock()
-		x.service.unsubscribe(x)
-		c.registry.release(x.service)
+		c.Unsubscribe(x.service.key)
 	}
 	c.registry.copies.addMoved(c)
 }

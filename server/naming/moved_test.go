@@ -163,3 +163,28 @@ func TestMovedInstancesStayRemovedWhenTheirOldCopyArrivesAgain(t *testing.T) {
 		b.checkCounters(t)
 	})
 }
+
+func TestChangeDuringMarkMovingLeavesNothingPending(t *testing.T) {
+	w := newTestRegistry(t, Config{})
+	c, _ := w.connect("moving")
+	first, second := key("first"), key("second")
+	for _, k := range []Key{first, second} {
+		_, err := c.Subscribe(k, "")
+		w.must(err)
+	}
+	w.must(w.HTTP.Register(alice, second, at(1)))
+	// The queued event is delivered when MarkMoving unlocks the first service.
+	changed := false
+	w.cfg.Events = func(Event) {
+		w.find(&second).updateSubscribers(nil)
+		changed = true
+	}
+	w.Registry.events.add(w.Registry, Event{Kind: InstanceUp})
+	c.MarkMoving()
+	if !changed {
+		t.Fatal("the second service did not change during MarkMoving")
+	}
+	if pushes, s := c.TakePending(nil, 9), w.Stats(); len(pushes) != 0 || s.PendingClients != 0 || s.Subscriptions != 0 {
+		t.Errorf("pushes %+v, stats %+v; want nothing pending and no subscriptions", pushes, s)
+	}
+}
