@@ -494,28 +494,6 @@ func (s *Server) shutdown(ctx context.Context) error {
 	return both.Wait()
 }
 
-// logRetention returns the callback that logs each trim of history.
-func (s *Server) logRetention() func(config.TrimResult, error) {
-	logged := false
-	return func(t config.TrimResult, err error) {
-		if err != nil {
-			s.opts.Log.Warn("trim history failed, retrying", "error", err)
-		}
-		days := s.settings.HistoryRetention
-		if t.Rows > 0 {
-			s.opts.Log.Info("trimmed history", "rows", t.Rows, "before", time.UnixMilli(t.BeforeMs).UTC().Format(time.RFC3339), "retention_days", days)
-		}
-		if t.Kept && !logged {
-			s.opts.Log.Info("keeping history older than its retention", "retention_days", days,
-				"why", "the server has not run for the retention period since then: it was stopped, its clock changed, or history was imported")
-		}
-		logged = t.Kept
-		if s.opts.Trimmed != nil {
-			s.opts.Trimmed()
-		}
-	}
-}
-
 // logUpkeep returns a callback that logs the errors of a background cleanup task.
 func (s *Server) logUpkeep(task string) func(error) {
 	return func(err error) {

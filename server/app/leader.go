@@ -3,6 +3,8 @@ package app
 import (
 	"context"
 	"time"
+
+	"github.com/nacre-server/nacre/server/config"
 )
 
 // whileLeading runs f whenever this node is the leader, until ctx ends. Use it for tasks that only one node
@@ -60,6 +62,28 @@ func runWhile(ctx context.Context, tick <-chan time.Time, condition func() bool,
 				stop()
 				return <-ended
 			}
+		}
+	}
+}
+
+// logRetention returns the callback that logs each trim of history.
+func (s *Server) logRetention() func(config.TrimResult, error) {
+	logged := false
+	return func(t config.TrimResult, err error) {
+		if err != nil {
+			s.opts.Log.Warn("trim history failed, retrying", "error", err)
+		}
+		days := s.settings.HistoryRetention
+		if t.Rows > 0 {
+			s.opts.Log.Info("trimmed history", "rows", t.Rows, "before", time.UnixMilli(t.BeforeMs).UTC().Format(time.RFC3339), "retention_days", days)
+		}
+		if t.Kept && !logged {
+			s.opts.Log.Info("keeping history older than its retention", "retention_days", days,
+				"why", "the server has not run for the retention period since then: it was stopped, its clock changed, or history was imported")
+		}
+		logged = t.Kept
+		if s.opts.Trimmed != nil {
+			s.opts.Trimmed()
 		}
 	}
 }
