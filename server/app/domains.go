@@ -110,6 +110,7 @@ func (s *Server) buildDomains() *domainStates {
 			c.HidesLines = !readsSecrets(ctx, r.Key)
 			return s.rules.Refuse(ctx, c)
 		},
+		HasRules:   func(k config.Key) bool { return len(s.rules.Rules(k)) > 0 },
 		Keyring:    s.encryption.ring(),
 		MaxContent: int(set.MaxConfigSize), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour,
 		Quota: config.Quota{

@@ -233,7 +233,7 @@ func (s *Service) PublishEach(ctx context.Context, by Actor, drafts []PublishReq
 
 // validate calls Options.Validate with the attributes that the configuration will have.
 func (s *Service) validate(ctx context.Context, d *PublishRequest) error {
-	if s.opts.Validate == nil {
+	if s.opts.Validate == nil || s.opts.HasRules != nil && !s.opts.HasRules(d.Key) {
 		return nil
 	}
 	r := *d

@@ -85,6 +85,8 @@ type Options struct {
 	// Validate, if not nil, is called for each content that is published, with its complete attributes, before the
 	// command is submitted. It returns a fault that refuses the content.
 	Validate func(context.Context, *PublishRequest) error
+	// HasRules, if not nil, reports whether Validate must be called for a configuration.
+	HasRules func(Key) bool
 	// Keyring encrypts stored contents. Nil stores them unencrypted.
 	Keyring *secret.Keyring
 	// Secrets has the rules that decide which values are masked. Default: mask.Default.

@@ -184,9 +184,13 @@ func (w *Watcher) step(ctx context.Context) error {
 	return w.check(ctx)
 }
 
-// read collects the new events of the feed.
+// read collects the new events of the feed. Without targets, it skips them unread.
 func (w *Watcher) read() {
-	w.targets = w.cfg.Service.Targets()
+	revision, last := w.cfg.Revision(), w.cfg.Feed.Last() // first, so that a new target misses no event
+	if w.targets = w.cfg.Service.Targets(); len(w.targets) == 0 {
+		w.progress.Revision, w.next = max(w.progress.Revision, revision), last
+		return
+	}
 	for {
 		b := w.cfg.Feed.Since(w.next, &w.filter, maxEvents)
 		if b.Missed > 0 && w.next > 0 {
