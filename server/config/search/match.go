@@ -121,10 +121,29 @@ type scratch struct {
 	shown int    // the number of calls of Query.Shown
 }
 
-// fits reports whether the configuration k matches the query.
+// fitsByName reports whether the names alone satisfy the query. That saves looking up the configuration, whose
+// cache misses cost more than searching a short content.
+func (m *matcher) fitsByName(names []byte) bool {
+	if m.attributes || len(m.not) > 0 || m.pair != nil {
+		return false
+	}
+	for i := range m.words {
+		if m.words[i].index(names) < 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// fits reports whether the configuration k, which existed when the search began, matches the query.
 func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 	if !m.groups.fit(k.Group) || !m.fitListeners(k) {
 		return false
+	}
+	names := append(append(append(s.names[:0], k.DataID...), 0), k.Group...)
+	s.names = names
+	if m.fitsByName(names) {
+		return true
 	}
 	it := source.Get(k)
 	if it == nil || m.attributes && !m.fitAttributes(it) {
@@ -133,11 +152,10 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 	if len(m.words)+len(m.not) == 0 && m.pair == nil {
 		return true
 	}
-	names := append(append(append(s.names[:0], k.DataID...), 0), k.Group...)
 	if it.Formal != nil && it.Formal.Desc != nil {
 		names = append(append(names, 0), *it.Formal.Desc...)
+		s.names = names
 	}
-	s.names = names
 	// Hiding secrets takes long, so the contents are searched with them first.
 	check := m.q.Shown != nil && m.pair != nil
 	for i := range m.words {

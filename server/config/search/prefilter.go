@@ -134,7 +134,7 @@ func (p *prefilter) candidates(q *Query) (found rows, ok bool) {
 }
 
 // sortedRows returns one row for each changed configuration and each one in list whose index is in passed.
-// Rows of deleted configurations may be included.
+// It omits deleted configurations.
 func (p *prefilter) sortedRows(by Order, list []signed, passed []int32, changed []config.Key) []row {
 	all := make([]row, len(passed))
 	for i, at := range passed {
@@ -142,7 +142,7 @@ func (p *prefilter) sortedRows(by Order, list []signed, passed []int32, changed 
 	}
 	changes := make([]change, 0, len(changed))
 	for _, k := range slices.Compact(slices.SortedFunc(slices.Values(changed), compareKeys)) {
-		changes = append(changes, change{row{key: k}, true})
+		changes = append(changes, change{row{key: k}, exists(p.source.Get(k))})
 	}
 	if len(changes) > 0 {
 		all = merge(all, changes, ByGroup.compare)
