@@ -13,8 +13,9 @@ export function bindSearch(form: HTMLFormElement): void {
     clearTimeout(timer);
     timer = setTimeout(() => form.dispatchEvent(new Event("go")), delay);
   };
+  // A search starts at once. If one is still running, it waits for further keys, so that a held key can't queue many.
   form.addEventListener("input", (event) => {
-    if (!(event instanceof InputEvent && event.isComposing)) go(60);
+    if (!(event instanceof InputEvent && event.isComposing)) go(form.classList.contains("htmx-request") ? 60 : 0);
   });
   form.addEventListener("compositionend", () => go(0));
   form.addEventListener("submit", () => clearTimeout(timer));
