@@ -27,8 +27,8 @@ func typicalInstance(client, service int) Instance {
 
 // populatedRegistry is a registry with clients that have 10 instances each and subscribe to 5 services, with 20
 // instances in each service.
-func populatedRegistry(t testing.TB, clients int, over string, c Config) (*Registry, []Key) {
-	r, _ := New(c)
+func populatedRegistry(t testing.TB, clients int, over string, instance func(int, int) Instance) (*Registry, []Key) {
+	r, _ := New(Config{})
 	keys := make([]Key, clients/2)
 	for i := range keys {
 		keys[i] = key("com.example.retail.orders.Service" + strconv.Itoa(i))
@@ -42,9 +42,9 @@ func populatedRegistry(t testing.TB, clients int, over string, c Config) (*Regis
 			k := keys[(c*10+n*499)%len(keys)]
 			err := error(nil)
 			if over == "grpc" {
-				err = s.Register(k, typicalInstance(c, n))
+				err = s.Register(k, instance(c, n))
 			} else {
-				i := typicalInstance(c, n)
+				i := instance(c, n)
 				i.Port = 8080
 				err = r.HTTP.Register(Actor{IP: "10.0.0.1"}, k, i)
 			}
@@ -78,7 +78,7 @@ func TestWhatAnInstanceCosts(t *testing.T) {
 	for _, over := range []string{"grpc", "http"} {
 		t.Run(over, func(t *testing.T) {
 			before := heapBytes()
-			r, keys := populatedRegistry(t, clients, over, Config{})
+			r, keys := populatedRegistry(t, clients, over, typicalInstance)
 			registered := heapBytes()
 			for _, k := range keys {
 				r.Lookup(k, Query{})

@@ -353,30 +353,32 @@ func TestWhatALostNodeSaysOfAClientThatIsElsewhereIsAskedForAgain(t *testing.T) 
 }
 
 func TestAClientThatCameAgainAndWentIsGone(t *testing.T) {
-	for _, late := range []bool{false, true} {
-		w := newPeers(t, 3)
-		a, b, c := w[0], w[1], w[2]
-		k := key("orders")
-		s, _ := a.connect("c1")
-		a.must(s.Register(k, at(1)))
-		said := a.pendingMessages()
-		again, _ := b.connect("again")
-		b.must(again.Register(k, at(1)))
-		if !late { // c knows of the first registration before the node is seen down, or is told of it after that
+	synctest.Test(t, func(t *testing.T) {
+		for _, late := range []bool{false, true} {
+			w := newPeers(t, 3)
+			a, b, c := w[0], w[1], w[2]
+			k := key("orders")
+			s, _ := a.connect("c1")
+			a.must(s.Register(k, at(1)))
+			said := a.pendingMessages()
+			again, _ := b.connect("again")
+			b.must(again.Register(k, at(1)))
+			if !late { // c knows of the first registration before the node is seen down, or is told of it after that
+				c.merge(said...)
+			}
+			c.merge(b.pendingMessages()...)
+			c.Copies().MarkAlive("n1", a.incarnation, 0)
+			c.Copies().MarkDown("n1", Grace)
 			c.merge(said...)
+			c.expect(k, Query{}, "1 ")
+			again.Close("test")
+			c.merge(b.pendingMessages()...)
+			if c.expect(k, Query{}, ""); t.Failed() {
+				t.Errorf("told late: %t", late)
+			}
+			c.checkCounters(t)
 		}
-		c.merge(b.pendingMessages()...)
-		c.Copies().MarkAlive("n1", a.incarnation, 0)
-		c.Copies().MarkDown("n1", Grace)
-		c.merge(said...)
-		c.expect(k, Query{}, "1 ")
-		again.Close("test")
-		c.merge(b.pendingMessages()...)
-		if c.expect(k, Query{}, ""); t.Failed() {
-			t.Errorf("told late: %t", late)
-		}
-		c.checkCounters(t)
-	}
+	})
 }
 
 // TestAClientThatCameAgainAndWentBeforeItsNodeWasMissedIsGone has a client leave its second node while nobody knows

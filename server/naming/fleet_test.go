@@ -52,7 +52,14 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	if testing.Short() {
 		clients, lasts = 1_000, time.Second
 	}
-	r, keys := populatedRegistry(t, clients, "http", Config{})
+	// With the default timeouts, instances would become unhealthy while a slow machine runs the test.
+	timeouts := MetadataOf(map[string]string{BeatTimeoutKey: "3600000", DeleteAfterKey: "7200000"})
+	instance := func(client, service int) Instance {
+		i := typicalInstance(client, service)
+		i.Metadata = timeouts.MergeOver(i.Metadata)
+		return i
+	}
+	r, keys := populatedRegistry(t, clients, "http", instance)
 	w := &testRegistry{Registry: r, t: t}
 	defer w.run()()
 	all := &delays{}
@@ -76,12 +83,12 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	defer tick.Stop()
 	var busy time.Duration
 	begun := time.Now()
-	for step := 0; time.Since(begun) < lasts; step++ {
+	for step := 0; step < 10 || time.Since(begun) < lasts; step++ {
 		<-tick.C
 		from := time.Now()
 		for range instances / 100 / 100 {
 			c, n := rand.IntN(clients), rand.IntN(10)
-			i := typicalInstance(c, n)
+			i := instance(c, n)
 			i.Port, i.Weight = 8080, float64(rand.IntN(100))
 			if err := r.HTTP.Register(alice, keys[(c*10+n*499)%len(keys)], i); err != nil {
 				t.Fatal(err)

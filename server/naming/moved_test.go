@@ -20,50 +20,54 @@ func TestAClientThatMovedDeregistersWhatItHadElsewhere(t *testing.T) {
 	} {
 		for _, again := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
-				x := newTestCluster(t, 3)
-				a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
-				k := key("orders")
-				before, _ := a.connect("before")
-				a.must(before.RegisterBatch(k, []Instance{at(1), at(2)}))
-				x.replicate()
-				move(before, b, c)
-				after, _ := b.connect("after")
-				if again { // of which the others don't hear before it is over
-					b.must(after.Register(k, at(1)))
-				}
-				if !after.DeregisterInstance(k, at(1)) {
-					t.Error("there was no instance")
-				}
-				x.replicate()
-				b.expect(k, Query{}, "2 ")
-				c.expect(k, Query{}, "2 ")
-				stranger, _ := b.connect("stranger")
-				live, _ := b.connect("live")
-				b.must(live.Register(k, at(3)))
-				x.replicate()
-				if stranger.DeregisterInstance(k, at(3)) {
-					t.Error("a client deregistered another one's instance")
-				}
-				c.expect(k, Query{}, "2 3 ")
+				synctest.Test(t, func(t *testing.T) { // stops the clock: the result depends on replicationDelay
+					x := newTestCluster(t, 3)
+					a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
+					k := key("orders")
+					before, _ := a.connect("before")
+					a.must(before.RegisterBatch(k, []Instance{at(1), at(2)}))
+					x.replicate()
+					move(before, b, c)
+					after, _ := b.connect("after")
+					if again { // of which the others don't hear before it is over
+						b.must(after.Register(k, at(1)))
+					}
+					if !after.DeregisterInstance(k, at(1)) {
+						t.Error("there was no instance")
+					}
+					x.replicate()
+					b.expect(k, Query{}, "2 ")
+					c.expect(k, Query{}, "2 ")
+					stranger, _ := b.connect("stranger")
+					live, _ := b.connect("live")
+					b.must(live.Register(k, at(3)))
+					x.replicate()
+					if stranger.DeregisterInstance(k, at(3)) {
+						t.Error("a client deregistered another one's instance")
+					}
+					c.expect(k, Query{}, "2 3 ")
+				})
 			})
 		}
 	}
 }
 
 func TestADeregistrationCountsWhenTheNodeIsMissedLater(t *testing.T) {
-	x := newTestCluster(t, 3)
-	a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
-	k := key("orders")
-	before, _ := a.connect("before")
-	a.must(before.Register(k, at(1)))
-	x.replicate()
-	x.down["n1"] = true
-	after, _ := b.connect("after")
-	after.DeregisterInstance(k, at(1))
-	for _, w := range []*testRegistry{b, c} {
-		w.Copies().MarkDown("n1", ReturnTime)
-		w.expect(k, Query{}, "")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		x := newTestCluster(t, 3)
+		a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
+		k := key("orders")
+		before, _ := a.connect("before")
+		a.must(before.Register(k, at(1)))
+		x.replicate()
+		x.down["n1"] = true
+		after, _ := b.connect("after")
+		after.DeregisterInstance(k, at(1))
+		for _, w := range []*testRegistry{b, c} {
+			w.Copies().MarkDown("n1", ReturnTime)
+			w.expect(k, Query{}, "")
+		}
+	})
 }
 
 func TestAClientThatLeftIsAwaitedUntilItRegistersElsewhere(t *testing.T) {

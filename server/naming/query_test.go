@@ -231,7 +231,7 @@ func TestNamespacesAreFoundWithoutReadingAllServices(t *testing.T) {
 		if !slices.Equal(ids, []string{"public"}) {
 			t.Errorf("found %v", ids)
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(time.Minute):
 		t.Error("it waits for the last service of a namespace")
 	}
 	s.mu.Unlock()

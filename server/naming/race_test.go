@@ -94,7 +94,7 @@ func TestManyAtOnce(t *testing.T) {
 					delete(live, e)
 					mu.Unlock()
 					if random.IntN(2) == 0 {
-						go e.session.Close("test") // while others go on
+						working.Go(func() { e.session.Close("test") }) // concurrently with the call below
 					}
 					e.session.Close("test")
 					if err := e.session.Register(k, i); fault.CodeOf(err) != CodeGone {

@@ -405,34 +405,37 @@ func TestAClientThatAsksAgainAndAgainLoops(t *testing.T) {
 }
 
 func TestWaitingForSyncEndsWithTheLastClient(t *testing.T) {
-	w := newWorld(0)
-	k := key("a")
-	if in, all := w.WaitSync(t.Context(), k); in != 0 || all != 0 {
-		t.Fatalf("%d of %d, want none", in, all)
-	}
-	var sessions []*Session
-	for i := range 3 {
-		s, _ := open(w, fmt.Sprint(i), "10.0.0.1")
-		listen(t, s, "", k)
-		sessions = append(sessions, s)
-	}
-	w.set(k, "A")
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	listen(t, sessions[0], "A", k)
-	if in, all := w.WaitSync(ctx, k); in != 1 || all != 3 {
-		t.Errorf("%d of %d, want 1 of 3", in, all)
-	}
-	done := make(chan string)
-	go func() {
-		in, all := w.WaitSync(t.Context(), k)
-		done <- fmt.Sprintf("%d of %d", in, all)
-	}()
-	listen(t, sessions[1], "A", k)
-	sessions[2].Close() // who is gone needs nothing
-	if got := <-done; got != "2 of 2" {
-		t.Error(got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(0)
+		k := key("a")
+		if in, all := w.WaitSync(t.Context(), k); in != 0 || all != 0 {
+			t.Fatalf("%d of %d, want none", in, all)
+		}
+		var sessions []*Session
+		for i := range 3 {
+			s, _ := open(w, fmt.Sprint(i), "10.0.0.1")
+			listen(t, s, "", k)
+			sessions = append(sessions, s)
+		}
+		w.set(k, "A")
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		listen(t, sessions[0], "A", k)
+		if in, all := w.WaitSync(ctx, k); in != 1 || all != 3 {
+			t.Errorf("%d of %d, want 1 of 3", in, all)
+		}
+		done := make(chan string)
+		go func() {
+			in, all := w.WaitSync(t.Context(), k)
+			done <- fmt.Sprintf("%d of %d", in, all)
+		}()
+		synctest.Wait()
+		listen(t, sessions[1], "A", k)
+		sessions[2].Close() // who is gone needs nothing
+		if got := <-done; got != "2 of 2" {
+			t.Error(got)
+		}
+	})
 }
 
 func TestTooManyListeningsAreRefusedAndHoldNothing(t *testing.T) {
