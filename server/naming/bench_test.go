@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// heapBytes returns the bytes of the heap that are in use.
+// heapBytes returns the size of the live heap.
 func heapBytes() uint64 {
 	runtime.GC()
 	runtime.GC()
@@ -17,7 +17,8 @@ func heapBytes() uint64 {
 	return m.HeapAlloc
 }
 
-// typicalInstance is an instance as Spring Cloud's SDK registers it, with texts of its own as after decoding.
+// typicalInstance returns an instance as Spring Cloud registers it. Its strings are newly allocated, as after
+// decoding.
 func typicalInstance(client, service int) Instance {
 	return Instance{
 		IP: fmt.Sprint("10.", client>>16, ".", client>>8&255, ".", client&255), Port: 8000 + service%50, Weight: 1, Healthy: true, Enabled: true, IDForm: IDSimple,
@@ -25,8 +26,8 @@ func typicalInstance(client, service int) Instance {
 	}
 }
 
-// populatedRegistry is a registry with clients that have 10 instances each and subscribe to 5 services, with 20
-// instances in each service.
+// populatedRegistry returns a registry with 10 instances per client and 20 per service. gRPC clients also
+// subscribe to 5 services.
 func populatedRegistry(t testing.TB, clients int, over string, instance func(int, int) Instance) (*Registry, []Key) {
 	r, _ := New(Config{})
 	keys := make([]Key, clients/2)
@@ -68,9 +69,9 @@ type discardNotifier struct{}
 
 func (discardNotifier) Notify() {}
 
-// TestWhatAnInstanceCosts holds the registry to what it may take of memory for each instance, views, subscriptions
-// and histories included; the bytes that the edges encode are beside it.
-func TestWhatAnInstanceCosts(t *testing.T) {
+// TestMemoryPerInstance limits the memory per instance. This includes views, subscriptions and histories, but
+// not encoded responses.
+func TestMemoryPerInstance(t *testing.T) {
 	clients := 10_000
 	if testing.Short() {
 		clients = 1_000
@@ -91,7 +92,7 @@ func TestWhatAnInstanceCosts(t *testing.T) {
 			each := int(all-before) / clients / 10
 			t.Logf("%d bytes for each instance, %d of them for views; %d subscriptions", each, int(all-registered)/clients/10, s.Subscriptions)
 			if each > 800 {
-				t.Errorf("%d bytes for each instance, at most 800 are wanted", each)
+				t.Errorf("%d bytes for each instance, want at most 800", each)
 			}
 			runtime.KeepAlive(r)
 		})
@@ -194,8 +195,7 @@ func BenchmarkLookup(b *testing.B) {
 	}
 }
 
-// BenchmarkChange measures a change of a service with 5,000 subscribers in the registry: the change, notifying,
-// taking, confirming.
+// BenchmarkChange measures one change of a service: register, notify, take and acknowledge.
 func BenchmarkChange(b *testing.B) {
 	for _, n := range []int{1, 5000} {
 		b.Run(fmt.Sprint(n, " subscribers"), func(b *testing.B) {
@@ -231,7 +231,7 @@ func BenchmarkChange(b *testing.B) {
 	}
 }
 
-// BenchmarkParallel is what 32 workers do at once over HTTP: registering in 100 services, and heartbeats.
+// BenchmarkParallel measures concurrent registrations, heartbeats and lookups in 100 services.
 func BenchmarkParallel(b *testing.B) {
 	for _, what := range []string{"register", "beat", "lookup"} {
 		b.Run(what, func(b *testing.B) {

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// newPeers are nodes that know of each other by what is passed between them by hand.
+// newPeers returns n nodes. The test must pass their messages to each other.
 func newPeers(t tester, n int) []*testRegistry {
 	var list []*testRegistry
 	for i := range n {
@@ -23,7 +23,7 @@ func newPeers(t tester, n int) []*testRegistry {
 	return list
 }
 
-// pendingMessages returns what a node has to say of its clients that changed.
+// pendingMessages returns the replication messages for the node's changed clients.
 func (w *testRegistry) pendingMessages() (list [][]byte) {
 	c := w.Copies()
 	for _, change := range c.Changed() {
@@ -39,7 +39,7 @@ func (w *testRegistry) merge(list ...[]byte) {
 	}
 }
 
-// describeCopies returns what a node shows of services and knows of other nodes' clients, as text.
+// describeCopies returns the node's views of services and its copies of other nodes' clients, as text.
 func (w *testRegistry) describeCopies(keys ...Key) string {
 	text := ""
 	for _, k := range keys {
@@ -58,7 +58,7 @@ func (w *testRegistry) describeCopies(keys ...Key) string {
 	return text + strings.Join(known, "\n")
 }
 
-func TestANodeShowsWhatClientsOfAnotherRegistered(t *testing.T) {
+func TestNodeListsInstancesOfPeers(t *testing.T) {
 	w := newPeers(t, 2)
 	a, b := w[0], w[1]
 	k := key("orders")
@@ -86,7 +86,7 @@ func TestANodeShowsWhatClientsOfAnotherRegistered(t *testing.T) {
 		t.Errorf("%+v", list)
 	}
 	if b.CloseClient("c1", "test") || b.deregister(k, 3) {
-		t.Error("a node ended what another owns")
+		t.Error("a node removed another node's client")
 	}
 	a.HTTP.Deregister(alice, k, "10.0.0.1", 3)
 	a.must(c.RegisterBatch(k, []Instance{at(1)}))
@@ -103,7 +103,7 @@ func TestANodeShowsWhatClientsOfAnotherRegistered(t *testing.T) {
 	}
 }
 
-// withCluster returns i with the cluster that it is registered in.
+// withCluster returns i with the default cluster, unless it has one.
 func (i Instance) withCluster() *Instance {
 	if i.Cluster == "" {
 		i.Cluster = "DEFAULT"
@@ -111,7 +111,7 @@ func (i Instance) withCluster() *Instance {
 	return &i
 }
 
-func TestSubscribersHereAreToldOfWhatChangesThere(t *testing.T) {
+func TestSubscribersAreNotifiedOfChangesOnPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 2)
 		a, b := w[0], w[1]
@@ -131,16 +131,15 @@ func TestSubscribersHereAreToldOfWhatChangesThere(t *testing.T) {
 	})
 }
 
-// TestCopiesComeToTheSameInAnyOrder has clients of two runs of one node and of another do as they like, and passes
-// what is said of them on in two orders, in one of them some of it twice, or in two halves that are merged into each
-// other's order.
-func TestCopiesComeToTheSameInAnyOrder(t *testing.T) {
+// TestCopiesConvergeInAnyOrder records the messages of random clients on two nodes, one of which restarts.
+// Merging them in order, shuffled or with duplicates must give the same state.
+func TestCopiesConvergeInAnyOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		keys := []Key{key("a"), key("b")}
-		var said [][]byte
+		var messages [][]byte
 		for _, node := range []string{"n1", "n1", "n2"} {
 			w := newTestRegistry(t, Config{Node: node})
-			w.incarnation = uint64(len(said)) + 1 // grows
+			w.incarnation = uint64(len(messages)) + 1 // grows
 			w.Copies()
 			sessions := make(map[string]*Session)
 			for range rapid.IntRange(1, 25).Draw(t, "steps") {
@@ -177,28 +176,28 @@ func TestCopiesComeToTheSameInAnyOrder(t *testing.T) {
 					}
 				}
 				for _, c := range w.Copies().Changed() {
-					said = append(said, w.Copies().Encode(node, w.incarnation, c, partOverhead+rapid.SampledFrom([]int{1, 1 << 20}).Draw(t, "most"))...)
+					messages = append(messages, w.Copies().Encode(node, w.incarnation, c, partOverhead+rapid.SampledFrom([]int{1, 1 << 20}).Draw(t, "most"))...)
 				}
 			}
 		}
 		one, two, three := newTestRegistry(t, Config{Node: "n3"}), newTestRegistry(t, Config{Node: "n3"}), newTestRegistry(t, Config{Node: "n3"})
-		one.merge(said...)
-		order := rapid.Permutation(said).Draw(t, "order")
+		one.merge(messages...)
+		order := rapid.Permutation(messages).Draw(t, "order")
 		two.merge(order...)
 		two.merge(order[:len(order)/2]...)
-		for _, b := range said {
+		for _, b := range messages {
 			three.merge(b, b)
 		}
 		for _, w := range []*testRegistry{one, two, three} {
 			once := make(map[string]bool)
 			w.copies.eachCopy(func(s *Session) {
 				if name := s.client.Node + s.client.ID; once[name] {
-					t.Fatalf("%s of %s is known of two runs", s.client.ID, s.client.Node)
+					t.Fatalf("%s of %s has copies from two runs", s.client.ID, s.client.Node)
 				} else {
 					once[name] = true
 				}
 			})
-			// What is kept of runs that ended depends on what came before, for a while.
+			// The state of ended runs depends on the order of messages until it expires.
 			for _, t := range w.copies.runs {
 				t.expiresAt = 0
 			}
@@ -216,21 +215,21 @@ func TestCopiesComeToTheSameInAnyOrder(t *testing.T) {
 	})
 }
 
-func TestWhatOthersSayChangesNothingThatANodeOwns(t *testing.T) {
+func TestPeerMessagesDoNotChangeLocalClients(t *testing.T) {
 	w := newPeers(t, 2)
 	a, b := w[0], w[1]
 	k := key("orders")
 	c, _ := a.connect("c1")
 	a.must(c.Register(k, at(1)))
-	said := a.pendingMessages()
-	b.merge(said...)
+	messages := a.pendingMessages()
+	b.merge(messages...)
 	a.must(c.Register(k, at(2)))
-	a.merge(said...)
+	a.merge(messages...)
 	a.Copies().RemoveMissing("n1", a.incarnation, 1<<60, func(string) bool { return true }, nil)
 	a.Copies().MarkDown("n1", 0)
 	a.Copies().Expire()
 	a.expect(k, Query{}, "2 ")
-	// A client that says it is that of another node, too, is another one.
+	// A client with the same ID on another node is a different client.
 	d, _ := b.connect("c1")
 	b.must(d.Register(k, at(3)))
 	a.merge(b.pendingMessages()...)
@@ -240,7 +239,7 @@ func TestWhatOthersSayChangesNothingThatANodeOwns(t *testing.T) {
 	a.expect(k, Query{}, "2 ")
 }
 
-func TestOfTwoRegistrationsAllNodesShowTheLater(t *testing.T) {
+func TestLaterRegistrationWinsOnAllNodes(t *testing.T) {
 	w := newPeers(t, 3)
 	k := key("orders")
 	heavy, light := at(1), at(1)
@@ -253,7 +252,7 @@ func TestOfTwoRegistrationsAllNodesShowTheLater(t *testing.T) {
 	first := w[0].pendingMessages()
 	w[1].merge(first...)
 	d, _ := w[1].connect("c2")
-	w[1].must(d.Register(k, light)) // the client came to another node before the first saw it go
+	w[1].must(d.Register(k, light)) // the client reconnected before the first node noticed
 	second := w[1].pendingMessages()
 	w[0].merge(second...)
 	w[2].merge(second...)
@@ -271,7 +270,7 @@ func TestOfTwoRegistrationsAllNodesShowTheLater(t *testing.T) {
 	}
 }
 
-func TestClientsOfALostNodeStayForAWhileUnlessTheyComeAgain(t *testing.T) {
+func TestClientsOfDownNodeStayUntilGraceEndsOrTheyReconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 3)
 		a, b, c := w[0], w[1], w[2]
@@ -280,9 +279,9 @@ func TestClientsOfALostNodeStayForAWhileUnlessTheyComeAgain(t *testing.T) {
 			s, _ := a.connect(fmt.Sprint("c", n))
 			a.must(s.Register(k, at(n)))
 		}
-		said := a.pendingMessages()
-		b.merge(said...)
-		c.merge(said...)
+		messages := a.pendingMessages()
+		b.merge(messages...)
+		c.merge(messages...)
 		for _, n := range []*testRegistry{b, c} {
 			n.Copies().MarkDown("n1", Grace)
 			n.expect(k, Query{}, "0 1 2 ")
@@ -297,7 +296,7 @@ func TestClientsOfALostNodeStayForAWhileUnlessTheyComeAgain(t *testing.T) {
 			}
 			n.checkCounters(t)
 		}
-		again.Deregister(k) // it does not come back by the copy
+		again.Deregister(k) // the copy must not restore it
 		c.merge(b.pendingMessages()...)
 		for _, n := range []*testRegistry{b, c} {
 			n.expect(k, Query{}, "0 2 ")
@@ -305,7 +304,7 @@ func TestClientsOfALostNodeStayForAWhileUnlessTheyComeAgain(t *testing.T) {
 			n.Copies().Expire()
 			n.expect(k, Query{}, "0 2 ")
 		}
-		// The node was only out of sight of b.
+		// The node was only unreachable from b.
 		b.Copies().MarkAlive("n1", a.incarnation, 0)
 		time.Sleep(Grace)
 		for _, n := range []*testRegistry{b, c} {
@@ -317,16 +316,15 @@ func TestClientsOfALostNodeStayForAWhileUnlessTheyComeAgain(t *testing.T) {
 		known, _ := b.Copies().ClientsOfRun("n1", 0)
 		mine, _ := a.Copies().ClientsOfRun("n1", 0)
 		if fmt.Sprint(known.Versions) == fmt.Sprint(mine.Versions) || len(known.Versions) != 3 {
-			t.Errorf("nobody sees that something is missing: %v, %v", known, mine)
+			t.Errorf("the versions don't show the missing instance: %v, %v", known, mine)
 		}
-		b.merge(said...)
+		b.merge(messages...)
 		b.expect(k, Query{}, "0 1 2 ")
 	})
 }
 
-// TestWhatALostNodeSaysOfAClientThatIsElsewhereIsAskedForAgain has a node that is thought to be down say anew what
-// another has taken over.
-func TestWhatALostNodeSaysOfAClientThatIsElsewhereIsAskedForAgain(t *testing.T) {
+// In this test, a node that is considered down sends an update for a client that another node has taken over.
+func TestSupersededCopyFromDownNodeIsRequestedAgain(t *testing.T) {
 	w := newPeers(t, 3)
 	a, b, c := w[0], w[1], w[2]
 	k := key("orders")
@@ -338,21 +336,21 @@ func TestWhatALostNodeSaysOfAClientThatIsElsewhereIsAskedForAgain(t *testing.T) 
 	again := at(1)
 	again.Weight = 2
 	a.must(a.HTTP.Register(alice, k, again))
-	said := a.pendingMessages()
-	b.merge(said...)
+	messages := a.pendingMessages()
+	b.merge(messages...)
 	b.Copies().MarkAlive("n1", a.incarnation, 0)
 	c.HTTP.Deregister(alice, k, "10.0.0.1", 1)
 	b.merge(c.pendingMessages()...)
 	b.expect(k, Query{}, "")
 	if known, _ := b.Copies().ClientsOfRun("n1", 0); len(known.Versions) != 1 || known.Versions[0].Revision != 0 {
-		t.Errorf("nobody sees that it is missing: %+v", known)
+		t.Errorf("the versions don't show the missing instance: %+v", known)
 	}
-	b.merge(said...)
+	b.merge(messages...)
 	b.expect(k, Query{}, "1 ")
 	b.checkCounters(t)
 }
 
-func TestAClientThatCameAgainAndWentIsGone(t *testing.T) {
+func TestReconnectedClientIsRemovedOnClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, late := range []bool{false, true} {
 			w := newPeers(t, 3)
@@ -360,30 +358,28 @@ func TestAClientThatCameAgainAndWentIsGone(t *testing.T) {
 			k := key("orders")
 			s, _ := a.connect("c1")
 			a.must(s.Register(k, at(1)))
-			said := a.pendingMessages()
+			messages := a.pendingMessages()
 			again, _ := b.connect("again")
 			b.must(again.Register(k, at(1)))
-			if !late { // c knows of the first registration before the node is seen down, or is told of it after that
-				c.merge(said...)
+			if !late { // c learns of the first registration before or after the node is marked down
+				c.merge(messages...)
 			}
 			c.merge(b.pendingMessages()...)
 			c.Copies().MarkAlive("n1", a.incarnation, 0)
 			c.Copies().MarkDown("n1", Grace)
-			c.merge(said...)
+			c.merge(messages...)
 			c.expect(k, Query{}, "1 ")
 			again.Close("test")
 			c.merge(b.pendingMessages()...)
 			if c.expect(k, Query{}, ""); t.Failed() {
-				t.Errorf("told late: %t", late)
+				t.Errorf("merged late: %t", late)
 			}
 			c.checkCounters(t)
 		}
 	})
 }
 
-// TestAClientThatCameAgainAndWentBeforeItsNodeWasMissedIsGone has a client leave its second node while nobody knows
-// yet that the first is dead.
-func TestAClientThatCameAgainAndWentBeforeItsNodeWasMissedIsGone(t *testing.T) {
+func TestReconnectedClientLeavesBeforeNodeFailureIsDetected(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		leave func(*Session, Key)
@@ -403,16 +399,16 @@ func TestAClientThatCameAgainAndWentBeforeItsNodeWasMissedIsGone(t *testing.T) {
 					s, _ := a.connect(fmt.Sprint("c", n))
 					a.must(s.Register(k, at(n)))
 				}
-				said := a.pendingMessages()
-				b.merge(said...)
-				c.merge(said...)
+				messages := a.pendingMessages()
+				b.merge(messages...)
+				c.merge(messages...)
 				again, _ := b.connect("again")
 				b.must(again.Register(k, at(1)))
 				c.merge(b.pendingMessages()...)
 				tt.leave(again, k)
 				c.merge(b.pendingMessages()...)
 				for _, n := range []*testRegistry{b, c} {
-					n.expect(k, Query{}, "1 2 ") // for all that is known the first registration goes on
+					n.expect(k, Query{}, "1 2 ") // the first registration still seems to be alive
 				}
 				time.Sleep(tt.wait)
 				for _, n := range []*testRegistry{b, c} {
@@ -432,7 +428,7 @@ func TestAClientThatCameAgainAndWentBeforeItsNodeWasMissedIsGone(t *testing.T) {
 	}
 }
 
-func TestARunThatEndedIsSucceededByTheNext(t *testing.T) {
+func TestRestartedNodeReplacesItsPreviousRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newPeers(t, 2)[1]
 		k := key("orders")
@@ -464,7 +460,7 @@ func TestARunThatEndedIsSucceededByTheNext(t *testing.T) {
 	})
 }
 
-func TestWhatIsMissingIsDroppedUpToTheRevisionThatWasCompared(t *testing.T) {
+func TestRemoveMissingStopsAtComparedRevision(t *testing.T) {
 	w := newPeers(t, 2)
 	a, b := w[0], w[1]
 	k := key("orders")
@@ -476,7 +472,7 @@ func TestWhatIsMissingIsDroppedUpToTheRevisionThatWasCompared(t *testing.T) {
 	a.must(d.Register(k, at(2)))
 	b.merge(a.pendingMessages()...)
 	c.Close("test")
-	a.pendingMessages() // is lost
+	a.pendingMessages() // these messages are lost
 	all := func(string) bool { return true }
 	b.Copies().RemoveMissing("n1", known.Incarnation, known.AsOf, all, nil)
 	b.expect(k, Query{}, "2 ")
@@ -489,7 +485,7 @@ func TestWhatIsMissingIsDroppedUpToTheRevisionThatWasCompared(t *testing.T) {
 	}
 }
 
-func TestALargeClientComesInParts(t *testing.T) {
+func TestLargeClientIsReplicatedInParts(t *testing.T) {
 	w := newPeers(t, 2)
 	a, b := w[0], w[1]
 	k := key("orders")
@@ -512,7 +508,7 @@ func TestALargeClientComesInParts(t *testing.T) {
 	rand.Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
 	b.merge(parts[1:]...)
 	if n := len(b.Lookup(k, Query{}).Hosts); n != 0 {
-		t.Errorf("%d of one whose parts are not all there", n)
+		t.Errorf("%d instances listed before all parts arrived", n)
 	}
 	b.merge(parts[0])
 	if got, want := viewText(b.Lookup(k, Query{})), viewText(a.Lookup(k, Query{})); got != want {
@@ -522,11 +518,11 @@ func TestALargeClientComesInParts(t *testing.T) {
 	b.checkCounters(t)
 }
 
-func TestWhatIsNoCopyIsRefused(t *testing.T) {
+func TestMergeRejectsMalformedMessages(t *testing.T) {
 	w := newPeers(t, 2)
 	for _, b := range [][]byte{{1, 2, 3}, nil, {0x0a, 1, 'n'}} {
 		if w[0].Copies().Merge(b) == nil {
-			t.Errorf("%v was taken", b)
+			t.Errorf("%v was accepted", b)
 		}
 	}
 }

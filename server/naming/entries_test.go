@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestChangesOfManyInstancesGoThroughListsAFewTimes counts passes through the lists of a service with thousands of
-// instances: one pass for each instance would hold up the service for seconds.
-func TestChangesOfManyInstancesGoThroughListsAFewTimes(t *testing.T) {
+// TestBulkChangesNeedFewListPasses uses a service with thousands of instances. One pass per
+// instance would block the service for seconds.
+func TestBulkChangesNeedFewListPasses(t *testing.T) {
 	const size = 2000
 	batch := func(from int, healthy bool) []Instance {
 		list := make([]Instance, size)
@@ -20,7 +20,7 @@ func TestChangesOfManyInstancesGoThroughListsAFewTimes(t *testing.T) {
 	k := key("s")
 	for _, x := range []struct {
 		name string
-		// change returns the node that is looked at, and how many instances it shows then.
+		// change returns the node to check, and the number of instances that it must list.
 		change func(a, b *testRegistry, c *Session, count func(func())) (*testRegistry, int)
 	}{
 		{"registered", func(a, _ *testRegistry, _ *Session, count func(func())) (*testRegistry, int) {
@@ -46,15 +46,15 @@ func TestChangesOfManyInstancesGoThroughListsAFewTimes(t *testing.T) {
 		}},
 		{"copied", func(a, b *testRegistry, c *Session, count func(func())) (*testRegistry, int) {
 			a.must(c.RegisterBatch(k, batch(size/2, true)))
-			news := a.pendingMessages()
-			count(func() { b.merge(news...) })
+			messages := a.pendingMessages()
+			count(func() { b.merge(messages...) })
 			return b, size
 		}},
 		{"registered again, which changes the ranks of copies", func(a, b *testRegistry, c *Session, count func(func())) (*testRegistry, int) {
 			c.Deregister(k)
 			a.must(c.RegisterBatch(k, batch(0, true)))
-			news := a.pendingMessages()
-			count(func() { b.merge(news...) })
+			messages := a.pendingMessages()
+			count(func() { b.merge(messages...) })
 			return b, size
 		}},
 		{"node down, then registered on another", func(_, b *testRegistry, _ *Session, count func(func())) (*testRegistry, int) {
@@ -104,7 +104,7 @@ func TestChangesOfManyInstancesGoThroughListsAFewTimes(t *testing.T) {
 	}
 }
 
-func TestAServiceWhoseOnlyInstanceIsReplacedStays(t *testing.T) {
+func TestReplacingOnlyInstanceKeepsService(t *testing.T) {
 	k := key("s")
 	for _, x := range []struct {
 		name    string

@@ -9,20 +9,20 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// TestAStateThatTakesAnothersChangesIsLikeIt gives the state of one registry commands. A second takes the changes of
-// each at once, a third what the rows are by the time that it looks: all show the same, and of what is taken twice
-// nobody is told twice.
-func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
+// TestApplyExternalReproducesState runs commands on one registry. A second registry applies each
+// change at once, and a third applies the current rows from time to time. All must end in the same state, and
+// applying a change twice must emit no events.
+func TestApplyExternalReproducesState(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a, near, far := newTestRegistry(t, longAgo), newTestRegistry(t, longAgo), newTestRegistry(t, longAgo)
-		var owed []journal.Change
+		a, near, far := newTestRegistry(t, replayConfig), newTestRegistry(t, replayConfig), newTestRegistry(t, replayConfig)
+		var pending []journal.Change
 		catchUp := func() {
 			rows := make(map[any]journal.Change)
 			for _, c := range a.state.Rows() {
 				rows[rowKey(c)] = c
 			}
 			for range 2 {
-				for _, c := range owed {
+				for _, c := range pending {
 					now, removed := rows[rowKey(c)], combineChanges(beforeOf(c), nil)
 					switch {
 					case now != nil:
@@ -32,7 +32,7 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 					}
 				}
 			}
-			owed = nil
+			pending = nil
 		}
 		for _, cmd := range rapid.SliceOfN(rapid.Custom(anyCommand), 1, 60).Draw(t, "commands") {
 			_, changes, err := a.state.Decide(cmd)
@@ -42,17 +42,17 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 			for _, c := range changes {
 				near.state.ApplyExternal(c)
 			}
-			told := a.takeEventKinds()
-			if got := near.takeEventKinds(); !reflect.DeepEqual(got, told) && !changesNothing(changes) {
-				t.Fatalf("told %v, not %v, of %+v", got, told, changes)
+			events := a.takeEventKinds()
+			if got := near.takeEventKinds(); !reflect.DeepEqual(got, events) && !changesNothing(changes) {
+				t.Fatalf("events %v, want %v for %+v", got, events, changes)
 			}
 			for _, c := range changes {
 				near.state.ApplyExternal(c)
 			}
 			if got := near.takeEventKinds(); len(got) != 0 {
-				t.Fatalf("told %v of what was held", got)
+				t.Fatalf("events %v for changes that were applied already", got)
 			}
-			owed = append(owed, changes...)
+			pending = append(pending, changes...)
 			if rapid.IntRange(0, 3).Draw(t, "look") == 0 {
 				catchUp()
 			}
@@ -60,18 +60,18 @@ func TestAStateThatTakesAnothersChangesIsLikeIt(t *testing.T) {
 		catchUp()
 		for _, w := range []*testRegistry{near, far} {
 			if !reflect.DeepEqual(a.state.Rows(), w.state.Rows()) {
-				t.Fatalf("held is\n%+v, not\n%+v", w.state.Rows(), a.state.Rows())
+				t.Fatalf("rows are\n%+v, want\n%+v", w.state.Rows(), a.state.Rows())
 			}
 			if w.state.persistent != a.state.persistent || w.state.described != a.state.described || w.state.overrides != a.state.overrides {
-				t.Fatal("it counts otherwise")
+				t.Fatal("the counts differ")
 			}
 			w.checkConsistent(t, "after it took all")
 		}
 	})
 }
 
-// changesNothing reports whether a change leaves a row as it was, which the one who decided tells and the one
-// who compares does not.
+// changesNothing reports whether a change leaves its row as it was. Decide emits events for such a change, but
+// ApplyExternal doesn't.
 func changesNothing(changes []journal.Change) bool {
 	for _, c := range changes {
 		if combineChanges(beforeOf(c), c) == nil {

@@ -48,9 +48,9 @@ func (p *ackingClient) inSync(latest map[Key]uint64) error {
 // TestSubscribersOfChangingFleetGetLastChange changes 1 % of all instances each second, between heartbeats. It
 // logs the delay of the pushes and the CPU time.
 func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
-	clients, lasts := 10_000, 4*time.Second
+	clients, duration := 10_000, 4*time.Second
 	if testing.Short() {
-		clients, lasts = 1_000, time.Second
+		clients, duration = 1_000, time.Second
 	}
 	// With the default timeouts, instances would become unhealthy while a slow machine runs the test.
 	timeouts := MetadataOf(map[string]string{BeatTimeoutKey: "3600000", DeleteAfterKey: "7200000"})
@@ -83,7 +83,7 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	defer tick.Stop()
 	var busy time.Duration
 	begun := time.Now()
-	for step := 0; step < 10 || time.Since(begun) < lasts; step++ {
+	for step := 0; step < 10 || time.Since(begun) < duration; step++ {
 		<-tick.C
 		from := time.Now()
 		for range instances / 100 / 100 {
@@ -126,5 +126,5 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 		t.Fatal("no subscriber was notified")
 	}
 	t.Logf("%d pushes in %v; delay p50 %d ms, p99 %d ms, maximum %d ms; %.1f %% of a core for changes and heartbeats",
-		n, lasts, all.ms[n/2], all.ms[n*99/100], all.ms[n-1], 100*busy.Seconds()/lasts.Seconds())
+		n, duration, all.ms[n/2], all.ms[n*99/100], all.ms[n-1], 100*busy.Seconds()/duration.Seconds())
 }

@@ -18,9 +18,9 @@ type testCluster struct {
 	nodes []*testRegistry
 	owner string
 	down  map[string]bool
-	mu    sync.Mutex // of asked, while nodes are asked at the same time
+	mu    sync.Mutex // guards asked during concurrent requests
 	asked int
-	// compared is how often all have compared what they know.
+	// compared is the number of rounds in which the nodes have compared their data.
 	compared int
 }
 
@@ -63,19 +63,19 @@ func newTestCluster(t tester, n int) *testCluster {
 	return x
 }
 
-// replicate passes what changed to all nodes that are up.
+// replicate sends all changes to the nodes that are up.
 func (x *testCluster) replicate() {
 	for _, from := range x.nodes {
-		said := from.pendingMessages()
+		messages := from.pendingMessages()
 		for _, to := range x.nodes {
 			if !x.down[from.cfg.Node] && !x.down[to.cfg.Node] {
-				to.merge(said...)
+				to.merge(messages...)
 			}
 		}
 	}
 }
 
-// rebalance gives clients their owners, as often as that takes.
+// rebalance runs enough rounds to move all clients to their owners.
 func (x *testCluster) rebalance() {
 	for range requiredComparisons + 2 {
 		x.compared++
@@ -106,12 +106,12 @@ func (x *testCluster) expectAll(k Key, want string) {
 	}
 }
 
-func TestANodeHandsWhatItDoesNotOwnToTheOneThatDoes(t *testing.T) {
+func TestRequestsAreForwardedToOwner(t *testing.T) {
 	x := newTestCluster(t, 3)
 	b := x.nodes[1]
 	k := key("orders")
 	b.must(b.HTTP.Register(alice, k, at(1)))
-	b.expect(k, Query{}, "1 ") // it sees at once what was registered at it
+	b.expect(k, Query{}, "1 ") // the forwarding node lists it at once
 	x.replicate()
 	x.expectAll(k, "1 ")
 	for n, want := range []int64{1, 0, 0} {
@@ -129,9 +129,9 @@ func TestANodeHandsWhatItDoesNotOwnToTheOneThatDoes(t *testing.T) {
 		t.Error(out, err)
 	}
 	b.expect(k, Query{}, "1 2 ")
-	b.must(b.RegisterPersistent(t.Context(), alice, key("lasting"), at(2)))
-	x.nodes[0].must(x.nodes[0].RegisterPersistent(t.Context(), alice, key("lasting"), at(2)))
-	if err := b.HTTP.Register(alice, key("lasting"), at(1)); fault.CodeOf(err) != CodeKind || fault.KindOf(err) != fault.Invalid {
+	b.must(b.RegisterPersistent(t.Context(), alice, key("persistent"), at(2)))
+	x.nodes[0].must(x.nodes[0].RegisterPersistent(t.Context(), alice, key("persistent"), at(2)))
+	if err := b.HTTP.Register(alice, key("persistent"), at(1)); fault.CodeOf(err) != CodeKind || fault.KindOf(err) != fault.Invalid {
 		t.Errorf("refused there: %v", err)
 	}
 	asked := x.asked
@@ -141,14 +141,14 @@ func TestANodeHandsWhatItDoesNotOwnToTheOneThatDoes(t *testing.T) {
 		t.Errorf("refused here: %v, asked %d times", err, x.asked-asked)
 	}
 	if !b.deregister(k, 1) || b.deregister(k, 9) {
-		t.Error("deregistered, it was there: once")
+		t.Error("only the registered instance must be reported as removed")
 	}
 	b.expect(k, Query{}, "2 ")
 	x.replicate()
 	x.expectAll(k, "2 ")
 }
 
-func TestHeartbeatsAreMissedOnTheNodeThatOwnsThem(t *testing.T) {
+func TestOwnerDetectsMissedHeartbeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newTestCluster(t, 2)
 		for _, w := range x.nodes {
@@ -177,7 +177,7 @@ func TestHeartbeatsAreMissedOnTheNodeThatOwnsThem(t *testing.T) {
 	})
 }
 
-func TestWhoOwnsAClientChangesAndNobodyMissesIt(t *testing.T) {
+func TestInstanceStaysListedWhenOwnerChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newTestCluster(t, 3)
 		for _, w := range x.nodes {
@@ -194,13 +194,13 @@ func TestWhoOwnsAClientChangesAndNobodyMissesIt(t *testing.T) {
 		if a.Stats().HeartbeatClients != 0 || b.Stats().HeartbeatClients != 1 {
 			t.Errorf("owned by %d, %d", a.Stats().HeartbeatClients, b.Stats().HeartbeatClients)
 		}
-		time.Sleep(14 * time.Second) // its clock began anew
+		time.Sleep(14 * time.Second) // the new owner restarted the timeouts
 		x.replicate()
 		x.expectAll(k, "1 ")
 		if out, err := a.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 			t.Error(out, err)
 		}
-		// Its owner dies: the next one has it, with the first heartbeat that comes or before.
+		// The owner fails. The next owner takes over, at the latest with the first heartbeat.
 		x.down["n2"], x.owner = true, "n3"
 		for _, w := range []*testRegistry{a, c} {
 			w.Copies().MarkDown("n2", Grace)
@@ -224,7 +224,7 @@ func TestWhoOwnsAClientChangesAndNobodyMissesIt(t *testing.T) {
 	})
 }
 
-func TestOneThatCannotAskTakesTheClientItself(t *testing.T) {
+func TestNodeTakesOverClientOfUnreachableOwner(t *testing.T) {
 	x := newTestCluster(t, 3)
 	a, b := x.nodes[0], x.nodes[1]
 	k := key("orders")
@@ -233,7 +233,7 @@ func TestOneThatCannotAskTakesTheClientItself(t *testing.T) {
 	if out, err := b.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 		t.Error(out, err)
 	}
-	b.pendingMessages() // n1 hears nothing of it
+	b.pendingMessages() // n1 never gets these messages
 	delete(x.down, "n1")
 	a.must(a.HTTP.Register(alice, key("other"), at(1)))
 	b.must(b.HTTP.Register(alice, key("third"), at(1)))
@@ -250,9 +250,9 @@ func TestOneThatCannotAskTakesTheClientItself(t *testing.T) {
 	}
 }
 
-// TestAClientIsLetGoOfAfterComparisonsAlone has the node that is to own a client lose its heartbeats, and what
-// another knows of it be older.
-func TestAClientIsLetGoOfAfterComparisonsAlone(t *testing.T) {
+// In this test, the owner misses a client's heartbeats, so its data is older than that of the node that took
+// over.
+func TestClientIsReleasedOnlyAfterComparisons(t *testing.T) {
 	x := newTestCluster(t, 2)
 	a, b := x.nodes[0], x.nodes[1]
 	k := key("orders")
@@ -262,11 +262,11 @@ func TestAClientIsLetGoOfAfterComparisonsAlone(t *testing.T) {
 	if out, err := b.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 		t.Fatal(out, err)
 	}
-	for _, reached := range []bool{false, true} { // one that was reached again is not compared with yet
+	for _, reached := range []bool{false, true} { // a node that is reachable again has not been compared yet
 		x.down["n1"] = !reached
 		for range 10 {
 			if _, left := x.rebalanceNode(b); left > 0 {
-				t.Fatal("a client went to a node of which nothing new is known")
+				t.Fatal("a client was released without a new comparison")
 			}
 		}
 	}
@@ -276,7 +276,7 @@ func TestAClientIsLetGoOfAfterComparisonsAlone(t *testing.T) {
 	}
 }
 
-func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
+func TestDeregistrationDuringOwnerChangeIsKept(t *testing.T) {
 	x := newTestCluster(t, 3)
 	a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
 	k := key("orders")
@@ -286,12 +286,12 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 	x.rebalanceNode(b)
 	x.replicate() // both own it
 	if !c.deregister(k, 1) {
-		t.Error("it was not there")
+		t.Error("the instance was not found")
 	}
 	x.replicate()
 	x.rebalance()
 	x.expectAll(k, "")
-	// It goes at the node that has it until now, before the one that is to own it took it over, or said so.
+	// Deregister on the old owner, before the new owner takes over or announces it.
 	for _, taken := range []bool{false, true} {
 		x.owner = "n1"
 		a.must(a.HTTP.Register(alice, k, at(1)))
@@ -301,14 +301,14 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 			x.rebalanceNode(b)
 		}
 		if !a.deregister(k, 1) {
-			t.Error("it was not there")
+			t.Error("the instance was not found")
 		}
 		x.rebalanceNode(b)
 		x.replicate()
 		x.rebalance()
 		x.expectAll(k, "")
 	}
-	// It goes at a third node, which has not heard that another took it over, or was about to.
+	// Deregister on a third node that doesn't know about the takeover.
 	for _, taken := range []bool{true, false} {
 		x.owner = "n1"
 		a.must(a.HTTP.Register(alice, k, at(1)))
@@ -319,7 +319,7 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 		}
 		x.owner = "n3"
 		if !c.deregister(k, 1) {
-			t.Error("it was not there")
+			t.Error("the instance was not found")
 		}
 		x.owner = "n2"
 		x.rebalanceNode(b)
@@ -327,7 +327,7 @@ func TestWhatIsDeregisteredWhileItMovesStaysAway(t *testing.T) {
 		x.rebalance()
 		x.expectAll(k, "")
 	}
-	// The same of a client whose node is down.
+	// Deregister a client whose node is down.
 	b.must(b.HTTP.Register(alice, k, at(1)))
 	x.replicate()
 	x.down["n2"], x.owner = true, "n1"

@@ -8,9 +8,9 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// TestOneOfEachThatIsTooLarge has one service with 100,000 instances, one client in 10,000 services, and a million
-// instances that are refused: each takes its share of time and no more.
-func TestOneOfEachThatIsTooLarge(t *testing.T) {
+// TestLargeServicesAndClients checks the limits with a service of 100,000 instances, a client in 10,000
+// services and a batch of a million instances. It logs the duration of each step.
+func TestLargeServicesAndClients(t *testing.T) {
 	size := 100_000
 	if testing.Short() {
 		size = 10_000
@@ -39,7 +39,7 @@ func TestOneOfEachThatIsTooLarge(t *testing.T) {
 			}
 		}
 	})
-	took("1,000 changes, each looked at", func() {
+	took("1,000 changes with lookups", func() {
 		small, _ := w.connect("2")
 		w.must(c.RegisterBatch(k, all[:size-1]))
 		for n := range 1000 {
@@ -65,14 +65,14 @@ func TestOneOfEachThatIsTooLarge(t *testing.T) {
 		}
 	})
 	took("its end", func() { many.Close("test") })
-	// Subscribers with lists of their own cost a view each.
+	// Each distinct list of clusters needs its own view.
 	w.must(w.Open(Client{ID: "4"}, discardNotifier{}).RegisterBatch(k, all[:1000]))
 	for n := range 2000 {
 		if _, err := w.Open(Client{ID: fmt.Sprint("sub", n)}, discardNotifier{}).Subscribe(k, fmt.Sprint("DEFAULT,c", n)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	took("telling 2,000 with lists of their own", func() {
+	took("notifying 2,000 subscribers with distinct cluster lists", func() {
 		work := runLoop{registry: w.Registry}
 		i := all[2]
 		i.IP = "12.0.0.1"

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming/switches"
 )
 
-func TestTimesOfHeartbeatsFollowTheMetadata(t *testing.T) {
+func TestMetadataSetsHeartbeatTimeouts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -29,13 +29,13 @@ func TestTimesOfHeartbeatsFollowTheMetadata(t *testing.T) {
 		w.expect(k, Query{}, "1 ")
 		time.Sleep(600 * time.Millisecond)
 		w.expect(k, Query{}, "1- ")
-		// What lies over the instance counts more.
+		// An override takes precedence.
 		w.must(w.Overrides.Set(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}, Patch{Metadata: Metadata{{DeleteAfterKey, "60000"}}}))
 		time.Sleep(50 * time.Second)
 		w.expect(k, Query{}, "1- ")
 		time.Sleep(7 * time.Second)
 		w.expect(k, Query{}, "")
-		// Far longer than the wheel is wide.
+		// Timeouts of many turns of the timing wheel.
 		i.Metadata = MetadataOf(map[string]string{BeatTimeoutKey: "600000", DeleteAfterKey: "1200000"})
 		w.mustRemove(w.Overrides.Clear(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}))
 		w.must(w.HTTP.Register(alice, k, i))
@@ -50,7 +50,7 @@ func TestTimesOfHeartbeatsFollowTheMetadata(t *testing.T) {
 	})
 }
 
-func TestInstancesThatMayNotExpireStay(t *testing.T) {
+func TestNoExpiryKeepsUnhealthyInstances(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{NoExpiry: true})
 		defer w.run()()
@@ -66,8 +66,8 @@ func TestInstancesThatMayNotExpireStay(t *testing.T) {
 	})
 }
 
-// What was not heard because this node stood still, or did not own the client, is no missed heartbeat.
-func TestAStallMissesNoHeartbeat(t *testing.T) {
+// Time in which this node was suspended, or didn't own the client, doesn't count towards the timeouts.
+func TestStallDoesNotCountAsMissedHeartbeat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		k := key("s")
@@ -77,7 +77,7 @@ func TestAStallMissesNoHeartbeat(t *testing.T) {
 		stop()
 		work := runLoop{registry: w.Registry}
 		work.runTimers(w.mono())
-		time.Sleep(time.Hour) // nobody looks
+		time.Sleep(time.Hour) // no timers run
 		work.runTimers(w.mono())
 		w.expect(k, Query{}, "1 ")
 		defer w.run()()
@@ -93,7 +93,7 @@ func TestAStallMissesNoHeartbeat(t *testing.T) {
 	})
 }
 
-func TestTheSwitchSaysWhenTheNextHeartbeatIsDue(t *testing.T) {
+func TestSwitchSetsHeartbeatInterval(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx := t.Context()
 	w.must(w.SetSwitch(ctx, alice, "clientBeatInterval", "8000", false))
@@ -117,7 +117,7 @@ func TestTheSwitchSaysWhenTheNextHeartbeatIsDue(t *testing.T) {
 	}
 	w.must(w.SetSwitch(ctx, alice, "clientBeatInterval", "9000", true))
 	if n := w.Switches().ClientBeatInterval; n != 9000 || w.state.Switches()["clientBeatInterval"] != "8000" {
-		t.Errorf("%d, held %v", n, w.state.Switches())
+		t.Errorf("%d, stored %v", n, w.state.Switches())
 	}
 	w.must(w.SetSwitch(ctx, alice, "pushVersion", "go:1.2.3", false))
 	w.must(w.SetSwitch(ctx, alice, "no such entry", "1", false))
@@ -133,8 +133,8 @@ func TestTheSwitchSaysWhenTheNextHeartbeatIsDue(t *testing.T) {
 	}
 }
 
-// What is set for one node, to try it, holds until somebody sets it for all, to whatever value, on whatever node.
-func TestASwitchForAllCountsOnNodesThatHadTheirOwn(t *testing.T) {
+// A node's local value applies until the switch is set for the cluster, to any value and on any node.
+func TestClusterSwitchReplacesLocalValue(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx := t.Context()
 	set := func(entry, value string, here, want bool) {
@@ -146,23 +146,23 @@ func TestASwitchForAllCountsOnNodesThatHadTheirOwn(t *testing.T) {
 	}
 	set("check", "true", false, true)
 	set("check", "false", true, false)
-	set("check", "true", false, true) // as all had it
+	set("check", "true", false, true) // the unchanged cluster value
 	set("healthCheckEnabled", "false", true, false)
 	set("healthCheckEnabled", "true", false, true)
 	set("healthCheckEnabled", "false", false, false)
 	set("check", "true", false, true)
 	set("check", "false", true, false)
 	if _, changes, err := w.state.Decide(w.journal.log[0]); err != nil || len(changes) != 0 || !w.Switches().HealthCheckEnabled {
-		t.Errorf("%v, %v: the value that all have, said to another node, does not count here", changes, err)
+		t.Errorf("%v, %v: setting the unchanged cluster value must replace the local one", changes, err)
 	}
 	w.must(w.SetSwitch(ctx, alice, "pushEnabled", "false", true))
 	set("check", "false", false, false)
 	if w.Switches().PushEnabled {
-		t.Error("another switch is forgotten")
+		t.Error("the local value of another switch was reset")
 	}
 }
 
-func TestNothingIsPushedWhileTheSwitchIsOff(t *testing.T) {
+func TestPushSwitchPausesPushes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -175,18 +175,17 @@ func TestNothingIsPushedWhileTheSwitchIsOff(t *testing.T) {
 		w.must(pub.Register(k, at(1)))
 		time.Sleep(time.Minute)
 		if n.n.Load() != 0 {
-			t.Error("told")
+			t.Error("notified while pushes are disabled")
 		}
 		w.must(w.SetSwitch(ctx, alice, "pushEnabled", "true", false))
 		time.Sleep(time.Second)
 		if got := sub.TakePending(nil, 9); n.n.Load() == 0 || len(got) != 1 || portsText(got[0].View) != "1 " {
-			t.Errorf("told %d times, took %+v", n.n.Load(), got)
+			t.Errorf("notified %d times, took %+v", n.n.Load(), got)
 		}
 	})
 }
 
-// A subscriber that never reads is owed one view for each service, the latest.
-func TestWhoNeverReadsIsOwedTheLatestAlone(t *testing.T) {
+func TestOnlyLatestViewIsPending(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -201,7 +200,7 @@ func TestWhoNeverReadsIsOwedTheLatestAlone(t *testing.T) {
 			time.Sleep(200 * time.Millisecond)
 		}
 		if n.n.Load() == 0 {
-			t.Fatal("not told")
+			t.Fatal("not notified")
 		}
 		got := sub.TakePending(nil, 100)
 		if len(got) != 3 {
@@ -209,10 +208,10 @@ func TestWhoNeverReadsIsOwedTheLatestAlone(t *testing.T) {
 		}
 		for _, p := range got {
 			if want := portsText(w.Lookup(p.View.Key, Query{})); portsText(p.View) != want || p.Attempt != 1 {
-				t.Errorf("%s: %q for the %d. time, want %q", p.View.Key, portsText(p.View), p.Attempt, want)
+				t.Errorf("%s: %q in attempt %d, want %q", p.View.Key, portsText(p.View), p.Attempt, want)
 			}
 		}
-		// An acknowledgement of what is not the latest any more counts for nothing.
+		// An acknowledgement of an older view is ignored.
 		w.must(pub.Register(got[0].View.Key, at(1000)))
 		time.Sleep(time.Second)
 		sub.Acked(got[0].View)
@@ -229,7 +228,7 @@ func TestWhoNeverReadsIsOwedTheLatestAlone(t *testing.T) {
 	})
 }
 
-func TestAChangeThatIsTakenBackInTimeIsToldToNobody(t *testing.T) {
+func TestUnchangedViewIsNotPushed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -241,23 +240,23 @@ func TestAChangeThatIsTakenBackInTimeIsToldToNobody(t *testing.T) {
 		w.must(err)
 		pub.Deregister(k)
 		time.Sleep(50 * time.Millisecond)
-		w.must(pub.Register(k, at(1))) // a connection that comes again
+		w.must(pub.Register(k, at(1))) // as after a reconnect
 		time.Sleep(time.Second)
 		if n.n.Load() != 0 {
-			t.Error("told though it looks as before")
+			t.Error("notified although the view is unchanged")
 		}
-		// A cluster that nobody changed.
+		// A change in a cluster that the client doesn't subscribe to.
 		_, err = sub.Subscribe(k, "other")
 		w.must(err)
 		w.must(pub.Register(k, at(2)))
 		time.Sleep(time.Second)
 		if n.n.Load() != 0 {
-			t.Error("told of another cluster")
+			t.Error("notified of another cluster")
 		}
 	})
 }
 
-func TestAClientOverUDPIsToldThreeTimesAtMost(t *testing.T) {
+func TestUDPPushStopsAfterThreeAttempts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -277,12 +276,12 @@ func TestAClientOverUDPIsToldThreeTimesAtMost(t *testing.T) {
 			time.Sleep(2300 * time.Millisecond)
 		}
 		if got := sub.TakePending(nil, 9); len(got) != 0 {
-			t.Fatalf("told once more: %+v", got)
+			t.Fatalf("fourth attempt: %+v", got)
 		}
 		if s := w.Stats(); s.UDPClients != 1 || s.Resent != 2 || s.Pushes != 3 || s.PendingClients != 0 || s.MeanAckMs != -1 || s.SlowestAckMs != -1 {
 			t.Errorf("%+v", s)
 		}
-		// The next change is told anew, and what can't be told is owed no longer.
+		// The next change is pushed again. DropPending ends a delivery that can't be sent.
 		w.must(w.HTTP.Register(alice, k, at(2)))
 		time.Sleep(200 * time.Millisecond)
 		got := sub.TakePending(nil, 9)
@@ -297,12 +296,12 @@ func TestAClientOverUDPIsToldThreeTimesAtMost(t *testing.T) {
 			t.Error("subscribed to something else")
 		}
 		if !w.CloseClient("10.0.0.1:5000#udp", "gone") || w.CloseClient("10.0.0.1:5000#udp", "gone") || sub.Subscribes(k, "") {
-			t.Error("closed once")
+			t.Error("the client must be closed exactly once")
 		}
 	})
 }
 
-func TestHowLongAcknowledgementsTakeIsCounted(t *testing.T) {
+func TestStatsReportAckLatency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -315,7 +314,7 @@ func TestHowLongAcknowledgementsTakeIsCounted(t *testing.T) {
 			got := sub.TakePending(nil, 9)
 			time.Sleep(time.Duration(10+20*n) * time.Millisecond)
 			sub.Acked(got[0].View)
-			sub.Acked(got[0].View) // once more, which counts no time
+			sub.Acked(got[0].View) // a duplicate is not measured
 		}
 		if s := w.Stats(); s.MeanAckMs != 20 || s.SlowestAckMs != 30 {
 			t.Errorf("%+v", s)
@@ -323,7 +322,7 @@ func TestHowLongAcknowledgementsTakeIsCounted(t *testing.T) {
 	})
 }
 
-func TestLimitsAreNamed(t *testing.T) {
+func TestLimitErrorsStateTheLimit(t *testing.T) {
 	w := newTestRegistry(t, Config{MaxInstances: 6, MaxPerService: 3, MaxServices: 4, MaxPublished: 2, MaxSubscribed: 2, MaxSubscriptions: 3, MaxOverrides: 1})
 	ctx := t.Context()
 	one, _ := w.connect("1")
@@ -366,7 +365,7 @@ func TestLimitsAreNamed(t *testing.T) {
 	w.checkCounters(t)
 }
 
-func TestWhy(t *testing.T) {
+func TestDiagnoseReturnsInstanceHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -448,7 +447,7 @@ func TestHistoriesAreBounded(t *testing.T) {
 	}
 }
 
-func TestOverridesOfWhatIsGoneForLongAreDropped(t *testing.T) {
+func TestOverridesOfMissingInstancesExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		ctx, cancel := context.WithCancel(context.Background())
@@ -464,7 +463,7 @@ func TestOverridesOfWhatIsGoneForLongAreDropped(t *testing.T) {
 			w.must(w.Overrides.Set(ctx, alice, key("s"), InstanceID{IP: "10.0.0.1", Port: port}, Patch{Weight: &weight}))
 		}
 		time.Sleep(3 * 24 * time.Hour)
-		w.must(c.Register(key("s"), at(2))) // 1 is absent from now on, 2 no more
+		w.must(c.Register(key("s"), at(2))) // replaces port 1 with port 2
 		time.Sleep(5 * 24 * time.Hour)
 		if n := len(w.state.Overrides(key("s"))); n != 2 {
 			t.Errorf("%d overrides are left", n)
@@ -478,7 +477,7 @@ func TestOverridesOfWhatIsGoneForLongAreDropped(t *testing.T) {
 	})
 }
 
-func TestResultsOfProbesLeaveTheRestOfAHistory(t *testing.T) {
+func TestProbeResultsDoNotEvictOtherHistory(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	k, id := key("db"), InstanceID{"10.0.0.1", 1, "DEFAULT"}
 	w.must(w.RegisterPersistent(t.Context(), alice, k, at(1)))

@@ -13,12 +13,12 @@ import (
 	"pgregory.net/rapid"
 )
 
-// modelClient is a client as a program would be one: it holds what it was told last.
+// modelClient behaves like an SDK: it keeps the last view that it received.
 type modelClient struct {
 	id       string
 	session  *Session
 	notified *notificationCounter
-	holds    map[Key]*View
+	views    map[Key]*View
 	clusters map[Key]string
 	taken    []Push // neither acknowledged nor refused
 }
@@ -29,20 +29,23 @@ type modelInstance struct {
 	client   string
 	key      Key
 	instance Instance
-	beat     time.Time // of the last heartbeat; zero where it lives without
+	beat     time.Time // time of the last heartbeat; zero if the instance needs none
 }
 
-// model is what must be true, by the rules alone.
+// model is the expected state, computed without the registry.
 type model struct {
 	seq       int
-	facts     []*modelInstance
+	instances []*modelInstance
 	overrides map[instanceName]Patch
 	described map[Key]*Service
 }
 
-func (m *model) drop(lost func(*modelInstance) bool) { m.facts = slices.DeleteFunc(m.facts, lost) }
+func (m *model) drop(lost func(*modelInstance) bool) {
+	m.instances = slices.DeleteFunc(m.instances, lost)
+}
 
-// replace makes list what a client published of a service, as those registered last unless they are the same names.
+// replace sets a client's instances in a service. New instances count as registered last, and existing ones
+// keep their rank.
 func (m *model) replace(client string, k Key, list []Instance, beat time.Time) {
 	byID := make(map[InstanceID]Instance)
 	for _, i := range list {
@@ -54,19 +57,19 @@ func (m *model) replace(client string, k Key, list []Instance, beat time.Time) {
 	})
 	m.seq++
 	for id, i := range byID {
-		at := slices.IndexFunc(m.facts, func(f *modelInstance) bool { return f.client == client && f.key == k && f.instance.Of() == id })
+		at := slices.IndexFunc(m.instances, func(f *modelInstance) bool { return f.client == client && f.key == k && f.instance.Of() == id })
 		if at >= 0 {
-			m.facts[at].instance, m.facts[at].beat = i, beat
+			m.instances[at].instance, m.instances[at].beat = i, beat
 			continue
 		}
-		m.facts = append(m.facts, &modelInstance{m.seq, client, k, i, beat})
+		m.instances = append(m.instances, &modelInstance{m.seq, client, k, i, beat})
 	}
 }
 
-// expire lets pass what time does. It reports whether no instance is at the edge of a change, where the wheel may or
-// may not have turned.
-func (m *model) expire(now time.Time) (sharp bool) {
-	sharp = true
+// expire applies the heartbeat timeouts. It returns false if an instance is so close to a timeout that the
+// timing wheel may not have processed it yet.
+func (m *model) expire(now time.Time) (certain bool) {
+	certain = true
 	m.drop(func(f *modelInstance) bool {
 		if f.beat.IsZero() {
 			return false
@@ -74,7 +77,7 @@ func (m *model) expire(now time.Time) (sharp bool) {
 		silent := now.Sub(f.beat)
 		for _, edge := range []time.Duration{15 * time.Second, 30 * time.Second} {
 			if d := silent - edge; d >= 0 && d <= tick+100*time.Millisecond {
-				sharp = false
+				certain = false
 			}
 		}
 		if silent >= 15*time.Second {
@@ -82,12 +85,12 @@ func (m *model) expire(now time.Time) (sharp bool) {
 		}
 		return silent >= 30*time.Second+tick
 	})
-	return sharp
+	return certain
 }
 
-// over reports whether f is shown in the place of another of its name: the later one is, but for one whose heartbeats
-// are missed.
-func (f *modelInstance) over(old *modelInstance) bool {
+// outranks reports whether f is listed instead of another registration with the same name. The later one wins,
+// unless it has missed heartbeats.
+func (f *modelInstance) outranks(old *modelInstance) bool {
 	silent := func(f *modelInstance) bool { return !f.beat.IsZero() && !f.instance.Healthy }
 	if silent(f) != silent(old) {
 		return silent(old)
@@ -95,11 +98,11 @@ func (f *modelInstance) over(old *modelInstance) bool {
 	return f.seq > old.seq
 }
 
-// expectedView returns what a query is to show, as text.
+// expectedView returns the expected result of a query, as text.
 func (m *model) expectedView(k Key, q Query) string {
 	shown := make(map[InstanceID]*modelInstance)
-	for _, f := range m.facts {
-		if old := shown[f.instance.Of()]; f.key == k && (old == nil || f.over(old)) {
+	for _, f := range m.instances {
+		if old := shown[f.instance.Of()]; f.key == k && (old == nil || f.outranks(old)) {
 			shown[f.instance.Of()] = f
 		}
 	}
@@ -151,15 +154,14 @@ func viewText(v *View) string {
 	return fmt.Sprint(text, v.Protected)
 }
 
-// TestAtRestEverySubscriberHoldsTheLiveSet lets clients, operators and time do as they like, in any order, compares
-// what queries show with the rules, and then lets clients only react to what they are told: in the end each holds
-// what it is to see.
-func TestAtRestEverySubscriberHoldsTheLiveSet(t *testing.T) {
+// TestModelSubscribersEndWithLatestView runs random actions of clients and operators, and compares lookups
+// with the model. After that, clients only react to notifications. Each must end up with the latest views.
+func TestModelSubscribersEndWithLatestView(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		var failed any // a failure is a panic, which must leave the bubble's goroutine by itself
+		var failed any // rapid fails by panicking, so pass the panic out of the bubble
 		synctest.Test(t, func(*testing.T) {
 			defer func() { failed = recover() }()
-			modelRun(rt)
+			runModel(rt)
 		})
 		if failed != nil {
 			panic(failed)
@@ -167,13 +169,13 @@ func TestAtRestEverySubscriberHoldsTheLiveSet(t *testing.T) {
 	})
 }
 
-func modelRun(t *rapid.T) {
+func runModel(t *rapid.T) {
 	ctx := context.Background()
 	w := newTestRegistry(t, Config{})
 	defer w.run()()
 	m := &model{overrides: make(map[instanceName]Patch), described: make(map[Key]*Service)}
 	keys := []Key{key("a"), key("b"), key("c")}
-	lasting := key("lasting")
+	persistent := key("persistent")
 	var clients []*modelClient
 	born := 0
 	anyKey := func() Key { return rapid.SampledFrom(keys).Draw(t, "key") }
@@ -200,18 +202,18 @@ func modelRun(t *rapid.T) {
 	}
 	take := func(c *modelClient) {
 		for _, p := range c.session.TakePending(nil, 100) {
-			if old := c.holds[p.View.Key]; old != nil && (p.View.LastRefMs < old.LastRefMs || p.View.Revision < old.Revision) {
-				t.Fatalf("%s was told %d (%d) after %d (%d)", c.id, p.View.Revision, p.View.LastRefMs, old.Revision, old.LastRefMs)
+			if old := c.views[p.View.Key]; old != nil && (p.View.LastRefMs < old.LastRefMs || p.View.Revision < old.Revision) {
+				t.Fatalf("%s received %d (%d) after %d (%d)", c.id, p.View.Revision, p.View.LastRefMs, old.Revision, old.LastRefMs)
 			}
 			if _, subscribed := c.clusters[p.View.Key]; subscribed {
-				c.holds[p.View.Key] = p.View
+				c.views[p.View.Key] = p.View
 			}
 			c.taken = append(c.taken, p)
 		}
 	}
 	connect := func() *modelClient {
 		born++
-		c := &modelClient{id: fmt.Sprint("c", born), holds: make(map[Key]*View), clusters: make(map[Key]string)}
+		c := &modelClient{id: fmt.Sprint("c", born), views: make(map[Key]*View), clusters: make(map[Key]string)}
 		c.session, c.notified = w.connect(c.id)
 		clients = append(clients, c)
 		return c
@@ -219,9 +221,9 @@ func modelRun(t *rapid.T) {
 	subscribe := func(c *modelClient, k Key, clusters string) {
 		v, err := c.session.Subscribe(k, clusters)
 		must(err)
-		c.holds[k], c.clusters[k] = v, clusters
+		c.views[k], c.clusters[k] = v, clusters
 	}
-	for range 2 { // so that there is something to tell
+	for range 2 { // start with subscribers
 		c := connect()
 		for _, k := range keys {
 			subscribe(c, k, "")
@@ -251,7 +253,7 @@ func modelRun(t *rapid.T) {
 		},
 		"deregister": func(*rapid.T) {
 			c, k := anyClient(), anyKey()
-			had := slices.ContainsFunc(m.facts, func(f *modelInstance) bool { return f.client == c.id && f.key == k })
+			had := slices.ContainsFunc(m.instances, func(f *modelInstance) bool { return f.client == c.id && f.key == k })
 			if c.session.Deregister(k) != had {
 				t.Fatalf("deregistered, there was something: %t", had)
 			}
@@ -266,7 +268,7 @@ func modelRun(t *rapid.T) {
 			if _, had := c.clusters[k]; c.session.Unsubscribe(k) != had {
 				t.Fatalf("unsubscribed, it was subscribed: %t", had)
 			}
-			delete(c.holds, k)
+			delete(c.views, k)
 			delete(c.clusters, k)
 		},
 		"take": func(*rapid.T) { take(anyClient()) },
@@ -284,10 +286,10 @@ func modelRun(t *rapid.T) {
 		"heartbeat": func(*rapid.T) {
 			k, i := anyKey(), anyInstance()
 			id := fmt.Sprint(i.IP, ":", i.Port, "#true")
-			at := slices.IndexFunc(m.facts, func(f *modelInstance) bool { return f.client == id && f.key == k })
+			at := slices.IndexFunc(m.instances, func(f *modelInstance) bool { return f.client == id && f.key == k })
 			full := rapid.Bool().Draw(t, "full")
 			if !m.expire(time.Now()) {
-				return // it may come before or after the end
+				return // the instance may have expired already
 			}
 			b, err := w.HTTP.Beat(alice, k, i, full)
 			must(err)
@@ -296,7 +298,7 @@ func modelRun(t *rapid.T) {
 			}
 			switch {
 			case at >= 0:
-				m.facts[at].beat, m.facts[at].instance.Healthy = time.Now(), true
+				m.instances[at].beat, m.instances[at].instance.Healthy = time.Now(), true
 			case full:
 				m.replace(id, k, []Instance{i}, time.Now())
 			}
@@ -326,7 +328,7 @@ func modelRun(t *rapid.T) {
 			k, i := anyKey(), anyInstance()
 			_, exists := m.overrides[instanceName{k, i.Of()}]
 			if existed, err := w.Overrides.Clear(ctx, alice, k, i.Of()); err != nil || existed != exists {
-				t.Fatalf("existed %t, %v; held %t", existed, err, exists)
+				t.Fatalf("existed %t, %v; want %t", existed, err, exists)
 			}
 			delete(m.overrides, instanceName{k, i.Of()})
 		},
@@ -339,20 +341,20 @@ func modelRun(t *rapid.T) {
 			must(w.Commands.UpdateService(ctx, alice, d))
 			m.described[k] = &d
 		},
-		"register for good": func(*rapid.T) {
+		"register persistently": func(*rapid.T) {
 			i := anyInstance()
-			before := w.state.Persistent(lasting, i.IP, i.Port)
-			must(w.RegisterPersistent(ctx, alice, lasting, i))
+			before := w.state.Persistent(persistent, i.IP, i.Port)
+			must(w.RegisterPersistent(ctx, alice, persistent, i))
 			if before != nil && before.Instance.Cluster == i.Cluster {
-				i.Healthy = before.Instance.Healthy // probes know better
+				i.Healthy = before.Instance.Healthy // the probe result takes precedence
 			}
-			m.replace(fmt.Sprint(i.IP, ":", i.Port, "#false"), lasting, []Instance{i}, time.Time{})
+			m.replace(fmt.Sprint(i.IP, ":", i.Port, "#false"), persistent, []Instance{i}, time.Time{})
 		},
-		"deregister for good": func(*rapid.T) {
+		"deregister persistently": func(*rapid.T) {
 			i := anyInstance()
-			_, err := w.DeregisterPersistent(ctx, alice, lasting, i.IP, i.Port)
+			_, err := w.DeregisterPersistent(ctx, alice, persistent, i.IP, i.Port)
 			must(err)
-			m.replace(fmt.Sprint(i.IP, ":", i.Port, "#false"), lasting, nil, time.Time{})
+			m.replace(fmt.Sprint(i.IP, ":", i.Port, "#false"), persistent, nil, time.Time{})
 		},
 		"wait": func(*rapid.T) {
 			time.Sleep(time.Duration(rapid.SampledFrom([]int{1, 90, 4_000, 11_000, 25_000, 61_000}).Draw(t, "ms")) * time.Millisecond)
@@ -361,7 +363,7 @@ func modelRun(t *rapid.T) {
 			if !m.expire(time.Now()) {
 				return
 			}
-			for _, k := range append(keys, lasting) {
+			for _, k := range append(keys, persistent) {
 				for _, q := range []Query{{}, {Clusters: "b"}, {HealthyOnly: true}, {Disabled: true}} {
 					if got, want := viewText(w.Lookup(k, q)), m.expectedView(k, q); got != want {
 						t.Fatalf("%s, %+v shows\n%s, not\n%s", k, q, got, want)
@@ -373,7 +375,7 @@ func modelRun(t *rapid.T) {
 	for range 3 { // one run has about 30 steps
 		t.Repeat(actions)
 	}
-	for range 200 { // 40 s: all that lives by heartbeats is gone
+	for range 200 { // 40 s, so that all heartbeat clients expire
 		time.Sleep(200 * time.Millisecond)
 		for _, c := range clients {
 			if c.notified.n.Swap(0) > 0 {
@@ -387,19 +389,19 @@ func modelRun(t *rapid.T) {
 	}
 	m.expire(time.Now())
 	if s := w.Stats(); s.PendingClients != 0 || s.Dirty != 0 {
-		t.Errorf("at rest somebody is owed something: %+v", s)
+		t.Errorf("pushes are still pending: %+v", s)
 	}
 	for _, c := range clients {
-		for k, v := range c.holds {
+		for k, v := range c.views {
 			if got, want := viewText(v), m.expectedView(k, Query{Clusters: c.clusters[k]}); got != want {
-				t.Errorf("%s holds of %s, clusters %q,\n%s, not\n%s", c.id, k, c.clusters[k], got, want)
+				t.Errorf("%s has for %s, clusters %q,\n%s, not\n%s", c.id, k, c.clusters[k], got, want)
 			}
 		}
 	}
 	w.checkCounters(t)
 }
 
-// checkCounters compares the figures with what is held.
+// checkCounters compares the counters with the registry's contents.
 func (w *testRegistry) checkCounters(t interface{ Errorf(string, ...any) }) {
 	instances, subscriptions, services, exist := 0, 0, 0, 0
 	for i := range w.services {
@@ -415,26 +417,26 @@ func (w *testRegistry) checkCounters(t interface{ Errorf(string, ...any) }) {
 			}
 			for _, e := range s.sorted {
 				if e.pub.removed || e.pub.service != s || !slices.Contains(e.pub.entries, e) {
-					t.Errorf("an instance of %s belongs to nobody", k)
+					t.Errorf("an instance of %s has no publication", k)
 				}
 			}
-			if w.mapped(k) != (len(s.sorted) > 0) {
-				t.Errorf("service %s with %d instances was told of wrongly", k, len(s.sorted))
+			if w.announced(k) != (len(s.sorted) > 0) {
+				t.Errorf("service %s with %d instances has the wrong last event", k, len(s.sorted))
 			}
 		}
 	}
 	s := w.Stats()
 	if int(s.Instances) != instances || int(s.Subscriptions) != subscriptions || int(s.Services) != exist || int(w.counts.services.Load()) != services {
-		t.Errorf("counted %+v (%d services), held %d instances, %d subscriptions, %d services of which %d exist",
+		t.Errorf("counted %+v (%d services), found %d instances, %d subscriptions, %d services of which %d exist",
 			s, w.counts.services.Load(), instances, subscriptions, services, exist)
 	}
 	_, clients := w.Queries.Select(ClientFilter{}, 0, 1)
 	if n := s.Connections + s.HeartbeatClients + s.PersistentClients + s.UDPClients + s.Copies; int(n) != clients {
-		t.Errorf("counted %d clients, held %d", n, clients)
+		t.Errorf("counted %d clients, found %d", n, clients)
 	}
 }
 
-func (w *testRegistry) mapped(k Key) bool {
+func (w *testRegistry) announced(k Key) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.appeared[k]

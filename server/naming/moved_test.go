@@ -7,16 +7,15 @@ import (
 	"time"
 )
 
-// TestAClientThatMovedDeregistersWhatItHadElsewhere has a client deregister on its new node before it registered
-// there again.
-func TestAClientThatMovedDeregistersWhatItHadElsewhere(t *testing.T) {
+// In this test, a client deregisters on its new node before its registration there exists or was replicated.
+func TestMovedClientDeregistersInstanceOnOldNode(t *testing.T) {
 	for name, move := range map[string]func(c *Session, others ...*testRegistry){
 		"its node is down": func(_ *Session, others ...*testRegistry) {
 			for _, w := range others {
 				w.Copies().MarkDown("n1", ReturnTime)
 			}
 		},
-		"its node asked it to go": func(c *Session, _ ...*testRegistry) { c.MarkMoving() },
+		"its node redirected it": func(c *Session, _ ...*testRegistry) { c.MarkMoving() },
 	} {
 		for _, again := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
@@ -29,7 +28,7 @@ func TestAClientThatMovedDeregistersWhatItHadElsewhere(t *testing.T) {
 					x.replicate()
 					move(before, b, c)
 					after, _ := b.connect("after")
-					if again { // of which the others don't hear before it is over
+					if again { // deregistered before it is replicated
 						b.must(after.Register(k, at(1)))
 					}
 					if !after.DeregisterInstance(k, at(1)) {
@@ -52,7 +51,7 @@ func TestAClientThatMovedDeregistersWhatItHadElsewhere(t *testing.T) {
 	}
 }
 
-func TestADeregistrationCountsWhenTheNodeIsMissedLater(t *testing.T) {
+func TestDeregistrationAppliesWhenNodeFailureIsDetectedLater(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newTestCluster(t, 3)
 		a, b, c := x.nodes[0], x.nodes[1], x.nodes[2]
@@ -70,7 +69,7 @@ func TestADeregistrationCountsWhenTheNodeIsMissedLater(t *testing.T) {
 	})
 }
 
-func TestAClientThatLeftIsAwaitedUntilItRegistersElsewhere(t *testing.T) {
+func TestMovingClientIsKeptUntilItRegistersElsewhere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 2)
 		a, b := w[0], w[1]
@@ -80,7 +79,7 @@ func TestAClientThatLeftIsAwaitedUntilItRegistersElsewhere(t *testing.T) {
 		b.merge(a.pendingMessages()...)
 		c.MarkMoving()
 		if list := a.Copies().Orphans(); len(list) != 1 || !c.HasUnmovedInstances() {
-			t.Errorf("asked are %v, awaited: %t", list, c.HasUnmovedInstances())
+			t.Errorf("orphans %v, has unmoved instances: %t", list, c.HasUnmovedInstances())
 		}
 		a.expect(k, Query{}, "1 ")
 		again, _ := b.connect("again")
@@ -93,7 +92,7 @@ func TestAClientThatLeftIsAwaitedUntilItRegistersElsewhere(t *testing.T) {
 		a.expect(k, Query{}, "")
 		b.expect(k, Query{}, "")
 		if list := a.Copies().Orphans(); len(list) != 0 || c.HasUnmovedInstances() {
-			t.Errorf("asked are %v, awaited: %t", list, c.HasUnmovedInstances())
+			t.Errorf("orphans %v, has unmoved instances: %t", list, c.HasUnmovedInstances())
 		}
 		c.Close("test")
 		a.Copies().Expire()
@@ -105,9 +104,9 @@ func TestAClientThatLeftIsAwaitedUntilItRegistersElsewhere(t *testing.T) {
 	})
 }
 
-// TestWhatANodeGaveUpStaysOnOthers has a node that lost another drop clients that it can't reach, and a third that
-// hears from it of that node.
-func TestWhatANodeGaveUpStaysOnOthers(t *testing.T) {
+// In this test, a node drops the unreachable clients of a down node. A third node that compares its data with
+// it must keep them.
+func TestExpiredOrphansStayOnOtherNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 3)
 		a, b, c := w[0], w[1], w[2]
@@ -116,9 +115,9 @@ func TestWhatANodeGaveUpStaysOnOthers(t *testing.T) {
 			s, _ := a.connect(fmt.Sprint("c", port))
 			a.must(s.Register(k, at(port)))
 		}
-		said := a.pendingMessages()
-		b.merge(said...)
-		c.merge(said...)
+		messages := a.pendingMessages()
+		b.merge(messages...)
+		c.merge(messages...)
 		own, _ := a.Copies().ClientsOfRun("n1", 0)
 		b.Copies().MarkComplete("n1", own.Incarnation, own.AsOf)
 		b.Copies().MarkDown("n1", ReturnTime)
@@ -134,8 +133,8 @@ func TestWhatANodeGaveUpStaysOnOthers(t *testing.T) {
 	})
 }
 
-// TestMovedInstancesStayRemovedWhenTheirOldCopyArrivesAgain has a node that lost another receive a client of that
-// node from a third one, after the client has registered and deregistered here.
+// In this test, a third node relays a client of a down node after the client has registered and deregistered
+// here.
 func TestMovedInstancesStayRemovedWhenTheirOldCopyArrivesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 3)
@@ -143,9 +142,9 @@ func TestMovedInstancesStayRemovedWhenTheirOldCopyArrivesAgain(t *testing.T) {
 		k := key("orders")
 		before, _ := a.connect("before")
 		a.must(before.RegisterBatch(k, []Instance{at(1), at(2)}))
-		said := a.pendingMessages()
-		b.merge(said...)
-		c.merge(said...)
+		messages := a.pendingMessages()
+		b.merge(messages...)
+		c.merge(messages...)
 		b.Copies().MarkDown("n1", ReturnTime)
 		after, _ := b.connect("after")
 		b.must(after.Register(k, at(1)))
@@ -160,7 +159,7 @@ func TestMovedInstancesStayRemovedWhenTheirOldCopyArrivesAgain(t *testing.T) {
 		b.expect(k, Query{}, "2 ")
 		b.checkCounters(t)
 
-		// If the node was only unreachable and its client is still there, it has its instance back.
+		// If the node was only unreachable and still has the client, the instance is restored.
 		b.Copies().MarkAlive("n1", a.Copies().Incarnation(), 0)
 		b.merge(relayed...)
 		b.expect(k, Query{}, "1 2 ")

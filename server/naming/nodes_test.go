@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// deregister takes away what 10.0.0.1 and a port registered, and reports whether there was anything.
+// deregister removes the instance at 10.0.0.1 and a port, and reports whether it existed.
 func (w *testRegistry) deregister(k Key, port int) bool {
 	w.t.Helper()
 	known, err := w.HTTP.Deregister(alice, k, "10.0.0.1", port)
@@ -20,8 +20,8 @@ func (w *testRegistry) deregister(k Key, port int) bool {
 	return known
 }
 
-// SDKs ignore a list with a time that is not later than that of the one before, whichever node that came from.
-func TestTheTimeOfAServicesChangeNeverGoesBackFromNodeToNode(t *testing.T) {
+// SDKs ignore a view whose timestamp is not later than that of the previous one, from any node.
+func TestLastRefMsIncreasesAcrossNodes(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
 	fast := newTestRegistry(t, Config{Node: "n1", Clock: clock.NewFixed(now.Add(time.Hour))})
 	slow := newTestRegistry(t, Config{Node: "n2", Clock: clock.NewFixed(now)})
@@ -37,30 +37,28 @@ func TestTheTimeOfAServicesChangeNeverGoesBackFromNodeToNode(t *testing.T) {
 	d, _ := slow.connect("c2")
 	slow.must(d.Register(k, at(2)))
 	if now := slow.Lookup(k, Query{}).LastRefMs; now <= was {
-		t.Errorf("the next node tells of a change at %d, after one at %d", now, was)
+		t.Errorf("the next node reports a change at %d, after one at %d", now, was)
 	}
-	// One that was told of no client learns it when it compares.
+	// A node without any copies learns the timestamp when it compares its data.
 	known, _ := fast.Copies().ClientsOfRun("n1", 0)
 	third.Copies().MarkAlive("n1", known.Incarnation, known.NewestRefMs)
 	e, _ := third.connect("c3")
 	third.must(e.Register(k, at(3)))
 	if now := third.Lookup(k, Query{}).LastRefMs; now <= was {
-		t.Errorf("the third node tells of a change at %d, after one at %d", now, was)
+		t.Errorf("the third node reports a change at %d, after one at %d", now, was)
 	}
 }
 
-func TestARunOfANodeComesAfterTheLastWhateverTheClockSays(t *testing.T) {
+func TestIncarnationIncreasesWhenClockIsSetBack(t *testing.T) {
 	r, _ := New(Config{})
-	last := r.Copies().Incarnation() + 1<<40 // the clock was put back since
+	last := r.Copies().Incarnation() + 1<<40 // as if the clock was set back
 	r.UseNode("n1", last)
 	if got := r.Copies().Incarnation(); got <= last {
 		t.Errorf("the incarnation after %d is %d", last, got)
 	}
 }
 
-// TestWhatThisNodeHasNotHeardOfIsDecidedByTheJournal has a node that is behind take away and change what another one
-// acknowledged.
-func TestWhatThisNodeHasNotHeardOfIsDecidedByTheJournal(t *testing.T) {
+func TestStaleNodeDeregistersThroughJournal(t *testing.T) {
 	ahead, behind := newTestRegistry(t, Config{}), newTestRegistry(t, Config{})
 	behind.Use(ahead.journal)
 	ctx, k := context.Background(), key("orders")
@@ -76,13 +74,13 @@ func TestWhatThisNodeHasNotHeardOfIsDecidedByTheJournal(t *testing.T) {
 	ahead.expect(k, Query{}, "2 ")
 }
 
-func TestAnInstanceWhoseOwnerDoesNotAnswerIsNotSaidToBeDeregistered(t *testing.T) {
+func TestDeregisterFailsWhileOwnerIsUnreachable(t *testing.T) {
 	x := newTestCluster(t, 3)
 	a, b := x.nodes[0], x.nodes[1]
 	k := key("orders")
 	a.must(a.HTTP.Register(alice, k, at(1)))
 	x.replicate()
-	x.down["n1"] = true // and nobody has noticed yet
+	x.down["n1"] = true // not detected yet
 	if _, err := b.HTTP.Deregister(alice, k, "10.0.0.1", 1); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("got %v", err)
 	}
@@ -91,16 +89,16 @@ func TestAnInstanceWhoseOwnerDoesNotAnswerIsNotSaidToBeDeregistered(t *testing.T
 	c.Copies().MarkDown("n1", Grace)
 	x.owner = "n2"
 	if !b.deregister(k, 1) {
-		t.Error("it was not there")
+		t.Error("the instance was not found")
 	}
 	x.rebalanceNode(b)
 	b.expect(k, Query{}, "")
 	c.expect(k, Query{}, "")
 }
 
-// TestACopyWhoseServiceWasForgottenIsListedAnew has the last instance of a copy go to another client, whose end lets
-// the service be forgotten.
-func TestACopyWhoseServiceWasForgottenIsListedAnew(t *testing.T) {
+// In this test, another client takes over the last instance of a copy and disconnects, so the service is
+// dropped.
+func TestCopyRecreatesDroppedService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 2)
 		a, b := w[0], w[1]
@@ -118,7 +116,7 @@ func TestACopyWhoseServiceWasForgottenIsListedAnew(t *testing.T) {
 		b.must(b.Commands.RemoveService(context.Background(), alice, k))
 		time.Sleep(time.Second)
 		if b.find(&k) != nil {
-			t.Fatal("the service was not forgotten")
+			t.Fatal("the service was not dropped")
 		}
 		a.must(c.Register(k, at(2)))
 		b.Copies().MarkAlive("n1", a.incarnation, 0)
@@ -132,26 +130,26 @@ func TestACopyWhoseServiceWasForgottenIsListedAnew(t *testing.T) {
 	})
 }
 
-func TestAServiceWithoutInstancesTakesEitherKind(t *testing.T) {
+func TestEmptyServiceAcceptsEitherKindOfInstance(t *testing.T) {
 	ctx := context.Background()
-	for _, lasting := range []bool{true, false} {
+	for _, persistent := range []bool{true, false} {
 		w := newTestRegistry(t, Config{})
 		k := key("orders")
-		w.must(w.Commands.CreateService(ctx, alice, Service{Key: k, Ephemeral: !lasting}))
-		if s, _ := w.Queries.Summary(k); s.Ephemeral == lasting {
-			t.Errorf("created for ephemeral instances: %t, shown: %t", !lasting, s.Ephemeral)
+		w.must(w.Commands.CreateService(ctx, alice, Service{Key: k, Ephemeral: !persistent}))
+		if s, _ := w.Queries.Summary(k); s.Ephemeral == persistent {
+			t.Errorf("created for ephemeral instances: %t, shown: %t", !persistent, s.Ephemeral)
 		}
-		if lasting {
+		if persistent {
 			c, _ := w.connect("c")
 			w.must(c.Register(k, at(1)))
 		} else {
 			w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
 		}
 		w.expect(k, Query{}, "1 ")
-		if s, _ := w.Queries.Summary(k); s.Ephemeral != lasting {
-			t.Errorf("holds ephemeral instances: %t, shown: %t", lasting, s.Ephemeral)
+		if s, _ := w.Queries.Summary(k); s.Ephemeral != persistent {
+			t.Errorf("has ephemeral instances: %t, shown: %t", persistent, s.Ephemeral)
 		}
-		// All of it can go to another server.
+		// Another server can adopt all rows.
 		rows, other := w.state.Rows(), newTestRegistry(t, Config{})
 		adopted, err := other.Commands.Adopt(ctx, alice, rows, false)
 		w.must(err)

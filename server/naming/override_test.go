@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
+func TestDrainTakesInstanceOffline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -32,11 +32,11 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 		}
 		w.must(w.Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		shown(9.5, true)
-		w.must(c.Register(k, i)) // whoever registers it again
+		w.must(c.Register(k, i)) // registering again doesn't end the drain
 		shown(9.5, true)
 		time.Sleep(10500 * time.Millisecond)
 		shown(4.5, true)
-		// A restart in the middle goes on.
+		// The drain continues after a restart.
 		again := newTestRegistry(t, Config{})
 		for _, row := range w.state.Rows() {
 			again.state.Load(row)
@@ -57,7 +57,7 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 			t.Error("online after the restart")
 		}
 		if got := sub.TakePending(nil, 9); len(got) != 1 || len(got[0].View.Hosts) != 0 {
-			t.Errorf("the subscriber is told %+v", got)
+			t.Errorf("the subscriber received %+v", got)
 		}
 		notes := w.Queries.Diagnose(k, id).Notes
 		if n := len(notes); n != 3 || notes[1].Detail != "drained within 20 s, offline 5 s later" || notes[2].Detail != "drained: offline" || notes[2].By != "alice (10.9.9.9)" {
@@ -66,9 +66,9 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 		w.mustRemove(w.Overrides.StopDrain(ctx, alice, k, id))
 		shown(10, true)
 		if len(w.state.Overrides(k)) != 0 {
-			t.Error("something still lies over it")
+			t.Error("an override is left")
 		}
-		// Stopped half way; an instance that is away meanwhile.
+		// The drain continues while the instance is deregistered, and is stopped halfway.
 		w.must(w.Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
 		c.Close("test")
 		time.Sleep(30 * time.Second)
@@ -88,7 +88,7 @@ func TestADrainTakesAnInstanceOutOfService(t *testing.T) {
 	})
 }
 
-func TestADrainOnlySinks(t *testing.T) {
+func TestDrainNeverRaisesWeight(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		from := rapid.Int64Range(1, 1000).Draw(t, "from")
 		until := from + rapid.Int64Range(0, 5000).Draw(t, "over")
@@ -116,8 +116,8 @@ func TestADrainOnlySinks(t *testing.T) {
 	})
 }
 
-// Who drains twice, or drains all that are selected, must not put those back that are out of service already.
-func TestAnInstanceThatIsDrainedAgainDoesNotComeBack(t *testing.T) {
+// Draining twice, for example in a bulk action, must not bring an offline instance back.
+func TestSecondDrainDoesNotRestoreInstance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -127,8 +127,8 @@ func TestAnInstanceThatIsDrainedAgainDoesNotComeBack(t *testing.T) {
 		i.Weight = 10
 		w.must(c.Register(k, i))
 		weight, enabled := 10.0, true
-		// sinks watches the instance, which may only become less.
-		sinks := func(during time.Duration) {
+		// checkDraining fails if the instance's weight rises or it comes back online.
+		checkDraining := func(during time.Duration) {
 			t.Helper()
 			for end := time.Now().Add(during); ; time.Sleep(100 * time.Millisecond) {
 				now := w.Instance(k, id)
@@ -141,31 +141,31 @@ func TestAnInstanceThatIsDrainedAgainDoesNotComeBack(t *testing.T) {
 			}
 		}
 		w.must(w.Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
-		sinks(10 * time.Second)
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 40*time.Second, 5*time.Second)) // half way, slower
-		sinks(20 * time.Second)
+		checkDraining(10 * time.Second)
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 40*time.Second, 5*time.Second)) // halfway, at a slower rate
+		checkDraining(20 * time.Second)
 		if weight < 2 || weight > 3 {
-			t.Errorf("half of the half is left after half the time, not %v", weight)
+			t.Errorf("weight %v, want about a quarter of 10", weight)
 		}
-		sinks(21 * time.Second)
+		checkDraining(21 * time.Second)
 		if weight != 0 || !enabled {
 			t.Fatalf("weight %v, enabled %t before it goes offline", weight, enabled)
 		}
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 10*time.Second, 10*time.Second)) // it has longer for what it still does
-		sinks(19 * time.Second)
+		w.must(w.Overrides.Drain(ctx, alice, k, id, 10*time.Second, 10*time.Second)) // postpones going offline
+		checkDraining(19 * time.Second)
 		if !enabled {
 			t.Error("offline before the new time")
 		}
-		sinks(2 * time.Second)
+		checkDraining(2 * time.Second)
 		if enabled {
 			t.Error("not offline at the new time")
 		}
 		w.must(w.Overrides.Drain(ctx, alice, k, id, time.Minute, time.Minute))
-		sinks(time.Hour)
+		checkDraining(time.Hour)
 	})
 }
 
-func TestADrainAfterAnotherGivesNothingBack(t *testing.T) {
+func TestContinuedDrainNeverRaisesWeight(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		drain := func(now int64) Drain {
 			from := now + rapid.Int64Range(-50, 0).Draw(t, "from")
@@ -193,7 +193,7 @@ type skewedClock struct{ ahead atomic.Int64 }
 
 func (c *skewedClock) Now() time.Time { return time.Now().Add(time.Duration(c.ahead.Load())) }
 
-func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
+func TestDrainIgnoresClockSkew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, k, id := context.Background(), key("s"), InstanceID{"10.0.0.1", 1, "DEFAULT"}
 		var nodes []*testRegistry
@@ -210,8 +210,8 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 			w.must(s.Register(k, i))
 			nodes, clocks = append(nodes, w), append(clocks, c)
 		}
-		// asked has a node write something, which the others take up.
-		asked := func(node int, err error) {
+		// replicate applies a node's last command on the other nodes.
+		replicate := func(node int, err error) {
 			t.Helper()
 			nodes[0].must(err)
 			log := nodes[node].journal.log
@@ -230,24 +230,24 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 				}
 			}
 		}
-		asked(0, nodes[0].Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		replicate(0, nodes[0].Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		shown(9.5, true)
 		time.Sleep(5500 * time.Millisecond)
 		shown(7, true)
-		clocks[1].ahead.Store(0) // somebody sets it
+		clocks[1].ahead.Store(0) // the clock is corrected
 		weight := 20.0
-		asked(2, nodes[2].Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
+		replicate(2, nodes[2].Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
 		shown(14, true)
-		asked(2, nodes[2].Overrides.Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // again, by another clock
+		replicate(2, nodes[2].Overrides.Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // again, by another clock
 		shown(13, true)
 		time.Sleep(15 * time.Second)
 		shown(0, true)
 		time.Sleep(5 * time.Second)
 		shown(0, false)
-		asked(1, nodes[1].Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
+		replicate(1, nodes[1].Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
 		shown(0, false)
 
-		// A node that was away hears of it late: that is not when it began.
+		// A node that applies the command late must not start the drain at that time.
 		w := newTestRegistry(t, Config{Clock: clocks[1], IsCurrent: func() bool { return false }})
 		defer w.run()()
 		s, _ := w.connect("1")
@@ -264,18 +264,18 @@ func TestADrainIsTheSameOnNodesWhoseClocksDiffer(t *testing.T) {
 		if a, b := w.Instance(k, id), nodes[0].Instance(k, id); a.Weight == 0 || a.Weight != b.Weight {
 			t.Errorf("weight %v, of the others %v", a.Weight, b.Weight)
 		}
-		// So is what is taken over from another server.
+		// The same applies to drains adopted from another server.
 		third := newTestRegistry(t, Config{})
 		defer third.run()()
 		_, err := third.Commands.Adopt(ctx, alice, nodes[0].state.Rows(), true)
 		third.must(err)
 		if o := third.state.Override(k, id); third.Overrides.DrainTime(o) != time.Now().UnixMilli() {
-			t.Error("a drain begins anew on the server that takes it over")
+			t.Error("the drain restarted on the server that adopted it")
 		}
-		clocks[1].ahead.Store(int64(2 * time.Hour)) // all it has to go by
+		clocks[1].ahead.Store(int64(2 * time.Hour)) // this node can only use its wall clock
 		time.Sleep(drainCheckInterval + time.Second)
 		if w.Instance(k, id).Enabled {
-			t.Error("it does not see that its clock was set")
+			t.Error("the node missed the change of its clock")
 		}
 		if len(nodes[0].Overrides.drains.m) != 1 || len(w.Overrides.drains.m) != 0 {
 			t.Errorf("%d and %d drains are known", len(nodes[0].Overrides.drains.m), len(w.Overrides.drains.m))

@@ -57,7 +57,7 @@ func TestServicesAreListedByGroup(t *testing.T) {
 	}
 }
 
-func TestTheCatalogIsFiltered(t *testing.T) {
+func TestCatalogFilter(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx := t.Context()
 	c, _ := w.connect("1")
@@ -102,7 +102,7 @@ func TestTheCatalogIsFiltered(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	if _, ok := w.Queries.Summary(key("none")); ok {
-		t.Error("there is none")
+		t.Error("found an unknown name")
 	}
 	w.must(w.Commands.SetCluster(ctx, alice, Cluster{Key: key("Orders"), Name: "c", CheckPort: 90, Checker: Checker{Type: "http", Path: "/health"}}))
 	clusters := ""
@@ -114,7 +114,7 @@ func TestTheCatalogIsFiltered(t *testing.T) {
 	}
 }
 
-func TestAClientIsShownWithAllThatItDoes(t *testing.T) {
+func TestClientQueriesListInstancesAndSubscriptions(t *testing.T) {
 	w := newTestRegistry(t, Config{Node: "n1"})
 	c, _ := w.connect("1720000000000_10.0.0.1_5000")
 	w.must(c.Register(key("b"), at(1)))
@@ -166,7 +166,7 @@ func TestAClientIsShownWithAllThatItDoes(t *testing.T) {
 		t.Errorf("%v %+v", ok, c)
 	}
 	if _, ok := w.Queries.SummaryOf("none", nil); ok {
-		t.Error("there is none")
+		t.Error("found an unknown name")
 	}
 	publishers := ""
 	for _, p := range w.Queries.Publishers(key("a")) {
@@ -175,21 +175,21 @@ func TestAClientIsShownWithAllThatItDoes(t *testing.T) {
 	if publishers != "10.0.0.1:80#true 1;1720000000000_10.0.0.1_5000 2;" {
 		t.Errorf("%s", publishers)
 	}
-	again, _ := w.connect("1720000000000_10.0.0.1_5000") // the same id: whoever had it is gone
+	again, _ := w.connect("1720000000000_10.0.0.1_5000") // the same ID closes the old session
 	if w.expect(key("b"), Query{}, ""); again.Client().Incarnation == 0 {
 		t.Error("no incarnation")
 	}
 }
 
-func TestPatternsOfServicesAreWatched(t *testing.T) {
+func TestWatchReportsMatchingServices(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	c, _ := w.connect("1")
 	w.must(c.Register(key("orders-a"), at(1)))
 	w.must(w.Commands.CreateService(t.Context(), alice, Service{Key: key("orders-empty"), Ephemeral: true}))
 	p, err := fuzzy.Parse("public>>DEFAULT_GROUP>>orders*")
 	w.must(err)
-	told := 0
-	watch, over, err := w.Watch(p, nil, false, func() { told++ })
+	notified := 0
+	watch, over, err := w.Watch(p, nil, false, func() { notified++ })
 	if err != nil || over {
 		t.Fatal(over, err)
 	}
@@ -209,8 +209,8 @@ func TestPatternsOfServicesAreWatched(t *testing.T) {
 	w.must(c.Register(key("orders-b"), at(1)))
 	w.must(c.Register(key("other"), at(1)))
 	c.Deregister(key("orders-a"))
-	if got := next(); got != "orders-b true;orders-a false;" || told != 2 {
-		t.Errorf("told %d times: %s", told, got)
+	if got := next(); got != "orders-b true;orders-a false;" || notified != 2 {
+		t.Errorf("notified %d times: %s", notified, got)
 	}
 }
 
@@ -220,7 +220,7 @@ func TestNamespacesAreFoundWithoutReadingAllServices(t *testing.T) {
 	for _, name := range []string{"a", "b"} {
 		w.must(c.Register(key(name), at(1)))
 	}
-	w.Queries.keys() // are listed once
+	w.Queries.keys() // fills the cache
 	last := key("b")
 	s := w.find(&last)
 	s.mu.Lock()
@@ -232,7 +232,7 @@ func TestNamespacesAreFoundWithoutReadingAllServices(t *testing.T) {
 			t.Errorf("found %v", ids)
 		}
 	case <-time.After(time.Minute):
-		t.Error("it waits for the last service of a namespace")
+		t.Error("Namespaces blocks on the last service of a namespace")
 	}
 	s.mu.Unlock()
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// asyncClient is a client that takes what it is owed on a goroutine of its own, as a connection does.
+// asyncClient handles pushes on its own goroutine, like a gRPC connection.
 type asyncClient struct {
 	session *Session
 	wake    chan struct{}
 	mu      sync.Mutex
-	holds   map[Key]*View
+	views   map[Key]*View
 }
 
 func (e *asyncClient) Notify() {
@@ -40,8 +40,8 @@ func (e *asyncClient) serve(ctx context.Context, random *rand.Rand) {
 					continue
 				}
 				e.mu.Lock()
-				if old := e.holds[p.View.Key]; old == nil || p.View.LastRefMs >= old.LastRefMs {
-					e.holds[p.View.Key] = p.View
+				if old := e.views[p.View.Key]; old == nil || p.View.LastRefMs >= old.LastRefMs {
+					e.views[p.View.Key] = p.View
 				}
 				e.mu.Unlock()
 				e.session.Acked(p.View)
@@ -50,9 +50,9 @@ func (e *asyncClient) serve(ctx context.Context, random *rand.Rand) {
 	}
 }
 
-// TestManyAtOnce lets clients, people and queries do as they like on many goroutines, and then rest: all subscribers
-// hold the live set, and the figures are right.
-func TestManyAtOnce(t *testing.T) {
+// TestConcurrentSubscribersEndInSync runs clients, operators and queries concurrently. Afterwards, all
+// subscribers must have the latest views, and the counters must be correct.
+func TestConcurrentSubscribersEndInSync(t *testing.T) {
 	w := newTestRegistry(t, Config{Delay: 5 * time.Millisecond, EmptyServiceTTL: 20 * time.Millisecond, MaxHistories: 200})
 	stop := w.run()
 	keys := make([]Key, 12)
@@ -74,12 +74,12 @@ func TestManyAtOnce(t *testing.T) {
 			for step := range steps {
 				k := keys[random.IntN(len(keys))]
 				i := at(random.IntN(40))
-				i.IP = fmt.Sprint("10.0.", n%2, ".1") // two goroutines meet at each
+				i.IP = fmt.Sprint("10.0.", n%2, ".1") // several goroutines share each address
 				i.Enabled = random.IntN(4) > 0
 				i.Weight = float64(random.IntN(3))
 				switch c := random.IntN(24); {
 				case c == 0 || len(own) == 0:
-					e := &asyncClient{wake: make(chan struct{}, 1), holds: make(map[Key]*View)}
+					e := &asyncClient{wake: make(chan struct{}, 1), views: make(map[Key]*View)}
 					e.session = w.Open(Client{ID: fmt.Sprint(n, "-", step)}, e)
 					own = append(own, e)
 					mu.Lock()
@@ -116,15 +116,15 @@ func TestManyAtOnce(t *testing.T) {
 					v, err := e.session.Subscribe(k, "")
 					check(t, err)
 					e.mu.Lock()
-					if old := e.holds[k]; old == nil || v.LastRefMs >= old.LastRefMs {
-						e.holds[k] = v
+					if old := e.views[k]; old == nil || v.LastRefMs >= old.LastRefMs {
+						e.views[k] = v
 					}
 					e.mu.Unlock()
 				case c == 15:
 					e := own[random.IntN(len(own))]
 					e.session.Unsubscribe(k)
 					e.mu.Lock()
-					delete(e.holds, k)
+					delete(e.views, k)
 					e.mu.Unlock()
 				case c == 16:
 					check(t, w.HTTP.Register(alice, k, i))
@@ -142,10 +142,10 @@ func TestManyAtOnce(t *testing.T) {
 						t.Error(err)
 					}
 				case c == 21:
-					if err := w.RegisterPersistent(t.Context(), alice, key(fmt.Sprint("lasting", random.IntN(3))), i); err != nil {
+					if err := w.RegisterPersistent(t.Context(), alice, key(fmt.Sprint("persistent", random.IntN(3))), i); err != nil {
 						t.Error(err)
 					}
-					_, err := w.DeregisterPersistent(t.Context(), alice, key(fmt.Sprint("lasting", random.IntN(3))), i.IP, i.Port)
+					_, err := w.DeregisterPersistent(t.Context(), alice, key(fmt.Sprint("persistent", random.IntN(3))), i.IP, i.Port)
 					check(t, err)
 				case c == 22:
 					w.CloseClient(fmt.Sprint(i.IP, ":", i.Port, "#true"), "sent away by alice")
@@ -166,13 +166,13 @@ func TestManyAtOnce(t *testing.T) {
 	working.Wait()
 	eventually(t, func() error {
 		if s := w.Stats(); s.PendingClients != 0 || s.Dirty != 0 {
-			return fmt.Errorf("somebody is owed something: %+v", s)
+			return fmt.Errorf("pushes are still pending: %+v", s)
 		}
 		for e := range live {
 			state, _ := w.Queries.ClientOf(e.session.Client().ID)
 			for _, x := range state.Subscribed {
-				if now, v := w.Lookup(x.Key, Query{}), e.holding(x.Key); v == nil || viewText(now) != viewText(v) {
-					return fmt.Errorf("%s holds of %s\n%+v, not\n%s", state.ID, x.Key, v, viewText(now))
+				if now, v := w.Lookup(x.Key, Query{}), e.view(x.Key); v == nil || viewText(now) != viewText(v) {
+					return fmt.Errorf("%s has for %s\n%+v, not\n%s", state.ID, x.Key, v, viewText(now))
 				}
 			}
 		}
@@ -187,13 +187,13 @@ func TestManyAtOnce(t *testing.T) {
 	serving.Wait()
 }
 
-func (e *asyncClient) holding(k Key) *View {
+func (e *asyncClient) view(k Key) *View {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.holds[k]
+	return e.views[k]
 }
 
-// eventually fails unless a condition comes true: until it does, it returns what is still wrong.
+// eventually calls condition until it returns nil, and fails with its last error after 30 s.
 func eventually(t *testing.T, condition func() error) {
 	t.Helper()
 	err := condition()

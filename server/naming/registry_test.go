@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestWhatAConnectionRegisteredLivesAsLongAsIt(t *testing.T) {
+func TestInstancesAreRemovedWithTheirConnection(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	k := key("orders")
 	one, _ := w.connect("1")
@@ -22,7 +22,7 @@ func TestWhatAConnectionRegisteredLivesAsLongAsIt(t *testing.T) {
 	two.Close("test")
 	w.expect(k, Query{}, "8081 ")
 	if !one.Deregister(k) || one.Deregister(k) {
-		t.Error("deregistered once, it was there once")
+		t.Error("only the first Deregister must report an instance")
 	}
 	w.expect(k, Query{}, "")
 	if v := w.Lookup(k, Query{}); !v.Exists {
@@ -33,11 +33,11 @@ func TestWhatAConnectionRegisteredLivesAsLongAsIt(t *testing.T) {
 	}
 	want := []EventKind{ServiceAppeared, InstanceUp, InstanceUp, InstanceUp, InstanceUp, InstanceRemoved, InstanceRemoved, InstanceRemoved, InstanceRemoved, ServiceGone}
 	if got := w.takeEventKinds(); !slices.Equal(got, want) {
-		t.Errorf("told %v, want %v", got, want)
+		t.Errorf("events %v, want %v", got, want)
 	}
 }
 
-func TestSubscribersAreToldOfEachChangeMerged(t *testing.T) {
+func TestChangesAreCoalescedAndRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -59,13 +59,13 @@ func TestSubscribersAreToldOfEachChangeMerged(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 		if d := time.Since(start); d < 100*time.Millisecond || d > 105*time.Millisecond {
-			t.Errorf("told after %v", d)
+			t.Errorf("notified after %v", d)
 		}
 		got := sub.TakePending(nil, 10)
 		if len(got) != 1 || portsText(got[0].View) != "4 " || got[0].Attempt != 1 {
 			t.Fatalf("took %+v", got)
 		}
-		// Not acknowledged for 5 s, it is told again; refused, after a second.
+		// A push is retried after 5 s without an acknowledgement, and 1 s after a failure.
 		n.n.Store(0)
 		time.Sleep(6 * time.Second)
 		if got = sub.TakePending(nil, 10); n.n.Load() == 0 || len(got) != 1 || got[0].Attempt != 2 {
@@ -80,7 +80,7 @@ func TestSubscribersAreToldOfEachChangeMerged(t *testing.T) {
 		n.n.Store(0)
 		time.Sleep(time.Minute)
 		if n.n.Load() != 0 || len(sub.TakePending(nil, 10)) != 0 {
-			t.Error("told again though it was acknowledged")
+			t.Error("notified again although it was acknowledged")
 		}
 	})
 }

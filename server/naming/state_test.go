@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )
 
-// anyCommand draws a command over few names, so that they meet.
+// anyCommand draws a command. It uses few names, so that commands affect each other.
 func anyCommand(t *rapid.T) journal.Command {
 	pick := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(t, label) }
 	k := &namingpb.Key{Namespace: "public", Group: pick("group", "g", "h"), Name: pick("name", "a", "b")}
@@ -67,13 +67,13 @@ func anyCommand(t *rapid.T) journal.Command {
 	return journal.Command{Kind: kind, Body: body}
 }
 
-// TestDecisionsAreTheSameOnEachNode gives two states the same commands, and a third, that is loaded half way from
-// what the changes made of rows: all three decide alike and hold the same.
-func TestDecisionsAreTheSameOnEachNode(t *testing.T) {
+// TestDecideIsDeterministic runs the same commands on two states, and on a third that is loaded from
+// rows halfway. All must make the same decisions and end with the same rows.
+func TestDecideIsDeterministic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := newTestRegistry(t, longAgo)
+		w := newTestRegistry(t, replayConfig)
 		a, b, late := w.state, NewState(), NewState()
-		rows := make(map[any]journal.Change) // as a database would hold them
+		rows := make(map[any]journal.Change) // simulates the database
 		commands := rapid.SliceOfN(rapid.Custom(anyCommand), 1, 60).Draw(t, "commands")
 		half := rapid.IntRange(0, len(commands)-1).Draw(t, "half")
 		for i, cmd := range commands {
@@ -115,15 +115,15 @@ func TestDecisionsAreTheSameOnEachNode(t *testing.T) {
 			t.Fatal("the states differ")
 		}
 		if len(rows) != len(a.Rows()) {
-			t.Fatalf("%d rows, %d are held", len(rows), len(a.Rows()))
+			t.Fatalf("%d rows, %d in memory", len(rows), len(a.Rows()))
 		}
 		for _, c := range a.Rows() {
 			if !reflect.DeepEqual(c, rows[rowKey(c)]) {
-				t.Fatalf("held %+v, the row is %+v", c, rows[rowKey(c)])
+				t.Fatalf("memory has %+v, the row is %+v", c, rows[rowKey(c)])
 			}
 		}
 		w.checkConsistent(t, "after commands")
-		// A restored snapshot takes the place of all.
+		// A restored snapshot replaces the whole state.
 		next := NewState()
 		for _, cmd := range rapid.SliceOfN(rapid.Custom(anyCommand), 0, 20).Draw(t, "other commands") {
 			if _, _, err := next.Decide(cmd); err != nil {
@@ -133,9 +133,9 @@ func TestDecisionsAreTheSameOnEachNode(t *testing.T) {
 		want := next.Rows()
 		a.Replace(next)
 		w.takeEventKinds()
-		a.Replace(copyState(a)) // the same once more is no news
+		a.Replace(copyState(a)) // an identical snapshot emits no events
 		if got := w.takeEventKinds(); len(got) != 0 {
-			t.Fatalf("told %v", got)
+			t.Fatalf("events %v", got)
 		}
 		if !reflect.DeepEqual(a.Rows(), want) {
 			t.Fatal("the state was not replaced")
@@ -144,7 +144,7 @@ func TestDecisionsAreTheSameOnEachNode(t *testing.T) {
 	})
 }
 
-// copyState returns a state with copies of what is held.
+// copyState returns a new state with copies of all rows.
 func copyState(s *State) *State {
 	again := NewState()
 	for _, c := range s.Rows() {
@@ -169,7 +169,7 @@ func copyState(s *State) *State {
 	return again
 }
 
-// beforeOf returns the change that makes what c changes.
+// beforeOf returns a change that creates the row as it was before c.
 func beforeOf(c journal.Change) journal.Change {
 	switch c := c.(type) {
 	case InstanceChange:
@@ -186,10 +186,10 @@ func beforeOf(c journal.Change) journal.Change {
 	return nil
 }
 
-// longAgo is for commands whose times are not now.
-var longAgo = Config{IsCurrent: func() bool { return false }}
+// replayConfig is for commands with timestamps in the past.
+var replayConfig = Config{IsCurrent: func() bool { return false }}
 
-// checkConsistent compares what the registry shows with the state that it serves.
+// checkConsistent compares the registry's query results with its durable state.
 func (w *testRegistry) checkConsistent(t *rapid.T, when string) {
 	n := 0
 	for _, c := range w.state.Rows() {
@@ -216,7 +216,7 @@ func (w *testRegistry) checkConsistent(t *rapid.T, when string) {
 	w.checkCounters(t)
 }
 
-func TestACommandThatCannotBeReadIsAnError(t *testing.T) {
+func TestDecideRejectsMalformedCommands(t *testing.T) {
 	s := NewState()
 	for _, cmd := range []journal.Command{{Kind: KindRegister, Body: []byte{0xff}}, {Kind: KindAdopt + 1}, {Kind: 100}} {
 		if _, _, err := s.Decide(cmd); err == nil {
@@ -255,7 +255,7 @@ func FuzzDecide(f *testing.F) {
 	})
 }
 
-func TestServicesAreDescribedAndRemoved(t *testing.T) {
+func TestCreateAndRemoveService(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx, k := t.Context(), key("orders")
 	w.must(w.Commands.CreateService(ctx, alice, Service{Key: k, ProtectThreshold: 0.5, Metadata: Metadata{{"b", "2"}, {"a", "1"}}}))
@@ -266,7 +266,7 @@ func TestServicesAreDescribedAndRemoved(t *testing.T) {
 		t.Errorf("updated: %v", err)
 	}
 	c, _ := w.connect("1")
-	sub, _ := w.connect("2") // with whom the service is not forgotten
+	sub, _ := w.connect("2") // a subscriber keeps the service in memory
 	if _, err := sub.Subscribe(k, ""); err != nil {
 		t.Fatal(err)
 	}
@@ -300,7 +300,7 @@ func TestServicesAreDescribedAndRemoved(t *testing.T) {
 	}
 }
 
-func TestHealthIsSetByHandOnlyWhereNothingProbes(t *testing.T) {
+func TestSetHealthRequiresDisabledProbes(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx, k, id := t.Context(), key("db"), InstanceID{IP: "10.0.0.1", Port: 1}
 	w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
@@ -322,7 +322,7 @@ func TestHealthIsSetByHandOnlyWhereNothingProbes(t *testing.T) {
 	}
 }
 
-func TestInstancesAreHealthyOnceNothingProbesThem(t *testing.T) {
+func TestDisablingProbesMakesInstancesHealthy(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx, k := t.Context(), key("db")
 	down := func(port int, cluster string) {
@@ -339,7 +339,7 @@ func TestInstancesAreHealthyOnceNothingProbesThem(t *testing.T) {
 	w.expect(k, Query{}, "1 2 3- ")
 }
 
-func TestAnInstanceOfEitherKindIsDeregistered(t *testing.T) {
+func TestDeregisterEitherRemovesBothKinds(t *testing.T) {
 	ctx := t.Context()
 	for _, ephemeral := range []bool{true, false} {
 		for _, first := range []bool{true, false} {
@@ -361,7 +361,7 @@ func TestAnInstanceOfEitherKindIsDeregistered(t *testing.T) {
 	}
 }
 
-func TestWhatIsLoadedIsNoNews(t *testing.T) {
+func TestLoadEmitsNoEvents(t *testing.T) {
 	w := newTestRegistry(t, Config{Node: "n"})
 	k := key("db")
 	w.must(w.RegisterPersistent(t.Context(), alice, k, at(1)))
@@ -374,14 +374,14 @@ func TestWhatIsLoadedIsNoNews(t *testing.T) {
 	}
 	again.expect(k, Query{}, "1 ")
 	if got := again.takeEventKinds(); len(got) != 0 {
-		t.Errorf("told %v", got)
+		t.Errorf("events %v", got)
 	}
 	y := again.Queries.Diagnose(k, InstanceID{"10.0.0.1", 1, "DEFAULT"})
 	if len(y.Notes) != 1 || y.Notes[0].AtMs != 1234 || y.Notes[0].By != "alice (10.9.9.9)" {
 		t.Errorf("%+v", y)
 	}
 	if again.CloseClient("10.0.0.1:1#false", "x") {
-		t.Error("closed what is persistent")
+		t.Error("closed a persistent client")
 	}
 	var found []string
 	again.Queries.Each(func(k Key) bool { found = append(found, k.Name); return true })

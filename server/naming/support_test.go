@@ -14,7 +14,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// memoryJournal is a journal that decides at once.
+// memoryJournal applies commands immediately, in memory.
 type memoryJournal struct {
 	mu    sync.Mutex
 	state *State
@@ -30,7 +30,7 @@ func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.
 	return journal.Result{Index: uint64(len(d.log)), Outcome: out}, err
 }
 
-// testRegistry is a registry with its journal, and what it told of.
+// testRegistry is a registry with an in-memory journal and a record of its events.
 type testRegistry struct {
 	*Registry
 	t       tester
@@ -41,7 +41,7 @@ type testRegistry struct {
 	appeared map[Key]bool
 }
 
-// tester is what tests and properties have in common.
+// tester has the methods that testing.T and rapid.T share.
 type tester interface {
 	Helper()
 	Fatal(...any)
@@ -64,7 +64,7 @@ func newTestRegistry(t tester, c Config) *testRegistry {
 	return w
 }
 
-// run runs the registry; the function returned ends it.
+// run starts Registry.Run and returns a function that stops it.
 func (w *testRegistry) run() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -75,7 +75,7 @@ func (w *testRegistry) run() (stop func()) {
 	return func() { cancel(); <-done }
 }
 
-// takeEventKinds returns the kinds of the events since the last call that are about an instance or service.
+// takeEventKinds returns the kinds of the events since the last call.
 func (w *testRegistry) takeEventKinds() (kinds []EventKind) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -93,20 +93,20 @@ func (w *testRegistry) must(err error) {
 	}
 }
 
-// mustRemove is must for what takes something away.
+// mustRemove is like must, for functions that also report whether they removed something.
 func (w *testRegistry) mustRemove(_ bool, err error) {
 	w.t.Helper()
 	w.must(err)
 }
 
-// notificationCounter counts how often it was told.
+// notificationCounter counts the calls of Notify.
 type notificationCounter struct{ n atomic.Int64 }
 
 func (o *notificationCounter) Notify() { o.n.Add(1) }
 
 func key(name string) Key { return Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: name} }
 
-// at is a healthy instance of a port.
+// at returns a healthy instance with the given port.
 func at(port int) Instance {
 	return Instance{IP: "10.0.0.1", Port: port, Weight: 1, Healthy: true, Enabled: true}
 }
@@ -118,7 +118,8 @@ func (w *testRegistry) connect(id string) (*Session, *notificationCounter) {
 	return w.Open(Client{ID: id, IP: "10.0.0.1", SDK: "Nacos-Java-Client:v2.3.2"}, n), n
 }
 
-// portsText returns what a view shows as text: each port, with what is not usual of it.
+// portsText returns the ports of a view. "-" marks an unhealthy instance, "x" a disabled one, and "!" a
+// protected view.
 func portsText(v *View) string {
 	text := ""
 	for _, h := range v.Hosts {

@@ -2,12 +2,12 @@ package naming
 
 import "testing"
 
-// put is what Nacos' PUT of an instance lays over it.
+// put returns the patch for a PUT of an instance through the Nacos API.
 func put(i Instance, enabled bool) Patch {
 	return Patch{Enabled: &enabled, Weight: &i.Weight, Metadata: i.Metadata, ReplaceMetadata: true, Temporary: true}
 }
 
-func TestOnlineWithTheRegisteredValuesLeavesNoOverride(t *testing.T) {
+func TestRestoringRegisteredValuesRemovesOverride(t *testing.T) {
 	ctx, k := t.Context(), key("s")
 	i := at(1)
 	i.Metadata = Metadata{{"zone", "a"}}
@@ -28,12 +28,12 @@ func TestOnlineWithTheRegisteredValuesLeavesNoOverride(t *testing.T) {
 		t.Errorf("another weight is not kept: %+v", o)
 	}
 	off := false
-	w.must(w.Overrides.Set(ctx, alice, k, i.Of(), Patch{Enabled: &off})) // an operator's
+	w.must(w.Overrides.Set(ctx, alice, k, i.Of(), Patch{Enabled: &off})) // set by an operator
 	w.must(w.Overrides.Set(ctx, alice, k, i.Of(), Patch{Metadata: i.Metadata, Temporary: true}))
 	w.expect(k, Query{Disabled: true}, "1x ")
 }
 
-func TestTheNextInstanceAtAnAddressDoesNotGetWhatWasLaidOverTheLast(t *testing.T) {
+func TestNextInstanceDoesNotInheritTemporaryOverride(t *testing.T) {
 	ctx, k := t.Context(), key("s")
 	i := at(1)
 	register := func(w *testRegistry, c *Session) { w.must(c.Register(k, i)) }
@@ -57,7 +57,7 @@ func TestTheNextInstanceAtAnAddressDoesNotGetWhatWasLaidOverTheLast(t *testing.T
 			if got := w.Instance(k, i.Of()); got.Weight != 0 {
 				t.Fatalf("%+v", got)
 			}
-			x.register(w, c) // the same instance: it stays
+			x.register(w, c) // the same instance keeps the override
 			if got := w.Instance(k, i.Of()); got.Weight != 0 {
 				t.Errorf("registered again: %+v", got)
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-func TestADescribedClusterGoesAfterItsService(t *testing.T) {
+func TestClusterSettingsExpireAfterService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -20,33 +20,33 @@ func TestADescribedClusterGoesAfterItsService(t *testing.T) {
 			_ = w.Overrides.Tidy(ctx)
 		}()
 		k, checker := key("s"), Checker{Type: CheckHTTP, Path: "/health"}
-		come := func() {
+		register := func() {
 			w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
 			w.must(w.Commands.SetCluster(ctx, alice, Cluster{Key: k, Checker: checker}))
 		}
-		leave := func() { w.mustRemove(w.DeregisterPersistent(ctx, alice, k, "10.0.0.1", 1)) }
-		come()
+		deregister := func() { w.mustRemove(w.DeregisterPersistent(ctx, alice, k, "10.0.0.1", 1)) }
+		register()
 		if c := w.state.Cluster(k, "DEFAULT"); !c.UseInstancePort {
-			t.Error("nobody said at which port it is asked, and that is not the instance's")
+			t.Error("without a check port, the instance's port must be used")
 		}
 		time.Sleep(30 * 24 * time.Hour)
-		leave()
+		deregister()
 		time.Sleep(24 * time.Hour)
 		w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
 		if w.state.Cluster(k, "DEFAULT").Checker != checker {
-			t.Error("it is forgotten while the service is away for a day")
+			t.Error("the settings were deleted after one day without the service")
 		}
-		leave()
+		deregister()
 		time.Sleep(8 * 24 * time.Hour)
 		if rows := w.state.Rows(); len(rows) != 0 {
 			t.Errorf("%+v are left", rows)
 		}
-		// Who does not want to wait removes the service, though it is gone.
-		come()
-		leave()
+		// Removing the service deletes the settings at once, even if it has no instances left.
+		register()
+		deregister()
 		time.Sleep(time.Hour)
 		if w.Exists(k) {
-			t.Error("it is there")
+			t.Error("the empty service still exists")
 		}
 		w.must(w.Commands.RemoveService(ctx, alice, k))
 		if rows := w.state.Rows(); len(rows) != 0 {
@@ -60,9 +60,9 @@ func TestADescribedClusterGoesAfterItsService(t *testing.T) {
 	})
 }
 
-// Spring Cloud says over the API of Nacos that an instance is down, and goes; a pod that gets its address later is
-// another one.
-func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
+// Spring Cloud marks an instance as down through the Nacos API before it stops. A later pod with the same
+// address must not inherit this.
+func TestTemporaryOverrideExpiresSoonAfterInstance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -74,13 +74,13 @@ func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
 		}()
 		k, id, off, weight := key("s"), InstanceID{IP: "10.0.0.1", Port: 1, Cluster: "DEFAULT"}, false, 3.0
 		down := Patch{Enabled: &off, Weight: &weight, Metadata: MetadataOf(map[string]string{"pod": "old"}), ReplaceMetadata: true, Temporary: true}
-		// away lets the instance go for a time, and returns whether it is enabled when it is there again.
-		away := func(d time.Duration) bool {
+		// enabledAfter removes the instance for d, and reports whether it is enabled after it registers again.
+		enabledAfter := func(d time.Duration) bool {
 			c, _ := w.connect("1")
 			w.must(c.Register(k, at(1)))
-			time.Sleep(time.Hour) // it stays as long as the instance
+			time.Sleep(time.Hour) // the override lasts as long as the instance
 			if i := w.Instance(k, id); i.Enabled {
-				t.Error("it is forgotten while the instance is there")
+				t.Error("the override was deleted while the instance is registered")
 			}
 			c.Close("test")
 			time.Sleep(d)
@@ -92,10 +92,10 @@ func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
 		c, _ := w.connect("1")
 		w.must(c.Register(k, at(1)))
 		w.must(w.Overrides.Set(ctx, alice, k, id, down))
-		if away(30 * time.Second) {
-			t.Error("it is forgotten at once")
+		if enabledAfter(30 * time.Second) {
+			t.Error("the override was deleted too early")
 		}
-		if !away(70 * time.Second) {
+		if !enabledAfter(70 * time.Second) {
 			t.Error("the next instance at the address is disabled")
 		}
 		if n := len(w.state.Rows()); n != 0 {
@@ -105,19 +105,19 @@ func TestWhatIsBriefGoesSoonAfterTheInstance(t *testing.T) {
 		w.must(c.Register(k, at(1)))
 		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Enabled: &off}))
 		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Metadata: Metadata{{"a", "b"}}, Temporary: true}))
-		if away(24 * time.Hour) {
-			t.Error("what an operator said is forgotten")
+		if enabledAfter(24 * time.Hour) {
+			t.Error("the operator's override was deleted")
 		}
 		w.must(w.Overrides.Set(ctx, alice, k, id, down))
-		if away(24 * time.Hour) {
-			t.Error("what an operator took offline is back after the application said so itself")
+		if enabledAfter(24 * time.Hour) {
+			t.Error("a temporary override removed the operator's offline override")
 		}
 		w.mustRemove(w.Overrides.Clear(ctx, alice, k, id))
 		w.must(w.Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
 		w.must(w.Overrides.Set(ctx, alice, k, id, down))
 		w.mustRemove(w.Overrides.StopDrain(ctx, alice, k, id))
-		if !away(70 * time.Second) {
-			t.Error("what replaced it stays")
+		if !enabledAfter(70 * time.Second) {
+			t.Error("the temporary override that replaced a permanent one did not expire")
 		}
 		cancel()
 		<-done

@@ -13,7 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// hosts makes instances of ports 1, 2, …: each letter h is healthy, u unhealthy, d healthy and disabled.
+// hosts returns one instance per letter, with ports 1, 2, …: h is healthy, u unhealthy, and d healthy but
+// disabled.
 func hosts(text string) (list []Instance) {
 	for n, c := range text {
 		i := at(n + 1)
@@ -23,7 +24,7 @@ func hosts(text string) (list []Instance) {
 	return list
 }
 
-func TestWhatIsSelected(t *testing.T) {
+func TestLookupFiltersAndProtectsInstances(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
 		hosts     string
@@ -33,9 +34,9 @@ func TestWhatIsSelected(t *testing.T) {
 		want      string
 	}{
 		{"all that are enabled", "hud", false, 0, Query{}, "1 2- "},
-		{"for operators the disabled, too", "hud", false, 0, Query{Disabled: true}, "1 2- 3x "},
-		{"the healthy alone", "hud", false, 0, Query{HealthyOnly: true}, "1 "},
-		{"a service that nobody described is not protected", "uu", false, 0, Query{}, "1- 2- "},
+		{"including disabled instances", "hud", false, 0, Query{Disabled: true}, "1 2- 3x "},
+		{"only healthy instances", "hud", false, 0, Query{HealthyOnly: true}, "1 "},
+		{"a service without settings is not protected", "uu", false, 0, Query{}, "1- 2- "},
 		{"threshold 0 and one healthy", "uuh", true, 0, Query{}, "1- 2- 3 "},
 		{"threshold 0 and none healthy: all are shown as healthy", "uu", true, 0, Query{}, "1 2 !"},
 		{"a negative threshold is 0", "uu", true, -1, Query{}, "1 2 !"},
@@ -45,8 +46,8 @@ func TestWhatIsSelected(t *testing.T) {
 		{"protection works on what healthyOnly left", "hu", true, 0.9, Query{HealthyOnly: true}, "1 "},
 		{"threshold 1 and all healthy", "hh", true, 1, Query{}, "1 2 !"},
 		{"no healthy host and healthyOnly: nothing, unprotected", "uu", true, 1, Query{HealthyOnly: true}, ""},
-		{"operators see what is, not what is protected", "uu", true, 1, Query{Disabled: true}, "1- 2- "},
-		{"a third, as Nacos' floats have it", "huu", true, 1.0 / 3, Query{}, "1 2 3 !"},
+		{"operators see the real health", "uu", true, 1, Query{Disabled: true}, "1- 2- "},
+		{"a third, with the float precision of Nacos", "huu", true, 1.0 / 3, Query{}, "1 2 3 !"},
 	} {
 		w := newTestRegistry(t, Config{})
 		c, _ := w.connect("1")
@@ -60,7 +61,7 @@ func TestWhatIsSelected(t *testing.T) {
 	}
 }
 
-func TestClustersAreSelectedByAList(t *testing.T) {
+func TestLookupFiltersByClusters(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	c, _ := w.connect("1")
 	list := hosts("hhh")
@@ -74,7 +75,7 @@ func TestClustersAreSelectedByAList(t *testing.T) {
 	}
 }
 
-func TestALabelSelectorShowsEachClientItsOwn(t *testing.T) {
+func TestLabelSelectorMatchesClientLabels(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	c, _ := w.connect("1")
 	list := hosts("hhh")
@@ -138,7 +139,7 @@ func FuzzSelector(f *testing.F) {
 	})
 }
 
-func TestAViewIsSharedUntilItLooksDifferent(t *testing.T) {
+func TestViewIsReusedUntilItChanges(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	k := key("s")
 	c, _ := w.connect("1")
@@ -178,12 +179,12 @@ func TestAViewIsSharedUntilItLooksDifferent(t *testing.T) {
 	}
 }
 
-func TestTimesOfAServiceGrow(t *testing.T) {
+func TestLastRefMsIncreases(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	k := key("s")
 	c, _ := w.connect("1")
 	last := int64(0)
-	for n := range 5000 { // faster than a ms each
+	for n := range 5000 { // more than one change per millisecond
 		w.must(c.Register(k, at(n)))
 		v := w.Lookup(k, Query{})
 		if v.LastRefMs <= last || v.LastRefMs >= 1<<53 {
@@ -198,7 +199,7 @@ func TestTimesOfAServiceGrow(t *testing.T) {
 	}
 	w.must(c.Register(k, at(1)))
 	if v := w.Lookup(k, Query{}); v.LastRefMs <= last {
-		t.Errorf("anew: %d after %d", v.LastRefMs, last)
+		t.Errorf("recreated: %d after %d", v.LastRefMs, last)
 	}
 }
 
@@ -212,7 +213,7 @@ func TestInstanceIDs(t *testing.T) {
 	}
 }
 
-func TestMetadataLaysOver(t *testing.T) {
+func TestMetadataMerge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		maps := rapid.MapOf(rapid.SampledFrom([]string{"", "a", "b", "c", "d"}), rapid.String())
 		a, b := maps.Draw(t, "a"), maps.Draw(t, "b")
@@ -239,14 +240,14 @@ func TestMetadataLaysOver(t *testing.T) {
 				t.Fatalf("%q is %q", k, got)
 			}
 		}
-		twice := append(slices.Clone(MetadataOf(b)), MetadataOf(a)...) // in no order, keys twice: the last counts
+		twice := append(slices.Clone(MetadataOf(b)), MetadataOf(a)...) // unsorted, with duplicate keys: the last one wins
 		if in := newInterner(); !in.metadata(twice).equal(over) || !in.metadata(over).equal(over) {
 			t.Fatalf("%v became %v", twice, in.metadata(twice))
 		}
 	})
 }
 
-func TestBadInstancesAreRefused(t *testing.T) {
+func TestInvalidInstancesAreRejected(t *testing.T) {
 	w := newTestRegistry(t, Config{MaxMetadata: 1024})
 	c, _ := w.connect("1")
 	big := Metadata{{"k", string(bytes.Repeat([]byte("x"), 1024))}}
@@ -272,7 +273,7 @@ func TestBadInstancesAreRefused(t *testing.T) {
 		tt.change(&i)
 		for how, err := range map[string]error{
 			"a connection": c.Register(key("s"), i), "a batch": c.RegisterBatch(key("s"), []Instance{at(2), i}),
-			"HTTP": w.HTTP.Register(alice, key("s"), i), "for good": w.RegisterPersistent(t.Context(), alice, key("s"), i),
+			"HTTP": w.HTTP.Register(alice, key("s"), i), "persistently": w.RegisterPersistent(t.Context(), alice, key("s"), i),
 		} {
 			if fault.CodeOf(err) != tt.code || fault.KindOf(err) != fault.Invalid {
 				t.Errorf("%s by %s: %v", tt.name, how, err)
@@ -289,11 +290,11 @@ func TestBadInstancesAreRefused(t *testing.T) {
 		t.Errorf("no group: %v", err)
 	}
 	if w.counts.services.Load() != 0 || w.Stats().HeartbeatClients != 0 || len(w.journal.log) != 0 || len(w.takeEventKinds()) != 0 {
-		t.Errorf("what was refused left something: %+v", w.Stats())
+		t.Errorf("rejected requests left state behind: %+v", w.Stats())
 	}
 }
 
-func TestALongListOfClustersIsAnsweredAsAShortOne(t *testing.T) {
+func TestLookupAcceptsLongClusterList(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	c, _ := w.connect("1")
 	k := key("s")

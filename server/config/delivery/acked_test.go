@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-func TestHowLongAnAcknowledgementTookIsTold(t *testing.T) {
+func TestAckLatencyIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		var took []time.Duration
 		w.cfg.Acked = func(d time.Duration) { took = append(took, d) }
 		defer run(w)()
@@ -24,10 +24,10 @@ func TestHowLongAnAcknowledgementTookIsTold(t *testing.T) {
 		w.set(k, "B")
 		second := s.TakePending(nil, 1)[0]
 		time.Sleep(time.Second)
-		s.Acked(k, first.Revision) // late: it is the second that is waited for
+		s.Acked(k, first.Revision) // late: the second revision is pending
 		s.PushFailed(k, second.Revision)
 		if want := []time.Duration{30 * time.Millisecond}; !slices.Equal(took, want) {
-			t.Errorf("took %v, not %v", took, want)
+			t.Errorf("latencies %v, want %v", took, want)
 		}
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// heap returns the bytes of the heap that are in use.
-func heap() uint64 {
+// heapBytes returns the size of the live heap.
+func heapBytes() uint64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats
@@ -19,8 +19,8 @@ func heap() uint64 {
 	return m.HeapAlloc
 }
 
-// held is a ledger over n configurations that all exist.
-func held(n int) (*Ledger, []config.Key, map[config.Key]*config.Item) {
+// populatedLedger returns a ledger with n existing configurations.
+func populatedLedger(n int) (*Ledger, []config.Key, map[config.Key]*config.Item) {
 	items := make(map[config.Key]*config.Item)
 	keys := make([]config.Key, n)
 	for i := range keys {
@@ -31,8 +31,7 @@ func held(n int) (*Ledger, []config.Key, map[config.Key]*config.Item) {
 	return l, keys, items
 }
 
-// TestWhatAListeningCosts holds the ledger to what it may take of memory for each pair of client and key.
-func TestWhatAListeningCosts(t *testing.T) {
+func TestMemoryPerSubscription(t *testing.T) {
 	for _, x := range []struct {
 		name                string
 		clients, keys, most int
@@ -49,13 +48,13 @@ func TestWhatAListeningCosts(t *testing.T) {
 			if !x.shared {
 				n *= x.clients
 			}
-			l, keys, items := held(n)
+			l, keys, items := populatedLedger(n)
 			sessions := make([]any, 0, x.clients)
 			clients := make([]Client, x.clients)
 			for i := range clients {
 				clients[i] = Client{ID: fmt.Sprint("1720000000000_10.0.0.1_", i), Transport: GRPC, IP: "10.0.0.1", Remote: fmt.Sprint("10.0.0.1:", i)}
 			}
-			n0 := heap()
+			n0 := heapBytes()
 			for i := range x.clients {
 				mine := keys
 				if !x.shared {
@@ -77,16 +76,16 @@ func TestWhatAListeningCosts(t *testing.T) {
 				for j, k := range mine {
 					ws[j] = Watch{Key: k, MD5: items[k].Formal.MD5}
 				}
-				s := l.Open(clients[i], nobody{})
+				s := l.Open(clients[i], discardNotifier{})
 				if _, err := s.Listen(ws); err != nil {
 					t.Fatal(err)
 				}
 				sessions = append(sessions, s)
 			}
-			each := int(heap()-n0) / (x.clients * x.keys)
+			each := int(heapBytes()-n0) / (x.clients * x.keys)
 			t.Logf("%d bytes for each client and key", each)
 			if each > x.most {
-				t.Errorf("%d bytes for each client and key, at most %d are wanted", each, x.most)
+				t.Errorf("%d bytes for each client and key, want at most %d", each, x.most)
 			}
 			runtime.KeepAlive(sessions)
 			runtime.KeepAlive(clients)
@@ -96,18 +95,18 @@ func TestWhatAListeningCosts(t *testing.T) {
 	}
 }
 
-type nobody struct{}
+type discardNotifier struct{}
 
-func (nobody) Notify() {}
+func (discardNotifier) Notify() {}
 
-// BenchmarkChanged is what the applying goroutine does for a configuration that 5,000 clients listen for.
+// BenchmarkChanged measures the work of the applying goroutine for one change.
 func BenchmarkChanged(b *testing.B) {
 	for _, n := range []int{1, 5000} {
 		b.Run(fmt.Sprint(n, " listeners"), func(b *testing.B) {
-			l, keys, _ := held(1)
+			l, keys, _ := populatedLedger(1)
 			sessions := make([]*Session, n)
 			for i := range sessions {
-				sessions[i] = l.Open(Client{ID: fmt.Sprint(i)}, nobody{})
+				sessions[i] = l.Open(Client{ID: fmt.Sprint(i)}, discardNotifier{})
 				if _, err := sessions[i].Listen([]Watch{{Key: keys[0], MD5: fmt.Sprintf("%032d", 0)}}); err != nil {
 					b.Fatal(err)
 				}
@@ -123,11 +122,11 @@ func BenchmarkChanged(b *testing.B) {
 	}
 }
 
-// BenchmarkDelivery is all that the ledger does for one change and one client: mark, take, acknowledge, listen.
+// BenchmarkDelivery measures one change for one client: mark, take, acknowledge and listen.
 func BenchmarkDelivery(b *testing.B) {
-	l, keys, items := held(1)
+	l, keys, items := populatedLedger(1)
 	k := keys[0]
-	s := l.Open(Client{ID: "1"}, nobody{})
+	s := l.Open(Client{ID: "1"}, discardNotifier{})
 	rev := uint64(1)
 	l.cfg.Revision = func() uint64 { return rev }
 	var pushes []Push

@@ -19,8 +19,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// world is a ledger with the configurations that it tells of.
-type world struct {
+// testLedger is a ledger with in-memory configurations and a record of its events.
+type testLedger struct {
 	*Ledger
 	mu       sync.RWMutex
 	items    map[config.Key]*config.Item
@@ -30,8 +30,8 @@ type world struct {
 	events  []Event
 }
 
-func newWorld(limit int64) *world {
-	w := &world{items: make(map[config.Key]*config.Item)}
+func newTestLedger(limit int64) *testLedger {
+	w := &testLedger{items: make(map[config.Key]*config.Item)}
 	w.Ledger = New(Config{Clock: clock.System{}, MaxListenings: limit, Revision: w.revision.Load, Item: w.item, Events: func(e Event) {
 		w.eventMu.Lock()
 		w.events = append(w.events, e)
@@ -40,14 +40,14 @@ func newWorld(limit int64) *world {
 	return w
 }
 
-func (w *world) item(k config.Key) *config.Item {
+func (w *testLedger) item(k config.Key) *config.Item {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
 	return w.items[k]
 }
 
-// set makes k hold the contents of those md5s, "" for none, and tells the ledger.
-func (w *world) set(k config.Key, formal string, grays ...*config.Gray) {
+// set replaces the MD5 and the canaries of k, and notifies the ledger. An empty MD5 means no formal content.
+func (w *testLedger) set(k config.Key, formal string, grays ...*config.Gray) {
 	rev := w.revision.Add(1)
 	var it *config.Item
 	if formal != "" || len(grays) > 0 {
@@ -65,7 +65,7 @@ func (w *world) set(k config.Key, formal string, grays ...*config.Gray) {
 	w.Changed(k, before, it)
 }
 
-func (w *world) kinds() (out []Kind) {
+func (w *testLedger) kinds() (out []Kind) {
 	w.eventMu.Lock()
 	defer w.eventMu.Unlock()
 	for _, e := range w.events {
@@ -74,7 +74,7 @@ func (w *world) kinds() (out []Kind) {
 	return out
 }
 
-func (w *world) lastEvent() Event {
+func (w *testLedger) lastEvent() Event {
 	w.eventMu.Lock()
 	defer w.eventMu.Unlock()
 	if len(w.events) == 0 {
@@ -83,16 +83,16 @@ func (w *world) lastEvent() Event {
 	return w.events[len(w.events)-1]
 }
 
-type owedCount struct{ n atomic.Int64 }
+type notificationCounter struct{ n atomic.Int64 }
 
-func (o *owedCount) Notify() { o.n.Add(1) }
+func (o *notificationCounter) Notify() { o.n.Add(1) }
 
 func key(id string) config.Key {
 	return config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: id}
 }
 
-func open(w *world, id, ip string) (*Session, *owedCount) {
-	n := &owedCount{}
+func open(w *testLedger, id, ip string) (*Session, *notificationCounter) {
+	n := &notificationCounter{}
 	return w.Open(Client{ID: id, Transport: GRPC, IP: ip, Remote: ip + ":1", App: "shop", SDK: "go"}, n), n
 }
 
@@ -109,7 +109,7 @@ func listen(t *testing.T, s *Session, md5 string, keys ...config.Key) []int {
 	return changed
 }
 
-func only(t *testing.T, w *world, k config.Key) Listening {
+func onlyListener(t *testing.T, w *testLedger, k config.Key) Listening {
 	t.Helper()
 	all := w.ListeningsOfConfig(k)
 	if len(all) != 1 {
@@ -118,8 +118,8 @@ func only(t *testing.T, w *world, k config.Key) Listening {
 	return all[0]
 }
 
-func TestAListenSaysWhatDiffers(t *testing.T) {
-	w := newWorld(0)
+func TestListenReturnsChangedKeys(t *testing.T) {
+	w := newTestLedger(0)
 	w.set(key("a"), "A")
 	s, _ := open(w, "1", "10.0.0.1")
 	defer s.Close()
@@ -131,12 +131,12 @@ func TestAListenSaysWhatDiffers(t *testing.T) {
 		watch   Watch
 		changed bool
 	}{
-		{"what it has is right", Watch{Key: key("a"), MD5: "A"}, false},
-		{"what it has is old", Watch{Key: key("a"), MD5: "old"}, true},
-		{"it has nothing of what is there", Watch{Key: key("a")}, true},
-		{"it has nothing of what is missing", Watch{Key: key("none")}, false},
-		{"it sends no md5 of what is missing", Watch{Key: key("none"), NoMD5: true}, true},
-		{"it has something of what is missing", Watch{Key: key("none"), MD5: "x"}, true},
+		{"current MD5", Watch{Key: key("a"), MD5: "A"}, false},
+		{"stale MD5", Watch{Key: key("a"), MD5: "old"}, true},
+		{"empty MD5 of an existing key", Watch{Key: key("a")}, true},
+		{"empty MD5 of a missing key", Watch{Key: key("none")}, false},
+		{"no MD5 of a missing key", Watch{Key: key("none"), NoMD5: true}, true},
+		{"stale MD5 of a missing key", Watch{Key: key("none"), MD5: "x"}, true},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			got, err := s.Listen([]Watch{x.watch})
@@ -147,8 +147,8 @@ func TestAListenSaysWhatDiffers(t *testing.T) {
 	}
 }
 
-func TestAChangeIsOwedUntilTheNextListenShowsIt(t *testing.T) {
-	w := newWorld(0)
+func TestChangeIsPendingUntilListenConfirmsIt(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	w.set(k, "A")
 	s, n := open(w, "1", "10.0.0.1")
@@ -159,28 +159,28 @@ func TestAChangeIsOwedUntilTheNextListenShowsIt(t *testing.T) {
 	}
 	w.set(k, "B")
 	if n.n.Load() != 1 {
-		t.Fatalf("told %d times that something is owed, want once", n.n.Load())
+		t.Fatalf("notified %d times, want once", n.n.Load())
 	}
 	got := s.TakePending(nil, 10)
 	if len(got) != 1 || got[0].Key != k || got[0].Revision != 2 || got[0].Attempt != 1 {
 		t.Fatalf("took %+v", got)
 	}
-	x := only(t, w, k)
+	x := onlyListener(t, w, k)
 	if x.State != Behind || x.MD5 != "A" || x.WantMD5 != "B" || x.PushedMs == 0 || x.SinceMs == 0 {
 		t.Errorf("after the push: %+v", x)
 	}
 	if now, before := w.CountBehindSince(x.SinceMs), w.CountBehindSince(x.SinceMs-1); now != 1 || before != 0 {
-		t.Errorf("%d are behind since then, %d for longer", now, before)
+		t.Errorf("%d stale since then, %d for longer; want 1 and 0", now, before)
 	}
 	s.Acked(k, 2)
-	if x := only(t, w, k); x.State != Behind || x.AckedMs == 0 {
-		t.Errorf("an acknowledgement alone is no proof: %+v", x)
+	if x := onlyListener(t, w, k); x.State != Behind || x.AckedMs == 0 {
+		t.Errorf("want stale and acknowledged, got: %+v", x)
 	}
 	if got := listen(t, s, "A", k); len(got) != 1 {
 		t.Error("a listen with the old md5 was answered with nothing changed")
 	}
 	listen(t, s, "B", k)
-	if x := only(t, w, k); x.State != InSync || x.MD5 != "B" || x.SinceMs != 0 || w.CountBehindSince(w.wall()) != 0 {
+	if x := onlyListener(t, w, k); x.State != InSync || x.MD5 != "B" || x.SinceMs != 0 || w.CountBehindSince(w.wall()) != 0 {
 		t.Errorf("after the listen: %+v", x)
 	}
 	if e := w.lastEvent(); e.Kind != ConfigInSync || e.InSync != 1 || e.Listeners != 1 || e.Revision != 2 || e.Key != k {
@@ -188,8 +188,8 @@ func TestAChangeIsOwedUntilTheNextListenShowsIt(t *testing.T) {
 	}
 }
 
-func TestChangesBetweenTwoPushesAreOne(t *testing.T) {
-	w := newWorld(0)
+func TestChangesBetweenPushesAreCoalesced(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	s, _ := open(w, "1", "10.0.0.1")
 	defer s.Close()
@@ -198,20 +198,20 @@ func TestChangesBetweenTwoPushesAreOne(t *testing.T) {
 	w.set(k, "B")
 	w.set(k, "C")
 	if got := s.TakePending(nil, 10); len(got) != 1 || got[0].Revision != 3 {
-		t.Errorf("took %+v, want the last alone", got)
+		t.Errorf("took %+v, want only the last revision", got)
 	}
-	w.set(k, "D") // while the push of C is under way
+	w.set(k, "D") // while the push of C is in flight
 	if got := s.TakePending(nil, 10); len(got) != 1 || got[0].Revision != 4 || got[0].Attempt != 1 {
 		t.Errorf("took %+v, want the new one", got)
 	}
 	s.Acked(k, 3) // late
-	if x := only(t, w, k); x.Revision != 4 || x.State != Behind {
+	if x := onlyListener(t, w, k); x.Revision != 4 || x.State != Behind {
 		t.Errorf("%+v", x)
 	}
 }
 
-func TestAChangeThatIsTakenBackBeforeAnybodyWasToldIsOwedToNobody(t *testing.T) {
-	w := newWorld(0)
+func TestChangeRevertedBeforePushIsDropped(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	w.set(k, "A")
 	s, _ := open(w, "1", "10.0.0.1")
@@ -226,12 +226,12 @@ func TestAChangeThatIsTakenBackBeforeAnybodyWasToldIsOwedToNobody(t *testing.T) 
 	s.TakePending(nil, 10)
 	w.set(k, "A") // now the client may have B
 	if got := s.TakePending(nil, 10); len(got) != 1 {
-		t.Error("the client was told of B and not of A again")
+		t.Error("the client was notified of B, but not of the return to A")
 	}
 }
 
-func TestAVariantIsOwedToWhomItIsFor(t *testing.T) {
-	w := newWorld(0)
+func TestCanaryNotifiesOnlyMatchingClients(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	w.set(k, "A")
 	one, n1 := open(w, "1", "10.0.0.1")
@@ -242,31 +242,31 @@ func TestAVariantIsOwedToWhomItIsFor(t *testing.T) {
 	listen(t, two, "A", k)
 	w.set(k, "A", &config.Gray{Key: k, Name: "beta", Rule: canary.BetaRule("10.0.0.2"), MD5: "G", Revision: 2})
 	if n1.n.Load() != 0 || n2.n.Load() != 1 {
-		t.Fatalf("told %d and %d, want 0 and 1", n1.n.Load(), n2.n.Load())
+		t.Fatalf("notified %d and %d times, want 0 and 1", n1.n.Load(), n2.n.Load())
 	}
 	two.TakePending(nil, 1)
 	listen(t, two, "G", k)
 	for _, x := range w.ListeningsOfConfig(k) {
 		if want := map[string]string{"1": "", "2": "beta"}[x.Client.ID]; x.Gray != want || x.State != InSync {
-			t.Errorf("%s sees the variant %q in state %s", x.Client.ID, x.Gray, x.State)
+			t.Errorf("%s gets canary %q in state %s", x.Client.ID, x.Gray, x.State)
 		}
 	}
 	w.set(k, "A")
 	if n1.n.Load() != 0 || n2.n.Load() != 2 {
-		t.Errorf("told %d and %d after the variant's end, want 0 and 2", n1.n.Load(), n2.n.Load())
+		t.Errorf("notified %d and %d times after the canary ended, want 0 and 2", n1.n.Load(), n2.n.Load())
 	}
 }
 
-func TestWhatIsNotConfirmedIsToldAgainEverMoreRarely(t *testing.T) {
+func TestUnconfirmedPushIsRetriedWithBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		stop := run(w)
 		defer stop()
 		k := key("a")
 		w.set(k, "A")
 		s, n := open(w, "1", "10.0.0.1")
 		listen(t, s, "A", k)
-		time.Sleep(time.Hour) // nothing is owed
+		time.Sleep(time.Hour) // nothing is pending
 		w.set(k, "B")
 		start := time.Now()
 		var at []time.Duration
@@ -275,7 +275,7 @@ func TestWhatIsNotConfirmedIsToldAgainEverMoreRarely(t *testing.T) {
 				for _, p := range s.TakePending(nil, 10) {
 					at = append(at, time.Since(start).Truncate(time.Second))
 					if p.Attempt != len(at) {
-						t.Fatalf("attempt %d is the %d.", p.Attempt, len(at))
+						t.Fatalf("attempt %d, want %d", p.Attempt, len(at))
 					}
 					if len(at) == 3 {
 						s.PushFailed(k, p.Revision)
@@ -288,14 +288,14 @@ func TestWhatIsNotConfirmedIsToldAgainEverMoreRarely(t *testing.T) {
 		}
 		want := []time.Duration{0, 1, 3, 7, 12, 17, 22, 27, 32, 37, 42, 47, 52, 57, 62, 92}
 		if len(at) < len(want) {
-			t.Fatalf("told after %v", at)
+			t.Fatalf("notified after %v", at)
 		}
 		for i := range want {
 			if d := at[i] - want[i]*time.Second; d < 0 || d > 3*time.Second {
-				t.Fatalf("told after %v, want about those seconds: %d", at, want)
+				t.Fatalf("notified after %v, want about these seconds: %d", at, want)
 			}
 		}
-		if x := only(t, w, k); x.State != Behind || x.Attempts != len(at) {
+		if x := onlyListener(t, w, k); x.State != Behind || x.Attempts != len(at) {
 			t.Errorf("%+v", x)
 		}
 		if sum := w.Summary(); sum.Behind != 1 || int(sum.Pushes) != len(at) || int(sum.Resent) != len(at)-1 || sum.GRPCClients != 1 {
@@ -305,7 +305,7 @@ func TestWhatIsNotConfirmedIsToldAgainEverMoreRarely(t *testing.T) {
 		n.n.Store(0)
 		time.Sleep(time.Hour)
 		if n.n.Load() != 0 {
-			t.Error("told again though the client has it")
+			t.Error("notified again although the client is in sync")
 		}
 		s.Close()
 		if got, want := fmt.Sprint(w.kinds()), fmt.Sprint([]Kind{ClientConnected, ClientBehind, ClientInSync, ConfigInSync, ClientGone}); got != want {
@@ -314,9 +314,9 @@ func TestWhatIsNotConfirmedIsToldAgainEverMoreRarely(t *testing.T) {
 	})
 }
 
-func TestAPushOfWhichNothingIsHeardIsRepeatedInTheEnd(t *testing.T) {
+func TestUnansweredPushIsRetriedAfterTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		defer run(w)()
 		k := key("a")
 		s, n := open(w, "1", "10.0.0.1")
@@ -330,19 +330,18 @@ func TestAPushOfWhichNothingIsHeardIsRepeatedInTheEnd(t *testing.T) {
 			}
 			time.Sleep(ackTimeout + time.Second)
 			if n.n.Load() == 0 {
-				t.Fatal("not told again")
+				t.Fatal("not retried")
 			}
 		}
-		if x := only(t, w, k); x.State != NeverAcked {
+		if x := onlyListener(t, w, k); x.State != NeverAcked {
 			t.Errorf("state %s", x.State)
 		}
 	})
 }
 
-// A steady stream of changes elsewhere must not keep back what is due.
-func TestRepetitionsComeInTimeWhileMuchChanges(t *testing.T) {
+func TestOtherChangesDoNotDelayRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		defer run(w)()
 		s, n := open(w, "1", "10.0.0.1")
 		defer s.Close()
@@ -359,14 +358,14 @@ func TestRepetitionsComeInTimeWhileMuchChanges(t *testing.T) {
 			time.Sleep(50 * time.Millisecond)
 		}
 		if n.n.Load() == 0 {
-			t.Error("the change of a was not told again within two seconds")
+			t.Error("the change of a was not retried within two seconds")
 		}
 	})
 }
 
-func TestAClientThatAsksAgainAndAgainLoops(t *testing.T) {
+func TestRepeatedWrongMD5IsReportedAsLooping(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		defer run(w)()
 		k := key("a")
 		w.set(k, "A")
@@ -378,7 +377,7 @@ func TestAClientThatAsksAgainAndAgainLoops(t *testing.T) {
 			if i >= 2 {
 				want = Looping
 			}
-			if x := only(t, w, k); x.State != want {
+			if x := onlyListener(t, w, k); x.State != want {
 				t.Errorf("after %d listens: %s", i+1, x.State)
 			}
 			time.Sleep(time.Second)
@@ -391,22 +390,22 @@ func TestAClientThatAsksAgainAndAgainLoops(t *testing.T) {
 			t.Errorf("the last event is %+v", e)
 		}
 		listen(t, s, "A", k)
-		if x := only(t, w, k); x.State != InSync || x.Loops != 0 {
+		if x := onlyListener(t, w, k); x.State != InSync || x.Loops != 0 {
 			t.Errorf("%+v", x)
 		}
-		for range 4 { // the full comparison of SDKs, each three minutes
+		for range 4 { // SDKs compare all keys every three minutes
 			listen(t, s, "other", k)
 			time.Sleep(3 * time.Minute)
 		}
-		if x := only(t, w, k); x.State == Looping {
-			t.Error("three minutes apart is no loop")
+		if x := onlyListener(t, w, k); x.State == Looping {
+			t.Error("listen requests three minutes apart count as a loop")
 		}
 	})
 }
 
-func TestWaitingForSyncEndsWithTheLastClient(t *testing.T) {
+func TestWaitSyncReturnsWhenAllClientsAreInSync(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		k := key("a")
 		if in, all := w.WaitSync(t.Context(), k); in != 0 || all != 0 {
 			t.Fatalf("%d of %d, want none", in, all)
@@ -431,22 +430,22 @@ func TestWaitingForSyncEndsWithTheLastClient(t *testing.T) {
 		}()
 		synctest.Wait()
 		listen(t, sessions[1], "A", k)
-		sessions[2].Close() // who is gone needs nothing
+		sessions[2].Close() // a disconnected client no longer counts
 		if got := <-done; got != "2 of 2" {
 			t.Error(got)
 		}
 	})
 }
 
-func TestTooManyListeningsAreRefusedAndHoldNothing(t *testing.T) {
-	w := newWorld(2)
+func TestSubscriptionLimitRejectsWithoutLeaking(t *testing.T) {
+	w := newTestLedger(2)
 	s, _ := open(w, "1", "10.0.0.1")
 	listen(t, s, "", key("a"), key("b"))
 	if _, err := s.Listen([]Watch{{Key: key("c")}}); fault.KindOf(err) != fault.Limited {
 		t.Fatalf("%v, want a limit", err)
 	}
 	if w.ListeningsOfConfig(key("c")) != nil {
-		t.Error("the refused key is held")
+		t.Error("the rejected key has a subscription")
 	}
 	if _, _, err := w.Poll(Poller{IP: "10.0.0.2"}, []Watch{{Key: key("d")}}); fault.KindOf(err) != fault.Limited {
 		t.Fatalf("%v, want a limit", err)
@@ -458,11 +457,11 @@ func TestTooManyListeningsAreRefusedAndHoldNothing(t *testing.T) {
 	if _, err := s.Listen([]Watch{{Key: key("a")}}); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("%v after Close", err)
 	}
-	empty(t, w)
+	checkEmpty(t, w)
 }
 
-// empty fails unless the ledger holds nothing.
-func empty(t *testing.T, w *world) {
+// checkEmpty fails if the ledger has any state left.
+func checkEmpty(t *testing.T, w *testLedger) {
 	t.Helper()
 	topics := 0
 	for i := range w.shards {
@@ -470,19 +469,19 @@ func empty(t *testing.T, w *world) {
 		topics += len(w.shards[i].topics)
 		w.shards[i].mu.Unlock()
 	}
-	sessions, owing := len(w.sessions.snapshot()), len(w.pending.AppendTo(nil))
-	if topics > 0 || w.listenings.Load() != 0 || w.behind.Load() != 0 || sessions > 0 || owing > 0 || !w.pollClients.empty() {
-		t.Errorf("held: %d topics, %d listenings, %d behind, %d sessions, %d owing", topics, w.listenings.Load(), w.behind.Load(), sessions, owing)
+	sessions, pending := len(w.sessions.snapshot()), len(w.pending.AppendTo(nil))
+	if topics > 0 || w.listenings.Load() != 0 || w.behind.Load() != 0 || sessions > 0 || pending > 0 || !w.pollClients.empty() {
+		t.Errorf("left: %d topics, %d listenings, %d behind, %d sessions, %d pending", topics, w.listenings.Load(), w.behind.Load(), sessions, pending)
 	}
 	w.pollClients.mu.Lock()
 	defer w.pollClients.mu.Unlock()
 	if n := len(w.pollClients.byPort) + len(w.pollClients.byKeySet); n > 0 {
-		t.Errorf("held: %d entries of free slots", n)
+		t.Errorf("left: %d index entries of idle clients", n)
 	}
 }
 
-// run runs the ledger; the function returned ends it.
-func run(w *world) (stop func()) {
+// run starts Ledger.Run and returns a function that stops it.
+func run(w *testLedger) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {

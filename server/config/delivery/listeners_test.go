@@ -9,10 +9,10 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 )
 
-func TestListenersAreSelected(t *testing.T) {
-	w, k := newWorld(0), key("a")
+func TestListenerFilter(t *testing.T) {
+	w, k := newTestLedger(0), key("a")
 	w.set(k, "m1", &config.Gray{Name: "beta", MD5: "b1", Rule: canary.Rule{Type: canary.RuleBeta, Expr: "10.0.0.2"}})
-	one := w.Open(Client{ID: "one", Transport: GRPC, IP: "10.0.0.1", Remote: "10.0.0.1:5000", App: "Orders", SDK: "Go", Labels: map[string]string{"zone": "east"}}, &owedCount{})
+	one := w.Open(Client{ID: "one", Transport: GRPC, IP: "10.0.0.1", Remote: "10.0.0.1:5000", App: "Orders", SDK: "Go", Labels: map[string]string{"zone": "east"}}, &notificationCounter{})
 	two, _ := open(w, "two", "10.0.0.2")
 	three, _ := open(w, "three", "10.0.0.3")
 	listen(t, one, "m1", k)
@@ -23,15 +23,15 @@ func TestListenersAreSelected(t *testing.T) {
 		where ListenerFilter
 		want  []string
 	}{
-		"all, those that are behind first":   {ListenerFilter{}, []string{"10.0.0.3", "10.0.0.1", "10.0.0.2", "10.0.0.4"}},
-		"those that are not in sync":         {ListenerFilter{NotInSync: true}, []string{"10.0.0.3"}},
-		"those in sync":                      {ListenerFilter{State: InSync}, []string{"10.0.0.1", "10.0.0.2", "10.0.0.4"}},
-		"those that see a variant":           {ListenerFilter{Gray: true}, []string{"10.0.0.2"}},
+		"all, stale first":                   {ListenerFilter{}, []string{"10.0.0.3", "10.0.0.1", "10.0.0.2", "10.0.0.4"}},
+		"not in sync":                        {ListenerFilter{NotInSync: true}, []string{"10.0.0.3"}},
+		"in sync":                            {ListenerFilter{State: InSync}, []string{"10.0.0.1", "10.0.0.2", "10.0.0.4"}},
+		"canary":                             {ListenerFilter{Gray: true}, []string{"10.0.0.2"}},
 		"by application, in another case":    {ListenerFilter{Text: " orders "}, []string{"10.0.0.1"}},
 		"by a label":                         {ListenerFilter{Text: "zone=east"}, []string{"10.0.0.1"}},
-		"by the address of one that polls":   {ListenerFilter{Text: "10.0.0.4:9"}, []string{"10.0.0.4"}},
-		"a text that stands nowhere":         {ListenerFilter{Text: "nowhere"}, nil},
-		"a text and a state that none is in": {ListenerFilter{Text: "orders", State: Looping}, nil},
+		"by the address of a polling client": {ListenerFilter{Text: "10.0.0.4:9"}, []string{"10.0.0.4"}},
+		"text without a match":               {ListenerFilter{Text: "nowhere"}, nil},
+		"text and state without a match":     {ListenerFilter{Text: "orders", State: Looping}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			x := w.Listeners(k, tc.where, 1, 100)
@@ -46,40 +46,40 @@ func TestListenersAreSelected(t *testing.T) {
 		})
 	}
 	if x := w.Listeners(key("other"), ListenerFilter{}, 1, 10); x.Total != 0 || x.All.Listeners != 0 || x.Revision != 0 {
-		t.Errorf("nobody listens, but %+v", x)
+		t.Errorf("key without listeners: %+v", x)
 	}
 }
 
-func TestHowLongAChangeTookToReachAllIsKept(t *testing.T) {
+func TestListenersReportSyncDuration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, k := newWorld(0), key("a")
+		w, k := newTestLedger(0), key("a")
 		w.set(k, "m1")
 		s, _ := open(w, "one", "10.0.0.1")
 		listen(t, s, "m1", k)
 		if x := w.Listeners(k, ListenerFilter{}, 1, 10); x.ChangedMs != 0 || x.SyncedMs != 0 {
-			t.Errorf("nothing changed while somebody listened, but %+v", x)
+			t.Errorf("before the first change: %+v", x)
 		}
 		changed := w.wall()
 		w.set(k, "m2")
 		if x := w.Listeners(k, ListenerFilter{}, 1, 10); x.ChangedMs != changed || x.SyncedMs != 0 || x.BehindMs != changed || x.Revision != 2 {
-			t.Errorf("it is on its way, but %+v", x)
+			t.Errorf("while the change is pending: %+v", x)
 		}
 		time.Sleep(400 * time.Millisecond)
 		s.TakePending(nil, 10)
 		listen(t, s, "m2", k)
 		time.Sleep(time.Minute)
-		listen(t, s, "m2", k) // says so once more
+		listen(t, s, "m2", k) // a second confirmation
 		if x := w.Listeners(k, ListenerFilter{}, 1, 10); x.SyncedMs-x.ChangedMs != 400 || x.BehindMs != 0 || x.Revision != 2 {
-			t.Errorf("all had it after 400 ms, but %+v", x)
+			t.Errorf("want in sync after 400 ms, got %+v", x)
 		}
 	})
 }
 
-func TestWhoIsBehindIsToldAgainAtOnceWhenAsked(t *testing.T) {
-	w, k := newWorld(0), key("a")
+func TestNotifyAgainPushesToStaleClients(t *testing.T) {
+	w, k := newTestLedger(0), key("a")
 	w.set(k, "m1")
-	slow, slowOwed := open(w, "slow", "10.0.0.1")
-	quick, quickOwed := open(w, "quick", "10.0.0.2")
+	slow, slowNotified := open(w, "slow", "10.0.0.1")
+	quick, quickNotified := open(w, "quick", "10.0.0.2")
 	for _, s := range []*Session{slow, quick} {
 		listen(t, s, "m1", k)
 	}
@@ -94,22 +94,22 @@ func TestWhoIsBehindIsToldAgainAtOnceWhenAsked(t *testing.T) {
 	take(slow, 1)
 	take(quick, 1)
 	if n := w.NotifyAgain(k, ""); n != 2 {
-		t.Errorf("%d told, want both that have a connection", n)
+		t.Errorf("%d notified, want both gRPC clients", n)
 	}
 	take(slow, 2)
 	take(quick, 2)
 	listen(t, quick, "m2", k)
-	before := quickOwed.n.Load()
+	before := quickNotified.n.Load()
 	for _, tc := range []struct {
 		name, id string
 		key      config.Key
 		want     int
 	}{
-		{"all that are behind", "", k, 1},
-		{"one that is behind, which is due already", "slow", k, 1},
-		{"one that is in sync", "quick", k, 0},
-		{"one that is not there", "gone", k, 0},
-		{"what nobody listens for", "", key("other"), 0},
+		{"all stale clients", "", k, 1},
+		{"stale client with a queued push", "slow", k, 1},
+		{"client in sync", "quick", k, 0},
+		{"unknown client", "gone", k, 0},
+		{"key without listeners", "", key("other"), 0},
 	} {
 		if n := w.NotifyAgain(tc.key, tc.id); n != tc.want {
 			t.Errorf("%s: %d, want %d", tc.name, n, tc.want)
@@ -119,11 +119,11 @@ func TestWhoIsBehindIsToldAgainAtOnceWhenAsked(t *testing.T) {
 	if p := slow.TakePending(nil, 10); len(p) != 0 {
 		t.Errorf("%+v is due, too", p)
 	}
-	if quickOwed.n.Load() != before || slowOwed.n.Load() < 3 {
-		t.Errorf("told %d and %d", slowOwed.n.Load(), quickOwed.n.Load())
+	if quickNotified.n.Load() != before || slowNotified.n.Load() < 3 {
+		t.Errorf("notified %d and %d times", slowNotified.n.Load(), quickNotified.n.Load())
 	}
 	slow.Close()
 	if n := w.NotifyAgain(k, ""); n != 0 {
-		t.Errorf("%d told after all left", n)
+		t.Errorf("%d notified after the last stale client left", n)
 	}
 }

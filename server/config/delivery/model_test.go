@@ -13,71 +13,71 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 )
 
-// modelClient is a client as a program would be one: it has contents, hears of changes, fetches, and listens again.
+// modelClient behaves like an SDK: when it is notified, it fetches the content and listens again.
 type modelClient struct {
-	session *Session
-	ip      string
-	has     map[config.Key]string // md5 of what it has of each key that it listens for
-	heard   map[config.Key]bool   // was told, has not fetched
-	taken   []Push                // not acknowledged yet
+	session  *Session
+	ip       string
+	has      map[config.Key]string // MD5 of its content, for each subscribed key
+	notified map[config.Key]bool   // notified, but not fetched yet
+	taken    []Push                // not acknowledged yet
 }
 
-// modelPoller is a client that polls: it waits, is told, fetches, and polls again.
+// modelPoller is a long-polling client: when it is notified, it fetches the content and polls again.
 type modelPoller struct {
 	Poller
-	slot *PollClient
-	told fired // of the poll that waits, nil when none does
-	has  map[config.Key]string
+	pollClient    *PollClient
+	notifications chanWaiter // nil unless a poll is waiting
+	has           map[config.Key]string
 }
 
-// poll polls for all keys of has; a poll that waits already goes on.
-func (p *modelPoller) poll(t *rapid.T, w *world) {
-	if p.told != nil {
+// poll starts a poll for all keys, unless one is waiting already.
+func (p *modelPoller) poll(t *rapid.T, w *testLedger) {
+	if p.notifications != nil {
 		return
 	}
 	ws := make([]Watch, 0, len(p.has))
 	differ := 0
 	for k, md5 := range p.has {
 		ws = append(ws, Watch{Key: k, MD5: md5})
-		if md5 != seen(w, k, p.IP) {
+		if md5 != expectedMD5(w, k, p.IP) {
 			differ++
 		}
 	}
-	slot, changed, err := w.Poll(p.Poller, ws)
+	pollClient, changed, err := w.Poll(p.Poller, ws)
 	if err != nil || len(changed) != differ {
 		t.Fatalf("the poll was answered with %d changes, %v; there are %d", len(changed), err, differ)
 	}
-	told := make(fired, 1)
+	notifications := make(chanWaiter, 1)
 	if len(changed) > 0 {
-		slot.EndPoll(false)
+		pollClient.EndPoll(false)
 		return
 	}
-	if changed := slot.Wait(told); len(changed) > 0 {
+	if changed := pollClient.Wait(notifications); len(changed) > 0 {
 		t.Fatalf("nothing changed, but %v did", changed)
 	}
-	p.slot, p.told = slot, told
+	p.pollClient, p.notifications = pollClient, notifications
 }
 
-// end ends the poll that waits, when one does.
+// end ends the waiting poll, if there is one.
 func (p *modelPoller) end(left bool) {
-	if p.told != nil {
-		p.slot.EndPoll(left)
-		p.told = nil
+	if p.notifications != nil {
+		p.pollClient.EndPoll(left)
+		p.notifications = nil
 	}
 }
 
-// fetch gets what the client is to see now of all keys.
-func (p *modelPoller) fetch(w *world) {
+// fetch reads the current content of all keys.
+func (p *modelPoller) fetch(w *testLedger) {
 	for k := range p.has {
-		p.has[k] = seen(w, k, p.IP)
+		p.has[k] = expectedMD5(w, k, p.IP)
 	}
 }
 
-// sees returns the md5 that the client is to see.
-func (c *modelClient) sees(w *world, k config.Key) string { return seen(w, k, c.ip) }
+// expectedMD5 returns the MD5 that the client should have.
+func (c *modelClient) expectedMD5(w *testLedger, k config.Key) string { return expectedMD5(w, k, c.ip) }
 
-// seen returns the md5 that a client at an address is to see, by the rules alone.
-func seen(w *world, k config.Key, ip string) string {
+// expectedMD5 computes the MD5 that a client with this address should have, without using the ledger.
+func expectedMD5(w *testLedger, k config.Key, ip string) string {
 	it := w.item(k)
 	switch {
 	case it == nil:
@@ -90,14 +90,14 @@ func seen(w *world, k config.Key, ip string) string {
 	return it.Formal.MD5
 }
 
-// TestNobodyMissesTheLastState lets clients and publishers do as they like, in any order, and then lets the clients
-// only react to what they are told: in the end each has what it is to see, and the ledger knows.
-func TestNobodyMissesTheLastState(t *testing.T) {
+// TestModelNoClientMissesLastChange runs random actions of clients and publishers. After that, clients only
+// react to notifications. Each must end up with the latest content, and the ledger must report it as in sync.
+func TestModelNoClientMissesLastChange(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		var failed any // a failure is a panic, which must leave the bubble's goroutine by itself
+		var failed any // rapid fails by panicking, so pass the panic out of the bubble
 		synctest.Test(t, func(*testing.T) {
 			defer func() { failed = recover() }()
-			modelRun(rt)
+			runModel(rt)
 		})
 		if failed != nil {
 			panic(failed)
@@ -105,8 +105,8 @@ func TestNobodyMissesTheLastState(t *testing.T) {
 	})
 }
 
-func modelRun(t *rapid.T) {
-	w := newWorld(0)
+func runModel(t *rapid.T) {
+	w := newTestLedger(0)
 	stop := run(w)
 	defer stop()
 	keys := []config.Key{key("a"), key("b"), key("c")}
@@ -129,11 +129,11 @@ func modelRun(t *rapid.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if differs := c.has[k] != c.sees(w, k); differs != (len(changed) > 0) {
+		if differs := c.has[k] != c.expectedMD5(w, k); differs != (len(changed) > 0) {
 			t.Fatalf("client with %q of %s was answered changed=%v", c.has[k], k, len(changed) > 0)
 		}
 		if len(changed) > 0 {
-			c.heard[k] = true
+			c.notified[k] = true
 		}
 	}
 	take := func(c *modelClient) {
@@ -142,21 +142,21 @@ func modelRun(t *rapid.T) {
 				t.Fatalf("pushed %s, for which the client does not listen", p.Key)
 			}
 			c.taken = append(c.taken, p)
-			c.heard[p.Key] = true
+			c.notified[p.Key] = true
 		}
 	}
 	check := func(*rapid.T) {
-		n, behindNow := 0, 0
+		n, stale := 0, 0
 		for _, k := range keys {
 			for _, x := range w.ListeningsOfConfig(k) {
-				if want := seen(w, k, x.Client.IP); x.WantMD5 != want {
-					t.Fatalf("%s is to see %q of %s, the ledger says %q", x.Client.ID, want, k, x.WantMD5)
+				if want := expectedMD5(w, k, x.Client.IP); x.WantMD5 != want {
+					t.Fatalf("%s should have %q of %s, the ledger expects %q", x.Client.ID, want, k, x.WantMD5)
 				}
 				if x.State == InSync && x.MD5 != x.WantMD5 {
 					t.Fatalf("in sync with the wrong md5: %+v", x)
 				}
 				if n++; x.State != InSync {
-					behindNow++
+					stale++
 				}
 			}
 		}
@@ -169,16 +169,16 @@ func modelRun(t *rapid.T) {
 			total += c.Listenings
 		}
 		for _, p := range pollers {
-			if p.told == nil {
+			if p.notifications == nil {
 				continue
 			}
 			differ := 0
 			for k, md5 := range p.has {
-				if md5 != seen(w, k, p.IP) {
+				if md5 != expectedMD5(w, k, p.IP) {
 					differ++
 				}
 			}
-			if len(p.told) == 0 {
+			if len(p.notifications) == 0 {
 				if waiting++; differ > 0 {
 					t.Fatalf("a poll waits though %d of its keys changed", differ)
 				}
@@ -187,8 +187,8 @@ func modelRun(t *rapid.T) {
 		if polls, _ := w.WaitingPolls(); polls != waiting {
 			t.Fatalf("%d polls wait, the ledger says %d", waiting, polls)
 		}
-		if sum := w.Summary(); n != total || sum.HTTPClients > len(pollers) || sum.Listenings != n || sum.Behind != behindNow || sum.GRPCClients != len(clients) {
-			t.Fatalf("the ledger counts %+v; %d listen, %d are behind, %d clients", sum, total, behindNow, len(clients))
+		if sum := w.Summary(); n != total || sum.HTTPClients > len(pollers) || sum.Listenings != n || sum.Behind != stale || sum.GRPCClients != len(clients) {
+			t.Fatalf("the ledger counts %+v; %d listen, %d are behind, %d clients", sum, total, stale, len(clients))
 		}
 	}
 	next := 0
@@ -209,7 +209,7 @@ func modelRun(t *rapid.T) {
 			next++
 			ip := rapid.SampledFrom(ips).Draw(t, "ip")
 			s, _ := open(w, fmt.Sprint(next), ip)
-			clients = append(clients, &modelClient{session: s, ip: ip, has: map[config.Key]string{}, heard: map[config.Key]bool{}})
+			clients = append(clients, &modelClient{session: s, ip: ip, has: map[config.Key]string{}, notified: map[config.Key]bool{}})
 		},
 		"disconnect": func(*rapid.T) {
 			if c := client(); c != nil {
@@ -221,7 +221,7 @@ func modelRun(t *rapid.T) {
 			if c := client(); c != nil {
 				k := anyKey()
 				if _, ok := c.has[k]; !ok {
-					c.has[k] = rapid.SampledFrom([]string{"", "A", "x"}).Draw(t, "held")
+					c.has[k] = rapid.SampledFrom([]string{"", "A", "x"}).Draw(t, "md5")
 				}
 				listen(c, k)
 			}
@@ -231,7 +231,7 @@ func modelRun(t *rapid.T) {
 				k := anyKey()
 				c.session.Unlisten([]config.Key{k})
 				delete(c.has, k)
-				delete(c.heard, k)
+				delete(c.notified, k)
 			}
 		},
 		"take": func(*rapid.T) {
@@ -250,11 +250,11 @@ func modelRun(t *rapid.T) {
 				}
 			}
 		},
-		"fetch": func(*rapid.T) { // without saying so
+		"fetch": func(*rapid.T) { // without listening again
 			if c := client(); c != nil {
-				if k := anyKey(); c.heard[k] {
-					c.has[k] = c.sees(w, k)
-					delete(c.heard, k)
+				if k := anyKey(); c.notified[k] {
+					c.has[k] = c.expectedMD5(w, k)
+					delete(c.notified, k)
 				}
 			}
 		},
@@ -278,7 +278,7 @@ func modelRun(t *rapid.T) {
 		},
 		"time": func(t *rapid.T) { time.Sleep(time.Duration(rapid.IntRange(1, 5000).Draw(t, "ms")) * time.Millisecond) },
 	})
-	// From now on clients only react to what they are told.
+	// From now on, clients only react to notifications.
 	for range 100 {
 		for _, c := range clients {
 			take(c)
@@ -287,15 +287,15 @@ func modelRun(t *rapid.T) {
 			}
 			c.taken = nil
 			for _, k := range keys {
-				if c.heard[k] {
-					c.has[k] = c.sees(w, k)
-					delete(c.heard, k)
+				if c.notified[k] {
+					c.has[k] = c.expectedMD5(w, k)
+					delete(c.notified, k)
 					listen(c, k)
 				}
 			}
 		}
 		for _, p := range pollers {
-			if p.told == nil || len(p.told) > 0 {
+			if p.notifications == nil || len(p.notifications) > 0 {
 				p.end(false)
 				p.fetch(w)
 				p.poll(t, w)
@@ -304,19 +304,19 @@ func modelRun(t *rapid.T) {
 		time.Sleep(time.Second)
 	}
 	for _, p := range pollers {
-		if p.told == nil || len(p.told) > 0 {
-			t.Fatal("a poll does not come to rest")
+		if p.notifications == nil || len(p.notifications) > 0 {
+			t.Fatal("polls keep returning changes")
 		}
 		for k, md5 := range p.has {
-			if md5 != seen(w, k, p.IP) {
+			if md5 != expectedMD5(w, k, p.IP) {
 				t.Fatalf("a client that polls has %q of %s in the end", md5, k)
 			}
 		}
 	}
 	for _, c := range clients {
 		for k, md5 := range c.has {
-			if md5 != c.sees(w, k) {
-				t.Fatalf("a client has %q of %s in the end, it is to see %q", md5, k, c.sees(w, k))
+			if md5 != c.expectedMD5(w, k) {
+				t.Fatalf("a client has %q of %s in the end, want %q", md5, k, c.expectedMD5(w, k))
 			}
 		}
 	}
@@ -334,6 +334,6 @@ func modelRun(t *rapid.T) {
 	}
 	time.Sleep(pollClientTimeout + time.Second)
 	if len(w.sessions.snapshot()) != 0 || w.listenings.Load() != 0 || w.pending.Len() > 0 {
-		t.Fatalf("something is held after all left")
+		t.Fatalf("state is left after all clients disconnected")
 	}
 }

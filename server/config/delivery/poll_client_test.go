@@ -19,7 +19,7 @@ func watches(md5 string, keys ...config.Key) []Watch {
 	return out
 }
 
-func poll(t *testing.T, w *world, p Poller, ws []Watch) *PollClient {
+func poll(t *testing.T, w *testLedger, p Poller, ws []Watch) *PollClient {
 	t.Helper()
 	s, _, err := w.Poll(p, ws)
 	if err != nil {
@@ -28,7 +28,7 @@ func poll(t *testing.T, w *world, p Poller, ws []Watch) *PollClient {
 	return s
 }
 
-func TestAClientThatPollsIsOneClient(t *testing.T) {
+func TestPollsAreMatchedToClients(t *testing.T) {
 	a, b, c := key("a"), key("b"), key("c")
 	p := Poller{IP: "10.0.0.1", Port: 1000, App: "shop", SDK: "java 1.4"}
 	other := func(f func(*Poller)) Poller { q := p; f(&q); return q }
@@ -50,7 +50,7 @@ func TestAClientThatPollsIsOneClient(t *testing.T) {
 		{"another tag", other(func(q *Poller) { q.Tag = "gray" }), []config.Key{a, b}, 2},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			w := newWorld(0)
+			w := newTestLedger(0)
 			poll(t, w, p, watches("", a, b)).EndPoll(false)
 			s := poll(t, w, x.next, watches("", x.keys...))
 			_, n := w.Clients(ClientFilter{}, nil, 1, 10)
@@ -68,18 +68,18 @@ func TestAClientThatPollsIsOneClient(t *testing.T) {
 	}
 }
 
-func TestPollsThatWaitAtOnceAreDifferentClients(t *testing.T) {
-	w := newWorld(0)
+func TestConcurrentPollsAreSeparateClients(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	p := Poller{IP: "10.0.0.1", Port: 1}
-	var slots []*PollClient
+	var pollClients []*PollClient
 	for range 3 {
-		slots = append(slots, poll(t, w, p, watches("", k)))
+		pollClients = append(pollClients, poll(t, w, p, watches("", k)))
 	}
 	if n := len(w.ListeningsOfConfig(k)); n != 3 {
 		t.Fatalf("%d listen, want 3", n)
 	}
-	for _, s := range slots {
+	for _, s := range pollClients {
 		s.EndPoll(false)
 	}
 	for range 3 {
@@ -90,25 +90,25 @@ func TestPollsThatWaitAtOnceAreDifferentClients(t *testing.T) {
 	}
 }
 
-func TestAPollThatIsAnsweredIsBehindUntilItIsBack(t *testing.T) {
+func TestPollClientIsStaleUntilNextPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		defer run(w)()
 		k := key("a")
 		w.set(k, "A")
 		p := Poller{IP: "10.0.0.1", Port: 1}
 		s := poll(t, w, p, watches("A", k))
-		if x := only(t, w, k); x.State != InSync || !x.Connected {
+		if x := onlyListener(t, w, k); x.State != InSync || !x.Connected {
 			t.Errorf("%+v", x)
 		}
 		w.set(k, "B")
 		s.EndPoll(false)
 		time.Sleep(3 * time.Second)
-		if x := only(t, w, k); x.State != Behind || x.Connected {
+		if x := onlyListener(t, w, k); x.State != Behind || x.Connected {
 			t.Errorf("%+v", x)
 		}
-		w.set(k, "A") // what it fetched meanwhile is not known
-		if x := only(t, w, k); x.State != Behind {
+		w.set(k, "A") // the client may have fetched B
+		if x := onlyListener(t, w, k); x.State != Behind {
 			t.Errorf("%+v", x)
 		}
 		s, changed, err := w.Poll(p, watches("B", k))
@@ -117,7 +117,7 @@ func TestAPollThatIsAnsweredIsBehindUntilItIsBack(t *testing.T) {
 		}
 		s.EndPoll(false)
 		s = poll(t, w, p, watches("A", k))
-		if x := only(t, w, k); x.State != InSync {
+		if x := onlyListener(t, w, k); x.State != InSync {
 			t.Errorf("%+v", x)
 		}
 		s.EndPoll(false)
@@ -127,7 +127,7 @@ func TestAPollThatIsAnsweredIsBehindUntilItIsBack(t *testing.T) {
 	})
 }
 
-func TestAClientThatPollsNoMoreIsGone(t *testing.T) {
+func TestIdlePollClientExpires(t *testing.T) {
 	for _, x := range []struct {
 		name  string
 		left  bool
@@ -138,35 +138,35 @@ func TestAClientThatPollsNoMoreIsGone(t *testing.T) {
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(0)
+				w := newTestLedger(0)
 				defer run(w)()
 				s := poll(t, w, Poller{IP: "10.0.0.1", Port: 1}, watches("", key("a")))
-				time.Sleep(time.Hour) // a poll that waits does not end
+				time.Sleep(time.Hour) // a waiting poll doesn't expire
 				s.EndPoll(x.left)
 				time.Sleep(x.after - time.Second)
 				if len(w.ListeningsOfConfig(key("a"))) != 1 {
-					t.Fatal("gone too early")
+					t.Fatal("the client expired too early")
 				}
 				time.Sleep(2 * time.Second)
 				if len(w.ListeningsOfConfig(key("a"))) != 0 || w.lastEvent().Kind != ClientGone {
-					t.Error("it is still there")
+					t.Error("the client did not expire")
 				}
-				empty(t, w)
+				checkEmpty(t, w)
 			})
 		})
 	}
 }
 
-func TestFiveThousandPollsBehindOneAddressFindTheirSlots(t *testing.T) {
-	w := newWorld(0)
+func TestManyPollClientsShareOneAddress(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	const n = 5000
-	slots := make([]*PollClient, n)
+	pollClients := make([]*PollClient, n)
 	for round := range 3 {
-		for i := range slots {
-			slots[i] = poll(t, w, Poller{IP: "10.0.0.1", Port: uint16(i + round*n)}, watches("", k, key(fmt.Sprint(i))))
+		for i := range pollClients {
+			pollClients[i] = poll(t, w, Poller{IP: "10.0.0.1", Port: uint16(i + round*n)}, watches("", k, key(fmt.Sprint(i))))
 		}
-		for _, s := range slots {
+		for _, s := range pollClients {
 			s.EndPoll(false)
 		}
 	}
@@ -175,13 +175,13 @@ func TestFiveThousandPollsBehindOneAddressFindTheirSlots(t *testing.T) {
 	}
 }
 
-// fired takes what a poll is told.
-type fired chan config.Key
+// chanWaiter sends the key of each notification to the channel.
+type chanWaiter chan config.Key
 
-func (f fired) Fire(k config.Key) { f <- k }
+func (f chanWaiter) Fire(k config.Key) { f <- k }
 
-func TestAPollThatWaitsIsToldOnce(t *testing.T) {
-	w := newWorld(0)
+func TestWaitingPollIsNotifiedOnce(t *testing.T) {
+	w := newTestLedger(0)
 	a, b := key("a"), key("b")
 	p := Poller{IP: "10.0.0.1", Port: 1}
 	waiting := func(polls, keys int64) {
@@ -190,16 +190,16 @@ func TestAPollThatWaitsIsToldOnce(t *testing.T) {
 			t.Errorf("%d polls wait for %d keys, want %d for %d", n, m, polls, keys)
 		}
 	}
-	told := make(fired, 9)
+	notifications := make(chanWaiter, 9)
 	s := poll(t, w, p, watches("", a, b))
 	w.set(b, "between")
-	if got := s.Wait(told); len(got) != 1 || got[0] != b {
-		t.Fatalf("what changed since Poll is %v", got)
+	if got := s.Wait(notifications); len(got) != 1 || got[0] != b {
+		t.Fatalf("changed since Poll: %v, want b", got)
 	}
 	waiting(0, 0)
 	s.EndPoll(false)
 	s = poll(t, w, p, []Watch{{Key: a}, {Key: b, MD5: "between"}})
-	if got := s.Wait(told); len(got) > 0 {
+	if got := s.Wait(notifications); len(got) > 0 {
 		t.Fatalf("changed %v", got)
 	}
 	waiting(1, 2)
@@ -207,44 +207,44 @@ func TestAPollThatWaitsIsToldOnce(t *testing.T) {
 	w.set(a, "A")
 	w.set(b, "B")
 	waiting(0, 0)
-	if len(told) != 1 || <-told != a {
-		t.Error("it was not told of the first change alone")
+	if len(notifications) != 1 || <-notifications != a {
+		t.Error("want one notification, for the first change")
 	}
 	s.EndPoll(false)
 	s = poll(t, w, p, []Watch{{Key: a, MD5: "A"}, {Key: b, MD5: "B"}})
-	s.Wait(told)
+	s.Wait(notifications)
 	s.EndPoll(true)
 	waiting(0, 0)
 	w.set(a, "C")
-	if len(told) != 0 {
-		t.Error("a poll that is over was told")
+	if len(notifications) != 0 {
+		t.Error("a finished poll was notified")
 	}
 }
 
-func TestAPollIsNotToldOfAnothersVariant(t *testing.T) {
-	w := newWorld(0)
+func TestPollIgnoresCanaryOfOtherClients(t *testing.T) {
+	w := newTestLedger(0)
 	k := key("a")
 	w.set(k, "A")
-	told := make(fired, 9)
+	notifications := make(chanWaiter, 9)
 	s := poll(t, w, Poller{IP: "10.0.0.1", Tag: "blue"}, watches("A", k))
-	s.Wait(told)
+	s.Wait(notifications)
 	w.set(k, "A", &config.Gray{Key: k, Name: "beta", Rule: canary.BetaRule("10.0.0.2"), MD5: "G", Revision: 2})
-	if len(told) != 0 {
-		t.Error("told of a variant for somebody else")
+	if len(notifications) != 0 {
+		t.Error("notified of another client's canary")
 	}
 	w.set(k, "A", &config.Gray{Key: k, Name: "tag_blue", Rule: canary.TagRule("blue"), MD5: "T", Revision: 3})
-	if len(told) != 1 {
-		t.Error("not told of the variant for its tag")
+	if len(notifications) != 1 {
+		t.Error("not notified of the canary for its tag")
 	}
-	if x := only(t, w, k); x.Gray != "tag_blue" || x.WantMD5 != "T" {
+	if x := onlyListener(t, w, k); x.Gray != "tag_blue" || x.WantMD5 != "T" {
 		t.Errorf("%+v", x)
 	}
 }
 
-// TestNoPollMissesAChange has clients poll again and again while a publisher publishes: none may wait though it has not the
-// newest.
-func TestNoPollMissesAChange(t *testing.T) {
-	w := newWorld(0)
+// TestNoPollMissesChange polls concurrently with a publisher. A poll must never keep waiting with stale
+// content.
+func TestNoPollMissesChange(t *testing.T) {
+	w := newTestLedger(0)
 	defer run(w)()
 	keys := []config.Key{key("a"), key("b")}
 	const last = "the last"
@@ -259,10 +259,10 @@ func TestNoPollMissesAChange(t *testing.T) {
 					t.Error(err)
 					return
 				}
-				told := make(fired, 1)
-				if len(changed) == 0 && len(s.Wait(told)) == 0 {
+				notifications := make(chanWaiter, 1)
+				if len(changed) == 0 && len(s.Wait(notifications)) == 0 {
 					select {
-					case <-told:
+					case <-notifications:
 					case <-time.After(10 * time.Second):
 						t.Errorf("client %d waits with %v", i, has)
 						return

@@ -10,22 +10,22 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// pushed is a client that reacts to what it is told on a goroutine of its own, as one over gRPC does.
-type pushed struct {
+// asyncClient handles pushes on its own goroutine, like a gRPC connection.
+type asyncClient struct {
 	s          *Session
 	wake, quit chan struct{}
 	done       chan struct{}
 }
 
-func (p *pushed) Notify() {
+func (p *asyncClient) Notify() {
 	select {
 	case p.wake <- struct{}{}:
 	default:
 	}
 }
 
-// react fetches what it is told of and listens again, until its session is closed.
-func (p *pushed) react(w *world, seed uint64) {
+// react fetches each pushed key and listens again, until the session is closed.
+func (p *asyncClient) react(w *testLedger, seed uint64) {
 	defer close(p.done)
 	r := rand.New(rand.NewPCG(seed, 1))
 	for {
@@ -48,17 +48,17 @@ func (p *pushed) react(w *world, seed uint64) {
 	}
 }
 
-// TestClientsPublishersAndReadersAtOnce lets all of them work together and then looks whether everybody who stayed is in
-// sync: for the race detector, and for what only concurrency breaks.
-func TestClientsPublishersAndReadersAtOnce(t *testing.T) {
-	w := newWorld(0)
+// TestConcurrentClientsEndInSync runs clients, a publisher and queries concurrently, also for the race
+// detector. All clients that stay connected must end up in sync.
+func TestConcurrentClientsEndInSync(t *testing.T) {
+	w := newTestLedger(0)
 	defer run(w)()
 	keys := make([]config.Key, 8)
 	for i := range keys {
 		keys[i] = key(fmt.Sprint(i))
 	}
-	connect := func(id int) *pushed {
-		p := &pushed{wake: make(chan struct{}, 1), quit: make(chan struct{}), done: make(chan struct{})}
+	connect := func(id int) *asyncClient {
+		p := &asyncClient{wake: make(chan struct{}, 1), quit: make(chan struct{}), done: make(chan struct{})}
 		p.s = w.Open(Client{ID: fmt.Sprint(id), Transport: GRPC, IP: "10.0.0.1"}, p)
 		go p.react(w, uint64(id))
 		ws := make([]Watch, len(keys))
@@ -70,7 +70,7 @@ func TestClientsPublishersAndReadersAtOnce(t *testing.T) {
 		}
 		return p
 	}
-	var stay []*pushed
+	var stay []*asyncClient
 	for i := range 20 {
 		stay = append(stay, connect(i))
 	}
@@ -88,9 +88,9 @@ func TestClientsPublishersAndReadersAtOnce(t *testing.T) {
 			}
 		})
 	}
-	loop(func(n int) { w.set(keys[n%len(keys)], fmt.Sprint("md5 ", n)) }) // one, as the applying goroutine is
+	loop(func(n int) { w.set(keys[n%len(keys)], fmt.Sprint("md5 ", n)) }) // a single publisher, like the applying goroutine
 	for g := range 3 {
-		loop(func(n int) { // come and go
+		loop(func(n int) { // connect and disconnect
 			p := connect(1000 + g*1_000_000 + n)
 			p.s.Unlisten(keys[:3])
 			p.s.Close()
@@ -115,20 +115,20 @@ func TestClientsPublishersAndReadersAtOnce(t *testing.T) {
 	time.Sleep(300 * time.Millisecond)
 	close(end)
 	others.Wait()
-	for _, k := range keys { // everybody who stayed gets the last of each, those whose client refused after a while
+	for _, k := range keys { // failed pushes are retried, so wait
 		deadline := time.Now().Add(20 * time.Second)
 		for {
-			behindOf := 0
+			stale := 0
 			for _, x := range w.ListeningsOfConfig(k) {
 				if x.Client.Transport == GRPC && x.State != InSync {
-					behindOf++
+					stale++
 				}
 			}
-			if behindOf == 0 {
+			if stale == 0 {
 				break
 			}
 			if time.Now().After(deadline) {
-				t.Fatalf("%d are still behind on %s", behindOf, k)
+				t.Fatalf("%d are still behind on %s", stale, k)
 			}
 			time.Sleep(20 * time.Millisecond)
 		}
@@ -139,6 +139,6 @@ func TestClientsPublishersAndReadersAtOnce(t *testing.T) {
 		<-p.done
 	}
 	if n := w.Summary().GRPCClients; n != 0 {
-		t.Errorf("%d clients are held after all left", n)
+		t.Errorf("%d clients are left after all disconnected", n)
 	}
 }

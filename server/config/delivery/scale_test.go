@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func TestAClientMayListenForMany(t *testing.T) {
-	w := newWorld(0)
+func TestClientWithManySubscriptions(t *testing.T) {
+	w := newTestLedger(0)
 	s, n := open(w, "1", "10.0.0.1")
 	defer s.Close()
 	const most = 500
@@ -31,7 +31,7 @@ func TestAClientMayListenForMany(t *testing.T) {
 		w.set(keys[i], "x")
 	}
 	if int(n.n.Load()) != most-200 {
-		t.Errorf("told %d times, want %d", n.n.Load(), most-200)
+		t.Errorf("notified %d times, want %d", n.n.Load(), most-200)
 	}
 	var got []config.Key
 	for {
@@ -45,7 +45,7 @@ func TestAClientMayListenForMany(t *testing.T) {
 	}
 	for i := range keys {
 		if slices.Contains(got, keys[i]) == gone[i] {
-			t.Errorf("key %d: listened for is %v, which a push does not fit", i, !gone[i])
+			t.Errorf("key %d: want pushed = %v", i, !gone[i])
 		}
 	}
 	c, of, ok := w.ListeningsOfClient("1")
@@ -54,8 +54,8 @@ func TestAClientMayListenForMany(t *testing.T) {
 	}
 }
 
-func TestKeysWithOneHashAreKeptApart(t *testing.T) {
-	w := newWorld(0)
+func TestShardHandlesHashCollisions(t *testing.T) {
+	w := newTestLedger(0)
 	sh := &w.shards[0]
 	var topics []*topic
 	for _, id := range []string{"a", "b", "c", "d"} {
@@ -75,9 +75,9 @@ func TestKeysWithOneHashAreKeptApart(t *testing.T) {
 	}
 }
 
-func TestWaitingForSyncEndsWithTheServer(t *testing.T) {
+func TestWaitSyncReturnsOnShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		stop := run(w)
 		k := key("a")
 		s, _ := open(w, "1", "10.0.0.1")
@@ -104,13 +104,13 @@ func TestWaitingForSyncEndsWithTheServer(t *testing.T) {
 
 func TestLargeBacklogPostponesRetriesAndReports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(0)
+		w := newTestLedger(0)
 		defer run(w)()
 		k := key("a")
 		w.set(k, "A")
 		const clients = 10_000 // postpones by 2 s
 		sessions := make([]*Session, clients)
-		var notified *owedCount
+		var notified *notificationCounter
 		for i := range sessions {
 			sessions[i], notified = open(w, fmt.Sprint(i), "10.0.0.1")
 			listen(t, sessions[i], "A", k)

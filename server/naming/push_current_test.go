@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestWhatASubscriberWasAnsweredIsToldOnceMoreWhenItIsWanted(t *testing.T) {
+func TestPushCurrentRepeatsSubscribeResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()
@@ -30,7 +30,7 @@ func TestWhatASubscriberWasAnsweredIsToldOnceMoreWhenItIsWanted(t *testing.T) {
 			sub.Acked(got[0].View)
 			time.Sleep(10 * time.Second)
 			if got := sub.TakePending(nil, 9); len(got) != 0 {
-				t.Errorf("%s: told again: %+v", k, got)
+				t.Errorf("%s: pushed again: %+v", k, got)
 			}
 		}
 		if n.n.Load() < 2 || others.n.Load() != 0 {
@@ -41,7 +41,7 @@ func TestWhatASubscriberWasAnsweredIsToldOnceMoreWhenItIsWanted(t *testing.T) {
 		sub.PushCurrent(key("s"))
 		time.Sleep(time.Second)
 		if got := sub.TakePending(nil, 9); len(got) != 0 {
-			t.Errorf("told of what it does not subscribe to: %+v", got)
+			t.Errorf("pushed without a subscription: %+v", got)
 		}
 	})
 }
