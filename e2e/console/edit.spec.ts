@@ -222,6 +222,18 @@ test("one's own two tabs: the second is told, and one chooses", async ({ page, c
   await expect(text(page)).toContainText("from the second tab");
 });
 
+test("a draft that is encoded in several steps is saved unchanged", async ({ page }) => {
+  const key = { dataId: "steps.txt" };
+  // The second step ends within a surrogate pair.
+  const content = `a+b=c&d %\n${`${"🦪x".repeat(32)}🦪\n`.repeat(8_500)}`;
+  await server.publish(key, "before", { type: "text" });
+  await page.goto(configPath(key, "edit"));
+  await write(page, content);
+  await saved(page);
+  await page.reload();
+  expect((await page.locator("textarea[name=content]").inputValue()) === content).toBe(true);
+});
+
 test("ten megabytes are pasted, kept responsive, and arrive whole", async ({ page, watch }) => {
   test.slow();
   watch.allow(/404/);
@@ -229,16 +241,16 @@ test("ten megabytes are pasted, kept responsive, and arrive whole", async ({ pag
   await page.goto("/console/config/new?ns=public");
   await page.getByLabel("Data ID").fill("ten-megabytes.txt");
   await page.getByLabel("Type").selectOption("text");
+  await text(page).click();
+  await paste(page, content);
   await page.evaluate(() => {
     const tasks: number[] = ((window as unknown as { tasks: number[] }).tasks = []);
     new PerformanceObserver((list) => tasks.push(...list.getEntries().map((e) => e.duration))).observe({ entryTypes: ["longtask"] });
   });
-  await text(page).click();
-  await paste(page, content);
-  await page.evaluate(() => ((window as unknown as { tasks: number[] }).tasks.length = 0)); // the paste itself is one
   for (let i = 0; i < 20; i++) await page.keyboard.type("typed ");
+  await saved(page);
   const tasks = await page.evaluate(() => (window as unknown as { tasks: number[] }).tasks);
-  measured(`long tasks while typing into 10 MB, mean of ${tasks.length}`, tasks.length ? tasks.reduce((a, b) => a + b) / tasks.length : 0, 200);
+  measured(`long tasks while 10 MB are edited and saved, mean of ${tasks.length}`, tasks.length ? tasks.reduce((a, b) => a + b) / tasks.length : 0, 200);
   expect(tasks.length).toBeLessThan(100);
   await review(page).click();
   await page.getByRole("button", { name: "Publish", exact: true }).click({ timeout: 30_000 });

@@ -30,14 +30,34 @@ export function serverNow(): number {
   return Date.now() + offset;
 }
 
+/** The number of UTF-16 units that are encoded in one task. */
+const encodedAtOnce = 1 << 18;
+
 /** Sends a POST request with this page's CSRF token. Throws if there is no response. */
-export function post(url: string, fields: Record<string, string>, init: RequestInit = {}): Promise<Response> {
+export async function post(url: string, fields: Record<string, string>, init: RequestInit = {}): Promise<Response> {
+  const large = Object.values(fields).some((value) => value.length > encodedAtOnce);
   return fetch(url, {
     method: "POST",
     headers: { Accept: "application/json", "X-CSRF-Token": meta("csrf") },
-    body: new URLSearchParams(fields),
+    body: large ? await encodeInSteps(fields) : new URLSearchParams(fields),
     ...init,
   });
+}
+
+/** Encodes a form in several tasks, so that the user can type while a draft of 10 MB is saved. */
+async function encodeInSteps(fields: Record<string, string>): Promise<Blob> {
+  const parts: (string | Blob)[] = [];
+  for (const [name, value] of Object.entries(fields)) {
+    parts.push(`${parts.length ? "&" : ""}${encodeURIComponent(name)}=`);
+    for (let from = 0, to = 0; from < value.length; from = to) {
+      to = from + encodedAtOnce;
+      if ((value.codePointAt(to - 1) ?? 0) > 0xffff) to++; // keep surrogate pairs together
+      parts.push(new Blob([new URLSearchParams({ "": value.slice(from, to) }).toString().slice(1)]));
+      // Timers of hidden pages are throttled, and there is no typing to yield to.
+      if (!document.hidden) await new Promise((done) => setTimeout(done));
+    }
+  }
+  return new Blob(parts, { type: "application/x-www-form-urlencoded" });
 }
 
 /** Loads JSON from the server. Returns undefined if the server responds with an error. */
