@@ -141,7 +141,7 @@ func TestBuildInstructionsMatchGoVersion(t *testing.T) {
 
 var versionNumber = regexp.MustCompile(`\d+(?:\.\d+)+`)
 
-// TestDocumentedSDKVersionsAreTested compares the versions at the start of docs/compatibility.md with those in e2e/sdk.
+// entry is a file in a ZIP archive. Its content is `text`, followed by `size` zero bytes.
 func TestDocumentedSDKVersionsAreTested(t *testing.T) {
 	list, err := exec.CommandContext(t.Context(), "git", "ls-files", "e2e/sdk").Output()
 	if err != nil {

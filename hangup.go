@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// hangUp handles SIGHUP. A server reloads what it can, or shuts down gracefully if the terminal it was started in
-// has closed. Any other command stops, because the signal means that its terminal has closed.
+// hangUp handles SIGHUP. A server reloads what it can, or shuts down gracefully if its terminal has closed. Any
+// other command stops, because the signal means that its terminal has closed.
 type hangUp struct {
 	stop     context.CancelFunc
 	reload   chan struct{}

@@ -50,7 +50,7 @@ func packages(t *testing.T) []pkg {
 	}
 }
 
-// in reports whether the import path is in or below one of the module's dirs.
+// in reports whether the import path is in or below one of the given folders of this module.
 func in(path string, dirs ...string) bool {
 	for _, d := range dirs {
 		if full := strings.TrimSuffix(module+"/"+d, "/"); path == full || strings.HasPrefix(path, full+"/") {
@@ -60,10 +60,10 @@ func in(path string, dirs ...string) bool {
 	return false
 }
 
-// layer is a set of packages and the module's packages that they may import.
+// layer is a set of packages, with the list of this module's packages that they may import.
 type layer struct {
 	name string // the rule, worded to complete "x imports y, but …"
-	// dirs lists the layer's packages and may the allowed imports. Both include subpackages.
+	// `dirs` lists the layer's packages, and `may` lists the allowed imports. Both include subpackages.
 	dirs, may []string
 }
 
@@ -180,7 +180,7 @@ var owners = []struct {
 	dirs    []string
 }{
 	{"github.com/gofiber/", []string{"web"}},
-	{"github.com/valyala/fasthttp", []string{"web", "e2e/bench"}}, // the load generator shares the machine with the server, so its client must be cheap
+	{"github.com/valyala/fasthttp", []string{"web", "e2e/bench"}}, // the load generator shares the server's CPU and must be cheap
 	{"gorm.io/", []string{"server/storage"}},
 	{"github.com/go-sql-driver/mysql", []string{"server/storage", "server/probe"}},
 	{"github.com/mattn/go-sqlite3", []string{"server/storage"}},
@@ -306,7 +306,7 @@ type source struct {
 	set *token.FileSet
 }
 
-// sources parses the Go files that want accepts, keyed by path relative to the repository root.
+// sources parses the Go files accepted by `want`. The result is keyed by path, relative to the repository root.
 func sources(t *testing.T, want func(path string) bool) map[string]source {
 	t.Helper()
 	files := make(map[string]source)

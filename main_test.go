@@ -44,7 +44,7 @@ func TestSIGHUPDuringBackupLeavesNoPartialFile(t *testing.T) {
 	command.Env = append(os.Environ(), asNacre+"=backup --dir "+dir, "NACRE_SERVER="+server.URL, "NACRE_PASSWORD=x")
 	var said strings.Builder
 	command.Stderr = &said
-	heard := make(chan os.Signal, 1) // handling SIGHUP here keeps the child from inheriting nohup's SIG_IGN
+	heard := make(chan os.Signal, 1) // so the child doesn't inherit nohup's SIG_IGN
 	signal.Notify(heard, syscall.SIGHUP)
 	defer signal.Stop(heard)
 	if err := command.Start(); err != nil {

@@ -19,8 +19,8 @@ var aliases = map[string]string{
 	"contexts": "context", "config-list": "ls",
 }
 
-// normalize accepts what users of other tools type: --version, help COMMAND, consul's kv COMMAND, and nacos-cli's
-// config-get DATAID GROUP.
+// normalize rewrites arguments written in the style of other tools: --version, help COMMAND, consul's kv COMMAND,
+// and nacos-cli's config-get DATAID GROUP.
 func normalize(args []string) []string {
 	if len(args) == 0 {
 		return args
@@ -78,7 +78,7 @@ func subcommandHint(commands *kong.Node, args []string) string {
 	return ""
 }
 
-// clarifyError replaces messages of kong that users don't understand.
+// clarifyError replaces kong's confusing error messages with clearer ones.
 func clarifyError(err error) error {
 	text := err.Error()
 	if flag, ok := strings.CutSuffix(text, `: expected string value but got "EOL" (<EOL>)`); ok {
@@ -108,8 +108,8 @@ func usageHint(commands *kong.Node, args []string) string {
 	return "Run `" + path + " --help` for the usage."
 }
 
-// checkCommand returns an error if args start with an unknown command. kong would pass its name to serve, the
-// default command, which has no arguments.
+// checkCommand returns an error if args start with an unknown command. Otherwise kong would treat the name as an
+// argument of the default command, serve, which takes no arguments.
 func checkCommand(commands *kong.Node, args []string) error {
 	if len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return nil

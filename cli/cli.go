@@ -35,7 +35,7 @@ const (
 	ExitConflict = command.ExitConflict
 )
 
-// root is the list of commands. Other names for them are in aliases.
+// kongExit is the panic value that passes kong's exit code to Main, for example after --help.
 type root struct {
 	PrintVersion versionFlag `name:"version" help:"Print the version."`
 

@@ -54,8 +54,8 @@ const (
 	completeFiles   = ":files"
 )
 
-// flagNames maps each flag to the kind of name that is suggested for its value. Positional arguments declare this
-// kind in the struct tag "complete".
+// flagNames maps each flag to the kind of name to suggest as its value, such as a namespace. Positional arguments
+// declare their kind in the struct tag "complete".
 var flagNames = map[string]string{"server": "context", "namespace": "namespace", "with": "namespace", "group": "group"}
 
 // completionTimeout limits how long a completion waits for the server.
@@ -64,7 +64,7 @@ const completionTimeout = time.Second
 // completion finds the candidates for the last word of a command line.
 type completion struct {
 	env *command.Env
-	// flags are the values of flags in front of the last word.
+	// flags holds the values of the flags that precede the last word.
 	flags map[string]string
 	out   []string
 }
@@ -93,7 +93,7 @@ func (c *completion) add(word, current, help string) {
 
 // find walks the command tree along words, and adds the candidates for the current word.
 func (c *completion) find(node *kong.Node, words []string, current string) {
-	var open *kong.Flag // a flag whose value follows
+	var open *kong.Flag // the flag that expects the next word as its value
 	position, onlyArgs := 0, false
 	for _, w := range words {
 		switch {
@@ -205,7 +205,7 @@ func (c *completion) value(v *kong.Value, placeholder, prefix, current string) {
 	}
 }
 
-// names returns the existing names of a kind, such as context or group. After an error, it returns none.
+// names returns the existing names of the given kind, such as "context" or "group". It returns none on error.
 func (c *completion) names(kind, current string) []string {
 	if kind == "context" {
 		all, err := client.ReadContexts(c.env)
@@ -253,8 +253,9 @@ func groupNames(ctx context.Context, c *client.Client, namespace, prefix string)
 	return namesOf(all, func(l *client.ConfigRow) string { return l.Group })
 }
 
-// configNames returns the names of configurations that start with current. Without a group, these are the data IDs of
-// the default group, and the other groups as GROUP/. If current contains GROUP/, they are the data IDs of that group.
+// configNames returns the configuration names that start with `current`. If no group is given, it returns the data
+// IDs of the default group, plus the other groups as "GROUP/". If `current` contains "GROUP/", it returns the data
+// IDs of that group.
 func configNames(ctx context.Context, c *client.Client, namespace, group, current string) []string {
 	prefix := ""
 	if i := strings.LastIndexByte(current, '/'); i >= 0 {

@@ -92,7 +92,7 @@ complete_line nacre histo; complete_line nacre get orders/; complete_line nacre 
 				t.Errorf("%v\n%s", err, out)
 			}
 			want := []string{"history", "orders/app:eu.yaml", "orders/app:eu.yaml", "--group=orders"}
-			if shell == "bash" { // it replaces only the part after the last : or =
+			if shell == "bash" { // bash replaces only the part after the last : or =
 				want[2], want[3] = "eu.yaml", "orders"
 			}
 			for line := range strings.Lines(string(out)) {

@@ -129,7 +129,8 @@ func writeText(b *bytes.Buffer, text string) {
 	}
 }
 
-// escapes keeps text from being read as roff requests, and hyphens in commands from becoming typographic ones.
+// escapes prevents roff from interpreting text as requests, and from turning the hyphens in commands into
+// typographic hyphens.
 var escapes = strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'")
 
 func roff(text string) string {

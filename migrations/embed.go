@@ -1,5 +1,5 @@
-// Package migrations holds the steps that build the tables, numbered SQL files of which each is one
-// step. A released step is never changed: what comes later is a further step.
+// Package migrations holds the database schema migrations, one numbered SQL file per migration. Never edit a
+// released migration. Add a new one instead.
 package migrations
 
 import (
@@ -13,7 +13,7 @@ var sqliteFiles embed.FS
 //go:embed mysql/*.sql
 var mysqlFiles embed.FS
 
-// SQLite returns the steps of the embedded database.
+// SQLite returns the migrations for the embedded database.
 func SQLite() fs.FS { return sub(sqliteFiles, "sqlite") }
 
 // MySQL returns the migrations of a shared database. They only add tables and columns, because Nacos servers
@@ -24,7 +24,7 @@ func MySQL() fs.FS { return sub(mysqlFiles, "mysql") }
 func sub(files embed.FS, dir string) fs.FS {
 	f, err := fs.Sub(files, dir)
 	if err != nil {
-		panic(err) // the name is a constant of this file
+		panic(err) // the name is a constant in this file
 	}
 	return f
 }

@@ -1,5 +1,5 @@
-// Package static holds the stylesheet, scripts and pictures of the console, as built from src into
-// dist. Names carry a hash of the content, so that browsers may keep them for ever.
+// Package static embeds the console's stylesheet, scripts and images, which are built from src into dist. File
+// names include a content hash, so browsers can cache them forever.
 package static
 
 import (
@@ -17,7 +17,7 @@ var files embed.FS
 
 var manifest = readJSON[map[string]string]("manifest.json")
 
-// preloads lists for each script of the manifest the files that it imports, itself included.
+// preloads maps each script in the manifest to the files that it imports, plus the script itself.
 var preloads = readJSON[map[string][]string]("preloads.json")
 
 func readJSON[T any](name string) (v T) {
@@ -41,8 +41,8 @@ func Preloads(name string) []string {
 	return list
 }
 
-// URL returns the path at which the file that src calls name is served. It panics when there is
-// none, as that can only be a mistake in the source.
+// URL returns the URL path of the asset with the given source name. It panics if there is no such asset, because
+// that is a programming error.
 func URL(name string) string {
 	hashed, ok := manifest[name]
 	if !ok {

@@ -45,15 +45,15 @@ func familyOf(path []byte) family {
 	return familyNacos
 }
 
-// accessLog logs requests. In sampled mode, it logs at most rate requests per second and reserves half of
-// them for errors. It also logs how many requests it omitted.
+// accessLog logs requests. In sampled mode, it logs at most `rate` requests per second and reserves half of that
+// for errors. It also logs how many requests it omitted.
 type accessLog struct {
 	log     *slog.Logger
 	every   bool
 	rate    int64
-	plain   int64 // limit for successful requests per second, a part of rate
+	plain   int64 // share of `rate` available to successful requests
 	second  atomic.Int64
-	shown   atomic.Int64 // requests logged during second
+	shown   atomic.Int64 // requests logged in the current second
 	dropped atomic.Int64 // requests omitted since the last flush
 	total   atomic.Int64
 }

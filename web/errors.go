@@ -107,8 +107,7 @@ func (s *Server) onError(c *fiber.Ctx, err error) error {
 	return nil
 }
 
-// allowed returns the methods that Fiber found for the path. It includes HEAD and OPTIONS only if all is
-// true.
+// allowed returns the methods that Fiber found for the path. It includes HEAD and OPTIONS only if `all` is true.
 func allowed(c *fiber.Ctx, all bool) []string {
 	var out []string
 	for _, m := range strings.Split(c.GetRespHeader(fiber.HeaderAllow), ",") {

@@ -27,9 +27,9 @@ const (
 
 // uploads limits the memory for request bodies while they are read and handled.
 //
-// fasthttp calls the method received after it has read the head of a request. A request is identified by the
-// address of its header, which stays the same until the request has been handled. If an address appears
-// again, its previous request has ended.
+// fasthttp calls the `received` method after it has read the head of a request. A request is identified by its
+// header pointer, which stays the same until the request has been handled. If the same pointer appears again, the
+// previous request has ended.
 type uploads struct {
 	limit  int64
 	budget *semaphore.Weighted
@@ -42,7 +42,7 @@ type uploads struct {
 // upload is a large body that is being read or handled.
 type upload struct {
 	size int64  // bytes; 0 if it was rejected because of the memory limit
-	path string // copied because fasthttp drops it if reading fails
+	path string // copied, because fasthttp drops the path if reading fails
 }
 
 func newUploads(limit int64) *uploads {

@@ -28,5 +28,5 @@ func unchunk(ctx *fasthttp.RequestCtx) {
 	ctx.Hijack(func(net.Conn) {})
 }
 
-// untilClose is the content length by which fasthttp marks a body that ends with the connection.
+// untilClose is fasthttp's special content length for a body that ends when the connection closes.
 const untilClose = -2

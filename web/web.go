@@ -1,8 +1,8 @@
 // Package web is the HTTP server. It owns the Fiber app, its connections and the shutdown.
 //
-// Everything that applies to all paths wraps the Fiber app instead of being middleware: panic recovery,
-// access log, counters, the cache headers of Nacos' paths, responses to requests without a route, and limits
-// on request sizes. The packages below web/api register the routes.
+// Features that apply to all paths are implemented in a wrapper around the Fiber app, not as middleware: panic
+// recovery, access log, counters, the cache headers of Nacos' paths, responses to requests without a route, and
+// limits on request sizes. The packages below web/api register the routes.
 package web
 
 import (
@@ -127,7 +127,7 @@ func New(cfg Config) (*Server, error) {
 		Handler: s.serve, ErrorHandler: s.onUnreadable,
 		HeaderReceived: s.uploads.received, ExpectHandler: s.onExpect,
 		TLS: cfg.TLS, HTTP2: cfg.HTTP2, Log: cfg.Log, MaxBody: cfg.Settings.BodyLimit(), MaxHead: maxHead, IdleTimeout: cfg.Settings.HTTPIdleTimeout,
-		FilesInMemory: cfg.Settings.HasMasterKey(), // uploads contain configurations, which must not be stored in clear
+		FilesInMemory: cfg.Settings.HasMasterKey(), // uploaded configurations must not be stored as plaintext
 	}
 	if s.conns, err = httpconn.New(conns); err != nil {
 		return nil, err
@@ -197,9 +197,9 @@ func (s *Server) ServeConsole(ln net.Listener) error {
 	return s.consoleConns.Serve(ln)
 }
 
-// Shutdown stops the server. It reports not ready, ends all waiting polls with an empty response, stops
-// accepting connections, waits for requests in flight until ctx or the drain timeout ends, and then closes
-// all connections, including hijacked ones. It returns an error if requests were cut off. A second call
+// Shutdown stops the server. It marks the server as not ready, ends all waiting polls with an empty response, and
+// stops accepting connections. It then waits for requests in flight until ctx ends or the drain timeout expires,
+// and closes all connections, including hijacked ones. It returns an error if requests were cut off. A second call
 // returns nil immediately.
 func (s *Server) Shutdown(ctx context.Context) error {
 	if s.stopping.Swap(true) {
@@ -338,8 +338,8 @@ func (s *Server) recoverPanic(ctx *fasthttp.RequestCtx) {
 	s.recordRequest(ctx, familyOf(ctx.Path()))
 }
 
-// recordRequest counts and logs a request after its response, or after it was hijacked, for example to wait
-// as a long poll.
+// recordRequest counts and logs a request. It is called after the response, or after the connection was hijacked,
+// for example for a long poll.
 func (s *Server) recordRequest(ctx *fasthttp.RequestCtx, family family) {
 	status := ctx.Response.StatusCode()
 	if ctx.Hijacked() {

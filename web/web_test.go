@@ -225,7 +225,7 @@ func TestBodySizeLimit(t *testing.T) {
 	if got := r.cfg.Settings.BodyLimit(); got != limit {
 		t.Fatalf("limit %d", got)
 	}
-	for range 40 { // the memory budget for large bodies must be released after each request; all of them together exceed the budget
+	for range 40 { // exceeds the large-body budget unless each request frees it
 		if resp, body := r.do(t, "POST", "/nacos/v1/cs/configs", bytes.NewReader(make([]byte, limit))); resp.StatusCode != 200 || body != fmt.Sprint(limit) {
 			t.Fatalf("%d %q", resp.StatusCode, body)
 		}

@@ -21,7 +21,7 @@ func TestRootSwitchesToDataFolderOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can change its user")
 	}
-	dir, err := os.MkdirTemp("/tmp", "nacre-owned-") // all users can traverse its parent folders
+	dir, err := os.MkdirTemp("/tmp", "nacre-owned-") // its parent folders must be accessible to all users
 	if err != nil {
 		t.Fatal(err)
 	}

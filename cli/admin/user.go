@@ -63,8 +63,8 @@ type storageFlags struct {
 	MySQLDSN string `name:"mysql-dsn" placeholder:"DSN" help:"Database of a server with MySQL storage: user:password@tcp(host:3306)/database. ($$NACRE_MYSQL_DSN)"`
 }
 
-// load returns the settings with which the server finds its data. Other settings may be invalid, for example
-// because they depend on the environment of the server.
+// load returns the settings that locate the server's data. The other settings may be invalid, for example because
+// they depend on the server's environment.
 func (f *storageFlags) load(env *command.Env) (settings.Settings, error) {
 	flags := map[string]string{"config": f.Config, "data-dir": f.DataDir, "mysql-dsn": f.MySQLDSN}
 	if f.MySQLDSN != "" {

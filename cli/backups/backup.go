@@ -108,8 +108,8 @@ func backupPrefix(server *client.Client) string {
 	return "nacre_backup_" + notInNames.ReplaceAllString(fmt.Sprintf("%s-%.12s", host, server.ServerID), "-") + "_"
 }
 
-// nextBackupName returns a name for a new backup that contains the current time. If there is already a backup of
-// the same second, it waits for the next one.
+// nextBackupName returns a timestamped name for a new backup. If a backup with this timestamp already exists, it
+// waits for the next second.
 func nextBackupName(dir, prefix string) string {
 	for {
 		now := clock.System{}.Now().UTC()
@@ -121,8 +121,8 @@ func nextBackupName(dir, prefix string) string {
 	}
 }
 
-// removeOlder deletes old backups whose file names start with prefix. The parameter keep is the number of
-// backups that remain. The newest backup always remains, even if the clock was set back.
+// removeOlder deletes old backups whose file names start with prefix, so that `keep` backups remain. The new backup
+// is never deleted, even if the clock was set back.
 func removeOlder(env *command.Env, created, prefix string, keep int) error {
 	dir := filepath.Dir(created)
 	named := regexp.MustCompile(`^` + regexp.QuoteMeta(prefix) + `\d{8}T\d{6}Z\.gz$`)

@@ -63,8 +63,8 @@ const (
 	actionDelete = "delete"
 )
 
-// plannedChange is one change of the plan. Path is its file, and Changes a summary for the user. body is sent to the
-// server, size is the length of the content in bytes, and diff has the content before and after.
+// plannedChange is one change in the plan. Path is the source file and Changes is a summary for the user. `body` is
+// sent to the server, `size` is the content length in bytes, and `diff` holds the old and new content.
 type plannedChange struct {
 	Action   string `json:"action"`
 	Group    string `json:"group"`
@@ -92,8 +92,8 @@ type applyReport struct {
 	Skipped   []source.SkippedFile `json:"skipped"`
 }
 
-// applier is the state of one run of nacre apply. existing contains the configurations on the server, and invalid
-// the syntax errors in the files. reused contains the IDs of the requests for approval that were already open
+// applier is the state of one run of nacre apply. `existing` holds the configurations on the server, `invalid`
+// holds the syntax errors in the files, and `reused` holds the IDs of approval requests that were already open
 // before this run.
 type applier struct {
 	*ApplyCmd
@@ -239,8 +239,8 @@ func (r *applier) compare(i int) error {
 	return nil
 }
 
-// mayDiffer reports whether the attributes of a listed configuration may differ from the metadata. It can't always
-// be sure, because list rows don't contain all attributes.
+// mayDiffer reports whether the attributes of a listed configuration may differ from the metadata. False positives
+// are possible, because list rows don't contain all attributes.
 func (r *applier) mayDiffer(current *client.ConfigRow, given map[string]any) bool {
 	for name, value := range given {
 		var is any
@@ -290,8 +290,8 @@ func (r *applier) stepError(err error, done int) error {
 	return fmt.Errorf("%w\nRun the command again: it applies what is missing.", err)
 }
 
-// prune plans the deletion of marked configurations whose files are gone. A skipped file, such as an empty one, still
-// protects its configuration.
+// prune plans to delete the tagged configurations whose files no longer exist. A configuration is kept if its file
+// exists but was skipped, for example because it is empty.
 func (r *applier) prune(all []client.ConfigRow) error {
 	present := make(map[importexport.Name]bool, len(r.src.Items))
 	for i := range r.src.Items {

@@ -106,7 +106,8 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 	return c.show(env, a, b)
 }
 
-// show prints the differences of two contents or, for JSON and YAML, only adds them to the result.
+// show records the diff of two contents in the result. It also prints the diff, unless the output format is JSON or
+// YAML.
 func (c *DiffCmd) show(env *command.Env, a, b diffSide) error {
 	text := unified(a, b)
 	if text == "" {

@@ -39,7 +39,7 @@ type editSession struct {
 	env    *command.Env
 	server *client.Client
 	key    resource.ConfigKey
-	// before is the configuration that text is based on, nil for a new one.
+	// `before` is the configuration that the edit is based on, or nil for a new configuration.
 	before *client.Config
 	// path is the temporary file that the editor opens.
 	path string
@@ -86,8 +86,8 @@ func (e *editSession) base() string {
 	return e.before.Content
 }
 
-// run opens the editor until the text is published or the user gives up. kept reports whether the file must be kept,
-// because it contains unpublished text; err is then not nil.
+// run opens the editor until the text is published or the user gives up. `kept` is true if the file contains
+// unpublished text and must be kept. In that case, err is not nil.
 func (e *editSession) run() (kept bool, err error) {
 	for {
 		failed := e.openEditor()
@@ -107,8 +107,8 @@ func (e *editSession) run() (kept bool, err error) {
 	}
 }
 
-// text returns the edited text. Editors such as vi end the last line with a newline; it is removed if there was
-// none before.
+// text returns the edited text. Editors such as vi add a trailing newline, which is removed if the original content
+// had none.
 func (e *editSession) text() (string, error) {
 	b, err := os.ReadFile(e.path)
 	if err != nil {
@@ -121,7 +121,7 @@ func (e *editSession) text() (string, error) {
 	return text, nil
 }
 
-// finish validates and publishes a text. again reports that the user wants to continue editing.
+// finish validates and publishes the text. `again` is true if the user wants to continue editing.
 func (e *editSession) finish(text string) (again bool, err error) {
 	for {
 		p := &publication{key: e.key, content: text, before: e.before, attributes: map[string]any{}, changeFlags: e.changeFlags}
@@ -180,8 +180,8 @@ func (e *editSession) confirm(text string) (again bool, err error) {
 	return false, cmp.Or(err, errors.New("nothing was published"))
 }
 
-// merge combines text with the version that someone else published in the meantime, which becomes the new base. If
-// both changed the same lines, again reports that the user wants to choose between them in the editor.
+// merge merges the text with the version that another user published in the meantime. That version becomes the new
+// base. `again` is true if there are conflicts and the user wants to resolve them in the editor.
 func (e *editSession) merge(text string, conflict error) (merged string, again bool, err error) {
 	theirs, err := e.server.Config(e.env.Context(), e.key)
 	if err != nil {
@@ -204,7 +204,7 @@ func (e *editSession) merge(text string, conflict error) (merged string, again b
 	}
 	conflict = command.Exit(command.ExitConflict, fmt.Errorf("someone else changed the same lines of %s; nothing was published", e.key))
 	if again, err = e.editAgain(conflict); again {
-		err = os.WriteFile(e.path, result.Text, 0o600) // contains all versions of these lines, between markers
+		err = os.WriteFile(e.path, result.Text, 0o600) // the text includes conflict markers
 	}
 	return text, again, err
 }
@@ -226,7 +226,8 @@ func (e *editSession) editAgain(problem error) (again bool, err error) {
 // openEditor runs the editor and waits until it ends.
 func (e *editSession) openEditor() error {
 	editor := cmp.Or(e.env.Getenv("VISUAL"), e.env.Getenv("EDITOR"), "vi")
-	// The variables may contain arguments, so a shell runs them. The trap keeps Ctrl+C in the editor from ending the shell.
+	// The editor variables may contain arguments, so run the editor through a shell. The trap keeps Ctrl+C in the
+	// editor from killing the shell.
 	cmd := exec.Command("sh", "-c", "trap : INT; "+editor+` "$@"`, "sh", e.path)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.Stdout, e.env.Stderr, e.env.Environ
 	interrupts := make(chan os.Signal, 1)
@@ -235,7 +236,7 @@ func (e *editSession) openEditor() error {
 	err := cmd.Run()
 	select {
 	case <-interrupts:
-		// The terminal sends Ctrl+C to this process, too, which ended its context. Continue with a new one.
+		// Ctrl+C in the editor also reaches this process and cancels its context. Continue with a new context.
 		e.env.IgnoreInterrupt()
 	default:
 	}

@@ -32,7 +32,7 @@ type publication struct {
 	key        resource.ConfigKey
 	content    string
 	before     *client.Config // nil if the configuration doesn't exist
-	attributes map[string]any // attributes to set, by their names in the API; the others don't change
+	attributes map[string]any // attributes to set, by API name; others are unchanged
 	// Preconditions of the publish. A zero value means no precondition.
 	ifRevision uint64
 	ifMD5      string
@@ -104,7 +104,8 @@ type changeResult struct {
 	Revision  uint64 `json:"revision"`
 	// Changes summarizes what changed.
 	Changes []string `json:"changes"`
-	// InSync counts the subscribed clients that have the change, and Listeners all of them. Both are nil without --wait.
+	// InSync is the number of subscribed clients that have received the change. Listeners is the total number of
+	// subscribed clients. Both are nil without --wait.
 	InSync    *int `json:"inSync,omitempty"`
 	Listeners *int `json:"listeners,omitempty"`
 }

@@ -84,7 +84,8 @@ func (c *SearchCmd) Run(env *command.Env, server *client.Client) error {
 	return err
 }
 
-// lines returns a line per match in the content, or only the name if other fields match.
+// lines returns one line for each match in the content. If only other fields match, it returns just the
+// configuration's name.
 func (f *searchResult) lines() string {
 	var b strings.Builder
 	for _, h := range f.Hits {

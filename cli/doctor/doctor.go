@@ -30,9 +30,9 @@ const (
 const (
 	// requestTimeout is the timeout of one request to a server.
 	requestTimeout = 5 * time.Second
-	// maxClockSkew is the clock difference from which a warning is printed.
+	// maxClockSkew is the clock difference that triggers a warning.
 	maxClockSkew = 2 * time.Second
-	// minOpenFiles is the limit on open files below which a warning is printed.
+	// minOpenFiles is the lowest open file limit that doesn't trigger a warning.
 	minOpenFiles = 4096
 	// If less than lowDisk bytes of disk space are free, the command reports a warning. If less than
 	// criticalDisk bytes are free, it reports an error.

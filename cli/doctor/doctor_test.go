@@ -26,7 +26,7 @@ type fakeServer struct {
 	disk, files, differs int
 	cluster              string // cluster status to report
 	notReady             string
-	ldap                 string // result of its LDAP check, or denied
+	ldap                 string // result of the LDAP check, or "denied"
 }
 
 func (p *fakeServer) start(t *testing.T) *httptest.Server {

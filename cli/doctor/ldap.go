@@ -36,7 +36,7 @@ func (e *checker) ldap(nodes []node) {
 			name = n.name + ": "
 		}
 		switch {
-		case client.StatusCode(err) == http.StatusNotFound: // an older version
+		case client.StatusCode(err) == http.StatusNotFound: // the node runs an older Nacre version
 			continue
 		case err != nil:
 			warnings = append(warnings, name+"not checked: "+firstLine(err))

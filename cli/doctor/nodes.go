@@ -24,7 +24,8 @@ type node struct {
 	ahead time.Duration
 }
 
-// quorum reports members that are down, how many more failures the cluster tolerates, and different versions.
+// quorum reports the members that are down, how many more failures the cluster tolerates, and whether the members
+// run different versions.
 func (e *checker) quorum(s *client.ClusterState) {
 	var unavailable []string
 	for _, m := range s.Members {
@@ -71,8 +72,8 @@ func (e *checker) members(s *client.ClusterState) (list []node) {
 	return list
 }
 
-// checkNodes checks what is specific to every node, such as clock, disk and file descriptors, and whether all nodes
-// have the same configurations.
+// checkNodes runs the per-node checks, such as clock, disk and file descriptors. It also checks that all nodes have
+// the same configurations.
 func (e *checker) checkNodes(nodes []node) {
 	var free []node
 	var hidden, full, filling, files, fewer, differ, noMetrics []string
@@ -165,7 +166,7 @@ func (e *checker) diskFree(c *client.Client) float64 {
 	return free
 }
 
-// metrics returns the metrics of a node that have no labels, by name.
+// metrics returns a node's unlabeled metrics by name.
 func (e *checker) metrics(c *client.Client) map[string]float64 {
 	out := make(map[string]float64)
 	_, text, err := e.get(c, "/metrics")

@@ -29,8 +29,8 @@ import (
 const (
 	// followWorkers is how many configurations are copied concurrently.
 	followWorkers = 8
-	// settleTime is how long after a change a configuration is read again. Nacos stores times in seconds, so a
-	// second change within the same second would otherwise be missed.
+	// settleTime is the delay before a changed configuration is read a second time. Nacos timestamps have a
+	// resolution of one second, so another change within the same second would otherwise be missed.
 	settleTime = 2 * time.Second
 	// maxFollowBackoff is the maximum pause after a failure.
 	maxFollowBackoff = time.Minute
@@ -149,8 +149,9 @@ type comparison struct {
 	stamp    sourceStamp
 	revision uint64 // on this server, 0 if the configuration doesn't exist here
 	reason   string // why the configuration differs, or "" if it is in sync
-	// first is when the configuration was first read with this stamp, as clock.Mono. settled reports whether the
-	// next change at the source is certain to get another stamp. Until then, the configuration is read in each pass.
+	// `first` is the clock.Mono time when the configuration was first read with this stamp. `settled` is true once
+	// the next change at the source is certain to get a different stamp. Until then, the configuration is read in
+	// every pass.
 	first   time.Time
 	settled bool
 }
@@ -166,11 +167,11 @@ type follower struct {
 
 	mu       sync.Mutex
 	compared map[resource.ConfigKey]comparison
-	// foreign has the revisions of configurations that exist only here and are kept.
+	// `foreign` holds the revisions of the configurations that exist only on this server and are kept.
 	foreign map[resource.ConfigKey]uint64
 	report  *followReport
 	shown   []followDifference // differences that were last printed
-	// resumed contains the namespaces that were compared since the command started. started means that both
+	// `resumed` holds the namespaces that have been compared since the command started. `started` is true once both
 	// servers have responded.
 	resumed map[string]bool
 	started bool
@@ -317,8 +318,8 @@ func (f *follower) createNamespaces(ctx context.Context, namespaces []sourceName
 	return slices.Sorted(maps.Keys(ids)), nil
 }
 
-// followNamespace copies the changes of one namespace. If the source doesn't have the namespace, only copied
-// configurations are deleted.
+// followNamespace copies the changes in one namespace. If the namespace doesn't exist at the source, it only
+// deletes the configurations that were copied earlier.
 func (f *follower) followNamespace(ctx context.Context, namespace string, exists bool) error {
 	there := map[resource.ConfigKey]sourceStamp{}
 	if exists {
@@ -399,8 +400,8 @@ func (f *follower) isCurrent(k resource.ConfigKey, stamp sourceStamp, own *clien
 	return true
 }
 
-// copy reads a configuration from the source and publishes it on this server if it differs. own is the configuration on
-// this server, or nil. For settled, see comparison.
+// copy reads a configuration from the source and publishes it on this server if it differs. `own` is the
+// configuration on this server, or nil. For `settled`, see the comparison type.
 func (f *follower) copy(ctx context.Context, k resource.ConfigKey, stamp sourceStamp, settled bool, own *client.ConfigRow) error {
 	read := clock.Mono()
 	from, err := f.source.config(ctx, k)
@@ -445,8 +446,8 @@ func (f *follower) copy(ctx context.Context, k resource.ConfigKey, stamp sourceS
 	return nil
 }
 
-// replace creates or updates a configuration on this server. It sets the new revision in done or, if the server refuses
-// the change, the reason.
+// replace creates or updates a configuration on this server. It stores the new revision in `done`. If the server
+// rejects the change, it stores the reason instead.
 func (f *follower) replace(ctx context.Context, k resource.ConfigKey, from *sourceConfig, to *client.Config, done *comparison) error {
 	result := "created"
 	if to != nil {

@@ -21,7 +21,7 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// extraCopier copies what the follower doesn't: history, canary releases, users, permissions, and persistent
+// extraCopier copies the data that the follower skips: history, canary releases, users, permissions, and persistent
 // services. It sends them as archive rows. The server adds a row unless it already has a different one with the
 // same name.
 type extraCopier struct {
@@ -33,7 +33,7 @@ type extraCopier struct {
 	namespaces []sourceNamespace
 	versions   []*sourceVersion
 	canaries   map[canaryName]*sourceCanary
-	// changed has the last change of each canary release in the history.
+	// `changed` maps each canary release to its latest history entry.
 	changed map[canaryName]*sourceVersion
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// changedHere returns why a configuration must not be replaced, or "" if it wasn't changed on this server since it
-// was copied. to is nil if the configuration doesn't exist here.
+// changedHere returns the reason why a configuration must not be replaced, or "" if it hasn't been changed on this
+// server since it was copied. `to` is nil if the configuration doesn't exist on this server.
 func (f *follower) changedHere(ctx context.Context, k resource.ConfigKey, to *client.Config) (string, error) {
 	if to != nil {
 		f.mu.Lock()
@@ -65,8 +65,8 @@ func byOperator(v *client.VersionRow) string {
 	return " by " + v.Operator
 }
 
-// publish publishes from on this server, on condition that the configuration here still has the revision of the
-// argument to. If to is nil, the configuration must not exist yet.
+// publish publishes the source configuration `from` on this server, provided that the local configuration still has
+// the revision of `to`. If `to` is nil, the configuration must not exist yet.
 func (f *follower) publish(ctx context.Context, k resource.ConfigKey, from *sourceConfig, to *client.Config) (revision uint64, err error) {
 	body := map[string]any{
 		"content": from.Content, "appName": from.AppName, "desc": from.Desc, "use": from.Use, "effect": from.Effect, "schema": from.Schema, "tags": from.tags(),

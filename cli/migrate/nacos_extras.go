@@ -45,7 +45,7 @@ func (s *nacosSource) ofConfig(k resource.ConfigKey) url.Values {
 	return s.in(k.Namespace, url.Values{"dataId": {k.DataID}, s.path("group", "groupName"): {k.Group}})
 }
 
-// sourceUser, sourceRole and sourcePermission are rows of the lists of Nacos. Password is a bcrypt hash.
+// sourceUser, sourceRole and sourcePermission are rows in Nacos list responses. Password is a bcrypt hash.
 type (
 	sourceUser       struct{ Username, Password string }
 	sourceRole       struct{ Username, Role string }
@@ -56,7 +56,7 @@ func accountQuery() url.Values {
 	return url.Values{"search": {"accurate"}, "username": {""}, "role": {""}, "pageSize": {"100"}}
 }
 
-// nacosTime is a time in ms. Nacos up to 2.x sends text.
+// nacosTime is a Unix time in milliseconds. Nacos up to 2.x sends it as a date string.
 type nacosTime int64
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -77,7 +77,7 @@ func (t *nacosTime) UnmarshalJSON(text []byte) error {
 	return fmt.Errorf("%q is not a time", s)
 }
 
-// sourceVersion is a row of the history. Lists have no contents.
+// sourceVersion is a history entry. Entries in list responses have no content.
 type sourceVersion struct {
 	ID                             json.Number
 	OpType, PublishType, GrayName  string
@@ -181,8 +181,8 @@ type sourceCluster struct {
 		ExpectedResponseCode int
 		User, Pwd, Cmd       string
 	}
-	// The health check's port, and whether the check uses the instance's port instead. Each has one name in Nacos
-	// 3 and another in earlier versions.
+	// The health check's port, and whether the check uses the instance's port instead. There are two fields for
+	// each, because Nacos 3 renamed them.
 	HealthyCheckPort, DefaultCheckPort       int
 	UseInstancePortForCheck, UseIPPort4Check *bool
 }

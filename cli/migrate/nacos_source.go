@@ -37,8 +37,8 @@ type nacosSource struct {
 // sourceNamespace is a namespace of the source. The default namespace has the ID public.
 type sourceNamespace struct{ ID, Name, Desc string }
 
-// sourceStamp is compared to find configurations that changed at the source. Times have only the precision of the
-// source's database, which can be a second. Nacos 1.x lists no times, so changes of attributes alone go unnoticed there.
+// sourceStamp is a fingerprint for detecting changes at the source. Its time is only as precise as the source's
+// database, which may store whole seconds. Nacos 1.x lists no times, so attribute-only changes go unnoticed there.
 type sourceStamp struct {
 	ModifiedMs int64
 	MD5        string
@@ -270,7 +270,7 @@ func (s *sourceConfig) key(namespace string) resource.ConfigKey {
 	return resource.ConfigKey{Namespace: namespace, Group: cmp.Or(s.GroupName, s.Group), DataID: s.DataID}
 }
 
-// search does the same as list, for servers that can list configurations only with their contents.
+// search is like list, for servers whose list responses always include the contents.
 func (s *nacosSource) search(ctx context.Context, namespace string) (map[resource.ConfigKey]sourceStamp, error) {
 	found, err := s.digests(ctx, namespace)
 	all := make(map[resource.ConfigKey]sourceStamp, len(found))

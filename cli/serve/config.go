@@ -28,7 +28,8 @@ type settingsReport struct {
 	Errors   []string      `json:"errors"`
 }
 
-// settingLine is a setting. From is default, or the flag, variable or file that sets it. Secrets are masked.
+// settingLine is one setting in the report. From is "default", or the flag, variable or file that sets it. Secrets
+// are masked.
 type settingLine struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`

@@ -157,7 +157,7 @@ func TestFirstLogLineHasAbsoluteDataFolder(t *testing.T) {
 	}
 }
 
-// run runs a command. serve is called instead of starting a server.
+// run runs a command. It calls the `serve` function instead of starting a server.
 func run(t *testing.T, serve func(context.Context, settings.Settings) error, environ []string, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, errOut bytes.Buffer

@@ -222,7 +222,7 @@ func (r *exporter) folder() error {
 	return r.missing(a)
 }
 
-// dropsMetadata reports whether the folder has metadata of configurations that the filters exclude from this export.
+// dropsMetadata reports whether the folder has metadata for configurations that this export filters out.
 func (r *exporter) dropsMetadata(root *os.Root) bool {
 	if r.Group == "" && r.DataID == "" {
 		return false

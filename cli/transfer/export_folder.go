@@ -28,7 +28,7 @@ func (w *folderWriter) fail(i int, format string, args ...any) {
 	w.failed = append(w.failed, source.SkippedFile{Path: w.archive.Items[i].Name.String(), Text: fmt.Sprintf(format, args...)})
 }
 
-// plan assigns the file names. It skips an item whose file name is needed as a folder name by another item.
+// plan assigns the file names. It skips an item if its file name conflicts with another item's folder.
 func (w *folderWriter) plan() {
 	w.paths = make([]string, len(w.archive.Items))
 	folders := make(map[string]bool)
@@ -125,7 +125,7 @@ func (w *folderWriter) encrypted() int {
 	return n
 }
 
-// described returns the number of items with attributes that would be lost without the metadata file.
+// described returns the number of items whose attributes would be lost without the metadata file.
 func (w *folderWriter) described() int {
 	n := 0
 	for i, it := range w.archive.Items {

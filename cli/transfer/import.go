@@ -266,8 +266,8 @@ type importResults struct {
 	failed  []source.SkippedFile
 }
 
-// write imports new configurations and, with the policy overwrite, those in conflict. It overwrites a
-// configuration in conflict only if its content on the server hasn't changed since the preview.
+// write imports the new configurations. With the overwrite policy, it also imports conflicting ones, provided that
+// their content on the server hasn't changed since the preview.
 func (r *importer) write() error {
 	todo := r.byState[stateNew]
 	if r.Policy == "overwrite" {
@@ -355,7 +355,7 @@ func (r *importer) item(i int, content []byte) importItem {
 	switch r.plan[i].State {
 	case stateConflict:
 		out["ifMd5"] = r.plan[i].MD5
-		if !has("type") { // older servers clear omitted attributes unless keep is set
+		if !has("type") { // older servers clear omitted attributes without "keep"
 			out["keep"] = !has("appName") && !has("desc") && !has("tags")
 		}
 	case stateSame:

@@ -43,7 +43,7 @@ type backend struct {
 	held     *config.State
 	spaces   *namespace.State
 	commands int
-	// before, when set, is called once before the next command.
+	// If set, `before` is called once before the next command.
 	before func()
 }
 

@@ -104,7 +104,7 @@ func cuttingProxy(t *testing.T, addr string, after int64) (string, func() int) {
 	}
 }
 
-// lineCounter is a writer that closes full once it has received want lines.
+// lineCounter is a writer that closes the channel `full` once it has received `want` lines.
 type lineCounter struct {
 	mu   sync.Mutex
 	b    bytes.Buffer
@@ -134,7 +134,7 @@ func (l *lineCounter) String() string {
 	return l.b.String()
 }
 
-// runWatch runs the command until it has printed want lines, and returns its stdout and stderr.
+// runWatch runs the command until it has printed `want` lines, and returns its stdout and stderr.
 func runWatch(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr string) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())

@@ -62,7 +62,8 @@ func metadata(names ...string) entry {
 	return entry{name: metadataV2, text: b.String()}
 }
 
-// zipWithWrongSize returns an archive with an entry of size bytes whose header declares a different size, says.
+// zipWithWrongSize returns an archive with one entry of `size` bytes. The entry's header wrongly declares `says`
+// bytes.
 func zipWithWrongSize(says uint64, size int64) []byte {
 	var packed, b bytes.Buffer
 	c, _ := flate.NewWriter(&packed, flate.BestSpeed)

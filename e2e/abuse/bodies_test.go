@@ -186,7 +186,7 @@ func TestUnusualContentIsStoredExactlyOrRejected(t *testing.T) {
 	}
 }
 
-// publish builds a publish request. how is "query", "multipart" or "form".
+// publish builds a publish request. `how` is "query", "multipart" or "form".
 func (a *target) publish(how, dataID string, content []byte) *http.Request {
 	form := url.Values{"dataId": {dataID}, "group": {"DEFAULT_GROUP"}, "content": {string(content)}}
 	switch how {
@@ -233,7 +233,7 @@ func TestRequestBodiesAreNeverDecompressed(t *testing.T) {
 	}
 }
 
-// gzipped compresses before, size zero bytes and after.
+// gzipped returns the gzip encoding of `before`, followed by `size` zero bytes, followed by `after`.
 func gzipped(before string, size int64, after string) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)

@@ -41,7 +41,7 @@ func TestMalformedHTTPIsRejected(t *testing.T) {
 		"no version":          []byte("GET /\r\n\r\n"),
 	} {
 		status, body, err := a.raw(text)
-		// Only input that doesn't even start like HTTP/1 may be closed without a response.
+		// The server may close the connection without a response only if the input doesn't even start like HTTP/1.
 		if err == nil && (status < 400 || status == 500) {
 			t.Errorf("%s: %d %.200q", name, status, body)
 		}

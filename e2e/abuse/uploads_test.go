@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// What a client reserved by announcing a large body comes back when it goes away, at whatever moment.
+// The memory reserved for a large request body is released when the client disconnects, at any stage of the upload.
 func TestAbortedUploadsReleaseReservedMemory(t *testing.T) {
-	a := startTarget(t, 1200<<20) // of 3 GB that are announced; garbage counts, too
+	a := startTarget(t, 1200<<20) // requests announce 3 GB; the limit includes garbage
 	for name, head := range map[string]string{
 		"before the body":   "Content-Length: 30000000\r\n\r\n",
 		"asking before":     "Content-Length: 30000000\r\nExpect: 100-continue\r\n\r\n",

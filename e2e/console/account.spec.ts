@@ -1,4 +1,4 @@
-// API tokens and two-factor login, with codes as an authenticator app computes them.
+// Tests API tokens and two-factor login. Codes are computed the same way as in an authenticator app.
 import { createHmac } from "node:crypto";
 import type { Page } from "@playwright/test";
 import { accessible, expect, Server, shoot, testOn, within } from "./fixture.ts";
@@ -8,7 +8,7 @@ const server = new Server({ auth: "on" });
 const test = testOn(server);
 const nobody = { cookies: [], origins: [] };
 
-/** The code of a secret that apps show after some seconds. */
+/** Returns the TOTP code for a secret, `after` seconds from now. */
 function codeOf(secret: string, after = 0): string {
   let bits = "";
   for (const c of secret) bits += "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(c).toString(2).padStart(5, "0");

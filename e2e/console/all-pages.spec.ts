@@ -1,5 +1,5 @@
-// What holds on every page: no barrier that axe finds, in both themes and languages; every width; both languages complete.
-// With SHOTS=1 screenshots of all go to e2e/console/shots.
+// Checks every page for axe violations in both themes and languages, for layout at every width, and for missing
+// translations. With SHOTS=1, it saves screenshots of all pages to e2e/console/shots.
 import type { Browser, Page } from "@playwright/test";
 import { accessible, axeFor, configPath, expect, hard, looked, measured, Server, shoot, testOn, type Watch, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
@@ -58,13 +58,13 @@ interface Visit {
   name: string;
   open(page: Page): Promise<unknown>;
   path?: string;
-  /** Without a session. */
+  /** If true, the page is opened without signing in. */
   out?: boolean;
 }
 
 const at = (name: string, path: string | (() => string), out = false): Visit => ({ name, out, path: typeof path === "string" ? path : undefined, open: (page) => page.goto(typeof path === "string" ? path : path()) });
 
-/** Writes into the editor of a configuration and goes on to the review; meanwhile others may do something. */
+/** Edits a configuration and continues to the review page. The `meanwhile` callback runs while the editor is open. */
 async function toReview(page: Page, of = key, meanwhile: () => Promise<unknown> = async () => {}): Promise<void> {
   await page.goto(configPath(of, "edit"));
   await page.locator(".cm-content").click();
@@ -75,7 +75,7 @@ async function toReview(page: Page, of = key, meanwhile: () => Promise<unknown> 
   await page.waitForURL(/review/);
 }
 
-/** Selects three configurations, and opens the page of an action for them. */
+/** Selects three configurations and opens the page for the given bulk action. */
 async function toBulk(page: Page, action: string): Promise<void> {
   await page.goto("/console/configs?ns=orders&q=part-1");
   for (const box of (await page.locator("input[name=row]").all()).slice(0, 3)) await box.check();
@@ -115,7 +115,7 @@ const pages: Visit[] = [
   {
     name: "merge",
     async open(page) {
-      const of = { ...key, dataId: `merge-${Date.now()}.yaml` }; // without a draft of the visit before
+      const of = { ...key, dataId: `merge-${Date.now()}.yaml` }; // a new name avoids the previous visit's draft
       await server.publish(of, "a: 1\nb: 2\n", { type: "yaml" });
       await toReview(page, of, () => server.publish(of, "a: theirs\nb: 2\n", { type: "yaml", operator: "bob" }));
       await expect(page.locator(".merge")).toBeVisible();
@@ -216,7 +216,7 @@ const pages: Visit[] = [
   at("gallery", "/console/gallery?frame=warnings"),
 ];
 
-/** The texts of a page that are its own: not what people and machines have written. */
+/** Returns the page's UI texts, excluding content written by users or clients. */
 const ownTexts = (page: Page) =>
   page.evaluate(() => {
     const skip = "bdi, :has(bdi)[title], code, .diff, .key-changes, pre, kbd, time, svg, script, style, noscript, [translate=no], .cm-editor, [lang]:not(html), textarea, select[name=ns] option, select[name=from] option, select[name=target] option, .feed-rows, .chart, [data-phrases]";
@@ -237,13 +237,13 @@ const ownTexts = (page: Page) =>
     return [...new Set(out)];
   });
 
-/** What is the same in every language. */
+/** Matches texts that are the same in every language. */
 const names = /^(?:[\d\s.,:%+−–·/()-]*|Nacre.*|MD5|ID|SDK|Slack|Microsoft Teams|CSV|ZIP|PROD|HTTP|gRPC|IP|YAML|JSON|TOML|XML|HTML|Properties|Spring.*|Java.*|Go|Dubbo|Python.*|Node.*|curl|nginx|[0-9a-f]{32}|Ctrl.*|Alt\+N|[\d.,]+\s*(?:[KMGT]?i?B|ms|s|%).*|Group|Data ID|DataId|DEFAULT|HZ|Leader|\/health|SELECT 1|\d+\.\d+\.\d+\S*)$/;
 
-/** The rules of axe about texts, such as the names of buttons. */
+/** The axe rules that depend on texts, such as button names. */
 const rulesOfTexts = ["aria-command-name", "aria-dialog-name", "aria-input-field-name", "aria-toggle-field-name", "aria-tooltip-name", "button-name", "document-title", "empty-heading", "frame-title", "html-has-lang", "html-lang-valid", "image-alt", "input-button-name", "label", "link-name", "select-name", "summary-name", "valid-lang"];
 
-/** Checks a page in every width, theme and language. */
+/** Checks a page at every width, in both themes and both languages. */
 async function holds(visit: Visit, browser: Browser, watch: Watch): Promise<void> {
   watch.allow(/40[034]/, /409/, /410/);
   const english: string[] = [];
@@ -258,10 +258,10 @@ async function holds(visit: Visit, browser: Browser, watch: Watch): Promise<void
         await shoot(page, visit.name, "light");
         await page.emulateMedia({ colorScheme: "dark" });
         await shoot(page, visit.name, "dark");
-        const { violations } = await looked(axeFor(page).withRules(["color-contrast"])); // the theme changes no more than this
+        const { violations } = await looked(axeFor(page).withRules(["color-contrast"])); // only this rule depends on the theme
         expect(violations.flatMap((v) => v.nodes.slice(0, 5).map((n) => `dark: ${n.target} ${n.html.slice(0, 120)} ${n.any[0]?.message}`))).toEqual([]);
       } else {
-        const { violations } = await looked(axeFor(page).withRules(rulesOfTexts)); // the others don't depend on the language
+        const { violations } = await looked(axeFor(page).withRules(rulesOfTexts)); // only these rules depend on the language
         expect(violations.map((v) => `${v.id}: ${v.nodes.map((n) => n.html.slice(0, 120)).join(" ")}`)).toEqual([]);
       }
       for (const width of [320, 640, 768, 1280, 1920]) {
@@ -291,7 +291,10 @@ test("every width, theme and language: sections that are not listed here", async
   for (const path of links.filter((l) => !listed.has(l.split("?")[0]))) await holds(at(path.replace(/\W+/g, "-"), path), browser, watch);
 });
 
-/** Checks that nothing is wider than the window, but for what scrolls in itself: code, differences and the editor. */
+/**
+ * Checks that nothing is wider than the window, except inside scrollable elements such as code, diffs and the
+ * editor.
+ */
 async function fits(page: Page, width: number): Promise<void> {
   const wide = await page.evaluate(() => {
     if (document.documentElement.scrollWidth <= innerWidth) return [];

@@ -1,4 +1,5 @@
-// A change of a production namespace: a developer asks, a colleague comments on a line and approves, and both see it published.
+// Tests approvals in a production namespace: a developer requests a change, a colleague comments on a line and
+// approves it, and both see it published.
 import type { Page } from "@playwright/test";
 import { accessible, configPath, expect, Server, shoot, testOn, within, withoutSidewaysScroll } from "./fixture.ts";
 import { password } from "./server.ts";

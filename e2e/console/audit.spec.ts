@@ -1,4 +1,4 @@
-// Who changed what.
+// Tests the audit log.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { accessible, configPath, expect, hard, Server, testOn, within } from "./fixture.ts";
@@ -39,7 +39,7 @@ test("what is published in the console is one line, which leads to what it chang
   expect(lines).toHaveLength(2);
   expect(lines[1]).toContain("config.publish");
 
-  await page.reload(); // the address has the filters
+  await page.reload(); // the filters are stored in the URL
   await expect(rows(page)).toHaveCount(1);
   await rows(page).getByRole("link", { name: /^revision / }).click();
   await expect(page.locator(".diff")).toContainText("before");

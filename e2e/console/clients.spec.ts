@@ -1,4 +1,4 @@
-// Who listens, live. Clients are long polls and Nacos' own SDK for Go.
+// Tests the live list of listeners, using long-polling clients and the Nacos Go SDK.
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { accessible, configPath, expect, measured, Server, testOn } from "./fixture.ts";
@@ -23,7 +23,10 @@ test.afterAll(async () => {
   await Promise.all(sdks.map((s) => s.stop()));
 });
 
-/** Starts clients, in processes of five at the most: in each the SDK reads one configuration five times a second, no more. */
+/**
+ * Starts SDK clients, at most five per process, because the SDK limits each process to five reads of a
+ * configuration per second.
+ */
 async function sdk(clients: number, app: string): Promise<SDK> {
   const one = await SDK.start(server, key, Math.min(clients, 5), app);
   sdks.push(one);
@@ -74,13 +77,14 @@ test("fifty that listen turn green after a publish, without a reload; who is sto
   await expect(page.locator(".sync-count")).toContainText("All 50 in sync after");
   measured("from going on to all in sync on screen", Date.now() - back, 5_000);
 
-  // Who is frozen is dropped after 20 s. Those who are told and do not read stay behind for as long as axe looks.
+  // Frozen clients are dropped after 20 s. So use clients that ignore notifications instead: they stay out of sync
+  // for as long as axe runs.
   polls.stuck = true;
   await server.publish(key, "a: 2\nb: 1\n", { type: "yaml" });
   await page.goto(configPath(key, "clients"));
   await expect(page.locator(".sync-count")).toContainText("15 of 50 in sync");
   await accessible(page);
-  polls.stuck = false; // who goes between two polls is counted for a while: it may come back
+  polls.stuck = false; // clients that leave between polls still count for a while
   await expect(page.locator(".sync-count")).toContainText("All 50 in sync");
   await polls.stop();
 });

@@ -1,4 +1,4 @@
-// The first page and the cluster.
+// Tests the home page and the cluster page.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Page } from "@playwright/test";
@@ -50,7 +50,7 @@ test("charts are drawn, have a table, and their range stands in the address", as
   await expect(page.locator("figure[data-chart]")).toHaveCount(4);
   await expect(page.locator(".chart-legend output").first()).not.toBeEmpty();
   await page.locator("figure[data-chart] .u-over").first().hover();
-  await expect(page.locator(".chart-at").last()).toHaveText(/^\d\d:\d\d:\d\d$/); // pointing at one chart shows the time in all
+  await expect(page.locator(".chart-at").last()).toHaveText(/^\d\d:\d\d:\d\d$/); // hovering over one chart shows the time in all charts
   expect(new Set(await page.locator(".chart-at").allTextContents()).size).toBe(1);
   const first = page.locator("figure[data-chart]").first();
   await first.getByText("View as table").click();

@@ -1,4 +1,4 @@
-// Two namespaces are compared, and one takes from the other.
+// Tests comparing two namespaces and copying changes from one to the other.
 import { expect, Server, testOn } from "./fixture.ts";
 
 const server = new Server();

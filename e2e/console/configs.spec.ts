@@ -1,4 +1,4 @@
-// The list of configurations and one configuration's page, on a server that holds 100,000.
+// Tests the configuration list and the configuration page on a server with 100,000 configurations.
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { accessible, configPath, expect, hard, keysBound, measured, Server, testOn } from "./fixture.ts";
@@ -38,7 +38,7 @@ test("the list is paged at 100, and each row has a name for who can't see it", a
   await expect(page).toHaveURL(/page=2/);
   await expect(page.locator(".pager")).toContainText("101–200 of 100,002");
   await page.goto("/console/configs?page=99999");
-  await expect(rows(page)).toHaveCount(2); // the last one there is
+  await expect(rows(page)).toHaveCount(2); // falls back to the last page
 });
 
 test("a search over all namespaces finds a key by its path, in any case, as one types", async ({ page }) => {

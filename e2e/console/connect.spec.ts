@@ -1,4 +1,4 @@
-// Connecting applications: addresses, ports and code that are this server's.
+// Tests the page for connecting applications. Its addresses, ports and code samples must match this server.
 import { execFileSync } from "node:child_process";
 import { accessible, configPath, expect, Server, testOn } from "./fixture.ts";
 import { Polls } from "./listeners.ts";

@@ -1,5 +1,6 @@
-// A day with a change: it is tried in test, promoted to production, approved by a colleague, released to some clients and
-// then to all, while the chat is notified, the audit log records each step, and nobody sees the database password.
+// Follows one change from start to finish: it is tried in the test namespace, promoted to production, approved by a
+// colleague, and released as a canary and then to all clients. Along the way, the chat is notified, the audit log
+// records each step, and the database password is never shown.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Browser, Page } from "@playwright/test";

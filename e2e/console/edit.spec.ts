@@ -1,4 +1,4 @@
-// Writing a configuration.
+// Tests editing a configuration.
 import type { Page } from "@playwright/test";
 import { accessible, configPath, expect, hard, keysBound, measured, Server, sinceInput, testOn, within } from "./fixture.ts";
 
@@ -9,7 +9,7 @@ const text = (page: Page) => page.locator(".cm-content");
 const review = (page: Page) => page.getByRole("button", { name: "Review and publish" });
 const saved = (page: Page) => expect(page.locator("[data-draft-state]")).toHaveText("Draft saved");
 
-/** Puts a text in the place of all that the editor holds, as a person who pastes does. */
+/** Replaces the editor's entire content, as if the user had pasted the text. */
 async function write(page: Page, content: string): Promise<void> {
   await text(page).click();
   await page.keyboard.press("Control+a");
@@ -70,7 +70,7 @@ test("broken YAML is marked at its line within 500 ms, and is not taken", async 
   await review(page).click();
   await expect(page.getByRole("alert").first()).toContainText("This is not valid yaml", { ignoreCase: true });
   await expect(page.locator("#problems li.problem-error").first()).toBeVisible();
-  await expect(text(page)).toContainText("bad: [1, 2"); // what was typed is there
+  await expect(text(page)).toContainText("bad: [1, 2"); // the typed text is preserved
   expect(await server.content("broken.yaml")).toBe("a: 1\n");
   await page.getByLabel("Type").selectOption("text");
   await review(page).click();
@@ -136,7 +136,7 @@ test("leaving right after the last key loses nothing", async ({ page }) => {
   await server.publish("hasty.yaml", "a: 1\n", { type: "yaml" });
   await page.goto(configPath("hasty.yaml", "edit"));
   await write(page, "a: typed in haste\n");
-  await page.goto("/console/configs"); // the question of the browser is answered with yes
+  await page.goto("/console/configs"); // the beforeunload dialog is accepted automatically
   await expect(async () => {
     await page.goto(configPath("hasty.yaml", "edit"));
     await expect(text(page)).toContainText("typed in haste", { timeout: 5_000 });
@@ -161,7 +161,7 @@ test("two who edit the same: the second gets the merge, and nothing is lost", as
   await server.publish(key, "first: 1\nsecond: 2\nthird: 3\nfourth: 4\nfifth: 5\n", { type: "yaml" });
   await page.goto(configPath(key, "edit"));
   await expect(text(page)).toContainText("first: 1");
-  // Somebody else publishes; their line and the own one differ.
+  // Another user publishes a change to a different line than the one edited below.
   await server.publish(key, "first: 1\nsecond: theirs\nthird: 3\nfourth: 4\nfifth: 5\n", { type: "yaml", operator: "bob" });
   await expect(page.getByRole("status").filter({ hasText: "newer version" })).toContainText("bob published a newer version");
   await write(page, "first: 1\nsecond: 2\nthird: 3\nfourth: 4\nfifth: mine\n");
@@ -318,10 +318,10 @@ test("E opens the editor at the line that was found, and Ctrl+Enter reviews and 
     await page.goto(`${configPath(key)}#l${line}`);
     const found = page.locator(`#l${line}`);
     await expect(found).toBeInViewport();
-    await expect(found.locator(".code-key")).toHaveText(`key.${line}`); // highlighting has not moved it
+    await expect(found.locator(".code-key")).toHaveText(`key.${line}`); // syntax highlighting hasn't moved the line
     await expect(found).toBeInViewport();
     expect(await found.evaluate((e) => getComputedStyle(e).backgroundColor)).not.toBe("rgba(0, 0, 0, 0)");
-    // The number of a line is beside it, however far the content is scrolled.
+    // The line number stays next to its line when the content is scrolled.
     expect(await found.evaluate((e) => [getComputedStyle(e, "::before").position, getComputedStyle(e.parentElement!).position])).toEqual(["absolute", "relative"]);
     await keysBound(page);
     await page.keyboard.press("e");

@@ -1,4 +1,4 @@
-// The master key, which encrypts stored contents.
+// Tests the master key, which encrypts stored contents.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -29,7 +29,7 @@ test("an administrator replaces the master key", async ({ page }) => {
   await use();
   await expect(page.getByText("The master key is now")).toBeVisible();
   writeFileSync(file, "b".repeat(40));
-  await page.goto("about:blank"); // the page would report the failed requests of its charts
+  await page.goto("about:blank"); // otherwise the charts would report failed requests
   await server.restart();
   expect((await server.api<{ content: string }>("GET", "/config?dataId=db.yaml")).content).toBe("password: x");
 });

@@ -1,4 +1,4 @@
-// Set-up, login, the account.
+// Tests the initial setup, login and the account page.
 import { request } from "@playwright/test";
 import { accessible, expect, Server, shoot, testOn, within } from "./fixture.ts";
 import { password, user } from "./server.ts";
@@ -136,12 +136,12 @@ test.describe("a server with an administrator", () => {
     expect(said[0]!.slice(0, 5)).toEqual(Array(5).fill("Incorrect user name or password."));
     expect(said[0]![5]).toMatch(/Too many failed attempts. Try again in N s/);
     expect(said[1]).toEqual(said[0]);
-    // The right password does not help while it is locked, and says nothing else.
+    // During the lockout, the correct password is rejected with the same message.
     await page.getByLabel("User name").fill(user);
     await page.getByLabel("Password").fill(password);
     await page.getByRole("button", { name: "Sign in" }).click();
     await expect(page.getByRole("alert")).toContainText("Too many failed attempts");
-    await server.restart(); // the counters are in memory
+    await server.restart(); // resets the in-memory login failure counters
   });
 
   test("lists sessions, ends others at once, and changes the password", async ({ browser, watch }) => {
@@ -192,7 +192,7 @@ test.describe("a server with an administrator", () => {
     await page.locator(".account summary").click();
     await page.getByRole("button", { name: "Sign out" }).click();
     await expect(page.getByRole("status").filter({ hasText: "You have signed out" })).toBeVisible();
-    await context.addCookies(cookies); // a copy of the cookie is of no use
+    await context.addCookies(cookies); // a copy of the old cookie must not work
     await page.goto("/console/account");
     await expect(page).toHaveURL(/console\/login/);
   });

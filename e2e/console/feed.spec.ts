@@ -8,7 +8,7 @@ const test = testOn(server);
 const rows = (page: Page) => page.locator("[data-rows] > li.feed-row");
 const live = (page: Page) => expect(page.locator("[data-state]")).toHaveText("Live");
 
-/** Publishes count configurations at once. */
+/** Publishes `count` configurations at once. */
 let made = 0;
 async function publish(count: number, ns = "public", group = "g"): Promise<void> {
   const from = made;
@@ -16,9 +16,9 @@ async function publish(count: number, ns = "public", group = "g"): Promise<void>
   await server.seed(ns, count, (i) => ({ group, dataId: `c-${from + i}`, content: "x" }));
 }
 
-/** The numbers of the rows, the newest first. */
+/** Returns the sequence numbers of the rows, newest first. */
 const numbers = (page: Page) => rows(page).evaluateAll((list) => list.map((row) => Number((row as HTMLElement).dataset.seq)));
-/** Heap in bytes after everything that is not used was collected. */
+/** Returns the heap size in bytes after garbage collection. */
 async function heap(page: Page): Promise<number> {
   const session = await page.context().newCDPSession(page);
   await session.send("HeapProfiler.collectGarbage");
@@ -27,7 +27,7 @@ async function heap(page: Page): Promise<number> {
   return usedSize;
 }
 
-/** Lets the socket of a page be cut off, and says which addresses it asked for. */
+/** Intercepts the page's WebSocket so that the test can disconnect it, and records the requested URLs. */
 async function cuttable(page: Page) {
   const state = { offline: false, asked: [] as string[], open: new Set<WebSocketRoute>() };
   await page.routeWebSocket(/\/ws\/feed/, (socket) => {
@@ -53,7 +53,7 @@ async function cuttable(page: Page) {
 }
 
 test("what happens appears as it happens, says who and what, and leads there", async ({ page, watch }) => {
-  watch.allow(/404/); // what was deleted
+  watch.allow(/404/); // the deleted configuration returns 404
   await page.goto("/console/feed");
   await live(page);
   await server.publish({ group: "orders", dataId: "feed.yaml" }, "a: 1", { operator: "alice" });
@@ -82,7 +82,7 @@ test("after being away exactly what was missed is there, none twice", async ({ p
   await cut.off();
   await expect(page.locator("[data-state]")).toContainText("Connection lost");
   await publish(900);
-  await pause(2_500); // nothing is "just now" any more
+  await pause(2_500); // so that no event still counts as "just now"
   cut.on();
   await live(page);
   await expect.poll(async () => (await numbers(page))[0]).toBeGreaterThanOrEqual(before + 900);
@@ -182,7 +182,7 @@ test("a page that nobody sees keeps nothing growing", async ({ page }) => {
 test("soak, shortened: 20 events a second for 20 seconds", async ({ page }) => {
   await page.goto("/console/feed");
   await live(page);
-  await publish(1_000); // the page is as full as it gets
+  await publish(1_000); // fills the page to its row limit
   await pause(1_500);
   const used = await heap(page);
   for (let i = 0; i < 20; i++) {

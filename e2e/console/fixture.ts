@@ -1,4 +1,5 @@
-// What all tests of the console share: a page that is watched, the server's session, names and helpers.
+// Shared fixtures for the console tests: a page that is monitored for errors, the administrator's session, test
+// names and helpers.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import AxeBuilder from "@axe-core/playwright";
@@ -8,14 +9,17 @@ import { type Key, Server } from "./server.ts";
 export { expect } from "@playwright/test";
 export { Cluster, Server } from "./server.ts";
 
-/** What must not happen on any page: requests elsewhere, refused content, script errors, failed requests. */
+/**
+ * Records problems that must not occur on any page: requests to other origins, blocked content, script errors and
+ * failed requests.
+ */
 export class Watch {
   readonly wrong: string[] = [];
   private readonly allowed: RegExp[] = [];
 
   constructor(private readonly server: Server) {}
 
-  /** Lets something happen that a test is about, as a refused form is. */
+  /** Ignores problems that the test expects, such as a rejected form. */
   allow(...patterns: RegExp[]): void {
     this.allowed.push(...patterns);
   }
@@ -55,13 +59,13 @@ interface Fixtures {
 }
 
 /**
- * Returns tests that run against server, which is started before the first of them and stopped after the last. Their
- * pages belong to the administrator, and each must cause nothing that Watch notes.
+ * Returns a test function for the given server. The server starts before the first test and stops after the last.
+ * Pages are signed in as the administrator, and a test fails if Watch records a problem.
  */
 export function testOn(server: Server) {
   const test = base.extend<Fixtures>({
     baseURL: async ({}, use) => use(server.url),
-    // Playwright asks for this before the server is started, too.
+    // Playwright also evaluates this before the server has started.
     storageState: async ({}, use) => use(server.url ? await server.session() : undefined),
     watch: async ({}, use) => {
       const watch = new Watch(server);
@@ -78,7 +82,7 @@ export function testOn(server: Server) {
   return test;
 }
 
-/** Opens a context that is watched, too, with options of its own, and closes it afterwards. */
+/** Opens a separate browser context with the given options, monitors it for errors, and closes it afterwards. */
 export async function within(
   browser: Browser,
   watch: Watch,
@@ -92,16 +96,22 @@ export async function within(
   await context.close();
 }
 
-/** Axe for a page, but for rows after the twentieth of a list: they are made like those before, and cost seconds. */
+/**
+ * Returns an axe builder for the page. It checks only the first 20 rows of a list, because further rows have the
+ * same markup and take seconds to check.
+ */
 export const axeFor = (page: Page): AxeBuilder =>
-  // Without the legacy mode, each check loads axe into a second page, which only frames of other origins need.
+  // Without legacy mode, each check loads axe into a second page, which is only needed for cross-origin frames.
   new AxeBuilder({ page, axeSource }).setLegacyMode().exclude("tbody tr:nth-child(n+21), .feed-rows > :nth-child(n+21)");
 
 const axeSource = readFileSync(join(import.meta.dirname, "../../node_modules/axe-core/axe.min.js"), "utf8");
 
 type Looked = Awaited<ReturnType<AxeBuilder["analyze"]>>;
 
-/** Has axe look at the page; anew, twice at most, where a part of it was replaced meanwhile: axe fails on what has no parent any more. */
+/**
+ * Runs axe on the page. Axe fails on detached elements, so this retries up to twice if part of the page was
+ * replaced during the run.
+ */
 export async function looked(axe: AxeBuilder, again = 2): Promise<Looked> {
   try {
     return await axe.analyze();
@@ -111,7 +121,10 @@ export async function looked(axe: AxeBuilder, again = 2): Promise<Looked> {
   }
 }
 
-/** Checks that axe finds nothing serious, but for the rules in without, and returns how many rules it looked at. */
+/**
+ * Checks that axe finds no serious violations, skipping the rules in `without`. Returns the number of rules
+ * checked.
+ */
 export async function accessible(page: Page, ...without: string[]): Promise<number> {
   const { violations, passes } = await looked(axeFor(page).withTags(["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]).disableRules(without));
   const grave = violations.filter((v) => v.impact === "serious" || v.impact === "critical");
@@ -120,7 +133,7 @@ export async function accessible(page: Page, ...without: string[]): Promise<numb
   return violations.length + passes.length;
 }
 
-/** Checks that the page is not wider than the window, and names what is. */
+/** Checks that the page is not wider than the window. On failure, it lists the overflowing elements. */
 export async function withoutSidewaysScroll(page: Page): Promise<void> {
   const wide = await page.evaluate(() => {
     if (document.documentElement.scrollWidth <= innerWidth) return [];
@@ -130,7 +143,10 @@ export async function withoutSidewaysScroll(page: Page): Promise<void> {
   expect(wide).toEqual([]);
 }
 
-/** Keeps what a page looks like, wide and narrow, in the folder shots, where SHOTS is set: it is for people to look at, and takes a second. */
+/**
+ * Saves a wide and a narrow screenshot to the shots folder for manual review. This takes a second, so it only runs
+ * if SHOTS is set.
+ */
 export async function shoot(page: Page, name: string, theme: string): Promise<void> {
   if (!process.env.SHOTS) return;
   for (const width of [1280, 390]) {
@@ -140,20 +156,23 @@ export async function shoot(page: Page, name: string, theme: string): Promise<vo
 }
 
 /**
- * Waits until the page has bound its keys. Its address and its texts are there before, while it is still being read, and
- * a key that is pressed then is lost.
+ * Waits until the page's keyboard shortcuts are active. The URL and text appear earlier, while the page is still
+ * loading, and key presses during that time are lost.
  */
 export async function keysBound(page: Page): Promise<void> {
   await expect(page.locator("html.script")).toBeAttached();
 }
 
-/** The address of a part of a configuration's page. */
+/** Returns the URL of a tab on a configuration's page. */
 export function configPath(key: Key | string, tab = "", more: Record<string, string> = {}): string {
   const { ns = "public", group = "DEFAULT_GROUP", dataId } = typeof key === "string" ? { dataId: key } : key;
   return `/console/config${tab && `/${tab}`}?${new URLSearchParams({ ns, group, dataId, ...more })}`;
 }
 
-/** Begins to wait for an element; gives the time in ms from the last input before it to its appearance. */
+/**
+ * Starts waiting for an element. Resolves to the time in ms between the last user input and the element's
+ * appearance.
+ */
 export function sinceInput(page: Page, selector: string, text = ""): Promise<number> {
   return page.evaluate(
     ([selector, text]) =>
@@ -171,12 +190,12 @@ export function sinceInput(page: Page, selector: string, text = ""): Promise<num
   );
 }
 
-/** Prints a figure that was measured. It is no condition: machines differ. */
+/** Prints a measurement. Exceeding the budget doesn't fail the test, because machines vary in speed. */
 export function measured(what: string, value: number, budget: number, unit = "ms"): void {
   console.log(`  measured: ${what}: ${Math.round(value * 10) / 10} ${unit} (budget ${budget} ${unit}${value > budget ? ", EXCEEDED" : ""})`);
 }
 
-/** Names and texts that are hard to show: long, of other scripts, from right to left, with markup. */
+/** Names and texts that are hard to display: long, non-Latin, right-to-left, or containing markup. */
 export const hard = {
   long: "a-very-long-name-".repeat(16).slice(0, 251) + ".txt",
   chinese: "订单服务的数据库连接池与缓存配置说明".repeat(7).slice(0, 120),

@@ -1,4 +1,4 @@
-// History, comparing, restoring, what was deleted.
+// Tests the history, comparing and restoring versions, and deleted configurations.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -118,7 +118,7 @@ test("two revisions that differ are shown as diff -u shows them", async ({ page 
     try {
       execFileSync("diff", ["-u", "--minimal", `${folder}/a`, `${folder}/b`]);
     } catch (error) {
-      truth = String((error as { stdout: Buffer }).stdout); // it ends with 1 when they differ
+      truth = String((error as { stdout: Buffer }).stdout); // diff exits with status 1 if the files differ
     }
     const answer = await page.request.get(`/console/config/compare?${new URLSearchParams({ ns: "public", group: "DEFAULT_GROUP", dataId: many.dataId, from: String(at[i]), to: String(at[i + 1]) })}`);
     const html = await answer.text();

@@ -1,4 +1,5 @@
-// Whole ways through the console: without script, by keyboard alone, over a slow line, with a wrong clock, while the server is away.
+// Tests complete user journeys: without JavaScript, with only the keyboard, over a slow connection, with a wrong
+// clock, and while the server is down.
 import type { Page } from "@playwright/test";
 import { configPath, expect, keysBound, measured, Server, testOn, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
@@ -104,7 +105,7 @@ test("without script: login, list, search, view, edit, publish, history, restore
     await page.getByRole("button", { name: "Search" }).click();
     await page.getByRole("link", { name: "plain.yaml" }).click();
     await expect(page.locator("#text")).toContainText("a: 1");
-    await expect(page.getByRole("button", { name: "Copy" })).toHaveCount(0); // what needs script is not there
+    await expect(page.getByRole("button", { name: "Copy" })).toHaveCount(0); // controls that need JavaScript are not shown
     await page.getByRole("link", { name: "Edit" }).click();
     await expect(page.locator("textarea[name=content]")).toHaveValue("a: 1\nb: 2\n");
     await page.locator("textarea[name=content]").fill("a: [1\n");
@@ -171,19 +172,19 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
       }
       throw new Error(`the focus does not come to ${name}`);
     };
-    // 1 sign in
+    // Task 1: sign in.
     await page.goto("/");
     await page.keyboard.type(user);
     await press("Tab");
     await page.keyboard.type(password);
     await press("Enter");
     await expect(page.locator(".account")).toContainText(user);
-    // 2 skip to the content
+    // Task 2: skip to the content.
     await press("Tab");
     await expect(page.getByRole("link", { name: "Skip to content" })).toBeFocused();
     await press("Enter");
     await expect(page.locator("main")).toBeFocused();
-    // 3 go to the list, 4 search, 5 open
+    // Tasks 3 to 5: go to the list, search, and open a configuration.
     await press("g", "c");
     await expect(page).toHaveURL(/configs/);
     await press("/");
@@ -192,7 +193,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await tabTo(/^keyboard\.yaml/);
     await press("Enter");
     await expect(page.getByRole("heading", { level: 1 })).toHaveText("keyboard.yaml");
-    // 6 edit and leave the editor, 7 review and publish
+    // Tasks 6 and 7: edit and leave the editor, then review and publish.
     await press("e");
     await expect(page).toHaveURL(/edit/);
     await expect(text(page)).toBeVisible();
@@ -209,7 +210,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await press("Tab", "Enter");
     await expect(page).toHaveURL(/published=/);
     expect(await server.content({ group: "keys", dataId: "keyboard.yaml" })).toBe("a: 1\nb: 2\n");
-    // 8 history and compare, 9 restore
+    // Tasks 8 and 9: compare versions in the history, then restore one.
     await press("h");
     await expect(page).toHaveURL(/history/);
     await tabTo(/^Compare selected/);
@@ -224,7 +225,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await press("Enter");
     await expect(page.locator("#toasts")).toContainText("Restored");
     expect(await server.content({ group: "keys", dataId: "keyboard.yaml" })).toBe("a: 1\n");
-    // 10 delete and undo
+    // Task 10: delete and undo.
     await page.goto(configPath({ group: "keys", dataId: "keyboard.yaml" }));
     await tabTo(/^Delete$/);
     await press("Enter");
@@ -238,12 +239,12 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await page.locator("#toasts button").first().focus();
     await press("Enter");
     await expect(page.locator("#toasts")).toContainText("Restored keyboard.yaml");
-    // 11 another namespace
+    // Task 11: switch to another namespace.
     await press("Alt+n");
     await page.keyboard.type("keyboard team");
     await press("Enter");
     await expect(page).toHaveURL(/ns=keys/);
-    // 12 the theme by the palette, and out
+    // Task 12: change the theme with the command palette, then sign out.
     await press("Control+k");
     await page.keyboard.type("dark");
     await expect(page.getByRole("option", { name: /in names and contents/ })).toBeVisible(); // the server has answered
@@ -273,7 +274,7 @@ test("the server is restarted while one types: a banner, then all goes on, and t
   await expect(page.locator("#connection")).toContainText("Reconnected");
   await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved", { timeout: 40_000 });
   await page.reload();
-  await expect(text(page)).toContainText("typed: while away"); // and nobody was logged out
+  await expect(text(page)).toContainText("typed: while away"); // the user is still signed in
 });
 
 test("a session that ends while one types costs nothing that was typed", async ({ browser, watch }) => {
@@ -341,7 +342,7 @@ test("a viewer's clock that is two days off does not matter", async ({ page }) =
   await expect(page.locator("[data-state]")).toHaveText("Live");
   await server.publish("clock.yaml", "a: 1");
   const row = page.locator("[data-rows] > li").filter({ hasText: "clock.yaml" }).first();
-  await expect(row.locator("time")).toHaveText(/^\d\d:\d\d:\d\d$/); // with a date it would be of another day
+  await expect(row.locator("time")).toHaveText(/^\d\d:\d\d:\d\d$/); // a date is shown only for events of another day
   await page.goto("/console/configs?q=clock.yaml");
   await expect(page.locator("table.configs time").first()).toHaveText("just now");
   await page.goto("/");

@@ -1,4 +1,4 @@
-// Signing in with an account of an LDAP directory.
+// Tests signing in with an LDAP account.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -28,7 +28,7 @@ cn: platform
 member: uid=anna,${base}
 `;
 
-/** A server whose users are also those of an LDAP directory, which runs at the next port. */
+/** A server that also accepts users from an LDAP directory. The directory listens on the next port. */
 class WithDirectory extends Server {
   private directory?: ChildProcess;
 

@@ -1,4 +1,5 @@
-// Clients that listen: long polls as Nacos' HTTP clients make them, and Nacos' own SDK for Go.
+// Listeners for tests: long-polling clients that behave like Nacos HTTP clients, and clients that use the Nacos Go
+// SDK.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
@@ -9,11 +10,11 @@ import { type Key, type Server, pause } from "./server.ts";
 const between = "\x02";
 const end = "\x01";
 
-/** Many clients that poll for a configuration, and read it when they are told that it changed. */
+/** A group of clients that long-poll a configuration and read it when notified of a change. */
 export class Polls {
   private readonly over = new AbortController();
   private readonly running: Promise<void>[] = [];
-  /** While true, clients that were told of a change do not read it. */
+  /** While true, clients don't read the configuration after a change notification. */
   stuck = false;
 
   constructor(
@@ -51,17 +52,17 @@ export class Polls {
           if (changed && this.stuck) await pause(200);
         }
       } catch {
-        if (!signal.aborted) await pause(200); // the server is away
+        if (!signal.aborted) await pause(200); // the server is down
       }
     }
   }
 }
 
-/** A process with clients of Nacos' SDK for Go. */
+/** A process that runs Nacos Go SDK clients. */
 export class SDK {
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Builds the program once, and says why it can't be built; undefined when it is there. */
+  /** Builds the client program once. Returns the reason if the build fails, or undefined on success. */
   static unavailable(): string | undefined {
     const folder = join(import.meta.dirname, "../../.cache/sdk");
     try {

@@ -1,4 +1,4 @@
-// Locks that applications hold, and an operator who releases one.
+// Tests the list of locks held by applications, and releasing a lock as an operator.
 import { accessible, expect, hard, Server, testOn } from "./fixture.ts";
 
 const server = new Server();

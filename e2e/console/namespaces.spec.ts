@@ -1,4 +1,4 @@
-// Namespaces, and the switcher that is on every page.
+// Tests namespaces and the namespace switcher shown on every page.
 import { accessible, expect, hard, keysBound, Server, testOn } from "./fixture.ts";
 
 const server = new Server();
@@ -102,7 +102,7 @@ test("among 500 the switcher finds one by what is typed, by keyboard alone", asy
   await page.goto("/console/deleted?ns=team-1");
   await page.locator(".switcher summary").click();
   await page.locator("#namespace-list").getByRole("link", { name: "Team 2 团队" }).click();
-  await expect(page).toHaveURL(/\/console\/deleted\?ns=team-2/); // it stays on the page
+  await expect(page).toHaveURL(/\/console\/deleted\?ns=team-2/); // switching namespaces keeps the current page
 });
 
 test("the table of namespaces is filtered as one types", async ({ page }) => {

@@ -1,4 +1,4 @@
-// The first page and the cluster page of three nodes, while nodes come and go.
+// Tests the home page and the cluster page of a three-node cluster while nodes fail, recover and are replaced.
 import type { Locator, Page } from "@playwright/test";
 import { accessible, Cluster, expect, measured, Server, testOn, withoutSidewaysScroll } from "./fixture.ts";
 
@@ -6,24 +6,24 @@ const cluster = new Cluster();
 const test = testOn(cluster);
 const host = (url: string) => new URL(url).host;
 
-/** Waits until all is said that follows from what was just done to a node, and prints how long that took. */
+/** Waits until the pages show all expected effects of an action on a node, and prints how long that took. */
 async function said(after: string, ...all: Promise<void>[]): Promise<void> {
   const from = Date.now();
   await Promise.all(all);
   measured(`until it is said that ${after}`, Date.now() - from, 5_000);
 }
 
-/** Marks the page, to see later that it was not loaded anew. */
+/** Marks the page, so that the test can later check that it was not reloaded. */
 const mark = (page: Page) => page.evaluate(() => void (document.documentElement.dataset.marked = "yes"));
 const marked = (page: Page) => expect(page.locator("html")).toHaveAttribute("data-marked", "yes");
 
-/** The rows of a node, by its host and port. */
+/** Returns the table rows of the node with this host and port. */
 const node = (page: Page, name: string) => page.locator("#nodes .node", { has: page.locator("th code", { hasText: name }) });
 
-/** Unfolds the details of a node, which stay unfolded when the table is refreshed. */
+/** Expands a node's details. They stay expanded when the table refreshes. */
 async function unfolded(page: Page, name: string): Promise<Locator> {
   const rows = node(page, name);
-  await page.bringToFront(); // a page in the background draws once a second, so that it never seems to stand still
+  await page.bringToFront(); // background pages render too rarely to count as stable
   await rows.locator(".unfold summary").click();
   await expect(rows.locator(".node-more")).toBeVisible();
   return rows;
@@ -59,7 +59,7 @@ test("a node is replaced by one that is started as the page says", async ({ page
   }
   await mark(page);
   const command = (await page.locator("#command-code").textContent()) ?? "";
-  for (const [, name, value] of command.matchAll(/--([a-z-]+) (\S+)/g)) if (name !== "data-dir") settings[name] = value; // which the test removes
+  for (const [, name, value] of command.matchAll(/--([a-z-]+) (\S+)/g)) if (name !== "data-dir") settings[name] = value; // keep the data folder that the test cleans up
   expect(settings).toMatchObject({ mode: "cluster", "http-addr": host(fresh.url) });
   await fresh.run();
   await expect(page.locator("#live [role=status]")).toContainText(`${host(fresh.url)} has joined the cluster`);
@@ -109,13 +109,13 @@ test("a node without a majority says that it is read-only, and still shows what 
   await cluster.others[0].kill();
   const notice = page.locator("#notices [role=status]").first();
   await said("a node is gone", expect(notice).toContainText("Degraded: 2 of 3 members up"));
-  // Whom the others can't do without is removed by its name alone.
+  // To remove a node that is needed for the quorum, the user must type its name.
   await expect(node(page, host(cluster.others[0].url)).getByRole("link", { name: "Replace" })).toBeVisible();
   const left = await unfolded(page, host(cluster.others[1].url));
   await left.locator("summary", { hasText: "Remove node" }).click();
   await expect(left.locator(".sure-panel:visible")).toContainText("only 1 of them are up, 2 required");
   await left.getByRole("textbox").fill("half a na");
-  await page.waitForTimeout(3_000); // the cards are read anew meanwhile
+  await page.waitForTimeout(3_000); // the node list refreshes in the meantime
   await expect(left.getByRole("textbox")).toHaveValue("half a na");
 
   await cluster.others[1].kill();

@@ -1,4 +1,4 @@
-// Owners of configurations and services in a real browser: the draft that the script saves, and pages with long names.
+// Tests owners of configurations and services in a real browser: autosaved drafts, and pages with long names.
 import { accessible, configPath, expect, hard, Server, shoot, testOn, withoutSidewaysScroll } from "./fixture.ts";
 
 const server = new Server();
@@ -7,7 +7,7 @@ const test = testOn(server);
 test("a changed owner is saved with the draft", async ({ page }) => {
   await server.publish("draft.yaml", "a: 1\n", { type: "yaml", owner: "payments" });
   await page.goto(configPath("draft.yaml", "edit"));
-  await expect(page.locator(".cm-content")).toBeVisible(); // the script notices changes from then on
+  await expect(page.locator(".cm-content")).toBeVisible(); // changes are detected once the editor is visible
   await page.getByLabel("Owner").fill("search");
   await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved");
   await page.reload();

@@ -1,4 +1,4 @@
-// The palette and the keys.
+// Tests the command palette and keyboard shortcuts.
 import { accessible, expect, keysBound, measured, Server, sinceInput, testOn } from "./fixture.ts";
 
 const server = new Server();
@@ -27,7 +27,7 @@ test("three letters and Enter lead to a configuration of any namespace", async (
   await expect(page).toHaveURL(/console\/config\?.*zebra-crossing/);
   await keysBound(page);
   await page.keyboard.press("Control+k");
-  await expect(page.locator("#palette").getByRole("option", { name: /zebra-crossing/ }).first()).toBeVisible(); // it is recent now
+  await expect(page.locator("#palette").getByRole("option", { name: /zebra-crossing/ }).first()).toBeVisible(); // now listed as a recent item
 });
 
 test("pages, namespaces and actions are found, and Escape gives the focus back", async ({ page }) => {
@@ -86,7 +86,7 @@ test("the keys are listed, and each of them works", async ({ page }) => {
   await page.goto("/console/configs");
   await page.keyboard.press("/");
   await expect(page.getByRole("searchbox", { name: "Search configurations" })).toBeFocused();
-  await page.keyboard.type("c?gx"); // letters that are typed are no verbs
+  await page.keyboard.type("c?gx"); // typing in a field must not trigger shortcuts
   await expect(page).toHaveURL(/configs/);
   await expect(page.getByRole("dialog")).toHaveCount(0);
 });

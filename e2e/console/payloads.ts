@@ -1,4 +1,4 @@
-/** Texts that do something where they are taken for more than text. */
+/** Injection payloads: strings that have an effect if they are interpreted instead of displayed as plain text. */
 export const payloads: string[] = [
   "<script>alert(1)</script>",
   "<img src=x onerror=alert(1)>",

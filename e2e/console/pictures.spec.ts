@@ -60,7 +60,7 @@ test("the console's pages for the documentation", async ({ page, context, watch 
   await expect(page.locator("tbody tr").first()).toContainText("14");
   await take(page, "list");
 
-  const other = await context.newPage(); // has the editor open while the change is published
+  const other = await context.newPage(); // keeps the editor open while the change is published
   await other.goto(configPath(orders, "edit"));
 
   await page.goto(configPath(orders, "edit"));

@@ -1,11 +1,11 @@
 import { defineConfig } from "@playwright/test";
 
-// The tests of a file share a server and what is published there; two files at a time keep two cores busy.
-// They begin in the order of their names: all-pages, which takes as long as all others together, is the first.
+// The tests in a file share one server and its data. Running two files at a time keeps two cores busy. Files start
+// in alphabetical order, so all-pages, which takes as long as all the others combined, starts first.
 export default defineConfig({
   testDir: ".",
   outputDir: "../../.cache/playwright",
-  // Long enough for a machine that stands still for a while. How long things took is told by measured, and is no condition.
+  // Long enough for a machine that stalls for a while. Timings are reported by measured() and don't fail tests.
   timeout: 120_000,
   expect: { timeout: 20_000 },
   workers: 2,

@@ -1,4 +1,4 @@
-// Reviewing and publishing, for all or by address first.
+// Tests reviewing and publishing a change, either to all clients or first as a canary release by IP address.
 import { Polls } from "./listeners.ts";
 import { accessible, configPath, expect, hard, Server, testOn } from "./fixture.ts";
 
@@ -112,7 +112,7 @@ test("a canary reaches the chosen address, is changed, promoted or stopped", asy
   await expect(page.locator("main")).toContainText("not-an-address is not a valid IP address");
   await page.getByLabel("Other addresses").fill("");
   await page.getByRole("checkbox", { name: /127\.0\.0\.1/ }).check();
-  await page.evaluate(() => scrollTo(0, 0)); // below the page's head, links count as covered
+  await page.evaluate(() => scrollTo(0, 0)); // axe treats links under the page header as obscured
   await accessible(page);
   await publish(page).click();
   await expect(page).toHaveURL(/published=/);

@@ -1,4 +1,4 @@
-// Validation rules: written by an administrator, followed by who edits a configuration.
+// Tests validation rules: an administrator defines them, and they are enforced when a user edits a configuration.
 import { accessible, expect, Server, testOn } from "./fixture.ts";
 
 const server = new Server();

@@ -1,4 +1,5 @@
-// What somebody else wrote, sent or framed can't hurt who looks at it: texts are inert, forms of other sites refused.
+// Tests that untrusted content, requests and framing can't harm the user: text is never executed, and cross-site
+// forms are rejected.
 import { createServer, type Server as Web } from "node:http";
 import type { AddressInfo } from "node:net";
 import { configPath, expect, Server, testOn, within } from "./fixture.ts";
@@ -34,7 +35,7 @@ test("sixty payloads in every field are text on every page", async ({ page, watc
     await server.publish(key, `${payload}\n`, said);
     await server.publish(key, `${payload}\n${payload}`, said);
     await server.publish(key, payload, { gray: { tag: `t${i}` }, operator: said.operator, comment: said.comment });
-    // Names take none of this.
+    // Payloads are rejected as configuration names.
     if (i % 6 === 0) {
       const answer = await fetch(`${server.url}/nacre/v1/config?${new URLSearchParams({ namespace: ns, dataId: payload })}`, { method: "PUT", headers: { "Content-Type": "application/json" }, body: '{"content":"x"}' });
       expect(answer.status, payload).toBe(400);
@@ -146,7 +147,7 @@ test("an injected script does not run, inline or from elsewhere", async ({ page,
     try {
       evaluated = (0, eval)("true") as boolean;
     } catch {
-      // as it must be
+      // Expected: eval is blocked.
     }
     return "injected" in window || evaluated;
   });

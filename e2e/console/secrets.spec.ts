@@ -6,7 +6,7 @@ import { password, user } from "./server.ts";
 const server = new Server({ auth: "on" });
 const test = testOn(server);
 
-/** Asks the API as the administrator. */
+/** Calls the API as the administrator. */
 async function api(method: string, path: string, body?: unknown): Promise<string> {
   const headers = { "Content-Type": "application/json", Authorization: `Basic ${btoa(`${user}:${password}`)}` };
   const answer = await fetch(`${server.url}/nacre/v1${path}`, { method, headers, body: JSON.stringify(body) });

@@ -7,14 +7,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { request } from "@playwright/test";
 
-/** A configuration's name; without a namespace it is in the default one, without a group in DEFAULT_GROUP. */
+/** Identifies a configuration. If omitted, the namespace is the default namespace and the group is DEFAULT_GROUP. */
 export interface Key {
   ns?: string;
   group?: string;
   dataId: string;
 }
 
-/** What may be said of a configuration besides its content. */
+/** Optional attributes to publish along with the content. */
 export interface Attributes {
   type?: string;
   desc?: string;
@@ -29,13 +29,13 @@ export interface Attributes {
 export const user = "nacos";
 export const password = "correct horse battery";
 
-/** The cookies of somebody, as Playwright takes them. */
+/** A user's cookies, in Playwright's storage state format. */
 export type Session = Awaited<ReturnType<Awaited<ReturnType<typeof request.newContext>>["storageState"]>>;
 
-/** What a browser calls itself: sessions are listed by it. */
+/** The browser's User-Agent header, which identifies it in the session list. */
 const browserName = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) HeadlessChrome/156.0.0.0 Safari/537.36";
 
-/** A nacre of its own, on a free pair of ports, with a data folder that lasts until it is stopped. */
+/** A dedicated Nacre server on a free pair of ports. Its data folder is deleted by stop(). */
 export class Server {
   url = "";
   port = 0;
@@ -45,7 +45,10 @@ export class Server {
   folder = "";
   private signedIn?: Promise<Session>;
 
-  /** Settings are flags without their dashes; with setUp false it has no administrator. */
+  /**
+   * `settings` holds flags without the leading dashes. If `setUp` is false, the server starts without an
+   * administrator.
+   */
   constructor(
     protected readonly settings: Record<string, string> = {},
     private readonly setUp = true,
@@ -57,7 +60,7 @@ export class Server {
     await this.run();
   }
 
-  /** Makes a data folder, and chooses a port from which those in steps are free, too. */
+  /** Creates a data folder and picks a free port. The ports at the offsets in `steps` are free, too. */
   async reserve(...steps: number[]): Promise<void> {
     this.folder = await mkdtemp(join(tmpdir(), "nacre-e2e-"));
     this.port = await freePort(steps);
@@ -69,14 +72,14 @@ export class Server {
     return this.end("SIGKILL");
   }
 
-  /** Ends the process and starts it again with the same data at the same address; in between, what is done meanwhile. */
+  /** Restarts the process with the same data and address. The `meanwhile` callback runs while the server is down. */
   async restart(signal: "SIGTERM" | "SIGKILL" = "SIGTERM", meanwhile: () => Promise<void> = async () => {}): Promise<void> {
     await this.end(signal);
     await meanwhile();
     await this.run();
   }
 
-  /** Stops the process in its tracks, or lets it go on. */
+  /** Suspends or resumes the process. */
   freeze(stopped: boolean): void {
     this.child?.kill(stopped ? "SIGSTOP" : "SIGCONT");
   }
@@ -86,22 +89,22 @@ export class Server {
     if (this.folder) await rm(this.folder, { recursive: true, force: true });
   }
 
-  /** The one-time link that the log has. */
+  /** The one-time setup link from the server log. */
   get setUpLink(): string {
     return /url=(http:\S+\/console\/setup\/\S+)/.exec(this.log)?.[1] ?? "";
   }
 
-  /** The session of the administrator, who signs in once. */
+  /** Returns the administrator's session. Signs in only on the first call. */
   session(): Promise<Session> {
     return (this.signedIn ??= this.signIn());
   }
 
-  /** Signs the administrator, or another one, in anew. */
+  /** Signs in with a new session, as the administrator by default. */
   async signIn(username = user, secret = password): Promise<Session> {
     const context = await request.newContext({ baseURL: this.url, storageState: { cookies: [], origins: [] }, userAgent: browserName });
     let form = await (await context.get("/console/login")).text();
     for (const end = Date.now() + 10_000; form.includes("no administrator yet") && Date.now() < end; await pause(50)) {
-      form = await (await context.get("/console/login")).text(); // a cluster makes one when it serves already
+      form = await (await context.get("/console/login")).text(); // a cluster creates its admin after it starts serving
     }
     const entry = /name="entry" value="([^"]+)"/.exec(form)?.[1] ?? "";
     const answer = await context.post("/console/login", { form: { entry, username, password: secret }, maxRedirects: 0 });
@@ -111,7 +114,7 @@ export class Server {
     return session;
   }
 
-  /** Sends a form of the console as the administrator does, and throws when it is refused. */
+  /** Submits a console form as the administrator. Throws if the form is rejected. */
   async send(path: string, form: Record<string, string>): Promise<void> {
     const context = await request.newContext({ baseURL: this.url, storageState: await this.session() });
     const csrf = /name="csrf" content="([^"]+)"/.exec(await (await context.get("/console/account")).text())?.[1] ?? "";
@@ -120,7 +123,7 @@ export class Server {
     await context.dispose();
   }
 
-  /** Asks the API; throws unless it answers with a status below 400. */
+  /** Calls the API. Throws if the response has an error status. */
   async api<T = unknown>(method: string, path: string, body?: unknown): Promise<T> {
     const answer = await fetch(`${this.url}/nacre/v1${path}`, {
       method,
@@ -154,7 +157,7 @@ export class Server {
     await this.api("POST", "/namespaces", { id, name, desc });
   }
 
-  /** Publishes many configurations of a namespace, a thousand a request. */
+  /** Publishes many configurations in a namespace, 1,000 per request. */
   async seed(ns: string, count: number, make: (i: number) => { dataId: string; group: string; content: string; type?: string }): Promise<void> {
     const size = 1_000;
     let next = 0;
@@ -197,7 +200,7 @@ export class Server {
   }
 }
 
-/** Three nodes of one cluster, of which this is the first. */
+/** A three-node cluster. This object is the first node. */
 export class Cluster extends Server {
   readonly others: Server[] = [];
 
@@ -225,13 +228,16 @@ export function pause(ms: number): Promise<void> {
   return new Promise((done) => setTimeout(done, ms));
 }
 
-/** Key as the API's query has it. */
+/** Converts a key to API query parameters. */
 function query(key: Key | string): URLSearchParams {
   const { ns = "public", group = "DEFAULT_GROUP", dataId } = typeof key === "string" ? { dataId: key } : key;
   return new URLSearchParams({ namespace: ns, group, dataId });
 }
 
-/** Finds a port that is free, as are those in steps from it. They are below those that connections are given. */
+/**
+ * Finds a free port such that the ports at the offsets in `steps` are free, too. All of them are below the
+ * ephemeral port range.
+ */
 async function freePort(steps: number[]): Promise<number> {
   for (;;) {
     const port = 10_000 + Math.floor(Math.random() * 21_000);

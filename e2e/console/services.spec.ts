@@ -1,10 +1,10 @@
-// Services and their instances. Instances are registered as clients of v1 do.
+// Tests services and their instances. Instances are registered through the v1 API.
 import { accessible, expect, measured, Server, testOn, within } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
 const page = (name: string, part = "") => `/console/service${part}?${new URLSearchParams({ ns: "public", group: "DEFAULT_GROUP", name })}`;
-/** Long enough for the whole file: nobody sends heartbeats here. */
+/** Instance metadata with timeouts that outlast all tests in this file, because the tests send no heartbeats. */
 const lasting = JSON.stringify({ zone: "east", "preserved.heart.beat.timeout": "600000", "preserved.ip.delete.timeout": "900000" });
 
 async function register(serviceName: string, ip: string, more: Record<string, string> = {}): Promise<void> {
@@ -12,7 +12,7 @@ async function register(serviceName: string, ip: string, more: Record<string, st
   expect(await res.text()).toBe("ok");
 }
 
-/** Returns the addresses that a client finds. */
+/** Returns the instance addresses that a client would discover. */
 async function found(serviceName: string): Promise<string[]> {
   const res = await fetch(`${server.url}/nacos/v1/ns/instance/list?${new URLSearchParams({ serviceName })}`);
   const { hosts } = (await res.json()) as { hosts: { ip: string }[] };

@@ -1,4 +1,5 @@
-// What pages of other sites can do to this server by the browser of who is signed in: nothing but lead there.
+// Tests cross-site requests. Another site can link to this server, but can't act through a signed-in user's
+// browser.
 import { createServer, type Server as Site } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { BrowserContext, Page } from "@playwright/test";
@@ -12,7 +13,8 @@ test.describe("a page of another site", () => {
   let site: Site;
   let context: BrowserContext;
   let page: Page;
-  // The server is at 127.0.0.1, so this is another site and no other port of the same.
+  // The server is on 127.0.0.1. Using localhost makes this a different site, not just a different port of the same
+  // site.
   const address = () => `http://localhost:${(site.address() as AddressInfo).port}/`;
   const form = (id: string, path: string) =>
     `<form id="${id}" method="post" action="${server.url}${path}"><input name="dataId" value="evil"><input name="group" value="g"><input name="content" value="x"><button>Send</button></form>`;

@@ -1,4 +1,4 @@
-// The console over TLS, from the address without it on.
+// Tests the console over TLS, starting with the redirect from plain HTTP.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -39,7 +39,7 @@ test("a dry run says what is new, the same, different; then it is done as chosen
   }
   await expect(page.getByRole("row").filter({ hasText: "a.yaml" })).toContainText("Conflicts");
   const chosen = page.locator("input[name=row]:checked");
-  await expect(chosen).toHaveCount(1); // only what is new
+  await expect(chosen).toHaveCount(1); // only the new configuration is preselected
   await expect(page.getByRole("checkbox", { name: "Overwrite: a.yaml" })).not.toBeChecked();
   await page.getByLabel("Select all").check();
   await expect(chosen).toHaveCount(2);
@@ -47,7 +47,7 @@ test("a dry run says what is new, the same, different; then it is done as chosen
   await expect(chosen).toHaveCount(0);
   await page.getByRole("checkbox", { name: "Import: c.properties" }).check();
   await expect(page.getByRole("row").filter({ hasText: "c.properties" })).toContainText("New");
-  expect(await server.content({ group: "pay", dataId: "c.properties" })).toBeUndefined(); // nothing was done yet
+  expect(await server.content({ group: "pay", dataId: "c.properties" })).toBeUndefined(); // nothing has been imported yet
   await accessible(page);
   await page.getByRole("button", { name: "Import", exact: true }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Import finished");

@@ -1,4 +1,4 @@
-// Users, their roles, and what these may do.
+// Tests users, roles and permissions.
 import { accessible, expect, Server, shoot, testOn, within } from "./fixture.ts";
 import { password } from "./server.ts";
 
@@ -79,7 +79,7 @@ test("a user gets a role, the role a permission, and the answer who can do what 
     await expect(page.getByRole("heading", { name: "dev:orders:config/app.yaml" })).toContainText(says);
   };
   await ask("Denied");
-  await page.locator("main").getByRole("link", { name: "shop-writer" }).click(); // the form is filled in there
+  await page.locator("main").getByRole("link", { name: "shop-writer" }).click(); // opens the role with the permission form prefilled
   await expect(page.getByLabel("Name", { exact: true })).toHaveValue("app.yaml");
   await page.getByLabel("Name", { exact: true }).fill("*.yaml");
   await page.getByRole("button", { name: "Add permission" }).click();
@@ -132,7 +132,7 @@ test("what is refused is said where it was typed, and the rest stays", async ({ 
   await expect(page.getByLabel("Other role")).toHaveValue("kept");
   await accessible(page);
 
-  // Another administrator has given the role since the page was opened.
+  // Another administrator assigns the role after the page was opened.
   await server.send("/console/users", { name: "bob" });
   await page.goto("/console/users/user?user=bob");
   await server.send("/console/users/user", { user: "bob", role: "ROLE_ADMIN" });
@@ -187,7 +187,7 @@ test.describe("a server where applications log in", () => {
       await page.goto("/console/feed");
       await expect(page.locator("[data-state]")).toHaveText("Live");
       await guarded.send("/console/users/permit", { ...everything, take: "true" });
-      await guarded.send("/console/namespaces", { id: "secret", name: "secret" }); // something that the feed tells
+      await guarded.send("/console/namespaces", { id: "secret", name: "secret" }); // triggers a feed event
       await expect(page.locator("[data-state]")).toContainText("no longer have access");
       await expect(page.locator("[data-rows]")).not.toContainText("secret");
       await page.reload();

@@ -21,7 +21,7 @@ type app struct {
 	number  int
 	cluster *process.Cluster
 	service string
-	// only pins the app to one node. -1 means any node.
+	// `only` pins the app to one node. -1 means any node.
 	only int
 }
 
@@ -31,8 +31,8 @@ func (a *app) address() string {
 	return fmt.Sprintf("127.%d.%d.%d:8000", 64+a.number>>16, a.number>>8&255, a.number&255)
 }
 
-// run keeps the instance registered until ctx ends, then disconnects without deregistering. It calls up after
-// each registration.
+// run keeps the instance registered until ctx ends, then disconnects without deregistering. It calls the `up`
+// callback after each registration.
 func (a *app) run(ctx context.Context, up func()) {
 	for node := a.number; ctx.Err() == nil; node++ {
 		at := node % a.cluster.Len()

@@ -33,7 +33,7 @@ func dial(ctx context.Context, addr string, number int) (*client, error) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	c := &client{number: number, told: make(map[string]int64)}
-	ready := make(chan struct{}) // pushes read c.Client
+	ready := make(chan struct{}) // push handling needs c.Client to be set
 	defer close(ready)
 	var err error
 	c.Client, err = rpctest.Dial(ctx, addr, rpctest.Options{Setup: setup, DisconnectOnReset: true, Push: func(m rpctest.Message) bool {

@@ -240,7 +240,7 @@ func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 		configs, len(batches)*100, ready.Round(time.Millisecond), before, meanwhile)
 }
 
-// parallel calls do for 0 to n-1 in atOnce goroutines and fails the test with the first error.
+// parallel calls do(i) for each i below n, using atOnce goroutines. It fails the test with the first error.
 func parallel(t *testing.T, n, atOnce int, do func(i int) error) {
 	t.Helper()
 	var next atomic.Int64

@@ -122,7 +122,7 @@ func TestAllSubscribersConvergeUnderLoad(t *testing.T) {
 	}
 }
 
-// each calls do for every client, several at a time.
+// each calls `do` for every client, several at a time.
 func (f *fleet) each(do func(i int) error) {
 	f.t.Helper()
 	var next atomic.Int64
@@ -178,7 +178,7 @@ func (f *fleet) subscribe(ctx context.Context) {
 	})
 }
 
-// steadily calls do at a constant rate until ctx ends or do fails. It waits for calls in flight.
+// steadily calls `do` at a constant rate until ctx ends or a call fails. It waits for calls in flight.
 func (f *fleet) steadily(ctx context.Context, perSecond float64, do func(n int) error) {
 	var next atomic.Int64
 	var wg sync.WaitGroup

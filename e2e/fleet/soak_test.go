@@ -87,7 +87,8 @@ func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 	cancel()
 	wg.Wait()
 
-	// Calls between nodes and connection pools may add a few goroutines and files. Those of clients must be gone.
+	// Calls between nodes and connection pools may add a few goroutines and open files. All goroutines and files
+	// used for clients must have been released.
 	const more = 30
 	for i := range 3 {
 		until(t, 60*time.Second, func() error {

@@ -24,7 +24,7 @@ func restoreAttributes(v any) any {
 	return body
 }
 
-// restoreTypeAndDescription applies edit, if not nil, and then restores the type and description that Nacos
+// restoreTypeAndDescription applies `edit`, if not nil, and then restores the type and description that Nacos
 // cleared in a history entry.
 func restoreTypeAndDescription(edit func(any) any) func(any) any {
 	return func(v any) any {

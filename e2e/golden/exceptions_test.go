@@ -274,7 +274,7 @@ func totals(rows, pages int) func(any) any {
 	}
 }
 
-// grayRow returns the history entry of a beta release. op is I for its creation and D for its deletion.
+// grayRow returns the history entry of a beta release. op is "I" for its creation and "D" for its deletion.
 func grayRow(like any, op string) any {
 	row := copyOf(like).(map[string]any)
 	row["id"], row["opType"], row["publishType"], row["grayName"], row["srcUser"] = "<id>", op, "gray", "beta", nil

@@ -41,7 +41,7 @@ func (r *replay) loggedIn() *replay {
 // token.
 const ownToken = "token:own"
 
-// asking returns a copy of w with old replaced by own in the request line and body.
+// asking returns a copy of w with `old` replaced by `own` in the request line and body.
 func (w row) asking(old, own string) *row {
 	w.Request.Line = strings.ReplaceAll(w.Request.Line, old, own)
 	if body, ok := w.Request.Body.(string); ok {

@@ -110,7 +110,7 @@ func (r *row) method() string {
 
 var repeated = regexp.MustCompile(`<(\d+) x (.+)>`)
 
-// fill puts captured values and repeated characters in place of their placeholders.
+// fill replaces placeholders with captured values and repeated characters.
 func fill(text string, captured map[string]string) string {
 	text = repeated.ReplaceAllStringFunc(text, func(s string) string {
 		m := repeated.FindStringSubmatch(s)

@@ -12,7 +12,7 @@ import (
 )
 
 // exactMessages lists the messages that must match exactly, because SDKs compare them or users search for them.
-// Other messages only have to be non-empty.
+// Other messages only need to be non-empty.
 var exactMessages = []string{
 	"config data not exist", "Cas publish fail, server md5 may have changed.", "Connection is unregistered.",
 	"Server is starting,please try later.", "content is blank : ", "content is blank : null", "invalid group : ", "invalid dataId : ",

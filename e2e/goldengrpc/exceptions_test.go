@@ -9,9 +9,9 @@ import (
 // exception describes how a response or push deliberately differs from the recording.
 type exception struct {
 	why string
-	// is overrides fields of the body. A nil value removes the field.
+	// `is` overrides fields of the body. A nil value removes the field.
 	is map[string]any
-	// info overrides fields of serviceInfo. hosts derives the expected instances from the recorded ones.
+	// `info` overrides fields of serviceInfo. `hosts` derives the expected instances from the recorded ones.
 	info  map[string]any
 	hosts func([]any) []any
 }
@@ -88,7 +88,7 @@ func noLock(message string) map[string]any {
 	return map[string]any{"resultCode": 500.0, "errorCode": 403.0, "success": false, "message": message, "result": nil}
 }
 
-// host returns an instance with default values, overridden by more. A nil value removes the field.
+// host returns an instance with default values, overridden by the fields in `more`. A nil value removes the field.
 func host(service, ip string, port float64, more map[string]any) any {
 	h := map[string]any{
 		"instanceId": fmt.Sprintf("%s#%v#null#%s", ip, port, service), "ip": ip, "port": port, "weight": 1.0, "healthy": true, "enabled": true, "ephemeral": true,
@@ -161,7 +161,7 @@ var extraPushes = map[string]bool{
 	"raw 1 ConfigChangeNotifyRequest raw.none G":      true,
 	// Nacre pushes removals again, because the Java SDK ignores them in the initial sync.
 	"raw 9 NamingFuzzyWatchChangeNotifyRequest public@@G@@rawf.s9": true,
-	// Nacos starts no watch without receivedGroupKeys.
+	// Nacos doesn't start a watch if receivedGroupKeys is missing.
 	"raw 9 NamingFuzzyWatchSyncRequest public>>G>>nomatch*":  true,
 	"raw 24 NamingFuzzyWatchSyncRequest public>>G>>nomatch*": true,
 }

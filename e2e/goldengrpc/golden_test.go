@@ -39,7 +39,7 @@ func TestRecordedTranscriptDuringStartup(t *testing.T) {
 		if ready.Load() || rest[0].Call != "unary" || !rest[0].fromClient() {
 			return
 		}
-		for _, x := range rest { // the server is ready from the first server check that succeeded in the recording
+		for _, x := range rest { // ready as of the first successful recorded server check
 			if x.Conn == rest[0].Conn && x.Stream == rest[0].Stream && !x.fromClient() {
 				ready.Store(x.Type == "ServerCheckResponse")
 				return
@@ -51,7 +51,7 @@ func TestRecordedTranscriptDuringStartup(t *testing.T) {
 	}
 }
 
-// startBareServer runs a gRPC server without storage, whose readiness is controlled by ready.
+// startBareServer runs a gRPC server without storage. `ready` controls its readiness.
 func startBareServer(t *testing.T, ready *atomic.Bool) (addr string) {
 	configs, state := config.New(clock.System{}, config.Options{})
 	ledger := delivery.New(delivery.Config{Clock: clock.System{}, Item: state.Get, Revision: state.Revision})

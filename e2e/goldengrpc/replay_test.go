@@ -46,8 +46,8 @@ type replay struct {
 type conn struct {
 	*rpctest.Client
 	halfClosed bool
-	ids        map[string]string // recorded request ID of a push to the actual one
-	parts      map[string]string // recorded request ID of a skipped push to the reason
+	ids        map[string]string // maps a push's recorded request ID to the actual one
+	parts      map[string]string // why a push was skipped, by recorded request ID
 	told       map[string]time.Time
 	last       map[string]*record // last expected push, by keyOf
 
@@ -111,7 +111,7 @@ func (r *replay) conn(n int) *conn {
 	return c
 }
 
-// run replays the whole transcript. before, if not nil, is called before each record.
+// run replays the whole transcript. The `before` callback, if not nil, is called before each record.
 func (r *replay) run(before func(rest []record)) {
 	list := load(r.t, r.name)
 	step := ""
@@ -129,7 +129,7 @@ func (r *replay) run(before func(rest []record)) {
 			r.event(rec, step)
 		case rec.Call == "unary" && rec.fromClient():
 			r.call(rec, list[i+1:], step)
-		case rec.Call == "unary": // a response, already compared by call
+		case rec.Call == "unary": // a response; r.call has already compared it
 		case rec.fromClient():
 			r.say(rec, step)
 		default:
@@ -325,7 +325,7 @@ func subject(body []byte) string {
 	return strings.Join(parts, " ")
 }
 
-// event replays a transport event of the client, or waits for one of the server.
+// event replays a client transport event, or waits for a server transport event.
 func (r *replay) event(rec *record, step string) {
 	switch {
 	case rec.Event == "tcp open":

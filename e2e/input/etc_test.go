@@ -167,7 +167,7 @@ func TestEtcFilesRoundTrip(t *testing.T) {
 	compare(t, files, readTree(t, to))
 }
 
-// change modifies every 20th file, both in dir and in files, and returns the paths of those.
+// change modifies every 20th file, both on disk in dir and in the `files` map, and returns the modified paths.
 func change(t *testing.T, dir string, files tree) []string {
 	t.Helper()
 	var paths []string

@@ -43,7 +43,7 @@ func must(t *testing.T, s *servertest.Server, args ...string) string {
 	return out
 }
 
-// number returns the count next to word in the table that follows title in a command's output.
+// number finds the table after `title` in a command's output, and returns the count next to `word`.
 func number(t *testing.T, out, title, word string) int {
 	t.Helper()
 	_, table, ok := strings.Cut(out, title)

@@ -53,8 +53,8 @@ func TestCheckOnlyBlocksUseExistingCommands(t *testing.T) {
 	}
 }
 
-// checkFlags checks that a nacre command has all flags that appear in arguments. words contains the command, and may
-// contain its first arguments.
+// checkFlags checks that a nacre command supports all flags that appear in `arguments`. `words` holds the command
+// name, possibly followed by its first arguments.
 func checkFlags(t *testing.T, page string, words []string, arguments string) {
 	t.Helper()
 	flags := longFlag.FindAllStringSubmatch(arguments, -1)

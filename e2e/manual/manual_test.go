@@ -41,7 +41,8 @@ func TestMain(m *testing.M) {
 	os.Exit(process.Main(m, &binary))
 }
 
-// programs contains the programs that the commands may use, besides curl and nacre. Others could change the machine.
+// programs lists the programs that the commands may use, besides curl and nacre. Other programs could modify the
+// machine.
 var programs = strings.Fields("sh base64 cat chmod cp cut date diff env find grep gzip head ls md5sum mkdir mv od openssl rm sed sleep sort tail tee touch tr true wc zcat")
 
 // pages returns the paths of all pages, relative to the root of the repository.

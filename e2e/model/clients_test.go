@@ -224,7 +224,7 @@ func (f *faultyConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Close keeps the socket open for another second if half is set, so that the peer sees no disconnect.
+// Close keeps the socket open for another second if f.half is set, so that the peer sees no disconnect.
 func (f *faultyConn) Close() error {
 	select {
 	case <-f.closed:

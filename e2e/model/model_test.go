@@ -42,7 +42,7 @@ type key struct {
 	id string
 
 	mu     sync.Mutex
-	at     map[string]int // content to its last index in values; "" means deleted
+	at     map[string]int // last index in `values` by content; "" means deleted
 	values []string
 	acked  int // index of the last acknowledged value
 }
@@ -66,8 +66,8 @@ func (k *key) ack(i int) {
 	k.acked = i
 }
 
-// place returns the first index of content at or after since, or an error if the value is unknown or stale.
-// "" can occur several times, once for each deletion.
+// place returns the first index of `content`, starting at index `since`. It returns an error if the value is
+// unknown or stale. "" can occur several times, once for each deletion.
 func (k *key) place(content string, since int) (int, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -59,7 +59,7 @@ func (p *publisher) run(ctx context.Context) {
 	}
 }
 
-// change has its own timeout, so that the end of the run doesn't leave its outcome unknown.
+// change uses its own timeout, so that the end of the run can't cancel it and leave its outcome unknown.
 func (p *publisher) change(k *key, content string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()

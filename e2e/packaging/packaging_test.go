@@ -1,4 +1,5 @@
-// Package packaging checks the files in the folder packaging: the settings, paths, ports and metrics in them must exist.
+// Package packaging checks the files in the packaging folder: the settings, paths, ports and metrics that they
+// mention must exist.
 package packaging
 
 import (

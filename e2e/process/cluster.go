@@ -36,8 +36,8 @@ func (k *Cluster) SetBinary(i int, path string) {
 	k.binaries[i] = path
 }
 
-// StartCluster starts n nodes and returns when all are ready. The test kills them when it ends. Each node
-// gets its own data folder in c.Dir.
+// StartCluster starts n nodes and returns when all are ready. They are killed when the test ends. Each node gets
+// its own data folder in c.Dir.
 func StartCluster(t *testing.T, n int, c Config) *Cluster {
 	t.Helper()
 	k := &Cluster{t: t, config: c}
@@ -75,8 +75,8 @@ func (k *Cluster) Add() int {
 	return len(k.ports) - 1
 }
 
-// freePort returns a port P such that P and P+n, for each n in others, are free. All are outside the range from which
-// the system assigns ports to outgoing connections, so they stay free.
+// freePort returns a port P such that P and P+n are free for each offset n in `others`. All of them are outside the
+// ephemeral port range, so outgoing connections can't take them.
 func freePort(others ...int) (int, error) {
 	for range 1000 {
 		port := 12000 + rand.IntN(18000)
@@ -137,8 +137,8 @@ func (k *Cluster) Node(i int) *Process { return k.nodes[i] }
 // Len returns the number of nodes, including those that aren't running.
 func (k *Cluster) Len() int { return len(k.ports) }
 
-// Leader waits until a node reports a leader, and returns the leader's number. It ignores the nodes in
-// without.
+// Leader waits until a node reports a leader, and returns the leader's number. It ignores the nodes listed in
+// `without`.
 func (k *Cluster) Leader(ctx context.Context, without ...int) int {
 	k.t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)

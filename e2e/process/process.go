@@ -41,7 +41,7 @@ type Config struct {
 	Dir string
 	// HTTP and GRPC are the addresses to listen on. If both are empty, the process gets free loopback ports.
 	HTTP, GRPC string
-	// Args are added to the default arguments, and Env to the environment of the test.
+	// Args are appended to the default arguments. Env is added to the test's environment.
 	Args, Env []string
 }
 
@@ -73,7 +73,7 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-// Start starts a server and returns when it is ready. The test kills the server when it ends.
+// Start starts a server and returns when it is ready. The server is killed when the test ends.
 func Start(t *testing.T, c Config) *Process {
 	t.Helper()
 	p, err := Try(c)
@@ -150,8 +150,7 @@ func (p *Process) PID() int { return p.cmd.Process.Pid }
 // Signal sends a signal to the process.
 func (p *Process) Signal(s syscall.Signal) error { return p.cmd.Process.Signal(s) }
 
-// Kill kills the process with SIGKILL. Unlike after a power failure, data that the process wrote but didn't
-// sync survives.
+// Kill kills the process with SIGKILL. Data that was written but not synced survives, unlike in a power failure.
 func (p *Process) Kill() {
 	_ = p.cmd.Process.Signal(syscall.SIGKILL)
 	err := <-p.done

@@ -13,12 +13,12 @@ import (
 	"time"
 )
 
-// Usage is the CPU time and memory that a process has used up to the time At.
+// Usage is the CPU time and memory that a process had used when it was measured (the field At).
 type Usage struct {
 	At  time.Time
 	CPU time.Duration
 	RSS int64 // resident memory in bytes
-	// Own is RSS without pages of mapped files, which the system can reclaim when it needs memory.
+	// Own is RSS minus the pages of mapped files, which the system can reclaim when it needs memory.
 	Own int64
 }
 

@@ -95,8 +95,8 @@ func currentOffer(t *testing.T) []string {
 // parameter matches the name of a path parameter in a route. Clients don't see these names, so they may change.
 var parameter = regexp.MustCompile(`:\w+`)
 
-// shape calls add for each parameter, field and enum value in a part of the OpenAPI document. at is the prefix of their
-// lines.
+// shape calls `add` for each parameter, field and enum value in a part of the OpenAPI document. `at` is the prefix
+// for the resulting lines.
 func shape(at string, part any, add func(string, ...any)) {
 	switch part := part.(type) {
 	case map[string]any:
@@ -142,7 +142,8 @@ func commands(t *testing.T) map[string][]string {
 		for _, f := range regexp.MustCompile(`(?m)^ +(?:-\w, )?(--(?:\[no-\])?[a-z0-9-]+)`).FindAllStringSubmatch(help(t, strings.Fields(m[1])...), -1) {
 			all[m[1]] = append(all[m[1]], f[1])
 		}
-		// A group can have a default command. Its flags aren't in the help, but in the shell completion.
+		// A command group can have a default command. That command's flags appear only in the shell completion, not
+		// in the help.
 		if group, _, ok := strings.Cut(m[1], " "); ok && all[group] == nil {
 			for line := range strings.Lines(run(t, "__complete", group, "--")) {
 				all[group] = append(all[group], strings.Fields(line)[0])

@@ -15,8 +15,8 @@ import (
 	"github.com/nacre-server/nacre/e2e/torture/nemesis"
 )
 
-// schedule describes an episode, so that it can be repeated with the same faults, affected nodes and
-// durations. Only the timing of threads differs.
+// schedule describes an episode, so that it can be replayed with the same faults, affected nodes and durations.
+// Only the timing of threads differs.
 type schedule struct {
 	// Found describes the problem that a stored schedule revealed.
 	Found   string         `json:"found,omitempty"`
@@ -57,8 +57,8 @@ func storedScheduleNames() []string {
 	return files
 }
 
-// schedules returns the schedules that the argument selects: the stored schedule of this name, all stored
-// ones for "all", or the one in a JSON text or a file.
+// schedules returns the schedules that the argument selects. It can be the name of a stored schedule, "all" for all
+// stored schedules, a JSON text, or a file path.
 func schedules(name string) ([]schedule, error) {
 	names := []string{name}
 	if name == "all" {

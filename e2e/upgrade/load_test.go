@@ -29,13 +29,13 @@ const (
 type load struct {
 	cluster *process.Cluster
 	token   string
-	// stopWriters stops the writers, stop stops all clients. Both wait until the clients have ended.
+	// `stopWriters` stops the writers, and `stop` stops all clients. Both wait until the clients have exited.
 	stopWriters, stop func()
 
 	mu       sync.Mutex
-	acked    map[string]string   // acknowledged contents of the configurations that are published once, by data ID
+	acked    map[string]string   // acknowledged write-once contents, by data ID
 	final    map[string]string   // last acknowledged contents of the registers, by data ID
-	listened []map[string]string // for each app, the last contents of the registers that it has read
+	listened []map[string]string // last register contents read by each app
 	failures []error
 	lastErr  error // last error that ended an app's connection
 }
@@ -82,8 +82,8 @@ func (l *load) fail(err error) {
 
 func register(w int) string { return "register-" + strconv.Itoa(w) }
 
-// write runs writer w until done is closed: it alternately publishes a new configuration and changes its register. If a
-// node is unavailable, it tries the next one.
+// write runs writer w until `done` is closed. The writer alternates between publishing a new configuration and
+// changing its register. If a node is unavailable, it tries the next one.
 func (l *load) write(ctx context.Context, done <-chan struct{}, w int) {
 	at := w
 	publish := func(dataID, content string) bool {

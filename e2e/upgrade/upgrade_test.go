@@ -21,9 +21,9 @@ func TestRollingUpgradeWithMySQL(t *testing.T) {
 	testRollingUpgrade(t, "--storage", "mysql", "--mysql-dsn", mariadbtest.New(t).Database(t))
 }
 
-// testRollingUpgrade upgrades the nodes of a cluster one after the other, the leader last, while clients publish, listen
-// and register. After each step, upgraded and old nodes must accept all kinds of changes and have the same data. storage
-// are the flags for the storage, by default the data folders.
+// testRollingUpgrade upgrades the nodes of a cluster one at a time, the leader last, while clients publish, listen
+// and register. After each step, upgraded and old nodes must accept all kinds of changes and have the same data.
+// `storage` holds the storage flags. Without them, the nodes use their data folders.
 func testRollingUpgrade(t *testing.T, storage ...string) {
 	released := buildReleased(t)
 	k := process.StartCluster(t, 3, process.Config{

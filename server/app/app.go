@@ -78,7 +78,8 @@ type Options struct {
 	NotifyInterval time.Duration
 	// Reload requests a reload of the files that can change at runtime. Nil means never.
 	Reload <-chan struct{}
-	// Trimmed, if not nil, is called after each attempt to trim the history. The first one follows the start.
+	// Trimmed, if not nil, is called after each attempt to trim the history. The first attempt happens right after
+	// startup.
 	Trimmed func()
 }
 
@@ -306,8 +307,8 @@ const (
 // Run serves until ctx ends and then shuts down in this order: report not ready, answer long polls, finish
 // requests, commit writes, write pending changes to the database. It returns nil after a regular shutdown.
 func (s *Server) Run(ctx context.Context) error {
-	// Each context outlives the parts that depend on it: requests need the journal (group), the journal needs
-	// the storage (node), and the storage needs the connections between the nodes (nodes).
+	// Each context outlives the parts that depend on it: requests need the journal (groupCtx), the journal needs
+	// the storage (nodeCtx), and the storage needs the connections between nodes (nodesCtx).
 	nodesCtx, stopNodes := context.WithCancel(context.WithoutCancel(ctx))
 	nodeCtx, stopNode := context.WithCancel(context.WithoutCancel(ctx))
 	groupCtx, stopGroup := context.WithCancel(context.WithoutCancel(ctx))
@@ -440,8 +441,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return errors.Join(err, s.Close())
 }
 
-// serve answers requests until ctx ends, and then shuts down. It closes the channel serving when it begins to
-// accept requests.
+// serve answers requests until ctx ends, and then shuts down. It closes the `serving` channel when it starts
+// accepting requests.
 func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 	err := s.backend.Start(ctx)
 	if err != nil && ctx.Err() == nil {
@@ -449,7 +450,7 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 	}
 	s.cluster.waitForClients(ctx)
 	if !s.backend.Shared() {
-		// Do this before the first client connects, because it may log in with this password.
+		// Do this before the first client connects, because that client may log in with this password.
 		s.admin.Run(ctx, s.opts.AdminPassword)
 	}
 	s.feed.Open() // entries that were replayed at startup must not appear as events

@@ -39,7 +39,7 @@ import (
 // unless it is listed as exempt.
 func TestEveryCommandKindIsAuditedOrExempt(t *testing.T) {
 	nobodys := []journal.Kind{config.KindTrimHistory, config.KindSeal, rootkey.KindCreate, rootkey.KindProgress, auth.KindExtend, auth.KindSweep, naming.KindSweep, lock.KindAcquire, lock.KindRenew, notify.KindRecord, lock.KindExpire, apitoken.KindRecordUse, twofactor.KindUseCode, twofactor.KindSeal, review.KindSweep, review.KindSeal, review.KindReserve}
-	bodies := map[journal.Kind]proto.Message{ // these write one audit record per item, so they need an item
+	bodies := map[journal.Kind]proto.Message{ // audited per item, so each needs at least one item
 		config.KindPublishMany: &configpb.PublishMany{Items: []*configpb.Publish{{}}}, config.KindRemoveMany: &configpb.RemoveMany{Items: []*configpb.Remove{{}}},
 		apitoken.KindRevoke:  &apitokenpb.Revoke{Tokens: []*apitokenpb.Revoke_Token{{}}},
 		config.KindChangeSet: &configpb.ChangeSet{Items: []*configpb.ChangeSet_Item{{}}},
@@ -56,7 +56,7 @@ func TestEveryCommandKindIsAuditedOrExempt(t *testing.T) {
 			if m := bodies[kind]; m != nil {
 				body, _ = proto.Marshal(m)
 			}
-			if isNaming && kind != naming.KindSweep { // changes without an actor aren't recorded; its field number depends on the kind
+			if isNaming && kind != naming.KindSweep { // only changes with an actor are recorded
 				body = actorOnlyBody(kind)
 			}
 			if isAuth && slices.Contains([]journal.Kind{auth.KindSetRole, auth.KindPermit, auth.KindAdopt}, kind) {

@@ -27,8 +27,8 @@ type backend interface {
 	ID() string
 	// ClusterID returns the ID of the node's cluster, or "" if it has none yet.
 	ClusterID() string
-	// Ready returns nil if commands are accepted, and otherwise a fault with the reason. WaitReady waits until
-	// the node has been ready once.
+	// Ready returns nil if commands are accepted, and otherwise a fault with the reason. WaitReady blocks until the
+	// node becomes ready for the first time.
 	Ready() error
 	WaitReady(ctx context.Context) error
 	Run(ctx context.Context) error
@@ -43,7 +43,7 @@ type backend interface {
 	Sync(ctx context.Context) error
 	// Start waits until the node is ready, but no longer than clients should wait for the server to start.
 	Start(ctx context.Context) error
-	// CanServe reports whether clients can be served from memory even though the node is not ready. If settled is
+	// CanServe reports whether clients can be served from memory even though the node is not ready. If `settled` is
 	// also true, the answer is final: it doesn't change until the node stops.
 	CanServe() (can, settled bool)
 	// Partitioned reports whether other nodes may be making changes that this node does not receive.
@@ -71,7 +71,7 @@ type backend interface {
 
 // members is a backend's view of the cluster.
 type members interface {
-	// Join connects the backend to the other nodes and returns the methods that they can call.
+	// Join connects the backend to the other nodes and returns the RPC handlers that they can call.
 	Join(n *clusterNode) []map[string]cluster.Handler
 	// Leader returns the ID of the node that runs the tasks for the whole cluster, or "" if there is none.
 	Leader() string
@@ -93,7 +93,7 @@ type members interface {
 
 // database is the state of an external database.
 type database struct {
-	name, down string // down is the reason if the database is unavailable, otherwise ""
+	name, down string // `down` is why the database is unavailable, or ""
 	sinceMs    int64
 	figures    metrics.Database
 }

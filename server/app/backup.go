@@ -43,8 +43,8 @@ func LastEntry(ctx context.Context, set settings.Settings, log *slog.Logger) (te
 	return term, index, err
 }
 
-// RecoverSingle makes the node of a data folder the only member of a new cluster, with all of its data, and
-// returns the ID of the new cluster. No process may use the folder.
+// RecoverSingle turns a stopped node into the only member of a new cluster, keeping all of its data. It returns the
+// new cluster's ID. No other process may be using the data folder.
 func RecoverSingle(ctx context.Context, set settings.Settings, log *slog.Logger) (id string, err error) {
 	err = withStoppedNode(ctx, set, log, func(_ *Server, c consensus.Config) (err error) {
 		id, err = consensus.RecoverSingle(c)
@@ -56,8 +56,8 @@ func RecoverSingle(ctx context.Context, set settings.Settings, log *slog.Logger)
 	return id, cluster.ForgetAll(set.DataDir)
 }
 
-// withStoppedNode loads the data folder of a stopped node and calls do with a server and the configuration of the
-// node's raft log. The server has its data in memory but isn't running.
+// withStoppedNode loads the data folder of a stopped node and calls `do` with a server and the node's raft
+// configuration. The server has its data in memory but isn't running.
 func withStoppedNode(ctx context.Context, set settings.Settings, log *slog.Logger, do func(*Server, consensus.Config) error) (err error) {
 	s := &Server{settings: set, opts: Options{Log: log, Clock: clock.FromEnv()}}
 	defer func() { err = errors.Join(err, s.Close()) }()

@@ -40,7 +40,7 @@ type clusterNode struct {
 	settings settings.Settings
 	clock    clock.Clock
 	log      *slog.Logger
-	backend  backend // set by join, like members, bootstrapper and distro
+	backend  backend // this, `members`, `bootstrapper` and `distro` are set by join
 
 	key           []byte
 	lookup        *cluster.Lookup
@@ -57,9 +57,9 @@ type clusterNode struct {
 	gossipAddr   string      // address to gossip on
 }
 
-// listen opens the cluster ports and prepares the connections to other nodes. Other nodes look for this node
-// at the given HTTP port. Connections are not accepted before run. After an error, the caller must call
-// close.
+// listen opens the cluster ports and prepares the connections to other nodes. httpPort is the HTTP port at which
+// other nodes look for this node. Connections are not accepted until run is called. After an error, the caller must
+// call close.
 func (n *clusterNode) listen(httpPort int) (err error) {
 	if n.key, err = n.settings.Key(); err != nil {
 		return err
@@ -111,8 +111,8 @@ func (n *clusterNode) raftCluster() *consensus.Cluster {
 	}
 }
 
-// incarnationFile stores the incarnation (the number that identifies a run of this node) of the last run. Other
-// nodes use it to distinguish the clients of this run from those of earlier runs.
+// incarnationFile stores the incarnation of the last run. An incarnation is a number that identifies one run of
+// this node. Other nodes use it to distinguish the clients of this run from those of earlier runs.
 const incarnationFile = "run"
 
 // startIncarnation sets the registry's node ID and the incarnation of this run.
@@ -202,7 +202,8 @@ func probeAddress(ctx context.Context, networks probe.Networks, address string) 
 	return distro.Unknown
 }
 
-// run serves other nodes and keeps the member list up to date until ctx ends. A nil clusterNode only waits.
+// run serves other nodes and keeps the member list up to date until ctx ends. If n is nil, it just waits for ctx to
+// end.
 func (n *clusterNode) run(ctx context.Context) error {
 	if n == nil {
 		<-ctx.Done()
@@ -221,9 +222,9 @@ func (n *clusterNode) run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// olderNodes returns the addresses of the members that don't understand all commands of this version, or "" if there
-// are none. Members that were not reached yet count as older. Once all members are upgraded, the result stays "",
-// because older nodes can't load the data of newer ones and so can't join.
+// olderNodes returns the addresses of the members that don't support all commands of this Nacre version, or "" if
+// there are none. Members that haven't been reached yet count as older. Once all members are upgraded, the result
+// stays "", because older nodes can't load newer data and therefore can't join.
 func (n *clusterNode) olderNodes() string {
 	if n == nil || n.upgraded.Load() {
 		return ""
@@ -282,8 +283,8 @@ func (n *clusterNode) forgetFormerMembers(ctx context.Context) error {
 func (n *clusterNode) replicateClients(ctx context.Context) error {
 	wait, cancel := context.WithTimeout(ctx, readyTimeout)
 	_ = n.backend.WaitReady(wait) // ignore the error: nodes replicate clients even without a leader
-	// Wait until the first search for other nodes has ended. With MySQL, a node is ready before it knows the
-	// other nodes, and would find none to copy clients from.
+	// Wait for the first round of peer discovery. With MySQL, a node becomes ready before it knows its peers, so it
+	// would find none to copy clients from.
 	select {
 	case <-n.members.FirstSeekDone():
 	case <-wait.Done():

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// newDirectory returns the LDAP directory of the settings, or nil if there is none.
+// newDirectory returns the configured LDAP directory, or nil if there is none.
 func newDirectory(set settings.Settings, c clock.Clock) (*ldap.Directory, error) {
 	if len(set.LDAPURL) == 0 {
 		return nil, nil
@@ -20,7 +20,7 @@ func newDirectory(set settings.Settings, c clock.Clock) (*ldap.Directory, error)
 	return ldap.New(cfg, c), nil
 }
 
-// logDirectoryProblems logs at the start if users can't be searched in the LDAP directory.
+// logDirectoryProblems logs a problem at startup if searching for users in the LDAP directory fails.
 func (s *Server) logDirectoryProblems(ctx context.Context) error {
 	if s.directory == nil {
 		return nil

@@ -15,7 +15,7 @@ import (
 // dnsInterval is how often the server checks whether it can answer.
 const dnsInterval = 100 * time.Millisecond
 
-// loadingBackend is a backend that reports "loading" until ready is set.
+// loadingBackend is a backend that reports "loading" until its `ready` field is set.
 type loadingBackend struct {
 	backend
 	ready atomic.Bool

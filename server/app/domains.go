@@ -120,8 +120,8 @@ func (s *Server) buildDomains() *domainStates {
 		Secrets:      secretRules(set.SecretKeys, s.opts.Log),
 		ReadsSecrets: readsSecrets,
 		SeesMD5s: func(ctx context.Context, k config.Key) bool {
-			// Users with only the write permission get real MD5s: they can't see any of the content, and programs
-			// compare MD5s before they publish.
+			// Write-only users get real MD5s. That is safe because they can't see any of the content, and necessary
+			// because programs compare MD5s before they publish.
 			return readsSecrets(ctx, k) || !s.users.May(auth.UserOf(ctx), auth.View, auth.OfConfig(k))
 		},
 		ChecksumKey: s.checksumKey,
@@ -190,9 +190,9 @@ func (s *Server) buildDomains() *domainStates {
 	return m
 }
 
-// checksumKey returns the key for the checksums that replace MD5s for users who may not read secrets. A cluster
-// without a cluster key uses its ID, the only value that its nodes share. That is safe enough, because anyone who
-// can reach such a cluster can read the secrets anyway.
+// checksumKey returns the key for the checksums that are shown instead of MD5s to users who may not read secrets. A
+// cluster without a cluster key uses the cluster ID, the only value that its nodes share. That is safe enough,
+// because anyone who can reach such a cluster can read the secrets anyway.
 func (s *Server) checksumKey() []byte {
 	set := s.settings
 	if set.Mode == settings.ModeCluster && set.Storage != settings.StorageMySQL && set.ClusterKey == "" && set.ClusterKeyFile == "" && s.backend != nil {
@@ -204,7 +204,7 @@ func (s *Server) checksumKey() []byte {
 	return nil
 }
 
-// secretRules returns the rules of the setting secret-keys, which was validated at the start.
+// secretRules parses the secret-keys setting, which was already validated at startup.
 func secretRules(keys string, log *slog.Logger) *mask.Rules {
 	rules, err := mask.ParseRules(keys)
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
-// embedded stores everything in the data folder: in a Raft log that the cluster members share, and in a
-// SQLite database to which the entries of the log are applied.
+// embedded stores everything in the data folder. Changes go to a Raft log, which is replicated across the cluster,
+// and are then applied to a SQLite database.
 type embedded struct {
 	*consensus.Node // nil until the log is open
 	database        *sqlite.DB
@@ -132,8 +132,8 @@ func (*embedded) Database() *database { return nil }
 // TokenKey implements backend.
 func (*embedded) TokenKey() []byte { return nil }
 
-// Verify implements backend. It reads the whole history once, in the background. Only damage is an error; a
-// check that fails for other reasons doesn't stop the server.
+// Verify implements backend. It reads the whole history once, in the background. It returns an error only if data
+// is corrupt, so other failures don't stop the server.
 func (e *embedded) Verify(ctx context.Context) error {
 	err := e.database.VerifyHistory(ctx)
 	var damage *sqlite.CorruptError

@@ -21,7 +21,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// encryption manages the keys with which this node encrypts stored contents, and encrypts existing ones.
+// encryption manages this node's keys for encrypting stored contents. It also encrypts contents that are still
+// unencrypted.
 type encryption struct {
 	server  *Server
 	keyring *secret.Keyring
@@ -32,10 +33,10 @@ type encryption struct {
 	activating sync.Mutex // held while activate asks the other nodes
 
 	mu sync.Mutex // guards the fields below; only held briefly
-	// blocked is the reason why contents are still stored unencrypted although a master key is configured, or "" if
+	// `blocked` explains why contents are still stored unencrypted although a master key is configured. It is "" if
 	// nothing blocks encryption.
 	blocked string
-	// history is the NID up to which the history is encrypted.
+	// `history` is the history row ID (NID) up to which rows have been encrypted.
 	history int64
 }
 
@@ -92,7 +93,7 @@ func (e *encryption) masters(ctx context.Context) ([]*secret.Master, error) {
 	return masters, nil
 }
 
-// masterIDs returns the ids of the master keys. If again is true, it first reads the keys again.
+// masterIDs returns the IDs of the master keys. If `again` is true, it reloads the keys first.
 func (e *encryption) masterIDs(ctx context.Context, again bool) ([]string, error) {
 	if again {
 		masters, err := e.masters(ctx)
@@ -104,8 +105,8 @@ func (e *encryption) masterIDs(ctx context.Context, again bool) ([]string, error
 	return e.keyring.MasterIDs(), nil
 }
 
-// rootKeys returns the root keys as they are stored. If synced is true, it first waits until they are durable in the
-// database.
+// rootKeys returns the root keys in their stored form. If `synced` is true, it first waits until they are durable
+// in the database.
 func (e *encryption) rootKeys(ctx context.Context, synced bool) ([]*secret.Root, error) {
 	// Catch up first. Otherwise, the list could include a rotation that is still being applied, which Sync doesn't
 	// wait for.
@@ -153,8 +154,8 @@ func (e *encryption) newerRoot(id string) (found *secret.Root) {
 	return nil
 }
 
-// missingOn returns the nodes that don't have this node's preferred master key, with the reasons, or "" if all have it. If
-// again is true, all nodes first read their keys again.
+// missingOn returns the nodes that don't have this node's preferred master key, with the reasons, or "" if all have
+// it. If `again` is true, all nodes reload their keys first.
 func (e *encryption) missingOn(ctx context.Context, again bool) string {
 	var missing []string
 	key := ""
@@ -173,9 +174,9 @@ func (e *encryption) missingOn(ctx context.Context, again bool) string {
 	return strings.Join(missing, ", ")
 }
 
-// activate creates the first root key, which turns on encryption. It does nothing while any node of the cluster
-// would be unable to decrypt the contents. Publishes pass retry = false, so they return at once if an earlier
-// attempt was blocked. Only the leader retries.
+// activate creates the first root key, which turns on encryption. It does nothing if any node in the cluster would
+// be unable to decrypt the contents. Publish requests call it with `retry` set to false, so they return immediately
+// if an earlier attempt was blocked. Only the leader retries.
 func (e *encryption) activate(ctx context.Context, retry bool) error {
 	if !retry && e.waiting() != "" {
 		return nil
@@ -222,7 +223,7 @@ func rootPB(r *secret.Root) *rootkeypb.Root {
 	return &rootkeypb.Root{Id: r.ID, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: r.CreatedMs}
 }
 
-// run encrypts contents that are stored unencrypted until ctx ends. Only the leader calls it.
+// run encrypts any contents that are still stored unencrypted. It runs until ctx ends, and only on the leader.
 func (e *encryption) run(ctx context.Context) error {
 	for {
 		wait := sealInterval

@@ -112,8 +112,7 @@ func (t timedJournal) Submit(ctx context.Context, cmd journal.Command) (journal.
 	return r, err
 }
 
-// observeChange and observePush are only called after the metrics are created, because nothing is served
-// before.
+// observeChange and observePush need no nil check, because no requests are served until the metrics exist.
 func (s *Server) observeChange(d time.Duration) { s.metrics.ChangeSeconds().Observe(d.Seconds()) }
 
 func (s *Server) observePush(d time.Duration) { s.metrics.PushSeconds().Observe(d.Seconds()) }

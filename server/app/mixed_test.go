@@ -24,7 +24,7 @@ func (l *recordingJournal) Submit(_ context.Context, cmd journal.Command) (journ
 	return journal.Result{Outcome: config.Outcome{}}, nil
 }
 
-// TestOlderNodesGetOnlyWhatTheyUnderstand submits commands with all fields that the first release doesn't know.
+// TestOlderNodesGetOnlyWhatTheyUnderstand submits commands that use every field added since the first release.
 func TestOlderNodesGetOnlyWhatTheyUnderstand(t *testing.T) {
 	attributes := func(owner *string, kept config.Fields) *configpb.Attributes {
 		return &configpb.Attributes{Type: "text", Owner: owner, Kept: uint32(kept)}

@@ -64,8 +64,8 @@ func (b *mysqlBackend) CanServe() (can, settled bool) { return b.Loaded(), true 
 // down for all nodes, no node can change anything.
 func (b *mysqlBackend) Partitioned() bool { return b.Behind() }
 
-// Current implements backend. It returns false, so that drains use this node's clock. That is accurate
-// enough, because a node whose clock differs too much from the database's is refused.
+// Current implements backend. It returns false, so that drains use this node's clock. That is accurate enough,
+// because a node is rejected if its clock differs too much from the database's.
 func (*mysqlBackend) Current() bool { return false }
 
 // Stats implements backend. The state is "leader" unless another node runs the tasks for the whole cluster.
@@ -165,7 +165,7 @@ var errNoRaft = fault.New(fault.Invalid, "MySQL storage has no raft group: there
 // Transfer implements members.
 func (*mysqlBackend) Transfer(context.Context, string) error { return errNoRaft }
 
-// dsnError converts an error that the DSN or its database has caused to a settings.Error for mysql-dsn.
+// dsnError converts an error caused by the DSN or its database into a settings.Error for mysql-dsn.
 func dsnError(err error) error {
 	var newer *storage.NewerError
 	switch {
@@ -179,8 +179,8 @@ func dsnError(err error) error {
 	return err
 }
 
-// PlanMySQL returns the SQL statements that a start with these settings would execute to migrate the database
-// schema.
+// PlanMySQL returns the SQL statements that a server with these settings would execute at startup to migrate the
+// database schema.
 func PlanMySQL(ctx context.Context, set settings.Settings) ([]string, error) {
 	plan, err := mysql.Plan(ctx, set.MySQLDSN, mysql.Options{})
 	return plan, dsnError(err)

@@ -66,8 +66,8 @@ var eventActions = map[feed.Kind]struct {
 	feed.RequestRejected: {notify.ApprovalDecided, notify.ActionRejected},
 }
 
-// items returns the notification type and items for a feed event. For an approval request, there is one item per
-// combination of group and owner: the first such configuration.
+// items returns the notification type and items for a feed event. For an approval request, it returns one item for
+// each combination of group and owner, using the first configuration with that combination.
 func (s notifications) items(e feed.Event) (of notify.Type, all []notify.Item) {
 	a, ok := eventActions[e.Kind]
 	if !ok {
@@ -138,8 +138,8 @@ func (s notifications) changes(ctx context.Context, revision uint64, sinceMs int
 	return found, nil
 }
 
-// maxConditions limits how many unhealthy instances, and how many stale clients per node, one check collects. At
-// the limit the list may be incomplete, so a condition that is missing from it can't be assumed to have ended.
+// maxConditions limits the number of unhealthy instances, and of stale clients per node, that one check collects. A
+// list that reaches the limit may be incomplete, so a condition missing from it may still be active.
 const maxConditions = clusterquery.MaxStale
 
 // conditions returns the current conditions of the wanted types.
@@ -206,7 +206,7 @@ func (s notifications) downMembers() (down []cluster.Member) {
 	return down
 }
 
-// link returns the URL of the console page about a notification.
+// link returns the URL of the console page for a notification.
 func (s notifications) link(m *notify.Message) string {
 	path := page.PathHome
 	switch {

@@ -15,7 +15,7 @@ type readiness struct {
 	backend backend
 	cluster *clusterNode // nil for a standalone server
 	admin   *adminsetup.Setup
-	// loaded is set once memory is complete. From then on, clients are served even if the node isn't ready.
+	// `loaded` is set once all data is in memory. From then on, clients are served even if the node isn't ready.
 	loaded atomic.Bool
 }
 
@@ -46,7 +46,7 @@ func (r *readiness) reasons() []string {
 // configuration as deleted, and a client that starts while the node is catching up gets stale configurations.
 func (r *readiness) canServe() error {
 	if r.backend.Removed() {
-		return r.backend.Ready() // its data becomes stale, and it receives no further changes
+		return r.backend.Ready() // a removed node gets no changes, so its data goes stale
 	}
 	if r.loaded.Load() {
 		return nil
@@ -60,7 +60,7 @@ func (r *readiness) canServe() error {
 		r.loaded.Store(true)
 	}
 	if ok {
-		return nil // loaded is not set, so a later call may return an error
+		return nil // r.loaded isn't set, so a later call may still fail
 	}
 	return err
 }
@@ -74,7 +74,7 @@ const freshnessInterval = time.Second
 type freshness struct {
 	check     func(context.Context) error // backend.Strong
 	started   time.Time
-	confirmed atomic.Int64 // start of the last successful check, in ns after started; 0 if none
+	confirmed atomic.Int64 // last successful check's start, ns after `started`; 0 if none
 }
 
 func newFreshness(check func(context.Context) error) *freshness {
@@ -100,8 +100,8 @@ func (f *freshness) Strong(ctx context.Context) error {
 	}
 }
 
-// Staleness returns the time since this node was last confirmed to be up to date, or a negative value if it
-// never was since the start.
+// Staleness returns the time since this node was last confirmed to be up to date. It is negative if there has been
+// no confirmation since startup.
 func (f *freshness) Staleness() time.Duration {
 	confirmed := f.confirmed.Load()
 	if confirmed == 0 {

@@ -16,8 +16,9 @@ import (
 )
 
 // ResetPassword sets a user's password and returns a message that describes the result. With MySQL storage, the
-// password is valid immediately, otherwise after the next start. No other process may use the data folder. For
-// name, admin and password, see auth.Accounts.PlanRecovery. removeTwoFactor disables the user's two-factor login.
+// password takes effect immediately, and otherwise at the next start. No other process may be using the data
+// folder. For `name`, `admin` and `password`, see auth.Accounts.PlanRecovery. `removeTwoFactor` disables the user's
+// two-factor login.
 func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger, name string, admin, removeTwoFactor bool, password func(name string) (string, error)) (done string, err error) {
 	reset := func(s *Server, apply func(auth.Recovery) error) error {
 		r, created, err := s.users.Accounts.PlanRecovery(ctx, name, admin, password)
@@ -57,8 +58,8 @@ func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger,
 	return done, err
 }
 
-// resetOnMySQL calls reset with a function that writes to the database. Other nodes may be running: they load the
-// change from the database.
+// resetOnMySQL calls `reset` with a function that writes to the database. Other nodes may be running, and will load
+// the change from the database.
 func resetOnMySQL(ctx context.Context, set settings.Settings, log *slog.Logger, reset func(*Server, func(auth.Recovery) error) error) (err error) {
 	if plan, err := PlanMySQL(ctx, set); err != nil {
 		return err

@@ -18,8 +18,7 @@ import (
 func TestLastRefTimeNeverGoesBack(t *testing.T) {
 	dir, now := t.TempDir(), clock.NewFixed(time.Now())
 	last, port := int64(0), 0
-	// list checks that the service's lastRefTime has not decreased or, if grown is set, that it has
-	// increased.
+	// `list` checks that the service's lastRefTime has not decreased. If `grown` is set, it must have increased.
 	list := func(url, service string, grown bool) {
 		t.Helper()
 		res, err := http.Get(url + "/nacos/v1/ns/instance/list?serviceName=" + service)

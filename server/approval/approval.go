@@ -1,5 +1,5 @@
-// Package approval connects requests for approval with the configurations that they change: it decides which changes
-// need an approval, and publishes approved and scheduled requests.
+// Package approval connects approval requests with the configurations that they change. It decides which changes
+// need approval, and publishes approved and scheduled requests.
 package approval
 
 import (
@@ -85,7 +85,8 @@ func (s *Service) Unapproved(ctx context.Context, c config.Unapproved) (reason s
 	return reason, true, nil
 }
 
-// wasApproved reports whether the content of a canary was approved, and the formal content hasn't changed since.
+// wasApproved reports whether the content of a canary was approved, and the regular (non-canary) content hasn't
+// changed since.
 func (s *Service) wasApproved(c config.Unapproved, now *config.Item) bool {
 	base, clear := revisionOf(now), c.MD5
 	if now != nil {
@@ -132,8 +133,8 @@ type Draft struct {
 	// Direct schedules the changes without an approval. It needs the same permissions as publishing them now.
 	Direct bool
 	Items  []config.SetItem
-	// Reuse, if set, lets Ask return an open request with the same changes instead of opening a duplicate. It
-	// reports whether the author may use the given request.
+	// Reuse, if set, lets Ask return an existing open request with the same changes instead of opening a duplicate.
+	// The function reports whether the author may reuse the given request.
 	Reuse func(*review.Request) bool
 }
 
@@ -167,7 +168,7 @@ func (s *Service) Ask(ctx context.Context, by config.Actor, d *Draft) (*review.R
 			r.Emergency = r.Emergency || needed
 		}
 	}
-	if d.Direct && by.User != "" { // without authentication, the caller has checked nothing
+	if d.Direct && by.User != "" { // the caller checks nothing if authentication is off
 		if f := s.checkAuthor(r); f != nil {
 			return nil, f
 		}
@@ -208,8 +209,8 @@ func (s *Service) findSame(ctx context.Context, r *review.Request, contents []by
 	return nil, nil
 }
 
-// itemOf validates the change of one configuration and returns its description. now is the configuration's current
-// state.
+// itemOf validates the change to one configuration and returns its description. `now` is the configuration's
+// current state.
 func (s *Service) itemOf(ctx context.Context, i *config.SetItem, now *config.Item) (review.Item, error) {
 	k, base := i.Key(), revisionOf(now)
 	out := review.Item{Group: k.Group, DataID: k.DataID, Base: base, Remove: i.Publish == nil}
@@ -247,7 +248,8 @@ func (s *Service) Changed(r *review.Request) (keys []config.Key) {
 	return keys
 }
 
-// changedContents is like Changed, but also compares the contents, for which it reads the request from the database.
+// changedContents is like Changed, but also compares the contents. To do so, it reads the request from the
+// database.
 func (s *Service) changedContents(ctx context.Context, r *review.Request) ([]config.Key, error) {
 	list, _, err := s.decode(ctx, r)
 	if err != nil {

@@ -31,7 +31,8 @@ type storedItem struct {
 	BaseMD5 string `json:"baseMd5,omitzero"`
 }
 
-// encode returns the changes as stored: a line of JSON, and then all contents. bases has the BaseMD5 of each change.
+// encode returns the changes in their stored form: a line of JSON, followed by all contents. `bases` holds the
+// BaseMD5 of each change.
 func encode(items []config.SetItem, bases []string) ([]byte, error) {
 	list, size := make([]storedItem, len(items)), 0
 	for i := range items {

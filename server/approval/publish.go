@@ -18,9 +18,9 @@ import (
 const (
 	// checkInterval is how often the leader looks for due and outdated requests.
 	checkInterval = time.Second
-	// retryDelay is how long it waits after an error.
+	// retryDelay is how long the leader waits after an error.
 	retryDelay = 5 * time.Second
-	// searched is how many recent versions are searched to find out whether a request was published. That is
+	// searched is the number of recent versions to search when checking whether a request was published. That is
 	// enough, because a request is closed within seconds after its configuration changes.
 	searched = 200
 )
@@ -51,9 +51,9 @@ func staleFault(keys []config.Key) *fault.Error {
 	return fault.New(fault.Conflict, "changed since the request was made: %s", strings.Join(names, ", ")).WithCode(config.CodeCAS)
 }
 
-// Publish publishes an approved or scheduled request. All its changes are made together or not at all, and only once,
-// however many nodes try it. If a configuration has changed or the server refuses a change, the request is closed with
-// the reason, and Publish returns the fault. After a temporary fault, such as Unavailable, it can be tried again.
+// Publish publishes an approved or scheduled request. Its changes are applied atomically and only once, even if
+// several nodes try. If a configuration has changed or the server rejects a change, the request is closed with the
+// reason, and Publish returns the fault. After a temporary fault, such as Unavailable, the call can be retried.
 func (s *Service) Publish(ctx context.Context, by review.Actor, id uint64) (*review.Request, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -121,7 +121,7 @@ func isTemporary(f *fault.Error) bool {
 
 // submit publishes the changes and returns the ID of the change set, "" for a canary.
 func (s *Service) submit(ctx context.Context, by config.Actor, items []config.SetItem) (set string, err error) {
-	ctx = journal.WithToken(ctx, "") // the token is the publisher's, but the change is attributed to the author
+	ctx = journal.WithToken(ctx, "") // attributed to the author, not the publisher's token
 	if p := items[0].Publish; p != nil && p.Gray != nil {
 		if p.IfRevision == 0 && s.cfg.Configs.Item(p.Key).Gray(p.Gray.Name) != nil { // 0 would replace any canary
 			return "", staleFault([]config.Key{p.Key})
@@ -165,15 +165,15 @@ func (s *Service) end(ctx context.Context, by review.Actor, r *review.Request, r
 	return after, reason
 }
 
-// publishedAs reports whether the history contains the changes of a request, and returns the ID of their change
-// set. This happens if a node published the request and stopped before it could record the result.
+// publishedAs reports whether the history already contains a request's changes, and returns the ID of their change
+// set. This is the case if a node published the request but stopped before it could record the result.
 func (s *Service) publishedAs(ctx context.Context, r *review.Request) (set string, done bool, err error) {
 	list, err := s.cfg.Configs.Versions.List(ctx, r.Key(&r.Items[0]), 0, searched)
 	if err != nil {
 		return "", false, err
 	}
 	for i := range list {
-		// Imported history can have requests of another server with the same number.
+		// Imported history may contain another server's request with the same ID.
 		if v := &list[i]; v.Request == r.ID && v.Revision > r.Items[0].Base && v.User == r.Author {
 			return v.Set, true, nil
 		}
@@ -181,8 +181,8 @@ func (s *Service) publishedAs(ctx context.Context, r *review.Request) (set strin
 	return "", false, nil
 }
 
-// Run publishes scheduled requests when they are due, and closes requests whose configurations have changed, until ctx
-// ends. Only the leader must run it. It calls failed with errors, and tries again.
+// Run publishes scheduled requests when they are due, and closes requests whose configurations have changed, until
+// ctx ends. Only the leader may run it. On error, it calls `failed` and retries.
 func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	t := time.NewTicker(checkInterval)
 	defer t.Stop()

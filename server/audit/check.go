@@ -30,8 +30,8 @@ type Checked struct {
 	AtMs int64 `json:"atMs"`
 }
 
-// lastLine identifies the last line that this process wrote. Check compares it with the files to detect a
-// missing or replaced end.
+// lastLine identifies the last line that this process wrote. Check compares it with the files to detect whether the
+// end of the log was removed or replaced.
 type lastLine struct {
 	seq uint64
 	own link
@@ -47,7 +47,7 @@ type checkedFile struct {
 	size     int64
 	modified time.Time
 	at       time.Time
-	// from and to are the state of the hash chain check at the start and at the end of the file.
+	// `from` and `to` are the states of the hash chain check at the start and at the end of the file.
 	from, to chainCheck
 }
 

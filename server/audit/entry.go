@@ -18,27 +18,27 @@ type Entry struct {
 	// Ms is when the result was known, in ms since 1970.
 	Ms   int64  `json:"ms"`
 	User string `json:"user,omitempty"`
-	// Token is the name of the user's API token that was used, "" for none.
+	// Token is the name of the API token used for the request, or "" if there was none.
 	Token string `json:"token,omitempty"`
 	IP    string `json:"ip,omitempty"`
 	// Via is the API through which the request arrived: v1, v2, v3, nacre, grpc or console.
 	Via string `json:"via,omitempty"`
-	// Action is a fixed name, such as config.publish. Actions that start with audit. are about the log itself.
+	// Action is a fixed name, such as "config.publish". Actions with the prefix "audit." are about the log itself.
 	Action string `json:"action"`
 	// Namespace, Group, Name and Part identify the object, see journal.AuditRecord.
 	Namespace string `json:"namespace,omitempty"`
 	Group     string `json:"group,omitempty"`
 	Name      string `json:"name,omitempty"`
 	Part      string `json:"part,omitempty"`
-	// Result is Done, Refused or Unknown. Why is the reason if the result is not Done.
+	// Result is Done, Refused or Unknown. The field Why gives the reason if the result is not Done.
 	Result string `json:"result"`
 	Why    string `json:"why,omitempty"`
 	// Revision is the revision of the change, if there is one. History contains the previous and the new
 	// content.
 	Revision uint64 `json:"revision,omitempty"`
-	// After is the hash of the last line of the previous file. It is only set in the first line of a file.
+	// The field After holds the hash of the previous file's last line. It is only set in the first line of a file.
 	After string `json:"after,omitempty"`
-	// Chain is the SHA-256 of the previous line's Chain and of this line without its Chain field, in hex.
+	// Chain is the hex SHA-256 of the previous line's Chain, followed by this line without its Chain field.
 	Chain string `json:"chain"`
 }
 
@@ -120,7 +120,8 @@ func appendField(dst []byte, name, value string) []byte {
 	return append(append(append(dst, '"'), value...), '"')
 }
 
-// linkOf returns the hash of a line that follows prev. body is the line without its chain.
+// linkOf returns the hash of a line, given the previous line's hash `prev`. `body` is the line without its chain
+// field.
 func linkOf(prev link, body []byte) (own link) {
 	h := sha256.New()
 	h.Write(prev[:])

@@ -24,7 +24,7 @@ const suffix = ".jsonl"
 // segment is a log file.
 type segment struct {
 	path string
-	// first is the number of its first line.
+	// `first` is the number of the file's first line.
 	first uint64
 	size  int64
 }
@@ -74,7 +74,7 @@ func compare(a, b uint64) int {
 
 // logPosition is the position at which the log continues.
 type logPosition struct {
-	// next is the number of the next line, and after the hash of the previous line.
+	// `next` is the number of the next line, and `after` is the hash of the previous line.
 	next  uint64
 	after link
 	// incompleteBytes is the number of bytes after the last complete line.
@@ -112,8 +112,8 @@ func recoverEnd(dir string) ([]segment, logPosition, error) {
 	return nil, at, nil
 }
 
-// locate sets the position to after the last readable line of a file. It returns the offset of the end of the
-// last complete line, or 0 if there is none.
+// locate moves the position past the last readable line of a file. It returns the offset at which the last complete
+// line ends, or 0 if there is none.
 func (at *logPosition) locate(of *segment) (end int64, err error) {
 	f, err := os.Open(of.path)
 	if err != nil {
@@ -153,12 +153,12 @@ const (
 	maxLine = 256 << 10
 )
 
-// readLinesBackwards calls f for each complete line in the first size bytes of a file, last line first, until
-// f returns false. The line is passed without its newline and must not be retained. after is the file offset
-// that follows the newline.
+// readLinesBackwards calls f for each complete line in the first `size` bytes of a file, last line first, until f
+// returns false. The line is passed without its newline and must not be retained. `after` is the file offset just
+// past the newline.
 func readLinesBackwards(file io.ReaderAt, size int64, f func(line []byte, after int64) bool) error {
 	var rest []byte // data that was read but not passed to f yet, including the newline
-	whole := false  // rest ends with a complete line
+	whole := false  // whether `rest` ends with a complete line
 	for from := size; from > 0; {
 		n := min(from, readBlockSize)
 		from -= n
@@ -205,7 +205,7 @@ func startTimeOf(path string) int64 {
 	return timeOfLine(start[:n])
 }
 
-// newFile creates a log file. first is the number of its first line.
+// newFile creates a log file. `first` is the number of its first line.
 func newFile(dir string, first uint64) (file, string, error) {
 	path := pathOf(dir, first)
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND|os.O_EXCL, 0o600)

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// blockedFile is a file whose writes block until disk is closed.
+// blockedFile is a file whose writes block until the `disk` channel is closed.
 type blockedFile struct {
 	file
 	disk chan struct{}
@@ -23,8 +23,8 @@ func (f blockedFile) Write(p []byte) (int, error) {
 	return f.file.Write(p)
 }
 
-// runWithBlockedDisk runs a log whose writes block until disk is closed. cancel stops Run, and ended is
-// closed when Run returns.
+// runWithBlockedDisk runs a log whose writes block until the `disk` channel is closed. `cancel` stops Run, and
+// `ended` is closed when Run returns.
 func runWithBlockedDisk(t *testing.T) (l *Log, disk chan struct{}, cancel context.CancelFunc, ended chan struct{}) {
 	disk, ended = make(chan struct{}), make(chan struct{})
 	l = open(t, Options{Dir: t.TempDir(), newFile: func(dir string, first uint64) (file, string, error) {

@@ -30,8 +30,8 @@ const (
 	// When the queue is full, callers wait for at most queueFullTimeout.
 	maxQueuedEvents = 16 << 10
 	maxQueuedBytes  = 32 << 20
-	// queueFullTimeout is how long callers wait for space in the queue. After that, the disk counts as
-	// hanging, and further events are dropped and counted.
+	// queueFullTimeout is how long callers wait for space in the queue. After that, the disk is considered hung,
+	// and further events are dropped and counted.
 	queueFullTimeout = time.Second
 	// closeTimeout is how long Close waits for a hanging disk.
 	closeTimeout = 3 * time.Second
@@ -90,8 +90,8 @@ type event struct {
 	via string
 	// token is the name of the API token that was used.
 	token string
-	// An event has either a command (cmd, with its result in out and err) or a record of an action without a
-	// command (deed).
+	// An event is either a command or an action without a command. A command is stored in `cmd`, with its result in
+	// `out` and `err`. Any other action is stored in `deed`.
 	cmd  journal.Command
 	out  journal.Outcome
 	err  error
@@ -180,8 +180,8 @@ func (l *Log) Run(ctx context.Context) {
 	l.w.sync()
 }
 
-// waitForBatch waits for writeInterval. It returns earlier if lots signals that the queue must be written
-// immediately, or if ctx ends.
+// waitForBatch waits for writeInterval. It returns early if ctx ends, or if the `lots` channel signals that the
+// queue must be written immediately.
 func waitForBatch(ctx context.Context, lots <-chan struct{}) {
 	t := time.NewTimer(writeInterval)
 	defer t.Stop()
@@ -212,8 +212,8 @@ func (l *Log) write(spare []event) []event {
 	return all
 }
 
-// Written returns when all previously queued events are in the log files or have failed. It returns early if
-// ctx ends, and after a second at the latest, because the disk may hang.
+// Written blocks until all previously queued events have been written or have failed. It returns early if ctx ends,
+// and waits at most one second, because the disk may hang.
 func (l *Log) Written(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, syncInterval)
 	defer cancel()

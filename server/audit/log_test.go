@@ -309,7 +309,7 @@ func TestRetentionDeletesOldFilesAndKeepsChainValid(t *testing.T) {
 	}
 }
 
-// failingFile is a file whose writes fail halfway while refuse is set.
+// failingFile is a file whose writes fail halfway while its `refuse` field is set.
 type failingFile struct {
 	file
 	refuse *atomic.Bool

@@ -28,10 +28,10 @@ type Filter struct {
 // Page is a page of matching lines, newest first.
 type Page struct {
 	Entries []Entry `json:"entries"`
-	// Next is the line number before which the next page starts, or 0 if there are no more lines. It can be set
-	// even if no lines were found, because one request reads only a part of a large log.
+	// Next is the cursor for the next page, which contains lines with lower numbers. It is 0 if there are no more
+	// lines. It can be set even if no lines were found, because one request reads only part of a large log.
 	Next uint64 `json:"next"`
-	// ReachedMs is the time of the line Next. All remaining lines are older.
+	// ReachedMs is the time of the line numbered Next. All remaining lines are older.
 	ReachedMs int64 `json:"reachedMs,omitempty"`
 }
 
@@ -41,13 +41,13 @@ const (
 	// maxPage is the approximate size limit of a response in bytes. It is below the limit for requests
 	// between nodes, which is 1 MiB.
 	maxPage = 512 << 10
-	// maxEarlyLines is the number of consecutive lines before FromMs after which the search ends. It doesn't
-	// end at the first one, because the clock may have been wrong for a while.
+	// maxEarlyLines is how many consecutive lines older than FromMs it takes to end the search. The search doesn't
+	// stop at the first such line, because the clock may have been wrong for a while.
 	maxEarlyLines = 10_000
 )
 
-// Find returns the newest lines that match f. most is the maximum number of lines. If before is not 0, only
-// lines with a lower number are searched. Events that are still queued are not found; see Written.
+// Find returns the newest lines that match f, up to a limit of `most` lines. If `before` is not 0, it searches only
+// lines with a lower number. It doesn't find events that are still queued; see Written.
 func Find(dir string, f Filter, before uint64, most int) (Page, error) {
 	found, err := segments(dir)
 	if err != nil {

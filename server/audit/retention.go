@@ -22,7 +22,7 @@ const ageInterval = time.Hour
 type retention struct {
 	age        *clock.Age    // nil before the first trim
 	last       time.Time     // when unsavedAge was last updated, by the monotonic clock
-	unsavedAge time.Duration // running time not yet added to age
+	unsavedAge time.Duration // running time not yet added to `age`
 	newest     uint64        // last line when unsavedAge was last updated
 }
 
@@ -73,8 +73,8 @@ func (w *writer) expired() uint64 {
 	return uint64(r.age.Expired())
 }
 
-// lastLineBefore finds the latest file that was started at or before ms. It returns the number of the last
-// line before that file, and when the file was started.
+// lastLineBefore finds the latest file that was started at or before the time `ms`. It returns the number of the
+// line just before that file, and the file's start time.
 func (w *writer) lastLineBefore(ms int64) (line, beganMs int64, err error) {
 	for i := range w.files {
 		if began := startTimeOf(w.files[i].path); began > beganMs && began <= ms {

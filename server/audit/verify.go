@@ -11,12 +11,12 @@ import (
 	"path/filepath"
 )
 
-// Wrong is the first invalid line of a log.
+// Wrong describes the first invalid line of a log.
 type Wrong struct {
 	// File is the name of the file, and Line the line number in it, starting at 1.
 	File string `json:"file"`
 	Line int    `json:"line"`
-	// What describes the problem.
+	// The field What describes the problem.
 	What string `json:"what"`
 }
 
@@ -109,7 +109,7 @@ func (c *chainCheck) read(name string, from io.Reader) error {
 	}
 }
 
-// line verifies the next line. begins is set for the first line of a file. It returns a description of the
+// line verifies the next line. `begins` is true for the first line of a file. It returns a description of the
 // problem, or "" if the line is valid.
 func (c *chainCheck) line(line []byte, begins bool) string {
 	seq, body, own, err := split(line)

@@ -31,7 +31,7 @@ type writer struct {
 	file  file      // nil: the next line starts a new file
 	began int64     // when the current file was started
 
-	// next is the number of the next line, and after the hash of the previous line.
+	// next is the number of the next line. `after` is the hash of the previous line.
 	next  uint64
 	after link
 

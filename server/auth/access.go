@@ -25,7 +25,8 @@ func (a Access) Masked() Access {
 	return a
 }
 
-// needed returns the action that a user needs for the given one.
+// needed returns the permission that an action requires: View instead of Read if a is masked, otherwise the action
+// itself.
 func (a Access) needed(action string) string {
 	if a.masked && action == Read {
 		return View
@@ -101,8 +102,8 @@ func (a Access) ReadableConfigs(namespace string) func(resource.ConfigKey) bool 
 	return func(k resource.ConfigKey) bool { return covers(k.Namespace) && OfConfig(k).matchesAny(patterns) }
 }
 
-// ReadablePrefixes returns texts that the Data IDs of all readable configurations in a group start with. They
-// are sorted, and none starts with another. The only one is "" if the permissions allow any start.
+// ReadablePrefixes returns Data ID prefixes that together cover all readable configurations in a group. They are
+// sorted, and no prefix starts with another. If the permissions allow any prefix, the result contains only "".
 func (a Access) ReadablePrefixes(namespace, group string) (prefixes []string) {
 	if a.service == nil {
 		return []string{""}
@@ -124,8 +125,8 @@ func (a Access) ReadablePrefixes(namespace, group string) (prefixes []string) {
 	return shortest
 }
 
-// dataIDPrefix returns the text that all Data IDs matching a permission's pattern start with. It is "" unless the
-// pattern has the usual three parts.
+// dataIDPrefix returns the Data ID prefix that a permission's pattern requires. It returns "" unless the pattern
+// has the usual three parts.
 func dataIDPrefix(pattern string) string {
 	if parts := strings.Split(pattern, ":"); len(parts) == 3 {
 		if name, ok := strings.CutPrefix(parts[2], string(Configs)+"/"); ok {
@@ -145,8 +146,8 @@ func (a Access) ReadableServices(namespace string) func(resource.ServiceKey) boo
 	return func(k resource.ServiceKey) bool { return covers(k.Namespace) && OfService(k).matchesAny(patterns) }
 }
 
-// readablePatterns returns the resource patterns of the user's permissions for an action on a kind, and a
-// function that reports whether the user's API token covers a namespace.
+// readablePatterns looks up the user's permissions for an action on a resource kind and returns their patterns. The
+// result `covers` reports whether the user's API token covers a namespace.
 func (a Access) readablePatterns(action string, kind Kind) (covers func(namespace string) bool, patterns []string) {
 	u := a.currentUser()
 	if u == nil {
@@ -278,8 +279,8 @@ func (s *Service) RequireWriteScope(u *User) error {
 	return fault.New(fault.Denied, "permission denied: the API token %q of user %q only permits reading", u.Token.Name, u.Name).WithCode(CodeMayNot)
 }
 
-// RequireLogin returns nil if u may manage its own account: with a login, or with an API token for
-// administration.
+// RequireLogin returns nil if u may manage its own account. That requires a login or an API token with admin
+// access.
 func (s *Service) RequireLogin(u *User) error {
 	if u.Token == nil || u.Token.Access == apitoken.AccessAdmin {
 		return nil
@@ -288,7 +289,7 @@ func (s *Service) RequireLogin(u *User) error {
 }
 
 // hasPermissionFor reports whether the roles have a permission for the action on everything that r covers. If
-// some is set, a permission for a part of it is enough.
+// `some` is true, a permission for a part of it is enough.
 func (s *State) hasPermissionFor(roles []string, action string, r Resource, some bool) bool {
 	var buf [256]byte
 	t := r.matchTarget(buf[:0])

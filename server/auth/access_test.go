@@ -34,8 +34,8 @@ func TestReadablePrefixes(t *testing.T) {
 	}
 }
 
-// Lists rely on both directions: they skip names without the prefix, and don't check those with it if the
-// permission covers "prefix*".
+// List queries rely on both directions. They skip names without the prefix, and if the permission covers "prefix*",
+// they accept names with the prefix unchecked.
 func TestDataIDPrefixAgreesWithMatching(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pattern := rapid.StringMatching(`(n|\*)(:g|:\*|:g:\*)?:(config/|\*/|\*)[ab:*]{0,3}`).Draw(t, "pattern")

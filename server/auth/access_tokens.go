@@ -46,8 +46,8 @@ type claim struct {
 	byNacos bool
 }
 
-// issuedTo reports whether the token was issued to u, and not to an earlier user with the same name. replaced means
-// that such an earlier user is known to have existed.
+// issuedTo reports whether the token was issued to u, and not to an earlier user with the same name. `replaced`
+// means that such an earlier user is known to have existed.
 func (c claim) issuedTo(u *User, replaced bool) bool {
 	if c.created != nil {
 		return *c.created == u.CreatedMs

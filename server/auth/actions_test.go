@@ -23,7 +23,7 @@ func TestActionsAllow(t *testing.T) {
 	s, _, _ := withAdmin(t)
 	ctx, by := t.Context(), Actor{User: "admin"}
 	config, service := Resource{"dev", "g", Configs, "a"}, Resource{"dev", "g", Services, "a"}
-	for granted, want := range map[string]string{ // granted actions to the allowed ones, on a configuration and on a service
+	for granted, want := range map[string]string{ // granted actions -> allowed on a config and on a service
 		"r": "rv rv", "w": "w w", "wr": "rvw rvw", "v": "v rv", "vw": "vw rvw", "e": "e e", "rwe": "rvwe rvwe",
 	} {
 		if err := s.Accounts.AddUser(ctx, by, granted, other, granted+"-role"); err != nil {

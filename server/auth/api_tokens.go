@@ -24,8 +24,8 @@ const (
 	maxStoredTokens = 10 * MaxTokens
 	// maxTokenNamespaces is the maximum number of namespaces in the scope of a token.
 	maxTokenNamespaces = 200
-	// expiredTokenRetention is how long expired API tokens stay listed. The server must have been running for at
-	// least expiredTokenRuntime of that time, so that a clock that is ahead can't cause valid tokens to be deleted.
+	// expiredTokenRetention is how long expired API tokens stay listed. The server must also have been running for
+	// at least expiredTokenRuntime during that time. This keeps a fast clock from deleting valid tokens.
 	expiredTokenRetention = 30 * 24 * time.Hour
 	expiredTokenRuntime   = 7 * 24 * time.Hour
 	// recordUseInterval is the minimum time between two writes of a token's last use.
@@ -221,8 +221,8 @@ func (a *APITokens) Revoke(ctx context.Context, by Actor, id string) (bool, erro
 // List returns the API tokens of a user, or of all users if user is "", by owner and name.
 func (a *APITokens) List(user string) []*apitoken.Token { return a.tokens.All(user) }
 
-// LastUse returns when an API token was last used, in Unix milliseconds, or 0 for never. Uses on other nodes are
-// known after a few minutes.
+// LastUse returns when an API token was last used, in Unix milliseconds, or 0 for never. Use on other nodes shows
+// up with a delay of a few minutes.
 func (a *APITokens) LastUse(id string) int64 { return a.tokens.LastUse(id) }
 
 func (a *APITokens) revoke(ctx context.Context, by Actor, sweep bool, tokens ...*apitoken.Token) (apitoken.Outcome, error) {
@@ -255,7 +255,7 @@ func CheckToken(t *apitoken.Token) error {
 	return r.check(0)
 }
 
-// Import creates an API token of another server, so that scripts can continue to use it. Its owner must exist.
+// Import imports an API token from another server, so that scripts can continue to use it. Its owner must exist.
 func (a *APITokens) Import(ctx context.Context, by Actor, t *apitoken.Token) error {
 	owner := a.state.User(t.Owner)
 	if owner == nil {

@@ -227,7 +227,7 @@ func (s *State) sessionsOf(user string) []*Session {
 	return found
 }
 
-// useSession returns a session that is valid at nowMs, and its user. If used is set, it updates the session's
+// useSession returns a session that is valid at nowMs, and its user. If `used` is true, it updates the session's
 // time of last use.
 func (s *State) useSession(id []byte, nowMs int64, used bool) (*User, *Session, bool) {
 	s.mu.RLock()
@@ -274,7 +274,7 @@ func (s *State) empty() bool {
 	return len(s.users) == 0
 }
 
-// Fault codes that callers distinguish, each with the kind of its fault.
+// Fault codes that callers check for. The comment on each code names its fault kind.
 const (
 	CodeSetUp     fault.Code = "setUpDone"        // Conflict: a user already exists; the setup link has been used
 	CodeToken     fault.Code = "setUpToken"       // Denied: wrong setup link
@@ -294,7 +294,7 @@ const (
 	CodeMayNot    fault.Code = "mayNot"           // Denied: the user is authenticated but lacks the permission
 
 	CodeNeedsCode fault.Code = "loginNeedsCode" // Denied: the password is correct, but the user also needs a code; see ChallengeOf
-	CodeCode      fault.Code = "loginCode"      // Denied: wrong or used code of an authenticator app
+	CodeCode      fault.Code = "loginCode"      // Denied: wrong or already used authenticator code
 	CodeChallenge fault.Code = "loginChallenge" // Denied: the login took too long and must be started again
 )
 

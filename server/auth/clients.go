@@ -51,8 +51,8 @@ type Clients struct {
 	directory *Directory
 
 	salt []byte
-	// networks counts wrong passwords per address. A locked address can only use credentials that are cached as
-	// correct. names counts wrong passwords per pair of user name and address. A locked pair is rejected even if
+	// `networks` counts wrong passwords per address. A locked address can only use credentials that are cached as
+	// correct. `names` counts wrong passwords per pair of user name and address. A locked pair is rejected even if
 	// its credentials are cached as correct.
 	networks, names *lockout.Guard
 	hasher          *passwords.Hasher
@@ -209,9 +209,9 @@ func (c checkedLogin) survivesOutage(now time.Time) bool {
 	return c.user != "" && now.Sub(c.at) < directoryOutage
 }
 
-// compare compares a password with a hash, then with the LDAP directory, and caches the result. Concurrent
-// calls for the same password share one comparison. A wrong password counts as a guess from the network at,
-// but only once.
+// compare checks a password against a hash, then against the LDAP directory, and caches the result. Concurrent
+// calls for the same password share one comparison. Each wrong password counts once as a guess from the client's
+// network, which is passed as `at`.
 func (cl *Clients) compare(ctx context.Context, key [sha256.Size]byte, u *User, hash, name, password, at string) (checkedLogin, error) {
 	result, err, _ := cl.comparisons.Do(string(key[:]), func() (any, error) {
 		before := cl.cachedResult(key)

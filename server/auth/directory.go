@@ -29,12 +29,12 @@ const (
 	roleDigest, maxGroupRoles = 8, 60
 	// maxUserName is the maximum number of characters in a user name.
 	maxUserName = 50
-	// directoryInterval is how often LDAP users are synced, and how long the result of a login is cached. While the
-	// directory is down, applications can still log in for directoryOutage after their last login.
+	// directoryInterval is how often LDAP users are synced, and how long the result of a login is cached.
+	// directoryOutage is how long after their last login applications can still log in while the directory is down.
 	directoryInterval = 5 * time.Minute
 	directoryOutage   = 12 * time.Hour
-	// maxMissing guards against a wrong setting or an incomplete directory. If more than maxMissing users, and more
-	// than half of all active ones, are missing from the directory, a sync disables none of them.
+	// maxMissing guards against a wrong setting or an incomplete directory. A sync disables no users if the number
+	// missing from the directory exceeds both maxMissing and half of all active users.
 	maxMissing = 3
 )
 
@@ -53,7 +53,7 @@ func (u *User) InDirectory() bool { return strings.HasPrefix(u.Hash, ldapMark) }
 // Disabled reports whether the LDAP directory has removed or disabled the user, who then has no access.
 func (u *User) Disabled() bool { return strings.HasPrefix(u.Hash, ldapDisabled) }
 
-// directoryHash returns User.Hash of a user of the directory who has roles from groups.
+// directoryHash returns the User.Hash of an LDAP user with the given group roles.
 func directoryHash(disabled bool, roles []string) string {
 	hash := ldapMark
 	if disabled {
@@ -96,7 +96,7 @@ func (u *User) ShortName() string {
 	return u.Name
 }
 
-// Problem returns why the LDAP directory couldn't be used when it was last needed, or nil.
+// Problem returns the error from the last attempt to use the LDAP directory, or nil.
 func (d *Directory) Problem() error {
 	if d.ldap == nil {
 		return nil
@@ -115,8 +115,8 @@ func (d *Directory) Check(ctx context.Context) []ldap.Finding {
 // Configured reports whether users can log in through an LDAP directory.
 func (d *Directory) Configured() bool { return d.ldap != nil }
 
-// foldName returns the key under which failed logins with a name are counted. A directory ignores upper and
-// lower case.
+// foldName returns the key for counting failed logins by user name. It folds case, because LDAP names are
+// case-insensitive.
 func foldName(name string) string {
 	if isLDAPUser(name) {
 		name = name[len(ldapPrefix):]
@@ -124,9 +124,9 @@ func foldName(name string) string {
 	return strings.ToLower(strings.ToUpper(name))
 }
 
-// login checks a password in the LDAP directory and returns the user, whom it creates or updates. It returns
-// a Denied fault with code CodeLogin if the password is wrong or there is no directory, and an Unavailable
-// fault with code CodeDirectory if the directory doesn't respond.
+// login checks a password against the LDAP directory, creates or updates the user, and returns it. It returns a
+// Denied fault with code CodeLogin if the password is wrong or there is no directory, and an Unavailable fault with
+// code CodeDirectory if the directory doesn't respond.
 func (d *Directory) login(ctx context.Context, name, password string) (*User, error) {
 	if d.ldap == nil {
 		return nil, invalidCredentials()
@@ -148,10 +148,10 @@ func (d *Directory) login(ctx context.Context, name, password string) (*User, er
 	return d.syncUser(ctx, d.state.directoryName(name, a.Names), a)
 }
 
-// directoryName returns the local user name for a directory account. typed is the name entered at login, and names
-// are all names of the account. All of them map to one user, because a person with two users could approve their
-// own requests. Existing users keep their spelling, because Nacos creates a separate user for each spelling that
-// was typed.
+// directoryName returns the local user name for a directory account. `typed` is the name entered at login, and
+// `names` lists all names of the account. They all map to one user, because a person with two user accounts could
+// approve their own requests. Existing users keep their spelling, because Nacos creates a separate user for each
+// spelling that was typed.
 func (s *State) directoryName(typed string, names []string) string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -184,8 +184,8 @@ func checkDirectoryName(name string) error {
 	return fault.New(fault.Invalid, "the LDAP user name %q can't be used: it must have up to %d characters", strings.TrimPrefix(name, ldapPrefix), maxUserName-len(ldapPrefix)).WithCode(CodeName)
 }
 
-// syncUser creates or updates the user of an account in the directory and returns it. It writes only if something
-// changes. Users to whom an administrator gave a password stay as they are.
+// syncUser creates or updates the local user for an LDAP account and returns it. It writes only if something
+// changes. It leaves a user unchanged if an administrator gave them a local password.
 func (d *Directory) syncUser(ctx context.Context, name string, a ldap.Account) (*User, error) {
 	if err := checkDirectoryName(name); err != nil {
 		return nil, err
@@ -232,8 +232,8 @@ func (d *Directory) hasPlaceholderHash(ctx context.Context, u *User) (bool, erro
 	return same || err == nil && d.state.hasPlaceholder(u, ""), err
 }
 
-// Run checks the users of the LDAP directory regularly until ctx ends, and calls failed with errors. Only one
-// node needs to run it.
+// Run syncs the LDAP users periodically until ctx ends, and reports errors to the callback `failed`. Only one node
+// needs to run it.
 func (d *Directory) Run(ctx context.Context, failed func(error)) error {
 	if d.ldap == nil {
 		<-ctx.Done()

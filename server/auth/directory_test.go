@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/ldap/ldaptest"
 )
 
-// TestLDAPLoginRequiresSecondFactor covers an LDAP user created by Nacos who was given a local password
-// and then enabled two-factor login.
+// TestLDAPLoginRequiresSecondFactor covers an LDAP user that Nacos created. The user later got a local password and
+// enabled two-factor login.
 func TestLDAPLoginRequiresSecondFactor(t *testing.T) {
 	d := ldaptest.Start(t)
 	s, _, now := withAdmin(t)

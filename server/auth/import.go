@@ -10,9 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// ImportUsers imports users of another server unchanged, with their password hashes. It overwrites existing
-// users only if replace is true, and doesn't end their sessions. Call CheckRow for each user first. The
-// results are in the order of users.
+// ImportUsers imports users from another server unchanged, with their password hashes. It overwrites existing users
+// only if `replace` is true, and doesn't end their sessions. Call CheckUserRow for each user first. The results are
+// in input order.
 func (a *Accounts) ImportUsers(ctx context.Context, by Actor, users []*User, replace bool) ([]journal.Adopted, error) {
 	m := &authpb.Adopt{Replace: replace, Actor: actorPB(by)}
 	for _, u := range users {
@@ -39,8 +39,8 @@ func (a *Accounts) CheckUserRow(u *User) error {
 	return nil
 }
 
-// ImportPermissions imports permissions of another server unchanged, even for roles without users. Call
-// CheckPermissionRow for each permission first. The results are in the order of permissions.
+// ImportPermissions imports permissions from another server unchanged, even for roles without users. Call
+// CheckPermissionRow for each permission first. The results are in input order.
 func (a *Accounts) ImportPermissions(ctx context.Context, by Actor, permissions []Permission) ([]journal.Adopted, error) {
 	m := &authpb.AdoptPermissions{Actor: actorPB(by)}
 	for _, p := range permissions {

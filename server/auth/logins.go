@@ -20,8 +20,8 @@ import (
 // maximum number that wait for a free slot.
 const maxHashing, maxHashWaiting = 2, 16
 
-// Logins authenticates people: it opens sessions, and makes the changes that users must confirm with their
-// password. Applications use Clients.
+// Logins authenticates people; applications use Clients. It opens sessions and handles the account changes that
+// require the user's password.
 type Logins struct {
 	*store
 	log       *SecurityLog
@@ -129,8 +129,8 @@ func (l *Logins) Check(ctx context.Context, name, password, ip string) (*User, e
 	return u, err
 }
 
-// verify checks a name and password and returns the user. If the user also needs a code, it returns the user
-// with the fault of WithPassword.
+// verify checks a name and password and returns the user. If the user also needs a code, it returns both the user
+// and the CodeNeedsCode fault; see WithPassword.
 func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User, err error) {
 	end, err := l.attempts.begin(name, ip, l.clock.Now())
 	if err != nil {
@@ -157,7 +157,7 @@ func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User
 		}
 	}
 	l.log.logDefaultPassword(name, password)
-	return u, l.twoFactor.codeRequired(u) // if a code is required, only that resets the failure count
+	return u, l.twoFactor.codeRequired(u) // if a code is required, only the code resets the failure count
 }
 
 func invalidCredentials() *fault.Error {
@@ -224,8 +224,8 @@ func newAttemptLimiter() *attemptLimiter {
 	return &attemptLimiter{byName: lockout.New(5), byIP: lockout.New(20)}
 }
 
-// begin starts a login attempt, or returns a fault if the name or the address is locked. The caller must call
-// end with the error of the attempt.
+// begin starts a login attempt, or returns a fault if the name or the address is locked. The caller must call the
+// returned function with the attempt's error.
 func (l *attemptLimiter) begin(name, ip string, now time.Time) (end func(error), err error) {
 	// Check the address first, so that a locked address can't evict user names from the other guard.
 	endIP, err := l.byIP.Begin(lockout.Network(ip), now)

@@ -7,16 +7,16 @@ import (
 )
 
 const (
-	// defaultPassword is the password that Nacos sets for its first user, who is also called nacos, and for
-	// accounts that it creates for LDAP users.
+	// defaultPassword is the password that Nacos gives to its first user (also named nacos) and to the accounts
+	// that it creates for LDAP users.
 	defaultPassword = "nacos"
 	// ldapPrefix is the name prefix of accounts that Nacos creates for LDAP users. Their real password is in
 	// LDAP.
 	ldapPrefix = "LDAP_"
 )
 
-// isTooLong reports whether the password can't be correct because it exceeds passwords.MaxBytes bytes. Only users
-// created by Nacos can have longer passwords, of which the first passwords.MaxBytes bytes count.
+// isTooLong reports whether the password can't be correct because it is longer than passwords.MaxBytes. Only users
+// created by Nacos can have longer passwords; for them, the extra bytes are ignored.
 func (u *User) isTooLong(password string) bool {
 	return len(password) > passwords.MaxBytes && u.CreatedMs != 0
 }

@@ -79,7 +79,7 @@ func (a *Accounts) SetNamespaceAccess(ctx context.Context, by Actor, user, names
 		if err := a.checkPermission(p); err != nil && fault.CodeOf(err) != CodeRole {
 			return err
 		}
-		// A role can only have permissions once a user has it.
+		// Assign the role first: a role without users can't be given permissions.
 		if _, err := a.SetRole(ctx, by, p.Role, false, user); err != nil {
 			return err
 		}
@@ -100,7 +100,7 @@ func (a *Accounts) SetNamespaceAccess(ctx context.Context, by Actor, user, names
 	return nil
 }
 
-// roleSuffixes are the endings of the names of the roles for whole namespaces. All other actions end in -editor.
+// roleSuffixes maps an action to the name suffix of its namespace-wide role. All other actions use -editor.
 var roleSuffixes = map[string]string{Read: "-reader", View: "-viewer", ViewWrite: "-masked-editor", EmergencyWrite: "-emergency-editor"}
 
 // namespaceRole returns the name of the role for p, which covers a whole namespace. It appends a number to
@@ -140,8 +140,8 @@ func (s *State) isRoleFor(p Permission, user string) bool {
 	return true
 }
 
-// withDefaultNamespace returns a permission's resource, to which it adds the id of the default namespace if
-// it is omitted.
+// withDefaultNamespace returns a permission's resource with the default namespace id filled in if the namespace is
+// omitted.
 func withDefaultNamespace(r string) string {
 	if strings.HasPrefix(r, ":") {
 		return resource.DefaultNamespace + r

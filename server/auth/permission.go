@@ -32,8 +32,8 @@ const (
 
 const allActions = Read + View + Write + Emergency
 
-// Actions returns the letters of a permission's action once each and in their usual order. It returns an Invalid
-// fault if there are none or if one is unknown.
+// Actions normalizes a permission's action letters: it removes duplicates and puts them in the usual order. It
+// returns an Invalid fault if there are no letters or one is unknown.
 func Actions(letters string) (string, error) {
 	if letters == "" || strings.Trim(letters, allActions) != "" {
 		return "", fault.New(fault.Invalid,
@@ -42,7 +42,8 @@ func Actions(letters string) (string, error) {
 	return joinActions(letters), nil
 }
 
-// joinActions returns the known letters once each, without View if Read includes it.
+// joinActions returns the known letters without duplicates. It omits View if Read is present, because Read includes
+// it.
 func joinActions(letters string) string {
 	joined := ""
 	for _, l := range strings.Split(allActions, "") {
@@ -53,8 +54,8 @@ func joinActions(letters string) string {
 	return joined
 }
 
-// Allows reports whether p allows all letters of an action on resources of a kind, "" for all kinds. It
-// doesn't check the resource.
+// Allows reports whether p allows every letter of the action on the given kind of resource. An empty kind means all
+// kinds. It doesn't check the resource itself.
 func (p Permission) Allows(action string, kind Kind) bool {
 	if strings.Contains(p.Action, action) {
 		return true
@@ -75,8 +76,8 @@ const viewOnly = ": the permission v hides secrets, and reading them needs r"
 // verbs describe the actions in messages.
 var verbs = map[string]string{Read: "read", Write: "change", View: "view", Emergency: "publish without approval in"}
 
-// Permission grants all users with a role an action on the resources that match a pattern. It corresponds to
-// a row of Nacos' table permissions.
+// Permission allows users with a role to perform an action on the resources that match a pattern. It corresponds to
+// a row of the Nacos table `permissions`.
 type Permission struct {
 	Role string
 	// Resource is a pattern for the text returned by Resource.String, with * as a wildcard for any text. An

@@ -21,7 +21,7 @@ type Recovery struct {
 	RemoveTwoFactor bool `json:"removeTwoFactor,omitempty"`
 }
 
-// firstAdmin is the name of an administrator that is created without a given name, as in Nacos.
+// firstAdmin is the default name for a new administrator, as in Nacos.
 const firstAdmin = "nacos"
 
 // PlanRecovery validates a password reset and returns it, to be passed to Recover. created reports whether the user

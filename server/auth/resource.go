@@ -74,9 +74,9 @@ type matchTarget struct {
 	group, item int
 }
 
-// matchedBy reports whether a permission's pattern covers the whole resource or, if some is set, a part of
-// it. It compares namespace, group and item separately, so that a * in the group pattern can't also match
-// text of the item. If the pattern has fewer than two colons, a * can match several whole parts.
+// matchedBy reports whether a permission's pattern covers the whole resource or, if `some` is true, a part of it.
+// It compares namespace, group and item separately, so that a * in the group pattern can't also match text of the
+// item. If the pattern has fewer than two colons, a * can match several whole parts.
 func (t *matchTarget) matchedBy(pattern string, some bool) bool {
 	namespace, rest, ok := strings.Cut(pattern, ":")
 	if !ok {

@@ -136,8 +136,8 @@ func (s *Service) Use(j journal.Journal) { s.journal = j }
 // User returns the user with this name, or nil if there is none.
 func (s *Service) User(name string) *User { return s.state.User(name) }
 
-// Run extends sessions in use and deletes expired ones until ctx ends. It calls failed with write errors and
-// retries the write later.
+// Run extends sessions in use and deletes expired ones until ctx ends. It reports write errors to the callback
+// `failed` and retries the write later.
 func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	t := time.NewTicker(min(time.Minute, s.Sessions.extendInterval()))
 	defer t.Stop()

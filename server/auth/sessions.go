@@ -24,11 +24,11 @@ const (
 	maxSessions        = 10_000
 	// maxAgent is the maximum number of bytes stored of a browser's user agent.
 	maxAgent = 256
-	// extendInterval is the minimum time between two commands that extend the same session.
+	// extendInterval is the minimum time between two extensions of the same session.
 	extendInterval = 10 * time.Minute
 )
 
-// Sessions manages the login sessions of the console. Logins opens them.
+// Sessions manages the login sessions of the console. The Logins type opens them.
 type Sessions struct {
 	*store
 	twoFactor   *TwoFactor

@@ -35,8 +35,7 @@ const (
 	challengeLife = 5 * time.Minute
 	// recoveryCodes is the number of recovery codes of a user.
 	recoveryCodes = 10
-	// factorSecretSize is the size of the secret that an authenticator app stores, in bytes. RFC 4226
-	// recommends it.
+	// factorSecretSize is the size of an authenticator secret in bytes, as recommended by RFC 4226.
 	factorSecretSize = 20
 )
 
@@ -120,7 +119,7 @@ func (tf *TwoFactor) challenged(challenge string) (*User, *twofactor.Factor) {
 	return u, f
 }
 
-// checkCode checks and uses up a code. Failures count for the user and the address.
+// checkCode verifies a code and marks it as used. Failures count against both the user and the address.
 func (tf *TwoFactor) checkCode(ctx context.Context, f *twofactor.Factor, code, ip string) (err error) {
 	now := tf.clock.Now()
 	end, err := tf.attempts.begin(f.User, ip, now)
@@ -145,8 +144,8 @@ func (tf *TwoFactor) checkCode(ctx context.Context, f *twofactor.Factor, code, i
 	return err
 }
 
-// matchingStep returns the time step in which an authenticator app shows this code, or 0 if the code is
-// wrong. It accepts one step of clock difference.
+// matchingStep returns the TOTP time step that matches the code, or 0 if the code is wrong. It tolerates one step
+// of clock skew.
 func matchingStep(secret, code string, now time.Time) int64 {
 	code = strings.ReplaceAll(strings.TrimSpace(code), " ", "")
 	current := now.Unix() / int64(codePeriod.Seconds())
@@ -270,8 +269,8 @@ func (tf *TwoFactor) CheckFactor(f *twofactor.Factor) error {
 	return err
 }
 
-// ImportFactor turns two-factor login on for a user with the second factor from another server. It replaces
-// an existing one.
+// ImportFactor imports a user's second factor from another server, which turns two-factor login on. It replaces an
+// existing factor.
 func (tf *TwoFactor) ImportFactor(ctx context.Context, by Actor, f *twofactor.Factor) error {
 	clear, err := tf.keyring.Open(f.Key, []byte(f.Secret))
 	if err != nil {

@@ -29,7 +29,7 @@ func (tf *TwoFactor) Policy() (who, minimum string) {
 	return twoFactorLevels[level], twoFactorLevels[tf.minLevel()]
 }
 
-// minLevel returns the index of the setting in twoFactorLevels.
+// minLevel returns the index of the server's minimum policy in twoFactorLevels.
 func (tf *TwoFactor) minLevel() int { return max(slices.Index(twoFactorLevels, tf.minPolicy), 0) }
 
 // SetPolicy sets which users must use two-factor login. It returns a Denied fault unless the actor is an

@@ -87,7 +87,7 @@ func TestTwoFactorCodesAreSingleUseAndCountTowardLockout(t *testing.T) {
 		}
 	}
 
-	// A second node of the same cluster accepts the code for a password that the first one has checked.
+	// A second node of the cluster accepts the code after the first node has checked the password.
 	peer, _ := New(now, Options{Tokens: s.APITokens.tokens, Factors: s.TwoFactor.factors})
 	peer.state = s.state
 	peer.Use(j)

@@ -152,8 +152,8 @@ func corruptError(err error, format string, args ...any) error {
 	return fault.Wrap(fault.Invalid, err, format, args...)
 }
 
-// NewReader creates a Reader and reads the header of r. If r is not an archive, it returns an Invalid fault
-// that tells what r is instead.
+// NewReader creates a Reader and reads the header of r. If r is not an archive, it returns an Invalid fault that
+// describes what r contains instead.
 func NewReader(r io.Reader) (*Reader, error) {
 	raw := bufio.NewReader(r)
 	head, _ := raw.Peek(2)

@@ -40,7 +40,8 @@ const (
 	Clusters    Kind = "cluster"
 	Overrides   Kind = "override"
 	Switches    Kind = "switch"
-	// RootKeys decrypt the contents in the archive of a server with a master key. They are encrypted with that key.
+	// RootKeys are the keys that decrypt the archive's contents if the source server has a master key. They are
+	// themselves encrypted with the master key.
 	RootKeys Kind = "rootKey"
 	// Approvals are the namespaces that require an approval.
 	Approvals Kind = "approval"
@@ -60,8 +61,8 @@ type UserRow = auth.UserChange
 // PermissionRow is the change that creates a permission.
 type PermissionRow = auth.PermissionChange
 
-// blob is the content of a configuration. In JSON, it is text, or base64 if it isn't valid UTF-8 or base64 is
-// shorter.
+// blob is the content of a configuration. In JSON it is written as text, unless it is invalid UTF-8 or base64 is
+// shorter; then it is written as base64.
 type blob []byte
 
 // MarshalJSON implements json.Marshaler.
@@ -133,7 +134,7 @@ type (
 	}
 	historyRow struct {
 		keyRow
-		// Held is set if the row belongs to the current configuration with its key, not to a deleted one.
+		// Held is set if the row belongs to the existing configuration, not to a deleted one that had the same key.
 		Held             bool   `json:"held,omitempty"`
 		Revision         uint64 `json:"revision"`
 		Content          blob   `json:"content"`
@@ -203,7 +204,7 @@ func (k keyRow) key() config.Key {
 	return config.Key{Namespace: k.Namespace, Group: k.Group, DataID: k.DataID}
 }
 
-// rowOf returns the row for a change with only After set, and its kind.
+// rowOf converts a change with only After set to an archive row, and returns the row's kind and the row.
 func rowOf(c journal.Change) (Kind, any) {
 	switch c := c.(type) {
 	case setting:
@@ -325,7 +326,7 @@ func Decode(k Kind, text []byte) (journal.Change, error) {
 	return nil, fault.New(fault.Invalid, "the archive has rows of the kind %.40q, written by a newer version of Nacre; upgrade", k).WithCode(codeNewer)
 }
 
-// codeNewer is the code of the fault for rows of a newer version.
+// codeNewer is the fault code for rows written by a newer version of Nacre.
 const codeNewer fault.Code = "newerRow"
 
 func read[T any](text []byte, change func(*T) journal.Change) (journal.Change, error) {
@@ -389,9 +390,9 @@ const (
 )
 
 // DigestOf returns the digest of a row, which is the same for encrypted and unencrypted contents. Contents are
-// represented by their MD5, and times are rounded down to unit. Server-specific numbers and the health of instances
-// are excluded. With Seconds, which is used to compare two servers, a configuration without a type counts as text,
-// because it is imported as such.
+// represented by their MD5, and times are rounded down to a multiple of `unit`. Server-specific numbers and the
+// health of instances are excluded. The unit Seconds is used to compare two servers. With that unit, a
+// configuration without a type counts as text, because it is imported as text.
 func DigestOf(c journal.Change, unit int64) Digest {
 	k, row := rowOf(c)
 	cut := func(times ...*int64) {

@@ -56,7 +56,7 @@ type Service struct {
 
 type ticket struct {
 	user       string
-	by         *auth.User // the user at login time; nil if the setup link's token was used
+	by         *auth.User // user as of login; nil if the setup link was used
 	made, used time.Time
 }
 
@@ -80,10 +80,10 @@ func New(c Config) *Service { return &Service{cfg: c, tickets: make(map[string]*
 // ID returns the ID of the source of archives, which is the same for all nodes of a cluster.
 func (s *Service) ID() string { return s.cfg.ID() }
 
-// Open returns a ticket for an export or import. It requires an administrator's password or, if there are no
-// users yet, the token of the setup link. The ticket is only valid on this node and until the process ends,
-// and expires when unused. Open returns a Denied fault if the user is not an administrator, a Limited fault
-// if there are too many tickets, or the fault of a failed login.
+// Open returns a ticket for an export or import. It requires an administrator's password or, if there are no users
+// yet, the token of the setup link. The ticket is valid only on this node, is lost on restart, and expires when
+// unused. Open returns a Denied fault if the user is not an administrator, a Limited fault if there are too many
+// tickets, or the fault of a failed login.
 func (s *Service) Open(ctx context.Context, name, password, setUp, ip string) (string, error) {
 	if setUp != "" {
 		if err := s.cfg.Users.Setup.CheckToken(setUp); err != nil {
@@ -219,7 +219,7 @@ func (s *Service) write(ctx context.Context, f io.Writer) error {
 				c.Row.ConfigID = 0
 			}
 		case UserRow:
-			// Write users last, because importing them may revoke the permissions of the user who imports.
+			// Write users last, because importing them may revoke the permissions of the user running the import.
 			users = append(users, c)
 			hashes[c.After.Name], owners[c.After.Name] = c.After.Hash, c.After
 			return
@@ -253,7 +253,8 @@ func (s *Service) write(ctx context.Context, f io.Writer) error {
 }
 
 // isLeftover reports whether a credential belongs to a deleted user and is therefore useless. With MySQL, other
-// programs can delete a user and create another one with the same name. users maps names to all existing users.
+// programs can delete a user and create another one with the same name. The map contains all existing users by
+// name.
 func isLeftover(c journal.Change, users map[string]*auth.User) bool {
 	switch c := c.(type) {
 	case apitoken.Change:

@@ -20,7 +20,7 @@ type setting interface {
 	journal.Change
 	row() (Kind, any)
 	name() string
-	// check returns a fault if the row can't be imported anywhere.
+	// check returns a fault if the row is invalid and no server could import it.
 	check(*importRun) error
 	// existing returns the server's current row with the same name, nil if there is none.
 	existing(*importRun) journal.Change
@@ -28,8 +28,8 @@ type setting interface {
 	adopt(*importRun) error
 }
 
-// settingOf converts a change with only After set to its archive row. It returns nil if the change is not a setting
-// that is archived. hashes maps user names to password hashes.
+// settingOf converts a change with only After set to its archive row. It returns nil if the change is not an
+// archived setting. `hashes` maps user names to password hashes.
 func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 	switch c := c.(type) {
 	case review.Change:
@@ -80,7 +80,7 @@ type TargetRow struct{ After *notify.Target }
 type targetRow struct {
 	Name string `json:"name"`
 	notify.Target
-	// An imported target gets the times of the import.
+	// The import sets these timestamps to the time of the import.
 	CreatedMs  int64 `json:"createdMs,omitzero"`
 	ModifiedMs int64 `json:"modifiedMs,omitzero"`
 }
@@ -108,7 +108,8 @@ func (r TargetRow) existing(t *importRun) journal.Change {
 	return nil
 }
 
-// sameSecrets reports whether a target has the same URL and key, which digests don't cover.
+// sameSecrets reports whether r and the existing target have the same URL and key. Digests don't cover these
+// secrets.
 func (r TargetRow) sameSecrets(t *importRun, existing journal.Change) bool {
 	a, err := t.cfg.Notify.Secrets(r.After)
 	b, failed := t.cfg.Notify.Secrets(existing.(TargetRow).After)
@@ -124,14 +125,14 @@ func (r TargetRow) adopt(t *importRun) error {
 	return err
 }
 
-// ownerSum returns a checksum of a user's password hash. It identifies the user who had the credentials in a backup. A
-// different user with the same name must not get them.
+// ownerSum returns a checksum of a user's password hash. It identifies the owner of the credentials in a backup, so
+// that a different user with the same name doesn't get them.
 func ownerSum(hash string) string {
 	sum := sha256.Sum256([]byte(hash))
 	return hex.EncodeToString(sum[:8])
 }
 
-// owned is a row with credentials of a user.
+// owned is a row that contains a user's credentials.
 type owned interface{ owner() (name, sum string) }
 
 // ownerDiffers reports whether the row's owner is a different user than this server's user with the same name.
@@ -144,7 +145,7 @@ func (t *importRun) ownerDiffers(c journal.Change) bool {
 	return false
 }
 
-// checkOwner returns a fault unless the server has the owner of the row.
+// checkOwner returns a fault unless the row's owner exists on this server.
 func (t *importRun) checkOwner(o owned) error {
 	name, sum := o.owner()
 	if u := t.cfg.Users.User(name); u == nil || ownerSum(u.Hash) != sum {
@@ -163,7 +164,7 @@ type tokenRow struct {
 	ID       string `json:"id"`
 	OwnerSum string `json:"ownerSum"`
 	apitoken.Token
-	// The import sets these fields, or they have no meaning on another server.
+	// These fields are either set by the import or meaningless on another server.
 	OwnerMs   int64  `json:"ownerMs,omitzero"`
 	CreatedBy string `json:"createdBy,omitzero"`
 	UsedMs    int64  `json:"usedMs,omitzero"`
@@ -250,8 +251,8 @@ func (r FactorPolicyRow) adopt(t *importRun) error {
 	return t.cfg.Users.TwoFactor.ImportPolicy(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.Required)
 }
 
-// comparableRow returns the part of a setting's row that digests cover, or nil for other rows. The rest is encrypted, changes
-// with use, or belongs to one server.
+// comparableRow returns the part of a setting's row that digests cover, or nil for other rows. The remaining fields
+// are encrypted, change with use, or are specific to one server.
 func comparableRow(row any) any {
 	switch r := row.(type) {
 	case *targetRow:

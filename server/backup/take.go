@@ -48,7 +48,7 @@ type ImportOptions struct {
 	IP      string
 }
 
-// Limits of a command, in rows and in bytes of content.
+// Size limits for one command: the number of rows and the content size in bytes.
 const (
 	commandRows  = 500
 	commandBytes = 1 << 20
@@ -234,8 +234,8 @@ func (t *importRun) write() error {
 // domainSettings is the result of domainOf for settings, which are written one by one.
 const domainSettings = 7
 
-// domainOf returns a number for the group of kinds that can share a command. History rows have their own
-// group, because they must be written after the configurations that they belong to.
+// domainOf returns a group number for a row's kind. Rows in the same group can share a command. History rows have
+// their own group, because they must be written after their configurations.
 func domainOf(c journal.Change) int {
 	switch c.(type) {
 	case config.EntryChange, config.GrayChange, config.CapacityChange:
@@ -256,8 +256,8 @@ func domainOf(c journal.Change) int {
 	return 6
 }
 
-// submit writes rows of one domain as a command. If the storage rejects the command, submit splits the rows
-// in halves repeatedly until it has found the rejected rows.
+// submit writes rows of one domain as a command. If the storage rejects the command, submit bisects the rows until
+// it finds the rejected ones.
 func (t *importRun) submit(part []int) error {
 	if len(part) == 0 {
 		return nil

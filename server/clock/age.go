@@ -10,15 +10,15 @@ const AgeMarks = 10
 type Age struct {
 	// RanMs is how long servers have run since the newest mark was set, in milliseconds.
 	RanMs int64 `json:"ranMs"`
-	// Marks holds the number of the newest item at the end of each period of running time, the latest period
-	// first. A period is 1/AgeMarks of the retention. 0 means that the period hasn't ended yet.
+	// Marks holds, for each period of running time, the number of the newest item at the end of that period. The
+	// latest period comes first. A period is 1/AgeMarks of the retention. 0 means that the period hasn't ended yet.
 	Marks [AgeMarks + 1]int64 `json:"marks"`
 }
 
 // Expired returns the number of the newest item that has existed for the whole retention, 0 if there is none.
 func (a *Age) Expired() int64 { return a.Marks[AgeMarks] }
 
-// Pass adds running time. All items up to newest must have existed during that time.
+// Pass adds running time. All items up to the number `newest` must have existed during that time.
 func (a *Age) Pass(ran, retention time.Duration, newest int64) {
 	period := retention / AgeMarks
 	ran += time.Duration(a.RanMs) * time.Millisecond
@@ -29,9 +29,9 @@ func (a *Age) Pass(ran, retention time.Duration, newest int64) {
 	a.RanMs = (ran % period).Milliseconds()
 }
 
-// Estimate derives an Age from the dates of existing items, for data without a stored Age. The function until
+// Estimate derives an Age from the dates of existing items, for data without a stored Age. The callback `until`
 // returns the number and date of the newest item dated at or before ms. Ages are measured from the newest item's
-// date instead of from now, because the clock may be ahead.
+// date instead of from the current time, because the clock may be ahead.
 func Estimate(now time.Time, retention time.Duration, until func(ms int64) (newest, dateMs int64, err error)) (*Age, error) {
 	a := &Age{}
 	at := now.UnixMilli()

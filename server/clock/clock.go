@@ -51,8 +51,8 @@ func (f *Fixed) Set(t time.Time) { f.nanos.Store(t.UnixNano()) }
 // Add advances the clock by d.
 func (f *Fixed) Add(d time.Duration) { f.nanos.Add(int64(d)) }
 
-// Shifted is the machine's clock plus an offset that is read from a file once per second. Fault injection
-// uses it to skew the clock of a single node, because tools can't do that to a static binary.
+// Shifted is the machine's clock plus an offset that is read from a file once per second. Fault injection uses it
+// to skew the clock of a single node, because external tools can't fake the time for a static binary.
 type Shifted struct {
 	path   string
 	offset atomic.Int64

@@ -7,8 +7,8 @@ import "time"
 // usable.
 type Durations[K comparable] map[K]time.Time
 
-// AtLeast updates d with all keys that are currently in the state, and returns those that have been in it for at
-// least minimum.
+// AtLeast updates d with the keys that are currently in the state, and returns those that have been in it for at
+// least the given duration.
 func (d Durations[K]) AtLeast(minimum time.Duration, keys []K) []K {
 	now, before := Mono(), make(map[K]time.Time, len(d))
 	for k, since := range d {

@@ -36,8 +36,8 @@ const (
 	// grantDuration is how long a node's permission to bootstrap a cluster lasts. In that time, no other node
 	// gets the permission.
 	grantDuration = 10 * time.Second
-	// grantUseTimeout is the time in which a node must collect all permissions and bootstrap the cluster,
-	// counted from its first request.
+	// grantUseTimeout is the time limit for a node to collect all permissions and bootstrap the cluster, starting
+	// at its first request.
 	grantUseTimeout     = 5 * time.Second
 	grantRequestTimeout = 2 * time.Second
 	joinTimeout         = 5 * time.Second
@@ -55,8 +55,8 @@ type Bootstrapper struct {
 	waiting     string
 }
 
-// NewBootstrapper creates a Bootstrapper. A new cluster is bootstrapped when all listed members are up and
-// there are at least size members, including this one. A single-node cluster requires size 1.
+// NewBootstrapper creates a Bootstrapper. A new cluster is bootstrapped when all listed members are up and there
+// are at least `size` members, including this one. A single-node cluster requires size 1.
 func NewBootstrapper(m *Members, group Group, size int) *Bootstrapper {
 	return &Bootstrapper{m: m, group: group, size: size}
 }
@@ -112,14 +112,14 @@ func (f *Bootstrapper) Run(ctx context.Context) error {
 	return nil
 }
 
-// adopt adopts the cluster ID of another member. It reports whether there is a member with a cluster.
+// adopt adopts the cluster ID of another member. It reports whether any member belongs to a cluster.
 func (f *Bootstrapper) adopt() bool {
 	for _, o := range f.m.All() {
 		if o.Self || o.Cluster == "" || o.State == Down || o.State == Isolation {
 			continue
 		}
 		if !f.grant(o.ID) {
-			continue // another node has the permission and may be bootstrapping a cluster that includes this node
+			continue // another node may be bootstrapping a cluster with this one
 		}
 		if err := f.group.Adopt(o.Cluster); err != nil {
 			f.setWaiting("joining cluster %s: %v", o.Cluster, err)
@@ -131,7 +131,7 @@ func (f *Bootstrapper) adopt() bool {
 	return false
 }
 
-// join asks the members of this node's cluster, one after another, to add it.
+// join asks the members of the cluster, one after another, to add this node.
 func (f *Bootstrapper) join(ctx context.Context, cluster string) {
 	reason := "no member is reachable"
 	for _, o := range f.m.All() {

@@ -35,7 +35,7 @@ type candidate struct {
 	// id is the node that last answered at the address.
 	id   string
 	self bool
-	// unavailableReason is the reason if the candidate is unavailable. refused is set if one of the two nodes
+	// unavailableReason says why the candidate is unavailable, if it is. `refused` is set if one of the two nodes
 	// rejected the other.
 	unavailableReason string
 	refused           bool
@@ -163,7 +163,7 @@ func (m *Members) identify(ctx context.Context, c candidate) {
 	}
 	if err == nil {
 		c.id, c.unavailableReason, c.refused = from, "", false
-		// Gossip uses the host that answered, whatever host name the node reports.
+		// For gossip, use the host that answered, regardless of the host name that the node reports.
 		err = m.gossip.join(gossipName(w.ID, w.Run) + "/" + joinResolved(ctx, c.entry.Host, w.Gossip))
 	}
 	switch {
@@ -249,7 +249,8 @@ func ForgetAll(dir string) error {
 	return nil
 }
 
-// saveRemembered stores the members seen so far if they differ from before. It returns the stored content.
+// saveRemembered saves the members seen so far, unless the result equals `before`, the previously saved content. It
+// returns the saved content.
 func (m *Members) saveRemembered(before []byte) []byte {
 	if m.cfg.Dir == "" {
 		return nil

@@ -59,7 +59,7 @@ func newGossip(m *Members) (*gossip, error) {
 	transport, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{BindAddrs: []string{bind}, BindPort: port, Logger: logger})
 	for range 10 {
 		if err == nil || port != 0 {
-			break // retry only with port 0: the free TCP port that was chosen may be in use for UDP
+			break // retry only for port 0: the chosen port may be taken for UDP
 		}
 		transport, err = memberlist.NewNetTransport(&memberlist.NetTransportConfig{BindAddrs: []string{bind}, Logger: logger})
 	}

@@ -1,8 +1,8 @@
-// Package cluster tracks the members of the cluster: their addresses and health, which node owns which key, and
-// how a new node joins a cluster or bootstraps one.
+// Package cluster tracks the members of the cluster: their addresses and health, which node owns which key, and how
+// a new node joins a cluster or bootstraps one.
 //
-// The expected members come from a list (cluster.conf, the setting members, DNS, an address server). Gossip
-// finds out which of them are alive. DESIGN.md in this folder describes how both are combined.
+// The expected members come from a list (cluster.conf, the `members` setting, DNS, an address server). Gossip
+// detects which of them are alive. DESIGN.md in this folder describes how the list and gossip are combined.
 package cluster
 
 import (
@@ -47,7 +47,7 @@ type Member struct {
 	// Cluster is the ID of its cluster, or "" if it has none yet.
 	Cluster string
 	State   State
-	// Reason is the reason if the member is not up, otherwise "".
+	// Reason says why the member is not up. It is "" if the member is up.
 	Reason       string
 	Self, Listed bool
 	// Moved is set if the member previously had another address.
@@ -69,7 +69,7 @@ func (m Member) RaftAddr() string { return join(m.Host, m.RaftPort) }
 
 func join(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
-// Change is a change of a member. Before.ID is "" for a new member, After.ID for a forgotten member.
+// Change is a change of a member. Before.ID is "" for a new member. After.ID is "" for a member that was forgotten.
 type Change struct{ Before, After Member }
 
 // ID returns the id of the member that changed.

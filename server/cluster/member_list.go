@@ -68,7 +68,7 @@ func ParseEntry(text string, port int) (Entry, error) {
 	return e, nil
 }
 
-// ParseMembers parses the entries of the setting members. port is the default port, as for ParseEntry.
+// ParseMembers parses the entries of the `members` setting. port is the default port, as for ParseEntry.
 func ParseMembers(list []string, port int) ([]Entry, error) {
 	entries, _, err := parse(strings.Join(list, "\n"), port)
 	return entries, err
@@ -115,8 +115,8 @@ func parse(text string, port int) (entries []Entry, warning, err error) {
 	return entries, errors.Join(warnings...), errors.Join(errs...)
 }
 
-// firstFullWidth and lastFullWidth are the first and last of the full-width forms of ! to ~, which are in the
-// same order as in ASCII.
+// firstFullWidth and lastFullWidth delimit the full-width forms of the characters ! to ~. These forms are in ASCII
+// order.
 const firstFullWidth, lastFullWidth = '！', '～'
 
 func isFullWidth(r rune) bool {

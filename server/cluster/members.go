@@ -67,10 +67,10 @@ type Members struct {
 	self      Member
 	alive     map[string]wireMember // by gossip name: ID and run
 	acked     map[string]time.Time  // time of the last answer to a probe, by gossip name
-	known     map[string]Member     // all members seen so far, by ID, as of when they were last alive
+	known     map[string]Member     // members seen so far, by ID; last state while alive
 	published map[string]Member     // last published state, by ID
 	list      []candidate
-	order     []string // sorted IDs of known, so that Owner doesn't have to sort
+	order     []string // sorted keys of `known`, so that Owner needn't sort
 }
 
 // New creates Members and starts to listen for gossip. Call Run to start it, or Close if it is not run.
@@ -228,8 +228,8 @@ func (m *Members) RaftAddr(id string) (string, bool) {
 	return o.RaftAddr(), ok
 }
 
-// Owner returns the ID of the node that owns key. It uses rendezvous hashing over the members that are up, so
-// a member that joins or leaves only affects the keys that it owns.
+// Owner returns the ID of the node that owns key. It uses rendezvous hashing over the members that are up, so when
+// a member joins or leaves, only its own keys move.
 func (m *Members) Owner(key string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -452,9 +452,9 @@ func localIPs() (list []net.IP) {
 	return list
 }
 
-// guessHost returns the host under which other members reach this machine: its name in the member list, or
-// otherwise the source address of connections to them. Other local addresses, such as those of container
-// networks, may be unreachable for them.
+// guessHost returns the host name or address at which other members can reach this machine. It uses the name in the
+// member list, or else the source address of connections to other members. Other local addresses, such as those of
+// container networks, may be unreachable from outside.
 func (m *Members) guessHost() string {
 	ctx, cancel := context.WithTimeout(context.Background(), identifyTimeout)
 	defer cancel()

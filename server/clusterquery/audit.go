@@ -14,7 +14,7 @@ import (
 // auditRequest is a request for audit log entries, see audit.Find.
 type auditRequest struct {
 	Filter audit.Filter `json:"filter"`
-	// Before is the entry number before which each node searches, by node ID.
+	// Before maps a node ID to an entry number. The node searches only entries before that number.
 	Before map[string]uint64 `json:"before,omitempty"`
 	Most   int               `json:"most"`
 }
@@ -52,13 +52,12 @@ type AuditPage struct {
 	Missing []MissingNode
 }
 
-// noMoreEntries is the position in AuditPage.Next of a node without further entries. A search before entry 1
-// finds nothing.
+// noMoreEntries marks a node that has no further entries in AuditPage.Next. It works because a search before entry
+// 1 finds nothing.
 const noMoreEntries = 1
 
-// Audit searches the audit logs of all nodes for entries that match f. limit is the maximum number of entries
-// to return, and from is the value of Next in the previous page, or "" for the first page. It returns an
-// Invalid fault if from is invalid.
+// Audit searches the audit logs of all nodes and returns up to `limit` entries that match f. `from` is the Next
+// value of the previous page, or "" for the first page. Audit returns an Invalid fault if `from` is invalid.
 func (n *Nodes) Audit(ctx context.Context, f audit.Filter, from string, limit int) (AuditPage, error) {
 	positions, err := parsePositions(from)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 type Load struct {
 	// Address is the host:port for HTTP, by which clients know the node.
 	Address string `json:"address"`
-	// Connections is the number of all gRPC connections. SDKs is how many of them are from SDK clients, which
-	// can be redirected.
+	// Connections is the total number of gRPC connections. SDKs is the number of connections from SDK clients,
+	// which can be redirected.
 	Connections int `json:"connections"`
 	SDKs        int `json:"sdks"`
 	// Load is the machine's load average and CPU its processor utilization; both are "-1" if unknown.
@@ -73,9 +73,9 @@ func planMoves(loads []Answer[Load], share float64) []move {
 	return out
 }
 
-// Balance redirects clients from nodes whose number of clients exceeds the mean by more than share, to the
-// nodes with the fewest clients. It returns how many clients were asked to move. Nodes that don't respond are
-// ignored.
+// Balance redirects clients from overloaded nodes to the nodes with the fewest clients. A node is overloaded if its
+// client count exceeds the mean by more than the fraction `share`. Balance returns how many clients were asked to
+// move. Nodes that don't respond are ignored.
 func (n *Nodes) Balance(ctx context.Context, share float64) (redirected int, err error) {
 	for _, m := range planMoves(n.Loads(ctx), share) {
 		host, port, e := net.SplitHostPort(m.to)
@@ -100,7 +100,7 @@ const (
 	minAutomaticMoves = 20
 )
 
-// balanceBySkew redirects clients if this node is the leader and their distribution exceeds the configured
+// balanceBySkew redirects clients if this node is the leader and the imbalance between nodes exceeds the configured
 // skew.
 func (n *Nodes) balanceBySkew(ctx context.Context) {
 	if !n.cfg.Node().Leader {

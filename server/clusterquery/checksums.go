@@ -77,8 +77,8 @@ func (n *Nodes) compare(ctx context.Context) {
 type comparison struct {
 	same, other int
 	revision    uint64 // latest revision at which the node differs from another one
-	// damaged means that a majority of the nodes agree with each other, but not with that node. unlikeFirst
-	// means that there is no majority and the node differs from the local one.
+	// `damaged` means that a majority of the nodes agree with each other, but not with the compared node.
+	// unlikeFirst means that there is no majority and the compared node differs from the local one.
 	damaged, unlikeFirst bool
 }
 

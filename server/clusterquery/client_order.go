@@ -43,7 +43,7 @@ func ClientOrder(sort string) func(a, b *Client) int {
 	}
 }
 
-// name returns what lists show as the name of a client: its application, the first service that it registers, or its
+// name returns the client's display name for lists: its application, the first service that it registers, or its
 // address.
 func (c *Client) name() string {
 	app := c.App
@@ -74,7 +74,7 @@ func servicesOf(c *naming.ClientSummary) Services {
 	return Services{Published: c.Published, Subscribed: c.Subscribed, Behind: c.Behind, Namespaces: c.Namespaces, Name: c.Service}
 }
 
-// sorted returns a page of the rows in a sort order of delivery.ClientFilter.
+// sorted sorts the rows and returns one page. `sort` is a value of delivery.ClientFilter.Sort.
 func (x clientsResponse) sorted(sort string, page, size int) clientsResponse {
 	all := clientRows(Member{}, &x)
 	compare := ClientOrder(sort)

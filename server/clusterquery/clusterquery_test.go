@@ -28,7 +28,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 type network struct {
 	mu    sync.Mutex
 	nodes map[string]*node
-	// cut contains the IDs of unreachable nodes, hung the IDs of nodes that never respond.
+	// `cut` contains the IDs of unreachable nodes. `hung` contains the IDs of nodes that never respond.
 	cut, hung map[string]bool
 	calls     map[string]int
 }

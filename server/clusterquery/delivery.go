@@ -136,8 +136,8 @@ type Client struct {
 	Services Services
 }
 
-// Services counts the services that a client has published instances of, its subscriptions, and the
-// subscriptions with a pending notification.
+// Services has three counts for a client: the services in which it has published instances, its subscriptions, and
+// its subscriptions with a pending notification.
 type Services struct {
 	Published  int `json:"published"`
 	Subscribed int `json:"subscribed"`
@@ -208,7 +208,7 @@ func clientRows(m Member, x *clientsResponse) []Client {
 	rows := make([]Client, len(x.Rows))
 	for i := range x.Rows {
 		rows[i] = Client{ClientState: x.Rows[i], Node: m}
-		if i < len(x.Services) { // missing from older nodes
+		if i < len(x.Services) { // nodes running an older Nacre don't send this
 			rows[i].Services = x.Services[i]
 		}
 	}
@@ -229,8 +229,8 @@ type clientResponse struct {
 }
 
 // Client returns the client with the given ID on the given node, or on any node if node is "". IDs of polling
-// clients are only unique per node. If the client is not found, it may be connected to one of the nodes in
-// missing, which did not respond.
+// clients are only unique per node. `missing` lists the nodes that did not respond. If the client is not found, it
+// may be connected to one of them.
 func (n *Nodes) Client(ctx context.Context, node, id string) (c ClientDetails, found bool, missing []MissingNode) {
 	if s, keys, ok := n.cfg.Ledger.ListeningsOfClient(id); ok && (node == "" || node == n.LocalMember().ID) {
 		return ClientDetails{Client{ClientState: s, Node: n.LocalMember()}, keys}, true, nil

@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/feed"
 )
 
-// localEventKinds are the kinds of events that nodes exchange: those of their own clients and their own state.
-// Other events reach every node through the journal or the replication of instances.
+// localEventKinds are the kinds of events that nodes exchange: events about a node's own clients and its own state.
+// Other events reach every node through the journal or through instance replication.
 var localEventKinds = string(feed.ConfigInSync) + ",client,server"
 
 const (
@@ -70,9 +70,9 @@ const maxCursors = 64
 // cursor is the position in the feed of another node. Each node numbers its events itself.
 type cursor struct{ epoch, next uint64 }
 
-// follow adds the events of other nodes to this node's feed, where they get new numbers in order of arrival.
-// So a reader needs only one number to resume, as long as it uses the same node. This node keeps a cursor for
-// every other node and misses no events if one of them is briefly unreachable.
+// follow adds the events of other nodes to this node's feed and renumbers them in order of arrival. A reader
+// therefore needs only one number to resume, as long as it uses the same node. This node keeps a cursor for every
+// other node and misses no events if one of them is briefly unreachable.
 func (n *Nodes) follow(ctx context.Context) {
 	var mu sync.Mutex
 	at := make(map[string]cursor)
@@ -121,7 +121,7 @@ func (n *Nodes) follow(ctx context.Context) {
 
 // appendEvents adds another node's events to this node's feed.
 func (n *Nodes) appendEvents(m Member, before cursor, a *feedResponse) {
-	// If the epoch differs, the node was restarted. Its first event reports this.
+	// A different epoch means that the node restarted. Its first event already reports the restart.
 	if a.Missed > 0 && before.epoch == a.Epoch {
 		n.cfg.Feed.Append(feed.Event{Kind: feed.ServerState, Node: m.Name, Text: "too many events: " + strconv.FormatUint(a.Missed, 10)})
 	}

@@ -12,9 +12,9 @@ import (
 // thousands of configurations.
 const keyHashSize = 8
 
-// Listened returns a function that reports whether a configuration has a listener on any node, and the nodes
-// that did not respond. If behindOnly is true, the listener must be out of date. The function is safe for
-// concurrent use and doesn't notice later changes.
+// Listened returns a function that reports whether a configuration has a listener on any node. It also returns the
+// nodes that did not respond. If behindOnly is true, only out-of-date listeners count. The function is safe for
+// concurrent use and doesn't reflect later changes.
 func (n *Nodes) Listened(ctx context.Context, behindOnly bool) (func(config.Key) bool, []MissingNode) {
 	answers := Ask(ctx, &n.Fanout, &n.listened, behindOnly)
 	hashes := make(map[uint64]bool, len(answers[0].Value)/keyHashSize)

@@ -80,8 +80,8 @@ type instancesRequest struct {
 	Of  []naming.InstanceID `json:"of"`
 }
 
-// instanceDiagnostics is information about an instance that is not replicated. Only the node that probes the
-// instance or receives its heartbeats has it.
+// instanceDiagnostics holds the details of an instance that nodes don't replicate. They exist only on the node that
+// probes the instance or receives its heartbeats.
 type instanceDiagnostics struct {
 	Probes     []naming.HistoryEntry `json:"probes"`
 	LastBeatMs int64                 `json:"lastBeatMs"`

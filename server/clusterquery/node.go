@@ -21,19 +21,19 @@ type Node struct {
 	// StartedMs and NowMs are times of the node's own clock, in ms since 1970.
 	StartedMs int64 `json:"startedMs"`
 	NowMs     int64 `json:"nowMs"`
-	// NotReady is the reason if the node is not ready, otherwise "".
+	// NotReady says why the node is not ready. It is "" if the node is ready.
 	NotReady string `json:"notReady,omitempty"`
 	// Leader is set if the node is the leader. LeaderID is the ID of the leader that the node knows, or "".
 	// State is the node's own raft state.
 	Leader   bool   `json:"leader"`
 	LeaderID string `json:"leaderId,omitempty"`
 	State    string `json:"state"`
-	// Database is the name of the MySQL database, or "" with embedded storage. DatabaseDown is the reason if
-	// the database is unavailable, otherwise "". DatabaseSinceMs is when its availability last changed.
+	// Database is the name of the MySQL database, or "" with embedded storage. DatabaseDown says why the database
+	// is unavailable, or is "" if it is available. DatabaseSinceMs is when its availability last changed.
 	Database        string `json:"database,omitempty"`
 	DatabaseDown    string `json:"databaseDown,omitempty"`
 	DatabaseSinceMs int64  `json:"databaseSinceMs,omitempty"`
-	// Term and the indexes are raft's. WrittenIndex is the last index in the database.
+	// Term and the indexes are raft values. WrittenIndex is the last index written to the database.
 	Term          uint64 `json:"term"`
 	CommitIndex   uint64 `json:"commitIndex"`
 	AppliedIndex  uint64 `json:"appliedIndex"`
@@ -54,8 +54,8 @@ type Node struct {
 	ImageBytes uint64 `json:"imageBytes"`
 	// Commands is the number of writes since the start.
 	Commands uint64 `json:"commands"`
-	// Voters are the IDs of the voting raft members that the node knows. Servers are the members as the leader
-	// sees them, only set by the leader.
+	// Voters are the IDs of the voting raft members known to the node. Servers is the leader's view of the members;
+	// only the leader sets it.
 	Voters  []string      `json:"voters,omitempty"`
 	Servers []ServerState `json:"servers,omitempty"`
 

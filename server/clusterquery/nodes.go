@@ -30,16 +30,16 @@ type Config struct {
 	Sums func() config.Sums
 	// Node returns the state of this node. It must not block.
 	Node func() Node
-	// Load returns the load of this node. KeepClients redirects this node's clients to the server at ip:port until
-	// only the given number is left.
+	// Load returns the load of this node. KeepClients keeps the given number of clients on this node and redirects
+	// the rest to the server at ip:port.
 	Load        func() Load
 	KeepClients func(keep int, ip, port string)
 	// Series returns time series of this node.
 	Series func(span string, names []string) (series.Table, error)
 	// Report returns the support report of this node, without secrets.
 	Report func() []File
-	// MasterKeys returns the ids of this node's master keys, the preferred one first. If again is true, it first reads the
-	// keys again.
+	// MasterKeys returns the ids of this node's master keys, the preferred one first. If `again` is true, it
+	// reloads the keys first.
 	MasterKeys func(ctx context.Context, again bool) ([]string, error)
 	// RootKeys returns the root keys as this node stores them, encrypted with the master key. If synced is true, it first
 	// waits until they are durable in the database.

@@ -59,8 +59,8 @@ type pageRequest[Q any] struct {
 	Size int `json:"size"`
 }
 
-// remainingRows returns a source for the rows of a node. If the first page is full, it reads the following
-// pages, of maxRows each, when needed. If the node stops responding, its rows end there.
+// remainingRows returns a source for the rows of a node. If the first page is full, the source fetches further
+// pages of maxRows rows on demand. If the node stops responding, the source ends early.
 func remainingRows[Q, A, T any](ctx context.Context, f *Fanout, q *Question[pageRequest[Q], A], node string, query Q, first []T, rows func(Member, *A) []T, m Member) *source[T] {
 	s := &source[T]{rows: first}
 	if len(first) < maxRows {

@@ -22,8 +22,8 @@ func (n *Nodes) Reports(ctx context.Context) []Answer[[]File] {
 	return AskWithin(ctx, &n.Fanout, &n.report, empty{}, reportTimeout)
 }
 
-// MasterKeys returns the ids of the master keys of all nodes. If again is true, the nodes first read their keys again, which
-// takes at most ten seconds.
+// MasterKeys returns the ids of the master keys of all nodes. If `again` is true, the nodes reload their keys
+// first, which takes at most ten seconds.
 func (n *Nodes) MasterKeys(ctx context.Context, again bool) []Answer[[]string] {
 	if !again {
 		return Ask(ctx, &n.Fanout, &n.masterKeys, false)

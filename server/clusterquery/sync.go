@@ -41,8 +41,8 @@ type syncResponse struct {
 
 func (a *syncResponse) done() bool { return a.Caught && a.InSync == a.Listeners }
 
-// WaitSync returns when all listeners of k on all nodes have the change with that revision, or after wait. It
-// does not wait for nodes that don't respond.
+// WaitSync blocks until all listeners of k on all nodes have the change with that revision, or until the timeout
+// `wait` expires. It does not wait for nodes that don't respond.
 func (n *Nodes) WaitSync(ctx context.Context, k config.Key, revision uint64, wait time.Duration) Sync {
 	end := clock.Mono().Add(wait)
 	answers := make([]Answer[syncResponse], 1)
@@ -65,7 +65,7 @@ func (n *Nodes) WaitSync(ctx context.Context, k config.Key, revision uint64, wai
 	return out
 }
 
-// remoteSync asks another node repeatedly until its clients have the change or end is reached. It asks at least
+// remoteSync polls another node until its clients have the change or the deadline `end` passes. It asks at least
 // once.
 func (n *Nodes) remoteSync(ctx context.Context, id string, q syncRequest, end time.Time) (syncResponse, error) {
 	for {

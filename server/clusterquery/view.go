@@ -43,7 +43,7 @@ func (v View) Clients(ctx context.Context, f delivery.ClientFilter, page, size i
 	return clientsOf(ctx, v.nodes, &v.nodes.userClients, userClientsRequest{v.access.User(), f}, f.Sort, page, size)
 }
 
-// Client does the same as Nodes.Client. A client that the user may not see is not found.
+// Client is like Nodes.Client, but reports a client as not found if the user may not see it.
 func (v View) Client(ctx context.Context, node, id string) (c ClientDetails, found bool, gone []MissingNode) {
 	c, found, gone = v.nodes.Client(ctx, node, id)
 	readable := v.access.ReadableConfigs("")
@@ -72,8 +72,7 @@ func (v View) Client(ctx context.Context, node, id string) (c ClientDetails, fou
 	return c, idle && seesIdle(v.access, &c.ClientState.Client), gone
 }
 
-// ServicesOf does the same as Nodes.ServicesOf. A client without services that the user may read is not
-// found.
+// ServicesOf is like Nodes.ServicesOf, but reports a client as not found if the user may read none of its services.
 func (v View) ServicesOf(ctx context.Context, id string) (naming.ClientState, bool) {
 	c, ok := v.nodes.ServicesOf(ctx, id)
 	if !ok {
@@ -82,7 +81,7 @@ func (v View) ServicesOf(ctx context.Context, id string) (naming.ClientState, bo
 	return c.Only(v.access.ReadableServices(""))
 }
 
-// RegistryClients returns a range of the registry's clients that f selects and the user may see, and their
+// RegistryClients returns a page of the registry's clients that match f and are visible to the user, and their
 // total number.
 func (v View) RegistryClients(f naming.ClientFilter, from, most int) ([]naming.ClientSummary, int) {
 	f.Readable = v.access.ReadableServices("")

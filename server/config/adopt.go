@@ -13,10 +13,10 @@ import (
 	"github.com/nacre-server/nacre/server/secret"
 )
 
-// Adopt imports rows of another server as one command, with their original times, authors and revisions. Pass
-// each row as a change with only After set, or as a HistoryAdded. History rows are always appended, in the
-// given order. A configuration, canary or quota row that already exists with different values is replaced
-// only if replace is true. The results are in the order of the rows.
+// Adopt imports rows from another server as one command, with their original times, authors and revisions. Pass
+// each row as a change with only After set, or as a HistoryAdded. History rows are always appended, in the given
+// order. A configuration, canary or quota row that already exists with different values is replaced only if
+// `replace` is true. The results are in the order of the rows.
 //
 // Call CheckRow for each row first, and keep the contents of one call within about 1 MiB.
 func (s *Service) Adopt(ctx context.Context, by Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
@@ -62,7 +62,7 @@ func (s *Service) OpenRow(c journal.Change) (journal.Change, error) {
 	return c, nil
 }
 
-// unsealed decrypts a content that a server stored, but not what a client encrypted.
+// unsealed removes the server's at-rest encryption from a content. Client-side encryption stays in place.
 func (s *Service) unsealed(column string, content []byte) (clientKey string, clear []byte, err error) {
 	name, clientKey := secret.Split(column)
 	if name != "" {
@@ -311,7 +311,7 @@ func (d *decision) adoptHistory(p *configpb.Adopt_Past) {
 	d.changes = append(d.changes, HistoryAdded{Row: h, Whole: true})
 }
 
-// pastHistory is the reverse of historyPB, without the row's IDs.
+// pastHistory is the inverse of historyPB, but doesn't set the row's IDs.
 func pastHistory(p *configpb.Adopt_Past) *History {
 	return &History{
 		Key: keyOf(p.GetKey()), Revision: p.GetRevision(), Content: p.GetContent(), MD5: p.GetMd5(), AppName: p.GetAppName(), EncryptedDataKey: p.GetEncryptedDataKey(),

@@ -22,8 +22,8 @@ type Unapproved struct {
 	Comment string
 }
 
-// checkApproval rejects a command that contains a change that needs an approval. If the user may publish without
-// one, it marks the change as an emergency instead. Imports of another server's rows need no approval, because only
+// checkApproval rejects a command if one of its changes needs approval. If the user may publish without approval,
+// it marks the change as an emergency instead. Imports from another server need no approval, because only
 // administrators can start them.
 func (s *Service) checkApproval(ctx context.Context, m proto.Message) error {
 	if s.opts.Unapproved == nil {
@@ -58,7 +58,7 @@ func (s *Service) checkApproval(ctx context.Context, m proto.Message) error {
 		return publish(m)
 	case *configpb.PublishMany:
 		return each(m.Items, func(p *configpb.Publish) error {
-			if len(p.Content) == 0 { // no content to approve; see the function skipped
+			if len(p.Content) == 0 { // no content to approve; see skipped()
 				return nil
 			}
 			return publish(p)

@@ -62,8 +62,8 @@ type Field struct {
 	Column string
 	// Max is the maximum length in characters.
 	Max int
-	// Operator is the search operator that matches part of the attribute. It is empty if searches don't
-	// support the attribute or compare it differently.
+	// Operator is the search operator for a partial match on the attribute. It is empty if searches don't support
+	// the attribute or compare it differently.
 	Operator string
 	// Later marks an attribute that was added after row checksums were introduced. Checksums include it only
 	// in rows that have it.
@@ -84,8 +84,8 @@ var AttributeFields = []Field{
 	{ID: FieldOwner, Name: "owner", Column: "owner", Max: 128, Operator: "owner", Later: true},
 }
 
-// At returns a pointer to the value of one attribute. For a nullable attribute, the result null is set. For all
-// others, the result text is set. At panics for tags.
+// At returns a pointer to the value of one attribute. It sets the result `null` for a nullable attribute, and the
+// result `text` for all others. At panics for tags.
 func (a *Attributes) At(f Fields) (text *string, null **string) {
 	switch f {
 	case FieldType:
@@ -108,8 +108,8 @@ func (a *Attributes) At(f Fields) (text *string, null **string) {
 	panic("config: not one attribute with a text")
 }
 
-// pb converts the attributes to the log format. It omits AppName, Tags and Owner if they are in keep, so that
-// the publish leaves them unchanged.
+// pb converts the attributes to the log format. It omits AppName, Tags and Owner if they are in `keep`, so that the
+// publish leaves them unchanged.
 func (a *Attributes) pb(keep Fields) *configpb.Attributes {
 	return &configpb.Attributes{
 		Type: a.Type, AppName: given(a.AppName, keep&FieldAppName == 0), TagsGiven: keep&FieldTags == 0, Tags: a.Tags,
@@ -118,7 +118,7 @@ func (a *Attributes) pb(keep Fields) *configpb.Attributes {
 	}
 }
 
-// attributesOf converts attributes from the log format. keep has the attributes that the publish leaves
+// attributesOf converts attributes from the log format. `keep` is the set of attributes that the publish leaves
 // unchanged.
 func attributesOf(p *configpb.Attributes) (a Attributes, keep Fields) {
 	if p == nil {
@@ -144,8 +144,8 @@ func attributesOf(p *configpb.Attributes) (a Attributes, keep Fields) {
 // the submitting node logs its current value, because older versions of Nacre ignore the field Kept.
 const filledIn = FieldType | FieldDesc | FieldUse | FieldEffect | FieldSchema
 
-// extInfo is the ext_info column of a history row, in the format of Nacos. Nacre adds the note and Was, the
-// revision of the replaced content.
+// extInfo is the ext_info column of a history row, in the format of Nacos. Nacre adds the note and the field `Was`,
+// which is the revision of the replaced content.
 type extInfo struct {
 	Type    string `json:"type,omitempty"`
 	Tags    string `json:"config_tags,omitempty"`
@@ -289,14 +289,14 @@ func (r *PublishRequest) log(current *Item) *configpb.Attributes {
 	return p
 }
 
-// decide returns the attributes after a publish. before is nil for a new configuration. Attributes that stay
-// unchanged are copied from before, because the values in the log may be outdated.
+// decide returns the attributes after a publish. `before` is the existing entry, or nil for a new configuration.
+// Unchanged attributes are copied from that entry, because the values in the log may be outdated.
 func decide(p *configpb.Attributes, before *Entry) Attributes {
 	a, keep := attributesOf(p)
 	current := Attributes{Type: TypeText}
 	if before != nil {
 		current = before.Attributes
-		current.Type = KnownType(current.Type) // same value as PublishRequest.log stores for older versions
+		current.Type = KnownType(current.Type) // matches what PublishRequest.log stores for older nodes
 	}
 	a.Copy(keep, &current)
 	return a
@@ -332,9 +332,9 @@ func attributeFault(format string, args ...any) error {
 	return fault.New(fault.Invalid, format, args...).WithCode(CodeAttribute)
 }
 
-// checkTags returns a fault if there are too many tags, or if a tag is too long or contains a comma, which
-// Nacos uses to join tags. Restored and cloned configurations may have any number of tags, and tags with
-// commas. This is because existing tags can contain commas, and history splits such a tag into several.
+// checkTags returns a fault if there are too many tags, or if a tag is too long or contains a comma (the tag
+// separator in Nacos). Restored and cloned configurations may have any number of tags, and tags with commas:
+// existing tags can contain commas, and the history splits such a tag into several.
 func (r *PublishRequest) checkTags() error {
 	if len(r.Tags) > MaxTags && !r.Note.isCopy() {
 		return attributeFault("there are %d config_tags, at most %d are allowed", len(r.Tags), MaxTags)

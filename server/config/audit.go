@@ -99,8 +99,8 @@ func emergency(d journal.AuditRecord, note *configpb.Note) journal.AuditRecord {
 	return d
 }
 
-// readStrings decodes the first len(to) fields of a protobuf message into the variables that to points to.
-// These fields must be strings. All results share one copy of the message, to save allocations.
+// readStrings decodes the first len(to) fields of a protobuf message into the given variables. These fields must be
+// strings. All results share one copy of the message, to save allocations.
 func readStrings(message []byte, to ...*string) {
 	all := ""
 	for rest := message; len(rest) > 0; {

@@ -20,7 +20,8 @@ type (
 		// Whole means that the row was imported from another server and already has its ConfigID.
 		Whole bool
 	}
-	// HistorySealed replaces the content of an existing history row by the same one, encrypted. Row has the stored form.
+	// HistorySealed replaces the content of an existing history row with its encrypted form. Row is in the stored
+	// form.
 	HistorySealed struct{ Row *History }
 	// HistoryTrimmed deletes up to Limit history rows that were modified before BeforeMs, oldest first.
 	HistoryTrimmed struct {
@@ -79,12 +80,12 @@ type Event struct {
 	Owner string
 }
 
-// ApplyExternal applies changes that another node decided, in order, and calls the same callbacks as Decide.
-// The After of a change is the row as read from the database, so it may be newer than the change. Rows that
-// are older than those in memory are ignored. The author in an event comes from the change's history row or,
-// if there is none, from the configuration's row.
+// ApplyExternal applies changes that another node decided, in order, and calls the same callbacks as Decide. A
+// change's After field is the row as read from the database, so it may be newer than the change. Rows that are
+// older than those in memory are ignored. The author in an event comes from the change's history row or, if there
+// is none, from the configuration's row.
 //
-// Only the applying goroutine may call ApplyExternal. It must call Reach after a series of calls.
+// Only the goroutine that applies the journal may call ApplyExternal. It must call Reach after a series of calls.
 func (s *State) ApplyExternal(all ...journal.Change) {
 	changes := make([]journal.Change, 0, len(all))
 	for _, c := range all {
@@ -226,8 +227,8 @@ func applyGray(it *Item, c GrayChange) (*Item, Event) {
 	return withGray(it, g), h
 }
 
-// historyEvents returns one event for each history row in changes whose revision is higher than after. Each
-// event gets the MD5 of the last content change that precedes its history row.
+// historyEvents returns one event for each history row in `changes` with a revision higher than `after`. Each event
+// gets the MD5 of the last content change that precedes its history row.
 func historyEvents(after uint64, changes []journal.Change) (events []Event) {
 	md5 := ""
 	for _, c := range changes {

@@ -13,11 +13,11 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// CodeSet is the fault code of a change that was not made because another one of its set was refused.
+// CodeSet is the fault code for a change that was not applied because another change in the same set was refused.
 const CodeSet fault.Code = "set"
 
-// SetItem is one change of a change set: a publish or, if Publish is nil, the removal of the formal content
-// and all canaries of Remove.
+// SetItem is one change in a change set. It is a publish or, if Publish is nil, a removal. A removal deletes the
+// formal content and all canaries of the key in Remove.
 type SetItem struct {
 	Publish *PublishRequest
 	// IfAbsent refuses the publish if the configuration exists.
@@ -38,11 +38,11 @@ func (i *SetItem) Key() Key {
 	return i.Remove
 }
 
-// ChangeSet makes several changes of formal contents together, or none of them. It returns one outcome per
-// item. If items are refused, it returns the first fault, and the outcomes contain a fault for every item;
-// those with CodeSet would have been accepted alone. Keys must be distinct.
+// ChangeSet changes the formal contents of several configurations atomically. It returns one outcome per item. If
+// any item is refused, it returns the first fault, and every outcome contains a fault. Items with CodeSet would
+// have been accepted on their own. Keys must be distinct.
 //
-// All changes get a common ID, which is in their notes and in Outcome.Set. Versions.OfSet finds them with it.
+// All changes get a common ID, which is in their notes and in Outcome.Set. Pass it to Versions.OfSet to find them.
 func (s *Service) ChangeSet(ctx context.Context, by Actor, items []SetItem) ([]Outcome, error) {
 	m := &configpb.ChangeSet{Items: make([]*configpb.ChangeSet_Item, 0, len(items))}
 	seen := make(map[Key]bool, len(items))
@@ -101,8 +101,8 @@ func (s *Service) setItem(ctx context.Context, by Actor, i *SetItem, id string, 
 	return &configpb.ChangeSet_Item{Publish: p, IfAbsent: i.IfAbsent}, nil
 }
 
-// changeSet applies all items or none. Their keys are distinct, so the checks of one item don't depend on the
-// changes of the others, except for the number of configurations that quotas limit.
+// changeSet applies all items or none. Their keys are distinct, so each item can be checked independently. The
+// exception is quotas, which limit the total number of configurations.
 func (d *decision) changeSet(m *configpb.ChangeSet) Outcome {
 	out := Outcome{Items: make([]Outcome, len(m.Items))}
 	room := setRoom{decision: d, added: make(map[capacityKey]int64)}
@@ -166,7 +166,8 @@ func (d *decision) checkSetItem(item *configpb.ChangeSet_Item) (f *fault.Error, 
 	return checkCAS(p, before != nil, before.md5(), before.revision()), before != nil
 }
 
-// setRoom counts the configurations that a change set adds or, if negative, removes.
+// setRoom tracks the net number of configurations that a change set adds. The counts are negative if it removes
+// more than it adds.
 type setRoom struct {
 	*decision
 	added map[capacityKey]int64

@@ -26,11 +26,10 @@ type Changes struct {
 // would read the whole history for a user who may read only a few configurations.
 const unreadablePages = 20
 
-// Recent returns a page of the changes of all configurations, newest first and without contents. If
-// readable is not nil, only changes of configurations for which it returns true are included. The parameter
-// most limits the length of the page. Each call reads only a part of the history, so a page can be shorter
-// although there are older changes. For the next page, set f.Before to next, which is zero at the end of the
-// history. If the database can't be read, Recent returns an Unavailable fault.
+// Recent returns a page of up to `most` changes of all configurations, newest first and without contents. If
+// `readable` is not nil, it filters the changes by configuration key. Each call reads only a part of the history,
+// so a page can be short even if there are older changes. For the next page, set f.Before to the result `next`,
+// which is zero at the end of the history. If the database can't be read, Recent returns an Unavailable fault.
 func (vs *Versions) Recent(ctx context.Context, f ChangeFilter, readable func(Key) bool, most int) (list []Version, next ChangePosition, err error) {
 	for range unreadablePages {
 		found, err := vs.queries.Changes(ctx, f, most)
@@ -54,7 +53,7 @@ func (vs *Versions) Recent(ctx context.Context, f ChangeFilter, readable func(Ke
 	return list, f.Before, nil
 }
 
-// Deleted is like Queries.Deleted, but returns only configurations for which keep returns true. If keep is nil,
+// Deleted is like Queries.Deleted, but returns only configurations that pass the filter `keep`. If `keep` is nil,
 // it returns all.
 func (vs *Versions) Deleted(ctx context.Context, f DeletedFilter, keep func(Key) bool, pageNo, pageSize int) (Page[*History], error) {
 	if keep == nil {

@@ -13,20 +13,20 @@ type Sum struct {
 	Sum    uint64 `json:"sum"`
 }
 
-// Sums are the checksums that two nodes compare: the current one and, oldest first, those of some earlier
-// revisions. Nodes under load are rarely at the same revision, so all nodes keep checksums of the same
-// earlier revisions.
+// Sums are the checksums that two nodes compare: the current one, and those of some earlier revisions (oldest
+// first). Nodes under load are rarely at the same revision, so all nodes keep checksums of the same earlier
+// revisions.
 //
-// Older versions call the JSON fields "now" and "marks" and compute a different checksum for MySQL rows
-// without a type. Because of the new names, nodes of both versions find no common revision during an upgrade,
-// instead of reporting each other as corrupt.
+// Older versions of Nacre name the JSON fields "now" and "marks", and compute a different checksum for MySQL rows
+// without a type. Because the names differ, old and new nodes find no common revision during an upgrade, and so
+// don't report each other as corrupt.
 type Sums struct {
 	Now   Sum   `json:"current"`
 	Marks []Sum `json:"earlier"`
 }
 
-// Compare returns the newest revision for which both sides have a checksum, and whether the checksums are
-// equal. found is false if there is no such revision.
+// Compare returns the newest revision for which both sides have a checksum, and whether the checksums are equal.
+// `found` is false if there is no such revision.
 func (s Sums) Compare(o Sums) (revision uint64, same, found bool) {
 	for _, a := range append(s.Marks[:len(s.Marks):len(s.Marks)], s.Now) {
 		for _, b := range append(o.Marks[:len(o.Marks):len(o.Marks)], o.Now) {
@@ -55,7 +55,7 @@ type sums struct {
 	marks []Sum
 }
 
-// replace updates the running sum for an item that changed from before to after.
+// replace updates the running sum when the item `before` is replaced by `after`.
 func (s *sums) replace(k Key, before, after *Item) {
 	s.running += fingerprint(k, after) - fingerprint(k, before)
 }

@@ -158,8 +158,8 @@ type History struct {
 	CreatedMs        int64
 	ModifiedMs       int64
 	// Shared means that another change of the same configuration has the same revision, because one of them was
-	// imported from another server. Displaced means that looking up this revision returns the other change. Queries
-	// for a single configuration set both fields; they are not stored.
+	// imported from another server. Displaced means that a lookup by this revision returns that other change
+	// instead of this row. Neither field is stored; queries for a single configuration set them.
 	Shared, Displaced bool
 }
 

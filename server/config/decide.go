@@ -412,8 +412,8 @@ func (g *Gray) history(op string, id int64, n Note) *History {
 	}
 }
 
-// checkQuota returns a fault if publishing length bytes to k exceeds a quota. q has the settings of the node
-// that submitted the command; if they don't enable quotas, nothing is checked.
+// checkQuota returns a fault if publishing `length` bytes to k exceeds a quota. q holds the quota settings of the
+// submitting node; if they don't enable quotas, nothing is checked.
 func (s *State) checkQuota(k Key, q *configpb.Quota, length int, inserting bool) *fault.Error {
 	if !q.GetCheck() {
 		return nil

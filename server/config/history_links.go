@@ -12,17 +12,16 @@ type HistoryLink struct {
 	NextRow
 }
 
-// successors links history rows to their successors. The row of an update or removal stores the content
-// before that change. The new content of a change is therefore stored in the row of the next change, its
-// successor. The result maps the NID of each row to the index of its successor in links. Rows without a known
-// successor are missing.
+// successors links history rows to their successors. The row of an update or removal stores the content before that
+// change. The new content of a change is therefore stored in the row of the next change, its successor. The result
+// maps the NID of each row to the index of its successor in `links`. Rows without a known successor are omitted.
 //
-// links must be all rows of the formal content or of one canary, ordered by NID. served is the revision of
-// the current content, 0 if it is deleted.
+// `links` must contain all rows of the formal content or of one canary, ordered by NID. `served` is the revision of
+// the current content, or 0 if it is deleted.
 //
-// Rows imported from another server are appended as one block, and can have the same revisions as existing
-// rows. So a row is linked to the row directly before it if the revisions match, otherwise to the oldest row
-// with a matching revision.
+// Rows imported from another server are appended as one block, and can have the same revisions as existing rows. So
+// a row is linked to the row directly before it if the revisions match, otherwise to the oldest row with a matching
+// revision.
 func successors(links []HistoryLink, served uint64) map[int64]int {
 	next := make(map[int64]int, len(links))
 	makers := make(map[uint64][]int)
@@ -47,10 +46,10 @@ func successors(links []HistoryLink, served uint64) map[int64]int {
 			makers[l.Revision] = append(makers[l.Revision], i)
 		}
 	}
-	// Imported rows can have the same revision as an existing row. The existing row is then the first one in
-	// all, and must have a successor unless its content is current. If it has none, its successor was linked to
-	// an imported row by mistake. If only one imported row has a successor, move that link to the existing row.
-	// If several have one, the right one is unknown, so drop their links.
+	// Imported rows can have the same revision as an existing row. The existing row is then all[0], and it must
+	// have a successor unless its content is current. If it has none, its successor was linked to an imported row
+	// by mistake. If only one imported row has a successor, move that link to the existing row. If several do, the
+	// correct link is unknown, so drop them all.
 	for revision, all := range makers {
 		if _, used := next[links[all[0]].NID]; used || len(all) < 2 || revision == served {
 			continue
@@ -71,7 +70,7 @@ func successors(links []HistoryLink, served uint64) map[int64]int {
 	return next
 }
 
-// resolveSharedRevisions corrects Next of each row that shares its revision with another change.
+// resolveSharedRevisions corrects the Next field of each row that shares its revision with another change.
 func (vs *Versions) resolveSharedRevisions(ctx context.Context, current *Item, rows []Revision) error {
 	type line struct {
 		links []HistoryLink
@@ -100,8 +99,8 @@ func (vs *Versions) resolveSharedRevisions(ctx context.Context, current *Item, r
 	return nil
 }
 
-// successor returns the history row that follows row and stores the content that row's change created. It
-// returns nil if that row is unknown.
+// successor returns the next history row after the given one. That row stores the content created by the given
+// row's change. The result is nil if the next row is unknown.
 func (vs *Versions) successor(ctx context.Context, row *History) (*History, error) {
 	links, err := vs.queries.HistoryLinks(ctx, row.Key, row.GrayName)
 	if err != nil {

@@ -104,8 +104,7 @@ type grayExtInfo struct {
 	noteJSON
 }
 
-// extInfo returns the ext_info of a history row. The first parameter is the revision of the replaced content,
-// 0 for none.
+// extInfo returns the ext_info of a history row. `was` is the revision of the replaced content, or 0 for none.
 func (e *Entry) extInfo(was uint64, n Note) string {
 	x := e.Attributes.extInfo()
 	x.SrcUser, x.Was, x.noteJSON = e.SrcUser, was, noteJSON(n)

@@ -90,8 +90,8 @@ func (d *decision) promote(p *configpb.Promote) Outcome {
 	return Outcome{Revision: e.Revision, ID: e.ID, MD5: e.MD5, Existed: before != nil}
 }
 
-// changeEntry adds the change of the formal content and its history row to the decision. before is nil for a
-// new configuration.
+// changeEntry adds the change of the formal content and its history row to the decision. `before` is nil for a new
+// configuration.
 func (d *decision) changeEntry(before, after *Entry, by changeInfo) {
 	d.changes = append(d.changes, EntryChange{Before: before, After: after})
 	h := after.history(OpInsert, 0, by.note)

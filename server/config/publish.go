@@ -50,7 +50,8 @@ func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishReq
 		if outs[i].Fault == nil {
 			continue
 		}
-		// The configuration was deleted before this node knew about it, so publish it again with its content.
+		// The configuration was deleted, but this node didn't know that yet. Publish it again, this time with its
+		// content.
 		again, err := s.publishBatch(ctx, by, drafts[i:i+1], policy, nil)
 		var refused *fault.Error
 		switch {
@@ -65,8 +66,8 @@ func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishReq
 	return outs, nil
 }
 
-// publishBatch publishes several requests as one command; see PublishMany. existing lists the indexes of requests
-// that will be skipped. These are sent without their content.
+// publishBatch publishes several requests as one command; see PublishMany. `existing` lists the indexes of the
+// requests that will be skipped. These are sent without their content.
 func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent, existing []int) ([]Outcome, error) {
 	m := &configpb.PublishMany{IfPresent: policy, Items: make([]*configpb.Publish, 0, len(drafts))}
 	seal := s.sealer()
@@ -239,7 +240,7 @@ func (s *Service) validate(ctx context.Context, d *PublishRequest) error {
 	r := *d
 	if current := s.state.Get(d.Key); current.hasFormal() {
 		keep := d.Keep
-		if d.Gray != nil { // a canary has the other attributes of its configuration
+		if d.Gray != nil { // a canary inherits the configuration's other attributes
 			keep = AllFields
 		}
 		r.Attributes.Copy(keep&AllFields, &current.Formal.Attributes)

@@ -63,17 +63,16 @@ type Queries interface {
 	HistoryRow(ctx context.Context, nid int64) (*History, error)
 	// HistoryPrevious returns the newest row of the configuration with this ID, nil if there is none.
 	HistoryPrevious(ctx context.Context, configID int64) (*History, error)
-	// HistoryNext returns the next newer row with the key, publish type and gray name of row, nil if there is
-	// none.
+	// HistoryNext returns the next newer row with the same key, publish type and gray name as the given row, or nil
+	// if there is none.
 	HistoryNext(ctx context.Context, row *History) (*History, error)
-	// Revisions returns a page of the history rows of one key, newest first and without contents. The
-	// parameter before is 0 for the first page, then the result of History.At for the last row of the
-	// previous page. The last parameter limits the number of rows, but the rows of one change are never split
-	// between pages.
+	// Revisions returns a page of the history rows of one key, newest first and without contents. `before` is 0 for
+	// the first page. For later pages, it is History.At of the previous page's last row. `most` limits the number
+	// of rows, but the rows of one change are never split between pages.
 	Revisions(ctx context.Context, key Key, before uint64, most int) ([]Revision, error)
-	// HistoryAt returns two history rows, with contents, of key's canary grayName ("" for the formal content):
-	// row is the change that created this revision, and next is the change that replaced it. If no row records
-	// that it replaced this revision, next is the first row after row. If row is missing, too, next is the
+	// HistoryAt returns two history rows, with contents, for the canary grayName ("" for the formal content). `row`
+	// is the change that created this revision, and `next` is the change that replaced it. If no change is recorded
+	// as replacing this revision, `next` is the first row after `row`. If `row` is also missing, `next` is the
 	// first row with a higher revision. A missing row is nil.
 	HistoryAt(ctx context.Context, key Key, grayName string, revision uint64) (row, next *History, err error)
 	// HistoryEnds returns the oldest and the newest row of the formal content and of each canary of key,
@@ -89,15 +88,14 @@ type Queries interface {
 	// Deleted returns the newest removal of each configuration that currently has no formal content, newest
 	// first, without contents.
 	Deleted(ctx context.Context, f DeletedFilter, pageNo, pageSize int) (Page[*History], error)
-	// Changes returns changes of any configuration, newest first and without contents. It reads a limited part
-	// of the history, however few changes match.
+	// Changes returns changes of any configuration, newest first and without contents. It reads only a limited part
+	// of the history, even if few changes match.
 	Changes(ctx context.Context, f ChangeFilter, most int) (Changes, error)
 	// HistoryBetween calls f for each row modified between fromMs and untilMs, both inclusive, ordered by
 	// time and NID. The rows have no contents.
 	HistoryBetween(ctx context.Context, fromMs, untilMs int64, f func(*History)) error
 	// HistoryInClear returns the next batch of unencrypted history rows with an NID above nid, in their stored form
-	// and ordered by NID. upTo is the NID up to which the batch is complete. rows is empty if no such rows are
-	// left.
+	// and ordered by NID. The batch includes all such rows up to the NID upTo. It is empty if none are left.
 	HistoryInClear(ctx context.Context, nid int64) (rows []*History, upTo int64, err error)
 	// HistoryAge returns the recorded age of the history, nil if none was recorded, and the NID of the newest
 	// row, 0 if there is none.
@@ -105,8 +103,8 @@ type Queries interface {
 	// HistoryUntil returns the NID and the time of the last row modified at ms or earlier, 0 if there is
 	// none.
 	HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs int64, err error)
-	// HistoryExpired describes the rows that can be deleted: those that were modified before ms and have an
-	// NID up to nid. Rows with higher NIDs have not existed long enough.
+	// HistoryExpired describes the rows that can be deleted: those that were modified before the time ms and whose
+	// NID is at most nid. Rows with higher NIDs have not existed long enough.
 	HistoryExpired(ctx context.Context, ms, nid int64) (ExpiredHistory, error)
 }
 
@@ -149,7 +147,8 @@ type openQueries struct {
 	state *State
 }
 
-// openAll decrypts history rows. It returns the results of a query, whose error is err.
+// openAll decrypts the history rows of a query result. It returns the result, along with the query's error or else
+// the first decryption error.
 func openAll[T any](q *openQueries, result T, err error, rows ...*History) (T, error) {
 	for _, h := range rows {
 		err = cmp.Or(err, h.open(q.state.keys))
@@ -157,7 +156,7 @@ func openAll[T any](q *openQueries, result T, err error, rows ...*History) (T, e
 	return result, err
 }
 
-// List implements Queries. A database can't search encrypted contents, so memory does.
+// List implements Queries. The database can't search encrypted contents, so those searches run in memory.
 func (q *openQueries) List(ctx context.Context, f Filter) (Page[*Entry], error) {
 	if f.Content != "" && q.state.keys.Active() {
 		return q.state.list(f), nil

@@ -18,8 +18,8 @@ func (c capacityKey) String() string {
 	return "namespace " + c.namespace
 }
 
-// CheckRoom returns the quota fault that publishing all these keys now would cause, nil if the quotas allow
-// it.
+// CheckRoom checks whether the quotas currently allow publishing all these keys. If not, it returns the quota
+// fault.
 func (s *Service) CheckRoom(keys []Key) error {
 	if !s.quota.GetCheck() {
 		return nil
@@ -50,8 +50,8 @@ func (s *Service) CheckRoom(keys []Key) error {
 	return nil
 }
 
-// checkCountQuota returns a fault if adding configurations would exceed the quota of the namespace or group
-// ck, or the quota of the cluster. more is the number of configurations to add.
+// checkCountQuota returns a fault if adding configurations would exceed the quota of the namespace or group ck, or
+// the quota of the cluster. `more` is the number of configurations to add.
 func (s *State) checkCountQuota(ck capacityKey, q *configpb.Quota, more int64) *fault.Error {
 	if f := s.checkOwnQuota(ck, q, more); f != nil {
 		return f

@@ -17,11 +17,11 @@ func (b *Body) request(key Key, grayName string, note Note) PublishRequest {
 	return d
 }
 
-// Restore publishes an old version with its attributes as a new revision. The parameter revision identifies
-// the change that created this version. If that change was a removal, Restore publishes the version that was
-// removed. grayName is the name of the canary, "" for the formal content. If ifRevision is not 0, it must be
-// the current revision. An empty note.Kind becomes NoteRestore, and note.From is set to revision.
-// Restore returns a NotFound fault if the content is no longer stored, and the errors of Publish.
+// Restore publishes an old version with its attributes as a new revision. `revision` identifies the change that
+// created the old version. If that change was a removal, Restore publishes the version that was removed. grayName
+// is the name of the canary, "" for the formal content. If ifRevision is not 0, it must be the current revision. An
+// empty note.Kind becomes NoteRestore, and note.From is set to `revision`. Restore returns a NotFound fault if the
+// content is no longer stored, and the errors of Publish.
 func (s *Service) Restore(ctx context.Context, by Actor, key Key, grayName string, revision, ifRevision uint64, note Note) (Outcome, error) {
 	v, err := s.Versions.At(ctx, key, grayName, revision)
 	if err != nil {
@@ -54,14 +54,13 @@ func (s *Service) Restore(ctx context.Context, by Actor, key Key, grayName strin
 	return s.Publish(ctx, by, d)
 }
 
-// RestoreDeleted restores the formal content that was deleted by the removal with this revision. If variants
-// is true, the same command also restores the canaries that this removal deleted. Existing canaries are kept.
-// Outcome.NotRestored lists the canaries that were not restored, with the reason. The other fields of the
-// outcome describe the formal content. An empty note.Kind becomes NoteRestore; pass NoteUndo to undo a
-// removal.
+// RestoreDeleted restores the formal content that was deleted at this revision. If `variants` is true, the same
+// command also restores the canaries that were deleted with it. Existing canaries are kept. Outcome.NotRestored
+// lists the canaries that were not restored, with the reason. The other fields of the outcome describe the formal
+// content. An empty note.Kind becomes NoteRestore; pass NoteUndo to undo a removal.
 //
-// RestoreDeleted returns a NotFound fault if history has no such removal of formal content, a Conflict fault
-// with CodeCAS if the configuration exists again, and the errors of Publish.
+// RestoreDeleted returns a NotFound fault if history has no such removal of formal content, a Conflict fault with
+// CodeCAS if the configuration exists again, and the errors of Publish.
 func (s *Service) RestoreDeleted(ctx context.Context, by Actor, key Key, revision uint64, variants bool, note Note) (Outcome, error) {
 	rows, err := s.Queries.HistoryOf(ctx, key, revision)
 	if err != nil {

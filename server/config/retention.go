@@ -14,7 +14,7 @@ type ExpiredHistory struct {
 	BeforeMs int64
 	// Rows is the number of these rows, at most MaxTrim.
 	Rows int64
-	// Kept reports whether some rows are older than the retention by their date but must be kept; see
+	// Kept reports whether some rows must be kept although their date is past the retention period; see
 	// TrimResult.Kept.
 	Kept bool
 }
@@ -24,14 +24,14 @@ type TrimResult struct {
 	Rows int64
 	// BeforeMs is the time before which rows were deleted, 0 if there were none.
 	BeforeMs int64
-	// Kept reports whether some rows are older than the retention by their date but were kept, because the
-	// server has not run for that long since they were written. Possible reasons are that the server was
-	// stopped, that its clock is wrong, or that the rows were imported.
+	// Kept reports whether some rows were kept although their date is past the retention period. This happens if
+	// the server has not been running for the whole period since they were written: for example, the server was
+	// stopped, its clock is wrong, or the rows were imported.
 	Kept bool
 }
 
-// historyAgeInterval is how often the age of the history is recorded while the server runs. A restart loses
-// at most the running time since the last record.
+// historyAgeInterval is how often the age of the history is recorded while the server runs. A restart loses at most
+// the running time since the age was last recorded.
 const historyAgeInterval = time.Hour
 
 // RunRetention trims the history immediately and then at regular intervals until ctx ends. Only the leader

@@ -16,9 +16,9 @@ import (
 
 // If a master key is configured, contents are stored encrypted. A row then has two forms.
 //
-// In the stored form, Content is the encrypted text, and EncryptedDataKey is the name of the data key followed by
-// the client's data key, if any. Commands use this form. So does a State without a keyring, which decides commands
-// for MySQL, because decisions don't need the plaintext.
+// In the stored form, Content is the ciphertext, and EncryptedDataKey is the name of the data key followed by the
+// client's data key, if any. Commands use this form. With MySQL, the State that decides commands also uses it: that
+// State has no keyring, because decisions don't need the plaintext.
 //
 // In the in-memory form, Content is the plaintext, EncryptedDataKey is only the client's key, and Sealing holds the
 // data key.
@@ -29,7 +29,7 @@ import (
 // Sealing describes how an in-memory content is encrypted in storage. The zero value means unencrypted.
 type Sealing struct {
 	Key *secret.DataKey
-	// Plugin means that the stored content is encrypted for the plugin aes, with the key in EncryptedDataKey.
+	// Plugin means that the stored content is encrypted for the aes plugin, with the key in EncryptedDataKey.
 	Plugin bool
 	// Sum is the CRC-32 of the stored text. Scans use it to detect changes by other programs.
 	Sum uint32
@@ -130,7 +130,7 @@ func (d *PublishRequest) forPlugin(current *Item) (clientKey string, content []b
 	if text, ok := aescipher.Encrypt(clientKey, d.Content); ok {
 		return clientKey, text
 	}
-	return clientKey, d.Content // the key of another plugin
+	return clientKey, d.Content // the key belongs to another plugin
 }
 
 // opened returns e in its in-memory form, with the content decrypted.
@@ -271,10 +271,11 @@ func (s *State) openRow(c journal.Change) journal.Change {
 	return c
 }
 
-// maxLockedLogged is the maximum number of rows with a missing key that are reported.
+// maxLockedLogged limits how many rows are reported for having a missing key.
 const maxLockedLogged = 100
 
-// lockedRows counts encrypted rows: n those whose root key is missing, and opened those whose root key is known.
+// lockedRows counts encrypted rows. `n` counts rows whose root key is missing, and `opened` counts rows whose root
+// key is known.
 type lockedRows struct {
 	n, opened int
 	first     Key
@@ -291,8 +292,8 @@ func (l *lockedRows) count(k Key, err error) {
 	}
 }
 
-// CheckKeys returns an Invalid fault (secret.CodeKeyMissing) if encrypted contents were loaded and the database has
-// the root key for none of them. This means that the database was restored without the table of root keys.
+// CheckKeys returns an Invalid fault (secret.CodeKeyMissing) if encrypted contents were loaded but none of their
+// root keys is in the database. This means that the database was restored without the root key table.
 func (s *State) CheckKeys() error {
 	if s.locked.n == 0 || s.locked.opened > 0 {
 		return nil
@@ -324,7 +325,8 @@ type sealer struct {
 
 func (s *Service) sealer() *sealer { return &sealer{s, make(map[Key]*secret.DataKey, 1)} }
 
-// seal returns the stored form of a content of k. If the content must stay unencrypted, it returns its arguments.
+// seal converts a content of the configuration k to its stored form. If the content must stay unencrypted, it
+// returns clientKey and content unchanged.
 func (s *sealer) seal(ctx context.Context, k Key, clientKey string, content []byte) (column string, stored []byte, err error) {
 	if len(clientKey) > secret.MaxClientKey {
 		return clientKey, content, nil
@@ -365,8 +367,8 @@ func (s *sealer) publish(ctx context.Context, p *configpb.Publish) (err error) {
 // sealBytes limits the total size of the contents that one command encrypts.
 const sealBytes = 1 << 20
 
-// seal replaces unencrypted contents with encrypted ones. Contents that have changed since the command was made are
-// skipped: a publish has encrypted them.
+// seal replaces unencrypted contents with encrypted ones. It skips contents that have changed since the command was
+// created, because the publish that changed them also encrypted them.
 func (d *decision) seal(m *configpb.Seal) (out Outcome) {
 	for _, c := range m.Contents {
 		k := keyOf(c.Key)
@@ -474,8 +476,8 @@ func (s *Service) sealContents(ctx context.Context) error {
 	return flush()
 }
 
-// submitSeal submits a command and then sleeps for as long as the command took, so that other writes get their
-// share of the journal.
+// submitSeal submits a command and then sleeps for as long as the command took, so that it doesn't starve other
+// writes.
 func (s *Service) submitSeal(ctx context.Context, m *configpb.Seal) (Outcome, error) {
 	begin := clock.Mono()
 	out, err := s.submit(ctx, KindSeal, m)
@@ -486,7 +488,8 @@ func (s *Service) submitSeal(ctx context.Context, m *configpb.Seal) (Outcome, er
 	return out, err
 }
 
-// SealedCount returns how many current contents are stored encrypted, and how many there are.
+// SealedCount returns the number of current contents that are stored encrypted, and the total number of current
+// contents.
 func (s *Service) SealedCount() (sealed, total int) {
 	s.state.Each(func(_ Key, it *Item) bool {
 		count := func(how Sealing, clientKey string) {

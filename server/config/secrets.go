@@ -87,8 +87,8 @@ func (s *Secrets) HidePair(typ string, before, after []byte, visibleKey string) 
 	return s.service.opts.Secrets.HidePair(t, before, after, visibleKey)
 }
 
-// HideUnchanged hides the secrets in edited that are unchanged from the published content, stored. Set canary if
-// the content belongs to a canary.
+// HideUnchanged hides the secrets in `edited` that are the same as in `stored`, the published content. Set `canary`
+// if the content belongs to a canary.
 func (s *Secrets) HideUnchanged(k Key, canary bool, typ string, edited, stored []byte) []byte {
 	if s.IsSecret(k) {
 		if bytes.Equal(edited, stored) {
@@ -106,8 +106,8 @@ func (s *Secrets) HideUnchanged(k Key, canary bool, typ string, edited, stored [
 // HasHidden reports whether a content has placeholders for secrets.
 func HasHidden(content []byte) bool { return mask.Has(content) }
 
-// formatOf returns the format in which the secrets of a content are searched. Many contents have the type text because
-// their client doesn't send a type.
+// formatOf returns the format to use when scanning a content for secrets. Many contents have the type "text" only
+// because their client doesn't send a type.
 func formatOf(k Key, typ string, content []byte) format.Type {
 	if t := format.Type(typ); t.Valid() && t != format.Text {
 		return t
@@ -158,15 +158,16 @@ func (s *Secrets) HideEntry(e *Entry) *Entry {
 	return &own
 }
 
-// SecretKey returns the key that identifies the secret at a path in comparisons. HidePair reveals all secrets with
-// the same key.
+// SecretKey returns the key for the secret at a path. Comparisons identify secrets by this key, so HidePair reveals
+// all secrets that share it.
 func SecretKey(path string) string { return mask.KeyOf(path) }
 
 // Secret describes one secret in a masked content.
 type Secret = mask.Secret
 
-// HideExcept returns the content of e like HideEntry, but leaves the secret named shown visible. Pass "" to hide
-// all. It also returns the list of secrets, which is empty if the whole content is secret.
+// HideExcept is like HideEntry, but returns only the content and leaves one secret visible. `shown` is the name of
+// that secret; pass "" to hide all. It also returns the list of secrets, which is empty if the whole content is
+// secret.
 func (s *Service) HideExcept(e *Entry, shown string) ([]byte, []Secret) {
 	if e.IsSecret() {
 		return []byte(mask.Placeholder), nil
@@ -323,8 +324,8 @@ func (s *Secrets) Complete(k Key, typ string, content []byte) []byte {
 	return d.Content
 }
 
-// ShownMD5 returns the MD5 of a content of k as the user of ctx may see it. Users who see contents with hidden
-// secrets get a keyed checksum instead, because the real MD5 would let them brute-force a short secret. Equal
+// ShownMD5 returns an MD5 of the configuration k in the form that the user of ctx may see. Users for whom secrets
+// are hidden get a keyed checksum instead, because the real MD5 would let them brute-force a short secret. Equal
 // contents have equal checksums.
 func (s *Secrets) ShownMD5(ctx context.Context, k Key, md5 string) string {
 	if md5 == "" || s.service.opts.SeesMD5s == nil || s.service.opts.SeesMD5s(ctx, k) {
@@ -363,6 +364,6 @@ func (s *Secrets) ExpectedMD5(ctx context.Context, k Key, shown string) string {
 	case shown:
 		return it.Formal.MD5
 	default:
-		return "another" // also if the user has guessed the real one
+		return "another" // no match, even if the user guessed the real MD5
 	}
 }

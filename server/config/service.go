@@ -95,26 +95,27 @@ type Options struct {
 	ReadsSecrets func(context.Context, Key) bool
 	// SeesMD5s reports whether the user who sent a request gets the MD5s of a configuration. Nil means always.
 	SeesMD5s func(context.Context, Key) bool
-	// ChecksumKey returns the key of the checksums that replace MD5s for other users. It is the same on all nodes.
+	// ChecksumKey returns the key for the checksums that users get if they may not see MD5s. It is the same on all
+	// nodes.
 	ChecksumKey func() []byte
 	// OwnSchema, if not nil, reports whether a validation rule uses the schema attribute of a configuration.
 	OwnSchema func(Key) bool
-	// Changed has functions that are called in order for each key whose MD5 changed for any client, after the
-	// change is visible to readers. They run on the goroutine that applies commands, and must not block.
+	// Changed lists callbacks that run in order whenever a key's MD5 changes for any client, after the change is
+	// visible to readers. They run on the goroutine that applies commands, and must not block.
 	Changed []func(key Key, before, after *Item)
 	// Stored is called like Changed, but for every change, even if only attributes changed. It may be nil.
 	Stored func(key Key, before, after *Item)
-	// Unapproved, if not nil, is called before each change that is not part of an approved request. The result
-	// needed reports whether the change requires an approval. If so, the change is rejected with err or, if err is
-	// nil, recorded as an emergency with the returned reason.
+	// Unapproved, if not nil, is called before each change that is not part of an approved request. `needed`
+	// reports whether the change requires an approval. If it does and err is not nil, the change is rejected with
+	// err. If it does and err is nil, the change is recorded as an emergency with the returned reason.
 	Unapproved func(context.Context, Unapproved) (reason string, needed bool, err error)
 	// OnEvent, if not nil, is called for each publish and removal. It runs on the goroutine that applies
 	// commands, and must not block.
 	OnEvent func(Event)
 }
 
-// Quota has the limits for a namespace, a group of the default namespace, and the cluster. Capacity rows
-// override them. Check enables enforcement.
+// Quota holds the limits for a namespace, a group of the default namespace, and the cluster. Capacity rows override
+// them. The Check field enables enforcement.
 type Quota struct {
 	Check     bool
 	Cluster   int64
@@ -220,7 +221,7 @@ func (s *Service) Revision() uint64 { return s.state.Revision() }
 // WriteStats counts write commands by result since the start.
 type WriteStats struct {
 	Published, Removed uint64
-	// Refused counts commands that were invalid or rejected, Failed those whose result is unknown.
+	// Refused counts commands that were invalid or rejected. Failed counts commands whose result is unknown.
 	Refused, Failed uint64
 }
 

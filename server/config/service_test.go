@@ -112,8 +112,8 @@ func TestBatchSkipsSecretsWithoutChecks(t *testing.T) {
 	}
 }
 
-// laggingJournal is a journal that runs first before the next command, to simulate a change that this node hasn't
-// applied yet.
+// laggingJournal is a journal that calls the function `first` before the next command, to simulate a change that
+// this node hasn't applied yet.
 type laggingJournal struct {
 	journal.Journal
 	first func()

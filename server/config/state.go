@@ -31,7 +31,7 @@ type State struct {
 	nextHistory int64
 	databaseIDs bool
 	changed     func(Key, *Item, *Item)
-	stored      func(Key, *Item, *Item) // like changed, but called for every change; nil if not needed
+	stored      func(Key, *Item, *Item) // like `changed`, but for every change; may be nil
 	onEvent     func(Event)
 	sums        sums
 	locked      lockedRows
@@ -65,9 +65,9 @@ type Counters struct {
 // Size implements journal.Change.
 func (Counters) Size() int { return 0 }
 
-// NewState returns an empty state whose IDs start at 1. changed may be nil. It is called on the applying
-// goroutine for each key whose MD5 or rules changed for any client, after the change is visible to readers.
-// It must not block.
+// NewState returns an empty state whose IDs start at 1. The callback `changed` may be nil. It runs on the applying
+// goroutine whenever a key's MD5 or rules change for any client, after the change is visible to readers. It must
+// not block.
 func NewState(changed func(key Key, before, after *Item)) *State {
 	s := &State{
 		seed: maphash.MakeSeed(), nextID: 1, nextHistory: 1, changed: changed,
@@ -79,7 +79,7 @@ func NewState(changed func(key Key, before, after *Item)) *State {
 	return s
 }
 
-// NewPartialState returns a state for rows that the caller loads from a database that assigns the IDs itself.
+// NewPartialState returns a state for a database that assigns row IDs itself. The caller loads the rows it needs.
 // Decide leaves the IDs of new rows at 0.
 func NewPartialState() *State {
 	s := NewState(nil)
@@ -204,7 +204,7 @@ func (s *State) Capacity(namespace, group string) *Capacity {
 	return s.capacity[capacityKey{namespace, group}]
 }
 
-// LoadEntry loads stored formal content without calling the changed callback.
+// LoadEntry loads stored formal content without calling the `changed` callback.
 func (s *State) LoadEntry(e *Entry) {
 	it := s.Get(e.Key)
 	n := &Item{Formal: e}
@@ -214,7 +214,7 @@ func (s *State) LoadEntry(e *Entry) {
 	s.put(e.Key, it, n)
 }
 
-// LoadGray loads a stored canary without calling the changed callback.
+// LoadGray loads a stored canary without calling the `changed` callback.
 func (s *State) LoadGray(g *Gray) {
 	it := s.Get(g.Key)
 	s.put(g.Key, it, withGray(it, g))
@@ -227,8 +227,8 @@ func (s *State) LoadCapacity(c *Capacity) {
 	s.capacity[capacityKey{c.Namespace, c.Group}] = c
 }
 
-// Replace replaces the contents of s with those of loaded and calls the changed callback for each key whose
-// MD5 changed for any client. Only the applying goroutine may call it. loaded must not be used afterwards.
+// Replace replaces the contents of s with those of `loaded`, and calls the `changed` callback for each key whose
+// MD5 changed for any client. Only the applying goroutine may call it. `loaded` must not be used afterwards.
 func (s *State) Replace(loaded journal.Domain) {
 	from := loaded.(*State)
 	if told := s.changed; failpoint.Inject("bug/snapshot-without-wake") != nil {
@@ -255,7 +255,7 @@ func (s *State) Replace(loaded journal.Domain) {
 	s.SetCounters(from.Counters())
 }
 
-// set replaces the item of k and calls the changed callback if the MD5 may differ for any client.
+// set replaces the item of k and calls the `changed` callback if the MD5 may differ for any client.
 func (s *State) set(k Key, it *Item) {
 	before := s.Get(k)
 	s.put(k, before, it)
@@ -330,7 +330,7 @@ func (i *Item) size() int64 {
 	return int64(n)
 }
 
-// differs reports whether before and after may have different MD5s for any client.
+// differs reports whether any client may get a different MD5 from the two items.
 func differs(before, after *Item) bool {
 	if before.MD5For(canary.Client{}) != after.MD5For(canary.Client{}) || before.grayCount() != after.grayCount() {
 		return true

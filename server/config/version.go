@@ -12,14 +12,14 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// ExternalRevision is the revision of content that another program wrote to the database, until this server
-// changes it. Changes by this server have higher revisions. It is not 0, because 0 means that there is no
-// content.
+// ExternalRevision is the revision of content that another program wrote to the database. The content keeps it
+// until this server changes the content, which assigns a higher revision. The value is not 0, because 0 means that
+// there is no content.
 const ExternalRevision = 1
 
-// Offsets for identifying versions that have no unique revision. createdByRow+NID identifies the content that
-// the change of a history row created, replacedByRow+NID the content that it replaced. These numbers are
-// above all revisions and below 2^53, the limit for exact integers in JavaScript.
+// Offsets for identifying versions that have no unique revision. createdByRow+NID identifies the content created by
+// a history row's change. replacedByRow+NID identifies the content replaced by that change. These numbers are above
+// all revisions and below 2^53, the limit for exact integers in JavaScript.
 const (
 	createdByRow  = 1 << 52
 	replacedByRow = 1 << 51
@@ -28,9 +28,9 @@ const (
 	maxRevision = 1 << 50
 )
 
-// At returns the number that identifies the row's change in requests. This is usually the row's revision. If
-// the row has no revision, because another program wrote it, or if another change has the same revision (see
-// Displaced), the number is derived from NID.
+// At returns the number that identifies the row's change in requests. This is usually the row's revision. The
+// number is derived from NID instead if the row has no revision (another program wrote it) or if another change has
+// the same revision (see Displaced).
 func (h *History) At() uint64 {
 	if (h.Revision == 0 || h.Displaced) && h.NID > 0 {
 		return createdByRow + uint64(h.NID)
@@ -38,9 +38,9 @@ func (h *History) At() uint64 {
 	return h.Revision
 }
 
-// HistoryRowID returns the NID from which revision was derived (see History.At), or 0 if it is an ordinary
-// revision. replaced reports whether revision identifies the content that the row's change replaced instead
-// of the content that it created.
+// HistoryRowID returns the NID encoded in a revision number (see History.At), or 0 for an ordinary revision.
+// `replaced` is true if the number identifies the content before the row's change, and false if it identifies the
+// content after it.
 func HistoryRowID(revision uint64) (nid int64, replaced bool) {
 	switch {
 	case revision >= 2*createdByRow:
@@ -99,16 +99,16 @@ func (g *Gray) attributes() Attributes {
 	return Attributes{Type: TypeText, AppName: g.AppName, EncryptedDataKey: g.EncryptedDataKey}
 }
 
-// Versions reads past versions of configurations. A history row has the content before its change, so each
-// version is put together from neighbouring rows and the current content. It is safe for concurrent use.
+// Versions reads past versions of configurations. A history row stores the content before its change, so each
+// version is reconstructed from neighbouring rows and the current content. Versions is safe for concurrent use.
 type Versions struct {
 	state   *State
 	queries Queries
 }
 
-// List returns the changes of a configuration and its canaries, newest first and without contents. For
-// the first page, before is 0; for each further page, it is the last Revision of the previous one. most
-// limits the length of a page, but the changes of one command are never split between pages.
+// List returns the changes of a configuration and its canaries, newest first and without contents. `before` is 0
+// for the first page. For later pages, it is the last Revision of the previous page. `most` limits the length of a
+// page, but the changes of one command are never split between pages.
 //
 // The list includes versions without a history row, which are known only from the current content or from the
 // change that replaced them. If the database can't be read, List returns an Unavailable fault.
@@ -120,7 +120,7 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 		if err != nil {
 			return nil, err
 		}
-		if !known { // before may be a version without a history row
+		if !known { // `before` may refer to a version without a history row
 			_, older, err := vs.unrecorded(ctx, key, earlier)
 			if err != nil {
 				return nil, err
@@ -187,14 +187,13 @@ func (r *Revision) createdVersion(current *Item) Version {
 	return v
 }
 
-// precedes reports whether a later change may have directly replaced the version that the row's change created. was
-// is the revision that the later change replaced, according to its history row. If either revision is unknown (0),
-// the result is true.
+// precedes reports whether a later change may have directly replaced this row's version. `was` is the replaced
+// revision recorded in the later change's history row. If either revision is unknown (0), the result is true.
 func (h *History) precedes(was uint64) bool { return h.Revision == 0 || was == 0 || was == h.Revision }
 
-// createdBy returns the current content if the row's change created it, otherwise nil. newest means that the
-// row is the newest one of its canary or formal content. Rows that another program wrote have no revision, so
-// only the newest one can be matched with the current content.
+// createdBy returns the current content if the row's change created it, otherwise nil. `newest` means that the row
+// is the newest one of its canary or formal content. Rows written by another program have no revision, so only the
+// newest of them can be matched with the current content.
 func (i *Item) createdBy(row *History, newest bool) *Body {
 	switch {
 	case row.Shared && !sameSecond(row.ModifiedMs, i.modifiedMs(row.GrayName)):
@@ -207,11 +206,10 @@ func (i *Item) createdBy(row *History, newest bool) *Body {
 	return nil
 }
 
-// unrecorded returns the versions that have no history row of their own. The result newer belongs
-// above all history rows in the list. It contains current contents that another program wrote, or that were
-// imported after the newest row. The result older belongs below all history rows, and is sorted from new to
-// old. It contains the contents that the oldest known changes replaced, and current contents without any
-// history rows.
+// unrecorded returns the versions that have no history row of their own. `newer` is listed before all history rows.
+// It contains current contents that were written by another program or imported after the newest row. `older` is
+// listed after all history rows, newest first. It contains the contents replaced by the oldest known changes, and
+// current contents without any history rows.
 func (vs *Versions) unrecorded(ctx context.Context, key Key, current *Item) (newer, older []Version, err error) {
 	ends, err := vs.queries.HistoryEnds(ctx, key)
 	if err != nil {
@@ -231,8 +229,8 @@ func (vs *Versions) unrecorded(ctx context.Context, key Key, current *Item) (new
 		case err != nil:
 			return nil, nil, err
 		case i >= 0 && known:
-		// Don't add this version to older: at the end of a page, its revision would make the next page start
-		// at the wrong change.
+		// Don't add this version to `older`: at the end of a page, its revision would make the next page start at
+		// the wrong change.
 		case i >= 0 || known || newest > 0 && newest < v.Revision:
 			newer = append(newer, v)
 		default:
@@ -304,13 +302,12 @@ func (i *Item) versions() []Version {
 	return list
 }
 
-// At returns the version that the change with this revision created, with content and attributes.
-// grayName is the name of the canary, "" for the formal content. The result is nil if the change is unknown,
-// and has Known false if its content is no longer stored. A change without a history row can still be found
-// if its content is the current one or was replaced by a change in history.
+// At returns the version created by the change with this revision, with content and attributes. grayName is the
+// name of the canary, "" for the formal content. The result is nil if the change is unknown. Its Known field is
+// false if the content is no longer stored. A change without a history row can still be found if its content is
+// current or was replaced by a change in the history.
 //
-// At returns an Unavailable fault if the database can't be read or if the configuration changes too
-// often.
+// At returns an Unavailable fault if the database can't be read or if the configuration changes too often.
 func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision uint64) (*Version, error) {
 	if nid, replaced := HistoryRowID(revision); replaced {
 		return vs.Replaced(ctx, key, grayName, createdByRow+uint64(nid))
@@ -367,9 +364,9 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 	return nil, fault.New(fault.Unavailable, "%s changes too often to read it at a single revision; try again", key)
 }
 
-// Replaced returns the version that the change with this revision replaced, with content and attributes.
-// grayName is the name of the canary, "" for the formal content. The result is nil if the change replaced
-// nothing or is not in history. If the database can't be read, Replaced returns an Unavailable fault.
+// Replaced returns the version that was current before the change with this revision, with content and attributes.
+// grayName is the name of the canary, "" for the formal content. The result is nil if the change replaced nothing
+// or is not in history. If the database can't be read, Replaced returns an Unavailable fault.
 func (vs *Versions) Replaced(ctx context.Context, key Key, grayName string, revision uint64) (*Version, error) {
 	row, _, err := vs.rowAt(ctx, key, grayName, revision)
 	if err != nil || row == nil || row.Op == OpInsert {

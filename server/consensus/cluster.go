@@ -19,8 +19,8 @@ type Cluster struct {
 	Stream Stream
 	// AddressOf returns the current raft address of a node.
 	AddressOf func(id string) (address string, ok bool)
-	// Moved reports whether a node previously had another address. Such a node moved with its data and doesn't
-	// replace the node that used its new address before.
+	// Moved reports whether a node previously had another address. Such a node kept its data, so it doesn't count
+	// as a replacement for the previous node at its new address.
 	Moved func(id string) bool
 	// Peers calls the Handlers of other nodes.
 	Peers Peers
@@ -76,8 +76,8 @@ type clusterState struct {
 	net           *transport
 	leaderChanged broadcaster // notifies when the leader may have changed
 
-	leaderless atomic.Pointer[time.Time] // since when no leader is known; nil if there is a leader
-	stuck      atomic.Bool               // this node has stopped applying entries although the leader has more
+	leaderless atomic.Pointer[time.Time] // time when the leader was lost; nil if one is known
+	stuck      atomic.Bool               // not applying entries, although the leader has more
 	removed    atomic.Bool               // this node is no longer a member
 
 	forwarded chan struct{} // semaphore for groups forwarded by other nodes
@@ -251,8 +251,8 @@ func RecoverSingle(cfg Config) (clusterID string, err error) {
 			return "", err
 		}
 	}
-	// Set the new ID first. If the process ends between the two writes, the node is merely separated from the
-	// old members.
+	// Set the new ID first. If the process crashes between the two writes, the only effect is that the node is cut
+	// off from the old members.
 	clusterID = newClusterID()
 	if err := n.log.Set(keyCluster, []byte(clusterID)); err != nil {
 		return "", err

@@ -43,19 +43,19 @@ type Config struct {
 	// SnapshotBytes is how much the log may grow before the database is synced to disk and the log is trimmed.
 	// Default 64 MiB.
 	SnapshotBytes int64
-	// SnapshotEntries is how many entries the log may grow by before the database is synced and the log is
-	// trimmed. Default 200,000.
+	// SnapshotEntries is the number of new log entries after which the database is synced and the log is trimmed.
+	// Default 200,000.
 	SnapshotEntries uint64
 	// TrailingEntries is how many entries a trim keeps for nodes that lag slightly. Default 16.
 	TrailingEntries uint64
 	// TrailingBytes is approximately how much of the log a trim keeps in a cluster, so that lagging nodes don't
 	// need a full snapshot. Default 32 MiB.
 	TrailingBytes uint64
-	// EnqueueTimeout is how long a group of commands may wait until raft accepts it. Default 3 s. In a
-	// cluster it limits the wait for a leader, default 2.5 s.
+	// EnqueueTimeout is how long a group of commands may wait for raft to accept it. Default 3 s. In a cluster, it
+	// limits the wait for a leader and defaults to 2.5 s.
 	EnqueueTimeout time.Duration
 	// ConfirmTimeout is how long a group of commands may take after raft has accepted it. Default 10 s. In a
-	// cluster it limits the total time, default 2.9 s.
+	// cluster, it limits the total time and defaults to 2.9 s.
 	ConfirmTimeout time.Duration
 	// Cluster connects the node to its peers. Default: a single-node group.
 	Cluster *Cluster
@@ -191,7 +191,7 @@ func (n *Node) open() (err error) {
 	n.fsm = &fsm{applier: n.cfg.Applier, database: image, reload: n.cfg.Reload, snaps: n.snaps, log: n.log, fail: n.cfg.Fatal}
 	last := n.snaps.mark()
 	if last != nil && last.Received {
-		// The process ended after it received a snapshot and before it replaced the database with it.
+		// The process stopped after receiving a snapshot but before installing it as the database.
 		if err := n.fsm.replace(*last); err != nil {
 			return err
 		}

@@ -62,8 +62,8 @@ func runChild(dir string) {
 	select {}
 }
 
-// crash runs a child process on dir until it exits, or kills it after it has acknowledged kill commands. It
-// returns the numbers of the acknowledged commands and the child's standard error.
+// crash runs a child process on dir until it exits, or kills it once the number of acknowledged commands reaches
+// `kill`. It returns the numbers of the acknowledged commands and the child's standard error.
 func crash(t *testing.T, dir string, first uint64, kill int, env ...string) (acknowledged []uint64, said string) {
 	t.Helper()
 	child := exec.Command(os.Args[0])

@@ -112,7 +112,7 @@ func TestLogFileIsNotSparse(t *testing.T) {
 	}
 }
 
-// fillDisk simulates a full disk for the log while full is true.
+// fillDisk simulates a full disk for the log while the returned flag is true.
 func fillDisk(s *logStore) (full *atomic.Bool) {
 	full = new(atomic.Bool)
 	full.Store(true)

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// retryPause is the pause before a group that was definitely not written is retried.
+	// retryPause is the delay before retrying a group that was definitely not written.
 	retryPause = 20 * time.Millisecond
 	// maxForwarded is how many forwarded groups may be in flight. Each node has only one in flight, so only a
 	// misbehaving caller reaches this limit. It also limits how many uncommitted entries a log can contain; see
@@ -38,7 +38,7 @@ func (n *Node) commit(ctx context.Context, r *raft.Raft, group []journal.Command
 	var lastErr error
 	for {
 		leaderChange, pause := n.leaderChanged.wait(), time.Duration(0)
-		term := r.CurrentTerm() // read the term before the leader's ID, so that a leader of a later term refuses the group
+		term := r.CurrentTerm() // read the term first, so a later leader refuses the group
 		if leader := n.leaderOf(r); leader != "" {
 			results, err := n.tryCommit(ctx, r, leader, term, group)
 			var no *notWrittenError
@@ -49,7 +49,7 @@ func (n *Node) commit(ctx context.Context, r *raft.Raft, group []journal.Command
 		}
 		since := begin
 		if lostAt := n.leaderless.Load(); pause == 0 && lostAt != nil && lostAt.Before(begin) {
-			since = *lostAt // count from the loss of the leader, so that queued groups don't each wait the full timeout
+			since = *lostAt // count from leader loss, so queued groups share one timeout
 		}
 		left := n.cfg.EnqueueTimeout - elapsed(since)
 		if left <= 0 {
@@ -153,7 +153,7 @@ func (n *Node) tryCommit(ctx context.Context, r *raft.Raft, leader string, term 
 			if err != nil && failpoint.Inject("bug/retry-in-doubt") != nil {
 				return nil, &notWrittenError{err}
 			}
-			lastErr, sent = err, nil // written or unknown: the entries that this node applies will show which
+			lastErr, sent = err, nil // written or unknown; the applied entries will decide
 		case <-ctx.Done():
 			return nil, unknown(errors.Join(lastErr, ctx.Err()))
 		case <-n.done:
@@ -162,7 +162,7 @@ func (n *Node) tryCommit(ctx context.Context, r *raft.Raft, leader string, term 
 	}
 }
 
-// propose appends an entry to the log as leader and returns its index when it is applied. After an error
+// propose appends an entry to the log as leader, waits until it is applied, and returns its index. After an error
 // other than a *notWrittenError, the outcome is unknown.
 func (n *Node) propose(r *raft.Raft, entry []byte) (index uint64, err error) {
 	future := r.Apply(entry, proposeTimeout)
@@ -181,7 +181,7 @@ func (n *Node) propose(r *raft.Raft, entry []byte) (index uint64, err error) {
 type accepted struct {
 	Index uint64 `json:"index,omitempty"`
 	Term  uint64 `json:"term,omitempty"`
-	// Refused is the reason why the group was definitely not written.
+	// Refused, if set, says why the group was refused. It was then definitely not written.
 	Refused string `json:"refused,omitempty"`
 }
 
@@ -243,8 +243,8 @@ func (n *Node) serveApply(ctx context.Context, from string, body []byte) ([]byte
 	return json.Marshal(accepted{Index: index, Term: origin.Term})
 }
 
-// advanceCommitIndex passes the commit index from a leader's response to raft as soon as the log has reached
-// it. Raft would otherwise learn it with the next entry or a few ms later.
+// advanceCommitIndex takes the commit index from a leader's response and passes it to raft as soon as the local log
+// has reached that index. Otherwise raft would only learn it with the next entry or a few ms later.
 func (n *Node) advanceCommitIndex(ctx context.Context, leader string, index, term uint64) {
 	r := n.raft.Load()
 	for {

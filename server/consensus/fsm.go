@@ -15,9 +15,8 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 )
 
-// Database is the SQLite projection of the log, updated after writes are acknowledged. Write, Sync and
-// Replace are never called concurrently, with one exception: Sync may run during Write. Copy may run during
-// Write, too.
+// Database is the SQLite projection of the log, updated after writes are acknowledged. Sync and Copy may run during
+// Write. Apart from that, Write, Sync and Replace are never called concurrently.
 type Database interface {
 	// Write queues the changes of the group at index. Groups arrive in order. It returns immediately unless the
 	// writer is too far behind, in which case it blocks. An error is fatal for the node.
@@ -27,10 +26,10 @@ type Database interface {
 	FailFast()
 	// Written returns the highest index that is visible to queries.
 	Written() uint64
-	// Sync makes all changes up to index durable in the database file. It returns the index that is durable,
-	// which is at least index.
+	// Sync makes all changes up to the given index durable in the database file. It returns the highest durable
+	// index, which may be greater than the requested one.
 	Sync(ctx context.Context, index uint64) (uint64, error)
-	// Copy writes a consistent copy of the database to the new file path and returns the index of its last
+	// Copy writes a consistent copy of the database to a new file at path, and returns the index of the copy's last
 	// entry.
 	Copy(ctx context.Context, path string) (uint64, error)
 	// Verify verifies all checksums in the copy at path, which must not be open.
@@ -55,7 +54,7 @@ type fsm struct {
 
 	applied  atomic.Uint64  // highest index applied in memory and passed to the database
 	term     atomic.Uint64  // term of the last entry applied since the start
-	advanced broadcaster    // notifies when applied or term increases
+	advanced broadcaster    // notifies when `applied` or `term` increases
 	busy     operationTimer // running while the database is written
 	failure  error
 }
@@ -67,7 +66,7 @@ var (
 
 // operationTimer measures how long the current operation of one goroutine has been running.
 type operationTimer struct {
-	since atomic.Int64 // in ns after epoch; 0 if nothing is running
+	since atomic.Int64 // start time in ns after `epoch`; 0 if idle
 }
 
 // epoch is earlier than any start time that an operationTimer stores, so that 0 can mean that nothing is
@@ -91,7 +90,7 @@ func (f *fsm) Apply(l *raft.Log) any {
 		return errStopped
 	}
 	if l.Index <= f.applied.Load() {
-		return nil // already in the database that memory was loaded from
+		return nil // already applied: memory was loaded from the database
 	}
 	results, err := f.apply(l)
 	if err != nil {

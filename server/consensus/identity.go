@@ -23,9 +23,9 @@ const (
 // Lock prevents other processes from using a data folder.
 type Lock struct{ f *os.File }
 
-// LockDir locks the data folder dir, which it creates if it doesn't exist. The lock ends with Unlock or with
-// the process. If another process holds the lock, LockDir returns an Unavailable fault that names the folder
-// and the process.
+// LockDir locks the data folder dir, creating it if necessary. The lock is released by Unlock or when the process
+// exits. If another process holds the lock, LockDir returns an Unavailable fault that names the folder and the
+// process.
 func LockDir(dir string) (*Lock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -103,8 +103,8 @@ func nodeID(dir string, log *logStore) (id string, err error) {
 	return id, nil
 }
 
-// NodeID returns the node ID of a data folder without a log, and creates it if it doesn't exist. The caller
-// must hold the folder's lock.
+// NodeID returns the node ID of a data folder that has no log, and creates the ID if there is none. The caller must
+// hold the folder's lock.
 func NodeID(dir string) (string, error) {
 	path := filepath.Join(dir, nodeFile)
 	b, err := os.ReadFile(path)

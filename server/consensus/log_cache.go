@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// recentBytes is the size limit of the newest entries that a cluster node keeps in memory. Entries that are
-// sent to other nodes or wait to be applied then need no disk reads.
+// recentBytes limits the size of a cluster node's cache of the newest log entries. The cache avoids disk reads for
+// entries that are being sent to other nodes or waiting to be applied.
 const recentBytes = 8 << 20
 
 // recent is a cache of the newest log entries, without gaps. The zero value caches nothing.

@@ -245,7 +245,8 @@ func (s *fileScan) metaAt(offset int64, id uint64) (metaPage, error) {
 	return m, nil
 }
 
-// page reads a page and its overflow pages into the buffer for depth. It also returns the page's offset.
+// page reads a page and its overflow pages into the buffer for the given tree depth. It also returns the page's
+// offset.
 func (s *fileScan) page(id uint64, depth int) ([]byte, int64, error) {
 	at := int64(id) * s.pageSize
 	switch {
@@ -282,7 +283,7 @@ func (s *fileScan) page(id uint64, depth int) ([]byte, int64, error) {
 	return b, at, nil
 }
 
-// read fills b[from:to] with the same range of a page. The page starts at the file offset given by at.
+// read fills b[from:to] with the same range of a page. `at` is the file offset of the page.
 func (s *fileScan) read(b []byte, at, from, to int64) ([]byte, error) {
 	if int64(cap(b)) < to {
 		b = append(make([]byte, 0, to), b[:min(int64(len(b)), from)]...)
@@ -297,8 +298,8 @@ func (s *fileScan) read(b []byte, at, from, to int64) ([]byte, error) {
 	return b, nil
 }
 
-// tree walks the pages under root and calls the callback for every element, with the file offset of its
-// value. Keys must be at least low and below high, and every element must have exactly the given flags.
+// tree walks the pages under root and calls the callback for every element, with the file offset of its value. Keys
+// must be in the range [low, high), and every element must have exactly the given flags.
 func (s *fileScan) tree(root uint64, depth int, low, high []byte, flags uint32, each func(key, value []byte, at int64) error) error {
 	b, at, err := s.page(root, depth)
 	if err != nil {
@@ -327,9 +328,8 @@ func (s *fileScan) tree(root uint64, depth int, low, high []byte, flags uint32, 
 	return nil
 }
 
-// elements parses the page b, which starts at the file offset given by at, and returns how many bytes are in
-// use. It calls the callback for every element. For a branch page, the value is nil, and next returns the
-// following key.
+// elements parses the page b at file offset `at`, and returns how many bytes are in use. It calls the callback for
+// every element. For a branch page, the value is nil, and the callback's `next` argument returns the following key.
 func (s *fileScan) elements(b []byte, at int64, low, high []byte,
 	each func(key, value, elem []byte, next func() []byte, off int64) error) (int, error) {
 	leaf := byteOrder.Uint16(b[8:]) == boltLeaf
@@ -345,7 +345,7 @@ func (s *fileScan) elements(b []byte, at int64, low, high []byte,
 	if pos > len(b) {
 		return 0, s.damage(at, "a page of %d bytes claims to have %d elements", len(b), count)
 	}
-	// keyAt returns the key and value of element i and the position after them. ok is false if they don't start
+	// keyAt returns the key and value of element i and the offset where they end. ok is false if they don't start
 	// at pos.
 	keyAt := func(i, pos int) (key, value []byte, end int, ok bool) {
 		start := pageHeader + i*size
@@ -382,7 +382,7 @@ func (s *fileScan) elements(b []byte, at int64, low, high []byte,
 			if k, _, _, ok := keyAt(i+1, end); ok {
 				return k
 			}
-			return []byte{} // the next element is invalid; no key is below this limit, so the child is rejected
+			return []byte{} // next element is invalid; an empty limit rejects the child
 		}
 		start := pageHeader + i*size
 		if err := each(key, value, b[start:start+size], next, at+int64(pos+len(key))); err != nil {

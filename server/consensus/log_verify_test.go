@@ -101,8 +101,8 @@ func usedPages(t testing.TB, s *logStore) []byte {
 	return b
 }
 
-// check opens the mutated file b. Either it is rejected with the file name and an offset, or it has all
-// expected contents and accepts further writes.
+// check opens the mutated file b. The file must either be rejected with its name and an offset, or have all
+// expected contents and accept further writes.
 func (c *sample) check(dir string, b []byte) (refused bool, err error) {
 	path := filepath.Join(dir, logFile)
 	if err := os.WriteFile(path, b, 0o600); err != nil {

@@ -14,9 +14,9 @@ import (
 	"github.com/nacre-server/nacre/server/clock"
 )
 
-// logger writes raft's log lines to slog at lower levels. Raft's warnings, such as missed heartbeats and
-// elections, are part of normal operation, and the node itself logs fatal errors. Raft's errors become
-// warnings, logged at most once per message and warningInterval.
+// logger writes raft's log lines to slog with reduced severity. Raft's warnings, such as missed heartbeats and
+// elections, are part of normal operation, and the node itself logs fatal errors. Raft's errors become warnings,
+// and each message is logged at most once per warningInterval.
 type logger struct {
 	to         *slog.Logger
 	name       string

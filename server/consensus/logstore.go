@@ -40,12 +40,12 @@ const (
 	maxReusedBuffer = 8 << 20
 )
 
-// logStore is raft's log and stable store in one bbolt file. Each record has a checksum, and a tail record
-// covers the whole file. Data is durable when a write returns without an error. A failed write ends the node
-// (fail), because the state on disk is then unknown. Only a full disk is not fatal, because space is allocated
-// before each transaction.
+// logStore is raft's log and stable store in one bbolt file. Each record has a checksum, and a tail record covers
+// the whole file. Data is durable when a write returns without an error. A failed write stops the node (see the
+// field `fail`), because the state on disk is then unknown. A full disk is the exception: it is not fatal, because
+// space is allocated before each transaction.
 //
-// It is safe for concurrent use. Writes are serialized, and reads don't wait for them.
+// The store is safe for concurrent use. Writes are serialized, and reads don't wait for them.
 type logStore struct {
 	path  string
 	clock clock.Clock
@@ -69,14 +69,14 @@ type logStore struct {
 	failure            atomic.Pointer[error]
 	durable            atomic.Uint64 // the database is durable up to this index and doesn't need older log entries
 	bytesSinceSnapshot atomic.Uint64 // bytes of records stored since the last snapshot
-	growth             chan struct{} // has an element if bytesSinceSnapshot grew; capacity 1
+	growth             chan struct{} // signals that bytesSinceSnapshot grew; capacity 1
 	stored             broadcaster   // notifies when entries are stored
 	recent             recent        // empty for a standalone node
 
 	syncs, writes, syncNanos atomic.Uint64
 
 	busy operationTimer // running during a write
-	// transfers holds the indexes at which other nodes continue with the log after a snapshot.
+	// transfers holds the log indexes at which other nodes will resume replication after receiving a snapshot.
 	transfers transferStarts
 
 	values sync.Map // string → []byte: cache of the whole stable store
@@ -202,7 +202,7 @@ func createLog(path string) (err error) {
 	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
-// writeZeros fills f with zeros between the offsets from and size and syncs it.
+// writeZeros fills f with zeros in the range [from, size) and syncs it.
 func writeZeros(f *os.File, from, size int64) error {
 	zeros := make([]byte, 1<<20)
 	for from < size {
@@ -251,7 +251,7 @@ func (s *logStore) LastIndex() (uint64, error) { return s.tail.Load().last, nil 
 // bytes returns the total size of all records.
 func (s *logStore) bytes() uint64 { return s.tail.Load().bytes }
 
-// GetLog reads an entry into l. A damaged entry ends the node.
+// GetLog reads an entry into l. A damaged entry stops the node.
 func (s *logStore) GetLog(index uint64, l *raft.Log) error {
 	if t := s.tail.Load(); index < t.first || index > t.last || t.first == 0 {
 		return raft.ErrLogNotFound
@@ -302,16 +302,16 @@ func (s *logStore) damagedEntry(index uint64, err error) error {
 	return fmt.Errorf("%s is damaged at entry %d: %w; %s", s.path, index, err, recoveryHint)
 }
 
-// failWith ends the node. All later writes fail.
+// failWith stops the node. All later writes fail.
 func (s *logStore) failWith(err error) {
 	if s.failure.CompareAndSwap(nil, &err) && s.fail != nil {
 		s.fail(err)
 	}
 }
 
-// update runs the callback in a transaction and stores the tail that the callback has updated. Both are
-// durable when update returns. space is approximately how many bytes of the file the transaction needs. The
-// caller must hold mu.
+// update runs the callback in a transaction and stores the tail as updated by the callback. Both are durable when
+// update returns. `space` is the approximate number of bytes that the transaction needs in the file. The caller
+// must hold mu.
 func (s *logStore) update(space int, change func(tx *bbolt.Tx, t *tail) error) error {
 	if dead := s.failure.Load(); dead != nil {
 		return *dead
@@ -484,9 +484,9 @@ func (s *logStore) setDurable(index uint64) {
 	}
 }
 
-// DeleteRange deletes the entries from low to high, which must be at the start or end of the log. At the
-// start, it keeps entries that are not durable in the database yet. It uses small transactions, so that
-// writes can continue in between. The log has no gaps after any of these transactions.
+// DeleteRange deletes the entries in the range [low, high], which must be at the start or end of the log. At the
+// start, it keeps entries that are not durable in the database yet. It uses small transactions, so that writes can
+// continue in between. The log has no gaps after any of these transactions.
 func (s *logStore) DeleteRange(low, high uint64) error {
 	t := s.tail.Load()
 	if t.first == 0 || high < t.first || low > t.last || low > high {
@@ -507,8 +507,8 @@ func (s *logStore) DeleteRange(low, high uint64) error {
 	if high < t.last {
 		return fmt.Errorf("entries %d to %d are in the middle of the log", low, high)
 	}
-	// Raft deletes entries that a new leader replaces and then stores the new ones. It can't handle a full disk
-	// in between, so allocate the space first.
+	// When a new leader overwrites entries, raft deletes the old ones and then stores the new ones. It can't handle
+	// a full disk in between, so allocate the space first.
 	s.mu.Lock()
 	err := s.makeRoom(growthStep)
 	s.mu.Unlock()
@@ -524,9 +524,9 @@ func (s *logStore) DeleteRange(low, high uint64) error {
 	}
 }
 
-// trimmableTo returns the index up to which the start of the log can be deleted, at most high. If a snapshot
-// replaces the whole log, all entries can be deleted. Otherwise, entries that other nodes still need are
-// kept, unless the log has become too large.
+// trimmableTo returns the highest index up to which the log can be trimmed, capped at `high`. If a snapshot
+// replaces the whole log, all entries can be deleted. Otherwise, entries that other nodes still need are kept,
+// unless the log has become too large.
 func (s *logStore) trimmableTo(t *tail, high uint64) uint64 {
 	if high >= t.last {
 		return t.last
@@ -540,8 +540,8 @@ func (s *logStore) trimmableTo(t *tail, high uint64) uint64 {
 	return high
 }
 
-// deleteBatch deletes a batch of entries from the range that the callback returns, starting at its end if
-// backwards is set. done reports whether the whole range is deleted.
+// deleteBatch deletes a batch of entries from the range that the callback returns. If `backwards` is true, it
+// starts at the end of the range. `done` reports whether the whole range is deleted.
 func (s *logStore) deleteBatch(which func(*tail) (low, high uint64), backwards bool) (done bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

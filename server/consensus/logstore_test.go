@@ -69,7 +69,7 @@ func sameEntry(a, b *raft.Log) error {
 	return nil
 }
 
-// sameLog checks that s contains exactly the entries in want, starting at index first.
+// sameLog checks that s contains exactly the entries in `want`, starting at index `first`.
 func sameLog(s *logStore, first uint64, want []*raft.Log) error {
 	gotFirst, _ := s.FirstIndex()
 	gotLast, _ := s.LastIndex()

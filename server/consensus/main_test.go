@@ -39,8 +39,8 @@ type change struct{ id uint64 }
 
 func (change) Size() int { return 0 }
 
-// ledger is a fake applier and database. Both record the command numbers in order. The database saves them to
-// a file on Sync and after every lag writes.
+// ledger is a fake applier and database. Both record the command numbers in order. The database saves them to a
+// file on Sync and after every `lag` writes.
 type ledger struct {
 	path string
 	// lag is the number of writes after which the file is saved without a Sync. If it is 0, only Sync saves
@@ -287,7 +287,7 @@ func start(t testing.TB, dir string, adjust func(*Config)) *running {
 	return r
 }
 
-// repetitions returns times, or a quarter of it with -short, which is used with the slow race detector.
+// repetitions returns the given count, or a quarter of it with -short. Runs with the slow race detector use -short.
 func repetitions(times int) int {
 	if testing.Short() {
 		return times / 4

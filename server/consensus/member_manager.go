@@ -25,7 +25,7 @@ const (
 	// replacedMemberTimeout is how long a node must be unreachable before it is removed because another member
 	// uses its address.
 	replacedMemberTimeout = 10 * time.Second
-	// replacedByNewTimeout applies instead of replacedMemberTimeout if the other member is new: it joined with
+	// replacedByNewTimeout applies instead of replacedMemberTimeout if the replacing member is new: it joined with
 	// an empty folder and did not move from another address.
 	replacedByNewTimeout = 2 * time.Second
 )
@@ -40,7 +40,7 @@ type memberManager struct {
 type peerState struct {
 	Last    uint64 `json:"last"`            // last entry in its log
 	Applied uint64 `json:"applied"`         // last entry applied in memory
-	Writes  uint64 `json:"writes"`          // number of the last durable write of its log
+	Writes  uint64 `json:"writes"`          // sequence number of its last durable log write
 	Hangs   bool   `json:"hangs,omitempty"` // its disk is not responding
 }
 
@@ -48,8 +48,8 @@ type peerState struct {
 type peer struct {
 	state          peerState
 	lastAnswer     time.Time // time of its last answer
-	reachableSince time.Time // since when it has answered every request
-	firstContact   time.Time // time of the first request; if lastAnswer is zero, it has been unreachable since then
+	reachableSince time.Time // start of its current run of answered requests
+	firstContact   time.Time // first request; start of the outage if lastAnswer is zero
 	newVoter       bool      // it became a voter while this node was the leader
 }
 
@@ -59,8 +59,8 @@ type peers struct {
 	known map[string]peer
 	// addresses are the last known addresses of members.
 	addresses map[string]string
-	// seen is the highest reported number of durable writes per node, including this one. A node with fewer
-	// writes was restored from an older copy, and has lost acknowledged writes and its votes.
+	// `seen` holds the highest number of durable writes reported for each node, including this one. A node that now
+	// has fewer writes was restored from an older copy, and has lost acknowledged writes and its votes.
 	seen map[string]uint64
 }
 
@@ -71,7 +71,7 @@ func (p *peers) get(id string) (peer, bool) {
 	return known, ok && !known.lastAnswer.IsZero()
 }
 
-// merge adds the received numbers to seen. For each node, it keeps the higher number.
+// merge adds the received write counts to p.seen, keeping the higher count for each node.
 func (p *peers) merge(seen map[string]uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -94,7 +94,8 @@ func (m *memberManager) serveState(_ context.Context, _ string, body []byte) ([]
 	m.peers.merge(s.Seen)
 	t := m.node.log.tail.Load()
 	if seen := s.Seen[m.node.id]; seen > t.tx {
-		// checkLogNotRolledBack missed this at startup, because no node that knew the higher number answered.
+		// checkLogNotRolledBack missed this at startup, because none of the nodes that answered knew the higher
+		// write count.
 		err := m.staleLogError(seen, t.tx)
 		m.node.cfg.Fatal(err)
 		return nil, fault.Wrap(fault.Conflict, err, "%v", err)
@@ -102,15 +103,17 @@ func (m *memberManager) serveState(_ context.Context, _ string, body []byte) ([]
 	return json.Marshal(peerState{Last: t.last, Applied: m.node.AppliedIndex(), Writes: t.tx, Hangs: m.node.diskHangs()})
 }
 
-// serveSeen returns how many durable writes of the calling node this node has seen. Starting nodes call it.
+// serveSeen returns the highest number of durable writes that this node has seen for the calling node. Nodes call
+// it at startup.
 func (m *memberManager) serveSeen(_ context.Context, from string, _ []byte) ([]byte, error) {
 	m.peers.mu.Lock()
 	defer m.peers.mu.Unlock()
 	return json.Marshal(peerState{Writes: m.peers.seen[from]})
 }
 
-// checkLogNotRolledBack asks the other members, before raft starts, whether they have seen more durable
-// writes of this node than its log contains. It only considers members that answer in time.
+// checkLogNotRolledBack detects a log that was restored from an older copy. Before raft starts, it asks the other
+// members for this node's durable write count and checks whether any reports more writes than the log contains. It
+// only considers members that answer in time.
 func (m *memberManager) checkLogNotRolledBack(ctx context.Context, members []raft.Server) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -271,7 +274,7 @@ func (m *memberManager) addressOf(id string) string {
 // the unreachable node is kept, because it may only be down.
 func (m *memberManager) removeReplaced(ctx context.Context, r *raft.Raft) {
 	members := m.node.configuration()
-	timeouts := map[string]time.Duration{} // address of a reachable member → how long the previous node at that address must be unreachable
+	timeouts := map[string]time.Duration{} // address → timeout for the previous node at that address
 	for _, s := range members {
 		// Only peers are considered, because this node doesn't know whether it has moved. If it replaced a node,
 		// the next leader removes that node.

@@ -25,10 +25,10 @@ type network struct {
 	cuts  map[[2]string]bool
 	// calls counts the started calls by method.
 	calls map[string]int
-	// on, if set, runs before a call's handler and again after it, with answered set. An error fails the
-	// call.
+	// `on` is an optional hook that runs before and after a call's handler. `answered` is true the second time. An
+	// error fails the call.
 	on func(from, to, method string, answered bool) error
-	// big is the size of the largest request body so far.
+	// `big` is the size of the largest request body so far.
 	big atomic.Int64
 }
 
@@ -36,7 +36,7 @@ func newNetwork() *network {
 	return &network{where: map[string]string{}, moved: map[string]bool{}, up: map[string]map[string]Handler{}, cuts: map[[2]string]bool{}, calls: map[string]int{}}
 }
 
-// cut cuts or heals the direction from one node to another.
+// cut breaks or restores the one-way link from one node to another.
 func (w *network) cut(from, to string, off bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -58,7 +58,7 @@ func (w *network) isCut(from, to string) bool {
 	return w.cuts[[2]string{from, to}]
 }
 
-// hold blocks while the direction is cut, or until stop returns an error.
+// hold blocks while the one-way link is cut, or until the callback `stop` returns an error.
 func (w *network) hold(from, to string, stop func() error) error {
 	for w.isCut(from, to) {
 		if err := stop(); err != nil {
@@ -76,7 +76,7 @@ func (w *network) addressOf(id string) (string, bool) {
 	return address, ok
 }
 
-// movedFor returns hasMoved from the view of node self, which never reports itself as moved.
+// movedFor returns a variant of hasMoved for the node `self`. A node never reports itself as moved.
 func (w *network) movedFor(self string) func(string) bool {
 	return func(id string) bool { return id != self && w.hasMoved(id) }
 }

@@ -73,7 +73,7 @@ func TestOneWayPartitionCausesNoElection(t *testing.T) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-// cutOneWay temporarily cuts the link from the leader to a follower or, if back is set, the reverse link. It
+// cutOneWay temporarily cuts the link from the leader to a follower or, if `back` is true, the reverse link. It
 // returns an error if that caused an election.
 func (c *testCluster) cutOneWay(w *writers, back bool) error {
 	c.t.Helper()
@@ -167,8 +167,8 @@ func TestStrongReadSeesAllAcknowledgedWrites(t *testing.T) {
 	}
 }
 
-// A paused leader may read buffered responses from before another node was elected. It must not take them as
-// proof that it is still the leader.
+// After a pause, a leader may read buffered responses that predate the election of another node. It must not take
+// them as proof that it is still the leader.
 func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, useProductionTimeouts)

@@ -46,8 +46,8 @@ type pendingGroups struct {
 type pendingGroup struct {
 	origin journal.Origin
 	done   chan struct{} // closed when one of the fields below is set
-	// results are the results of the applied group. void is set if the entry was logged in a different term than
-	// the one in its origin and was therefore not applied. skipped is set if the entry may be part of a received
+	// `results` holds the results of the applied group. `void` is set if the entry was not applied because it was
+	// logged in a different term than its origin specifies. `skipped` is set if the entry may be part of a received
 	// snapshot, so its outcome is unknown.
 	results       []journal.Result
 	void, skipped bool

@@ -54,7 +54,7 @@ type readIndexer struct {
 
 	mu        sync.Mutex
 	next      *round        // nil if no read is waiting
-	requested chan struct{} // has an element if next is set
+	requested chan struct{} // signaled when `next` is set
 }
 
 // A round obtains the read index once, for all reads that began before the round started.
@@ -224,7 +224,7 @@ func (ri *readIndexer) confirmsTerm(ctx context.Context, id string, term uint64)
 	return nil
 }
 
-// serveTerm returns this node's term, which is never lower than a term in which it has voted.
+// serveTerm returns this node's current term. It is at least as high as any term in which the node has voted.
 func (ri *readIndexer) serveTerm(context.Context, string, []byte) ([]byte, error) {
 	r := ri.node.raft.Load()
 	if r == nil {

@@ -79,8 +79,8 @@ func (n *Node) startClustered(ctx context.Context) (*raft.Raft, error) {
 	c.MaxAppendEntries = clusterAppend
 	c.TrailingLogs = max(c.TrailingLogs, minTrailing)
 	c.ShutdownOnRemove = false
-	// Only term 1 can come from an interrupted bootstrap. A higher term may come from a vote, which a node can
-	// cast before it has members.
+	// An interrupted bootstrap always leaves the term at 1. A higher term may come from a vote, which a node can
+	// cast before it knows any members.
 	if term, err := n.log.GetUint64(keyTerm); err != nil {
 		return nil, err
 	} else if term == 1 {
@@ -140,9 +140,9 @@ func (n *Node) watch(ctx context.Context, r *raft.Raft) {
 	}
 }
 
-// commitTermMarker commits an empty entry that every node applies, so that all of them see the new term.
-// Raft's own no-op entry is not passed to the FSM. commitTermMarker retries while this node is the leader in
-// that term, because strongly consistent reads can't complete before it succeeds.
+// commitTermMarker commits an empty entry so that every node's FSM sees the new term; raft's own no-op entry is not
+// passed to the FSM. It retries while this node is the leader in that term, because strongly consistent reads can't
+// complete until the entry is committed.
 func (n *Node) commitTermMarker(ctx context.Context, r *raft.Raft) {
 	term := r.CurrentTerm()
 	entry := journal.EncodeEntry(journal.Origin{Node: n.id, Run: n.pendingGroups.run, Term: term}, nil)

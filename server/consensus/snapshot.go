@@ -38,11 +38,11 @@ type mark struct {
 	Term          uint64 `json:"term"`
 	Configuration []byte `json:"configuration"` // in raft's encoding
 	ConfigIndex   uint64 `json:"configIndex"`
-	// DatabaseIndex is the index up to which the database was durable, or the index of a received copy. It can
-	// be lower than Index, if the entries in between change nothing, or higher.
+	// DatabaseIndex is the index up to which the database was durable, or the index of a received copy. It can be
+	// higher than Index. It can also be lower, if the entries in between change nothing.
 	DatabaseIndex uint64 `json:"image"`
-	// AtMs is when this node started the snapshot, in ms since 1970. It is 0 in marks written by versions
-	// without this field.
+	// AtMs is when this node started the snapshot, in Unix milliseconds. It is 0 in marks written by older Nacre
+	// versions.
 	AtMs int64 `json:"at,omitempty"`
 	// Received means that the state is in the file named ID and has not replaced the database yet.
 	Received bool `json:"received,omitempty"`
@@ -216,7 +216,7 @@ type reader struct {
 // Close closes the snapshot. It can be called more than once.
 func (r *reader) Close() error { return r.close() }
 
-// lazyReader reads the bytes returned by its make function, which it calls at the first read.
+// lazyReader calls its `make` function on the first read and serves the bytes that it returns.
 type lazyReader struct {
 	make func() []byte
 	r    *bytes.Reader

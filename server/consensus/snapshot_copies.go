@@ -30,9 +30,9 @@ func nextPause(pause time.Duration) time.Duration {
 	return min(max(2*pause, firstCopyPause), maxCopyPause)
 }
 
-// transferStarts are the log indexes at which nodes continue after the snapshots being sent to them. An index
-// is recorded before the copy is made. If the log were trimmed beyond such an index in the meantime, the node
-// would need another snapshot, and so on forever.
+// transferStarts records, for each snapshot being sent, the log index at which the receiver will resume. The index
+// is recorded before the database is copied. If the log were trimmed past it in the meantime, the receiver would
+// need another snapshot, and this could repeat forever.
 type transferStarts struct {
 	mu  sync.Mutex
 	all []*transferStart
@@ -43,8 +43,8 @@ type transferStart struct {
 	ended time.Time // zero until the snapshot has been sent
 }
 
-// at registers a transfer whose receiver will continue at index. The caller must call end when the snapshot
-// has been sent or has failed.
+// at registers a transfer whose receiver will resume at index. The caller must call `end` when the snapshot has
+// been sent or has failed.
 func (s *transferStarts) at(index uint64) (end func()) {
 	b := &transferStart{index: index}
 	s.mu.Lock()

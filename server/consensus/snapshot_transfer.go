@@ -30,8 +30,8 @@ const (
 	chunkRetryInterval = 500 * time.Millisecond
 	// restoreTimeout is how long a node may take to load the received snapshot.
 	restoreTimeout = 5 * time.Minute
-	// transferIdleTimeout is how long a transfer must be idle before a node that is not the known leader may
-	// replace it.
+	// transferIdleTimeout is how long a transfer must be idle before a sender other than the known leader may
+	// replace it with a new one.
 	transferIdleTimeout = 15 * time.Second
 	// transferDataTTL is how long the data of an idle transfer is kept.
 	transferDataTTL = 2 * time.Minute
@@ -203,7 +203,7 @@ type incoming struct {
 	from     string
 	transfer uint64
 	request  *raft.InstallSnapshotRequest
-	file     *os.File // nil if there is none
+	file     *os.File // nil if no transfer is in progress
 	size     uint64
 	at       time.Time // time of the last chunk
 	answer   []byte    // raft's response, once raft has the snapshot

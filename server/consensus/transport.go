@@ -39,7 +39,7 @@ type Peers interface {
 	Call(ctx context.Context, to, method string, body []byte) ([]byte, error)
 }
 
-// Handler handles calls from other nodes. from is the authenticated ID of the caller. The handler may retain
+// Handler handles calls from other nodes. `from` is the authenticated ID of the caller. The handler may retain
 // body.
 type Handler = func(ctx context.Context, from string, body []byte) ([]byte, error)
 

@@ -47,9 +47,9 @@ func sumsOf(versions []naming.Version) []uint64 {
 	return sums
 }
 
-// compare compares this node's list of a run's clients with the list of another node. It fetches clients that
-// are missing or out of date here, and returns their number. peer is the other node. The
-// parameters node and incarnation identify the run; incarnation 0 means the latest known run.
+// compare compares this node's list of a run's clients with the list on peer. It fetches the clients that are
+// missing or stale here, and returns how many it fetched. `node` and `incarnation` identify the run; incarnation 0
+// means the latest known run.
 func (s *Sync) compare(ctx context.Context, peer, node string, incarnation uint64) (fetched int, err error) {
 	src := s.cfg.Source
 	for range maxRounds {
@@ -144,7 +144,7 @@ func (s *Sync) announceRun(ctx context.Context) {
 	all.Wait()
 }
 
-// holders announces this run to a node. It returns the runs whose clients that node knows.
+// holders announces this node's run to peer. It returns the runs for which peer has clients.
 func (s *Sync) holders(ctx context.Context, peer string) (*distropb.Holders, error) {
 	out := new(distropb.Holders)
 	return out, s.call(ctx, peer, methodHolders, &distropb.Holders{Runs: []*distropb.Run{s.run()}}, out)
@@ -155,9 +155,9 @@ func (s *Sync) run() *distropb.Run {
 	return &distropb.Run{Node: s.cfg.Members.Self(), Incarnation: s.cfg.Source.Incarnation()}
 }
 
-// load fetches all clients that the other nodes know. It returns when it has everything from a node that is
-// not starting itself, when no other node is up, or after LoadTimeout. If all other nodes are starting, each of
-// them may know only some clients, so load fetches from all of them.
+// load fetches all clients known to the other nodes. It returns once it has fetched everything from a node that has
+// finished starting, when no other node is up, or after LoadTimeout. If all other nodes are still starting, each
+// may know only some clients, so load fetches from all of them.
 func (s *Sync) load(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.LoadTimeout)
 	defer cancel()

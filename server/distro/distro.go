@@ -45,7 +45,7 @@ type Members interface {
 	Changed() <-chan struct{}
 }
 
-// Source has the clients to replicate. naming.Copies implements it and documents its methods.
+// Source provides the clients to replicate. naming.Copies implements it and documents its methods.
 type Source interface {
 	Wake() <-chan struct{}
 	Changed() []naming.ClientChange
@@ -64,8 +64,8 @@ type Source interface {
 	RebalanceClients(compared func(node string) int) (taken, left int)
 }
 
-// ForwardHandler handles the requests of HTTP heartbeat clients that other nodes forward to this node,
-// because it owns these clients. naming.HTTPClients implements it.
+// ForwardHandler handles requests from HTTP heartbeat clients that this node owns, when another node forwards them
+// here. naming.HTTPClients implements it.
 type ForwardHandler interface {
 	HandleForwarded(*namingpb.Asked) *namingpb.Answered
 }
@@ -92,7 +92,7 @@ type Config struct {
 	// LoadTimeout is how long a starting node waits for data from nodes that are up but do not respond. Default
 	// 10 s.
 	LoadTimeout time.Duration
-	// MaxBytes is the maximum size of a message, without a few hundred bytes of overhead. Default 900 KiB.
+	// MaxBytes is the maximum size of a message, not counting a few hundred bytes of overhead. Default 900 KiB.
 	MaxBytes int
 }
 
@@ -218,7 +218,7 @@ func (s *Sync) eachPeer(f func(*peer)) {
 	}
 }
 
-// alive returns the nodes that are up. The value is false for this node, and true for all others.
+// alive returns the nodes that are up as map keys. The map value is false for this node and true for all others.
 func (s *Sync) alive() map[string]bool {
 	list := make(map[string]bool)
 	for _, id := range s.cfg.Members.Alive() {

@@ -422,7 +422,8 @@ func TestMessagesStayWithinSizeLimit(t *testing.T) {
 	})
 }
 
-// startHeartbeats sends one heartbeat for each of 20 clients, in the background, to the node chosen by home.
+// startHeartbeats sends one heartbeat for each of 20 clients in the background. `home` picks the node for each
+// client.
 func (g *testCluster) startHeartbeats(k naming.Key, home func(n int) string) {
 	for n := range 20 {
 		w := g.nodes[home(n)]
@@ -434,8 +435,8 @@ func (g *testCluster) startHeartbeats(k naming.Key, home func(n int) string) {
 	}
 }
 
-// runAndCheck sends heartbeats every two seconds for the given number of seconds, and runs the scheduled
-// events at their second. It fails if a node selected by shown is ever missing an instance.
+// runAndCheck sends heartbeats every two seconds for the given number of seconds, and runs each event in `happens`
+// at its scheduled second. It fails if a node selected by `shown` is ever missing an instance.
 func (g *testCluster) runAndCheck(k naming.Key, seconds int, home func(n int) string, happens map[int]func(), shown func(id string) bool) {
 	g.t.Helper()
 	all := ""

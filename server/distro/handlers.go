@@ -115,10 +115,9 @@ func (s *Sync) handleFetch(_ context.Context, _ string, body []byte) ([]byte, er
 	return proto.Marshal(out)
 }
 
-// handleHolders returns the runs whose clients this node knows, beginning with its own run. Only a starting
-// node sends this request. The request contains the new run of the starting node, which marks the earlier
-// runs of that node as ended. Otherwise, the starting node could get back clients that have since moved to
-// another node and disconnected there.
+// handleHolders returns the runs for which this node has clients, its own run first. Only a starting node sends
+// this request. The request carries the sender's new run, which marks the sender's earlier runs as ended.
+// Otherwise, the sender could get back clients that have since moved to another node and disconnected there.
 func (s *Sync) handleHolders(_ context.Context, from string, body []byte) ([]byte, error) {
 	m := new(distropb.Holders)
 	if err := proto.Unmarshal(body, m); err != nil {
@@ -160,8 +159,8 @@ func (s *Sync) Others() []string {
 // then don't have to wait for the timeout.
 const muteDuration = time.Second
 
-// Forward implements naming.Owners. After a failed call, it returns an Unavailable fault for each request to the
-// same node, for muteDuration.
+// Forward implements naming.Owners. After a call to a node fails, requests to that node return an Unavailable fault
+// for muteDuration.
 func (s *Sync) Forward(ctx context.Context, node string, q *namingpb.Asked) (*namingpb.Answered, error) {
 	s.mu.Lock()
 	muted := clock.Mono().Before(s.mutedUntil[node])

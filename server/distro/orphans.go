@@ -27,9 +27,9 @@ const (
 	maxOrphanProbes = 256
 )
 
-// probeOrphans regularly checks which clients of nodes that are down are alive, until ctx ends. A client may
-// need half a minute to register on another node, so its instances are kept while they respond. Instances
-// that stopped together with the node must disappear sooner.
+// probeOrphans periodically probes orphans (clients whose node is down) until ctx ends. A client may need half a
+// minute to register on another node, so its instances are kept while they respond. Instances that went down with
+// the node must be removed sooner.
 func (s *Sync) probeOrphans(ctx context.Context) {
 	for pause(ctx, probeOrphansInterval) {
 		var probes sync.WaitGroup
@@ -47,8 +47,8 @@ func (s *Sync) probeOrphans(ctx context.Context) {
 	}
 }
 
-// isAlive reports whether a client may be alive. This is so if one of its instances responds, or if none of
-// them can be checked. An instance that doesn't respond is tried twice, because a packet may have been lost.
+// isAlive reports whether a client may be alive: either one of its instances responds, or none of them can be
+// probed. An instance that doesn't respond is tried twice, because a packet may have been lost.
 func (s *Sync) isAlive(ctx context.Context, o naming.Orphan) bool {
 	unreachable := false
 	for range 2 {

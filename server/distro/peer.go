@@ -23,8 +23,8 @@ type peer struct {
 	ctx  context.Context
 	stop context.CancelFunc
 	wake chan struct{}
-	// sendFailed has a value after a send to the node failed. compareLoop then requests the node's clients
-	// from a third node.
+	// sendFailed is signaled when a send to the node fails. compareLoop then requests the node's clients from a
+	// third node.
 	sendFailed chan struct{}
 
 	mu       sync.Mutex
@@ -182,9 +182,9 @@ func (p *peer) recordResult(err error, onSuccess func(s *PeerState, now time.Tim
 // fallbackDelay is how long to wait for the node before its clients are also requested from a third node.
 const fallbackDelay = 500 * time.Millisecond
 
-// compareLoop compares the copies of the node's clients with the node, at once and then at regular intervals,
-// until the peer is stopped. While the node can't be reached, compareLoop also fetches the node's clients
-// from a third node, which may know more recent changes, and does so more often.
+// compareLoop compares the local copies of the peer's clients with the peer's own, immediately and then
+// periodically, until the peer is stopped. While the peer is unreachable, it compares more often and also fetches
+// the peer's clients from a third node, which may have more recent changes.
 func (p *peer) compareLoop() {
 	s := p.sync
 	for {

@@ -113,7 +113,7 @@ func (g *testCluster) end() {
 	g.late.Wait()
 }
 
-// setVisible sets whether the nodes in by consider node id up.
+// setVisible sets whether the nodes listed in `by` consider the node `id` to be up.
 func (g *testCluster) setVisible(id string, up bool, by ...string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -91,8 +91,8 @@ func hostName(i *naming.Instance) (string, bool) {
 	return lib.Fqdn(i.IP), ok && i.IP != ""
 }
 
-// find returns the service that a name refers to. The result found is false if there is no such service with
-// instances. The result exists is false if the zone has neither this name nor a name below it.
+// find returns the service that a name refers to. `found` is false if there is no such service with instances.
+// `exists` is false if the zone has neither this name nor a name below it.
 func (s *Server) find(labels []string) (k naming.Key, found, exists bool) {
 	name := strings.Join(labels, ".")
 	if service, namespace, ok := cutLast(name); ok {

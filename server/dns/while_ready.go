@@ -18,9 +18,9 @@ func Reserve(addr string) (string, error) {
 	return tcp.Addr().String(), errors.Join(udp.Close(), tcp.Close())
 }
 
-// ServeWhileReady answers queries until ctx ends, starting when start is closed. It only listens while the server can
-// answer, because resolvers such as CoreDNS try another node if the port is closed, but pass a SERVFAIL response on to
-// the client.
+// ServeWhileReady waits for the `start` channel to close, then answers queries until ctx ends. It only listens
+// while the server can answer: resolvers such as CoreDNS try another node if the port is closed, but pass a
+// SERVFAIL response on to the client.
 func (s *Server) ServeWhileReady(ctx context.Context, addr string, start <-chan struct{}) error {
 	select {
 	case <-ctx.Done():

@@ -22,7 +22,7 @@ import (
 	"github.com/nacre-server/nacre/server/secret"
 )
 
-// Draft is an unpublished content with its attributes.
+// Draft is the unpublished content of a configuration, with its attributes.
 type Draft struct {
 	User                      string
 	Key                       resource.ConfigKey
@@ -51,8 +51,9 @@ func (d *Draft) Digest() string {
 		h.Write(n[:])
 		h.Write([]byte(s))
 	}
-	if d.Owner != "" { // drafts without an owner keep the digest of older versions
-		// Mark the owner with a number that can't be the length of a type, which otherwise comes first.
+	if d.Owner != "" { // without an owner, the digest is as in older releases
+		// Prefix the owner with a marker. Without an owner, the input starts with the length of d.Type, which can
+		// never equal this marker.
 		h.Write([]byte("\xff\xff\xff\xff\xff\xff\xff\xff"))
 		add(d.Owner)
 	}

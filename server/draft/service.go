@@ -23,8 +23,8 @@ const (
 	maxBytes  = 64 << 20
 	// maxAttribute is the maximum size of a draft's attribute in bytes.
 	maxAttribute = 32 << 10
-	// maxAge is how long a draft is kept after its last save. The server must have been running for the last
-	// expiredFor of that time, so that a wrong clock can't delete drafts immediately.
+	// maxAge is how long a draft is kept after its last save. The server must have been running during the final
+	// part of that time (expiredFor), so that a wrong clock can't delete drafts immediately.
 	maxAge     = 30 * 24 * time.Hour
 	expiredFor = 7 * 24 * time.Hour
 	// sweepEvery is the interval of the search for old drafts. sweepBatch is the maximum number of drafts
@@ -190,8 +190,8 @@ func values(found []*Info) []Info {
 	return list
 }
 
-// Run deletes drafts that haven't been saved for 30 days, until ctx ends. It calls failed with write errors
-// and retries later.
+// Run deletes drafts that haven't been saved for 30 days, until ctx ends. It reports write errors to the `failed`
+// callback and retries later.
 func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	t := time.NewTicker(sweepEvery)
 	defer t.Stop()
@@ -216,11 +216,12 @@ type save struct {
 }
 
 // sweep deletes drafts that are older than maxAge. When a draft reaches the age maxAge-expiredFor, sweep records
-// the current monotonic time in old. It deletes the draft once expiredFor has passed since then.
+// the current monotonic time in the map `old`. It deletes the draft once expiredFor has passed since then.
 func (s *Service) sweep(ctx context.Context, old map[save]time.Time) error {
 	now, before := clock.Mono(), clock.Millis(s.clock)-(maxAge-expiredFor).Milliseconds()
 	seen := make(map[save]time.Time, len(old))
-	// The command deletes all drafts saved before until. So until must not be later than any draft to keep.
+	// The command deletes all drafts saved before `until`, so `until` must not be later than the save time of any
+	// draft that is kept.
 	until := before
 	for _, i := range s.state.All() {
 		if i.SavedMs >= before {

@@ -11,8 +11,8 @@ type Touched struct {
 	// User and Key identify a draft. Key is zero if no single draft is needed.
 	User string
 	Key  resource.ConfigKey
-	// Counted means that the number of the user's drafts and the total size of all drafts are needed. All
-	// means that all drafts are needed.
+	// Counted means that the command needs the user's draft count and the total size of all drafts. All means that
+	// it needs all drafts.
 	Counted, All bool
 }
 
@@ -31,8 +31,8 @@ func Touches(cmd journal.Command) (Touched, error) {
 	return Touched{All: true}, nil
 }
 
-// SetTotals sets the total size of all drafts and the number of drafts per user, for a state that holds only
-// the data that a group of commands needs.
+// SetTotals sets the total size of all drafts and the number of drafts per user. It is used for a partial state,
+// which holds only the data needed by one group of commands.
 func (s *State) SetTotals(bytes int64, ofUser map[string]int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

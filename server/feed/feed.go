@@ -37,7 +37,7 @@ const (
 	ClientLooping Kind = "client.looping"
 	ClientInSync  Kind = "client.inSync"
 	ServerState   Kind = "server.state"
-	// NamespaceCreated, NamespaceChanged and NamespaceRemoved have the name in Text.
+	// For NamespaceCreated, NamespaceChanged and NamespaceRemoved, Text contains the namespace's name.
 	NamespaceCreated Kind = "namespace.created"
 	NamespaceChanged Kind = "namespace.changed"
 	NamespaceRemoved Kind = "namespace.removed"
@@ -63,9 +63,9 @@ const (
 	LockReleased Kind = "lock.released"
 	LockExpired  Kind = "lock.expired"
 
-	// Events of approval requests have the request's number in Request and its author in Author, and name its first
-	// configuration. Text is the comment or reason. RequestFailed is also used if a configuration has changed since
-	// the request was made.
+	// In approval request events, Request is the request's number, Author its author, and Text the comment or
+	// reason. The events refer to the request's first configuration. RequestFailed is also used if a configuration
+	// has changed since the request was made.
 	RequestOpened    Kind = "request.opened"
 	RequestCommented Kind = "request.commented"
 	RequestApproved  Kind = "request.approved"
@@ -116,7 +116,7 @@ type Event struct {
 	Request uint64 `json:"request,omitempty"`
 	Author  string `json:"author,omitempty"`
 
-	// Node is the address of the node on which the event happened, "" for events of a whole cluster, or on a
+	// Node is the address of the node where the event happened. It is "" for cluster-wide events and on a
 	// standalone node.
 	Node string `json:"node,omitempty"`
 
@@ -316,7 +316,7 @@ func (f *Feed) Append(e Event) {
 	f.add(e)
 }
 
-// Take does the same as Append for an event from another node, but keeps the event's time.
+// Take is like Append for an event from another node, but keeps the event's time.
 func (f *Feed) Take(e Event) {
 	e.replicated = true
 	f.add(e)
@@ -380,9 +380,9 @@ type Batch struct {
 // maxScanned is the maximum number of events that one call of Since examines.
 const maxScanned = 2048
 
-// Since returns up to most events that fl selects and whose number is higher than after. Each call examines
-// at most maxScanned events, so the result may be empty although later events match. All events have been
-// examined when Next equals Last.
+// Since returns the events that match fl and have a number greater than `after`. `most` limits how many are
+// returned. Each call examines at most maxScanned events, so the result may be empty although later events match.
+// All events have been examined when Next equals Last.
 func (f *Feed) Since(after uint64, fl *Filter, most int) Batch {
 	b, events := f.scanBatch(after)
 	for _, e := range events {
@@ -416,8 +416,8 @@ func (f *Feed) scanBatch(after uint64) (Batch, []*Event) {
 	return b, events
 }
 
-// Before returns a number for Since. The events after it include all local events of the last ms milliseconds
-// that are still available.
+// Before returns a sequence number to pass to Since. The events after that number include all local events from the
+// last `ms` milliseconds that are still available.
 func (f *Feed) Before(ms int64) uint64 {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -460,8 +460,8 @@ func (f *Feed) Count() uint64 {
 // together.
 const coalesceDelay = 5 * time.Millisecond
 
-// Wait blocks until there are events after a number, and returns nil. It returns ctx's error when ctx ends
-// first.
+// Wait blocks until there is an event with a number greater than `after`, and returns nil. It returns ctx's error
+// if ctx ends first.
 func (f *Feed) Wait(ctx context.Context, after uint64) error {
 	f.mu.Lock()
 	if after != f.next-1 {
@@ -485,8 +485,8 @@ func (f *Feed) Wait(ctx context.Context, after uint64) error {
 	return nil
 }
 
-// Latest returns up to most of the newest events that fl selects, oldest first. To continue after them, pass
-// Next to Since.
+// Latest returns the newest events that match fl, oldest first. `most` limits how many are returned. To continue
+// after them, pass Next to Since.
 func (f *Feed) Latest(fl *Filter, most int) Batch {
 	f.mu.RLock()
 	first, next := f.first, f.next

@@ -87,15 +87,14 @@ func (x *Index[K]) Changed(k K, exists bool) {
 // Each calls f for each existing name, until f returns false.
 type Each[K Name] func(f func(K) bool)
 
-// Watch starts a watch of a pattern. The result over is true if more than MaxMatches names match. Watch returns a
-// Limited fault if there are too many watches or patterns.
+// Watch starts watching a pattern. `over` is true if more than MaxMatches names match. Watch returns a Limited
+// fault if there are too many watches or patterns.
 //
-// The parameter known has the names that the client already knows. If initial is set, the client expects a message
-// at the end of the initial sync. The function notify is called, on any goroutine, when Next has a message. It must
-// not block.
+// `known` lists the names that the client already knows. If `initial` is set, the client expects a message at the
+// end of the initial sync. `notify` is called, on any goroutine, when Next has a message. It must not block.
 //
-// The first watch of a pattern calls each to scan all names. To avoid missing a change during this scan, each must
-// already include the change when Changed is called.
+// The first watch of a pattern scans all names by calling `each`. So that this scan misses nothing, a change must
+// be visible to `each` before Changed is called for it.
 func (x *Index[K]) Watch(p Pattern, known []K, initial bool, each Each[K], notify func()) (w *Watch[K], over bool, err error) {
 	g, err := x.acquireGroup(p)
 	if err != nil {
@@ -153,8 +152,8 @@ type group[K Name] struct {
 	scanMu sync.Mutex // held while all names are scanned
 
 	mu          sync.Mutex
-	ready       bool           // matched is complete, up to MaxMatches
-	over        bool           // more names match than matched has
+	ready       bool           // `matched` is complete, up to MaxMatches
+	over        bool           // more names match than fit in `matched`
 	matched     map[K]struct{} // at most MaxMatches
 	scanChanges map[K]bool     // during a scan, the last state of each name that changed
 	watches     []*Watch[K]
@@ -197,8 +196,8 @@ func (g *group[K]) set(k K, exists bool, toNotify []*Watch[K]) []*Watch[K] {
 	return toNotify
 }
 
-// scanNames fills matched by scanning all names, unless it is already complete. Changes during the scan are
-// recorded in scanChanges.
+// scanNames scans all names to fill g.matched, unless it is already complete. Changes during the scan are recorded
+// in scanChanges.
 func (g *group[K]) scanNames(each Each[K]) {
 	g.scanMu.Lock()
 	defer g.scanMu.Unlock()

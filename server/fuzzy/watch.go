@@ -28,8 +28,8 @@ type Watch[K Name] struct {
 // pendingChange is the latest state of a key, which must be sent to the client.
 type pendingChange struct {
 	exists bool
-	// acknowledged means that the client has confirmed the opposite state. It is false if the last message
-	// about the key was not confirmed, because the client may have received that message anyway.
+	// acknowledged means that the client is known to have the opposite state, because it confirmed it. It is false
+	// if the last message about the key was not confirmed: the client may or may not have received that message.
 	acknowledged bool
 }
 

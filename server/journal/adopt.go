@@ -15,8 +15,8 @@ const (
 	AdoptedConflict
 )
 
-// DecideAdoption returns the result of importing a row. exists means that a row with its key exists, same that the
-// existing row is identical, and replace that a different row must be replaced.
+// DecideAdoption returns the result of importing a row. `exists` is true if a row with its key exists, `same` if
+// that row is identical, and `replace` if a differing row must be replaced.
 func DecideAdoption(exists, same, replace bool) Adopted {
 	switch {
 	case !exists:

@@ -24,7 +24,7 @@ type AuditRecord struct {
 	Err error
 }
 
-// The APIs and other ways through which changes arrive.
+// The sources of changes: APIs and other entry points.
 const (
 	ByV1      = "v1"
 	ByV2      = "v2"
@@ -32,7 +32,7 @@ const (
 	ByOwnAPI  = "nacre"
 	ByGRPC    = "grpc"
 	ByConsole = "console"
-	// ByCommand marks changes that a command made directly, without a server.
+	// ByCommand marks changes that a CLI command made directly, without a server.
 	ByCommand = "command"
 )
 
@@ -45,7 +45,7 @@ func WithToken(ctx context.Context, name string) context.Context {
 	return context.WithValue(ctx, tokenKey{}, name)
 }
 
-// TokenOf returns the name of the API token with which the request of ctx was sent, or "" for none.
+// TokenOf returns the name of the request's API token from ctx, or "" if there is none.
 func TokenOf(ctx context.Context) string {
 	name, _ := ctx.Value(tokenKey{}).(string)
 	return name

@@ -17,8 +17,8 @@ type Domain interface {
 	Execute(Command) (Outcome, []Change, error)
 	// Refused returns the outcome of a command that the database rejected.
 	Refused(*fault.Error) Outcome
-	// AuditRecords returns the audit log records for a command. by is the API through which the command arrived,
-	// such as ByV1. out is nil if the outcome is unknown.
+	// AuditRecords returns the audit log records for a command. `by` is the API that received the command, such as
+	// ByV1. `out` is nil if the outcome is unknown.
 	AuditRecords(by string, cmd Command, out Outcome) []AuditRecord
 	// Load adds a stored row, given as a change whose Before is nil. It does not notify listeners.
 	Load(Change)
@@ -28,8 +28,7 @@ type Domain interface {
 	ApplyExternal(...Change)
 	// Empty returns an empty state of the same domain, which notifies no listeners.
 	Empty() Domain
-	// Replace takes over the contents of loaded, a state that Empty created. loaded must not be used
-	// afterwards.
+	// Replace takes over the contents of `loaded`, a state created by Empty. `loaded` must not be used afterwards.
 	Replace(loaded Domain)
 }
 
@@ -104,7 +103,7 @@ func (all Domains) Empty() Domains {
 	return fresh
 }
 
-// Replace takes over the contents of loaded, which Empty created.
+// Replace takes over the contents of `loaded`, which must have been created by Empty.
 func (all Domains) Replace(loaded Domains) {
 	for i, d := range all {
 		d.Replace(loaded[i])

@@ -7,8 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// Level is announced to other nodes: this version understands all commands of this and lower levels. Increase it
-// with each field in laterFields and with each new kind of command.
+// Level is the compatibility level that this node announces to other nodes. The node understands all commands up to
+// this level. Increase it whenever you add a field to laterFields or add a new kind of command.
 const Level = 1
 
 // laterFields are the command fields that were added after level 0, the first release. Nodes of that level ignore them,
@@ -63,8 +63,8 @@ type Mixed struct {
 	Older func() string
 }
 
-// adapt removes from a command the fields that older nodes would ignore. It returns an Unavailable fault if such a
-// field is required. older lists the addresses of the older nodes.
+// adapt strips the fields that older nodes would ignore from a command. It returns an Unavailable fault if such a
+// field is required. `older` lists the addresses of the older nodes.
 func adapt(m protoreflect.Message, older string) (err error) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch feature, later := laterFields[f.FullName()]; {

@@ -14,8 +14,8 @@ type Finding struct {
 	Text string
 }
 
-// Check goes through the steps of a login and reports the result of each. It stops at the first error. An empty name
-// checks only whether users can be searched, an empty password only whether the user is found.
+// Check goes through the steps of a login and reports the result of each. It stops at the first error. If name is
+// empty, it only checks that users can be searched. If password is empty, it only checks that the user is found.
 func (d *Directory) Check(ctx context.Context, name, password string) (found []Finding) {
 	add := func(ok bool, step, format string, args ...any) {
 		found = append(found, Finding{ok, step, fmt.Sprintf(format, args...)})

@@ -12,17 +12,16 @@ import (
 
 const (
 	memberOf = "memberOf"
-	// maxNesting is how many levels of groups in groups are followed. maxGroups is the maximum number of groups of a
-	// user. groupsPerSearch is the number of groups whose parents one search finds.
+	// maxNesting is how many levels of nested groups are followed. maxGroups is the maximum number of groups per
+	// user. groupsPerSearch is how many groups are looked up in one search for parent groups.
 	maxNesting, maxGroups, groupsPerSearch = 10, 2000, 50
 )
 
-// inChain is the matching rule with which Active Directory also finds groups that contain a group of the member.
+// inChain is the Active Directory matching rule that also resolves nested groups.
 const inChain = ":1.2.840.113556.1.4.1941:="
 
-// addGroups adds the groups of an entry and their roles. Groups are those that the entry names in memberOf, its primary
-// group, those that the group filter finds, and all groups in which these are members. Only groups below the group base
-// count.
+// addGroups adds an entry's groups and their roles. It collects the groups in memberOf, the primary group and the
+// matches of the group filter, and then follows nested groups. Groups outside the group base DN are ignored.
 func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 	base, err := goldap.ParseDN(c.d.cfg.GroupBaseDN)
 	if err != nil {
@@ -96,9 +95,9 @@ func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 	}
 }
 
-// primaryGroup returns the DN of the primary group of a user in Active Directory, usually Domain Users, or "" if there is none
-// below the group base. Neither the group nor the user lists this membership: the group has the security identifier of the
-// user's domain, followed by the user's primaryGroupID.
+// primaryGroup returns the DN of a user's primary group in Active Directory, usually Domain Users, or "" if there
+// is none below the group base. Neither the group nor the user lists this membership. The group is found by its
+// security identifier (SID): the SID of the user's domain, followed by the user's primaryGroupID.
 func (c *conn) primaryGroup(e *goldap.Entry) (string, error) {
 	sid, ok := groupSID(e.GetEqualFoldRawAttributeValue(objectSID), e.GetEqualFoldAttributeValue(primaryGroupID))
 	if !ok {
@@ -124,8 +123,8 @@ func groupSID(user []byte, id string) (sid []byte, ok bool) {
 	return binary.LittleEndian.AppendUint32(slices.Clone(user[:len(user)-4]), uint32(n)), true
 }
 
-// stateAttributes are attributes with which directories disable accounts: Active Directory, 389 Directory Server and
-// FreeIPA, OpenLDAP, eDirectory.
+// stateAttributes are the attributes that mark an account as disabled in Active Directory, 389 Directory Server and
+// FreeIPA, OpenLDAP, and eDirectory.
 var stateAttributes = []string{"userAccountControl", "accountExpires", "nsAccountLock", "pwdAccountLockedTime", "loginDisabled"}
 
 const (

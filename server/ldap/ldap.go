@@ -34,12 +34,12 @@ type Config struct {
 	CAFile   string
 	// BindDN and BindPassword are the service account that searches, "" for anonymous searches.
 	BindDN, BindPassword string
-	// BaseDN is the entry below which users are. UserFilter finds a user; {name} stands for the user name.
+	// BaseDN is the search base for users. UserFilter finds a user; {name} stands for the user name.
 	BaseDN, UserFilter string
-	// GroupBaseDN is the entry below which groups count, "" for BaseDN. GroupFilter finds the groups of a member; {dn}
-	// and {name} stand for the DN and name of the member.
+	// GroupBaseDN is the search base for groups, "" for BaseDN. Groups outside it are ignored. GroupFilter finds
+	// the groups of a member; {dn} and {name} stand for the member's DN and name.
 	GroupBaseDN, GroupFilter string
-	// Roles maps groups to roles, as group=role. Groups are only read if there are any.
+	// Roles maps groups to roles, as group=role. Groups are only read if Roles is not empty.
 	Roles []string
 	// Timeout limits a login, including all connections that it needs.
 	Timeout time.Duration
@@ -54,8 +54,7 @@ type Account struct {
 	Names []string
 	// Disabled is the reason why the account can't log in, "" if it can.
 	Disabled string
-	// Groups are the names of the user's groups, including those that contain another group of the user. Roles are the
-	// roles of these groups.
+	// Groups are the names of the user's groups, including nested groups. Roles are the roles of these groups.
 	Groups, Roles []string
 	// GroupsMissing is the reason why the groups couldn't be read, "" if they could. Roles are unknown then.
 	GroupsMissing string
@@ -69,7 +68,7 @@ var (
 )
 
 const (
-	// maxConnections is the maximum number of concurrent logins. More wait.
+	// maxConnections is the maximum number of concurrent logins. Further logins wait.
 	maxConnections = 32
 	// retryAfter is how long logins fail immediately, without a connection attempt, after all servers were
 	// unreachable.
@@ -91,7 +90,7 @@ type Directory struct {
 	// it occurred.
 	problem   error
 	problemAt time.Time
-	// unreachable is the problem if no server could be reached, otherwise nil.
+	// `unreachable` is the same as `problem` if no server could be reached, otherwise nil.
 	unreachable error
 }
 
@@ -192,7 +191,7 @@ func (d *Directory) Authenticate(ctx context.Context, name, password string) (a 
 	if err != nil {
 		return a, d.noteProblem(err)
 	}
-	if a, err = c.account(name, e); err != nil { // before the login, because users may not be allowed to search
+	if a, err = c.account(name, e); err != nil { // before binding as the user, who may not be allowed to search
 		return a, d.noteProblem(err)
 	}
 	if err := c.Bind(e.DN, password); err != nil {
@@ -220,8 +219,8 @@ func isDenial(err error) bool {
 		goldap.LDAPResultConstraintViolation, goldap.LDAPResultInappropriateAuthentication, goldap.LDAPResultNoSuchObject)
 }
 
-// Each looks up accounts by name and calls visit for each of them, with found false if the directory has no such user.
-// It uses a single connection. It returns an error if the directory can't be used, and stops then.
+// Each looks up accounts by name over a single connection and calls visit for each name. `found` is false if the
+// directory has no such user. If the directory can't be used, Each stops and returns an error.
 func (d *Directory) Each(ctx context.Context, names []string, visit func(name string, a Account, found bool)) error {
 	connecting, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
 	defer cancel()
@@ -255,7 +254,7 @@ func (d *Directory) Each(ctx context.Context, names []string, visit func(name st
 	return nil
 }
 
-// account returns the account of an entry that was found with name.
+// account returns the account for e, the entry found by searching for `name`.
 func (c *conn) account(name string, e *goldap.Entry) (Account, error) {
 	a := Account{DN: e.DN, Disabled: disabled(e, c.d.clock.Now())}
 	for _, v := range c.d.namesOf(e) {
@@ -330,8 +329,8 @@ func (d *Directory) connect(ctx context.Context) (*conn, error) {
 	return nil, err
 }
 
-// open connects to a server and logs in with the service account. remaining is the number of servers that can still be
-// tried, including this one.
+// open connects to a server and logs in with the service account. `remaining` is the number of servers left to try,
+// including this one.
 func (d *Directory) open(ctx context.Context, server string, remaining int) (*conn, error) {
 	c, err := d.dial(ctx, server, remaining)
 	if err != nil {
@@ -408,7 +407,7 @@ func (d *Directory) tlsOptions(host string) (*tls.Config, error) {
 	return options, nil
 }
 
-// extend gives the next requests the full timeout.
+// extend resets the deadline, so that the next requests get the full timeout.
 func (c *conn) extend() { _ = c.raw.SetDeadline(clock.Mono().Add(c.d.cfg.Timeout)) }
 
 // bindService logs in with the service account, if there is one.
@@ -457,7 +456,7 @@ func (c *conn) find(name string) (*goldap.Entry, error) {
 	return nil, fmt.Errorf("several entries match the user name %q, such as %s and %s; narrow ldap-base-dn or ldap-user-filter", name, found[0].DN, found[1].DN)
 }
 
-// search returns up to limit entries below a base, or all for 0.
+// search returns up to `limit` entries below base, or all of them if `limit` is 0.
 func (c *conn) search(base, filter string, limit int, attributes []string) ([]*goldap.Entry, error) {
 	res, err := c.Search(goldap.NewSearchRequest(base, goldap.ScopeWholeSubtree, goldap.NeverDerefAliases, limit, 0, false, filter, attributes, nil))
 	anonymous := ""

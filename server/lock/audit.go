@@ -13,7 +13,7 @@ func (*State) AuditRecords(by string, cmd journal.Command, _ journal.Outcome) []
 	}
 	m, err := messages.Decode(cmd)
 	if err != nil {
-		return nil // State reports this error and thereby stops the node
+		return nil // State reports this error, which stops the node
 	}
 	if m, ok := m.(*lockpb.Release); ok {
 		return []journal.AuditRecord{{Action: "lock.release", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Name: m.Key}}

@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/lock/lockpb"
 )
 
-// driftShare determines the extra time before a lease expires: 1/driftShare of its length. During a lease,
-// the clocks of two machines drift apart by less than this.
+// driftShare sets the grace period before a lease expires: 1/driftShare of the lease's length. This exceeds the
+// clock drift between two machines during a lease.
 const driftShare = 1000
 
 // leases tracks when each lease expires. A lease starts when this node learns of it. It is measured with the
@@ -27,7 +27,7 @@ type leases struct {
 type lease struct {
 	lock  *Lock
 	end   time.Time
-	index int // index in order
+	index int // position in the heap leases.order
 }
 
 func newLeases() *leases {
@@ -82,8 +82,8 @@ func (l *leases) expiredLease(lock *Lock) *lockpb.Lapsed {
 	return &lockpb.Lapsed{Key: lock.Key, Token: lock.Token, Renewals: lock.Renewals}
 }
 
-// expired returns the leases that expired before the given time, at most limit. The result next is the
-// earliest expiry of the remaining leases, or the zero time if none remain.
+// expired returns up to `limit` leases that expired before the given time. `next` is the earliest expiry among the
+// remaining leases, or the zero time if none remain.
 func (l *leases) expired(before time.Time, limit int) (expired []*lockpb.Lapsed, next time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -107,8 +107,8 @@ type State struct {
 	locks map[string]*Lock
 	last  uint64 // the last assigned token
 
-	// The goroutine that applies commands calls both functions. onEvent is called for each committed change.
-	// changed is called for each lock that is added, renewed or removed, also while loading.
+	// Both callbacks run on the goroutine that applies commands. onEvent is called for each committed change.
+	// `changed` is called for each lock that is added, renewed or removed, including during loading.
 	onEvent func(Event)
 	changed func(before, after *Lock)
 }
@@ -116,7 +116,7 @@ type State struct {
 // NewState returns an empty state.
 func NewState() *State { return &State{locks: make(map[string]*Lock)} }
 
-// put stores after under key, or deletes the key if after is nil. It returns the previous row.
+// put stores the row `after` under key, or deletes the key if `after` is nil. It returns the previous row.
 func (s *State) put(key string, after *Lock) (before *Lock) {
 	s.mu.Lock()
 	if key == "" {

@@ -17,7 +17,7 @@ type queue struct {
 	n     int
 }
 
-// waiter is a waiting request. The channel wake receives a value when the lock may be free.
+// waiter is a waiting request. Its `wake` channel is signaled when the lock may be free.
 type waiter struct {
 	key  string
 	wake chan struct{}

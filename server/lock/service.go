@@ -154,9 +154,9 @@ func (s *Service) Get(key string) (_ HeldLock, ok bool) {
 	return HeldLock{l, s.leases.remaining(l)}, true
 }
 
-// Latest returns the lock with this key, including changes that only other nodes have applied so far. If
-// token isn't 0, the lock must have that token. Latest returns nil if there is no such lock, and the fault of
-// Options.Strong if that call fails.
+// Latest returns the lock with this key, including changes that only other nodes have applied so far. If token
+// isn't 0, the lock must have that token. Latest returns nil if there is no such lock. If Options.Strong fails,
+// Latest returns its fault.
 func (s *Service) Latest(ctx context.Context, key string, token uint64) (*Lock, error) {
 	find := func() *Lock {
 		if l := s.state.Get(key); l != nil && (token == 0 || l.Token == token) {
@@ -264,7 +264,7 @@ func (s *Service) Release(ctx context.Context, by Actor, key string, token uint6
 	return out.Released > 0, err
 }
 
-// Run ends expired leases until ctx ends. It calls failed with write errors and retries.
+// Run ends expired leases until ctx ends. It reports write errors to the `failed` callback and retries.
 func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()

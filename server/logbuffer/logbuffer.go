@@ -20,12 +20,13 @@ const (
 type Buffer struct {
 	mu    sync.Mutex
 	lines [MaxLines]string // a ring
-	// first is the index of the oldest line, count is the number of lines, and size is their total size in
+	// `first` is the index of the oldest line, `count` is the number of lines, and `size` is their total size in
 	// bytes.
 	first, count, size int
 }
 
-// Tee returns a handler that stores records in b and passes them to next, which determines the minimum level.
+// Tee returns a handler that stores records in b and passes them on to the handler `next`, which determines the
+// minimum level.
 func (b *Buffer) Tee(next slog.Handler) slog.Handler {
 	return teeHandler{next, slog.NewTextHandler(b, &slog.HandlerOptions{Level: slog.Level(-1 << 10)})}
 }
@@ -62,7 +63,7 @@ func (b *Buffer) String() string {
 	return all.String()
 }
 
-// teeHandler passes each record to two handlers. next determines the enabled levels.
+// teeHandler passes each record to two handlers. `next` determines the enabled levels.
 type teeHandler struct{ next, buffer slog.Handler }
 
 func (h teeHandler) Enabled(ctx context.Context, l slog.Level) bool { return h.next.Enabled(ctx, l) }

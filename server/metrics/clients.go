@@ -29,8 +29,8 @@ type Delivery struct {
 
 // Feed has the statistics of the live feed.
 type Feed struct {
-	// Events counts published events, and Cut readers that were disconnected for being too slow, both since the
-	// start.
+	// Events counts published events. Cut counts readers that were disconnected for being too slow. Both are totals
+	// since the start.
 	Events, Cut uint64
 	Readers     int64
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/nacre-server/nacre/server/namespace/namespacepb"
 )
 
-// Adopt imports namespaces of another server unchanged, including their times. Existing namespaces that
-// differ are kept unless replace is true. Call CheckRow for each namespace first. The results are in the
-// order of the given namespaces.
+// Adopt imports namespaces of another server unchanged, including their timestamps. Existing namespaces that differ
+// are kept unless `replace` is true. Call CheckRow for each namespace first. The results are in the order of the
+// given namespaces.
 func (s *Service) Adopt(ctx context.Context, by Actor, all []*Namespace, replace bool) ([]journal.Adopted, error) {
 	m := &namespacepb.Adopt{Replace: replace, Actor: by.pb()}
 	for _, n := range all {

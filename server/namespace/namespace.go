@@ -94,8 +94,8 @@ type State struct {
 // NewState returns an empty state.
 func NewState() *State { return &State{byID: make(map[string]*Namespace)} }
 
-// SetOthers sets the number of namespaces that exist but aren't loaded, for a state that holds only the data
-// that a group of commands needs.
+// SetOthers sets the number of namespaces that exist but aren't loaded. It is used for a partial state, which holds
+// only the data needed by one group of commands.
 func (s *State) SetOthers(n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -143,8 +143,8 @@ var messages = journal.Messages{
 	KindAdopt:  &namespacepb.Adopt{},
 }
 
-// Touches returns the ids of the rows needed to decide cmd. all reports whether the total number of rows is
-// needed, too. With MySQL, only this data is loaded before cmd is executed.
+// Touches returns the ids of the rows needed to decide cmd. `all` reports whether the total number of rows is also
+// needed. With MySQL, only this data is loaded before cmd is executed.
 func Touches(cmd journal.Command) (ids []string, all bool, err error) {
 	m, err := messages.Decode(cmd)
 	if err != nil {

@@ -70,9 +70,9 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 // Use sets the journal that receives the commands. Call it once, before serving.
 func (s *Service) Use(j journal.Journal) { s.journal = j }
 
-// All returns the created namespaces in the order of their creation, followed by those that are in use
-// without having been created, sorted by id. A namespace that was never created has its id as its name and no
-// times, and exists only while it contains configurations or services. The default namespace is not included.
+// All returns the created namespaces in creation order, followed by the namespaces that are in use but were never
+// created, sorted by id. A namespace that was never created uses its id as its name, has no timestamps, and exists
+// only while it contains configurations or services. The default namespace is not included.
 func (s *Service) All() []*Namespace {
 	all := s.state.All()
 	for _, id := range s.used() {

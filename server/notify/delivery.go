@@ -25,7 +25,8 @@ type Delivery struct {
 	NextMs int64 `json:"nextMs,omitempty"`
 	// Code is the HTTP or SMTP status of the response, 0 for none.
 	Code int `json:"code,omitempty"`
-	// Reason is why the last attempt failed, or failed for some recipients of a mail, "" if it didn't.
+	// Reason is why the last attempt failed, or "" if it succeeded. It is also set if a mail failed for only some
+	// recipients.
 	Reason string `json:"reason,omitempty"`
 }
 

@@ -1,6 +1,6 @@
 package notify
 
-// Type is the type of a notification. Users select by type what a target receives.
+// Type is the type of a notification. Users select which types a target receives.
 type Type string
 
 // The types of notifications.
@@ -45,7 +45,7 @@ const (
 	ActionRejected      = "rejected"
 )
 
-// MaxItems is the maximum number of items in a message. Message.Total also counts the others.
+// MaxItems is the maximum number of items in a message. Message.Total also counts the omitted ones.
 const MaxItems = 50
 
 // Message is a notification for one target. It never contains configuration content.

@@ -134,7 +134,7 @@ func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 	}
 }
 
-// slowVault calls meanwhile during its first Seal.
+// slowVault runs its `meanwhile` callback during its first Seal.
 type slowVault struct {
 	vault
 	meanwhile func()

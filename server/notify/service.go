@@ -129,14 +129,14 @@ func (s *Service) Secrets(t *Target) (Secrets, error) {
 	return x, json.Unmarshal(clear, &x)
 }
 
-// Save creates a target or, unless create is true, replaces the one with the same name. If the URL or key is empty,
-// the value of the existing target is kept, provided that its kind is the same. For a new webhook without a key,
-// Save generates and returns one; it can't be read later.
+// Save creates a target. If `create` is false, it replaces an existing target with the same name. An empty URL or
+// key keeps the existing target's value, provided that the kind is unchanged. For a new webhook without a key, Save
+// generates and returns one; it can't be read later.
 //
 // Save returns an Invalid fault whose code identifies the invalid field, and a Conflict fault (CodeExists) if
-// create is true and the target exists.
+// `create` is true and the target exists.
 func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, create bool) (newKey string, err error) {
-	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // the method check modifies them
+	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // t.check modifies them
 	if t.StaleMs == 0 {
 		t.StaleMs = DefaultStale.Milliseconds()
 	}
@@ -310,9 +310,9 @@ type Update struct {
 	// Progress, if not nil, replaces the progress. Its version must be one higher than the stored one. Otherwise Record
 	// returns a Conflict fault (CodeOutdated).
 	Progress *Progress
-	// Deliveries are new or changed, Dropped are deleted.
+	// Deliveries lists the new or changed deliveries, and Dropped the ones to delete.
 	Deliveries, Dropped []*Delivery
-	// Began are new conditions, Ended are deleted.
+	// Began lists the new conditions, and Ended the ones to delete.
 	Began, Ended []*Condition
 }
 

@@ -29,8 +29,8 @@ const (
 	KindSend   = firstKind + 3
 )
 
-// A row's name is a prefix followed by a target's name, by a target's name and a delivery ID, or by a condition ID.
-// The progress is a single row with a fixed name.
+// A row's name is a prefix followed by an identifier: the name for a target, the target's name and the delivery ID
+// for a delivery, and the ID for a condition. The progress is a single row with a fixed name.
 const (
 	targetPrefix    = "target/"
 	deliveryPrefix  = "delivery/"
@@ -66,7 +66,7 @@ func (r *Row) decode() *Row {
 	return r
 }
 
-// Target returns the target that the row has, or nil for other rows.
+// Target returns the target stored in the row, or nil for other kinds of rows.
 func (r *Row) Target() *Target {
 	t, _ := (&Row{Name: r.Name, Body: r.Body}).decode().value.(*Target)
 	return t
@@ -117,7 +117,7 @@ type State struct {
 // NewState returns an empty state.
 func NewState() *State { return &State{groups: make(map[string]map[string]*Row)} }
 
-// put stores after under name, or deletes the row if after is nil.
+// put stores the row `after` under name, or deletes the row if `after` is nil.
 func (s *State) put(name string, after *Row) {
 	s.mu.Lock()
 	group := groupOf(name)
@@ -257,9 +257,9 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	return Outcome{}, s.write(rows), nil
 }
 
-// isOutdated reports whether a row that the leader writes would overwrite a more recent change by a user. That is
-// the case if the leader encrypted a target that has since been saved again or deleted, or if it records the result
-// of a delivery that has been deleted.
+// isOutdated reports whether a row written by the leader would overwrite a user's more recent change. This happens
+// if the leader encrypted a target that has since been saved again or deleted, or if it records the result of a
+// deleted delivery.
 func (s *State) isOutdated(r *notifypb.Row) bool {
 	if len(r.GetBody()) == 0 {
 		return false

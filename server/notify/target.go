@@ -58,8 +58,8 @@ type Target struct {
 	Disabled bool   `json:"disabled,omitempty"`
 	// Events are the types of notifications that the target receives.
 	Events []Type `json:"events"`
-	// Namespaces, Groups and Owner limit the notifications, unless empty. Without Namespaces, changes of configurations
-	// are only sent for production namespaces.
+	// Namespaces, Groups and Owner filter the notifications; an empty value means no filter. However, if Namespaces
+	// is empty, configuration changes are only sent for production namespaces.
 	Namespaces []string `json:"namespaces,omitempty"`
 	Groups     []string `json:"groups,omitempty"`
 	Owner      string   `json:"owner,omitempty"`
@@ -89,8 +89,8 @@ type Secrets struct {
 	Key string `json:"key,omitempty"`
 }
 
-// Selects reports whether the target receives notifications of a type about an item. afterMs is the threshold of a
-// ClientStale notification.
+// Selects reports whether the target receives notifications of the given type about item x. afterMs is the
+// threshold of a ClientStale notification.
 func (t *Target) Selects(of Type, x *Item, afterMs int64) bool {
 	switch {
 	case t.Disabled || !slices.Contains(t.Events, of):
@@ -135,7 +135,7 @@ func checkName(name string) error {
 
 // Check returns an Invalid fault if Save would refuse the target with these secrets.
 func Check(t Target, x Secrets) error {
-	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // the method check modifies them
+	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // t.check modifies them
 	if err := t.check(); err != nil {
 		return err
 	}
@@ -205,7 +205,8 @@ func (t *Target) checkRecipients() error {
 	return nil
 }
 
-// keyPrefix begins a key for signed webhooks, as defined by Standard Webhooks. The key's bytes follow in Base64.
+// keyPrefix is the prefix of webhook signing keys, as defined by Standard Webhooks. The key's bytes follow in
+// Base64.
 const keyPrefix = "whsec_"
 
 // KeyBytes returns the bytes of a key for signed webhooks. ok is false if its form is invalid.

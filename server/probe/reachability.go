@@ -11,9 +11,9 @@ import (
 // reachTimeout is the connection timeout of Reaches.
 const reachTimeout = 500 * time.Millisecond
 
-// Reaches connects to an instance at address, host:port, and reports whether it accepts the connection. The
-// result known is false if the failure says nothing about the instance: this machine has no route to its
-// network, or is not permitted to connect to it. Reaches returns within half a second.
+// Reaches connects to an instance at address, host:port, and reports whether it accepts the connection. `known` is
+// false if the failure says nothing about the instance: this machine has no route to its network, or is not
+// permitted to connect to it. Reaches returns within half a second.
 func (n Networks) Reaches(ctx context.Context, address string) (answers, known bool) {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()

@@ -85,10 +85,10 @@ type target struct {
 	due            time.Time
 	interval       time.Duration
 	probes         int
-	contradictions int    // consecutive recent results that disagree with healthy
+	contradictions int    // consecutive results that contradict `healthy`
 	text           string // text of the last result
 	index          int    // index in its queue, -1 while it is being probed or is assigned to another node
-	silent         bool   // in the silent queue, not the normal one; changed only while the target is in neither
+	silent         bool   // in the silent queue; only changed while not queued
 	removed        bool
 }
 
@@ -112,7 +112,7 @@ type Runner struct {
 	unassigned map[*target]struct{}               // targets that other nodes probe
 	queue      queue
 	silent     queue // targets whose last probe timed out, or that were unhealthy when they were added
-	// running is the number of running probes, runningSilent how many of them are for silent targets.
+	// `running` is the number of running probes. runningSilent is how many of them are for silent targets.
 	running, runningSilent int
 	wake                   chan struct{}
 }
@@ -161,7 +161,7 @@ func (r *Runner) Changed(before, after *naming.Persistent) {
 	}
 }
 
-// ClusterChanged probes the instances of a cluster at once. It is meant for naming.Config.ClusterChanged, and
+// ClusterChanged probes the instances of a cluster immediately. It is meant for naming.Config.ClusterChanged, and
 // does not block.
 func (r *Runner) ClusterChanged(k naming.Key, cluster string) {
 	r.mu.Lock()
@@ -357,7 +357,8 @@ func (r *Runner) recordResult(t *target, p pace, probed bool, result Result) (fl
 		return false, news
 	}
 	t.contradictions++
-	// The health changes after several equal results in a row, or at once after a certain failure.
+	// The health changes after several identical results in a row, or immediately after a definite failure
+	// (Result.Certain).
 	return result.Certain || t.contradictions >= times, news
 }
 

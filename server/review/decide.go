@@ -106,7 +106,7 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	return Outcome{}, nil, nil
 }
 
-// apply stores a row, nil to delete it, and returns the change.
+// apply stores a row, or deletes it if `after` is nil, and returns the change.
 func (s *State) apply(name string, after *Row, stored []byte) []journal.Change {
 	if after != nil {
 		after.Name = name
@@ -160,7 +160,7 @@ func digest(stored []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// after returns the state of the request after an action, or the reason why the action is rejected.
+// after returns the request as it is after an action, or the reason why the action is rejected.
 func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 	if r == nil {
 		return nil, fault.New(fault.NotFound, "request %d not found", m.Id)

@@ -63,8 +63,8 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 	}
 }
 
-// eventsBetween reconstructs the events that changed a request from was to now. There can be several. was is nil
-// for a new request.
+// eventsBetween reconstructs the events between two versions of a request, `was` and `now`. There can be several.
+// `was` is nil for a new request.
 func eventsBetween(was, now *Request) (all []Event) {
 	add := func(action, user, text string) {
 		all = append(all, Event{Action: action, Request: now, User: user, Text: text})

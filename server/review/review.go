@@ -1,5 +1,5 @@
-// Package review stores requests for approval with their changes, comments, decisions and schedules, and which
-// namespaces require an approval. Package approval publishes the requests.
+// Package review stores approval requests with their changes, comments, decisions and schedules. It also stores
+// which namespaces require approval. Package approval publishes the requests.
 package review
 
 import (
@@ -131,7 +131,8 @@ func withoutLDAP(user string) string {
 	return user
 }
 
-// Row is a row of the table: a request, its contents, the policy of a namespace, or the last number. It is immutable.
+// Row is a row of the table: a request, its contents, the policy of a namespace, or the last assigned request
+// number. It is immutable.
 type Row struct {
 	Name string `json:"-"`
 	// Exactly one of the following is set.
@@ -190,7 +191,7 @@ type Event struct {
 	User, IP, Text string
 }
 
-// Actions of an Event and of Act.
+// Actions, as used by Event and by Service.Act.
 const (
 	ActOpen      = "open"
 	ActComment   = "comment"

@@ -28,8 +28,8 @@ const (
 	// MaxComments is the maximum number of comments on a request.
 	MaxComments = 1000
 	// Retention is how long closed requests are kept. The oldest are deleted earlier if the contents take up more
-	// than half of maxStored. The server must have been running for the last expiredFor of the retention, so that a
-	// wrong clock can't delete requests early.
+	// than half of maxStored. The server must have been running during the final part of the retention
+	// (expiredFor), so that a wrong clock can't delete requests early.
 	Retention  = 90 * 24 * time.Hour
 	expiredFor = 7 * 24 * time.Hour
 
@@ -86,8 +86,8 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 // Use sets the journal that receives the commands and the source of contents. Call it once, before serving.
 func (s *Service) Use(j journal.Journal, c Contents) { s.journal, s.contents = j, c }
 
-// Open stores a new request. Its Namespace, Title, Items, PublishMs, Direct and Emergency are used. contents has the new
-// contents in the caller's format.
+// Open stores a new request, using the Namespace, Title, Items, PublishMs, Direct and Emergency fields of r.
+// `contents` holds the new contents in the caller's format.
 func (s *Service) Open(ctx context.Context, by Actor, r *Request, contents []byte) (*Request, error) {
 	if err := s.check(by, r); err != nil {
 		return nil, err
@@ -180,9 +180,9 @@ type Action struct {
 	Set string
 }
 
-// Act executes an action on a request and returns the request after it. It returns a NotFound fault if there is no such
-// request, a Conflict fault (CodeState) if its state doesn't allow the action, and a Denied fault (CodeAuthor) if the
-// author approves it. The caller checks permissions.
+// Act executes an action on a request and returns the updated request. It returns a NotFound fault if there is no
+// such request, a Conflict fault (CodeState) if its state doesn't allow the action, and a Denied fault (CodeAuthor)
+// if the author tries to approve it. The caller checks permissions.
 func (s *Service) Act(ctx context.Context, by Actor, id uint64, a Action) (*Request, error) {
 	if err := CheckText(a.Text); err != nil {
 		return nil, err
@@ -219,7 +219,7 @@ func CheckPolicy(namespace string) error {
 	return nil
 }
 
-// Reserve makes sure that new requests get numbers above last. Call it before importing history that refers to
+// Reserve makes sure that new requests get numbers above `last`. Call it before importing history that refers to
 // requests of another server.
 func (s *Service) Reserve(ctx context.Context, last uint64) error {
 	if last <= s.last() {
@@ -297,7 +297,7 @@ func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	}
 }
 
-// sweep deletes closed requests that have expired or exceed the size limit. aged tracks how long each request has
+// sweep deletes closed requests that have expired or exceed the size limit. `aged` tracks how long each request has
 // been older than Retention-expiredFor.
 func (s *Service) sweep(ctx context.Context, aged clock.Durations[uint64]) error {
 	before := clock.Millis(s.clock) - (Retention - expiredFor).Milliseconds()

@@ -30,8 +30,8 @@ type Row struct {
 	Wrapped string `json:"wrapped"`
 	// CreatedMs is when the key was created, in Unix milliseconds.
 	CreatedMs int64 `json:"createdMs"`
-	// History is the NID up to which the history is encrypted. It is 0 until the contents that predate this key
-	// have been encrypted.
+	// History is the row ID (NID) up to which the history is encrypted. It is 0 until the contents that predate
+	// this key have been encrypted.
 	History int64 `json:"history,omitzero"`
 }
 
@@ -90,7 +90,8 @@ var messages = journal.Messages{
 	KindProgress: &rootkeypb.Progress{},
 }
 
-// Decide executes cmd on the in-memory state. It returns the outcome and the changed rows. All rows are needed.
+// Decide executes cmd on the in-memory state, which must contain all rows. It returns the outcome and the changed
+// rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	m, err := messages.Decode(cmd)
 	if err != nil {

@@ -60,9 +60,9 @@ func groupResource(body []byte) (auth.Resource, error) {
 	return r, err
 }
 
-// patternResource returns the resource to authorize for a fuzzy watch. The text of the watch pattern, such
-// as app-*, serves as the resource name. A permission whose own pattern matches this text covers every name
-// that the watch can match.
+// patternResource returns the resource to authorize for a fuzzy watch. The text of the watch pattern, such as
+// app-*, is used as the resource name. If a permission's pattern matches this text, it also covers every name that
+// the watch can match.
 func patternResource(kind auth.Kind, pattern string) auth.Resource {
 	r := auth.Resource{Kind: kind}
 	if parts := strings.Split(pattern, ">>"); len(parts) == 3 { // the handler rejects other formats
@@ -191,8 +191,8 @@ func (s *Server) authFailure(typ string, err error) reply {
 	return s.fault(typ, err)
 }
 
-// operatorName returns the name of the authenticated user who sent a request. If authentication is off, it
-// returns claimed, the unverified name from the request.
+// operatorName returns the name of the authenticated user who sent a request. If authentication is off, it returns
+// `claimed`, the unverified name from the request.
 func operatorName(ctx context.Context, claimed string) string {
 	if u := auth.UserOf(ctx); u != nil {
 		return u.Name

@@ -18,7 +18,7 @@ import (
 
 const password = "correct horse battery staple"
 
-// startAuthServer starts a server with authentication on and a user shop who can read and write the default
+// startAuthServer starts a server with authentication on and a user "shop" who can read and write the default
 // namespace.
 func startAuthServer(t *testing.T) *servertest.Server {
 	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
@@ -105,7 +105,7 @@ func TestDeletingUserDisconnectsClient(t *testing.T) {
 	}
 }
 
-// permit grants the role shops read and write access to a resource, or revokes it if take is true.
+// permit grants the role "shops" read and write access to a resource, or revokes it if `take` is true.
 func permit(t *testing.T, s *servertest.Server, take bool, resource string) {
 	t.Helper()
 	n, err := s.Users().Accounts.Permit(t.Context(), auth.Actor{User: "nacos"}, take, auth.Permission{Role: "shops", Resource: resource, Action: auth.ReadWrite})
@@ -176,7 +176,7 @@ func TestRevokingPermissionStopsPushes(t *testing.T) {
 	permit(t, s, true, "prod:*:*")
 	withheld = true
 	register("s", 1002)
-	publish("prod", "secret") // next fails if this is pushed
+	publish("prod", "secret") // the call to `next` fails if this is pushed
 	publish("public", "open")
 	next("ConfigChangeNotifyRequest", "open")
 	if m := ask("SubscribeServiceRequest", service(true)); m.Int("errorCode") != 403 {

@@ -37,7 +37,7 @@ type configName struct {
 	tenantGiven           bool
 }
 
-// field decodes a field if it is part of the configuration's name, and reports whether it is.
+// field decodes a JSON field if it is part of the configuration's name, and reports whether it was.
 func (n *configName) field(field string, v fastjson.Value) (bool, error) {
 	switch field {
 	case "dataId":

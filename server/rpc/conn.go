@@ -23,8 +23,8 @@ import (
 // more than this for each stream, so sending never blocks.
 const maxUnread = 48 << 10
 
-// ignoredUnread is the number of unacknowledged bytes that a client may have and still count as reading its
-// stream. It isn't 0 because Java SDKs never acknowledge a SetupAckRequest.
+// ignoredUnread is how many bytes a client may leave unacknowledged while it still counts as reading its stream. It
+// isn't 0 because Java SDKs never acknowledge a SetupAckRequest.
 const ignoredUnread = 4 << 10
 
 // Conn is a connection whose client has completed its setup.
@@ -57,15 +57,15 @@ type Conn struct {
 	queued    atomic.Bool // is in the queue of connections with pending pushes
 	detecting atomic.Bool // a ClientDetectionRequest is pending
 
-	// configs and services are the client's fuzzy watches.
+	// `configs` and `services` are the client's fuzzy watches.
 	configs  patterns[config.Key]
 	services patterns[naming.Key]
 
-	mu               sync.Mutex // guards the fields below, except waiting
+	mu               sync.Mutex // guards the fields below, except `waiting`
 	ended            bool
 	questions        map[uint64]*question
 	sent             int64        // total size in bytes of the requests sent to the client
-	read             int64        // part of sent that the client has acknowledged
+	read             int64        // how much of `sent` the client has acknowledged
 	unreadFrom       int64        // when maxUnread was first exceeded, in ns of Server.mono; 0 while the client reads
 	expiredQuestions int          // number of expired entries in questions
 	pushesPaused     bool         // pending pushes wait until the client has read more
@@ -79,7 +79,7 @@ type question struct {
 	sentOffset int64 // value of Conn.sent after the request was written
 	deadline   int64 // deadline of the answer, in ns of Server.mono
 	done       func(ok bool)
-	body       func(body []byte) // receives the answer before done is called; nil when the body is not needed
+	body       func(body []byte) // gets the answer before `done` is called; nil if not needed
 }
 
 func (c *Conn) configClient() canary.Client {
@@ -103,15 +103,15 @@ func (c *Conn) Open() bool {
 	return !c.ended
 }
 
-// ask sends a request with the given id without waiting for the answer. done is called once: with true when
-// the client answers with success, with false when it refuses, doesn't answer within timeout or disconnects.
+// ask sends a request with the given id without waiting for the answer. The `done` callback is called once: with
+// true if the client answers with success, and with false if it refuses, times out or disconnects.
 //
-// ask returns false when the client doesn't read its messages or has disconnected. done is not called then.
+// ask returns false, without calling `done`, if the client isn't reading its messages or has disconnected.
 func (c *Conn) ask(id uint64, encoded []byte, timeout time.Duration, done func(ok bool)) bool {
 	return c.askWithBody(id, encoded, timeout, nil, done)
 }
 
-// askWithBody is like ask, but also calls body with the body of a successful answer. The passed slice is
+// askWithBody is like ask, but also passes the body of a successful answer to the `body` callback. The slice is
 // valid only during that call.
 func (c *Conn) askWithBody(id uint64, encoded []byte, timeout time.Duration, body func([]byte), done func(ok bool)) bool {
 	before, err := c.send(id, encoded, timeout, body, done)
@@ -191,8 +191,8 @@ func (c *Conn) fits(size int, now int64) bool {
 	return false
 }
 
-// canPush reports whether the client can receive a push. If the client must read earlier messages first, it
-// is queued again automatically after that.
+// canPush reports whether the client can receive a push. If the client must read earlier messages first, it is
+// requeued automatically once it has read them.
 func (c *Conn) canPush() bool {
 	now := c.srv.mono()
 	c.mu.Lock()
@@ -322,9 +322,9 @@ func (c *Conn) close() { c.closed.Do(c.link.hangUp) }
 // Notify implements delivery.Notifier.
 func (c *Conn) Notify() { c.srv.pushes.add(c) }
 
-// Reset asks the client to connect to the server whose main port is ip:port. If ip is "", the client
-// chooses the next server in its list. Java clients open the new connection before they close the old one.
-// If done isn't nil, it is called with true if the client agrees, otherwise with false.
+// Reset asks the client to connect to the server whose main port is ip:port. If ip is "", the client chooses the
+// next server in its list. Java clients open the new connection before they close the old one. The `done` callback,
+// if not nil, is called with true if the client agrees, otherwise with false.
 func (c *Conn) Reset(ip, port string, done func(ok bool)) {
 	if done == nil {
 		done = func(bool) {}

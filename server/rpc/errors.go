@@ -63,7 +63,7 @@ var failureFields = map[string]string{
 	"ServiceListResponse":             `,"count":0}`,
 }
 
-// typedFailure returns a failure response of the type that belongs to the request type.
+// typedFailure returns a failure response whose type matches the request type.
 func typedFailure(typ string, code int, message string) reply {
 	typ = responseType(typ)
 	body := failed(codeFail, code, message)

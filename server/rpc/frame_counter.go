@@ -11,16 +11,16 @@ import (
 // Limits for incomplete messages. gRPC itself limits only the size of one message and the number of calls,
 // which together allow 10 GiB per connection.
 const (
-	// maxUnfinished limits the total size in bytes of the messages on all connections that are incomplete or
-	// being handled. Above this limit, a connection that sends more data is closed if its own incomplete
-	// messages exceed maxUnfinishedPerConn.
+	// maxUnfinished limits the total size in bytes of incomplete and in-progress messages across all connections.
+	// Above this limit, a connection that sends more data is closed if its own incomplete messages exceed
+	// maxUnfinishedPerConn.
 	maxUnfinished        = 256 << 20
 	maxUnfinishedPerConn = 1 << 20
-	// largeMessage is the minimum size in bytes of a message that still counts towards maxUnfinished while it
-	// is handled.
+	// largeMessage is a size threshold in bytes. Messages of at least this size keep counting towards maxUnfinished
+	// while they are handled.
 	largeMessage = 64 << 10
-	// maxUnreadResponses limits the bytes of large responses that wait in gRPC because one client hasn't
-	// read them.
+	// maxUnreadResponses limits, per client, the bytes of large responses that are queued in gRPC because the
+	// client hasn't read them.
 	maxUnreadResponses = 64 << 20
 )
 
@@ -34,14 +34,14 @@ var (
 type frameCounter struct {
 	preface   int // remaining bytes of the HTTP/2 client preface
 	head      [frameHead]byte
-	headBytes int // bytes of head received
+	headBytes int // bytes of the frame header received so far
 	left      int // remaining bytes of the frame's payload
-	part      int // index in parts of the current frame's stream; -1 if the frame is not counted
+	part      int // current stream's index in `parts`; -1 if not counted
 	parts     []partialMessage
 
 	mu         sync.Mutex // guards the fields below, which are also read outside the reading goroutine
 	unfinished int64
-	lastGrowth int64 // when unfinished last grew, in ns of Server.mono
+	lastGrowth int64 // when `unfinished` last grew, in ns of Server.mono
 	closed     bool
 }
 
@@ -53,7 +53,7 @@ type partialMessage struct {
 	prefix   uint8  // bytes of the message's prefix received
 	size     uint32 // message size according to its prefix
 	received uint32 // bytes of the message received
-	counted  uint32 // the same as received, or 0 if the message exceeds the size limit
+	counted  uint32 // equals `received`, or 0 if the message is too large
 }
 
 // prefixSize is the size of the flag and the length that precede each gRPC message.

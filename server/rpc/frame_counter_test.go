@@ -17,8 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// unfinished opens calls that each announce a message of size bytes but send only sent bytes, as fast as flow
-// control allows.
+// unfinished opens calls that each announce a message of `size` bytes but send only the first `sent` bytes, as fast
+// as flow control allows.
 func (r *rawClient) unfinished(calls, size, sent int) error {
 	r.t.Helper()
 	room := make(map[uint32]int)
@@ -225,7 +225,7 @@ func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
 	})
 }
 
-// However the input is split, the count equals the bytes received of incomplete messages.
+// No matter how the input is split, the count equals the number of bytes received for incomplete messages.
 func TestFrameCounterHandlesArbitraryChunks(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &Server{cfg: Config{Limits: Limits{Message: 1000}, Log: slog.New(slog.NewTextHandler(io.Discard, nil))}}

@@ -189,7 +189,7 @@ func (p *patterns[K]) end() {
 	}
 }
 
-// due returns the watches that can send a notification, which excludes those waiting for a retry.
+// due returns the watches that can send a notification now. Watches waiting for a retry are excluded.
 func (p *patterns[K]) due() []*patternWatch[K] {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -45,8 +45,8 @@ func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	return s, ln.Addr().String()
 }
 
-// waitTimeout is the timeout for waits in tests. It is below silenceTimeout, so that the server's own timer
-// can't do what a test means to trigger.
+// waitTimeout is the timeout for waits in tests. It is below silenceTimeout, so that a test can't pass merely
+// because the server's own timer fired.
 const waitTimeout = 15 * time.Second
 
 // testClient is a client with a queue of the messages it has received.
@@ -133,7 +133,7 @@ func recordActivity(s *Server) int64 {
 	return now
 }
 
-// monitorAt runs the connection monitor as if Server.mono returned now.
+// monitorAt runs the connection monitor as if Server.mono returned the time `now`.
 func monitorAt(s *Server, now int64) {
 	links := s.allLinks()
 	for _, l := range links {
@@ -144,7 +144,7 @@ func monitorAt(s *Server, now int64) {
 	s.checkLinks(links, now)
 }
 
-// until polls what until it returns nil. On timeout the test fails with the last error.
+// until polls the callback until it returns nil. On timeout the test fails with the last error.
 func until(t testing.TB, what func() error) {
 	t.Helper()
 	for end := clock.Mono().Add(waitTimeout); ; time.Sleep(2 * time.Millisecond) {

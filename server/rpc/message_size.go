@@ -10,8 +10,8 @@ import (
 // sizeGuard rejects messages that are too large for SDKs. Such a message would fail the call or stream, and
 // many SDKs then reconnect and request it again in an endless loop.
 type sizeGuard struct {
-	// max is the default limit of SDKs, or the maximum configuration size if that is larger. In the second
-	// case, operators must raise the limit in the SDKs, too.
+	// `max` is the SDKs' default limit, or the maximum configuration size if that is larger. In the second case,
+	// operators must raise the limit in the SDKs, too.
 	max    int
 	logged atomic.Int64 // time of the last log entry, in ns of Server.mono
 }

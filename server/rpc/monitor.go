@@ -109,8 +109,8 @@ func (s *Server) drop(c *Conn, reason string) {
 	c.close()
 }
 
-// resetAll asks all clients to move to another server. It waits until all have answered, shutdownWait has
-// passed or ctx ends. It disconnects SDKs that can't decode such requests.
+// resetAll asks all clients to move to another server, and disconnects SDKs that can't decode that request. It
+// waits until all clients have answered, shutdownWait has passed or ctx ends.
 func (s *Server) resetAll(ctx context.Context) {
 	var resets sync.WaitGroup
 	for _, c := range s.Conns() {
@@ -137,8 +137,8 @@ func (s *Server) resetAll(ctx context.Context) {
 // shutdownWait is how long clients have to acknowledge a reset before their connections are closed.
 const shutdownWait = time.Second
 
-// Reload asks SDK clients to move to another server until only keep SDK clients remain on this one. If ip
-// is "", the clients choose the server. It returns the number of clients that were asked.
+// Reload asks SDK clients to move to another server until only `keep` of them remain on this one. If ip is "", the
+// clients choose the server. It returns the number of clients that were asked.
 func (s *Server) Reload(keep int, ip, port string) int {
 	surplus := int(s.sdks.Load()) - keep
 	n := 0

@@ -18,8 +18,8 @@ const (
 	movedRetention = 5 * time.Second
 )
 
-// Redirect asks a client to move to another server, like Reset. Unlike after Reset, the client's registrations
-// stay here for a while after it disconnects, so that it can register at the other server first.
+// Redirect asks a client to move to another server, like Reset. The difference is that the client's registrations
+// stay here for a while after it disconnects, so that it can register on the other server first.
 func (c *Conn) Redirect(ip, port string) {
 	c.Reset(ip, port, func(ok bool) {
 		if ok {

@@ -28,8 +28,8 @@ const (
 	typeBatchRegister = "batchRegisterInstance"
 )
 
-// codeDisconnected is the error code for a request that requires the label module=naming, which the
-// connection lacks.
+// codeDisconnected is the error code for a request that requires the label module=naming on a connection without
+// that label.
 const codeDisconnected = -401
 
 // moduleNaming is the value of the label "module" on connections that register services and subscribe to
@@ -346,7 +346,7 @@ func (s *Server) subscribe(_ context.Context, c *Conn, m *payload.Message) reply
 	return s.serviceResponse("SubscribeServiceResponse", `,"message":"success"`, view)
 }
 
-// serviceResponse returns a success response with a service view. more contains additional JSON fields.
+// serviceResponse returns a success response with a service view. `more` contains additional JSON fields.
 func (s *Server) serviceResponse(response, more string, v *naming.View) reply {
 	info := s.serviceInfo(v)
 	b := make([]byte, 0, 96+len(info))

@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// serviceWatcher returns a naming client and its pushes. Each value sent on lose drops one push without
-// acknowledging it.
+// serviceWatcher returns a naming client and its pushes. Each value sent on the `lose` channel drops one push
+// without acknowledging it.
 func serviceWatcher(t *testing.T, addr string) (c *rpctest.Client, pushes chan rpctest.Message, lose chan struct{}) {
 	t.Helper()
 	pushes, lose = make(chan rpctest.Message, 100), make(chan struct{}, 1)
@@ -43,7 +43,7 @@ func deregisterService(t *testing.T, c *rpctest.Client, name string) {
 	mustCall(t, c, "InstanceRequest", service(name, fields{"type": "deregisterInstance", "instance": instanceAt(80, nil)}))
 }
 
-// contexts adds the changes in a sync request to told, by service key, and returns told.
+// contexts adds the changes in a sync request to the map `told`, by service key, and returns the map.
 func contexts(m rpctest.Message, told map[string]string) map[string]string {
 	for _, x := range m.Field("contexts").([]any) {
 		told[x.(fields)["serviceKey"].(string)] = x.(fields)["changedType"].(string)

@@ -17,8 +17,8 @@ type bodyCache struct {
 	seed   maphash.Seed
 	shards [bodyShards]bodyShard
 	large  bodyShard // for contents of largeFrom bytes or more, which would evict many small responses
-	// encoding is locked while a large response is encoded, so that concurrent requests for the same content
-	// don't encode it several times.
+	// The `encoding` mutex is held while a large response is encoded, so that concurrent requests for the same
+	// content don't encode it several times.
 	encoding sync.Mutex
 }
 
@@ -31,13 +31,13 @@ const (
 	largeFrom   = 64 << 10 // minimum content size in bytes of a large response
 )
 
-// bodyShard is a cache with two generations. When recent reaches half of the budget, it becomes old, and the
-// previous old generation is dropped. A hit in old moves the entry to recent.
+// bodyShard is a cache with two generations, `recent` and `old`. When `recent` reaches half of the budget, it
+// replaces `old`, whose entries are dropped. A hit in `old` moves the entry to `recent`.
 type bodyShard struct {
 	mu     sync.RWMutex
 	recent map[bodyKey]*body
 	old    map[bodyKey]*body
-	bytes  int // size of the entries in recent
+	bytes  int // size of the entries in `recent`
 	budget int
 }
 
@@ -47,8 +47,8 @@ type bodyKey struct {
 	noTag bool // response for a canary variant with the field tag omitted; see Conn.noTag
 }
 
-// body is an encoded response and the entries that it was encoded from. Entries are immutable. If a
-// configuration has a different entry than the cached response, the response is outdated.
+// body is an encoded response together with the entries it was encoded from. Entries are immutable, so the response
+// is stale if the configuration's current entry is a different one.
 type body struct {
 	source any           // *config.Entry or *config.Gray
 	formal *config.Entry // the formal entry; responses for a canary variant contain its content type
@@ -133,8 +133,8 @@ func (c *bodyCache) shard(k bodyKey, content []byte) *bodyShard {
 	return &c.shards[maphash.String(c.seed, k.key.DataID)%bodyShards]
 }
 
-// get returns the cached response for k. It returns false if there is none, or if it was encoded from other
-// entries than source and formal.
+// get returns the cached response for k. It returns false if there is none, or if it wasn't encoded from the
+// entries `source` and `formal`.
 func (sh *bodyShard) get(k bodyKey, source any, formal *config.Entry) (reply, bool) {
 	sh.mu.RLock()
 	x, recent := sh.recent[k]

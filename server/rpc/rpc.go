@@ -177,9 +177,9 @@ const (
 	// writeBuffer is the size of a write buffer in bytes. Each connection that writes borrows twice as much,
 	// and a single change can make thousands of connections write at the same time.
 	writeBuffer = 8 << 10
-	// window is the flow-control window of one call in bytes. The window of a connection is twice as large.
-	// The size is fixed because gRPC would otherwise send pings to estimate it, which were a third of all
-	// packets of an idle client.
+	// window is the flow-control window of one call in bytes. The window of a connection is twice as large. The
+	// size is fixed because gRPC would otherwise send pings to estimate it. Those pings made up a third of an idle
+	// client's packets.
 	window = 256 << 10
 	// maxStreams is the maximum number of concurrent calls on one connection. Clients queue further calls.
 	maxStreams = 256
@@ -244,8 +244,8 @@ func (s *Server) addLink(l *link) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	lim := s.cfg.Limits
-	// Accept a few more connections than admit allows clients, so that admit can reject the excess clients
-	// with a proper message.
+	// Accept a few more connections than the client limit, so that Server.admit can reject the excess clients with
+	// a proper message.
 	if len(s.links) >= lim.Connections+lim.Connections/10+100 {
 		s.refused.Add(1)
 		return false

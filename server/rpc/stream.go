@@ -158,8 +158,7 @@ var errSharedConnection = errors.New("another client already uses this HTTP/2 co
 const (
 	// sharedConnectionFix tells the operator how to give each client its own connection.
 	sharedConnectionFix = "configure the proxy to forward the gRPC port as TCP (in Istio: exclude it from the sidecar or name the port tcp-*)"
-	// takeoverWait is the deadline for the current client of a connection to respond before another stream
-	// replaces it.
+	// takeoverWait is how long a connection's current client has to respond before a new stream replaces it.
 	takeoverWait = time.Second
 )
 

@@ -3,8 +3,8 @@ package rpc
 import "sync"
 
 const (
-	// If splitThreshold connections from one address send requests without a registered client within
-	// splitWithin ns, a proxy is suspected. A few such connections are normal when clients reconnect.
+	// A proxy is suspected if, within splitWithin ns, splitThreshold connections from one address send requests
+	// without a registered client. A few such connections are normal when clients reconnect.
 	splitThreshold = 5
 	splitWithin    = int64(60e9)
 	// splitHint explains the cause in the error message that the SDK logs.

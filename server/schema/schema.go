@@ -27,7 +27,7 @@ const (
 type Rule struct {
 	Name string `json:"-"`
 	Desc string `json:"desc,omitzero"`
-	// Namespaces are IDs of namespaces, or patterns in which * is any text. Group and DataID are patterns, too.
+	// Namespaces are namespace IDs or patterns, in which * matches any text. Group and DataID are patterns, too.
 	Namespaces []string `json:"namespaces"`
 	Group      string   `json:"group"`
 	DataID     string   `json:"dataId"`
@@ -61,7 +61,7 @@ func (r *Rule) Matches(k resource.ConfigKey) bool {
 		slices.ContainsFunc(r.Namespaces, func(p string) bool { return matches(p, k.Namespace) })
 }
 
-// matches reports whether a pattern matches the whole text. * is any text.
+// matches reports whether a pattern matches the whole text. The wildcard * matches any text.
 func matches(pattern, text string) bool {
 	first, rest, wild := strings.Cut(pattern, "*")
 	if !wild {
@@ -117,13 +117,13 @@ type active struct {
 type State struct {
 	mu    sync.RWMutex
 	rules map[string]active
-	list  []active // all rules by name, nil after a change
+	list  []active // all rules sorted by name; nil after a change
 }
 
 // NewState returns an empty state.
 func NewState() *State { return &State{rules: make(map[string]active)} }
 
-// put stores after under a name, or deletes the rule if after is nil.
+// put stores the rule `after` under a name, or deletes the rule if `after` is nil.
 func (s *State) put(name string, after *Rule) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -165,7 +165,7 @@ func (s *State) Len() int {
 	return len(s.rules)
 }
 
-// sorted returns all rules by name. The result must not be changed.
+// sorted returns all rules, sorted by name. The result must not be modified.
 func (s *State) sorted() []active {
 	s.mu.RLock()
 	list := s.list
@@ -185,7 +185,7 @@ func (s *State) sorted() []active {
 	return s.list
 }
 
-// matching returns the rules that apply to a configuration, by name.
+// matching returns the rules that apply to a configuration, sorted by name.
 func (s *State) matching(k resource.ConfigKey) (found []active) {
 	for _, r := range s.sorted() {
 		if r.Matches(k) {

@@ -52,7 +52,7 @@ type Service struct {
 	clock   clock.Clock
 	opts    Options
 
-	// large limits concurrent validations of large contents, which need much memory.
+	// The `large` semaphore limits concurrent validations of large contents, which use a lot of memory.
 	large *semaphore.Weighted
 
 	mu  sync.Mutex
@@ -69,9 +69,9 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 // Use sets the journal that receives commands. Call it once, before serving.
 func (s *Service) Use(j journal.Journal) { s.journal = j }
 
-// Save creates or replaces a rule. If version is not nil, the current rule must have this version, or not exist if it
-// is 0. Save returns an Invalid fault if the rule is invalid, and a Conflict fault with CodeChanged if it has another
-// version.
+// Save creates or replaces a rule. If version is not nil, the current rule must have this version; 0 means that the
+// rule must not exist. Save returns an Invalid fault if the rule is invalid, and a Conflict fault with CodeChanged
+// if the version doesn't match.
 func (s *Service) Save(ctx context.Context, by Actor, r Rule, version *uint64) (*Rule, error) {
 	if err := r.Check(); err != nil {
 		return nil, err
@@ -148,7 +148,7 @@ func (r *Rule) Check() error {
 
 // Codes of Invalid faults.
 const (
-	// CodeName means that the name of a rule is invalid, CodePattern that one of its patterns is.
+	// CodeName means that a rule's name is invalid. CodePattern means that one of its patterns is invalid.
 	CodeName    fault.Code = "ruleName"
 	CodePattern fault.Code = "rulePattern"
 	// CodeSchema means that the schema of a rule is invalid.

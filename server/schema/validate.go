@@ -54,8 +54,8 @@ func (f Finding) String() string {
 	return place + ": " + f.Text
 }
 
-// HideLines maps the line numbers of findings to those in shown, the masked form of the same content, and removes
-// the columns. The original positions would reveal the size of secrets.
+// HideLines maps the line numbers of findings to the lines of `shown`, the masked form of the same content, and
+// removes the column numbers. The original positions would reveal the size of secrets.
 func HideLines(found []Finding, t format.Type, shown []byte) {
 	pairs, _ := format.Flatten(t, shown)
 	for i := range found {
@@ -70,7 +70,7 @@ func HideLines(found []Finding, t format.Type, shown []byte) {
 	}
 }
 
-// Rules returns the rules that apply to a configuration, by name.
+// Rules returns the rules that apply to a configuration, sorted by name.
 func (s *Service) Rules(k resource.ConfigKey) (all []*Rule) {
 	for _, r := range s.matching(k) {
 		all = append(all, r.Rule)
@@ -89,7 +89,7 @@ func (s *Service) Find(ctx context.Context, c *Content) ([]Finding, error) {
 }
 
 const (
-	// unlimitedSize is the size in bytes below which any number of contents is validated concurrently.
+	// unlimitedSize is a size threshold in bytes. Smaller contents are validated without a concurrency limit.
 	unlimitedSize = 64 << 10
 	// waitTimeout is how long a validation waits while its rule is busy with other contents.
 	waitTimeout = 10 * time.Second
@@ -189,7 +189,7 @@ func (s *Service) Refuse(ctx context.Context, c *Content) error {
 }
 
 // Complete returns suggestions for the key or value at the end of text, from all rules that apply to a
-// configuration. own is the configuration's schema attribute. Rules that stay busy for longer than editorTimeout
+// configuration. `own` is the configuration's schema attribute. Rules that stay busy for longer than editorTimeout
 // are skipped.
 func (s *Service) Complete(ctx context.Context, k resource.ConfigKey, own string, t format.Type, text string) (options []check.Option, typed string) {
 	ctx, cancel := context.WithTimeout(ctx, editorTimeout)
@@ -205,8 +205,8 @@ func (s *Service) Complete(ctx context.Context, k resource.ConfigKey, own string
 	return options, typed
 }
 
-// Describe describes the key at an offset of text in UTF-16 units. ok is false if no rule declares the key, or if
-// the rules stay busy for longer than editorTimeout.
+// Describe describes the key at the given offset in text, counted in UTF-16 code units. ok is false if no rule
+// declares the key, or if the rules stay busy for longer than editorTimeout.
 func (s *Service) Describe(ctx context.Context, k resource.ConfigKey, own string, t format.Type, text string, offset int) (path string, a check.About, ok bool) {
 	all := s.compiled(k, own)
 	if len(all) == 0 || !t.HasTree() {
@@ -262,8 +262,8 @@ type Breach struct {
 // maxBreaches is the maximum number of contents that a report lists.
 const maxBreaches = 100
 
-// Scan validates the existing contents that a rule applies to, whether or not it was saved. It stops after a time limit.
-// Pass Report.Next of the previous report in from to continue.
+// Scan validates the existing contents that a rule applies to. The rule need not have been saved. Scan stops at the
+// time limit; to continue, pass the previous Report.Next as `from`.
 func (s *Service) Scan(ctx context.Context, r Rule, from string, limit time.Duration) (Report, error) {
 	if err := r.Check(); err != nil {
 		return Report{}, err

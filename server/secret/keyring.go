@@ -17,12 +17,12 @@ const CodeKeyMissing fault.Code = "masterKeyMissing"
 // Keyring has the keys that this node can use. It is safe for concurrent use. A nil Keyring stores contents
 // unencrypted.
 type Keyring struct {
-	// Activate creates the first root key if a master key is configured and there is none yet. It does nothing while
-	// a node of the cluster can't read encrypted contents. Set it before the first Seal. It may be nil.
+	// Activate creates the first root key if a master key is configured and no root key exists yet. It does nothing
+	// while any cluster node can't read encrypted contents. Set it before the first Seal. It may be nil.
 	Activate func(ctx context.Context) error
 	// Newer, if not nil, returns the current version of a stored root key, or nil if it is unknown. Add calls it if
-	// a root key's master key isn't configured, because the log still contains root keys that were encrypted with
-	// master keys from before a rotation.
+	// a root key's master key isn't configured. This happens after a rotation, because the log still contains root
+	// keys encrypted with former master keys.
 	Newer func(id string) *Root
 	// Damaged, if not nil, is called for a stored content that can't be decrypted although its key is known.
 	Damaged func(name string, err error)
@@ -32,8 +32,8 @@ type Keyring struct {
 	roots   map[[rootIDSize]byte]*root
 	active  *root           // for new data keys; nil while contents are stored unencrypted
 	since   int64           // creation time of the active key
-	missing map[string]bool // ids of master keys that stored root keys need and that aren't configured
-	lost    chan struct{}   // closed when the first entry is added to missing
+	missing map[string]bool // ids of master keys that are needed but not configured
+	lost    chan struct{}   // closed when the first entry is added to `missing`
 }
 
 // NewKeyring returns a keyring with these master keys. Without any, it stores new contents unencrypted, but can
@@ -117,7 +117,7 @@ func (k *Keyring) DataKey(name string) (*DataKey, error) {
 }
 
 // Seal encrypts a content with a new data key. It returns the text to store and the key's name. If contents are
-// stored unencrypted, the name is "" and the text is content.
+// stored unencrypted, it returns the content unchanged and the name "".
 func (k *Keyring) Seal(ctx context.Context, content []byte) (key string, stored []byte, err error) {
 	d, err := k.NewDataKey(ctx)
 	if d == nil || err != nil {
@@ -199,8 +199,8 @@ func (k *Keyring) learn(r *Root) *root {
 	return k.roots[id]
 }
 
-// NewRoot returns a new root key, encrypted with the preferred master key, nil if none is configured. It can't be used
-// before it is stored and added.
+// NewRoot returns a new root key, encrypted with the preferred master key, or nil if no master key is configured.
+// The key can't be used until it has been stored and passed to Add.
 func (k *Keyring) NewRoot(createdMs int64) *Root {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
@@ -229,7 +229,8 @@ func (k *Keyring) Rewrap(r *Root) (*Root, error) {
 	return k.masters[0].wrap(known, r.CreatedMs), nil
 }
 
-// Err returns an error that names the cause and the fix if stored contents need a master key that isn't configured.
+// Err returns an error if stored contents need a master key that isn't configured. The error names the cause and
+// the fix.
 func (k *Keyring) Err() error {
 	if k == nil {
 		return nil

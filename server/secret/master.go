@@ -50,7 +50,7 @@ func newMaster(text string) *Master {
 	derive := func(info string, size int) []byte {
 		b, err := hkdf.Key(sha256.New, []byte(text), nil, "nacre master key "+info, size)
 		if err != nil {
-			panic(err) // only for more bytes than SHA-256 can give
+			panic(err) // only fails if the length exceeds the limit for SHA-256
 		}
 		return b
 	}

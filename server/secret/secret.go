@@ -84,7 +84,7 @@ func parseName(name string) (id [rootIDSize]byte, salt [saltSize]byte, err error
 func (k *DataKey) keys() (cipher.AEAD, []byte) {
 	both, err := hkdf.Expand(sha512.New, k.root.key[:], string(k.salt[:]), 64)
 	if err != nil {
-		panic(err) // only for more bytes than SHA-512 can give
+		panic(err) // only fails if the length exceeds the limit for SHA-512
 	}
 	return newGCM(both[:32]), both[32:]
 }
@@ -137,8 +137,8 @@ var encoding = base64.RawStdEncoding
 // another program wrote the content to the database.
 var ErrClear = errors.New("the content is not encrypted")
 
-// Size returns the length of a content after decryption. stored is its stored length, and key is the value of its
-// column encrypted_data_key.
+// Size returns the length of a content after decryption. `stored` is its stored length, and key is the value of its
+// encrypted_data_key column.
 func Size(key string, stored int64) int64 {
 	if !IsSealed(key) {
 		return stored
@@ -146,8 +146,8 @@ func Size(key string, stored int64) int64 {
 	return max(stored*3/4-nonceSize-tagSize, 0)
 }
 
-// Split returns the two parts of the column encrypted_data_key: the name of a data key of this package, "" for none, and
-// the data key with which a client encrypted the content itself.
+// Split returns the two parts of the encrypted_data_key column. `name` is the name of this package's data key, ""
+// for none. clientKey is the data key that the client used if it encrypted the content itself.
 func Split(column string) (name, clientKey string) {
 	if !IsSealed(column) {
 		return "", column

@@ -135,8 +135,8 @@ func (c *dbProxy) Cut() {
 	}
 }
 
-// A node that lost its database connection redirects its clients, but only once another node commits a change
-// that it can't read.
+// A node that lost its database connection redirects its clients, but only after it has missed a change committed
+// by another node.
 func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	_, rest, _ := strings.Cut(dsn, "@tcp(")

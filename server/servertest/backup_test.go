@@ -89,7 +89,7 @@ func TestBackupRestoresEverything(t *testing.T) {
 	}
 }
 
-// hookProxy is a reverse proxy for a server. It calls then, if set, before it returns each response.
+// hookProxy is a reverse proxy for a server. It calls the `then` hook, if set, before it returns each response.
 type hookProxy struct {
 	to   atomic.Pointer[Server]
 	then func(*http.Request)

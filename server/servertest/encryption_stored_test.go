@@ -44,8 +44,8 @@ type storedSecrets struct {
 	factor  string // the secret of the user's authenticator app
 }
 
-// storeSecrets opens an approval request whose content contains marked, sets up an authenticator app for the
-// user nacos, and saves a notification target whose URL contains marked.
+// storeSecrets opens an approval request and saves a notification target, with the constant `marked` in the
+// request's content and in the target's URL. It also sets up an authenticator app for the user nacos.
 func storeSecrets(t *testing.T, s *Server) storedSecrets {
 	t.Helper()
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}

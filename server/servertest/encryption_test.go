@@ -62,8 +62,8 @@ func filesContaining(t *testing.T, dir, text string) (files []string) {
 	return files
 }
 
-// publishMarked writes marked to every place that stores content: a configuration, its history, a canary and
-// a deleted configuration. It also saves a draft, unless one exists.
+// publishMarked writes the constant `marked` to every place that stores content: a configuration, its history, a
+// canary and a deleted configuration. It also saves a draft, unless one exists.
 func publishMarked(t *testing.T, s *Server) {
 	t.Helper()
 	by := config.Actor{User: "alice"}

@@ -16,8 +16,8 @@ import (
 	"github.com/nacre-server/nacre/server/auth"
 )
 
-// withUsers returns the address of a proxy that lists users as Nacos does: with password hashes, which Nacre
-// hides. The history of old.yaml starts with an update, because Nacos deletes rows after 30 days.
+// withUsers returns the address of a proxy that lists users as Nacos does: with password hashes, which Nacre hides.
+// The history of old.yaml starts with an update, because Nacos deletes history rows after 30 days.
 func withUsers(t *testing.T, address string) string {
 	target, err := url.Parse(address)
 	if err != nil {

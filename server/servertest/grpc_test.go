@@ -27,8 +27,8 @@ func grpcClients(t *testing.T, s *Server) map[string]*rpctest.Client {
 	return clients
 }
 
-// checkServesFromMemory checks that reads and ephemeral registrations still work while publishes fail with
-// refusal. Configuration "a" in group "g" must contain "before".
+// checkServesFromMemory checks that reads and ephemeral registrations still work while publishes fail with the text
+// in `refusal`. Configuration "a" in group "g" must contain "before".
 func checkServesFromMemory(t *testing.T, when string, clients map[string]*rpctest.Client, refusal string) {
 	t.Helper()
 	for _, call := range []struct{ module, ask, body, want string }{

@@ -25,8 +25,8 @@ import (
 
 const ldapPassword = ldaptest.Password
 
-// withLDAP enables login for the users of d. The group staff maps to the role readers, sales to
-// administrators.
+// withLDAP enables login for the users of d. The group "staff" maps to the role "readers", and the group "sales" to
+// the administrator role.
 func withLDAP(d *ldaptest.Server) Option {
 	return With(func(s *settings.Settings) {
 		s.Auth, s.LDAPURL, s.LDAPStartTLS, s.LDAPCAFile, s.LDAPBaseDN = true, []string{d.URL}, true, d.CAFile, ldaptest.Base

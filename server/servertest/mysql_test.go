@@ -62,7 +62,7 @@ func TestMySQLKeepsEverythingAcrossRestart(t *testing.T) {
 		if err := s.holds(t, "a", "one"); err != nil {
 			t.Error(err)
 		}
-		// The first start with existing history records its age, which uses one revision.
+		// The first start with existing history records the history's age, which uses one revision.
 		if got := s.Configs().Revision(); got != revision && got != revision+1 {
 			t.Errorf("revision %d, after %d", got, revision)
 		}

@@ -120,7 +120,8 @@ func TestRemovedNodeStopsServing(t *testing.T) {
 	})
 }
 
-// Otherwise its clients would read stale data for as long as they stay connected.
+// A node that starts without a quorum must redirect its clients. Otherwise they would read stale data for as long
+// as they stay connected.
 func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	c := Cluster(t, 3)
 	c.Nodes[0].mustPublish(t, "a", "before")

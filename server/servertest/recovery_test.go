@@ -19,7 +19,7 @@ import (
 
 const newPassword = "another horse battery"
 
-// resetPassword does what nacre user reset-password does for the data of a server.
+// resetPassword does the same as `nacre user reset-password` on a server's data.
 func resetPassword(t *testing.T, s *Server, name string, admin bool) (string, error) {
 	t.Helper()
 	set := settings.Default()
@@ -30,7 +30,7 @@ func resetPassword(t *testing.T, s *Server, name string, admin bool) (string, er
 	return app.ResetPassword(t.Context(), set, slog.New(slog.DiscardHandler), name, admin, false, func(string) (string, error) { return newPassword, nil })
 }
 
-// checkPassword checks that the user can log in with accepted but not with rejected.
+// checkPassword checks that the user can log in with the password `accepted` but not with `rejected`.
 func checkPassword(t *testing.T, s *Server, name, accepted, rejected string) {
 	t.Helper()
 	if _, err := s.Users().Logins.WithPassword(t.Context(), name, accepted, "127.0.0.1", "test"); err != nil {
@@ -104,7 +104,7 @@ func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
 	if _, err := resetPassword(t, s, "nacso", false); err == nil || !strings.Contains(err.Error(), "administrators are: ann") {
 		t.Errorf("for a misspelled name: %v", err)
 	}
-	// nacos is no longer an administrator. A reset must make it one again only with --admin.
+	// The user nacos is no longer an administrator. A reset must restore that role only with --admin.
 	for _, admin := range []bool{false, true} {
 		if _, err := resetPassword(t, s, "nacos", admin); err != nil {
 			t.Fatal(err)

@@ -104,8 +104,9 @@ type Server struct {
 	srv  *app.Server
 	stop context.CancelFunc
 	done chan error
-	// trimmed is closed after the first trim of the history, and nil in a cluster. If that trim finds rows, it
-	// records their age, which takes a revision on MySQL. Tests that count revisions must not race with it.
+	// The `trimmed` channel is closed after the history is first trimmed. It is nil in a cluster. If that trim
+	// finds rows, it records their age, which uses one revision on MySQL. Tests that count revisions must not race
+	// with it.
 	trimmed chan struct{}
 }
 

@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, by HTTP, gRPC and the feed, and revokes it
-// on another one.
+// TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, over HTTP, gRPC and the feed, and revokes it on
+// another node.
 func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 	c := Cluster(t, 3, With(func(s *settings.Settings) { s.Auth = true }))
 	users, ctx := c.Nodes[0].Users(), t.Context()

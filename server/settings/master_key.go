@@ -18,8 +18,8 @@ const masterKeyEnv = "NACRE_MASTER_KEY"
 const masterKeyTimeout = 30 * time.Second
 
 // MasterKeys reads the master keys from their source: a file, the output of a command, or the environment. The
-// first line of text is the current key, and further lines are former keys. text is "" if no source is set. setting
-// is the name of the source, for messages. A file or command can return different keys on each call.
+// first line of `text` is the current key, and further lines are former keys. `text` is "" if no source is set.
+// `setting` is the name of the source, for messages. A file or command can return different keys on each call.
 func (s Settings) MasterKeys(ctx context.Context) (text, setting string, err error) {
 	switch {
 	case s.MasterKeyFile != "":

@@ -16,9 +16,10 @@ import (
 // manifests also work with Nacre.
 type nacosEnv struct {
 	env map[string]string
-	// own returns the value of a setting that was set by its Nacre name, otherwise "". Such settings take precedence.
+	// `own` returns the value of a setting that was set by its Nacre name, otherwise "". Such settings take
+	// precedence.
 	own func(name string) string
-	// values has the derived settings, and from the variable that each was derived from.
+	// `values` holds the derived settings. `from` holds the variable that each one was derived from.
 	values, from map[string]string
 	notes        []string // warnings for the user
 	errs         []error
@@ -98,7 +99,7 @@ func (n *nacosEnv) readCluster() {
 	members, variable := n.first("NACOS_SERVERS", "MEMBER_LIST")
 	members = strings.Join(strings.FieldsFunc(members, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;", r) }), ",")
 	// The Kubernetes manifests of Nacos have no member list. Instead, their peer finder looks up the pods of a
-	// headless service in DNS. The setting members accepts the same DNS name.
+	// headless service in DNS. The `members` setting accepts the same DNS name.
 	if service, ofService := n.first("SERVICE_NAME"); members == "" && service != "" && n.env["POD_NAMESPACE"] != "" {
 		members = fmt.Sprintf("%s.%s.svc.%s", service, n.env["POD_NAMESPACE"], cmp.Or(n.env["DOMAIN_NAME"], "cluster.local"))
 		variable = ofService
@@ -110,7 +111,7 @@ func (n *nacosEnv) readCluster() {
 	switch {
 	case mode != "":
 		n.set("mode", strings.ToLower(mode), modeVariable)
-	case members != "": // without MODE, the Nacos image starts a cluster; here, only if there are members
+	case members != "": // Nacos defaults to cluster mode; Nacre only with members
 		n.set("mode", ModeCluster, variable)
 	}
 	if n.mode() != ModeCluster {
@@ -252,7 +253,7 @@ func (n *nacosEnv) note(format string, args ...any) {
 	n.notes = append(n.notes, fmt.Sprintf(format, args...))
 }
 
-// unused lists variables without an effect, and why. The first match counts.
+// unused lists the variables that have no effect, with the reason. The first match wins.
 var unused = []struct {
 	pattern *regexp.Regexp
 	why     string
@@ -280,7 +281,7 @@ var understood = regexp.MustCompile(`^(NACOS_(SERVERS|APPLICATION_PORT|SERVER_PO
 // byKubernetes are variables that Kubernetes sets for services whose names begin with nacos.
 var byKubernetes = regexp.MustCompile(`^NACOS_(\w+_)?(SERVICE_HOST|SERVICE_PORT\w*|PORT(_\d+_(TCP|UDP)\w*)?)$`)
 
-// noteUnused adds a note for each reason why variables have no effect.
+// noteUnused adds notes about the variables that have no effect, one note per reason.
 func (n *nacosEnv) noteUnused() {
 	without := make(map[string][]string)
 	for _, name := range slices.Sorted(maps.Keys(n.env)) {

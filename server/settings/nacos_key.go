@@ -11,8 +11,8 @@ import (
 // minNacosKey is the minimum size of the key in bytes, as in Nacos.
 const minNacosKey = 32
 
-// knownNacosKeys are parts of keys that Nacos had by default, or that its documentation shows. Anyone can sign tokens
-// with them.
+// knownNacosKeys are substrings of keys that were Nacos defaults or appear in its documentation. Anyone can sign
+// tokens with those keys.
 var knownNacosKeys = []string{"SecretKey0123456789", "ThisIsMyCustomSecretKey"}
 
 // isKnownNacosKey reports whether text contains one of the knownNacosKeys, either as is or after Base64 decoding.

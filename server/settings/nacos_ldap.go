@@ -12,8 +12,8 @@ import (
 // nacos.core.auth.system.type.
 var systemTypes = []string{"NACOS_AUTH_SYSTEM_TYPE", "NACOS_CORE_AUTH_SYSTEM_TYPE", "nacos.core.auth.system.type"}
 
-// directBind matches a userDn pattern of Nacos 2.0 and earlier, which bind with this pattern directly instead of
-// searching for the user.
+// directBind matches a userDn pattern of Nacos 2.0 and earlier. These versions bind directly with the pattern
+// instead of searching for the user.
 var directBind = regexp.MustCompile(`^([A-Za-z][\w-]*)=\{0\},(.+)$`)
 
 // ldapProperty returns the property nacos.core.auth.ldap.NAME from its variable.

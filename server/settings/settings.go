@@ -60,8 +60,8 @@ type Settings struct {
 	GRPCAddr string
 	// DNSAddr is the host:port of the DNS server, "" for none.
 	DNSAddr string
-	// UDPPush is the address to which changes are pushed over UDP to Nacos 1.x clients: UDPSource for the
-	// address of the client's request, UDPClaimed for the address that the client specifies, or UDPOff.
+	// UDPPush selects where UDP pushes to Nacos 1.x clients go: UDPSource (the source address of the client's
+	// request), UDPClaimed (the address that the client specifies) or UDPOff.
 	UDPPush string
 	// TLSCertFile and TLSKeyFile are the paths of the server's certificate and its key, "" for no TLS.
 	TLSCertFile, TLSKeyFile string
@@ -112,13 +112,13 @@ type Settings struct {
 	OIDCNameClaim, OIDCGroupsClaim string
 	// OIDCRoles maps groups to roles, each entry as group=role.
 	OIDCRoles []string
-	// LDAPURL lists the servers of an LDAP directory whose users can log in; empty for none. LDAP returns the complete
-	// configuration of the directory.
+	// LDAPURL lists the servers of the LDAP directory used for logins; empty for none. The LDAP method returns the
+	// complete directory configuration.
 	LDAPURL []string
-	// LDAPBaseDN is the entry below which users are, LDAPUserFilter the filter that finds them.
+	// LDAPBaseDN is the base DN for user searches, and LDAPUserFilter is the search filter.
 	LDAPBaseDN, LDAPUserFilter string
-	// LDAPBindDN is the account that searches, "" for anonymous searches. Its password is LDAPBindPassword or the content
-	// of LDAPBindPasswordFile.
+	// LDAPBindDN is the account used for searches, "" for anonymous searches. Its password is LDAPBindPassword or
+	// the content of LDAPBindPasswordFile.
 	LDAPBindDN, LDAPBindPassword, LDAPBindPasswordFile string
 	// LDAPStartTLS encrypts connections to ldap:// servers. LDAPCAFile is the path of the CA certificates, "" for those of
 	// the system.
@@ -136,8 +136,8 @@ type Settings struct {
 	// NacosTokenKey is the Base64 key with which a former Nacos server signed access tokens, "" for none. See
 	// NacosKey.
 	NacosTokenKey string
-	// Insecure permits settings that are otherwise rejected because anyone on the network could change
-	// configurations.
+	// Insecure permits settings that would let anyone on the network change configurations. Such settings are
+	// otherwise rejected.
 	Insecure bool
 
 	// LogFormat is LogText or LogJSON.
@@ -176,8 +176,8 @@ type Settings struct {
 	QuotaMaxSize int64
 	// MaxNamespaces is the maximum number of created namespaces.
 	MaxNamespaces int
-	// Limits of the service registry: instances in total and per service, services, services in which one
-	// client registers instances, and subscriptions in total and per client.
+	// Limits of the service registry: instances (in total and per service), services (in total and per registering
+	// client), and subscriptions (in total and per client).
 	MaxInstances, MaxInstancesPerService, MaxServices, MaxServicesPerClient int
 	MaxSubscriptions, MaxSubscriptionsPerClient                             int
 	// MaxMetadata is the maximum number of characters in the metadata of an instance or a service, keys and
@@ -260,9 +260,8 @@ func (s Settings) ClientGRPCAddr(httpPort int) string {
 	return s.beside(s.GRPCAddr, httpPort, GRPCOffset)
 }
 
-// NodeAddrs returns the host:port on which peer RPC, raft and gossip listen if HTTP listens on httpPort. Each
-// is the address in the settings, or has the default offset from httpPort. If HTTPAddr has port 0, they use
-// free ports, too.
+// NodeAddrs returns the listen addresses (host:port) of peer RPC, raft and gossip, given the HTTP port. An address
+// that isn't configured uses its default offset from httpPort. If HTTPAddr has port 0, they use free ports, too.
 func (s Settings) NodeAddrs(httpPort int) (peer, raft, gossip string) {
 	return s.beside(s.PeerAddr, httpPort, PeerOffset), s.beside(s.RaftAddr, httpPort, RaftOffset), s.beside(s.GossipAddr, httpPort, GossipOffset)
 }
@@ -300,9 +299,9 @@ func (s Settings) Key() ([]byte, error) {
 	return key, nil
 }
 
-// Secrets returns the secret texts of the settings, such as passwords and the cluster key, so that they can
-// be removed from shared output. It omits texts shorter than minSecret, because removing a short text
-// everywhere would reveal it.
+// Secrets returns the secret values in the settings, such as passwords and the cluster key, so that they can be
+// redacted from shared output. It omits values shorter than minSecret, because redacting every occurrence of a
+// short string would reveal it.
 func (s Settings) Secrets() []string {
 	var list []string
 	add := func(text string) {

@@ -31,7 +31,7 @@ func (s Settings) Validate() error {
 	case !mysql && s.MySQLDSN != "":
 		add(wrong("mysql-dsn", s.MySQLDSN, "is only used with storage %s; change the storage or remove this setting", StorageMySQL))
 	}
-	// Check this only with insecure, because without it, a cluster always requires a key.
+	// This check is needed only in insecure mode. Otherwise, a cluster always requires a key anyway.
 	if s.Auth && s.Insecure && s.Mode == ModeCluster && s.ClusterKey == "" && s.ClusterKeyFile == "" {
 		add(wrong("auth", "on", "requires a cluster key to sign access tokens: create one with `nacre cluster new-key`"))
 	}
@@ -207,9 +207,8 @@ func (s Settings) checkCluster(add func(*Error)) {
 	}
 }
 
-// checkAddr validates a listen address. guarded tells whether clients must log in at this address. If not,
-// and other machines can reach the address, checkAddr returns an error with the text why, which explains the
-// risk.
+// checkAddr validates a listen address. `guarded` is true if clients must log in at this address. If the address is
+// unguarded and other machines can reach it, the error includes `why`, which explains the risk.
 func (s Settings) checkAddr(name, addr, example string, guarded bool, why string) *Error {
 	must := "must be host:port, such as " + example
 	host, port, err := net.SplitHostPort(addr)

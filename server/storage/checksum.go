@@ -17,7 +17,7 @@ type Checksum struct {
 	head    []byte
 	hash    xxhash.Digest
 	Content []byte // of the current row; hashed last
-	visit   Column // the method Column, to avoid an allocation per row
+	visit   Column // cached s.Column, to avoid an allocation per row
 }
 
 // Int adds a number.
@@ -78,7 +78,7 @@ func (s *Checksum) Nullable(name string, v *string) {
 	s.Optional(v)
 }
 
-// Column adds a column's value. The method is a function of the type Column.
+// Column adds a column's value. Its signature matches the Column function type.
 func (s *Checksum) Column(name string, v any) {
 	switch v := v.(type) {
 	case *int64:
@@ -104,7 +104,7 @@ func (s *Checksum) Column(name string, v any) {
 	}
 }
 
-// Visitor returns the method Column as a function, which is allocated only once.
+// Visitor returns s.Column as a function value, which is allocated only once.
 func (s *Checksum) Visitor() Column {
 	if s.visit == nil {
 		s.visit = s.Column

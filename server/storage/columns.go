@@ -47,8 +47,8 @@ type Table[T any] struct {
 	Key []string
 	// Order is the order in which rows are loaded, "" for the order of the key.
 	Order string
-	// Rest calls column for columns that are not in the checksum: constants, and values that are not in
-	// memory. It may be nil.
+	// Rest passes the columns that are not in the checksum to the callback: constants, and values that are not kept
+	// in memory. It may be nil.
 	Rest func(row *T, column Column)
 	// Rows returns the rows before and after a change, nil for none. ok is false if the change belongs to
 	// another table.
@@ -64,15 +64,15 @@ type Table[T any] struct {
 	// its key set, and false if the key belongs to another table. Both are nil if the rows are not in memory.
 	Log    func(row *T) LogKey
 	Logged func(LogKey) (row *T, ok bool)
-	// Hashes calls column for columns that only MySQL has: hashes of keys that are too long for an index. The
-	// hash of the row's own key comes first. It may be nil.
+	// Hashes passes the MySQL-only columns to the callback. They hold hashes of keys that are too long for an
+	// index. The hash of the row's own key comes first. Hashes may be nil.
 	Hashes func(row *T, column Column)
 	// Hashed returns the key whose hash is in the column key_hash of the SQLite table. It is nil if there is
 	// no such column.
 	Hashed func(row *T) resource.ConfigKey
 }
 
-// Names returns the names of the columns that list visits, for example those of Table.Columns.
+// Names returns the column names that a function such as Table.Columns visits.
 func Names[T any](list func(*T, Column)) (all []string) {
 	if list != nil {
 		list(new(T), func(name string, _ any) {

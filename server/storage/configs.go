@@ -58,8 +58,8 @@ var ConfigTable = Table[config.Entry]{
 	Content: func(e *config.Entry) ([]byte, string) { return e.Content, clearMD5(e.EncryptedDataKey, e.MD5) },
 }
 
-// clearMD5 returns the expected MD5 of a stored content: "" for an encrypted one, because the column md5
-// covers the unencrypted content.
+// clearMD5 returns the expected MD5 of a stored content. It returns "" if the content is encrypted, because the md5
+// column holds the hash of the plaintext.
 func clearMD5(key, md5 string) string {
 	if secret.IsSealed(key) {
 		return ""
@@ -67,7 +67,7 @@ func clearMD5(key, md5 string) string {
 	return md5
 }
 
-// Normalize converts a row, which Nacos may have written, to the form that memory uses.
+// Normalize converts a row, possibly written by Nacos, to its in-memory form.
 func Normalize(e *config.Entry, tags []string) *config.Entry {
 	e.Key.Namespace, e.Revision, e.Tags = NamespaceOf(e.Key.Namespace), max(e.Revision, config.ExternalRevision), tags
 	e.Type = cmp.Or(e.Type, config.TypeText)
@@ -183,8 +183,8 @@ func TagRows(e *config.Entry) []TagRow {
 	return rows
 }
 
-// Quotas of namespaces, and of groups in the default namespace, are in separate tables. Each table has a
-// column for only one of the two names, but its checksums cover both.
+// Namespace quotas and group quotas (for the default namespace) are in separate tables. Each table stores only the
+// namespace or only the group name, but its checksums cover both.
 var (
 	TenantCapacityTable = capacityTable("tenant_capacity", "tenant_id", "")
 	GroupCapacityTable  = capacityTable("group_capacity", "", "group_id")

@@ -8,9 +8,9 @@ import (
 	"gorm.io/gorm"
 )
 
-// Find returns the rows of t that query selects, in the order of the query. It doesn't read the columns
-// listed in without. NULL becomes a zero value. So does encoded text that can't be decoded, because other
-// programs may have written it.
+// Find returns the rows of t that the query selects, in query order. It skips the columns listed in `without`. NULL
+// becomes a zero value. Text that can't be decoded also becomes a zero value, because another program may have
+// written it.
 func Find[T any](query *gorm.DB, t *Table[T], without ...string) ([]*T, error) {
 	var columns []string
 	for _, name := range Names(t.Columns) {
@@ -57,7 +57,7 @@ func nullable[T any](to *T) scanner {
 	}
 }
 
-// scanned returns the destination for database/sql to scan a column's value into.
+// scanned returns the database/sql scan destination for a column's value.
 func scanned(v any) any {
 	switch v := v.(type) {
 	case *int64:

@@ -67,8 +67,8 @@ func (q Queries) Revisions(ctx context.Context, key config.Key, before uint64, m
 	return list, done(err)
 }
 
-// rowBefore returns a nid: the rows of key with lower nids are older than the revision. It returns 0 if there
-// are no older rows.
+// rowBefore returns the nid boundary for a revision: history rows of the key with a lower nid are older than the
+// revision. It returns 0 if there are no older rows.
 func rowBefore(tx *gorm.DB, key config.Key, revision uint64) (int64, error) {
 	if nid, _ := config.HistoryRowID(revision); nid != 0 {
 		return nid, nil
@@ -85,8 +85,8 @@ func rowBefore(tx *gorm.DB, key config.Key, revision uint64) (int64, error) {
 	return *nid, nil
 }
 
-// wholeChanges returns how many rows to keep from the start of the list: up to most, or more if the rows of
-// one change would otherwise be split.
+// wholeChanges returns how many leading rows to keep. The limit is `most`, but it is exceeded to keep the rows of
+// one change together.
 func wholeChanges(rows []sizedRow, most int) int {
 	n := min(most, len(rows))
 	for n > 0 && n < len(rows) && rows[n].Row.Revision > 0 && rows[n].Row.Revision == rows[n-1].Row.Revision {
@@ -99,14 +99,14 @@ func wholeChanges(rows []sizedRow, most int) int {
 // revision, newest first, so that changes made on this server come before imported ones, which have lower
 // revisions.
 func replacing(db *gorm.DB, revision uint64) *gorm.DB {
-	// This is the format that History.Was parses. It can't match within texts, where quotes are escaped.
+	// This is the format that History.Was parses. It can't match inside JSON strings, where quotes are escaped.
 	was := `"was":` + strconv.FormatUint(revision, 10)
 	return db.Where("(instr(ext_info, ?) > 0 OR instr(ext_info, ?) > 0)", was+",", was+"}").Order("revision DESC, nid")
 }
 
-// withNext converts rows, which are sorted newest first, and sets Next of each row. Next is the newer row whose
-// ext_info says that it replaced this row's revision. If there is none, it is the next newer row of the same canary
-// or formal content. Set newer if the table may have rows that are newer than the given ones.
+// withNext converts rows, which are sorted newest first, and sets each row's Next to the row that replaced its
+// revision according to ext_info. If there is no such row, Next is the following row of the same canary or formal
+// content. Set `newer` if the table may contain newer rows than the given ones.
 func withNext(tx *gorm.DB, key config.Key, rows []sizedRow, newer bool) ([]config.Revision, error) {
 	list := make([]config.Revision, len(rows))
 	next := make(map[string]*config.NextRow)
@@ -135,7 +135,7 @@ func withNext(tx *gorm.DB, key config.Key, rows []sizedRow, newer bool) ([]confi
 	return list, nil
 }
 
-// nextIn returns the first result of find, nil if there is none.
+// nextIn returns the first result of the query, nil if there is none.
 func nextIn(find *gorm.DB) (*config.NextRow, error) {
 	var found []sizedRow
 	if err := find.Select("op_type, md5, ext_info, encrypted_data_key, length(content) AS size").Limit(1).Find(&found).Error; err != nil || len(found) == 0 {
@@ -177,8 +177,7 @@ func (q Queries) HistoryAt(ctx context.Context, key config.Key, grayName string,
 		if next, err = first(after().Order("nid")); err != nil || next == nil || next.Was() == revision {
 			return err
 		}
-		// The row next is not the one that replaced the revision. Imported rows can precede that row, so search for
-		// it.
+		// `next` didn't replace this revision. Imported rows can precede the row that did, so search for it.
 		replaced, err := first(replacing(after(), revision))
 		next = cmp.Or(replaced, next)
 		return err
@@ -223,7 +222,7 @@ func (q Queries) HistoryEnds(ctx context.Context, key config.Key) ([]config.Hist
 	return list, done(err)
 }
 
-// first returns the first result of find, nil if there is none.
+// first returns the first result of the query, nil if there is none.
 func first(find *gorm.DB) (*config.History, error) {
 	var rows []HistoryRow
 	if err := find.Limit(1).Find(&rows).Error; err != nil || len(rows) == 0 {
@@ -276,9 +275,9 @@ func sameChange(a, b *config.History) bool {
 	return a.ModifiedMs == b.ModifiedMs && a.SrcUser == b.SrcUser && a.SrcIP == b.SrcIP
 }
 
-// markShared sets Shared on rows of key whose revision also belongs to another change, which imports can
-// cause. Such a revision refers to the change that was stored first. Rows of the other changes also get
-// Displaced.
+// markShared sets Shared on the given history rows if several changes of the key have their revision, which can
+// happen after an import. Such a revision refers to the change that was stored first, so rows of the later changes
+// are also marked Displaced.
 func markShared(tx *gorm.DB, key config.Key, list ...*config.History) error {
 	var revisions []int64
 	for _, h := range list {
@@ -445,8 +444,8 @@ func (q Queries) Deleted(ctx context.Context, f config.DeletedFilter, pageNo, pa
 	return page, done(err)
 }
 
-// deletedIDs selects the nid of the latest deletion of each configuration that matches f and has no formal
-// content now.
+// deletedIDs selects the nid of the latest deletion for each configuration that matches f and currently has no
+// formal content.
 func deletedIDs(tx *gorm.DB, f config.DeletedFilter) *gorm.DB {
 	tenant, same := "h.tenant_id", "c.tenant_id = h.tenant_id"
 	if isMySQL(tx) {

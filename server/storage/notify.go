@@ -5,7 +5,7 @@ import (
 	"github.com/nacre-server/nacre/server/notify"
 )
 
-// NotifyTable has the targets of notifications, their deliveries, and what they were notified of.
+// NotifyTable stores notification targets, their deliveries, and what each target has been notified of.
 var NotifyTable = Table[notify.Row]{
 	Name: "nacre_notify", Key: []string{"name"},
 	Columns: func(r *notify.Row, column Column) {

@@ -14,9 +14,8 @@ import (
 
 // Queries implements config.Queries for both databases.
 //
-// Session returns a connection on which queries see all committed changes. heavy must be set for queries that
-// may read every content. done releases the connection and converts the query's error to the one for the
-// caller.
+// Session returns a connection on which queries see all committed changes. `heavy` must be set for queries that may
+// read every content. `done` releases the connection and converts the query's error for the caller.
 type Queries struct {
 	Session func(ctx context.Context, heavy bool) (db *gorm.DB, done func(error) error, err error)
 }
@@ -67,7 +66,8 @@ func pageOfIDs(tx *gorm.DB, f config.Filter, number int) (ids []int64, total int
 	return pageOf(filtered, "id", order, number, f.PageSize)
 }
 
-// pageOf returns a column of the rows on one page of find's results, and the total number of results.
+// pageOf runs the query built by `find`. It returns one column of the rows on the requested page, and the total
+// number of results.
 func pageOf(find func() *gorm.DB, column, order string, number, size int) (ids []int64, total int, err error) {
 	size = min(size, math.MaxInt32)
 	first := min(number-1, math.MaxInt32) * size
@@ -86,15 +86,15 @@ func pageOf(find func() *gorm.DB, column, order string, number, size int) (ids [
 	return ids[:min(len(ids), size)], total, nil
 }
 
-// plan returns the namespace column and the order for a list query. In SQLite, a plus sign before a column
-// keeps SQLite from using its index, for queries where that would be slow.
+// plan returns the namespace column and the order for a list query. A plus sign before a column stops SQLite from
+// using the column's index; plan adds one where the index would be slow.
 func plan(tx *gorm.DB, f config.Filter) (tenant, order string, err error) {
 	tenant, order = "tenant_id", "id"
 	one := f.Namespace != "" && !f.NamespacePattern
 	switch {
 	case isMySQL(tx):
 	case f.DataID != "" && isExact(f.DataID, f.Exact):
-		// Few configurations share a dataId, and the index of keys begins with it.
+		// Few configurations share a dataId, and dataId is the first column of the key index.
 		tenant, order = "+tenant_id", "+id"
 	case f.Content == "" && !one:
 		// An index covers the filter. Sorting the matches is cheaper than reading the table in order, because
@@ -266,7 +266,7 @@ func (q Queries) HistoryNext(ctx context.Context, row *config.History) (*config.
 // HistoryPrevious implements config.Queries.
 func (q Queries) HistoryPrevious(ctx context.Context, configID int64) (*config.History, error) {
 	if configID <= 0 {
-		return nil, nil // history rows of inserts have the id 0, whatever their configuration
+		return nil, nil // all history rows for inserts have id 0
 	}
 	return q.one(ctx, func(db *gorm.DB) *gorm.DB {
 		newest := db.Where("id = ?", configID).Order("nid DESC")
@@ -297,7 +297,7 @@ func keyOf(db *gorm.DB, id int64) (config.Key, bool) {
 	return config.Key{}, false
 }
 
-// one returns the first history row in the results of find, with its content.
+// one returns the first history row, with its content, from the query built by `find`.
 func (q Queries) one(ctx context.Context, find func(*gorm.DB) *gorm.DB) (*config.History, error) {
 	db, done, err := q.Session(ctx, false)
 	if err != nil {

@@ -101,7 +101,7 @@ func valueOf[T any](r *RegistryRow) *T {
 	return r.value.(*T)
 }
 
-// loggedRow returns the row with this key in the change log. Only its key is set.
+// loggedRow converts a change log key to a row. Only the row's key is set.
 func loggedRow(k LogKey) (*RegistryRow, bool) {
 	r := &RegistryRow{kind: k[0], key: naming.Key{Namespace: k[1], Group: k[2], Name: k[3]}, name: k[4]}
 	switch r.kind {

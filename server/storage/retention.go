@@ -10,11 +10,11 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// The age of the history is a clock.Age, stored with one row per number: in nacre_meta of SQLite, or in
-// nacre_secret of MySQL. Older versions of Nacre ignore these rows.
+// The age of the history is a clock.Age. Each of its fields is stored as a row in nacre_meta (SQLite) or
+// nacre_secret (MySQL). Older versions of Nacre ignore these rows.
 const agePrefix = "history_age."
 
-// EachAge calls f with the name of each number in a and a pointer to it.
+// EachAge calls f for each numeric field of the age, with the field's name and a pointer to it.
 func EachAge(a *clock.Age, f func(name string, value *int64) error) error {
 	if err := f(agePrefix+"ran", &a.RanMs); err != nil {
 		return err
@@ -74,8 +74,8 @@ func (q Queries) HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs in
 	return nid, modifiedMs, done(err)
 }
 
-// HistoryExpired implements config.Queries. A trim deletes only by time, so it must end before the oldest row
-// to keep.
+// HistoryExpired implements config.Queries. A trim deletes by time only, so the cutoff must be before the oldest
+// row to keep.
 func (q Queries) HistoryExpired(ctx context.Context, ms, nid int64) (found config.ExpiredHistory, err error) {
 	db, done, err := q.Session(ctx, false)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// ReviewRow is a row about requests for approval. Stored is not in memory.
+// ReviewRow is a row of the approval request table. The Stored field is not kept in memory.
 type ReviewRow struct {
 	review.Row
 	Stored []byte

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/secret"
 )
 
-// clearAtOnce and clearBytes limit the rows and contents that one call of HistoryInClear returns.
+// clearAtOnce and clearBytes limit the number of rows and the content size that one call of HistoryInClear returns.
 const (
 	clearAtOnce = 500
 	clearBytes  = 1 << 20

@@ -34,7 +34,7 @@ func NamespaceOf(tenant string) string {
 	return tenant
 }
 
-// inUseSetting is the name of the GORM setting through which WithTenants passes an inUse to mysqlTenants.
+// inUseSetting is the name of the GORM setting that WithTenants uses to pass an inUse value to mysqlTenants.
 const inUseSetting = "nacre:tenants"
 
 type inUse struct {
@@ -57,8 +57,8 @@ func WithTenants(db *gorm.DB) (*gorm.DB, error) {
 	return db.Set(inUseSetting, use).Session(&gorm.Session{}), err
 }
 
-// mysqlTenants returns the conditions for the namespace in f, and one that hides the ignored row of a
-// configuration with two rows.
+// mysqlTenants returns the conditions for the namespace in f, plus one that hides the shadowed row if a
+// configuration has two rows.
 func mysqlTenants(db *gorm.DB, f config.Filter) []condition {
 	var all []condition
 	switch {

@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// handshake is the first byte of a TLS connection, the type of its first record. Neither HTTP/1.1 nor HTTP/2
-// starts with it.
+// handshake is the first byte of a TLS connection: the type of the first record. Neither HTTP/1.1 nor HTTP/2 starts
+// with this byte.
 const handshake = 0x16
 
 // Begins waits for the first byte of a connection, until its read deadline, and reports whether it starts a

@@ -1,7 +1,7 @@
-// Package tlsconf provides TLS for client connections: a certificate that is reloaded when its files change,
-// and the detection of TLS, which allows one port to serve clients with and without it.
+// Package tlsconf provides TLS for client connections. It reloads the certificate when its files change, and
+// detects TLS handshakes so that one port can serve both TLS and plaintext clients.
 //
-// The cluster key encrypts the traffic between nodes; see package link.
+// Traffic between nodes is encrypted with the cluster key instead; see package link.
 package tlsconf
 
 import (
@@ -18,8 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// lookEvery is the interval of the check for changed files. Polling works with all the ways in which tools
-// replace files.
+// lookEvery is the polling interval for changed files. Polling works no matter how a tool replaces the files.
 const lookEvery = 10 * time.Second
 
 // Certificate is the server certificate for client connections.
@@ -62,8 +61,8 @@ func (c *Certificate) read() (*held, error) {
 	return h, nil
 }
 
-// Run reloads changed files until ctx ends. If the certificate and key don't match, for example because only
-// one of them has been replaced yet, the old pair stays in use.
+// Run reloads changed files until ctx ends. If the certificate and key don't match, for example because only one of
+// them has been replaced so far, the old pair stays in use.
 func (c *Certificate) Run(ctx context.Context, log *slog.Logger) error {
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()

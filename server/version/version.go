@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/module"
 )
 
-// next is the version of builds without a known tag: those before the first release, and those of go run.
+// next is the version of builds without a known tag: builds before the first release, and `go run` builds.
 const next = "0.1.0-dev"
 
 // Info describes the build of the running binary.
@@ -45,8 +45,8 @@ var running = sync.OnceValue(func() Info {
 	return describe(build)
 })
 
-// describe evaluates what the Go command recorded: the version of the main module, which it derives from git
-// tags, and the state of the working tree, which is missing if the source came from a module proxy.
+// describe derives the Info from what the Go command recorded: the main module's version (based on git tags) and
+// the state of the working tree. The latter is missing if the source came from a module proxy.
 func describe(build *debug.BuildInfo) Info {
 	i := Info{Version: next, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	for _, s := range build.Settings {

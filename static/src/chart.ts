@@ -1,5 +1,5 @@
-// Charts of the node's own metrics. Each <figure data-chart="URL"> gets a chart, and a table with the same
-// values in its <details>. Pointing at one chart shows the values of all at that time.
+// Charts of the node's own metrics. Each <figure data-chart="URL"> gets a chart, and a table with the same values
+// in its <details>. Hovering over one chart shows the values at that time in all charts.
 import uPlot from "uplot";
 
 /** The server's response. Values begin at startMs and follow every stepMs. Missing values are null. */
@@ -17,7 +17,7 @@ interface Line {
   name: string;
   unit?: string;
   values: (number | null)[];
-  /** The maximum of each step if values contains means, otherwise empty. */
+  /** The maximum of each step if `values` contains averages, otherwise empty. */
   max: (number | null)[] | null;
 }
 
@@ -179,7 +179,7 @@ function element<K extends keyof HTMLElementTagNameMap>(tag: K, className = "", 
   return made;
 }
 
-/** Creates an entry of the legend. The chart takes the colors of the line from the entry's mark. */
+/** Creates a legend entry. The chart takes the line's colors from the entry's marker. */
 function legendItem(label: string, i: number): HTMLElement {
   const item = element("li");
   item.append(element("span", `chart-mark chart-mark-${i + 1}`), element("span", "", label), element("output"));
@@ -212,7 +212,7 @@ function options(lines: Line[], figure: HTMLElement, legend: HTMLElement, tell: 
   const edge = (): string => getComputedStyle(figure.querySelector(".chart")!).borderTopColor;
   const series: uPlot.Series[] = [{}];
   const bands: uPlot.Band[] = [];
-  // Latencies are only known while there are requests. The line connects them.
+  // Latencies exist only while there are requests, so draw the line across the gaps.
   const spanGaps = unit === "ms";
   for (const [i, line] of lines.entries()) {
     series.push({

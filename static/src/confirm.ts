@@ -1,5 +1,6 @@
-// Confirmations that depend on what is selected. Before a form or button with data-confirms is submitted, the
-// server is asked for a dialog. Without scripts, it answers the submission with a page instead.
+// Confirmation dialogs that depend on the selection. Before a form or button with data-confirms is submitted, the
+// script fetches a dialog from the server. Without JavaScript, the server responds to the submission with a
+// confirmation page instead.
 import { enhance } from "./enhance.ts";
 
 let asking = false;
@@ -23,7 +24,10 @@ export function bindConfirmations(): void {
   }, { capture: true });
 }
 
-/** Returns the dialog, or null if none is needed. After an error it also returns null: the submission then shows it. */
+/**
+ * Returns the dialog, or null if none is needed. Also returns null on error, so that the actual submission reports
+ * the error.
+ */
 async function fetchDialog(action: string, fields: [string, string][]): Promise<HTMLDetailsElement | null> {
   try {
     const response = await fetch(action, { method: "POST", body: new URLSearchParams([...fields, ["dialog", "1"]]), redirect: "manual" });

@@ -16,7 +16,7 @@ interface Page {
   tell(text: string): void;
 }
 
-/** Binds the form of the editor. data-edit of part contains the form's selector. */
+/** Binds the editor's form. The data-edit attribute of `part` contains the form's selector. */
 export function bindEdit(part: HTMLElement): void {
   const form = part.querySelector<HTMLFormElement>(part.dataset.edit || "form");
   const box = form?.querySelector<HTMLElement>("[data-editor]");
@@ -139,7 +139,7 @@ function bindType({ form, box, editor, words }: Page): void {
   for (const name of ["group", "dataId"]) {
     input(form, name)?.addEventListener("change", () => {
       address();
-      void editor.check(); // the type or the validation rules can differ
+      void editor.check(); // the type or validation rules may have changed
     });
   }
   box.addEventListener("nacre:checked", (event) => {
@@ -149,10 +149,10 @@ function bindType({ form, box, editor, words }: Page): void {
     editor.setType(type);
   });
   address();
-  if (select.value) editor.setType(select.value); // it can be changed before this script has loaded
+  if (select.value) editor.setType(select.value); // the user may have changed it before this script loaded
 }
 
-/** Saves the draft of a new configuration under its current names. */
+/** Saves the draft of a new configuration under the data ID and group that are currently entered. */
 function bindNames({ form, box, editor }: Page): void {
   const dataId = input(form, "dataId");
   const group = input(form, "group");

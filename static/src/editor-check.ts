@@ -4,8 +4,8 @@ import type { EditorView } from "@codemirror/view";
 import { post } from "./page.ts";
 
 /**
- * A problem that the server found. Lines and columns start at 1. Columns are in UTF-16 units, and endColumn
- * is the one after the last character.
+ * A problem that the server found. Lines and columns start at 1. Columns are in UTF-16 units, and endColumn is
+ * exclusive.
  */
 export interface Problem {
   line: number;

@@ -4,7 +4,7 @@ import type { Extension } from "@codemirror/state";
 import { type EditorView, hoverTooltip, type Tooltip } from "@codemirror/view";
 import { post } from "./page.ts";
 
-/** What the rules say about a key. All texts are optional. */
+/** What the validation rules say about a key. All texts are optional. */
 interface About {
   type?: string;
   text?: string;
@@ -23,8 +23,8 @@ interface Suggestion extends About {
 const big = 512 << 10;
 
 /**
- * Returns the extension for the editor in box. It does nothing until a validation has told that rules apply to the
- * configuration.
+ * Returns the extension for the editor in `box`. It stays inactive until a validation response reports that rules
+ * apply to the configuration.
  */
 export function ruleHelp(box: HTMLElement, type: () => string): Extension {
   let known = false;
@@ -44,7 +44,7 @@ export function ruleHelp(box: HTMLElement, type: () => string): Extension {
     const answer = await ask<{ typed: number; options: Suggestion[] }>("complete", { content: context.state.sliceDoc(0, context.pos) }, ending.signal);
     const [first] = answer?.options ?? [];
     if (!answer || !first) return null;
-    // Without a request, keys are suggested only for what was typed, and not after each space.
+    // Unless explicitly requested, suggest keys only after the user has started typing one, not after every space.
     const wanted = answer.typed || context.explicit || first.value || context.state.sliceDoc(context.pos - 1, context.pos) === '"';
     if (!wanted) return null;
     return {
@@ -76,7 +76,10 @@ export function ruleHelp(box: HTMLElement, type: () => string): Extension {
   ];
 }
 
-/** Returns a function that inserts a suggestion, without what follows the cursor already: a quote or a colon. */
+/**
+ * Returns a function that inserts a suggestion without duplicating a quote or colon that already follows the
+ * cursor.
+ */
 function insert(text: string) {
   return (view: EditorView, picked: Completion, from: number, to: number): void => {
     const next = view.state.sliceDoc(to, to + 1);

@@ -28,9 +28,9 @@ const longestPause = 30_000; // maximum ms between retries
 const parting = 60_000; // maximum bytes that browsers send when a page is closed
 
 /**
- * Saves the content of an editor, and the fields that data-draft-with names, as a draft. While there are
- * unsaved changes, the browser asks for confirmation before the user leaves the page. The parameter loaded of
- * the constructor is the content that the server sent.
+ * Saves the editor's content, and the fields listed in data-draft-with, as a draft. While there are unsaved
+ * changes, the browser asks for confirmation before the user leaves the page. The constructor's `loaded` parameter
+ * is the content that the server sent.
  */
 export class Drafts {
   #saved: Kept;
@@ -94,7 +94,7 @@ export class Drafts {
     void this.save();
   }
 
-  /** Must be called when data-draft has changed to a URL under which nothing is saved yet. */
+  /** Must be called when data-draft changes to a URL that has no saved draft yet. */
   moved(): void {
     this.#version = 0;
     this.#stopped = false;

@@ -1,4 +1,4 @@
-// The language of a content by its type, as named by Nacos.
+// Maps a Nacos content type to an editor language.
 import { json } from "@codemirror/lang-json";
 import { xml } from "@codemirror/lang-xml";
 import { yaml } from "@codemirror/lang-yaml";
@@ -17,9 +17,8 @@ const languages: Record<string, () => LanguageSupport | Language> = {
 const held = new Map<string, Extension>();
 
 /**
- * Returns the highlighting and indentation for a type, or nothing for plain text. The language HTML is large
- * and rarely used, so it is only loaded when needed. Until then the content stays plain; ready is called when
- * the language is loaded.
+ * Returns the highlighting and indentation for a type, or nothing for plain text. HTML support is large and rarely
+ * used, so it is loaded lazily. The content stays plain until it has loaded, and then `ready` is called.
  */
 export function languageOf(type: string, ready: () => void): Extension {
   const known = held.get(type);

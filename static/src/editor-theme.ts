@@ -3,7 +3,7 @@ import { syntaxHighlighting } from "@codemirror/language";
 import { EditorView } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
 
-/** Assigns classes to the parts of code. Their colors are in editor.css. */
+/** Assigns CSS classes to syntax tokens. Their colors are in editor.css. */
 export const colours = tagHighlighter([
   { tag: [tags.comment, tags.processingInstruction, tags.documentMeta], class: "code-comment" },
   { tag: [tags.propertyName, tags.attributeName, tags.tagName, tags.heading, tags.definition(tags.variableName)], class: "code-key" },

@@ -1,4 +1,5 @@
-// The editor for the content of a configuration. It replaces a textarea, which remains the field of the form.
+// The editor for a configuration's content. It visually replaces a textarea, which is still the field that the form
+// submits.
 import { closeBrackets, closeBracketsKeymap, completionStatus } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { bracketMatching, foldGutter, foldKeymap, indentOnInput } from "@codemirror/language";
@@ -41,13 +42,13 @@ export interface Editor {
   conflicts(): number;
   /** Saves the draft now. */
   saveDraft(): Promise<void>;
-  /** Must be called when data-draft has changed to a URL under which nothing is saved yet. */
+  /** Must be called when data-draft changes to a URL that has no saved draft yet. */
   draftMoved(): void;
-  /** Continues to save after a conflict, and overwrites the draft that has this version. */
+  /** Resumes saving after a conflict, overwriting the draft with the given version. */
   draftOver(version: number): void;
   /**
-   * Marks everything as saved, because the content was published or the draft deleted. version is that of the
-   * draft that is still on the server, or 0 if there is none.
+   * Marks everything as saved, because the content was published or the draft was deleted. `version` is the version
+   * of the draft that remains on the server, or 0 if there is none.
    */
   settled(version?: number): void;
   destroy(): void;
@@ -129,7 +130,7 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
     area.value = text();
   };
   const checker = new Checker(box, view, () => type);
-  // The text and the other fields can be changed before this script has loaded.
+  // The user may have changed the text and the other fields before this script loaded.
   const loaded = area.value === area.defaultValue ? doc : EditorState.create({ doc: area.defaultValue }).doc;
   const drafts = new Drafts(box, view, () => type, toArea, loaded);
   const bar = makeBar(view, {
@@ -228,8 +229,8 @@ const typedOver = EditorView.domEventHandlers({
 });
 
 /**
- * Lets Tab leave the editor after Escape, unless Escape has closed suggestions. The editor does this itself, but not
- * while it waits for suggestions.
+ * Lets the user leave the editor with Escape and then Tab, unless Escape closed the suggestions. CodeMirror does
+ * this itself, except while suggestions are pending.
  */
 const leavesWithTab = Prec.highest(EditorView.domEventHandlers({
   keydown(event, view) {

@@ -1,5 +1,4 @@
-// Enhances the pages from the server with copy buttons, local times, filters, toasts and modules that are
-// loaded when needed.
+// Enhances server-rendered pages with copy buttons, local times, filters, toasts and lazily loaded modules.
 import { bindSearch } from "./list.ts";
 import { say, serverNow, word } from "./page.ts";
 
@@ -23,14 +22,14 @@ export function enhance(root: ParentNode): void {
   for (const box of fresh<HTMLElement>(root, "pre[data-language]")) setTimeout(() => void import("./highlight.ts").then((m) => m.highlight(box)));
   for (const figure of fresh<HTMLElement>(root, "[data-chart]")) void import("./chart.ts").then((m) => m.mountChart(figure));
   for (const box of fresh<HTMLElement>(root, "[data-feed]")) void import("./feed.ts").then((m) => m.mountFeed(box));
-  // Links with this attribute keep the line that the page was opened at.
+  // Links with this attribute preserve the line anchor of the current URL.
   for (const link of fresh<HTMLAnchorElement>(root, "a[data-same-line]")) link.addEventListener("click", () => (link.hash = location.hash));
   for (const table of fresh<HTMLTableElement>(root, "table[data-days]")) bindDays(table);
   for (const input of fresh<HTMLInputElement>(root, "input[data-zoned]")) bindZone(input);
   localTimes(root);
 }
 
-/** Names the user's time zone beside a field for a date and time, and adds the time in ms since 1970 to the form. */
+/** Shows the user's time zone next to a date-time field, and adds a hidden field with the time in Unix milliseconds. */
 function bindZone(input: HTMLInputElement): void {
   const zone = input.parentElement?.querySelector("[data-zone]");
   if (zone) zone.textContent = Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -228,8 +227,8 @@ function bindMenu(menu: HTMLDetailsElement): void {
 }
 
 /**
- * Shows a confirmation as a modal dialog while its details element is open. The focus is on the field to fill in,
- * or else on the button that cancels.
+ * Shows a confirmation as a modal dialog while its <details> element is open. Focuses the input field or, if there
+ * is none, the cancel button.
  */
 function bindConfirm(details: HTMLDetailsElement): void {
   const dialog = details.querySelector("dialog");
@@ -276,7 +275,7 @@ function localTimes(root: ParentNode): void {
 
 const ofDate = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "full" });
 
-/** Groups the rows of a table by the days of the user's time zone. The server groups them by UTC. */
+/** Regroups the rows of a table by day in the user's time zone. The server groups them by day in UTC. */
 function bindDays(table: HTMLTableElement): void {
   const heading = table.querySelector("tr.day");
   const rows = [...table.querySelectorAll<HTMLElement>("tbody tr:not(.day)")];
@@ -298,7 +297,7 @@ const ofDay = new Intl.DateTimeFormat(document.documentElement.lang, { timeStyle
 
 const relative = new Intl.RelativeTimeFormat(document.documentElement.lang, { numeric: "auto" });
 
-/** Formats how long ago a time in ms was, by the server's clock. */
+/** Formats a timestamp in ms as a relative time, using the server's clock. */
 export function ago(ms: number): string {
   const seconds = Math.max(0, Math.round((serverNow() - ms) / 1000));
   if (seconds < 60) return relative.format(-seconds, "second");

@@ -28,7 +28,10 @@ const batch = 200;
 const ended = 4001;
 
 const number = new Intl.NumberFormat("en");
-/** Inserts values into a text. Of each pair as in "%s event{|s}", the first form applies if the first value is 1. */
+/**
+ * Fills in the placeholders of a text. For plural pairs, as in "%s event{|s}", the first form is used if the first
+ * value is 1.
+ */
 const fill = (text: string, ...values: string[]) =>
   values.reduce((t, value) => t.replace("%s", () => value), text.replace(/\{([^{|}]*)\|([^{|}]*)\}/g, values[0] === "1" ? "$1" : "$2"));
 
@@ -103,8 +106,8 @@ export function mountFeed(box: HTMLElement): void {
   }
 
   /**
-   * Tells the server whether to hold back events. This is so while the feed is paused or the page is hidden,
-   * so that the page doesn't grow unseen.
+   * Tells the server whether to hold back events. They are held back while the feed is paused or the page is
+   * hidden, so that the page doesn't grow in the background.
    */
   function hold(): void {
     const held = paused || document.hidden;
@@ -129,8 +132,8 @@ export function mountFeed(box: HTMLElement): void {
   }
 
   /**
-   * Reports whether a row is added to the page. If there are too many events, they are counted by kind, and only
-   * the first row of a kind is added, with their number.
+   * Reports whether to add a row to the page. If events arrive too fast, they are grouped by kind: only the first
+   * row of each kind is added, with a count.
    */
   function isAdded(row: HTMLElement): boolean {
     const now = performance.now();
@@ -194,7 +197,7 @@ function line(name: string, text: string): HTMLElement {
   return item;
 }
 
-/** Returns the rows in HTML that the server rendered. */
+/** Parses server-rendered HTML into rows. */
 function parse(html: string): HTMLElement[] {
   const template = document.createElement("template");
   template.innerHTML = html;

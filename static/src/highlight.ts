@@ -56,7 +56,7 @@ function coloured(code: string, classes: string): Node {
   return piece;
 }
 
-/** Returns the elements for secrets with their place in the text. */
+/** Returns the elements that represent secrets, with their offsets in the text. */
 function secrets(box: HTMLElement): { element: Element; from: number; to: number }[] {
   const before = document.createRange();
   before.selectNodeContents(box);

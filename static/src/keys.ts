@@ -10,10 +10,10 @@ export function bindKeys(): void {
     for (const key of document.querySelectorAll("kbd")) key.textContent = (key.textContent ?? "").replace("Ctrl", "⌘");
   }
   document.getElementById("keys-open")?.addEventListener("click", () => open(help));
-  let going = 0; // time until which a letter after G opens a page
+  let going = 0; // deadline for the second key of a G shortcut
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || event.isComposing) return;
-    // On a Mac, Alt+N types a character, so it is no shortcut while the user types in a field.
+    // On a Mac, Alt+N types a character, so it isn't a shortcut while the user types in a field.
     if (event.altKey && !event.ctrlKey && !event.metaKey && event.code === "KeyN" && !(mac && isTyping(event.target))) {
       const switcher = document.querySelector<HTMLDetailsElement>("details.switcher");
       if (!switcher) return;
@@ -94,7 +94,7 @@ function row(): HTMLElement | undefined {
   return document.querySelector<HTMLElement>("main .table tbody tr[data-here]") ?? document.activeElement?.closest<HTMLElement>("main .table tbody tr") ?? undefined;
 }
 
-/** Moves the row that shortcuts apply to, together with the focus. */
+/** Moves the current row (the target of shortcuts) up or down, and focuses it. */
 function step(by: number): void {
   const all = rows();
   const here = row();

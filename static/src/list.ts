@@ -13,7 +13,7 @@ export function bindSearch(form: HTMLFormElement): void {
     clearTimeout(timer);
     timer = setTimeout(() => form.dispatchEvent(new Event("go")), delay);
   };
-  // A search starts at once. If one is still running, it waits for further keys, so that a held key can't queue many.
+  // Search immediately. If a search is still running, debounce, so that a held key can't queue many searches.
   form.addEventListener("input", (event) => {
     if (!(event instanceof InputEvent && event.isComposing)) go(form.classList.contains("htmx-request") ? 60 : 0);
   });

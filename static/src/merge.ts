@@ -34,7 +34,7 @@ export function nextConflict(view: EditorView): boolean {
   const next = found.find((c) => c.mine > head) ?? found[0];
   if (!next) return false;
   view.dispatch({ selection: { anchor: next.mine }, effects: EditorView.scrollIntoView(next.mine, { y: "center" }) });
-  // The button may not exist yet. It does at the latest when the editor measures its layout.
+  // The button may not exist yet, but it will by the time the editor measures its layout.
   view.requestMeasure({
     read: () => undefined,
     write: () => view.dom.querySelector<HTMLElement>(`[data-conflict="${next.mine}"] button`)?.focus(),
@@ -43,8 +43,8 @@ export function nextConflict(view: EditorView): boolean {
 }
 
 /**
- * Reports whether a change can add, move or remove conflicts. If not, a large content doesn't have to be
- * searched again.
+ * Reports whether a change can add, move or remove conflicts. This avoids rescanning a large content after other
+ * changes.
  */
 function concerns(held: Conflict[], step: Transaction): boolean {
   let does = held.length > 0;
@@ -125,7 +125,7 @@ function decide(view: EditorView, at: number, mine: boolean, theirs: boolean): v
   if (!c || view.state.readOnly) return;
   const lines = (marker: number, to: number): string => doc.sliceString(doc.lineAt(marker).to + 1, to);
   let insert = (mine ? lines(c.mine, c.base ?? c.middle) : "") + (theirs ? lines(c.middle, c.theirs) : "");
-  // If the last marker ended the content without a line break, the content must end without one again.
+  // If the last marker was at the end of the content with no trailing line break, don't add one.
   if (doc.lineAt(c.theirs).to === doc.length) insert = insert.replace(/\n$/, "");
   view.dispatch({ changes: { from: c.mine, to: c.end, insert }, selection: { anchor: c.mine }, userEvent: "input.merge" });
   view.focus();

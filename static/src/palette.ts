@@ -16,10 +16,10 @@ interface Group {
 
 const recentKey = `nacre-recent${root === "/" ? "" : ` ${root}`}`;
 const most = 8;
-/** The icons of the entries that the server finds, by their kind. */
+/** The icons for search results from the server, by kind. */
 const icons: Record<string, string> = { configs: "config", services: "services", namespaces: "namespaces", clients: "clients", users: "user", manual: "manual", actions: "search" };
 
-/** Opens the palette with Ctrl+K, ⌘K and the search at the top of the page. */
+/** Opens the palette on Ctrl+K, ⌘K or a click on the search box at the top of the page. */
 export function bindPalette(): void {
   const dialog = document.getElementById("palette");
   if (!(dialog instanceof HTMLDialogElement)) return;
@@ -41,7 +41,7 @@ export function bindPalette(): void {
     input.setAttribute("aria-activedescendant", now?.id ?? "");
     now?.scrollIntoView({ block: "nearest" });
   };
-  /** Shows groups. The entry with the address keep stays selected. */
+  /** Shows the groups. The entry whose URL is `keep` stays selected. */
   const show = (groups: Group[], keep = "") => {
     const filled = groups.filter((g) => g.entries.length > 0);
     list.replaceChildren(...filled.map((g, i) => groupOf(g, i)));
@@ -167,9 +167,8 @@ function groupOf(group: Group, index: number): HTMLElement {
 }
 
 /**
- * Returns the matching entries that the page itself knows: recent ones, pages, namespaces and actions. first
- * contains the recent entries and the pages whose names start with the text, which are most likely the ones
- * meant.
+ * Returns the matching entries that need no server request: recent entries, pages, namespaces and actions. `first`
+ * contains the most likely matches: recent entries, and pages whose names start with the text.
  */
 function localGroups(dialog: HTMLElement, text: string): { first: Group[]; rest: Group[] } {
   const data = dialog.dataset;
@@ -210,7 +209,7 @@ function address(href = ""): string {
   return new URL(href, location.href).href;
 }
 
-/** Reports whether long contains the letters of short in this order. */
+/** Reports whether `long` contains the letters of `short` in the same order. */
 function fuzzy(long: string, short: string): boolean {
   let at = 0;
   for (const letter of short) {

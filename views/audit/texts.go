@@ -95,7 +95,7 @@ func (d *ActionNames) byAction() map[string]string {
 	}
 }
 
-// Kind is a kind of actions: the part of their names before the dot, with its text.
+// Kind is a category of actions. ID is the part of the action names before the dot, and Text is its display name.
 type Kind struct{ ID, Text string }
 
 // Kinds returns all kinds of actions in the order of the filter.

@@ -15,7 +15,7 @@ import (
 // selector for other elements to refresh, "" for none.
 type Refresh struct {
 	URL, IntervalMs, AlsoSelector string
-	// MissingNodes names the nodes that didn't respond, so that their clients aren't shown. It is "" if all
+	// MissingNodes names the nodes that didn't respond, whose clients are therefore not shown. It is "" if all
 	// nodes responded.
 	MissingNodes string
 }
@@ -144,8 +144,8 @@ type List struct {
 	Live    Refresh
 	Figures []components.Figure
 	Filter  Filter
-	// Columns are the headings, also of the columns that ColumnsOf selects. Has selects the other optional
-	// columns. Columns without values are hidden.
+	// Columns contains the headings, including those of the columns that ColumnsOf selects. The Has field selects
+	// the other optional columns. Columns without values are hidden.
 	Columns []components.Column
 	Has     struct{ Listens, Registers, Subscribes bool }
 	Rows    []ListRow
@@ -163,7 +163,7 @@ type Key struct {
 type Event struct {
 	At    components.Moment
 	State components.State
-	// Href links to the configuration named Object, "" for none.
+	// Href links to the configuration named in the Object field, "" for none.
 	Href, Object string
 }
 

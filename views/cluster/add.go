@@ -26,8 +26,8 @@ type AddNode struct {
 	Requirements []components.Fact
 	Snippets     []config.Snippet
 	Ports        []Ports
-	// Progress shows how far the new node has joined, nil on a standalone server. ProgressURL is the URL from
-	// which the page reloads Progress.
+	// Progress shows the new node's progress in joining, nil on a standalone server. ProgressURL is the URL from
+	// which the page reloads it.
 	Progress    *Progress
 	ProgressURL string
 }
@@ -40,7 +40,7 @@ type QuorumRow struct{ Stage, Members, Needed, Tolerated string }
 // nodes.
 type Ports struct{ Node, Apps, Nodes string }
 
-// Progress shows how far the new node has joined, and the state of all nodes.
+// Progress shows the new node's progress in joining the cluster, and the state of all nodes.
 type Progress struct {
 	State components.State
 	Nodes []JoiningNode

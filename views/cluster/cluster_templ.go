@@ -530,7 +530,7 @@ func HealthNotice(h Health) templ.Component {
 	})
 }
 
-// NodeTable lists the nodes, one per line. The name of a node unfolds its details.
+// NodeTable lists the nodes, one per line. Clicking a node's name expands its details.
 func NodeTable(p *i18n.Parts, w *Texts, nodes *Nodes) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -15,7 +15,7 @@ type Encryption struct {
 	Manual components.Tab
 	Texts  *EncryptionTexts
 	State  string
-	// Key names the master key, "" if there is none. Rotate replaces it.
+	// Key names the master key, "" if there is none. Rotate is the action that rotates the key.
 	Key    string
 	Rotate components.Confirm
 }

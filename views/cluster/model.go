@@ -15,8 +15,7 @@ type Model struct {
 	// Matrix is nil on a standalone node.
 	Matrix *Matrix
 	Ranges []components.Tab
-	// ChartNodes contains a link for each node that shows the charts of that node. It is nil on a standalone
-	// node.
+	// ChartNodes contains one link per node to that node's charts. It is nil on a standalone node.
 	ChartNodes []components.Tab
 	Charts     []components.Chart
 	// Downloads and Add are only set for administrators.
@@ -31,7 +30,7 @@ type Downloads struct {
 	Encryption                  *Encryption
 }
 
-// Values of Health.Kind. They are also kinds of a components.State.
+// Values of Health.Kind. They are also valid values of components.State.Kind.
 const (
 	Healthy  = "good"
 	Degraded = "wait"
@@ -119,8 +118,8 @@ type Row struct {
 	Cells []Cell
 }
 
-// Cell shows whether one node can reach another. Self is true if both are the same node. Note contains the
-// time since when the other node is unreachable.
+// Cell shows whether one node can reach another. Self is true if both are the same node. Note says how long the
+// other node has been unreachable.
 type Cell struct {
 	Self  bool
 	State components.State

@@ -11,11 +11,12 @@ type Diff struct {
 	// Left and Right are the names of the texts.
 	Left, Right string
 	Sections    []DiffSection
-	// CommentLabel begins the names of the links for new comments.
+	// CommentLabel is the prefix of the accessible names of the links that add a comment.
 	CommentLabel string
 	// Truncated is a notice that the diff was truncated, "" if the diff is complete.
 	Truncated string
-	// Downloads link to files with what isn't shown. Posts means that they send the form around the diff.
+	// Downloads links to files with the content that isn't shown. If Posts is set, the downloads submit the
+	// enclosing form.
 	Downloads []Tab
 	Posts     bool
 }
@@ -32,8 +33,8 @@ type DiffRow struct {
 	Op              string
 	LeftNo, RightNo string
 	Left, Right     []Span
-	// Comments are shown below the row. CommentHref links to the form for a new comment, "" for none, and Form is that
-	// form, nil for none.
+	// Comments are shown below the row. CommentHref links to the form for a new comment, "" for none. Form is the
+	// form itself, nil for none.
 	Comments    []Comment
 	CommentHref string
 	Form        *CommentForm
@@ -51,7 +52,8 @@ type CommentForm struct {
 	Hidden       [][2]string
 	Text         Field
 	Button       string
-	// Cancel is the text of the link CancelHref, which closes the form. It is "" if the form is always open.
+	// Cancel and CancelHref are the text and URL of the link that closes the form. Cancel is "" if the form is
+	// always open.
 	Cancel, CancelHref string
 }
 

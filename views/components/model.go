@@ -14,7 +14,7 @@ type Crumb struct{ Href, Text string }
 type Tab struct {
 	Href, Text, Count, Key string
 	Current                bool
-	// Option means that the link turns an option of the view on or off. Current means that it is on.
+	// Option is true if the link toggles a view option. Current then tells whether the option is on.
 	Option bool
 }
 

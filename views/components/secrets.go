@@ -2,7 +2,7 @@ package components
 
 import "github.com/nacre-server/nacre/views/i18n"
 
-// RevealForm is the ID of the form that shows the secrets of a page. Buttons with the name "secret" show a single one.
+// RevealForm is the ID of the form that reveals a page's secrets. A button named "secret" reveals a single secret.
 const RevealForm = "reveal"
 
 // Reveal is the form that shows the secrets of a page.
@@ -12,7 +12,8 @@ type Reveal struct{ Action, CSRF, Text string }
 type SecretTexts struct {
 	Reveal, Download string
 	RevealOne        string // key
-	// Edit explains the placeholders in the editor, ReadOnly to users who can't change the content.
+	// Edit explains the placeholders in the editor. ReadOnly is shown instead to users who can't change the
+	// content.
 	Edit, ReadOnly string
 	OnlySecrets    string
 	Denied         string // user, configuration

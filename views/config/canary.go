@@ -25,7 +25,7 @@ type Variant struct {
 	More, MoreHref string
 	// RefreshURL is the URL from which the list of clients is refreshed.
 	RefreshURL string
-	// OnlyCanary is a notice that all other clients receive nothing, because the configuration itself isn't
+	// OnlyCanary warns that clients outside the canary receive nothing, because the configuration itself isn't
 	// published. Diff and Keys compare the canary with the published configuration.
 	OnlyCanary string
 	Diff       components.Diff

@@ -35,7 +35,8 @@ type Content struct {
 	Changed, Created components.Moment
 	ChangedBy        string
 	Desc             string
-	// Reveal shows the secrets in the content, or downloads it with them. It is nil if there are none.
+	// Reveal is the form that shows the content's secrets or includes them in a download. It is nil if there are no
+	// secrets.
 	Reveal *components.Reveal
 	// Secrets are the secrets in Lines that the user may reveal.
 	Secrets []Secret
@@ -66,7 +67,7 @@ type Snippet struct {
 	Install, Code, Note string
 }
 
-// Secret is a secret in the lines, by its place in the whole content. Title explains the button that reveals it.
+// Secret locates a secret by its offsets in the whole content. Title is the tooltip of the button that reveals it.
 type Secret struct {
 	Name, Title string
 	From, To    int
@@ -77,7 +78,7 @@ type Secret struct {
 // between them, so that copied text equals the content. Hidden secrets are buttons that reveal them.
 func numberedLines(lines []string, secrets []Secret) templ.Component {
 	return templ.ComponentFunc(func(_ context.Context, w io.Writer) error {
-		start := 0 // of the line in the content
+		start := 0 // offset of the line in the content
 		for i, l := range lines {
 			id, at := strconv.Itoa(i+1), 0
 			var b strings.Builder
@@ -88,7 +89,7 @@ func numberedLines(lines []string, secrets []Secret) templ.Component {
 				to := max(from, min(s.To-start, len(strings.TrimRight(l, "\r\n"))))
 				b.WriteString(templ.EscapeString(l[at:from]))
 				if text := templ.EscapeString(l[from:to]); text == "" {
-					// an empty line of a secret with several
+					// An empty line in a multi-line secret.
 				} else if s.Shown {
 					b.WriteString(`<mark class="secret">` + text + `</mark>`)
 				} else {
@@ -96,7 +97,7 @@ func numberedLines(lines []string, secrets []Secret) templ.Component {
 						`" title="` + templ.EscapeString(s.Title) + `">` + text + `</button>`)
 				}
 				if at = to; s.To > start+len(l) {
-					break // it continues in the next line
+					break // the secret continues on the next line
 				}
 				secrets = secrets[1:]
 			}

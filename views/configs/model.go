@@ -28,7 +28,7 @@ type List struct {
 	Drafts, DraftsHref string
 	// Problem is the error in the search, "" for none.
 	Problem string
-	// MissingNodes names the nodes whose listeners the search could not include, "" for none.
+	// MissingNodes names the nodes whose listeners are missing from the search, "" for none.
 	MissingNodes string
 	// Count describes how many configurations were found.
 	Count   string
@@ -121,16 +121,16 @@ type Selection struct {
 	Omitted string
 	// Reason is a field for the reason to publish without an approval, nil for none.
 	Reason *components.Field
-	// Confirm is the field in which a text must be typed to confirm, nil if that isn't required.
+	// Confirm is the field where the user must type a confirmation text, nil if that isn't required.
 	Confirm *components.Field
 	Rows    []SelectedRow
-	// Targets contains the possible target namespaces for cloning. TargetID is the ID of the selected
-	// namespace. Target is the heading of the column with the configurations' state in that namespace. Both
-	// are "" until a namespace is selected.
+	// Targets lists the namespaces that the user can clone to. TargetID is the ID of the selected one. Target is
+	// the heading of the column that shows each configuration's state there. TargetID and Target are "" until a
+	// namespace is selected.
 	Targets          []components.Option
 	Target, TargetID string
-	// Group is the field for the group of the clones. Seen identifies the names in the preview, so that the
-	// server notices names that the user changed after the preview.
+	// Group is the field for the group of the clones. Seen identifies the previewed names, so that the server can
+	// detect if the user changed them after the preview.
 	Group components.Field
 	Seen  string
 	// Add and Remove are the fields for tags to add and remove.
@@ -143,7 +143,8 @@ type Replace struct {
 	Find, With, Comment components.Field
 	// Changes are the configurations that contain the text, nil before the review.
 	Changes []Replacement
-	// Drafts means that the page publishes drafts instead of replacing a text. Find and With aren't used then.
+	// Drafts is true if the page publishes drafts instead of replacing text. The Find and With fields are then
+	// unused.
 	Drafts bool
 }
 

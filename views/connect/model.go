@@ -23,8 +23,8 @@ type Model struct {
 	Checks                 []home.Step
 	// Group and DataID are the input fields for the configuration that the snippets use.
 	Group, DataID components.Field
-	// Port identifies the selected tab of Ports, "" for the server's own ports. The form contains Port, so
-	// that submitting the form keeps the tab.
+	// Port identifies the selected tab in Ports, "" for the server's own ports. The form includes this value, so
+	// that the tab stays selected after a submit.
 	Port, PortText string
 	Ports          []components.Tab
 	// SDKs contains a tab for each SDK. Snippet is the code for the selected SDK.

@@ -24,8 +24,8 @@ type Model struct {
 	// that discards the draft, and DiscardFields contains the form's hidden fields.
 	DraftNotice, DiscardURL string
 	DiscardFields           [][2]string
-	// SecretsNotice explains the placeholders for secrets, "" if there are none. Reveal replaces them by the secrets; it is
-	// nil if the user may not see these.
+	// SecretsNotice explains the placeholders for secrets, "" if there are none. Reveal is the form that replaces
+	// the placeholders with the secrets; it is nil if the user may not see secrets.
 	SecretsNotice string
 	Reveal        *components.Reveal
 	// Drafts links to drafts of new configurations.
@@ -47,17 +47,17 @@ type Model struct {
 	Content      string
 	ContentError string
 	Problems     []Problem
-	// URLs for the editor's script. CheckURL validates the content, FormatURL formats the content, DraftURL
-	// saves the draft, and ReloadURL reloads the editor. DraftURL is "" for canaries, and for new
-	// configurations without a valid data ID and group. Once the user has typed these, the script adds them
-	// to NewDraftURL instead.
+	// URLs for the editor's script. CheckURL validates the content, FormatURL formats it, DraftURL saves the draft,
+	// and ReloadURL reloads the editor. DraftURL is "" for canaries, and for new configurations without a valid
+	// data ID and group. Once the user has entered both, the script appends them to NewDraftURL and uses that
+	// instead.
 	CheckURL, FormatURL, DraftURL, NewDraftURL, ReloadURL string
 	DraftVersion                                          string
 	// Phrases and ScriptTexts are texts for scripts, as JSON.
 	Phrases, ScriptTexts string
 }
 
-// SetReadOnly shows the content without buttons to change it. why is the reason.
+// SetReadOnly shows the content without buttons to change it. `why` is the reason.
 func (m *Model) SetReadOnly(heading, why string) {
 	m.ReadOnly, m.Heading, m.Page.Title = why, heading, heading
 	m.DraftURL, m.NewDraftURL = "", ""

@@ -400,7 +400,7 @@ func Page(m Model) templ.Component {
 	})
 }
 
-// Rows renders events. The script adds the same rows, which it gets over the WebSocket.
+// Rows renders events. The script receives further rows with the same markup over the WebSocket.
 func Rows(rows []Row) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

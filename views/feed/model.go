@@ -29,7 +29,7 @@ type Row struct {
 type Model struct {
 	layout.Page
 	Texts *Texts
-	// Socket is the WebSocket URL from which the script loads events starting at number Next. Filter is the
+	// Socket is the WebSocket URL for new events, and Next is the number of the first event to load. Filter is the
 	// query string for this URL. Phrases contains the script's texts as JSON.
 	Socket, Next, Filter, Phrases string
 	Text                          string

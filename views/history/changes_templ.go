@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/views/layout"
 )
 
-// ChangesPage lists the changes of all configurations by day. The days are those of UTC until a script groups the
-// rows by the user's time zone.
+// ChangesPage lists the changes of all configurations by day. Rows are grouped by UTC day until a script regroups
+// them in the user's time zone.
 func ChangesPage(m Changes) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

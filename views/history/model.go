@@ -28,8 +28,7 @@ type Row struct {
 	// "delete".
 	Icon, Change, Author, Origin string
 	Time                         components.Moment
-	// Revision is the text of the column with the revision, such as "revision 12". Number contains only the
-	// revision number.
+	// Revision is the text of the revision column, such as "revision 12". Number contains only the revision number.
 	Revision, Number, Delta string
 	Comment                 string
 	Current                 bool
@@ -117,8 +116,8 @@ type Change struct {
 	User, UserHref, Comment  string
 	Time                     components.Moment
 	Clock                    string
-	// Set is the number of configurations if the row stands for several that were changed together. DataID is then
-	// empty, and the rows of the configurations follow, with InSet.
+	// Set is the number of configurations if this row summarizes a change set. DataID is then empty, and one row
+	// per configuration follows, each with InSet set to true.
 	Set   string
 	InSet bool
 }
@@ -129,14 +128,14 @@ type Set struct {
 	Texts       *Texts
 	Title, Text string
 	Time        components.Moment
-	// RequestHref links to the approved request that was published, "" for none. RequestText is its text.
+	// RequestHref links to the approved request that was published, "" for none. RequestText is the link text.
 	RequestHref, RequestText string
 	Items                    []SetItem
-	// Hidden says that the user can't read some of the configurations, "" if there are none.
+	// Hidden is a notice that the user can't read some of the configurations, "" if all are readable.
 	Hidden string
-	// Revert is the form that undoes all changes, nil if the user may not change them.
+	// Revert is the form that undoes all changes, nil if the user may not change the configurations.
 	Revert *RestoreForm
-	// Changed says which configurations have changed since, so that the set can't be reverted.
+	// Changed names the configurations that were modified later, which prevents reverting the set.
 	Changed string
 }
 

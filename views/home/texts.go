@@ -12,7 +12,7 @@ type Texts struct {
 	UnhealthyNote                      string // number of instances
 	UnhealthyOne                       string
 	Clients, Behind                    string
-	BehindNote                         string // number of clients that are out of date for more than a minute
+	BehindNote                         string // number of clients out of date for over a minute
 	Latest                             string
 	ColumnChanged, LatestNone          string
 	Charts, Range15m, Range1h, Range24 string

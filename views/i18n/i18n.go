@@ -40,8 +40,8 @@ var All = []*Words{&english, &chinese}
 
 var matcher = language.NewMatcher([]language.Tag{language.English, language.SimplifiedChinese})
 
-// For returns the texts in the language with the given tag. If that language isn't supported, it chooses a
-// language by the Accept-Language header.
+// For returns the texts for the language tag in `choice`. If that language isn't supported, it falls back to the
+// Accept-Language header.
 func For(choice, acceptLanguage string) *Words {
 	for _, w := range All {
 		if w.Tag == choice {
@@ -97,8 +97,8 @@ func Has(tag string) bool {
 // Fill inserts values into a text, like fmt.Sprintf.
 func Fill(text string, values ...any) string { return fmt.Sprintf(plural(text, values), values...) }
 
-// plural chooses between the forms of a word: in "%s line{|s} {is|are} marked", the first form of each pair applies if
-// the value before it is 1.
+// plural selects singular or plural forms. In "%s line{|s} {is|are} marked", the first form of each pair is used if
+// the preceding value is 1.
 func plural(text string, values []any) string {
 	var out strings.Builder
 	placeholders := 0

@@ -124,7 +124,7 @@ type InstanceDetails struct {
 	Disabled, Enabled   string
 	// BecameUnhealthy and BecameHealthy describe health changes, IDChanged a changed instanceId.
 	BecameUnhealthy, BecameHealthy, IDChanged string
-	OneRegistrationEnded                      string // reason for the end, client whose registration is shown
+	OneRegistrationEnded                      string // why it ended, client of the remaining registration
 	NodeDown                                  string // node
 	Unknown, DeregisteredElsewhere            string
 	Reconnected                               string

@@ -41,11 +41,11 @@ type Group struct {
 	Items []Item
 }
 
-// Item is an entry in the navigation. Users can open the page by pressing G and then the letter Key.
+// Item is an entry in the navigation. Users can open the page by pressing G and then the letter in Key.
 type Item struct {
 	Href, Text, Icon, Key string
 	Current               bool
-	// Count is the number of things that wait for the user, "" for none.
+	// Count is the number of items awaiting the user's action, "" for none.
 	Count string
 }
 

@@ -5,7 +5,7 @@ import (
 	"github.com/nacre-server/nacre/views/layout"
 )
 
-// Code is the second step of a login.
+// Code is the page for the second step of a two-factor login.
 type Code struct {
 	layout.Page
 	Texts                       *AccountTexts
@@ -20,12 +20,12 @@ type TwoFactor struct {
 	layout.Page
 	Texts *AccountTexts
 	Tabs  []components.Tab
-	// SSO means that the user has no password here. On reports whether two-factor login is on.
+	// SSO is true if the user has no local password. On reports whether two-factor login is enabled.
 	SSO, On bool
-	// Required means that the user can't use other pages before.
+	// Required is true if the user must set up two-factor login before using other pages.
 	Required bool
-	// QRPath is the path of the dark modules of a QR code in an SVG, and QRSize the width of its view box. Secret is the
-	// new secret, and SecretText the same in groups that people can type.
+	// QRPath is the SVG path of the QR code, and QRSize is the width of its view box. Secret is the new secret.
+	// SecretText is the same secret, split into groups for easier typing.
 	QRPath, QRSize     string
 	Secret, SecretText string
 	Password, Code     components.Field
@@ -41,7 +41,7 @@ type Tokens struct {
 	Texts         *AccountTexts
 	Tabs, Choices []components.Tab
 	NewHref       string
-	// New are the properties of a token that was just created, which are shown once.
+	// New lists the properties of a newly created token. They are shown only once.
 	New    []components.Fact
 	Owners bool // whether the table has a column with the owner
 	Rows   []TokenRow
@@ -53,7 +53,7 @@ type Tokens struct {
 type TokenRow struct {
 	ID, Name, Owner, OwnerHref string
 	Access, Namespaces         string
-	// State warns about the expiry, and Expires describes it.
+	// State is a warning about the token's expiry. Expires says when it expires.
 	State   components.State
 	Expires string
 	Used    components.Moment
@@ -68,7 +68,7 @@ type NewToken struct {
 	Tabs              []components.Tab
 	Problem           string
 	Name              components.Field
-	Owner             *components.Field // nil if tokens can only be created for the user
+	Owner             *components.Field // nil if users can only create their own tokens
 	Access            []components.Option
 	Lives             []components.Option
 	Namespaces        []components.Option

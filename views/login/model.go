@@ -27,7 +27,7 @@ type Login struct {
 	KeptFields []layout.Field
 }
 
-// Resubmit is the page that offers to submit a form again that the server didn't process.
+// Resubmit is the page that offers to resubmit a form that the server didn't process.
 type Resubmit struct {
 	layout.Page
 	Title, Text string
@@ -84,8 +84,8 @@ type Session struct {
 	Current         bool
 }
 
-// formEncoding returns the encoding of the login form. If the login form contains the fields of another form,
-// the encoding is multipart, because these fields can be large.
+// formEncoding returns the encoding of the login form. It is multipart if the login form carries the fields of
+// another form, because those can be large.
 func formEncoding(carried []layout.Field) templ.Attributes {
 	if len(carried) == 0 {
 		return nil

@@ -31,8 +31,8 @@ type Row struct {
 	// EditHref is "" if the user can't edit the namespace.
 	EditHref, EditLabel string
 	Remove              *components.Confirm
-	// RequiresApproval reports whether changes of configurations require an approval. Approval is the form that changes
-	// this, nil if it is on another page or the user isn't an administrator.
+	// RequiresApproval reports whether configuration changes require approval. Approval is the form that toggles
+	// this setting. It is nil if the form is on another page or the user isn't an administrator.
 	RequiresApproval bool
 	Approval         *components.Confirm
 	// DeleteBlocked explains why the namespace can't be deleted, "" if it can.
@@ -54,9 +54,9 @@ type EditForm struct {
 	Title  string
 	Crumbs []components.Crumb
 	Form   Form
-	// Approval sets whether changes of configurations require an approval.
+	// Approval is the dialog that sets whether configuration changes require approval.
 	Approval       *components.Confirm
 	ApprovalManual components.Tab
-	// ApprovalState describes whether they do.
+	// ApprovalState describes whether configuration changes currently require approval.
 	ApprovalState string
 }

@@ -16,7 +16,8 @@ type List struct {
 	Empty components.Empty
 }
 
-// Row is a target. To describes where it sends messages, and Events which ones.
+// Row is a notification target. The To field describes where messages are sent, and Events describes which events
+// are sent.
 type Row struct {
 	Name, Href, Kind, To, Events string
 	// State is the result of the last delivery, At its time, and Note the reason of a failure.
@@ -77,7 +78,8 @@ type Delivery struct {
 	ID, Title string
 	At        components.Moment
 	State     components.State
-	// Detail is the number of attempts and the duration, Note the reason of a failure with the time of the next attempt.
+	// Detail contains the number of attempts and the duration. Note contains the failure reason and the time of the
+	// next attempt.
 	Detail, Note string
 	MayRetry     bool
 }

@@ -34,8 +34,8 @@ type Model struct {
 	// RequiredText is the text that must be typed to confirm, "" for none. Protected explains why this is
 	// required.
 	RequiredText, ConfirmError, Protected string
-	// Approval says that the changes require an approval, "" if they don't. The first button then requests one. MayBypass
-	// offers to publish without it.
+	// Approval is a notice that the changes require approval, "" if they don't. If it is set, the first button
+	// requests approval. MayBypass adds the option to publish without approval.
 	Approval  string
 	MayBypass bool
 	// Buttons has the names of the buttons for approvals and schedules. PublishAt is when to publish the changes.
@@ -49,11 +49,11 @@ type Buttons struct{ RequestApproval, PublishUnapproved, PublishLater, Schedule 
 // Warning is a validation warning about the content.
 type Warning struct{ Place, Text string }
 
-// View is a view of the diff. URL is the URL that switches to it.
+// View is a display mode of the diff. URL switches to that mode.
 type View struct {
 	ID, Text, URL string
 	Current       bool
-	// Option means that the button turns an option on or off.
+	// Option is true if the button toggles an option.
 	Option bool
 }
 
@@ -72,9 +72,9 @@ type Impact struct {
 // Count is the number of clients with the same application or SDK.
 type Count struct{ Name, Number string }
 
-// Target is the choice between publishing to all clients and a canary release. If Fixed is set, the user
-// edits a canary and can't publish to all clients. If FixedRule is set, the user can't change which clients
-// receive the canary.
+// Target is the choice between publishing to all clients and a canary release. If Fixed is set, the user is editing
+// a canary and can't publish to all clients. If FixedRule is set, the user can't change which clients receive the
+// canary.
 type Target struct {
 	Fixed, FixedRule bool
 	Canary           bool

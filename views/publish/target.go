@@ -4,19 +4,19 @@ import "github.com/nacre-server/nacre/views/components"
 
 // TargetForm is the part of a form that selects the clients of a canary.
 type TargetForm struct {
-	// By contains the ways to select clients.
+	// By lists the methods for selecting clients.
 	By      []By
 	Percent components.Field
 	Error   string
 	Matches Matches
 	// MatchesURL is the URL from which Matches is updated when the choice changes.
 	MatchesURL string
-	// ShowURL is the URL that shows the whole form again with these clients, for browsers without JavaScript.
+	// ShowURL reloads the whole form with the matching clients, for browsers without JavaScript.
 	ShowURL string
 }
 
-// By is a way to select clients. Replaces is a notice that the new canary would replace an existing one, ""
-// if it wouldn't. Choice lists the possible values. It is nil for a percentage.
+// By is a method for selecting clients. Replaces is a notice that the new canary would replace an existing one, ""
+// if it wouldn't. Choice lists the possible values; it is nil for selection by percentage.
 type By struct {
 	Value, Text, Replaces string
 	Selected              bool
@@ -32,7 +32,7 @@ type Choice struct {
 	Other        components.Field
 }
 
-// Option is a property of connected clients.
+// Option is a selectable value, taken from a property of the connected clients.
 type Option struct {
 	Value, Text string
 	Selected    bool

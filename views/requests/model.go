@@ -1,4 +1,4 @@
-// Package requests contains the views for requests for approval.
+// Package requests contains the views for approval requests.
 package requests
 
 import (
@@ -36,7 +36,7 @@ type Request struct {
 	// published changes, "" for none.
 	Notes   []string
 	SetHref string
-	// Publish is when the changes are published, zero for no fixed time.
+	// Publish is the scheduled publish time, zero if there is none.
 	Publish components.Moment
 	Problem string
 	Items   []Item
@@ -47,8 +47,9 @@ type Request struct {
 	// Action is the target of all forms, and Hidden has their hidden fields.
 	Action string
 	Hidden [][2]string
-	// Review says whether the user can approve and reject the request, Withdraw, PublishNow, Schedule and Cancel the same
-	// for the other actions. WhyNot says why the user can't approve it, "" if there is nothing to say.
+	// Review reports whether the user can approve or reject the request. Withdraw, PublishNow, Schedule and Cancel
+	// report whether the user can take those actions. WhyNot explains why the user can't approve it, "" if no
+	// explanation is needed.
 	Review, Withdraw, PublishNow, Schedule, Cancel bool
 	WhyNot                                         string
 	Reason, PublishAt                              components.Field

@@ -35,7 +35,7 @@ type Form struct {
 	Preloads []string
 	// Problem is the reason why the rule wasn't saved.
 	Problem string
-	// Fields come before the checkboxes, Desc after them.
+	// Fields are shown before the checkboxes, and Desc after them.
 	Fields []components.Field
 	Desc   components.Field
 	// Version is the version that the user edits, "0" for a new rule.
@@ -43,7 +43,7 @@ type Form struct {
 	Schema              string
 	Enforced, OwnSchema bool
 	ReadOnly            bool
-	// Anyway means that the user has seen which configurations break the rule.
+	// Anyway is true once the user has seen which configurations violate the rule, and can save it anyway.
 	Anyway bool
 	// CheckURL validates the schema. Phrases and ScriptTexts are the texts of the editor as JSON.
 	CheckURL, Phrases, ScriptTexts string
@@ -56,9 +56,9 @@ type Form struct {
 type Report struct {
 	State components.State
 	Items []Finding
-	// NextURL continues the report, "" at its end.
+	// NextURL loads the next part of the report, "" after the last part.
 	NextURL string
 }
 
-// Finding is a problem with its place.
+// Finding is a problem with its location.
 type Finding struct{ Name, Href, Place, Text string }

@@ -24,8 +24,8 @@ type Texts struct {
 	BrokenText                        string // number of configurations
 	Existing                          string
 	AllValid                          string // number of configurations
-	SomeBroken                        string // number of broken, number of checked configurations
-	Partly                            string // number of checked, number of all configurations
+	SomeBroken                        string // broken configurations, checked configurations (counts)
+	Partly                            string // checked configurations, all configurations (counts)
 	Unmatched                         string
 	Place                             string // line, key
 	Line                              string // line

@@ -14,7 +14,7 @@ type Select struct {
 	Options     []components.Option
 }
 
-// Filter is the form above a list. Second is an additional text field. It is hidden if its Name is "".
+// Filter is the form above a list. Second is an additional text field, which is hidden if Second.Name is "".
 type Filter struct {
 	Action  string
 	Hidden  [][2]string
@@ -68,7 +68,7 @@ type Head struct {
 	// team.
 	Owner, OwnerHref string
 	Tabs             []components.Tab
-	// Protected is a notice that clients receive all instances as healthy because too few instances are
+	// Protected is a notice that too few instances are healthy, so all instances are reported to clients as
 	// healthy. It is "" if this protection isn't active.
 	Protected string
 	AddHref   string
@@ -116,8 +116,8 @@ type Instances struct {
 	Rows  []Instance
 	Empty components.Empty
 	Pager *components.Pager
-	// CanWrite reports whether the user may change the instances. Otherwise, the page hides the buttons for it.
-	// Action is the URL to which the form with these buttons is submitted.
+	// CanWrite reports whether the user may change the instances. If not, the page hides the action buttons. Action
+	// is the URL that these buttons submit to.
 	CanWrite  bool
 	Action    string
 	Hidden    [][2]string
@@ -148,7 +148,7 @@ type Subscribers struct {
 // input fields.
 type Form struct {
 	Action, Button, CSRF string
-	// Cancel is the text of the link to Back next to the button, "" for none.
+	// Cancel is the text of the link next to the button, "" for no link. Back is the link's URL.
 	Cancel, Back string
 	Hidden       [][2]string
 	Problem      string
@@ -161,8 +161,8 @@ type Form struct {
 // heading of the following fields.
 type FormField struct {
 	Field components.Field
-	// Check selects a checkbox, Rows a multi-line field with that many rows, and Options a drop-down list. If
-	// none of them is set, the field has a single line.
+	// If Check is set, the field is a checkbox. If Rows is set, it is a multi-line field with that many rows. If
+	// Options is set, it is a drop-down list. Otherwise, it is a single-line field.
 	Rows    string
 	Options []components.Option
 	Check   bool

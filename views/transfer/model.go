@@ -42,8 +42,8 @@ type Preview struct {
 	Figures               []components.Figure
 	Rows                  []Row
 	More                  string
-	// Rest is the label of the option to overwrite existing configurations that aren't listed on the page, ""
-	// if all are listed. Nothing reports whether the file contains nothing to import.
+	// Rest labels the option to overwrite existing configurations that aren't listed on the page, "" if all are
+	// listed. The Nothing field is true if the file contains nothing to import.
 	Rest    string
 	Nothing bool
 	// AllowKeys reports whether to show the option to overwrite encrypted configurations for which the file

@@ -10,7 +10,7 @@ type Texts struct {
 	FileHint                                string // size
 	ExportTitle, ExportText, Group, DataID  string
 	GroupHint, DataIDHint, ExportButton     string
-	Everything, EverythingLink              string // EverythingLink follows Everything
+	Everything, EverythingLink              string // EverythingLink is shown after the Everything text
 	PreviewTitle                            string // namespace
 	PreviewText                             string // file
 	New, Same, Conflict, Invalid            string

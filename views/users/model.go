@@ -113,7 +113,8 @@ type User struct {
 	// that ends all sessions of the user. It is "" if there are no sessions, and on the user's own page.
 	SSO            bool
 	EndSessionsURL string
-	// RemoveTwoFactor turns the user's two-factor login off. It is nil if it is off, and on the user's own page.
+	// RemoveTwoFactor is the dialog that disables the user's two-factor login. It is nil if two-factor login is
+	// already off, and on the user's own page.
 	RemoveTwoFactor *components.Confirm
 	// Directory reports whether the user signs in through the LDAP directory, and Disabled whether the directory has
 	// removed or disabled the user.
@@ -126,8 +127,8 @@ type Assignments struct {
 	Rows                 []Assignment
 	// More links to the assignments that aren't listed.
 	More Link
-	// Action is the target of the forms. Owner is the hidden field with the user or role that the page shows.
-	// Field is the input for the role or user to assign.
+	// Action is the target of the forms. Owner is a hidden field that names the page's user or role. Field is the
+	// input for the role or user to assign.
 	Action string
 	Owner  layout.Field
 	Field  components.Field

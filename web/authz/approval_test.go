@@ -150,7 +150,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	revision = s.Configs().Revision() // on MySQL, requests increase it, too
 	refused("alice", "POST", "/nacre/v1/changes/revert?set="+list[0].Set, "")
 
-	// Only users with the permission can publish without an approval, and the audit log has an action of its own for it.
+	// Publishing without an approval requires a permission, and is recorded as a separate action in the audit log.
 	if status, answer := send(t, s, loginOf("carol"), "PUT", "/nacre/v1/config?namespace=prod&"+key+"&comment=outage", `{"content":"urgent"}`); status != http.StatusOK {
 		t.Errorf("an emergency is answered %d %s", status, answer)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// linesSince returns the audit entries after line last, newest first, and the number of the latest line.
+// linesSince returns the audit entries after line number `last`, newest first, and the number of the latest line.
 func linesSince(t *testing.T, s *servertest.Server, last uint64) ([]audit.Entry, uint64) {
 	t.Helper()
 	page, err := s.Audit().Find(t.Context(), audit.Filter{}, 0, 100)
@@ -49,7 +49,7 @@ func TestEachChangeWritesOneAuditEntry(t *testing.T) {
 	}
 	admin, guest := "Basic "+base64.StdEncoding.EncodeToString([]byte("nacos:"+password)), "Basic "+base64.StdEncoding.EncodeToString([]byte("guest:"+password))
 	config1, service := config.Key{Namespace: "dev", Group: "g", DataID: "a"}, naming.Key{Namespace: "dev", Group: "g", Name: "a"}
-	there := func() { // creates the objects that the requests use, ignoring those that exist
+	there := func() { // creates the objects that the requests need, if missing
 		_, _ = s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: config1, Content: []byte("x")})
 		_ = s.Naming().RegisterPersistent(ctx, naming.Actor{}, service, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true})
 		if s.Users().User("dev") == nil {

@@ -28,9 +28,9 @@ type Config struct {
 	Users    *auth.Service
 	Clock    clock.Clock
 	ClientIP func(*fiber.Ctx) string
-	// Person returns the user who is signed in to the console, or nil. It is only used for reads, which the
-	// console's pages send. Changes require other credentials, because browsers also send the session cookie
-	// with forms of other sites.
+	// Person returns the user who is signed in to the console, or nil. It is only used for read requests, which
+	// console pages send. Changes require other credentials, because browsers also send the session cookie with
+	// cross-site form submissions.
 	Person func(*fiber.Ctx) *auth.User
 }
 
@@ -126,9 +126,9 @@ func (g *Guard) allow(u *auth.User, access auth.Access, need requirement) error 
 	return nil
 }
 
-// identify returns the user who sent a request. A valid access token or console session takes precedence
-// over a password in the header Authorization, because that header may be intended for a proxy in front of
-// the server. If none of the credentials are valid, identify returns an error.
+// identify returns the user who sent a request. A valid access token or console session takes precedence over a
+// password in the Authorization header, because that header may be intended for a proxy in front of the server. If
+// none of the credentials are valid, identify returns an error.
 func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (u *auth.User, withPassword bool, err error) {
 	said := auth.Credentials{IP: g.ClientIP(c), Token: either(c, p, "accessToken")}
 	scheme, rest, _ := strings.Cut(c.Get(fiber.HeaderAuthorization), " ")

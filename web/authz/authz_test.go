@@ -19,7 +19,7 @@ func start(t *testing.T) *servertest.Server {
 	return servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
 }
 
-// open are the routes that need no login. Each has a reason in the table of rules.
+// open lists the routes that need no login. The rule table gives the reason for each.
 var open = []string{
 	"POST /nacos/v1/auth/login", "POST /nacos/v1/auth/users/login", "POST /nacos/v3/auth/user/login", "POST /nacos/v1/auth/users/admin", "POST /nacos/v3/auth/user/admin",
 	"GET /nacos/v1/console/health/liveness", "GET /nacos/v1/console/health/readiness", "GET /nacos/v2/console/health/liveness", "GET /nacos/v2/console/health/readiness",

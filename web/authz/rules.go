@@ -34,8 +34,8 @@ type requirement struct {
 // rule returns the requirement for a request.
 type rule func(c *fiber.Ctx, p *nacos.Params) requirement
 
-// requirementOf returns the requirement for a request. It returns an Invalid fault if the request contains
-// a parameter of the key more than once.
+// requirementOf returns the requirement for a request. It returns an Invalid fault if a parameter that identifies
+// the resource, such as dataId, occurs more than once.
 func requirementOf(c *fiber.Ctx, p *nacos.Params) (requirement, error) {
 	path := c.Path()
 	r := rules[path]
@@ -108,8 +108,8 @@ func readOnly(r rule) rule {
 	}
 }
 
-// on returns the requirement for a request that concerns r: the permission to read r or, for methods that
-// change something, to write it.
+// on returns the requirement for a request about r: read permission for r, or write permission if the method
+// changes something.
 func on(c *fiber.Ctx, r auth.Resource) requirement {
 	if reads(c) {
 		return requirement{permitted, auth.Read, r}
@@ -117,8 +117,7 @@ func on(c *fiber.Ctx, r auth.Resource) requirement {
 	return requirement{permitted, auth.Write, r}
 }
 
-// paramNames are an API version's parameter names for the key of a configuration, and its function to parse a
-// namespace.
+// paramNames contains an API version's parameter names for a configuration key, and its namespace parser.
 type paramNames struct {
 	namespace, group string
 	id               func(string) string
@@ -146,8 +145,8 @@ func (n paramNames) configs(c *fiber.Ctx, p *nacos.Params) requirement {
 	return requirePartly(c, r)
 }
 
-// configsByID is the rule for configurations that a request selects by row ID, which may be in any
-// namespace. For a request without IDs, it is the same as the rule configs.
+// configsByID is the rule for configurations selected by row ID, which may be in any namespace. For a request
+// without IDs, it falls back to the `configs` rule.
 func (n paramNames) configsByID(c *fiber.Ctx, p *nacos.Params) requirement {
 	if nacos.Blank(p.Text("ids")) {
 		return n.configs(c, p)
@@ -167,8 +166,9 @@ func (n paramNames) of(p *nacos.Params) auth.Resource {
 	return auth.Resource{Namespace: n.id(p.Text(n.namespace)), Kind: auth.Configs}
 }
 
-// nacreRule is the rule for a resource in Nacre's API, where the query parameter name contains a
-// configuration's dataId or a service's name. These handlers only read the query string.
+// nacreRule is the rule for a resource in Nacre's API. `name` is the query parameter that contains the
+// configuration's dataId or the service's name. The handlers of this API read parameters only from the query
+// string.
 func nacreRule(kind auth.Kind, name string) rule {
 	return func(c *fiber.Ctx, _ *nacos.Params) requirement {
 		q := c.Context().QueryArgs()
@@ -192,8 +192,8 @@ func nacreListRule(kind auth.Kind, byDefault string) rule {
 
 const everywhere = "*"
 
-// changesNacre is the rule for /nacre/v1/changes. A write concerns one namespace. A read selects a change set by
-// its ID, which may be in any namespace.
+// changesNacre is the rule for /nacre/v1/changes. A write applies to one namespace. A read selects a change set by
+// ID, and that set may be in any namespace.
 func changesNacre(c *fiber.Ctx, p *nacos.Params) requirement {
 	if reads(c) {
 		return anyOf(auth.Configs)(c, p)
@@ -226,7 +226,7 @@ func service(c *fiber.Ctx, p *nacos.Params) requirement {
 	return on(c, auth.OfService(k))
 }
 
-// statuses is the rule for the service in the parameter key: namespace##group@@name or group@@name.
+// statuses is the rule for the service named in the `key` parameter: namespace##group@@name or group@@name.
 func statuses(c *fiber.Ctx, p *nacos.Params) requirement { return statusesOf(c, p.Text("key")) }
 
 func statusesOf(c *fiber.Ctx, key string) requirement {
@@ -251,7 +251,7 @@ func allServices(c *fiber.Ctx, p *nacos.Params) requirement {
 
 // rules maps paths to their rules.
 var rules = withCommon(map[string]rule{
-	// Logins, load balancers and SDKs that look for a healthy server are not authenticated.
+	// Logins need no authentication, and neither do health checks by load balancers and SDKs.
 	"/nacos/v1/auth/login": requireAudience(everyone), "/nacos/v1/auth/users/login": requireAudience(everyone), "/nacos/v3/auth/user/login": requireAudience(everyone),
 	"/nacos/v1/auth/users/admin": requireAudience(everyone), "/nacos/v3/auth/user/admin": requireAudience(everyone),
 	"/nacos/v1/console/health/liveness": reader(everyone), "/nacos/v1/console/health/readiness": reader(everyone),
@@ -264,7 +264,7 @@ var rules = withCommon(map[string]rule{
 	"/nacos/v1/ns/operator/metrics": reader(everyone), "/nacos/v1/ns/ops/metrics": reader(everyone),
 	"/nacre/openapi.json": reader(everyone),
 	"/nacos/":             reader(everyone), "/nacos/index.html": reader(everyone), // redirects to the console
-	// Full exports and imports check a password themselves, or the secret of the initial setup.
+	// The handlers for full exports and imports do their own check of a password or the initial setup secret.
 	"/nacre/v1/archive": requireAudience(everyone), "/nacre/v1/archive/tickets": requireAudience(everyone), "/nacre/v1/archive/rows": requireAudience(everyone),
 
 	"/nacre/v1/notifications": requireAudience(admin),
@@ -337,7 +337,7 @@ func withCommon(paths map[string]rule) map[string]rule {
 	return paths
 }
 
-// prefixRules contains the rules for path prefixes. They apply to paths that are not in rules.
+// prefixRules contains the rules for path prefixes. They apply to paths that are not in the `rules` map.
 var prefixRules = []struct {
 	prefix string
 	rule
@@ -380,7 +380,7 @@ var common = map[string]map[string]rule{
 	},
 }
 
-// listener is the rule for a path with two functions. Reads return the listeners of a configuration. Other
+// listener is the rule for a path that serves two purposes. Reads return the listeners of a configuration. Other
 // methods are long polls, whose handler checks the permission for each configuration.
 func listener(c *fiber.Ctx, p *nacos.Params) requirement {
 	if reads(c) {
@@ -397,8 +397,8 @@ func ownPassword(c *fiber.Ctx, _ *nacos.Params) requirement {
 	return requirement{audience: admin}
 }
 
-// anyUser allows all users to acquire locks, and to work on requests for approval. The handlers check the permissions for
-// locks of other users and for configurations. API tokens that only permit reading can't change anything.
+// anyUser allows all users to acquire locks and to work on approval requests. The handlers check the permissions
+// for configurations and for other users' locks. Read-only API tokens can't change anything.
 func anyUser(c *fiber.Ctx, _ *nacos.Params) requirement {
 	if reads(c) {
 		return requirement{audience: signedIn}

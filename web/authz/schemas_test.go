@@ -8,7 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/auth"
 )
 
-// TestRulesFollowPermissions lets dev, who may write the namespace dev, manage validation rules there and nowhere else.
+// TestRulesFollowPermissions checks that a user with write access to the "dev" namespace can manage validation
+// rules there and nowhere else.
 func TestRulesFollowPermissions(t *testing.T) {
 	s, _, _ := startWithDevUser(t)
 	body := func(namespace string) string {

@@ -15,7 +15,8 @@ import (
 	"github.com/nacre-server/nacre/server/config/canary"
 )
 
-// TestViewersGetNoSecrets sends all requests of devRequests for a user who may view and write, and edits what the user gets.
+// TestViewersGetNoSecrets sends the requests in devRequests as a user with view and write permission, and then
+// edits the content that this user receives.
 func TestViewersGetNoSecrets(t *testing.T) {
 	s, _, _ := startWithDevUser(t)
 	seedMarkedData(t, s)
@@ -68,7 +69,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	}
 	for _, one := range devRequests {
 		method, target, _ := strings.Cut(fill.Replace(one.request), " ")
-		if one.writes || method != http.MethodGet || strings.HasSuffix(target, "=SET") { // there is no change set
+		if one.writes || method != http.MethodGet || strings.HasSuffix(target, "=SET") { // this test creates no change set
 			continue
 		}
 		status, body := get(target)
@@ -188,7 +189,8 @@ func TestViewersGetNoSecrets(t *testing.T) {
 		t.Error("a configuration is no longer secret after it was deleted and created again")
 	}
 	get("/nacre/v1/version?" + own + "&revision=" + wireID(int64(first.Revision)))
-	// The history of a deleted configuration hides canaries, too, which have no tags.
+	// The history of a deleted configuration also hides the content of its canaries, although canaries have no
+	// tags.
 	canary := config.PublishRequest{Key: whole, Content: []byte(hidden + " canary"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}}
 	if _, err := s.Configs().Publish(ctx, config.Actor{}, canary); err != nil {
 		t.Fatal(err)

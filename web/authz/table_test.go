@@ -12,7 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// mark is a text in the configurations and instances of the namespace dev. A response that contains it shows data of dev.
+// mark is a marker string in the configurations and instances of the "dev" namespace. A response that contains it
+// exposes data from that namespace.
 const mark = "marked"
 
 // seedMarkedData creates the objects that the requests in devRequests access: the same configurations and instances in the namespaces
@@ -151,7 +152,7 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 	fill := strings.NewReplacer("SET", set[0].Set, "NID", wireID(rows.Items[0].NID), "ID", ids["dev"], "REV", wireID(int64(s.Configs().Item(k).Formal.Revision)))
 	for _, one := range devRequests {
 		method, target, _ := strings.Cut(fill.Replace(one.request), " ")
-		for _, user := range []string{"stranger", "reader", "writer"} { // the writer comes last, because it may delete what the others request
+		for _, user := range []string{"stranger", "reader", "writer"} { // writer last: it may delete what the others need
 			status, body := send(t, s, loginOf(user), method, target, one.form)
 			if strings.Contains(body, secret) || strings.Contains(body, "prod") {
 				t.Errorf("%s shows the %s another namespace: %.300s", one.request, user, body)

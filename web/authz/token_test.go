@@ -83,7 +83,7 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 		t.Errorf("the history doesn't show the token: %+v %v", h, err)
 	}
 
-	// A session for full exports ends with the token.
+	// A ticket for full exports is valid only as long as the API token used to obtain it.
 	_, body := send(t, s, "", http.MethodPost, "/nacre/v1/archive/tickets", `{"user":"nacos","password":"`+strings.TrimPrefix(admin, "Bearer ")+`"}`)
 	_, rest, _ := strings.Cut(body, `"ticket":"`)
 	ticket, _, _ := strings.Cut(rest, `"`)

@@ -39,9 +39,9 @@ func Parse(list []string) (Proxies, error) {
 	return p, nil
 }
 
-// Of returns the address of the client. Behind a trusted proxy, that is the last address in X-Forwarded-For
-// that isn't a trusted proxy (or the first one if all are), otherwise X-Real-IP. In all other cases, it is
-// the peer address of the connection. Without trusted proxies, headers are not parsed. The string remains
+// Of returns the address of the client. Behind a trusted proxy, it uses the last address in X-Forwarded-For that
+// isn't a trusted proxy (or the first address if all are trusted), and falls back to X-Real-IP. In all other cases,
+// it uses the peer address of the connection. Without trusted proxies, headers are not parsed. The string remains
 // valid after the request.
 func (p Proxies) Of(c *fiber.Ctx) string {
 	peer := peerOf(c.Context())
@@ -69,10 +69,10 @@ func peerOf(ctx *fasthttp.RequestCtx) string {
 	return ctx.RemoteIP().String()
 }
 
-// forwarded searches the X-Forwarded-For lines from the end and returns the first address that isn't a
-// trusted proxy. If all addresses are trusted, it returns the one at the start of the lines. The result is
-// invalid if the search finds no entry, or an entry that isn't an IP address. The search includes all
-// lines, because some proxies, like HAProxy, add a new line after those of the client.
+// forwarded searches the X-Forwarded-For lines from the end and returns the first address that isn't a trusted
+// proxy. If all addresses are trusted, it returns the leftmost one. The result is invalid if there are no entries,
+// or if the search reaches one that isn't an IP address. All lines are searched, because some proxies, like
+// HAProxy, append their own line after the client's.
 func (p Proxies) forwarded(lines [][]byte) (ip netip.Addr) {
 	for _, line := range slices.Backward(lines) {
 		for rest := string(line); rest != ""; {

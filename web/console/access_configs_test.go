@@ -10,8 +10,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// withTeams signs the administrator in to a server with configurations in the namespaces dev and prod, and
-// returns a function that signs in a user with a single permission.
+// withTeams starts a server with configurations in the namespaces dev and prod, and signs the administrator in. It
+// also returns a function that signs in a user who has a single permission.
 func withTeams(t *testing.T) (*site, func(resource, action string) *browser) {
 	t.Helper()
 	s := signedIn(t, servertest.With(withAuth))
@@ -161,7 +161,7 @@ func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
 
 	file := zipOf(t, [2]string{"shop/new", "x"}, [2]string{"pay/cards", "x"})
 	form := importForm(shop.follow(shop.upload("dev", file)).is(200, "No permission 1"))
-	form.Add("row", "1") // the preview has no checkbox for it
+	form.Add("row", "1") // the preview has no checkbox for this row
 	shop.follow(shop.post("/console/transfer/confirm", form)).is(200, "Imported 1", "no permission to change cards")
 	if got := s.entry("dev", "pay", "cards"); string(got.Content) != "v: 1" {
 		t.Errorf("the import changed it to %s", got.Content)

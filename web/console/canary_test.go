@@ -13,8 +13,8 @@ import (
 
 const widenPath = canaryPath + "/widen"
 
-// pod connects a client that listens to a configuration in the default group. It returns the client's properties that
-// canary rules check.
+// pod connects a client that listens to a configuration in the default group. It returns the client properties used
+// by canary rules.
 func (s *site) pod(ip, app string, labels map[string]string, dataID string) canary.Client {
 	s.t.Helper()
 	all := map[string]string{canary.LabelApp: app}

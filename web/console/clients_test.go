@@ -36,7 +36,7 @@ func (s *site) connectListener(c delivery.Client) *listener {
 	return l
 }
 
-// listen subscribes the client to k and reports content as its cached content.
+// listen subscribes the client to k and reports `content` as its cached version.
 func (l *listener) listen(k config.Key, content string) {
 	l.t.Helper()
 	if _, err := l.Listen([]delivery.Watch{{Key: k, MD5: config.MD5([]byte(content))}}); err != nil {
@@ -66,8 +66,8 @@ var appKey = config.Key{Namespace: "public", Group: "g", DataID: "app.yaml"}
 
 const listenersOf = "/console/config/clients?ns=public&group=g&dataId=app.yaml"
 
-// siteWithTwoClients returns a site with two clients that listen to appKey. The client "quick-id" has the latest content, which has the
-// returned revision. The client slow has been out of date for 42 s.
+// siteWithTwoClients returns a site with two clients that listen to appKey, and the latest revision. The client
+// "quick-id" has that revision. The client `slow` has been out of date for 42 s.
 func siteWithTwoClients(t *testing.T) (s *site, slow *listener, revision uint64) {
 	s = signedIn(t)
 	s.clock.stop()
@@ -243,7 +243,7 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 	s.get("/console/clients", "Accept-Language", "zh-CN").is(200, "注册实例数", "订阅服务数", "HTTP 心跳客户端 2", "UDP 订阅者 1")
 	s.get("/console/find?q=54000").is(200, `"text":"10.0.0.1:54000"`, "UDP push")
 
-	// The filter for clients that are out of date also finds a client that only has pending changes of services.
+	// The out-of-date filter also finds a client whose only pending changes are service changes.
 	udp.Close("test")
 	n := &watcher{owed: make(chan struct{}, 1)}
 	quick = s.Naming().Open(naming.Client{ID: "quick-id", IP: "10.0.0.1", Remote: "10.0.0.1:5001"}, n)

@@ -1,5 +1,5 @@
-// Package console serves the web console. It only lists the sections. Each section is a package that declares
-// its navigation entry, routes and access. Code shared by sections is in package page.
+// Package console serves the web console. The package itself only lists the sections. Each section is a package
+// that declares its navigation entry, routes and access level. Shared code is in the `page` package.
 package console
 
 import (

@@ -31,8 +31,8 @@ func keyQuery(dataID string, more ...string) string {
 	return "?" + q.Encode()
 }
 
-// form returns the values that a browser would submit for the form with this action. changes are name-value
-// pairs that override them.
+// form returns the values that a browser would submit for the form with this action. `changes` contains name-value
+// pairs that override those values.
 func (a answer) form(action string, changes ...string) url.Values {
 	a.t.Helper()
 	page, err := html.Parse(strings.NewReader(a.body))

@@ -44,8 +44,8 @@ func (a answer) wantNoInjection() {
 // parameters.
 var keyNames = []string{"ns", "group", "dataId", "id", "v", "from", "gray", "row", "base"}
 
-// eachHostileQuery calls use with hostile parameters: first one at a time with the worst values, then all names together
-// and all keyNames together with each value.
+// eachHostileQuery calls `use` with hostile parameters. First, it sets one parameter at a time to each of the worst
+// values. Then, for every value, it sets all of `names` at once, and all of keyNames at once.
 func eachHostileQuery(names []string, with func() url.Values, use func(name, value string, q url.Values)) {
 	worst := []string{markupPayloads[0], "\x00\xff<i>"}
 	values := append([]string{"-1", "18446744073709551615", "9223372036854775807", "184467440737095518", "1e9", "%", strings.Repeat("x", 5000), "\r\nSet-Cookie: a=b"}, markupPayloads...)

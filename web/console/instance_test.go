@@ -112,7 +112,7 @@ func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 	form.Del("typed")
 	s.follow(s.post("/console/service/instances", form)).is(200, "1 of 1 healthy")
 
-	for i := range 3 { // the others keep serving, and it can be undone, so one click is enough
+	for i := range 3 { // one click is enough: others keep serving, and undo works
 		s.register("orders", fmt.Sprintf("10.0.0.%d", 2+i), 80, "namespaceId", "prod")
 	}
 	form.Set("do", "offline")

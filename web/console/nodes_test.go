@@ -38,7 +38,8 @@ func nodes(t *testing.T, opts ...servertest.Option) (*servertest.Nodes, []*site)
 	return c, sites
 }
 
-// until calls what repeatedly until it returns "". After 30 s, the test fails with the last text that it returned.
+// until calls the function `what` repeatedly until it returns "". After 30 s, the test fails with the last returned
+// text.
 func until(t *testing.T, what func() string) {
 	t.Helper()
 	deadline := time.Now().Add(30 * time.Second)
@@ -147,7 +148,7 @@ func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 	}
 	s := sites[lead]
 	const degraded = "Degraded: 2 of 3 members up One more failure stops writes."
-	s.shows("/console/cluster", degraded, "Version "+gone.Members().Self().Addr()+" Down for", "only 1 of them are up, 2 required") // directly after the heading "Version", so in the first row
+	s.shows("/console/cluster", degraded, "Version "+gone.Members().Self().Addr()+" Down for", "only 1 of them are up, 2 required") // follows the heading "Version", so it is the first row
 	s.shows("/", degraded, gone.Members().Self().Addr()+": unreachable from this node")
 	s.post("/console/cluster/remove", url.Values{"id": {leaving}}).is(400, name)
 	s.shows("/console/cluster", "2 of 3 members up")

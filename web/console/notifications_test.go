@@ -22,7 +22,8 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 	s.get("/console/notifications").is(200, "No notification targets")
 	s.get("/console/notifications/new?kind=mail").is(200, "Recipients").hides("URL")
 	s.get("/console/notifications/new").is(200, "URL", "Leave empty to create one.").hides("Recipients")
-	// has checks texts outside the main part and in attributes, too. secret is part of the URL of the target.
+	// `has` searches the whole page, including attributes and text outside the main element. `secret` is part of
+	// the target's URL.
 	has := func(a answer, texts ...string) {
 		t.Helper()
 		for _, want := range texts {

@@ -16,8 +16,8 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// TestPermissionCheckAgreesWithConsole asks the page "Check permissions" what a user may do, and compares the answer
-// with that of every page and form of the console.
+// TestPermissionCheckAgreesWithConsole checks that the "Check permissions" page agrees with the access that every
+// console page and form actually grants.
 func TestPermissionCheckAgreesWithConsole(t *testing.T) {
 	all := console.Register(fiber.New(), page.Deps{Settings: settings.Default()})
 	if len(all) < 60 {
@@ -60,7 +60,8 @@ type comparison struct {
 	says map[string]string
 }
 
-// allows returns the answer of the permission check. Without group and name, it is about the whole namespace.
+// allows returns the result of the permission check. If `group` and `name` are empty, it checks the whole
+// namespace.
 func (c comparison) allows(t *testing.T, user, action, kind, ns, group, name string) bool {
 	t.Helper()
 	query := fields("user", user, "action", action, "kind", kind, "ns", ns, "group", group, "name", name).Encode()
@@ -75,8 +76,8 @@ func (c comparison) allows(t *testing.T, user, action, kind, ns, group, name str
 
 var checkResult = regexp.MustCompile(`(?s)id="answer".*?<span>(Allowed|Denied)</span>`)
 
-// compare requests a route for the configuration and the service app in the group shop, and fails the test if the result
-// differs from the permission check.
+// compare requests a route for the configuration or service "app" in the group "shop". It fails the test if the
+// result differs from the permission check.
 func (c comparison) compare(t *testing.T, b *browser, user string, r page.Route, ns string) {
 	t.Helper()
 	if r.Access == page.Public || r.Access == page.Users || strings.ContainsAny(r.Path, ":*") {

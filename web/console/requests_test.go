@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/review"
 )
 
-// TestChangeIsApprovedByAnotherUser follows a change of a protected namespace from the editor through comments and the approval
-// to its publish, and tries to approve it as its author.
+// TestChangeIsApprovedByAnotherUser follows a change in a protected namespace through editing, comments, approval
+// and publishing. It also checks that the author can't approve it.
 func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	s := teams(t)
 	alice, bob := s.member(t, "alice", "prod:*:*", "rw"), s.member(t, "bob", "prod:*:*", "rw")

@@ -68,7 +68,7 @@ func TestAllFormsRequireCSRFToken(t *testing.T) {
 		return f
 	}
 	for _, path := range routes(t, "POST") {
-		if strings.HasPrefix(path, "/console/login") { // without a session, they need other tokens
+		if strings.HasPrefix(path, "/console/login") { // login forms have no session and use other tokens
 			continue
 		}
 		for name, tc := range map[string]struct {
@@ -398,8 +398,8 @@ func TestFormFromPreviousSessionIsOfferedOnlyToSameOrigin(t *testing.T) {
 	s.post("/console/namespaces", form, "Origin", "https://evil.example").is(403).hides("Submit again")
 	s.post("/console/namespaces", form, "Sec-Fetch-Site", "cross-site").is(403).hides("Submit again")
 	s.get("/console/namespaces").is(200).hides("kept name")
-	// The login doesn't carry forms for targets outside the console, forms without a valid token (anyone could use
-	// them to force large responses), or passwords.
+	// The login doesn't preserve passwords, forms that post outside the console, or forms without a valid token.
+	// Anyone could use the latter to force large responses.
 	for to, token := range map[string]string{
 		"https://evil.example/console/": stale, "//evil/console/": stale, "/nacos/v1/cs/configs": stale, "/console": stale, "/console/namespaces": "", "/console/configs": stale[:len(stale)-1], "/console/config": "." + stale,
 	} {

@@ -10,13 +10,12 @@ import (
 	"github.com/nacre-server/nacre/web/mount"
 )
 
-// Separate separates the console from the API if the console has its own address (console-addr). Then console-addr
-// doesn't serve the API, and http-addr doesn't serve the console unless Settings.ConsoleShared is set. It must be
-// registered before the routes.
+// Separate isolates the console from the API if the console has its own address (console-addr). In that case,
+// console-addr doesn't serve the API, and http-addr doesn't serve the console unless Settings.ConsoleShared is set.
+// Call Separate before registering the routes.
 //
-// Console pages link to some read-only API operations, so signed-in users can read them at console-addr. A
-// session is required even if authentication is off, because console-addr may be accessible to more clients
-// than the API.
+// Console pages link to some read-only API operations, so signed-in users can call those at console-addr. A session
+// is required even if authentication is off, because console-addr may be accessible to more clients than the API.
 func Separate(r fiber.Router, d page.Deps) {
 	user, at := page.SignedInUser(d.Auth), d.Settings.ConsoleAddr
 	r.Use(func(c *fiber.Ctx) error {

@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/servertest"
 )
 
-// members returns a site with the namespaces dev and secret, and three users: reader and writer may read or change
-// everything in dev, and shop only the configurations of one group there.
+// members returns a site with the namespaces "dev" and "secret", and three users. `reader` may read everything in
+// dev, `writer` may change everything in dev, and `shop` has access only to the configurations of one group in dev.
 func members(t *testing.T) (s *site, reader, writer, shop *browser) {
 	s = signedIn(t, servertest.With(withAuth))
 	s.post("/console/namespaces", fields("id", "dev", "name", "Development")).is(http.StatusSeeOther)

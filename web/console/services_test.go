@@ -16,7 +16,7 @@ import (
 
 var ordersKey = naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
-// register registers an instance through the v1 API. more holds name-value pairs.
+// register registers an instance through the v1 API. `more` contains name-value pairs.
 func (s *site) register(service, ip string, port int, more ...string) {
 	s.t.Helper()
 	form := url.Values{"serviceName": {service}, "ip": {ip}, "port": {fmt.Sprint(port)}}
@@ -33,7 +33,7 @@ func (s *site) register(service, ip string, port int, more ...string) {
 	}
 }
 
-// serviceParams returns the parameters that identify a service, plus the name-value pairs in more.
+// serviceParams returns the parameters that identify a service, plus the name-value pairs in `more`.
 func serviceParams(k naming.Key, more ...string) url.Values {
 	q := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "name": {k.Name}}
 	for i := 0; i+1 < len(more); i += 2 {

@@ -141,7 +141,8 @@ func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 		t.Errorf("asked is for %q", scope)
 	}
 
-	// A user removed from a group loses its role at the next login, but keeps roles assigned in Nacre.
+	// A user who is removed from a group loses the group's role at the next login, but keeps roles assigned in
+	// Nacre.
 	if _, err := s.Users().Accounts.SetRole(t.Context(), auth.Actor{User: admin}, "given-here", false, "ann@example.com"); err != nil {
 		t.Fatal(err)
 	}

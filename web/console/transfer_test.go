@@ -179,7 +179,7 @@ func TestLargeImport(t *testing.T) {
 		t.Errorf("%d are there", n)
 	}
 
-	// Existing configurations that aren't listed are only overwritten if that is selected.
+	// Existing configurations that the preview doesn't list are overwritten only if the user selects that option.
 	for i := range entries {
 		entries[i][1] += "0"
 	}

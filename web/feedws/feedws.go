@@ -54,7 +54,7 @@ type Config struct {
 	// Unread is the maximum number of unacknowledged bytes per client. The default, 256 KiB, fits into the
 	// buffers of a connection, so that the close message can still be delivered.
 	Unread int
-	// UnreadTimeout is how long a client may exceed the limit Unread. Default 15 s.
+	// UnreadTimeout is how long a client may exceed the Unread limit. Default 15 s.
 	UnreadTimeout time.Duration
 	// PingEvery is the interval of pings. Default 20 s.
 	PingEvery time.Duration
@@ -70,13 +70,13 @@ type Deps struct {
 	// Rows returns a function that renders events as HTML, or nil if the client wants the events
 	// themselves. It is called before the upgrade. If Rows itself is nil, all clients get events.
 	Rows func(*fiber.Ctx) func([]feed.Event) string
-	// Draining ends when the server stops.
+	// Draining is canceled when the server stops.
 	Draining context.Context
 	Config   Config
 }
 
-// Keys of the values that the handler passes on through the upgrade: the result of Permit, the connection, and the
-// result of Rows.
+// Keys of the values that the handler passes to the upgraded connection: the result of Permit, the connection, and
+// the result of Rows.
 const localReader, localConn, localRows = "reader", "conn", "rows"
 
 const (
@@ -151,8 +151,8 @@ func refuse(c *fiber.Ctx, status int, text string) error {
 // clip shortens a text so that it fits into a close message.
 func clip(s string) string { return strings.ToValidUTF8(s[:min(len(s), 100)], "") }
 
-// parse returns the filter in the URL parameters and the event number to continue from, or nil if there is
-// none.
+// parse reads the filter and the resume position (an event number) from the URL parameters. The position is nil if
+// there is none.
 func parse(query func(key string, fallback ...string) string) (feed.Filter, *uint64, error) {
 	f, err := feed.ParseFilter(query("namespace"), query("kind"), query("text"))
 	if err != nil {
@@ -207,7 +207,7 @@ type reader struct {
 	ctx          context.Context
 	filter       feed.Filter
 	at           uint64
-	reportedNext uint64 // last value of next that was sent to the client
+	reportedNext uint64 // last `next` value sent to the client
 	sees         feed.Reader
 	rows         func([]feed.Event) string // nil to send events
 	paused       bool
@@ -227,7 +227,7 @@ func (d *Deps) serve(c *websocket.Conn) {
 		}
 	}()
 	leave, err := d.Feed.Enter()
-	if err != nil { // the limit was reached after the check in enter
+	if err != nil { // the limit was reached after `enter` checked it
 		_ = c.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseTryAgainLater, fault.TextOf(err)), clock.Mono().Add(time.Second))
 		return
 	}
@@ -236,7 +236,7 @@ func (d *Deps) serve(c *websocket.Conn) {
 	defer cancel()
 	filter, since, err := parse(c.Query)
 	if err != nil {
-		return // can't happen, as enter has checked it
+		return // can't happen: `enter` has already validated it
 	}
 	r := &reader{Deps: d, conn: c, ctx: ctx, filter: filter, at: d.Feed.Last(), requests: make(chan clientRequest), pongs: make(chan int64, 1), ended: make(chan struct{})}
 	if since != nil {
@@ -267,7 +267,7 @@ func (d *Deps) serve(c *websocket.Conn) {
 	r.leave() // the library closes the connection when this function returns
 }
 
-// receive reads the client's messages until the connection ends. It runs concurrently with write.
+// receive reads the client's messages until the connection ends. It runs concurrently with `write`.
 func (r *reader) receive() (err error) {
 	defer func() {
 		if p := recover(); p != nil { // the library panics on repeated reads after an error
@@ -404,7 +404,7 @@ func (r *reader) checkAccess() error {
 	return nil
 }
 
-// wait sends a signal to the channel news whenever there are new events.
+// wait signals the `news` channel whenever there are new events.
 func (r *reader) wait(ctx context.Context, at uint64, news chan<- struct{}, done chan<- struct{}) {
 	defer close(done)
 	for r.Feed.Wait(ctx, at) == nil {

@@ -20,7 +20,8 @@ import (
 	"github.com/nacre-server/nacre/web/feedws"
 )
 
-// The tests use the standard fasthttp server, whose worker cleanup and Date header goroutines outlive it.
+// The tests use the standard fasthttp server. Its goroutines for worker cleanup and the Date header keep running
+// after it stops.
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))

@@ -3,10 +3,10 @@ package feedws
 import "time"
 
 const (
-	// heldReportInterval is the interval for reporting the number of held events to a paused client, if it
-	// changed.
+	// heldReportInterval is how often a paused client is sent the number of held-back events. Unchanged counts
+	// aren't sent.
 	heldReportInterval = 250 * time.Millisecond
-	// maxHeld is the maximum count that is reported. Further held events aren't counted.
+	// maxHeld is the maximum reported number of held-back events. Further events aren't counted.
 	maxHeld = 1000
 )
 

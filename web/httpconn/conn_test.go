@@ -150,7 +150,8 @@ func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
 				c, r := dial(t, s.addr)
 				small, ns := requestOfSize("/a", 100)
 				big, nb := requestOfSize("/b", size)
-				// Send it on a new connection, after a small request, and pipelined between small requests.
+				// Send the large request on a new connection, after a small request, and pipelined between small
+				// requests.
 				for range 2 {
 					send(t, c, big)
 					if code, body := readResponse(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /b", nb) {

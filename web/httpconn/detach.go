@@ -76,8 +76,8 @@ func (s *Server) park(c *Conn) {
 	s.waiter.watch(c, o, turn)
 }
 
-// lost notifies the next owner of c that it won't get the connection, because writing an earlier response
-// failed.
+// lost notifies the pending owner of c (c.next) that it won't get the connection, because writing an earlier
+// response failed.
 func (s *Server) lost(c *Conn) {
 	defer s.taking.Done()
 	o := c.next
@@ -170,7 +170,7 @@ func (w *Writer) TryWrite(c *Conn, b []byte) (rest []byte, err error) {
 // maxSealedBuffer is the maximum size of the encryption buffer that a Writer keeps.
 const maxSealedBuffer = 64 << 10
 
-// WriteWithin writes the data that TryWrite left over to a parked connection. It blocks for up to d.
+// WriteWithin writes the remainder returned by TryWrite to a parked connection. It blocks for up to d.
 func (c *Conn) WriteWithin(b []byte, d time.Duration) error {
 	if err := c.tcp.SetWriteDeadline(c.srv.at(c.srv.now() + int64(d))); err != nil {
 		return err

@@ -23,7 +23,7 @@ const (
 	closed
 )
 
-// closeAction determines what Close does with a connection when its server closes it.
+// closeAction determines what Conn.Close does when the fasthttp server calls it.
 type closeAction uint8
 
 const (
@@ -39,12 +39,11 @@ const h2 = "PRI * HTTP/2.0\r\n"
 
 const decided = uint8(len(h2) + 1)
 
-// Conn is a client connection. fasthttp uses it as a net.Conn. Instead of closing the socket, Close may
-// hand the connection over to the waiter, to the server for large heads, to the HTTP/2 handler or to an
-// Owner.
+// Conn is a client connection. fasthttp uses it as a net.Conn. Instead of closing the socket, Close may hand the
+// connection over to the waiter, the large-buffer server, the HTTP/2 handler or an Owner.
 //
-// Unless noted otherwise, the fields after phase may only be used by the current controller of the
-// connection, which the phase determines.
+// The `phase` field determines who controls the connection. Unless noted otherwise, only the current controller may
+// use the fields after `phase`.
 type Conn struct {
 	tcp   *net.TCPConn
 	srv   *Server
@@ -56,7 +55,7 @@ type Conn struct {
 	turn  uint32 // incremented by each Resume; guarded by the waiter
 
 	onClose          closeAction
-	preface          uint8 // bytes of h2 seen so far; set to the constant "decided" once the protocol is known
+	preface          uint8 // h2 bytes seen, or `decided` once the protocol is known
 	idle             bool  // no byte of the next request has been read
 	big              bool  // served by the server with large buffers
 	linger           bool  // close only after the client has read the last response
@@ -73,9 +72,9 @@ type Conn struct {
 	opened  bool     // TLS is set up, or the client doesn't use it
 	secured *secured // nil without TLS
 
-	prefix []byte // bytes already read from the socket that Read returns first
+	prefix []byte // bytes already read from the socket; Read returns them first
 	base   []byte // the buffer that the server's bufio.Reader reads into
-	full   []byte // content of base if it was full without a complete head
+	full   []byte // copy of `base` if it filled up before the head was complete
 	held   *piece // start of a response, kept until its second part is written
 	next   Owner  // new owner after Detach
 	peer   string
@@ -166,7 +165,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 			}
 			return 0, err
 		}
-		// The timer was set earlier than the deadline that applies now, or Shutdown interrupted the read.
+		// Either the timer fired before the current deadline, or Shutdown interrupted the read.
 		if err := c.armRead(); err != nil {
 			return 0, err
 		}
@@ -200,9 +199,9 @@ func (c *Conn) inspect(p []byte, n int) (int, error) {
 	if n < len(p) || c.big || len(p) > size {
 		return n, nil
 	}
-	// p was the free end of the buffer of fasthttp's bufio.Reader, which is now full. It contains the request
-	// from the start, because the reader moves unread bytes to the front. Keep a copy for HandOver if the
-	// head is still incomplete.
+	// p was the remaining free space in the buffer of fasthttp's bufio.Reader, so the buffer is now full. The
+	// buffer contains the request from its start, because the reader moves unread bytes to the front. Keep a copy
+	// for HandOver if the head is still incomplete.
 	c.full = nil
 	if free := len(p); len(c.base) == size && &c.base[size-free] == &p[0] && !bytes.Contains(c.base, []byte("\r\n\r\n")) {
 		c.full = bytes.Clone(c.base)
@@ -214,8 +213,8 @@ func (c *Conn) inspect(p []byte, n int) (int, error) {
 // current one. It may only be called by the ErrorHandler. It returns false if the head exceeds the maximum
 // size.
 func (c *Conn) HandOver(ctx *fasthttp.RequestCtx) bool {
-	// A larger buffer doesn't help if the trailer after a chunked body is too large. Only then is the
-	// length still -1, because fasthttp resets it if the head is too large.
+	// A larger buffer doesn't help if the trailer after a chunked body is too large. A content length of -1
+	// identifies that case, because fasthttp resets the length if the head is too large.
 	if c.big || len(c.full) == 0 || ctx.Request.Header.ContentLength() == -1 {
 		return false
 	}
@@ -284,8 +283,8 @@ func (c *Conn) SetDeadline(t time.Time) error {
 	return c.SetWriteDeadline(t)
 }
 
-// SetReadDeadline sets the deadline of Read. The timer is changed only if it would fire too late. If it fires
-// too early, Read renews it.
+// SetReadDeadline sets the deadline of Read. The socket's timer is changed only if it would fire too late. If it
+// fires too early, Read rearms it.
 func (c *Conn) SetReadDeadline(t time.Time) error {
 	c.readBy = 0
 	if !t.IsZero() {

@@ -63,11 +63,11 @@ type Config struct {
 	// HeadTimeout is the timeout for reading a request's head and a small body, from the first byte; default
 	// 10 s.
 	HeadTimeout time.Duration
-	// Stall is how long a client may send nothing while its request body is read. It applies to bodies whose
-	// read deadline is further away than Stall; default 12 s.
+	// Stall is the maximum time that a client may send nothing while its request body is being read; default 12 s.
+	// It applies only to bodies whose read deadline is more than Stall away.
 	Stall time.Duration
-	// Grace is how long a body may lag behind the minimum rate Pace; default BodyGrace. It applies to the
-	// same bodies as Stall.
+	// Grace is how long a body may lag behind the minimum rate (Pace); default BodyGrace. It applies to the same
+	// bodies as Stall.
 	Grace time.Duration
 	// Pace is the minimum rate of a body in bytes per second; default BodyPace. It applies to the same bodies
 	// as Stall. Slower clients would occupy memory that others need.
@@ -113,14 +113,14 @@ func (c Config) withDefaults() Config {
 }
 
 const (
-	// idleWorkers is the maximum number of worker goroutines that wait for a connection. They keep their
-	// grown stacks for the next request, and this limit bounds the memory for the stacks.
+	// idleWorkers is the maximum number of worker goroutines that wait for a connection. Idle workers keep their
+	// enlarged stacks for the next request, so this limit bounds stack memory.
 	idleWorkers = 64
 	// idleWorker is how long a worker waits for a connection before it ends.
 	idleWorker = 10 * time.Second
 
-	// The following constants limit lingerClose: its duration and the bytes read per connection, and the number
-	// of connections at once.
+	// Limits for lingerClose: the duration and the bytes read per connection, and the number of concurrent
+	// connections.
 	lingerTime  = 3 * time.Second
 	lingerBytes = 64 << 20
 	lingerConns = 64
@@ -145,7 +145,7 @@ type Server struct {
 	lingers       chan struct{}
 
 	workers sync.WaitGroup // goroutines that serve connections
-	taking  sync.WaitGroup // connections between Detach and their owner
+	taking  sync.WaitGroup // detached connections not yet handed to their owner
 	loops   sync.WaitGroup // goroutines that accept connections, poll waiting ones, and close idle ones
 
 	mu           sync.Mutex
@@ -161,9 +161,8 @@ type Server struct {
 type Stats struct {
 	// Open is the number of connections, Active the number of those with a goroutine.
 	Open, Active int64
-	// Accepted is the number of connections since the start, LargeHeads the number of requests handled by
-	// the server with large buffers, and RefusedHeads the number of requests that this server refused
-	// because it was busy.
+	// Accepted is the number of connections since the start. LargeHeads is the number of requests handled by the
+	// large-buffer server. RefusedHeads is the number of requests refused because the large-buffer server was busy.
 	Accepted, LargeHeads, RefusedHeads int64
 }
 
@@ -209,7 +208,7 @@ type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}
 
-// connState records whether a connection is within a request.
+// connState records whether a connection is in the middle of a request.
 func connState(nc net.Conn, state fasthttp.ConnState) {
 	switch state {
 	case fasthttp.StateActive:
@@ -321,7 +320,7 @@ func (s *Server) forget(c *Conn) {
 	s.mu.Unlock()
 }
 
-// dispatch serves a connection in phase serving on a worker goroutine.
+// dispatch serves a connection on a worker goroutine. The connection must be in the `serving` phase.
 func (s *Server) dispatch(c *Conn) {
 	s.active.Add(1)
 	select {
@@ -521,12 +520,12 @@ func (s *Server) Stats() Stats {
 		LargeHeads: s.largeHeads.Load(), RefusedHeads: s.refusedHeads.Load()}
 }
 
-// Shutdown stops accepting connections, closes idle ones, waits for requests in flight until ctx ends, and
-// then closes all connections. Owners should resume their connections before. If requests were interrupted,
-// it returns the error of ctx. A second call returns nil immediately.
+// Shutdown stops accepting connections, closes idle ones, waits for requests in flight until ctx ends, and then
+// closes all connections. Owners should resume their connections first. If requests were interrupted, it returns
+// ctx's error. A second call returns nil immediately.
 //
-// Shutdown returns only after all goroutines have ended. It therefore also waits for handlers that continue
-// after their connection was closed.
+// Shutdown returns only after all goroutines have ended. It therefore also waits for handlers that continue after
+// their connection was closed.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.draining.Store(true)
 	s.mu.Lock()

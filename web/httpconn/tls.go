@@ -11,9 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/tlsconf"
 )
 
-// secured is the TLS state of a connection. It must not buffer data while the connection is in the waiter,
-// because epoll only reports data in the socket. Therefore TLS gets one record at a time, and decrypted data
-// is moved to Conn.prefix before the connection waits.
+// secured is the TLS state of a connection. It must not buffer data while the waiter controls the connection,
+// because epoll only reports data in the socket. Therefore the TLS layer is fed one record at a time, and decrypted
+// data is moved to Conn.prefix before the connection waits.
 type secured struct {
 	*tls.Conn
 	wire
@@ -73,8 +73,8 @@ func (c *Conn) flushDecrypted() {
 	s.readPaused = false
 }
 
-// ready reports whether there is data that has already been read from the socket, for which epoll won't
-// report an event.
+// ready reports whether buffered data is available. epoll won't report an event for such data, because it was
+// already read from the socket.
 func (c *Conn) ready() bool { return len(c.prefix) > 0 || c.secured != nil && c.secured.whole() }
 
 // seal returns p encrypted for the socket. It uses the memory of b if that is large enough.
@@ -85,8 +85,8 @@ func (s *secured) seal(p, b []byte) ([]byte, error) {
 	return b, err
 }
 
-// sendCloseNotify sends TLS' close notification, so that the client can tell a regular end of the connection from a
-// truncation by a third party.
+// sendCloseNotify sends the TLS close_notify alert, so that the client can distinguish a normal close from a
+// truncation attack.
 func (c *Conn) sendCloseNotify() {
 	s := c.secured
 	if s == nil || c.phase.Load() == closed {
@@ -107,7 +107,7 @@ const closeNotifyTimeout = 100 * time.Millisecond
 // wire is the socket as seen by TLS. A Read never returns bytes of the next record.
 type wire struct {
 	c          *Conn
-	buf        *[wireBuffer]byte // data read from the socket but not by TLS; taken from a pool while needed
+	buf        *[wireBuffer]byte // socket data not yet read by TLS; borrowed from a pool
 	r, w       int
 	left       int  // remaining bytes of the current record
 	readPaused bool // reads return errReadPaused; set by flushDecrypted
@@ -158,7 +158,8 @@ func (w *wire) record() int {
 	return recordHead + int(binary.BigEndian.Uint16(w.buf[w.r+recordHead-2:]))
 }
 
-// fill reads from the socket into the buffer, which contains less than a record header.
+// fill reads from the socket into the buffer. It is called when the buffer doesn't contain a complete record
+// header.
 func (w *wire) fill() error {
 	if w.buf == nil {
 		w.buf = wireBuffers.Get().(*[wireBuffer]byte)

@@ -1,6 +1,6 @@
 package httpconn
 
-// turn returns c.turn, which each Resume increments. By comparing it later, watch detects whether c was resumed in
+// turn returns c.turn, which each Resume increments. `watch` compares it later to detect whether c was resumed in
 // the meantime.
 func (w *waiter) turn(c *Conn) uint32 {
 	w.mu.Lock()

@@ -7,21 +7,21 @@ import (
 	"syscall"
 )
 
-// softLimit is the number of active connections from which the waiter briefly delays further ones. If
-// thousands of connections wake up at the same time, later ones can then reuse the buffers of earlier ones.
-// The delay is limited to a few milliseconds, so slow requests don't block other connections.
+// softLimit is the number of active connections at which the waiter starts to briefly delay further ones. If
+// thousands of connections wake up at the same time, later ones can then reuse the buffers of earlier ones. The
+// delay is limited to a few milliseconds, so slow requests don't block other connections.
 const softLimit = 256
 
-// waiter manages connections without a goroutine and buffers: idle ones and those controlled by an Owner.
-// It uses one epoll instance, which Go's network poller waits for, so that no thread is blocked. epoll
-// reports a single event for each connection, which must then be armed again.
+// waiter manages connections that have no goroutine or buffers: idle ones and those controlled by an Owner. It uses
+// one epoll instance and waits for it through Go's network poller, so no thread is blocked. Events are one-shot: a
+// connection must be rearmed after each event.
 type waiter struct {
 	srv  *Server
 	file *os.File
 	raw  syscall.RawConn
 	fd   int
 
-	mu    sync.Mutex // guards the fields below, and since, owner and turn of each Conn
+	mu    sync.Mutex // guards the fields below and Conn.since, .owner and .turn
 	table []*Conn    // by file descriptor
 	gen   int32
 }
@@ -70,7 +70,7 @@ func (w *waiter) add(c *Conn) error {
 	return w.control(syscall.EPOLL_CTL_ADD, c, wantBytes)
 }
 
-// wait arms a connection in phase waiting, so that it is served when bytes arrive.
+// wait arms a connection in the `waiting` phase, so that it is served when bytes arrive.
 func (w *waiter) wait(c *Conn) {
 	w.mu.Lock()
 	c.since = w.second()
@@ -78,9 +78,9 @@ func (w *waiter) wait(c *Conn) {
 	w.mu.Unlock()
 }
 
-// watch registers o to be notified when the client disconnects. It also arms the connection for new bytes, so
-// that Resume doesn't have to. If c.turn differs from turn, the connection was resumed in the meantime: o is
-// no longer its owner and isn't registered.
+// watch registers o to be notified when the client disconnects. It also arms the connection for new bytes, so that
+// Resume doesn't have to. If c.turn differs from `turn`, the connection was resumed in the meantime. o is then no
+// longer its owner and isn't registered.
 func (w *waiter) watch(c *Conn, o Owner, turn uint32) {
 	w.mu.Lock()
 	if c.turn == turn {
@@ -90,7 +90,8 @@ func (w *waiter) watch(c *Conn, o Owner, turn uint32) {
 	w.mu.Unlock()
 }
 
-// forget removes a connection. It is called after the phase became closed and before the socket is closed.
+// forget removes a connection. It is called after the connection enters the `closed` phase and before the socket is
+// closed.
 func (w *waiter) forget(c *Conn) {
 	w.mu.Lock()
 	if int(c.fd) < len(w.table) && w.table[c.fd] == c {
@@ -114,7 +115,7 @@ func (w *waiter) control(op int, c *Conn, events uint32) error {
 	return syscall.EpollCtl(w.fd, op, int(c.fd), &ev)
 }
 
-// run handles events until close is called.
+// run handles events until the waiter is closed.
 func (w *waiter) run() {
 	events := make([]syscall.EpollEvent, 128)
 	happened := make([]pollEvent, 0, len(events))
@@ -188,7 +189,7 @@ func (w *waiter) watchEnd(c *Conn) {
 	}
 }
 
-// sweep closes waiting connections that exceeded the idle timeout. If all is true, it closes every waiting
+// sweep closes waiting connections that exceeded the idle timeout. If `all` is true, it closes every waiting
 // connection.
 func (w *waiter) sweep(all bool) {
 	var old []*Conn

@@ -8,8 +8,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// The event goroutine can be delayed between seeing a pipelined request and switching to watch only for a
-// disconnect. By then that request may have been served, and the connection may be waiting for the next one.
+// The event goroutine can be delayed after it sees a pipelined request and before it switches to watching only for
+// a disconnect. By then, that request may have been served, and the connection may be waiting for the next one.
 func TestLateEventForPipelinedRequestDoesNotStallConnection(t *testing.T) {
 	owners := make(chan *detachOwner, 1)
 	s := start(t, func(c *Config) {

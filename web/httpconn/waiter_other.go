@@ -16,7 +16,7 @@ const softLimit = 256
 type waiter struct {
 	srv *Server
 
-	mu      sync.Mutex // guards the fields below, and since, owner and turn of each Conn
+	mu      sync.Mutex // guards the fields below and Conn.since, .owner and .turn
 	waiters map[*Conn]bool
 	group   sync.WaitGroup
 	stop    chan struct{}

@@ -13,8 +13,8 @@ import (
 const (
 	// stall is how long a write may make no progress before the connection is closed.
 	stall = 30 * time.Second
-	// armedAhead is how far ahead write deadlines are set. They are renewed only when less than stall is
-	// left, so that most writes don't touch a timer.
+	// armedAhead is how far ahead write deadlines are set. They are renewed only when the remaining time is less
+	// than `stall`, so that most writes don't touch a timer.
 	armedAhead  = 60 * time.Second
 	minReadRate = 16 << 10 // minimum rate of a reader in bytes per second
 )
@@ -26,9 +26,9 @@ const writeBuffer = 4 << 10
 // piece is a copy of a full write buffer that has not been sent completely.
 type piece struct {
 	bytes  [writeBuffer]byte
-	unsent []byte // part of bytes
+	unsent []byte // the unsent part of `bytes`
 	both   [2][]byte
-	vector net.Buffers // slice of the field both, so that one system call can write its two buffers
+	vector net.Buffers // slice of `both`, to write its two buffers in one syscall
 }
 
 var pieces = sync.Pool{New: func() any { return new(piece) }}

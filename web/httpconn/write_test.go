@@ -107,7 +107,7 @@ func TestHEADResponseWithLargeHeaderIsFlushed(t *testing.T) {
 	}
 }
 
-// A stream's reader gets each part when it is written, not when the next one comes.
+// The client receives each chunk of a stream as soon as it is written, without waiting for the next chunk.
 func TestStreamChunksAreFlushed(t *testing.T) {
 	read := make(chan struct{})
 	s := start(t, func(c *Config) {

@@ -5,7 +5,7 @@ import "sync"
 // holdHeap is a heap of polls, ordered by the end of their hold time.
 type holdHeap []*Poll
 
-// add adds q and reports whether the hold time of q ends before all others.
+// add adds q and reports whether q now has the earliest deadline.
 func (h *holdHeap) add(q *Poll) bool {
 	*h = append(*h, q)
 	q.heapIndex = int32(len(*h))
@@ -62,8 +62,8 @@ func (h *holdHeap) down(i int) {
 	}
 }
 
-// batchSize is the maximum number of polls that a writer takes at once. It is small so that the writers share
-// a short queue.
+// batchSize is the maximum number of polls that a writer takes at once. It is small so that even a short queue is
+// spread across the writers.
 const batchSize = 32
 
 // queue contains the polls to respond to. Its length is limited by the number of waiting polls.

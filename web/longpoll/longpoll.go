@@ -112,7 +112,7 @@ type Parker struct {
 	wake    chan struct{} // the earliest hold time changed
 	group   sync.WaitGroup
 
-	// mu and the lock of queue must never be held at the same time.
+	// Never hold mu and the queue's lock at the same time.
 	mu       sync.Mutex // guards the fields below and, until a poll is queued, its deadline, state and key
 	draining bool
 	holds    holdHeap
@@ -126,8 +126,8 @@ type Parker struct {
 type Stats struct {
 	// Waiting is the current number of waiting polls.
 	Waiting int64
-	// Answered, TimedOut and Gone count polls by the way they ended: a change, the end of the hold time or a
-	// drain, and a disconnect. Refused counts polls that exceeded Config.MaxWaiting.
+	// Answered, TimedOut and Gone count polls by how they ended: Answered by a change, TimedOut by the end of the
+	// hold time or a drain, and Gone by a disconnect. Refused counts polls that exceeded Config.MaxWaiting.
 	Answered, TimedOut, Gone, Refused int64
 	// Slow counts responses that did not fit into the socket's buffer at once, and Dropped counts responses
 	// that could not be delivered.
@@ -165,13 +165,13 @@ type Poll struct {
 	onEnd     func()
 	key       resource.ConfigKey
 	deadline  int64 // ns since the parker's epoch
-	heapIndex int32 // index in holds plus 1, or 0 if it isn't there
+	heapIndex int32 // index in `holds` plus 1, or 0 if not in the heap
 	state     uint8
 	close     bool // the client wants the connection closed
 }
 
-// New returns a poll, which may be fired before it is parked. The function encode returns the response body
-// for the changed key. It is called at most once, by a writer.
+// New returns a poll, which may be fired before it is parked. `encode` returns the response body for the changed
+// key. It is called at most once, by a writer.
 func (p *Parker) New(encode func(resource.ConfigKey) []byte) *Poll {
 	return &Poll{parker: p, encode: encode}
 }
@@ -333,8 +333,8 @@ func (p *Parker) write() {
 	}
 }
 
-// answer sends the response for q, using buf. Then it returns the connection to its server or, if shut is
-// true, closes it.
+// answer sends the response for q, using buf. Then it returns the connection to its server or, if `shut` is true,
+// closes it.
 func (p *Parker) answer(w *httpconn.Writer, q *Poll, buf []byte, shut bool) []byte {
 	var body []byte
 	if q.state == stateAnswering {

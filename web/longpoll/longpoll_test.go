@@ -244,7 +244,7 @@ func TestPipelinedRequestsAreAnsweredAfterPoll(t *testing.T) {
 		for _, want := range []string{"d", "", ""} {
 			mustRead(t, br, 200, want)
 		}
-		// A disconnect of such a client is still detected.
+		// A disconnect is still detected after the client has pipelined a request.
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
 		r.awaitWaiting(t, 1)
 		_, _ = io.WriteString(c, poll(time.Minute, ""))
@@ -498,7 +498,7 @@ func TestParkFailsOnUnsupportedConnection(t *testing.T) {
 	}
 }
 
-// BenchmarkParkAndAnswer polls on one connection; client and server allocations count.
+// BenchmarkParkAndAnswer polls on one connection. The results include both client and server allocations.
 func BenchmarkParkAndAnswer(b *testing.B) {
 	r := newRig(b, Config{})
 	r.early.Store(true)

@@ -43,8 +43,8 @@ func New(cfg Config) Paths {
 	return Paths{cfg}
 }
 
-// location is the location of the server from the client's point of view: root is the prefix set by a proxy,
-// base the prefix of links to pages.
+// location is the location of the server from the client's point of view. `root` is the prefix set by a proxy, and
+// `base` is the prefix of links to pages.
 type location struct{ root, base string }
 
 type placeKey struct{}
@@ -95,7 +95,7 @@ func (p Paths) RewriteRequest(ctx *fasthttp.RequestCtx) {
 	}
 }
 
-// plain reports whether a path needs no translation in the default configuration. This is a fast path, as
+// plain reports whether a path needs no translation in the default configuration. This is an optimization, because
 // most requests go to Nacos' APIs.
 func plain(path []byte) bool {
 	rest, ok := bytes.CutPrefix(path, []byte(Context+"/v"))
@@ -115,12 +115,12 @@ var aliases = map[string]string{
 	"/v3/console/index.html":     "/",
 }
 
-// resolve returns the path of the route for a requested path, and the location of the server from the
-// client's point of view.
+// resolve maps a requested path to its route path. It also returns the location of the server from the client's
+// point of view.
 func (p Paths) resolve(path, prefix string) (string, location) {
 	at := location{root: prefix, base: prefix}
-	// Remove the prefix, unless the proxy has already done so. A prefix such as /nacre is also the start of
-	// some of this server's own paths. Keep it if the path is valid only with the prefix.
+	// Remove the prefix, unless the proxy has already done so. A prefix such as /nacre is ambiguous, because some
+	// of this server's own paths start with it too. Keep the prefix if the path is valid only with it.
 	if rest, ok := trimDir(path, prefix); ok && prefix != "" && (p.isOwnPath(rest) || !p.isOwnPath(path)) {
 		path = rest
 	}
@@ -249,8 +249,8 @@ var links = [][]byte{
 	[]byte("data-again"), []byte("data-chart"), []byte("data-check"), []byte("data-draft"), []byte("data-drafts"), []byte("data-feed"), []byte("data-lay-out"),
 }
 
-// HTML adds base to the links to this server in a page. Quotes in texts and attribute values must be escaped,
-// as templates do.
+// HTML prepends `base` to a page's links to this server. Quotes in text and attribute values must already be
+// escaped, as they are in template output.
 func HTML(page []byte, base string) []byte {
 	if base == "" {
 		return page

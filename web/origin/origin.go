@@ -11,13 +11,13 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Own reports whether a request comes from a page of this server, directly from the user, or from a client
-// that isn't a browser. Browsers state the source in the header Sec-Fetch-Site, which pages can't modify.
-// Over plain HTTP, browsers send this header only to localhost. They still send the header Origin with all
-// requests that could change something.
+// Own reports whether a request comes from a page of this server, directly from the user, or from a client that
+// isn't a browser. Browsers state the source in the Sec-Fetch-Site header, which pages can't modify. Over plain
+// HTTP, browsers send this header only to localhost, but they still send the Origin header with all requests that
+// could change something.
 //
-// The origin's host must be the requested host or the one in X-Forwarded-Host. Other sites can't make a
-// browser send X-Forwarded-Host.
+// The origin's host must be the requested host or the one in X-Forwarded-Host. Other sites can't make a browser
+// send X-Forwarded-Host.
 func Own(h *fasthttp.RequestHeader) bool {
 	if from := h.Peek(headerFrom); len(from) > 0 {
 		return own(from)
@@ -25,10 +25,9 @@ func Own(h *fasthttp.RequestHeader) bool {
 	return OwnOrigin(h)
 }
 
-// OwnGet is like Own, but for GET requests that change something, which exist in Nacos' API. Browsers send
-// no Origin with a GET request and, over plain HTTP, no Sec-Fetch-Site either. Any site could therefore
-// cause such a request with an image. Without Sec-Fetch-Site, OwnGet accepts only clients that are not
-// browsers.
+// OwnGet is like Own, but for the state-changing GET requests in Nacos' API. Browsers send no Origin with a GET
+// request and, over plain HTTP, no Sec-Fetch-Site either. Any site could therefore trigger such a request with an
+// image. Without Sec-Fetch-Site, OwnGet accepts only clients that are not browsers.
 func OwnGet(h *fasthttp.RequestHeader) bool {
 	if from := h.Peek(headerFrom); len(from) > 0 {
 		return own(from)
@@ -40,8 +39,8 @@ const headerFrom = "Sec-Fetch-Site"
 
 func own(from []byte) bool { return string(from) == "same-origin" || string(from) == "none" }
 
-// OwnOrigin does the same check as Own, but ignores Sec-Fetch-Site. It is for WebSockets, for which browsers
-// always send the origin but disagree on Sec-Fetch-Site.
+// OwnOrigin is like Own, but ignores Sec-Fetch-Site. It is meant for WebSockets: browsers always send Origin there,
+// but are inconsistent about Sec-Fetch-Site.
 func OwnOrigin(h *fasthttp.RequestHeader) bool {
 	origin := h.Peek(fiber.HeaderOrigin)
 	if len(origin) == 0 {

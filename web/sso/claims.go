@@ -9,11 +9,11 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// claimEmail is the name of the email claim, which users of some providers can set to any address.
+// claimEmail is the name of the email claim. Some providers let users set it to any address.
 const claimEmail = "email"
 
-// addUserInfo adds the claims of the UserInfo endpoint to those of the ID token if the name or the groups are
-// missing there. Some providers, such as Authelia since 4.39, return them only from this endpoint.
+// addUserInfo fetches additional claims from the UserInfo endpoint if the ID token lacks the name or the groups.
+// Some providers, such as Authelia since 4.39, return them only from this endpoint.
 func (p *Provider) addUserInfo(ctx context.Context, known *oidc.Provider, token *oauth2.Token, subject string, claims map[string]any) error {
 	groups := len(p.cfg.Roles) == 0 || claims[p.cfg.GroupsClaim] != nil || p.groupsLeftOut(claims)
 	if name, _ := claims[p.cfg.NameClaim].(string); name != "" && groups || known.UserInfoEndpoint() == "" {

@@ -66,7 +66,7 @@ func ParseAttempt(s string) (a Attempt, ok bool) {
 
 // Person is a user as identified by the provider.
 type Person struct {
-	// Account consists of the provider and its ID for the user. Unlike the name, it is never reassigned.
+	// Account identifies the provider and the user's ID at that provider. Unlike Name, it is never reassigned.
 	Name, Account string
 	Roles         []string
 	// GroupsMissing is the reason why the provider didn't return the user's groups, or "" if it did. If it
@@ -74,8 +74,8 @@ type Person struct {
 	GroupsMissing string
 }
 
-// Managed returns the roles that are controlled by the provider's groups. Users who leave a group lose its
-// role.
+// Managed returns the roles that are controlled by the provider's groups. Users who leave a group lose the
+// corresponding role.
 func (p *Provider) Managed() (roles []string) {
 	for _, pair := range p.cfg.Roles {
 		_, role, _ := strings.Cut(pair, "=")
@@ -84,15 +84,15 @@ func (p *Provider) Managed() (roles []string) {
 	return roles
 }
 
-// provider returns the result of the provider's discovery. If discovery hasn't succeeded yet, provider tries
-// it again, and returns an Unavailable fault if it fails.
+// provider returns the result of OpenID Connect discovery. If discovery hasn't succeeded yet, it retries, and
+// returns an Unavailable fault on failure.
 func (p *Provider) provider() (*oidc.Provider, error) {
 	if known := p.known.Load(); known != nil {
 		return known, nil
 	}
 	_, err, _ := p.asked.Do("", func() (any, error) { // concurrent callers share one request
-		// Don't use the context of a request: the provider's keys are fetched with this context later. The
-		// client limits the time of each request.
+		// Don't use a request's context, because this context is used later to fetch the provider's keys. The HTTP
+		// client has its own timeout for each request.
 		known, err := oidc.NewProvider(oidc.ClientContext(context.Background(), p.client), p.cfg.Issuer)
 		if err == nil {
 			p.known.Store(known)
@@ -119,9 +119,9 @@ func (p *Provider) oauth(known *oidc.Provider, back string) *oauth2.Config {
 // scopeGroups is the scope that some providers require to return the groups.
 const scopeGroups = "groups"
 
-// Begin starts a sign-in. It returns the provider's URL to which the browser must be redirected. After the
-// login, the provider redirects the browser to the URL back. secret must return an unguessable string. Begin
-// returns an Unavailable fault if the provider is unreachable.
+// Begin starts a sign-in. It returns the provider URL to redirect the browser to. After the login, the provider
+// redirects the browser to `back`. `secret` must return an unguessable string. Begin returns an Unavailable fault
+// if the provider is unreachable.
 func (p *Provider) Begin(back string, secret func() string) (url string, a Attempt, err error) {
 	known, err := p.provider()
 	if err != nil {

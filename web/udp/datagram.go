@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// compressFrom is the size in bytes from which datagrams are compressed, as in Nacos.
+	// compressFrom is the minimum size in bytes for compressing a datagram, as in Nacos.
 	compressFrom = 1024
 	// maxDatagram is the maximum size in bytes of a UDP datagram over IPv4.
 	maxDatagram = 65507

@@ -57,7 +57,7 @@ func TestServerPushesChangesOverUDP(t *testing.T) {
 			}
 			if !wants {
 				if mode == settings.UDPClaimed {
-					until(t, func() bool { return s.Naming().Stats().Pushes >= 2 }) // the pushes went to the reported address
+					until(t, func() bool { return s.Naming().Stats().Pushes >= 2 }) // the pushes went to the client-reported address
 				}
 				return
 			}

@@ -1,9 +1,9 @@
-// Package udp notifies clients of Nacos 1.x about changes of services. These clients poll the instances of a
-// service over HTTP and include a UDP port, on which they receive changes between two polls.
+// Package udp notifies Nacos 1.x clients about service changes. These clients poll a service's instances over HTTP.
+// Each poll includes a UDP port where the client receives changes between polls.
 //
-// Datagrams are sent to the address that the client's request came from. Otherwise clients could direct them
-// to other hosts. Config.Claimed changes this. Lost datagrams do no harm, because clients also poll every ten
-// seconds.
+// Datagrams are sent to the source address of the client's request. Otherwise clients could direct them to other
+// hosts. Set Config.Claimed to use the client-reported address instead. Lost datagrams do no harm, because clients
+// also poll every ten seconds.
 package udp
 
 import (
@@ -53,7 +53,7 @@ type Config struct {
 
 // Pusher notifies clients over UDP. Its methods are safe for concurrent use.
 //
-// A goroutine that holds a lock of the registry must not lock mu.
+// Don't lock mu while holding a registry lock.
 type Pusher struct {
 	registry *naming.Registry
 	log      *slog.Logger
@@ -87,9 +87,9 @@ type client struct {
 type subscription struct {
 	client  *client
 	key     naming.Key
-	polled  time.Duration // time of the last poll since the Pusher's epoch
+	polled  time.Duration // time of the last poll, relative to the Pusher's epoch
 	element *list.Element
-	view    *naming.View // last view that was sent and not acknowledged yet; number is that of its datagram
+	view    *naming.View // last unacknowledged view, sent in datagram `number`
 	number  uint64
 }
 
@@ -199,7 +199,8 @@ func (c *client) Notify() {
 	}
 }
 
-// drop removes a subscription, and its client if it was the last one. The caller must hold p.mu.
+// drop removes a subscription. It also removes the client if it has no other subscriptions. The caller must hold
+// p.mu.
 func (s *subscription) drop() {
 	c := s.client
 	c.pusher.byLastPoll.Remove(s.element)

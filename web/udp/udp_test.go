@@ -75,7 +75,7 @@ func (w *testPusher) register(name string, i naming.Instance) {
 	}
 }
 
-// until waits until so returns true.
+// until waits until the condition `so` returns true.
 func (w *testPusher) until(what string, so func() bool) {
 	w.t.Helper()
 	for deadline := time.Now().Add(patient); !so(); time.Sleep(time.Millisecond) {
@@ -208,7 +208,7 @@ func TestLargeViewIsCompressed(t *testing.T) {
 	if x.raw[0] != 0x1f || len(x.info.Hosts) != 1000 || len(x.raw) > len(x.Data)/10 {
 		t.Errorf("%d bytes for %d, %d hosts", len(x.raw), len(x.Data), len(x.info.Hosts))
 	}
-	// Follow with a smaller view, because the compressor is reused.
+	// Send a smaller view next, to check that reusing the compressor works.
 	if err := session.RegisterBatch(key("s"), hosts[:5]); err != nil {
 		t.Fatal(err)
 	}
@@ -326,7 +326,7 @@ func TestPushTargetAddress(t *testing.T) {
 		name            string
 		source, claimed string
 		port            int
-		source2, trust  string // expected target without and with trust in the reported address
+		source2, trust  string // expected target when Config.Claimed is off and on
 	}{
 		{"to who asks, whatever it says", "10.0.0.1", "10.0.0.2", 5000, "10.0.0.1:5000", "10.0.0.2:5000"},
 		{"without a claim", "10.0.0.1", "", 5000, "10.0.0.1:5000", "10.0.0.1:5000"},
@@ -366,7 +366,7 @@ func TestOversizedPushIsNotSent(t *testing.T) {
 		return i
 	}
 	w.register("s", noise(8_000))
-	x := l.read() // l accepts 64 KiB, short only 4 KiB
+	x := l.read() // `l` accepts 64 KiB, `short` only 4 KiB
 	if len(x.raw) < maxDatagramOfGo {
 		t.Fatalf("%d bytes prove nothing", len(x.raw))
 	}
@@ -434,7 +434,7 @@ func TestClientResubscribesAfterSessionClose(t *testing.T) {
 	}
 }
 
-// TestConcurrentClientsReceiveLatestState has clients subscribe, acknowledge some pushes and leave while
+// TestConcurrentClientsReceiveLatestState runs clients that subscribe, acknowledge some pushes and leave, all while
 // services change. In the end, each client must have seen the latest state of its services.
 func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 	w := newTestPusher(t, naming.Config{Delay: 5 * time.Millisecond}, false)

@@ -20,11 +20,11 @@ type Batch struct {
 	second int64 // time of the last history row, in seconds
 }
 
-// Add adds a row. second is the time of a history row in seconds.
+// Add adds a row. For history rows, `second` is the row's timestamp in seconds.
 func (b *Batch) Add(l backup.Line, second int64) error {
 	n := len(l.Row)
-	// Send history rows of the same second in one request if possible. The server counts identical rows
-	// to find out which ones it already has, and it counts only within a request.
+	// Keep history rows with the same timestamp in one request if possible. The server detects rows that it already
+	// has by counting identical rows, and it counts per request.
 	full := (len(b.lines) >= maxRequestRows || b.size+n > maxRequestBytes) &&
 		(l.Kind != backup.History || second != b.second || len(b.lines) >= 2*maxRequestRows || b.size+n > 2*maxRequestBytes)
 	if len(b.lines) > 0 && (full || b.lines[0].Kind != l.Kind) {

@@ -20,13 +20,13 @@ type Importer struct {
 	Server *client.Client
 	// File is the archive that SendAll reads.
 	File *os.File
-	// Overwrite replaces rows that differ. Verbose reports all problems instead of the first ones.
+	// Overwrite replaces rows that differ. Verbose reports all problems instead of only the first few.
 	Overwrite, Verbose bool
 
 	rows     int64
 	states   map[backup.Kind]map[string]int64
 	existing backup.Counts
-	problems []Problem    // the first rows that are in conflict or refused
+	problems []Problem    // the first few conflicting or refused rows
 	shown    []KindCounts // the table that Show printed last
 }
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 )
 
-// ClusterState is the server's view of its cluster, and the JSON output of nacre cluster members. Leader and Self are
-// node IDs. Waiting is the reason why the server is not ready.
+// ClusterState is the server's view of its cluster, and the JSON output of nacre cluster members. Leader and Self
+// are node IDs. The field Waiting explains why the server is not ready.
 type ClusterState struct {
 	ID      string          `json:"id"`
 	Self    string          `json:"self"`
@@ -17,7 +17,7 @@ type ClusterState struct {
 	Members []ClusterMember `json:"members"`
 }
 
-// ClusterMember is a node of a cluster. Why is the reason for a state other than UP.
+// ClusterMember is a node of a cluster. The field Why gives the reason if its state is not UP.
 type ClusterMember struct {
 	ID      string `json:"id"`
 	Address string `json:"address"`

@@ -38,7 +38,8 @@ type Config struct {
 	Effect    string
 	Schema    string
 	Revision  uint64
-	// EncryptedDataKey is the encrypted key of content that clients encrypted, or "". The server can't decrypt it.
+	// EncryptedDataKey is the encrypted data key if the content uses client-side encryption, otherwise "". The
+	// server can't decrypt it.
 	EncryptedDataKey string
 	// Raw is the whole response of the server.
 	Raw json.RawMessage `json:"-"`

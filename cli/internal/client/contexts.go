@@ -43,7 +43,7 @@ func (all *Contexts) Names() []string {
 	return slices.Sorted(maps.Keys(all.Servers))
 }
 
-// FindURL returns the name of the context with an address, preferably the current one, or "" for none.
+// FindURL returns the name of a context with the given URL, or "" if there is none. It prefers the current context.
 func (all *Contexts) FindURL(url string) string {
 	for _, name := range append([]string{all.Current}, all.Names()...) {
 		if c, ok := all.Servers[name]; ok && c.URL == strings.TrimRight(url, "/") {
@@ -84,8 +84,7 @@ func ReadContexts(env *command.Env) (*Contexts, error) {
 	return all, nil
 }
 
-// UpdateContexts changes the file with the contexts, which only its owner can read. Concurrent changes wait for
-// each other.
+// UpdateContexts modifies the contexts file, which only its owner can read. Concurrent updates are serialized.
 func UpdateContexts(env *command.Env, change func(*Contexts) error) error {
 	path := contextsPath(env)
 	if path == "" {
@@ -119,8 +118,8 @@ func UpdateContexts(env *command.Env, change func(*Contexts) error) error {
 	return atomicfile.Write(path, text)
 }
 
-// findContext returns the context for the value of --server or NACRE_SERVER, which is an address, the name of a
-// context, or empty for the current context. name is "" if no context matches; c then has only the address.
+// findContext resolves the value of --server or NACRE_SERVER: an address, a context name, or "" for the current
+// context. If no context matches, the returned name is "" and c contains only the address.
 func findContext(env *command.Env, from, server string) (name string, c Context, err error) {
 	all, err := ReadContexts(env)
 	isAddress := strings.Contains(server, "://")

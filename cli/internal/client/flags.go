@@ -59,8 +59,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	return c, nil
 }
 
-// Connect returns a client without credentials. from is the name of the flag or variable that contains the
-// address.
+// Connect returns a client without credentials. `from` names the flag or variable that supplied the address.
 func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, error) {
 	u, err := url.Parse(server)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {

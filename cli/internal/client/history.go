@@ -25,7 +25,8 @@ type VersionRow struct {
 	Size         int64  `json:"size"`
 }
 
-// Versions returns the changes of a configuration and its canaries before a revision, newest first.
+// Versions returns the changes of a configuration and its canary releases, newest first. If `before` is not 0, only
+// changes before that revision are returned.
 func (c *Client) Versions(ctx context.Context, k resource.ConfigKey, before uint64, limit int) ([]VersionRow, error) {
 	query := KeyQuery(k)
 	query.Set("size", strconv.Itoa(limit))

@@ -51,7 +51,7 @@ func (s *Shell) Run(args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), errOut.String()
 }
 
-// Want runs a command and checks its exit code. The output must contain every string in has.
+// Want runs a command and checks its exit code. The output must contain every string in `has`.
 func (s *Shell) Want(code int, args []string, has ...string) string {
 	s.T.Helper()
 	got, out, errOut := s.Run(args...)

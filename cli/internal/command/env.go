@@ -35,15 +35,15 @@ type Env struct {
 	// MySQL database.
 	Plan func(ctx context.Context, s settings.Settings) ([]string, error)
 
-	// ResetPassword sets the password of a user without a running server and returns a message for the user of
-	// the command. An empty name means the only administrator. admin makes the user an administrator, and creates
-	// the user if necessary. removeTwoFactor turns the user's two-factor login off. password must return the
-	// new password for the given user; it is called after all other checks have passed.
+	// ResetPassword sets a user's password while no server is running, and returns a message to print. An empty
+	// name selects the only administrator. `admin` makes the user an administrator, creating the user if necessary.
+	// `removeTwoFactor` turns off the user's two-factor login. The `password` callback returns the user's new
+	// password, and is called only after all other checks have passed.
 	ResetPassword func(ctx context.Context, s settings.Settings, log *slog.Logger, name string,
 		admin, removeTwoFactor bool, password func(name string) (string, error)) (string, error)
 
 	ctx context.Context
-	// cleanups are the functions for Close. Copies of an Env share them.
+	// cleanups are the functions that Close calls. Copies of an Env share them.
 	cleanups *[]func()
 	// LogJSON is set when the process logs JSON. An error that ends the process is then logged as JSON, too.
 	LogJSON bool

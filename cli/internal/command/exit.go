@@ -74,8 +74,8 @@ func ExitCode(err error) int {
 	return ExitFail
 }
 
-// Cause returns the reason of a file error without operation and path, which the caller's message already
-// contains.
+// Cause returns the underlying cause of a file error. It strips the operation and path, which the caller's message
+// already contains.
 func Cause(err error) error {
 	if p, ok := errors.AsType[*fs.PathError](err); ok {
 		return p.Err

@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 )
 
-// ReadPassword asks for a password without echoing it. Without a terminal, it reads the first line of standard
-// input. confirm makes users type a new password twice.
+// ReadPassword prompts for a password without echoing it. Without a terminal, it reads the first line of standard
+// input. If `confirm` is set, the user must type the password twice.
 func (e *Env) ReadPassword(prompt string, confirm bool) (string, error) {
 	if !output.IsTerminal(e.Stdin) {
 		return passwordLine(e.Stdin)
@@ -52,8 +52,8 @@ func passwordLine(in io.Reader) (string, error) {
 	return line, nil
 }
 
-// typedPassword prompts for a password on the terminal. If the command is interrupted, it restores the terminal,
-// which otherwise wouldn't show typed text any more.
+// typedPassword prompts for a password on the terminal. If the command is interrupted, it restores the terminal so
+// that echo doesn't stay off.
 func (e *Env) typedPassword(prompt string) (string, error) {
 	fd := int(e.Stdin.(*os.File).Fd())
 	before, err := term.GetState(fd)

@@ -23,7 +23,7 @@ func LocalTime(ms int64) string {
 // MaxShown is the maximum number of entries listed per state without --verbose.
 const MaxShown = 20
 
-// Table writes rows with aligned columns, indented by two.
+// Table writes rows with aligned columns, indented by two spaces.
 type Table struct{ w *tabwriter.Writer }
 
 // NewTable returns an empty table.

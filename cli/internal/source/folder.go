@@ -34,7 +34,7 @@ type folderScan struct {
 	paths    []string
 	// metadataPath is the path of the metadata file in use.
 	metadataPath string
-	// top is the folder that contains the group folders of an unpacked archive: "", or a path that ends with
+	// `top` is the parent folder of the group folders in an unpacked archive. It is "" or a path that ends with
 	// '/'.
 	top string
 }
@@ -193,8 +193,8 @@ func (r *folderScan) describesRootFile() bool {
 	})
 }
 
-// archiveMarker returns the file that identifies the folder top as an unpacked archive. It returns "" if no
-// file does, or if the imported folder also contains files outside top.
+// archiveMarker returns the file that identifies the folder `top` as an unpacked archive. It returns "" if there is
+// no such file, or if the imported folder also contains files outside `top`.
 func (r *folderScan) archiveMarker(top string) string {
 	sign := ""
 	for _, p := range r.paths {

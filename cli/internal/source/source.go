@@ -51,7 +51,7 @@ type Source struct {
 	Skipped []SkippedFile
 	// Ignored are files of operating systems and version control, which are skipped without a warning.
 	Ignored []string
-	// NameOf returns the name of the configuration for a path, also of a skipped file. It is nil for archives.
+	// NameOf returns the configuration name for a path, even if the file was skipped. It is nil for archives.
 	NameOf func(path string) (importexport.Name, error)
 	// Note explains how the source was interpreted, if that needs an explanation.
 	Note string

@@ -1,7 +1,8 @@
-// Package h2 is a gRPC client over unencrypted HTTP/2 that needs little CPU and memory, because the load
-// generator shares its cores with the server. Messages are bytes.
+// Package h2 is a gRPC client over unencrypted HTTP/2. It uses little CPU and memory, because the load generator
+// shares its cores with the server. Messages are raw bytes.
 //
-// A connection has one goroutine, which reads. Callers write themselves, and concurrent calls share a write.
+// Each connection has a single goroutine, for reading. Callers write from their own goroutines, and concurrent
+// calls are batched into one write.
 package h2
 
 import (
@@ -30,7 +31,8 @@ const (
 
 	// receiveWindow is the flow-control window of the connection and of each stream, as in grpc-java.
 	receiveWindow = 1 << 20
-	// timeoutValues is the number of different timeouts with VaryTimeout, more than a header table holds.
+	// timeoutValues is the number of distinct timeouts that VaryTimeout uses. It is more than an HPACK table can
+	// hold.
 	timeoutValues = 100
 )
 
@@ -45,7 +47,7 @@ type Config struct {
 	// VaryTimeout sends a slightly different grpc-timeout with each call, as grpc-go does. These values fill
 	// the header table of the server.
 	VaryTimeout bool
-	// Ping sends a PING when data arrives, as gRPC libraries do that estimate the bandwidth.
+	// Ping sends a PING when data arrives, as gRPC libraries do to estimate the bandwidth.
 	Ping bool
 }
 
@@ -70,7 +72,7 @@ type Conn struct {
 	err      error     // why no streams can be opened
 	streams  map[uint32]*Stream
 	nextID   uint32
-	blocked  []*Stream // streams with data that waits for a window
+	blocked  []*Stream // streams blocked by flow control
 	watching bool      // whether a read deadline is set to check for expired calls
 	shared   bool      // whether calls have overlapped
 
@@ -81,10 +83,10 @@ type Conn struct {
 
 	encoder     *hpack.Encoder
 	block       bytes.Buffer // the last encoded header block
-	blockRepeat bool         // whether block is valid for further unary calls
+	blockRepeat bool         // whether `block` can be reused for unary calls
 
 	out, spare []byte // frames to write, and the buffer of the previous write
-	writing    bool   // whether a goroutine is responsible for writing out
+	writing    bool   // whether a goroutine is already flushing `out`
 }
 
 // Stream is the state of a call. It can be reused after its Receiver's End was called.
@@ -149,8 +151,8 @@ func (c *Conn) refuseStreamsLocked(err error) {
 	c.slotFree.Broadcast()
 }
 
-// Call starts a unary call on s. It waits only if the server allows no more streams. The message must be the
-// result of appending to NewMessage, and can be reused when Call returns. Unless Call returns an error, r
+// Call starts a unary call on s. It blocks only if the server's stream limit is reached. Build the message by
+// appending to the result of NewMessage. Its buffer can be reused once Call returns. If Call returns nil, r
 // receives the result.
 func (c *Conn) Call(s *Stream, message []byte, r Receiver) error {
 	deadline := time.Now().Add(c.cfg.Timeout)
@@ -214,7 +216,7 @@ func (c *Conn) addLocked(s *Stream, r Receiver, deadline time.Time) error {
 	}
 	c.nextID += 2
 	c.streams[s.id] = s
-	c.shared = c.shared || len(c.streams) > 2 // more than one bidirectional stream and one call
+	c.shared = c.shared || len(c.streams) > 2 // beyond the usual bidirectional stream plus one call
 	return nil
 }
 
@@ -240,11 +242,11 @@ func (c *Conn) encodeHeadersLocked(path string, unary bool) {
 	for _, field := range fields {
 		_ = c.encoder.WriteField(field) // a bytes.Buffer doesn't fail
 	}
-	// With one byte per field, the block only refers to the tables and doesn't change them.
+	// If each field took one byte, the block contains only HPACK table references and doesn't modify the tables.
 	c.blockRepeat = unary && !c.cfg.VaryTimeout && c.block.Len() == len(fields)
 }
 
-// sendLocked queues a message. What exceeds the windows is copied and sent later.
+// sendLocked queues a message. Data that exceeds the flow-control windows is copied and sent later.
 func (c *Conn) sendLocked(s *Stream, message []byte) {
 	binary.BigEndian.PutUint32(message[1:], uint32(len(message)-prefixSize))
 	if len(s.unsent) == 0 {
@@ -298,8 +300,8 @@ func (c *Conn) numberFrameLocked(kind http2.FrameType, id, number uint32) {
 	c.frameLocked(kind, 0, id, payload[:])
 }
 
-// flushLocked writes the queued frames, unless another goroutine already does. It unlocks c.mu meanwhile.
-// With yield, other callers that are ready to run can add their frames first.
+// flushLocked writes the queued frames, unless another goroutine is already writing. It releases c.mu during the
+// write. If `yield` is set, other runnable callers get a chance to add their frames first.
 func (c *Conn) flushLocked(yield bool) {
 	if c.writing {
 		return

@@ -326,8 +326,8 @@ func (c *Conn) handleData(h http2.FrameHeader, payload []byte) error {
 	return nil
 }
 
-// consume counts a DATA frame against the windows, and refills those that are half empty. It returns the
-// stream of the frame, nil if that has ended.
+// consume charges a DATA frame to the flow-control windows, and refills any window that is half empty. It returns
+// the frame's stream, or nil if the stream has ended.
 func (c *Conn) consume(h http2.FrameHeader) *Stream {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package jsoncache decodes identical JSON texts only once. Under load, servers repeat a few responses, so
-// looking them up checks each one completely at a fraction of the cost.
+// Package jsoncache decodes identical JSON texts only once. Under load, servers return the same few responses again
+// and again, so a cache lookup validates a whole response much more cheaply than decoding it.
 package jsoncache
 
 import (
@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// maxBytes is the total size of the texts at which a cache is emptied.
+// maxBytes limits the total size of the cached texts. The cache is cleared when it reaches the limit.
 const maxBytes = 64 << 20
 
 // Cache maps JSON texts to their values. The zero value is ready, and safe for concurrent use.

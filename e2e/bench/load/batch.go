@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Batch calls do(worker, i) once for each i below n, in up to concurrency workers, and measures each call.
+// Batch calls do(worker, i) once for each i below n, using up to `concurrency` workers, and times each call.
 func Batch(n, concurrency int, do func(worker, i int) error) Outcome {
 	rec := newRecorder()
 	begin := time.Now()

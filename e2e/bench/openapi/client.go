@@ -71,7 +71,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // endpoint is a method and a path without the context path.
 type endpoint struct{ method, path string }
 
-// do sends a request with the arguments in a form (POST) or in the query, and passes the response to check.
+// do sends a request with the arguments in a form (POST) or in the query, and passes the response to `check`.
 func (c *Client) do(to endpoint, fill func(*fasthttp.Args), check func(status int, body []byte) error) error {
 	req, resp, args := fasthttp.AcquireRequest(), fasthttp.AcquireResponse(), fasthttp.AcquireArgs()
 	defer fasthttp.ReleaseRequest(req)

@@ -37,8 +37,8 @@ func (c *Client) Used() string {
 	return strings.Join(c.apis.used, " ")
 }
 
-// probe returns the first of the candidates with which attempt succeeds, and stores it in known. Later calls return the
-// stored version.
+// probe returns the first candidate for which `attempt` succeeds, and caches it in `known`. Later calls return the
+// cached version.
 func (c *Client) probe(name string, known *Version, candidates []Version, attempt func(Version) error) (Version, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -41,7 +41,7 @@ func Of(id string, seq, size int) string {
 
 func contentHead(id string) string { return "id." + id + ".seq." }
 
-// BelongsTo checks that got is a content of this configuration, with any seq.
+// BelongsTo checks that `got` was generated for this configuration, with any seq.
 func BelongsTo(got, id string, size int) error {
 	if !strings.HasPrefix(got, contentHead(id)) || len(got) < size {
 		return fmt.Errorf("wrong content for %s: %d bytes, %.60q", id, len(got), got)
@@ -49,7 +49,7 @@ func BelongsTo(got, id string, size int) error {
 	return nil
 }
 
-// Same checks that got is the content want of this configuration.
+// Same checks that the configuration's content `got` equals `want`.
 func Same(id, got, want string) error {
 	if got != want {
 		return fmt.Errorf("wrong content for %s: %d bytes %.60q instead of %d bytes %.60q", id, len(got), got, len(want), want)

@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 )
 
-// RNacos is the name for which Start starts r-nacos. For all other names it starts Nacre.
+// RNacos is the server name that makes Start run r-nacos. Any other name runs Nacre.
 const RNacos = "r-nacos"
 
 // Server is a running server.

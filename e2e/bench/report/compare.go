@@ -165,7 +165,7 @@ func isOmitted(name string) bool {
 	return slices.ContainsFunc(omittedFigures, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
-// equalWithin is the maximum distance of a ratio from 1 at which neither server counts as better.
+// equalWithin is the tolerance for ties: if a ratio is this close to 1, neither server counts as better.
 const equalWithin = 0.05
 
 func better(good Direction, ratio *float64, first, other string) string {

@@ -11,7 +11,7 @@ import (
 // Direction tells whether higher or lower values of a figure are better.
 type Direction int
 
-// Neutral is for figures without a better direction.
+// Neutral means that neither higher nor lower is better.
 const (
 	Neutral Direction = iota
 	Higher

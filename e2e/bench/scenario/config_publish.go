@@ -26,7 +26,8 @@ func publishGRPC(e *Env, res *report.Result) error {
 	return publishLoad(e, res, s)
 }
 
-// publishLoad publishes configurations. Each worker has its own ones, so that the last content of each is known.
+// publishLoad publishes configurations. Workers don't share configurations, so the last content of each one is
+// known.
 func publishLoad(e *Env, res *report.Result, s store) error {
 	defer s.close()
 	workers := e.opts.Concurrency
@@ -52,8 +53,8 @@ func publishLoad(e *Env, res *report.Result, s store) error {
 	return nil
 }
 
-// verifyPublished reads a sample of the configurations and compares their contents with want. It skips those with "" in
-// want, whose content is unknown.
+// verifyPublished reads a sample of the configurations and compares their contents with `want`. An empty entry in
+// `want` means that the content is unknown, and is skipped.
 func (e *Env) verifyPublished(res *report.Result, s store, id func(int) string, want []string) {
 	step := max(len(want)/verifyAtMost, 1)
 	for i := 0; i < len(want); i += step {

@@ -111,7 +111,7 @@ func (e *Env) names(kind string, n int) []string {
 	return names
 }
 
-// setup calls do concurrently for each i below n, up to three times if it fails.
+// setup calls `do` concurrently for each i below n. A failing call is attempted up to three times.
 func (e *Env) setup(n int, do func(i int) error) error {
 	return e.each(n, func(i int) (err error) {
 		for range setupTries {
@@ -124,7 +124,7 @@ func (e *Env) setup(n int, do func(i int) error) error {
 	})
 }
 
-// each calls do concurrently for each i below n, and returns the first error.
+// each calls `do` concurrently for each i below n, and returns the first error.
 func (e *Env) each(n int, do func(i int) error) error {
 	var first error
 	var once sync.Once
@@ -141,14 +141,14 @@ func (e *Env) each(n int, do func(i int) error) error {
 	return nil
 }
 
-// cleanup calls do concurrently for each i below n, and ignores errors. With the option Keep it does nothing.
+// cleanup calls `do` concurrently for each i below n, and ignores errors. It does nothing if Options.Keep is set.
 func (e *Env) cleanup(n int, do func(i int) error) {
 	if !e.opts.Keep {
 		load.Batch(n, setupWorkers, func(_, i int) error { return do(i) })
 	}
 }
 
-// eventually repeats check until it succeeds or the option Visible has elapsed.
+// eventually retries `check` until it succeeds or the timeout Options.Visible expires.
 func (e *Env) eventually(check func() error) error {
 	deadline := time.Now().Add(e.opts.Visible)
 	for {

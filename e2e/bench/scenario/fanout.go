@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
-// ackPause is the time in which the server handles the last acknowledgements of a round.
+// ackPause gives the server time to process the last acknowledgements of a round.
 const ackPause = 100 * time.Millisecond
 
 // fanout measures how long it takes to notify n listeners of a change, several times.

@@ -115,7 +115,7 @@ func (c *clients) connect() error {
 	return e.setup(c.serviceChange.n, func(i int) error { return c.conns[i].Subscribe(c.service) })
 }
 
-// serviceSize returns the number of clients that register an instance of the sth service.
+// serviceSize returns the number of clients that register an instance of service number s.
 func (c *clients) serviceSize(s int) int {
 	return min(instancesPerService, len(c.conns)-s*instancesPerService)
 }

@@ -65,7 +65,7 @@ func (h *heartbeats) done(err error) {
 	h.answered.Add(1)
 }
 
-// measure calls idle, and adds the rate and CPU time of the heartbeats during that call to the result.
+// measure runs the `idle` function, and adds the heartbeat rate and CPU time during that call to the result.
 func (h *heartbeats) measure(res *report.Result, idle func()) {
 	before, first, begin := h.env.usage(res), h.answered.Load(), time.Now()
 	idle()

@@ -6,8 +6,8 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
-// hold leaves the connections idle for the option Duration, and adds the server's memory and CPU time to the result.
-// before is the usage before the clients connected, and connecting is how long they took to connect.
+// hold leaves the connections idle for Options.Duration, and adds the server's memory and CPU time to the result.
+// `before` is the usage before the clients connected, and `connecting` is how long they took to connect.
 func (e *Env) hold(res *report.Result, before usage, connecting time.Duration) {
 	connected := e.usage(res)
 	begin := time.Now()

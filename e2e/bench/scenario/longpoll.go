@@ -75,7 +75,7 @@ func longPollFanout(e *Env, res *report.Result) error {
 	})
 }
 
-// withPolledConfig publishes a configuration for long polls and calls do.
+// withPolledConfig publishes a configuration for long polls and then calls `do`.
 func withPolledConfig(e *Env, do func(id, text string, s store) error) error {
 	if _, err := e.http.ListenVersion(); err != nil {
 		return err

@@ -35,8 +35,8 @@ func newPollGroup(e *Env, id, md5 string, onError func(error)) (*pollGroup, erro
 	return g, nil
 }
 
-// start starts polling. onChange is called for each reported change with the round in which the poll was sent. The
-// client polls again when the returned channel is closed, or after a pause if it is nil.
+// start starts polling. For each reported change, it calls onChange with the round in which the poll was sent. The
+// client polls again once the channel returned by onChange is closed, or after a pause if that channel is nil.
 func (g *pollGroup) start(current func() *load.Round, onChange func(i int, sentIn *load.Round, at time.Time) <-chan struct{}) {
 	for i, p := range g.pollers {
 		g.done.Go(func() {
@@ -77,7 +77,7 @@ func (g *pollGroup) reconnect(p *openapi.Poller, err error) {
 	_ = p.Redial()
 }
 
-// waitUntilPolling waits until all clients have sent a poll or the timeout has elapsed, and then for the given time.
+// waitUntilPolling blocks until all clients have sent a poll or the timeout expires. It then sleeps for `wait`.
 func (g *pollGroup) waitUntilPolling(wait, timeout time.Duration) {
 	for deadline := time.Now().Add(timeout); g.waiting.Load() < int64(len(g.pollers)) && time.Now().Before(deadline); {
 		time.Sleep(10 * time.Millisecond)

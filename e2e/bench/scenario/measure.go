@@ -50,7 +50,8 @@ func addLatency(res *report.Result, h *hdrhistogram.Histogram) {
 	res.Add("max_ms", float64(h.Max())/1000, report.Lower)
 }
 
-// usage is the resource usage of the server, zero if its process ID is unknown, and of the load generator.
+// usage is the resource usage of the server and the load generator. The server's usage is zero if its process ID is
+// unknown.
 type usage struct {
 	proc.Usage
 	loadCPU time.Duration
@@ -79,7 +80,7 @@ func (u usage) since(before usage) cpuTimes {
 }
 
 const (
-	steadySamples = 10    // maximum number of samples, each after the pause Settle
+	steadySamples = 10    // maximum number of samples, Options.Settle apart
 	steadyChange  = 0.005 // maximum relative change of the memory between two samples
 )
 

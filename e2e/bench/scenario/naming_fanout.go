@@ -19,7 +19,7 @@ func namingFanout(e *Env, res *report.Result) error {
 
 	before := e.usage(res)
 	fan := newFanout(e, e.opts.Concurrency)
-	var port atomic.Int64 // of the instance that the push must contain
+	var port atomic.Int64 // port of the instance that the push must contain
 	conns, err := e.dialGRPC(e.opts.Concurrency, "naming", func(i int, kind string, push *wire.Push, at time.Time) {
 		if kind == wire.KindNotifySubscriber && hasPort(push.Service.Hosts, int(port.Load())) {
 			fan.current.Load().Notified(i, at)

@@ -141,7 +141,7 @@ func fullyListed(e *Env, version openapi.Version, service string) error {
 	return nil
 }
 
-// registeredInstances registers instances and sends their heartbeats until done is called.
+// registeredInstances registers instances and sends their heartbeats until the returned `done` function is called.
 func registeredInstances(e *Env, services, perService int) (instances []openapi.Instance, done func(), err error) {
 	version, err := e.http.NamingVersion()
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
-// schedule starts the steps of a scenario. With the option StartAt, they start at fixed times, so that
-// several load generators run them together. Otherwise, each starts after the pause Settle.
+// schedule times the steps of a scenario. If Options.StartAt is set, steps start at fixed times, so that several
+// load generators run them simultaneously. Otherwise, each step starts after a pause of Options.Settle.
 type schedule struct {
 	env  *Env
 	next time.Time // zero without fixed times
@@ -21,10 +21,10 @@ func newSchedule(e *Env) schedule {
 	return schedule{env: e, next: time.Unix(e.opts.StartAt, 0)}
 }
 
-// stepGap separates steps, so that one that uses all of its time doesn't delay the next.
+// stepGap is the gap between steps. It keeps a step that uses its full time from delaying the next one.
 const stepGap = 250 * time.Millisecond
 
-// wait returns at the start of the next step, which has this length. A late start is an error.
+// wait blocks until the next step starts. `length` is the duration of that step. A late start counts as an error.
 func (s *schedule) wait(res *report.Result, length time.Duration) {
 	pause := s.env.opts.Settle
 	if !s.next.IsZero() {

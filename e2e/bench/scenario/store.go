@@ -19,7 +19,7 @@ type httpStore struct {
 	writing, reading openapi.Version
 }
 
-// newHTTPStore selects the API versions. reading restricts the versions for reads.
+// newHTTPStore selects the API versions. `reading` restricts the versions used for reads.
 func newHTTPStore(e *Env, reading ...openapi.Version) (store, error) {
 	write, err := e.http.PublishVersion()
 	if err != nil {

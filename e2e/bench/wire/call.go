@@ -40,7 +40,7 @@ type call struct {
 	response *Response
 	err      error
 	ended    chan struct{}
-	onEnd    func(error) // if not nil, it is called instead of signaling ended
+	onEnd    func(error) // if set, called instead of signaling `ended`
 }
 
 func (c *Client) newCall(kind, module string) *call {
@@ -96,7 +96,8 @@ func appendFieldHead(b []byte, number protowire.Number, size int) []byte {
 	return protowire.AppendVarint(protowire.AppendTag(b, number, protowire.BytesType), uint64(size))
 }
 
-// fieldSize returns the size of a field with a number below 16 and a value of this size.
+// fieldSize returns the encoded size of a protobuf field whose value has the given size. The field number must be
+// below 16.
 func fieldSize(size int) int { return 1 + protowire.SizeBytes(size) }
 
 // Message implements h2.Receiver.

@@ -7,7 +7,8 @@ const kindHealthCheck = "HealthCheckRequest"
 // HealthCheck sends the heartbeat of a client.
 func (c *Conn) HealthCheck() error { return c.check(c.client.newCall(kindHealthCheck, "internal")) }
 
-// StartHealthCheck is like HealthCheck, but doesn't wait. It passes the result to done, which must not block.
+// StartHealthCheck is like HealthCheck, but doesn't wait. It passes the result to the `done` callback, which must
+// not block.
 func (c *Conn) StartHealthCheck(done func(error)) {
 	r := c.client.newCall(kindHealthCheck, "internal")
 	r.onEnd = done

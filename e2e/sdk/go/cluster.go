@@ -16,14 +16,13 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// All clients first connect to a single node. Then they are distributed over three nodes. listeners is the
-// number of clients that listen to a configuration, providers the number of clients that register an
-// instance.
+// All clients first connect to a single node and are then distributed over three nodes. `listeners` is the number
+// of clients that listen to a configuration, and `providers` is the number of clients that register an instance.
 const (
 	listeners = 75
 	providers = 15
-	// byItself is how long to wait for the leader to rebalance the clients without an API call. The leader
-	// checks the distribution once a minute.
+	// byItself is how long to wait for the leader to rebalance the clients automatically. The leader checks the
+	// distribution once a minute.
 	byItself = 80 * time.Second
 )
 
@@ -142,8 +141,8 @@ func checkCluster() (err error) {
 	)
 }
 
-// moves calls move repeatedly until done accepts the distribution of the clients. It returns an error after
-// the time in most. Meanwhile, it keeps changing a configuration, and checks that no node loses an instance
+// moves calls `move` repeatedly until `done` accepts the distribution of the clients. It returns an error if this
+// takes longer than `most`. Meanwhile, it keeps changing a configuration, and checks that no node loses an instance
 // for long.
 func (k *crowd) moves(move func() error, most time.Duration, done func(spread []int) bool) error {
 	start, changes, away := time.Now(), 0, time.Duration(0)
@@ -194,9 +193,9 @@ func (k *crowd) moves(move func() error, most time.Duration, done func(spread []
 	return nil
 }
 
-// allTold waits until want is the latest value of every listener. If the SDK is redirected while it renews
-// its listeners, it may forget even its only listener; see checks.restart. The server doesn't know such a
-// listener any more. allTold registers up to maxForgotten of them again.
+// allTold waits until every listener's latest value is `want`. If the SDK is redirected while it renews its
+// listeners, it may forget a listener, even its only one; see checks.restart. The server then no longer knows that
+// listener, so allTold re-registers up to maxForgotten of them.
 func (k *crowd) allTold(want string) error {
 	var forgot []int
 	for i, s := range k.seen {

@@ -217,7 +217,7 @@ func (s *seen) all() []string {
 	return slices.Clone(s.values)
 }
 
-// until waits until want is the latest value that the listener received.
+// until waits until the listener's latest value is `want`.
 func (s *seen) until(want string, limit time.Duration) error {
 	for end := time.Now().Add(limit); ; time.Sleep(5 * time.Millisecond) {
 		if s.last() == want {
@@ -334,7 +334,7 @@ func (k *checks) allListen() error {
 	return nil
 }
 
-// publishMany publishes a change of each configuration with a listener, over HTTP.
+// publishMany publishes a change over HTTP to each configuration that has a listener.
 func (k *checks) publishMany(round string) error {
 	for i := range k.many {
 		if err := k.s.publish(form("dataId", fmt.Sprintf("many.%d", i), "group", group, "content", fmt.Sprintf("%d %s", i, round))); err != nil {
@@ -344,8 +344,8 @@ func (k *checks) publishMany(round string) error {
 	return nil
 }
 
-// maxSilence is the time within which the SDK sends a new listener to the server. It sends new listeners
-// every five seconds. A listener that the server doesn't know after maxSilence has been forgotten.
+// maxSilence is how long the SDK may take to send a new listener to the server, which it does every five seconds.
+// If the server still doesn't know a listener after that, the SDK has forgotten it.
 const maxSilence = 7 * time.Second
 
 // maxForgotten is the maximum number of listeners that the SDK may forget; see restart.

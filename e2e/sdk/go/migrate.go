@@ -73,7 +73,7 @@ func (e *entrance) forward(c net.Conn, step int) {
 	}
 }
 
-// move closes all connections and forwards new ones to another server. If to is nil, it refuses new connections.
+// move closes all connections and forwards new ones to the server `to`. If `to` is nil, it refuses new connections.
 func (e *entrance) move(to *server) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -99,8 +99,8 @@ func follow(from, to *server, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// checkMigration moves running applications from one server, in the role of Nacos, to another. They must receive the
-// latest configuration and find their services after the switch.
+// checkMigration moves running applications from a server that stands in for Nacos to another server. After the
+// switch, they must receive the latest configuration and find their services.
 func checkMigration() error {
 	from, err := newServer()
 	if err != nil {

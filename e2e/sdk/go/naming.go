@@ -23,8 +23,8 @@ import (
 // killed.
 const registering = "register-and-wait"
 
-// gone is how long instances may remain visible after their client was killed. told is how long a
-// subscriber may wait for a change.
+// `gone` is how long instances may remain visible after their client was killed. `told` is how long a subscriber
+// may have to wait for a change.
 const (
 	gone = 2 * time.Second
 	told = time.Second
@@ -131,7 +131,7 @@ func shown(list []model.Instance) string {
 	return strings.Join(out, " ")
 }
 
-// served returns the instances of a service as the server lists them, formatted by shown.
+// served returns the instances that the server lists for a service, formatted by the function `shown`.
 func (n *namings) served(service string) (string, error) {
 	body, err := n.s.get("/nacos/v1/ns/instance/list?" + form("serviceName", group+"@@"+service).Encode())
 	if err != nil {
@@ -144,7 +144,7 @@ func (n *namings) served(service string) (string, error) {
 	return shown(m.Hosts), nil
 }
 
-// until calls get repeatedly until it returns want.
+// until calls `get` repeatedly until it returns `want`.
 func until(limit time.Duration, want string, get func() (string, error)) error {
 	for end := time.Now().Add(limit); ; time.Sleep(5 * time.Millisecond) {
 		got, err := get()

@@ -27,7 +27,7 @@ var password = os.Getenv("NACRE_ADMIN_PASSWORD")
 type server struct {
 	host string // 127.0.0.1, except for the nodes of a cluster
 	port int
-	// others are the hosts of the other nodes in the same cluster. All nodes use the same port.
+	// `others` holds the hosts of the other nodes in the same cluster. All nodes use the same port.
 	others []string
 	dir    string
 	args   []string // additional arguments
@@ -43,8 +43,8 @@ func newServer() (*server, error) {
 	return s, s.start()
 }
 
-// reserve creates the data folder of a server and selects a free port. For each number in steps, the port
-// that is higher by this number must be free, too.
+// reserve creates a server's data folder and picks a free port. The ports at the offsets in `steps` must be free,
+// too.
 func reserve(steps ...int) (*server, error) {
 	dir, err := os.MkdirTemp("", "nacre-sdk-go")
 	if err != nil {
@@ -52,8 +52,8 @@ func reserve(steps ...int) (*server, error) {
 	}
 	s := &server{dir: dir, host: "127.0.0.1"}
 	for range 50 {
-		// Use a port below those that the system assigns to outgoing connections. Otherwise, a connection
-		// could take the port while the server is stopped.
+		// Use a port below the ephemeral port range. Otherwise, an outgoing connection could take the port while
+		// the server is stopped.
 		s.port = 10000 + rand.IntN(21000)
 		if free(s.port) && !slices.ContainsFunc(steps, func(step int) bool { return !free(s.port + step) }) {
 			return s, nil

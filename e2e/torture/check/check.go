@@ -23,9 +23,10 @@ func (v Violation) String() string { return v.Invariant + ": " + v.Text }
 
 // Limits are the guaranteed times plus a margin for a busy machine with two cores.
 type Limits struct {
-	// Stale is how outdated the result of a local read may be while there is no fault.
+	// Stale is the maximum staleness of a local read while there is no fault.
 	Stale time.Duration
-	// Notify is how long after the last fault and the last change every listener must have the latest value.
+	// Notify is the time limit for every listener to receive the latest value, counted from the last fault or
+	// change, whichever is later.
 	Notify time.Duration
 	// Gap is how long a live instance may be missing from a node's list. During a fault and shortly after it,
 	// GapInFault applies instead.
@@ -37,27 +38,28 @@ type Limits struct {
 	// learn about the other's clients through a third node. An instance whose heartbeat timeout is shorter
 	// may expire meanwhile.
 	Relay time.Duration
-	// Crashed, Quiet, Orphaned and Beats are how long an instance may remain visible after its client died.
-	// Crashed: its connection was closed. Quiet: its connection stays open, but nothing arrives. Orphaned:
-	// its node died at the same time. Beats: it has no connection and depends on heartbeats.
+	// Crashed, Quiet, Orphaned and Beats limit how long an instance may remain visible after its client died.
+	// Crashed applies if the connection was closed, and Quiet if it stays open but idle. Orphaned applies if the
+	// client's node died at the same time. Beats applies to instances that use heartbeats instead of a connection.
 	Crashed, Quiet, Orphaned, Beats time.Duration
 	// Settle is how long after a fault the cluster still counts as disturbed.
 	Settle time.Duration
-	// Recovery is how long recovery may take once a fault is repaired. After that, all nodes must be ready,
-	// accept writes and have a vote, and no other node may have a vote.
+	// Recovery is how long recovery may take once a fault is repaired. After that, all nodes must be ready, accept
+	// writes and be voters, and there must be no other voters.
 	Recovery time.Duration
 	// Pause is the maximum time without an acknowledged write while a majority of the nodes runs.
 	Pause time.Duration
 	// Refuse is how long a node without a majority may take to reject a write.
 	Refuse time.Duration
-	// Grace is the time after a node lost its majority during which Refuse doesn't apply yet, because a
-	// leader waits for writes that are in progress.
+	// Grace is how long after a node loses quorum the Refuse limit starts to apply. The delay is needed because a
+	// leader waits for writes in progress.
 	Grace time.Duration
-	// Search is the timeout of the search for a valid order of one key's operations.
+	// Search is the timeout for the linearizability check of one key.
 	Search time.Duration
 }
 
-// Default are the limits of a run. The guaranteed times are shorter. The report contains the measured times.
+// Default holds the default limits for a run. They are longer than the guaranteed times. The report contains the
+// measured times.
 var Default = Limits{
 	Stale: 3 * time.Second, Notify: 8 * time.Second, Gap: 2 * time.Second, GapInFault: 6 * time.Second, GapHeard: 400 * time.Millisecond, Relay: 8 * time.Second,
 	Crashed: 5 * time.Second, Quiet: 18 * time.Second, Orphaned: 30 * time.Second, Beats: 36 * time.Second,
@@ -65,7 +67,7 @@ var Default = Limits{
 }
 
 // withDatabase returns the limits for nodes that share a database. A node that loses its database rejects new
-// writes at once, and writes in progress within 3 s.
+// writes immediately, and fails in-flight writes within 3 s.
 func (l Limits) withDatabase() Limits {
 	l.Refuse, l.Grace = 4*time.Second, 0
 	return l
@@ -74,11 +76,11 @@ func (l Limits) withDatabase() Limits {
 // Result contains the findings of all checks.
 type Result struct {
 	Violations []Violation
-	// Undecided lists the keys for which the search for a valid order timed out.
+	// Undecided lists the keys whose linearizability check timed out.
 	Undecided []string
 	// Checked is the number of operations in the linearizability checks.
 	Checked int
-	// Stalest is how outdated a local read was at most while there was no fault.
+	// Stalest is the highest staleness of a local read while there was no fault.
 	Stalest time.Duration
 	// Paused is the longest time without an acknowledged write.
 	Paused time.Duration
@@ -173,8 +175,9 @@ func newBook(h *history.History, l Limits) *indexedHistory {
 	return b
 }
 
-// disturbed reports whether the cluster was disturbed at any time from begin to end. A fault disturbs it from
-// its begin until limits.Settle after its end. If nodes are given, only faults of these nodes count.
+// disturbed reports whether the cluster was disturbed at any time between `begin` and `end`. A disturbance lasts
+// from the start of a fault until limits.Settle after its end. If nodes are given, only faults on these nodes
+// count.
 func (b *indexedHistory) disturbed(begin, end int64, nodes ...int) bool {
 	return slices.ContainsFunc(b.Faults, func(f *history.Fault) bool {
 		return f.Begin <= end && begin <= f.End+int64(b.limits.Settle) &&
@@ -182,7 +185,7 @@ func (b *indexedHistory) disturbed(begin, end int64, nodes ...int) bool {
 	})
 }
 
-// lastFault returns the latest end time of the faults that began by the time at.
+// lastFault returns the latest end time of the faults that had begun by the given time.
 func (b *indexedHistory) lastFault(at int64) int64 {
 	var end int64
 	for _, f := range b.Faults {

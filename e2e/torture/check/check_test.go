@@ -108,7 +108,7 @@ func TestValidHistoryHasNoViolations(t *testing.T) {
 	}
 }
 
-// without returns a copy of held without the key.
+// without returns a copy of the map without the given key.
 func without(held map[string]history.Held, key string) map[string]history.Held {
 	out := map[string]history.Held{}
 	for k, v := range held {
@@ -359,7 +359,7 @@ func TestLateWriteWithUnknownOutcomeIsNotLoss(t *testing.T) {
 	}
 }
 
-// A run with several kills produces such a history: most outcomes are known, some are not.
+// This history is typical of a run with several kills: most outcomes are known, but some are not.
 func TestHistoryWithManyUnknownOutcomesIsDecided(t *testing.T) {
 	h := &history.History{}
 	revision := uint64(0)

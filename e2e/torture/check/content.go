@@ -11,7 +11,7 @@ import (
 
 // lostWrites checks that each node has all acknowledged changes at the end, and only content that clients sent.
 func lostWrites(b *indexedHistory) (bad []string) {
-	newest := map[string]*history.Op{} // the acknowledged change of each key with the highest revision
+	newest := map[string]*history.Op{} // highest-revision acknowledged change of each key
 	doubtful := map[string]bool{}      // keys that another operation may have changed since
 	// Key and MD5 ("" for a removal) of each write without a response. A node may still apply it much later.
 	unanswered := map[string]bool{}

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/torture/history"
 )
 
-// life is the recorded life of one instance.
+// life is the recorded lifecycle of one instance.
 type life struct {
 	instance, service string
 	up, end           int64  // end is 0 while the instance lives
@@ -19,9 +19,9 @@ type life struct {
 	heard             []*history.Life
 }
 
-// isHeard reports whether a node must list an instance at the given time. An instance that depends on a
-// connection must always be listed. An instance that depends on heartbeats must be listed if its client
-// recently sent a heartbeat to a node whose information reaches the given node.
+// isHeard reports whether a node must list the instance at the given time. A connection-based instance must always
+// be listed. A heartbeat-based instance must be listed if its client recently sent a heartbeat to a node whose
+// updates reach the listing node, as reported by `reaches`.
 func (x *life) isHeard(at int64, reaches func(node int, at int64) bool) bool {
 	return x.patience == 0 || slices.ContainsFunc(x.heard, func(h *history.Life) bool {
 		return h.At <= at && at-h.At < x.patience/2 && reaches(h.Node, h.At)
@@ -48,7 +48,7 @@ func (b *indexedHistory) lives() map[string]*life {
 	return out
 }
 
-// live checks that a node that reports ready shows every instance whose client is alive.
+// live checks that every ready node lists all instances whose clients are alive.
 func live(b *indexedHistory) (bad []string) {
 	type place struct {
 		node, start int
@@ -69,7 +69,7 @@ func live(b *indexedHistory) (bad []string) {
 			return slices.Contains(f.Cut, node) && at >= f.CutFrom && at <= f.End+int64(b.limits.Settle)
 		})
 	}
-	// indirect reports whether two nodes learn about each other's clients only through a third node.
+	// `indirect` reports whether two nodes learn about each other's clients only through a third node.
 	indirect := func(x, y int, at int64) bool {
 		return slices.ContainsFunc(b.Faults, func(f *history.Fault) bool {
 			return (f.Name == "pair" || f.Name == "one-way") && slices.Contains(f.Nodes, x) && slices.Contains(f.Nodes, y) &&
@@ -89,7 +89,7 @@ func live(b *indexedHistory) (bad []string) {
 			reaches := func(node int, at int64) bool {
 				return !cut(node, at) && (x.patience > int64(b.limits.Relay) || node == p.node || !indirect(node, p.node, at))
 			}
-			// from is the time since which all samples lack the instance, or -1 if the latest sample
+			// `from` is the time when the instance went missing from the samples, or -1 if the latest sample
 			// contains it.
 			from := int64(-1)
 			for _, s := range list {
@@ -122,8 +122,8 @@ func live(b *indexedHistory) (bad []string) {
 	return bad
 }
 
-// mayHaveMissedEnd reports whether the node of an instance may have died before it notified the other nodes of the
-// instance's end. They then keep the instance for a while.
+// mayHaveMissedEnd reports whether an instance's node may have died before notifying the other nodes that the
+// instance ended. In that case, the other nodes keep the instance for a while.
 func (b *indexedHistory) mayHaveMissedEnd(x *life) bool {
 	return slices.ContainsFunc(b.Faults, func(f *history.Fault) bool {
 		return slices.Contains(f.Nodes, x.last) && x.end > f.Begin-int64(time.Second) && x.end < f.End

@@ -84,8 +84,8 @@ func monotonic(b *indexedHistory) (bad []string) {
 	return bad
 }
 
-// ownWrites checks that a node returns each change that it acknowledged, or a newer value, until it
-// restarts.
+// ownWrites checks read-your-writes consistency: until it restarts, a node must return each change that it
+// acknowledged, or a newer value.
 func ownWrites(b *indexedHistory) (bad []string) {
 	type place struct {
 		node, start int

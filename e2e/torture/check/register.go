@@ -101,8 +101,8 @@ func registers(b *indexedHistory, r *Result) {
 				seen[o.Value] = true
 			}
 		}
-		// First try without operations whose outcome is unknown and whose effect no client saw, because they
-		// may never have happened. This usually finds an order quickly.
+		// First try without the operations that have an unknown outcome and no observed effect, because they may
+		// never have happened. This usually finds an order quickly.
 		few := slices.DeleteFunc(slices.Clone(ops), func(o *history.Op) bool {
 			return o.Outcome == history.Unknown && (o.Kind == history.Remove || !seen[o.Value] && b.revision[o.Value] == 0)
 		})
@@ -134,8 +134,8 @@ func (b *indexedHistory) operations(ops []*history.Op) []porcupine.Operation {
 	return out
 }
 
-// earliest describes the first operation that can't be explained: the operations that returned before it have
-// a valid order, those up to and including it have none.
+// earliest describes the first operation that breaks linearizability. The operations that returned before it have a
+// valid order, but no longer do once it is added.
 func (b *indexedHistory) earliest(ops []*history.Op) string {
 	byCall := slices.SortedFunc(slices.Values(ops), func(x, y *history.Op) int { return int(x.Return - y.Return) })
 	// This is a binary search. byCall[:low] always has a valid order, and byCall[:high] never has one.

@@ -54,7 +54,7 @@ const (
 // Kinds of operations.
 const (
 	Put    = "put"    // write without a condition
-	CAS    = "cas"    // write if the revision is Expect or the MD5 is ExpectMD5
+	CAS    = "cas"    // write if Expect (revision) or ExpectMD5 matches
 	Create = "create" // write if the key doesn't exist
 	Remove = "remove"
 	Strong = "strong" // read that must return the last acknowledged value
@@ -67,7 +67,7 @@ type Op struct {
 	Client  int    `json:"client"`
 	Session int    `json:"session"` // changes when the client's connection to the node breaks
 	Node    int    `json:"node"`
-	Start   int    `json:"start"` // how often the node had been started
+	Start   int    `json:"start"` // number of times the node had been started
 	Kind    string `json:"kind"`
 	Key     string `json:"key"`
 	// Value is the written or returned value, or "" if the key doesn't exist.
@@ -89,7 +89,7 @@ func (o *Op) Writes() bool { return o.Kind != Strong && o.Kind != Local }
 // Fault is a fault that was injected. It lasts from Begin until all nodes have recovered at End.
 type Fault struct {
 	Name string `json:"name"`
-	// Choices are the random decisions about this fault, in order. With them, the fault can be repeated.
+	// Choices are the random decisions made for this fault, in order. They allow the fault to be replayed.
 	Choices []int `json:"choices,omitempty"`
 	// Leader is the node that was the leader when the fault began, or 0 if that is unknown.
 	Leader int   `json:"leader,omitempty"`
@@ -102,8 +102,8 @@ type Fault struct {
 	Cut      []int `json:"cut,omitempty"`
 	CutFrom  int64 `json:"cutFrom,omitempty"`
 	CutUntil int64 `json:"cutUntil,omitempty"`
-	// AllDown is set if no node ran for a moment. Full is set if a node's disk was full. If this node is
-	// the leader, writes wait until the disk has free space again.
+	// AllDown is set if all nodes were down at the same time. Full is set if a node's disk was full. If that node
+	// is the leader, writes wait until the disk has free space again.
 	AllDown bool `json:"dark,omitempty"`
 	Full    bool `json:"full,omitempty"`
 	// Delay is the minimum duration of each fsync on a majority of the nodes, from CutFrom to CutUntil.
@@ -130,7 +130,7 @@ const (
 	Heard  = "heard"  // a heartbeat was answered
 )
 
-// Life is an event in the life of an instance. An address is never used for a second instance.
+// Life is a lifecycle event of an instance. Addresses are never reused for another instance.
 type Life struct {
 	Instance string `json:"instance"` // ip:port
 	Service  string `json:"service"`
@@ -150,8 +150,8 @@ type Sample struct {
 	Call    int64    `json:"call"`
 	Return  int64    `json:"return"`
 	Present []string `json:"present"`
-	// Subscriber is the number of the subscriber that received this list, counted from 1. It is 0 if the list
-	// was queried.
+	// Subscriber is the 1-based number of the subscriber that received this list. It is 0 if the list came from a
+	// query.
 	Subscriber int `json:"subscriber,omitempty"`
 }
 
@@ -260,7 +260,7 @@ func NewRecorder(path string) (*Recorder, error) {
 // Now returns the current time in the time format of the history.
 func (r *Recorder) Now() int64 { return int64(time.Since(r.begin)) }
 
-// Record adds an entry. Close returns the error if writing it fails.
+// Record adds an entry. Write errors are returned later, by Close.
 func (r *Recorder) Record(e Entry) {
 	b, err := json.Marshal(e)
 	r.mu.Lock()

@@ -22,8 +22,8 @@ const databaseName = "torture"
 // databasePort is the port of the database if it has its own namespace.
 const databasePort = 3306
 
-// Database is the MariaDB server that all nodes share. It has its own place in the network, so that its
-// connection can be cut.
+// Database is the MariaDB server that all nodes share. It is a separate host in the network, so that its link can
+// be cut.
 type Database struct {
 	*mariadbtest.Server
 	lab *Lab

@@ -23,9 +23,9 @@ type Config struct {
 	Binary string
 	// Dir is the folder in which each node gets a folder for its data, its log and the offset of its clock.
 	Dir string
-	// Small reports whether the data of each node gets its own small file system, which tests can fill.
+	// Small puts each node's data on its own small file system, which tests can fill.
 	Small bool
-	// MySQL reports whether all nodes share one MariaDB server, which the lab starts.
+	// MySQL makes all nodes share one MariaDB server, which the lab starts.
 	MySQL bool
 	// Points are the failpoints to set on every node.
 	Points string
@@ -158,10 +158,10 @@ func (n *Node) LogPath() string { return filepath.Join(n.home, "log") }
 // ClockPath returns the path of the file with the offset of the node's clock.
 func (n *Node) ClockPath() string { return filepath.Join(n.home, "clock") }
 
-// Starts returns how often the node was started.
+// Starts returns the number of times the node was started.
 func (n *Node) Starts() int { return int(n.starts.Load()) }
 
-// Start starts the node without waiting until it is ready. points are failpoints in addition to
+// Start starts the node without waiting until it is ready. `points` lists failpoints to set in addition to
 // Config.Points.
 func (n *Node) Start(points ...string) error {
 	l := n.lab
@@ -201,7 +201,7 @@ func (n *Node) Start(points ...string) error {
 	return nil
 }
 
-// withoutOwn returns an environment without the variable that this program sets for itself.
+// withoutOwn returns the environment without the insideEnv variable, which this program sets for itself.
 func withoutOwn(env []string) []string {
 	return slices.DeleteFunc(env, func(v string) bool { return strings.HasPrefix(v, insideEnv+"=") })
 }
@@ -228,8 +228,8 @@ func (n *Node) Kill() {
 	_, _ = n.Ended(context.Background())
 }
 
-// Ended waits until the process has ended, and returns its exit error as exitErr. If ctx ends earlier,
-// timeoutErr is the error of ctx.
+// Ended waits for the process to exit, and returns its exit error as exitErr. If ctx ends first, it returns the
+// context's error as timeoutErr.
 func (n *Node) Ended(ctx context.Context) (exitErr, timeoutErr error) {
 	n.mu.Lock()
 	done := n.done
@@ -291,7 +291,7 @@ func (n *Node) get(ctx context.Context, path string) (code int, body []byte, err
 	return res.StatusCode, body, err
 }
 
-// Leader returns the node that reports to be the leader, or 0 if none does.
+// Leader returns the node that reports itself as the leader, or 0 if none does.
 func (l *Lab) Leader(ctx context.Context) int {
 	for _, id := range l.IDs() {
 		var status struct{ Node struct{ Role string } }
@@ -302,9 +302,8 @@ func (l *Lab) Leader(ctx context.Context) int {
 	return 0
 }
 
-// WaitRecovered waits until exactly the nodes of the lab have a vote. Only then does the cluster tolerate
-// another failure. If the nodes share a database, there are no votes, and WaitRecovered returns
-// immediately.
+// WaitRecovered waits until the voters are exactly the lab's nodes. Only then can the cluster tolerate another
+// failure. If the nodes share a database, there are no voters, and it returns immediately.
 func (l *Lab) WaitRecovered(ctx context.Context) error {
 	for len(l.IDs()) > 1 && l.Database == nil {
 		reason := l.missing(ctx)

@@ -22,9 +22,9 @@ const insideEnv = "NACRE_TORTURE_INSIDE"
 // down.
 const holdArg = "hold-namespace"
 
-// Enter runs this program again in its own namespaces and returns the exit code of this inner process. In
-// the inner process, Enter returns immediately with inner set to true. If the namespaces can't be created,
-// inner is also true, and reason contains the cause.
+// Enter re-executes this program in its own namespaces and returns the exit code of that child process. In the
+// child, Enter returns immediately with `inner` set to true. If the namespaces can't be created, `inner` is also
+// true, and `reason` explains why.
 func Enter() (code int, inner bool, reason string) {
 	if len(os.Args) > 1 && os.Args[1] == holdArg {
 		_, _ = os.Stdin.Read(make([]byte, 1)) // blocks until the harness ends
@@ -51,9 +51,8 @@ func Enter() (code int, inner bool, reason string) {
 	cmd.Env = append(os.Environ(), insideEnv+"=spaces")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	cmd.SysProcAttr = attr
-	// An interrupt also reaches the inner process, which then ends. Catch the signal here, so that this
-	// process waits until then. Ignoring the signal isn't an option, because the inner process would then
-	// ignore it, too.
+	// An interrupt also reaches the child process, which then exits. Catch the signal here, so that this process
+	// waits for the child. Ignoring the signal won't work, because the child would then ignore it, too.
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, os.Interrupt)
 	defer signal.Stop(interrupted)
@@ -80,7 +79,7 @@ func run(name string, args ...string) error {
 	return nil
 }
 
-// ip runs ip of iproute2.
+// ip runs the ip command from iproute2.
 func ip(args ...string) error { return run("ip", args...) }
 
 // Network is the network between the nodes, whose IDs start at 1.
@@ -90,10 +89,10 @@ type Network struct {
 	nodes      map[int]*place
 }
 
-// place is a node's place in the network.
+// place holds a node's network namespace and address.
 type place struct {
 	holder *exec.Cmd
-	hold   *os.File // closing it ends the process holder
+	hold   *os.File // closing it makes the `holder` process exit
 	host   byte     // last byte of its address
 }
 
@@ -115,7 +114,7 @@ func NewNetwork(namespaces bool, port int) (*Network, error) {
 // HasNamespaces reports whether nodes have their own namespaces, so that their links can be cut.
 func (n *Network) HasNamespaces() bool { return n.namespaces }
 
-// Add creates a node's place in the network.
+// Add sets up networking for a node.
 func (n *Network) Add(node int) error {
 	p := &place{host: byte(node)}
 	n.nodes[node] = p
@@ -151,8 +150,8 @@ func (n *Network) Close() {
 	}
 	for id, p := range n.nodes {
 		if p.holder != nil {
-			// Delete the links now. The system deletes those in a namespace only some time after the
-			// namespace ended.
+			// Delete the links explicitly. The kernel deletes a namespace's links only some time after the
+			// namespace is gone.
 			_ = errors.Join(ip("link", "del", fmt.Sprint("p", id)), ip("link", "del", fmt.Sprint("c", id)))
 			_ = p.hold.Close()
 			_ = p.holder.Wait()
@@ -160,7 +159,7 @@ func (n *Network) Close() {
 	}
 }
 
-// inside runs ip in a node's namespace.
+// inside runs the ip command in a node's namespace.
 func (n *Network) inside(node int, args ...string) error {
 	c := n.Command(node, "ip", args...)
 	if out, err := c.CombinedOutput(); err != nil {
@@ -169,7 +168,8 @@ func (n *Network) inside(node int, args ...string) error {
 	return nil
 }
 
-// Command returns a command that runs in the node's network namespace. Its process ID is that of the program.
+// Command returns a command that runs in the node's network namespace. The command's process ID is that of the
+// program itself, not of a wrapper.
 func (n *Network) Command(node int, name string, args ...string) *exec.Cmd {
 	if !n.namespaces {
 		return exec.Command(name, args...)
@@ -216,7 +216,7 @@ func (n *Network) DropPackets(from, to int) error {
 	return n.inside(from, "neigh", "replace", n.Peer(to), "lladdr", unknownMAC, "dev", "peers", "nud", "permanent")
 }
 
-// StopDropping ends what DropPackets began.
+// StopDropping undoes DropPackets.
 func (n *Network) StopDropping(from, to int) error {
 	return n.inside(from, "neigh", "del", n.Peer(to), "dev", "peers")
 }
@@ -226,12 +226,12 @@ func (n *Network) RejectPackets(from, to int) error {
 	return n.inside(from, "route", "add", "blackhole", n.Peer(to)+"/32")
 }
 
-// StopRejecting ends what RejectPackets began.
+// StopRejecting undoes RejectPackets.
 func (n *Network) StopRejecting(from, to int) error {
 	return n.inside(from, "route", "del", "blackhole", n.Peer(to)+"/32")
 }
 
-// Move gives the node a new address for other nodes.
+// Move changes the address at which other nodes reach the node.
 func (n *Network) Move(node int) error {
 	p := n.nodes[node]
 	old := n.Peer(node)

@@ -16,8 +16,8 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// dial connects to the client's i-th choice of node. SDKs try the addresses of a cluster one after another,
-// too.
+// dial connects to the i-th node in the client's order of preference. SDKs also try a cluster's addresses one after
+// another.
 func (c *client) dial(ctx context.Context, i int, o rpctest.Options) (*rpctest.Client, int, error) {
 	node := c.nth(i)
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -46,8 +46,8 @@ func (c *client) sessionsOf(ctx context.Context, session func(ctx context.Contex
 	}
 }
 
-// watchedKeys returns the keys that a listener listens to: all that rarely change, and two of those that change all
-// the time. With more of the latter, the machine would mostly be busy with notifications.
+// watchedKeys returns the keys that a listener listens to: all keys that rarely change, plus two hot keys. With
+// more hot keys, the machine would spend most of its time on notifications.
 func (c *client) watchedKeys() []string {
 	keys := c.w.cfg.Keys
 	return append([]string{keys[c.home%Hot], keys[(c.home+Hot/2)%Hot]}, keys[Hot:]...)
@@ -78,12 +78,12 @@ func (n *notified) take() []string {
 	return keys
 }
 
-// runListener does what SDKs do: it listens with the MD5s of its values, is notified of changes, fetches the new
-// values, and listens to these keys again. It fetches only keys that it was notified about, so that a lost
-// push is detected.
+// runListener behaves like an SDK: it listens with the MD5s of its values, is notified of changes, fetches the new
+// values, and listens to these keys again. It fetches only keys that it was notified about, so that a lost push is
+// detected.
 //
-// Every second client stays connected until its stream ends, even if the node fails health checks. Only these
-// clients are still connected when a node that was cut off delivers the changes that it missed.
+// Half of the clients stay connected until their stream ends, even if the node fails health checks. Only these
+// clients are still connected when a partitioned node catches up and delivers the changes that it missed.
 func (c *client) runListener(ctx context.Context) {
 	values := map[string]string{}
 	sticky := c.home%2 == 0
@@ -157,7 +157,7 @@ func (c *client) learn(node int, key, value string, values map[string]string) {
 	c.w.rec.Record(history.Entry{Notification: &history.Notification{Listener: c.id, Session: c.sessions[0], Node: node, Key: key, Value: value, At: c.w.rec.Now()}})
 }
 
-// runPoller does what SDKs 1.x do: it sends long polls and fetches the keys in the responses.
+// runPoller behaves like a 1.x SDK: it sends long polls and fetches the keys listed in the responses.
 func (c *client) runPoller(ctx context.Context) {
 	values := map[string]string{}
 	c.sessionsOf(ctx, func(ctx context.Context, i int) error {
@@ -172,7 +172,7 @@ func (c *client) runPoller(ctx context.Context) {
 }
 
 func (c *client) poll(ctx context.Context, node int, values map[string]string) error {
-	const wait = 4 * time.Second // less than patience, the timeout of a request
+	const wait = 4 * time.Second // less than the request timeout, `patience`
 	var list strings.Builder
 	for _, k := range c.watchedKeys() {
 		list.WriteString(k + "\x02" + Group + "\x02" + history.MD5(values[k]) + "\x01")

@@ -22,13 +22,13 @@ const Hot = 10
 
 // Config defines how many clients there are, and what they work with.
 type Config struct {
-	Keys       []string // changed by Writers; more than Hot
+	Keys       []string // keys that writers change; must have more than Hot
 	Services   []string
 	Writers    int // clients that read and change Keys
 	Adders     int // clients that publish their own configurations
 	Listeners  int // gRPC listeners; in addition, half as many clients use long polls
 	Publishers int // gRPC clients with one instance each
-	Beaters    int // clients with one instance each that depends on HTTP heartbeats
+	Beaters    int // HTTP heartbeat clients with one instance each
 	Watchers   int // subscribers of all services
 }
 
@@ -38,10 +38,10 @@ type World struct {
 	rec          *history.Recorder
 	cfg          Config
 	nodes        atomic.Pointer[[]int] // IDs of the nodes that clients use
-	lastReceived sync.Map              // subscriberID → the MD5 or the addresses that it received last
+	lastReceived sync.Map              // subscriberID → last received MD5 or addresses
 
-	// silent contains the connections of the clients that stopped sending without closing them. The keys
-	// have the type *silenceableConn.
+	// `silent` holds the connections that clients left open after they stopped sending. The keys have the type
+	// *silenceableConn.
 	silent sync.Map
 
 	clients  atomic.Int64
@@ -61,7 +61,8 @@ type subscriberID struct {
 	name    string
 }
 
-// Start starts all clients. Writers and Adders work until Pause, the others until End.
+// Start starts all clients. Writers and adders run until Pause is called, and the other clients run until End is
+// called.
 func Start(l *lab.Lab, rec *history.Recorder, cfg Config) *World {
 	w := &World{lab: l, rec: rec, cfg: cfg}
 	w.SetNodes(l.IDs())
@@ -163,7 +164,7 @@ func (c *client) anyNode() int {
 	return ids[c.rnd.IntN(len(ids))]
 }
 
-// nth returns the client's i-th choice of node.
+// nth returns the i-th node in the client's order of preference.
 func (c *client) nth(i int) int {
 	ids := c.nodes()
 	return ids[(c.home+i)%len(ids)]
@@ -197,7 +198,7 @@ func (c *client) op(node int, o *history.Op, do func(*api) answer) {
 	c.w.rec.Record(history.Entry{Op: o})
 }
 
-// known is the state of a key that a client saw last.
+// known is the last state of a key that a client has seen.
 type known struct {
 	value    string
 	revision uint64

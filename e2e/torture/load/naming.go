@@ -34,9 +34,9 @@ func (c *client) recordLife(event, service, ip string, port, node int) {
 	c.w.rec.Record(history.Entry{Life: &history.Life{Instance: fmt.Sprintf("%s:%d", ip, port), Service: service, Client: c.id, Node: node, What: event, At: c.w.rec.Now()}})
 }
 
-// runPublisher registers an instance and keeps it alive, on another node if a connection fails. Until the
-// context churn ends, it sometimes deregisters the instance, closes its connection, or stops sending. Then
-// it registers a new instance.
+// runPublisher registers an instance and keeps it alive, switching to another node if a connection fails. Until the
+// `churn` context ends, it occasionally deregisters the instance, closes the connection, or stops sending. Each
+// time, it then registers a new instance.
 func (c *client) runPublisher(ctx, churn context.Context, service string) {
 	ip, port := c.w.newAddress()
 	c.sessionsOf(ctx, func(ctx context.Context, i int) error {
@@ -95,7 +95,7 @@ func (c *client) runPublisher(ctx, churn context.Context, service string) {
 	})
 }
 
-// silenceableConn is a connection that can stop sending without being closed, so that the server doesn't notice it.
+// silenceableConn is a connection that can stop sending while staying open, so that the server sees no disconnect.
 type silenceableConn struct {
 	mu     sync.Mutex
 	conn   net.Conn
@@ -158,15 +158,15 @@ func (c *lineConn) Close() error {
 	return c.Conn.Close()
 }
 
-// heartbeatTimes is how often a client sends heartbeats, and after which time without them its instance becomes
-// unhealthy and is removed.
+// heartbeatTimes holds a client's heartbeat interval, and the timeouts after which its instance is marked unhealthy
+// and then removed.
 type heartbeatTimes struct{ interval, unhealthy, gone time.Duration }
 
 var (
-	// slow has the default timeouts of SDKs.
+	// `slow` uses the SDKs' default timeouts.
 	slow = heartbeatTimes{2 * time.Second, 15 * time.Second, 30 * time.Second}
-	// quick requests shorter timeouts in its metadata, so that a node that receives no heartbeats removes the
-	// instance while a fault still lasts.
+	// `quick` requests shorter timeouts in the instance's metadata, so that a node that receives no heartbeats
+	// removes the instance before the fault is over.
 	quick = heartbeatTimes{time.Second, 4 * time.Second, 5 * time.Second}
 )
 
@@ -179,8 +179,8 @@ func (r heartbeatTimes) metadata() string {
 	return string(b)
 }
 
-// runHeartbeats registers an instance and keeps it alive with HTTP heartbeats, on another node if a request
-// fails. If stops is set, the heartbeats end after some seconds.
+// runHeartbeats registers an instance and keeps it alive with HTTP heartbeats, switching to another node if a
+// request fails. If `stops` is set, the heartbeats stop after a few seconds.
 func (c *client) runHeartbeats(ctx context.Context, service string, r heartbeatTimes, stops bool) {
 	ip, port := c.w.newAddress()
 	registered, start := false, c.w.rec.Now()

@@ -14,9 +14,9 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 
-// CheckReads returns nil if a node answers HTTP reads from memory and serves gRPC clients. A node may
-// reject gRPC clients while it can't read a missed change from the database. In this case, another node
-// must accept them.
+// CheckReads returns nil if a node answers HTTP reads from memory and serves gRPC clients. A node may reject gRPC
+// clients if it has missed a change and can't read it from the database. In that case, another node must accept
+// them.
 func (w *World) CheckReads(ctx context.Context, node int) error {
 	c := w.client()
 	o := &history.Op{Kind: history.Local, Key: w.cfg.Keys[0]}
@@ -54,17 +54,18 @@ func (w *World) queried(ctx context.Context, node int) error {
 	return nil
 }
 
-// FinalWrite changes a configuration on one node after all other writes have ended. Nodes that share a
-// database read the changes of other nodes whenever they write. Only a change that no other write follows
-// shows whether they also find changes without writing.
+// FinalWrite changes a configuration on one node after all other writes have ended. Nodes that share a database
+// pick up each other's changes whenever they write. So only a final change, with no writes after it, shows whether
+// idle nodes also detect changes.
 func (w *World) FinalWrite(ctx context.Context) {
 	c := w.client()
 	o := &history.Op{Kind: history.Put, Key: w.cfg.Keys[0], Value: c.value()}
 	c.op(c.nodes()[c.id%len(c.nodes())], o, func(a *api) answer { return a.write(ctx, o) })
 }
 
-// readFromMemory replaces the configurations in f, which come from the node's lists, by those that the node returns
-// from memory. Only nodes that share a database need this, because their lists come from the database.
+// readFromMemory replaces the configurations in f, which come from the node's list API, with the ones that the node
+// serves from memory. This is only needed for nodes that share a database, because their lists come from the
+// database.
 func (w *World) readFromMemory(ctx context.Context, f *history.Final, keys []string) error {
 	if w.lab.Database == nil {
 		return nil

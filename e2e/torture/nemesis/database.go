@@ -43,9 +43,9 @@ func DatabaseNames(nodes int, namespaces bool) (can []string, not map[string]str
 	return can, not
 }
 
-// databaseOutage handles an outage of the database that the caller has just caused for the given nodes. It
-// records the outage, checks that the nodes' readiness checks report a text that contains reason and that
-// reads still work, and calls restore after the duration d.
+// databaseOutage handles a database outage that the caller has just caused for the given nodes. It records the
+// outage, and checks that each node's readiness message contains `reason` and that reads still work. After the
+// duration d, it calls `restore`.
 func (n *Nemesis) databaseOutage(f *history.Fault, d time.Duration, reason string, restore func() error, ids ...int) error {
 	n.cut(f, ids...)
 	f.Nodes = ids
@@ -96,7 +96,7 @@ func (n *Nemesis) databasePause(f *history.Fault) error {
 	return n.databaseOutage(f, n.seconds(f, 3, 8), "the database ", func() error { return n.Lab.Database.Signal(syscall.SIGCONT) }, n.Lab.IDs()...)
 }
 
-// databaseSlow lets the database work only about a tenth of the time. Writes take long or fail.
+// databaseSlow pauses the database about 90% of the time. Writes are slow or fail.
 func (n *Nemesis) databaseSlow(f *history.Fault) error {
 	d := n.seconds(f, 4, 8)
 	f.Nodes, f.Text = n.Lab.IDs(), fmt.Sprintf("for %.1f s", d.Seconds())
@@ -138,8 +138,8 @@ func (n *Nemesis) databaseRefused(f *history.Fault) error {
 	return n.databaseOutage(f, n.seconds(f, 2, 7), "the database ", func() error { return n.Lab.StopRejecting(node, lab.DatabaseID) }, node)
 }
 
-// databaseEmpty replaces the database by an empty one, as after the loss of a volume. Neither the running
-// nodes nor one that restarts may accept it as their own.
+// databaseEmpty replaces the database with an empty one, as if its volume had been lost. No node may accept the
+// empty database as its own, even after a restart.
 func (n *Nemesis) databaseEmpty(f *history.Fault) error {
 	restore, err := n.Lab.Database.Swap()
 	if err != nil {

@@ -23,8 +23,8 @@ const (
 	imageFile = "nacre.db"
 )
 
-// trace attaches strace to a node and changes the results of its fsync calls as specified by inject. detach
-// ends this.
+// trace attaches strace to a node and alters the results of its fsync calls as specified by `inject`. Call the
+// returned function to detach.
 func trace(node *lab.Node, inject string) (detach func(), err error) {
 	pid := strconv.Itoa(node.PID())
 	cmd := exec.Command("strace", "-f", "-qq", "-o", "/dev/null", "-p", pid, "-e", "trace=fdatasync,fsync", "-e", "inject=fdatasync,fsync:"+inject)
@@ -179,8 +179,8 @@ func (n *Nemesis) bitFlip(f *history.Fault) error {
 	}
 }
 
-// oldCopy replaces files by copies that are some seconds old: all data of a node in a cluster, but only the
-// Raft log of a single node.
+// oldCopy replaces files with copies that are a few seconds old. In a cluster, it replaces all of a node's data. On
+// a single node, it replaces only the Raft log.
 func (n *Nemesis) oldCopy(f *history.Fault) error {
 	node := n.pick(f)
 	node.Kill()

@@ -33,7 +33,7 @@ type Nemesis struct {
 // Step is a fault to inject.
 type Step struct {
 	Name string `json:"name"`
-	// Choices repeats earlier decisions about this fault, in order. Missing ones are made at random.
+	// Choices holds earlier decisions about this fault, to replay in order. Any further decisions are random.
 	Choices []int `json:"choices,omitempty"`
 }
 
@@ -70,9 +70,9 @@ var kinds = []kind{
 	{name: "replace", what: "a node is removed and a new one joins", nodes: 3, do: (*Nemesis).replace},
 }
 
-// Names returns the names of the faults that can be injected into a cluster with this number of nodes. The
-// result not maps each other fault to the reason why it can't be injected. namespaces reports whether each
-// node runs in its own network namespace.
+// Names returns the faults that can be injected into a cluster with this number of nodes. The second result maps
+// each remaining fault to the reason why it can't be injected. Set `namespaces` if each node runs in its own
+// network namespace.
 func Names(nodes int, namespaces bool) (can []string, not map[string]string) {
 	not = map[string]string{}
 	_, err := exec.LookPath("strace")
@@ -139,7 +139,7 @@ func (n *Nemesis) Do(ctx context.Context, s Step) {
 	n.Say("%-12s nodes %v (leader %d), %s; recovered in %.1f s", f.Name, f.Nodes, f.Leader, f.Text, float64(f.End-f.Healed)/1e9)
 }
 
-// WaitRecovered waits until all nodes are ready, accept writes and have a vote. It records a problem for each node
+// WaitRecovered waits until all nodes are ready, accept writes and are voters. It records a problem for each node
 // that takes too long.
 func (n *Nemesis) WaitRecovered(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, recovery)
@@ -180,8 +180,8 @@ func (n *Nemesis) broken(format string, args ...any) {
 	n.Rec.Record(history.Entry{Broken: &history.Broken{What: text, At: n.Rec.Now()}})
 }
 
-// choose returns a number from 0 to count-1: the next of the given choices, or a random number if none is left.
-// All random decisions must use choose, so that a fault can be repeated.
+// choose returns a number from 0 to count-1. It takes the next value from Step.Choices, or a random one if none is
+// left. All random decisions must go through this method, so that a fault can be replayed.
 func (n *Nemesis) choose(f *history.Fault, count int) int {
 	c := n.Rnd.IntN(count)
 	if at := len(f.Choices); at < len(n.choices) {
@@ -191,7 +191,7 @@ func (n *Nemesis) choose(f *history.Fault, count int) int {
 	return c
 }
 
-// pick returns a random node. Every second time, this is the leader.
+// pick returns the leader half of the time, and otherwise a random node.
 func (n *Nemesis) pick(f *history.Fault) *lab.Node {
 	ids := n.Lab.IDs()
 	id := f.Leader

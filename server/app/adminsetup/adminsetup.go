@@ -26,7 +26,7 @@ const firstUser = "nacos"
 
 // Config configures a Setup. Everything is required, unless a comment says otherwise.
 type Config struct {
-	Password string // of the first administrator, "" if the setup link is used to create it
+	Password string // first administrator's password; "" to use the setup link
 	DataDir  string
 	Users    *auth.Service
 	Log      *slog.Logger
@@ -44,8 +44,8 @@ type Setup struct {
 // New returns a Setup that has done nothing yet.
 func New(c Config) *Setup { return &Setup{Config: c, resetting: hasReset(c.DataDir)} }
 
-// ErrNoAdministrator is the reason why a node isn't ready until the first administrator exists or a password
-// reset is applied. Scripts that wait for readiness can therefore log in with the administrator's password.
+// ErrNoAdministrator is the readiness error until the first administrator exists or a pending password reset is
+// applied. This ensures that scripts can log in with the administrator's password as soon as the node is ready.
 var ErrNoAdministrator = fault.New(fault.Unavailable, "the administrator's password is being set")
 
 // Pending reports whether the administrator's password doesn't work yet.

@@ -36,7 +36,7 @@ func New(f *feed.Feed, nodeName func() string) *Publisher {
 // ConfigChanged adds a committed change to the feed.
 func (p *Publisher) ConfigChanged(c config.Event) { p.feed.Append(OfConfig(c)) }
 
-// OfConfig returns the event of the feed for a change of a configuration.
+// OfConfig returns the feed event for a configuration change.
 func OfConfig(c config.Event) feed.Event {
 	e := feed.Event{
 		Kind: feed.ConfigPublished, Namespace: c.Key.Namespace, Group: c.Key.Group, DataID: c.Key.DataID, Revision: c.Revision, MD5: c.MD5,
@@ -65,7 +65,7 @@ func (p *Publisher) NamespaceChanged(c namespace.Event) {
 	p.feed.Append(feed.Event{Kind: namespaceKinds[c.Op], Namespace: c.ID, Text: c.Name, User: c.User, IP: c.IP})
 }
 
-// requestKinds maps actions on requests for approval to event kinds of the feed.
+// requestKinds maps actions on approval requests to feed event kinds.
 var requestKinds = map[string]feed.Kind{
 	review.ActOpen: feed.RequestOpened, review.ActComment: feed.RequestCommented, review.ActApprove: feed.RequestApproved, review.ActReject: feed.RequestRejected,
 	review.ActWithdraw: feed.RequestWithdrawn, review.ActSchedule: feed.RequestScheduled, review.ActCancel: feed.RequestScheduled,
@@ -122,8 +122,8 @@ func (p *Publisher) DeliveryChanged(d delivery.Event) {
 // readinessInterval is how often the readiness is checked for the feed.
 const readinessInterval = time.Second
 
-// RunReadiness adds an event to the feed when the server's readiness changes. It starts when serving is
-// closed and runs until ctx ends.
+// RunReadiness adds an event to the feed when the server's readiness changes. It starts when the `serving` channel
+// is closed and runs until ctx ends.
 func (p *Publisher) RunReadiness(ctx context.Context, ready func() error, serving <-chan struct{}) error {
 	<-serving
 	tick := time.NewTicker(readinessInterval)
@@ -140,7 +140,7 @@ func (p *Publisher) RunReadiness(ctx context.Context, ready func() error, servin
 		}
 		select {
 		case <-ctx.Done():
-			return nil // serve reports the shutdown before subscribers are disconnected
+			return nil // Server.serve reports shutdown before disconnecting subscribers
 		case <-tick.C:
 		}
 	}

@@ -68,8 +68,8 @@ func Tune(ctx context.Context) error {
 	}
 }
 
-// gcPercent returns the GC percentage for a heap with live bytes. It changes in steps, because each change
-// briefly stops the program.
+// gcPercent returns the GC percentage for the given live heap size in bytes. The result changes in steps, because
+// each change causes a brief stop-the-world pause.
 func gcPercent(live uint64) int {
 	p := int(100 * gcHeadroom / max(live, 1<<20))
 	p -= p % 5

@@ -53,7 +53,8 @@ func rejectFor(period time.Duration, start *atomic.Pointer[time.Time]) error {
 	return nil
 }
 
-// Run redirects clients until ctx ends. It starts when serving is closed, whether or not the node is ready.
+// Run redirects clients until ctx ends. It starts when the `serving` channel is closed, whether or not the node is
+// ready.
 func (r *Redirector) Run(ctx context.Context, serving <-chan struct{}) error {
 	select {
 	case <-ctx.Done():

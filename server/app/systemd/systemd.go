@@ -22,11 +22,12 @@ type Service struct {
 	Log   *slog.Logger
 }
 
-// Run reports the state of the server: ready once serving is closed, alive at intervals if the watchdog is enabled, and
-// stopping when ctx ends. It does nothing if systemd doesn't expect reports.
+// Run reports the server's state to systemd. It sends "ready" once the `serving` channel is closed, periodic
+// keep-alives if the watchdog is enabled, and "stopping" when ctx ends. It does nothing if systemd doesn't expect
+// reports.
 //
-// A cluster node reports that it is ready even if there is no leader yet. Otherwise, systemd would not finish starting
-// the first nodes of a cluster.
+// A cluster node reports that it is ready even if there is no leader yet. Otherwise, systemd would not finish
+// starting the first nodes of a cluster.
 func (s Service) Run(ctx context.Context, serving <-chan struct{}) error {
 	select {
 	case <-ctx.Done():
@@ -40,7 +41,7 @@ func (s Service) Run(ctx context.Context, serving <-chan struct{}) error {
 	return nil
 }
 
-// feedWatchdog reports to systemd's watchdog, if enabled, that the server is alive, until ctx ends.
+// feedWatchdog sends keep-alives to systemd's watchdog, if it is enabled, until ctx ends.
 func (s Service) feedWatchdog(ctx context.Context) {
 	limit, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {

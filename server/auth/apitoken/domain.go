@@ -68,7 +68,7 @@ var messages = journal.Messages{
 	KindRecordUse: &apitokenpb.RecordUse{},
 }
 
-// Touches returns the ids of the tokens needed to decide cmd. Storage types that load data on demand use it.
+// Touches returns the ids of the tokens needed to decide cmd. It is for storage backends that load data on demand.
 func Touches(cmd journal.Command) (ids []string, _ error) {
 	m, err := messages.Decode(cmd)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// The text of a token is the prefix, the token's id, 130 random bits and a checksum, all in lower-case letters and
-// digits: nacre_ and 43 characters. Secret scanners find it by this form and can verify the checksum.
+// A token consists of the prefix nacre_ and 43 lower-case letters and digits, which encode the token's id, 130
+// random bits and a checksum. Secret scanners recognize this format and can verify the checksum.
 const (
 	// Prefix is the start of every token.
 	Prefix      = "nacre_"
@@ -33,7 +33,7 @@ func IsSecret(text string) bool {
 	return ok
 }
 
-// parse returns the id in the text of a token, and false if the text has another form or a wrong checksum.
+// parse extracts the id from a token. It returns false if the token is malformed or has a wrong checksum.
 func parse(text string) (id string, ok bool) {
 	if len(text) != secretSize || !strings.HasPrefix(text, Prefix) || text[sumPosition:] != checksum(text[:sumPosition]) {
 		return "", false

@@ -18,10 +18,10 @@ import (
 
 // The access levels of tokens. No token permits more than its owner may do.
 const (
-	// AccessRead permits reading in the token's namespaces, AccessWrite also changes.
+	// AccessRead permits reading in the token's namespaces. AccessWrite also permits writing.
 	AccessRead  = "read"
 	AccessWrite = "write"
-	// AccessAdmin permits everything that the owner may do, also administration.
+	// AccessAdmin permits everything that the owner may do, including administration.
 	AccessAdmin = "admin"
 )
 
@@ -34,7 +34,7 @@ type Token struct {
 	ID string `json:"-"`
 	// Hash is the SHA-256 of the secret text in hex.
 	Hash string `json:"hash"`
-	// Owner is the user as whom the token acts. OwnerMs is the CreatedMs of this user.
+	// Owner is the user that the token authenticates as. OwnerMs is that user's CreatedMs.
 	Owner   string `json:"owner"`
 	OwnerMs int64  `json:"ownerMs,omitzero"`
 	Name    string `json:"name"`
@@ -100,7 +100,7 @@ type State struct {
 // NewState returns an empty state.
 func NewState() *State { return &State{tokens: make(map[string]stored)} }
 
-// put stores after, or deletes the token if after is nil, and returns the change.
+// put stores the token `after`, or deletes the token with this id if `after` is nil. It returns the change.
 func (s *State) put(id string, after *Token) Change {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -136,7 +136,7 @@ func (s *State) Use(secret string, nowMs int64) *Token {
 	if t.Token == nil || subtle.ConstantTimeCompare([]byte(hashOf(secret)), []byte(t.Hash)) != 1 {
 		return nil
 	}
-	if nowMs-t.usedMs.Load() >= 1000 { // second precision avoids a shared write on every request
+	if nowMs-t.usedMs.Load() >= 1000 { // update at most once per second to avoid contention
 		t.usedMs.Store(nowMs)
 	}
 	return t.Token

@@ -236,7 +236,7 @@ func (x *AddFirst) GetSession() *Session {
 	return nil
 }
 
-// SetPassword changes a password and ends the user's sessions, except the session in keep.
+// SetPassword changes a password and ends the user's sessions, except the one that `keep` identifies.
 type SetPassword struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -606,7 +606,7 @@ type Adopt struct {
 	Users         []*Adopt_User          `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
 	Replace       bool                   `protobuf:"varint,2,opt,name=replace,proto3" json:"replace,omitempty"` // overwrite existing users that differ
 	Actor         *Actor                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`
-	Recovery      bool                   `protobuf:"varint,4,opt,name=recovery,proto3" json:"recovery,omitempty"` // passwords reset with the command line; only the audit log distinguishes them
+	Recovery      bool                   `protobuf:"varint,4,opt,name=recovery,proto3" json:"recovery,omitempty"` // password reset from the CLI; affects only the audit log
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -799,7 +799,7 @@ func (x *RemoveUser) GetActor() *Actor {
 	return nil
 }
 
-// SetRole assigns a role to users, or removes it if take is set.
+// SetRole assigns a role to users, or removes it if `take` is true.
 type SetRole struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Role          string                 `protobuf:"bytes,1,opt,name=role,proto3" json:"role,omitempty"`
@@ -876,7 +876,7 @@ func (x *SetRole) GetActor() *Actor {
 	return nil
 }
 
-// Permit adds permissions of roles, or removes them if take is set.
+// Permit adds permissions to roles, or removes them if `take` is true.
 type Permit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Permissions   []*Permit_Permission   `protobuf:"bytes,1,rep,name=permissions,proto3" json:"permissions,omitempty"`
@@ -990,9 +990,9 @@ func (x *AdoptPermissions) GetActor() *Actor {
 	return nil
 }
 
-// Admit opens a session for a user whom an identity provider has authenticated, and creates the user if
-// necessary. It is rejected if the name belongs to a user with a local password or to another account at the
-// provider, because that can be a different person.
+// Admit opens a session for a user authenticated by an identity provider, and creates the user if necessary. It is
+// rejected if the name belongs to a user with a local password or to another account at the provider, because that
+// may be a different person.
 type Admit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Session       *Session               `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"` // session.user is the name of the user
@@ -1093,15 +1093,15 @@ func (x *Admit) GetRolesKept() string {
 	return ""
 }
 
-// SyncUser creates or updates a user of the LDAP directory. It is rejected if the user has another hash than if_hash,
-// because it was changed at the same time.
+// SyncUser creates or updates an LDAP user. It is rejected if the user's hash differs from if_hash, which indicates
+// a concurrent change.
 type SyncUser struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Hash          string                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`                   // marks a user who logs in through the directory or no longer can, and the roles from groups
+	Hash          string                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`                   // LDAP marker (enabled or disabled) plus group role digests
 	IfHash        string                 `protobuf:"bytes,3,opt,name=if_hash,json=ifHash,proto3" json:"if_hash,omitempty"` // "" if the user doesn't exist
 	Roles         []string               `protobuf:"bytes,4,rep,name=roles,proto3" json:"roles,omitempty"`
-	Removed       []string               `protobuf:"bytes,5,rep,name=removed,proto3" json:"removed,omitempty"` // roles to remove, unless they are also in roles
+	Removed       []string               `protobuf:"bytes,5,rep,name=removed,proto3" json:"removed,omitempty"` // roles to remove, unless `roles` also lists them
 	AtMs          int64                  `protobuf:"varint,6,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	RolesKept     string                 `protobuf:"bytes,7,opt,name=roles_kept,json=rolesKept,proto3" json:"roles_kept,omitempty"` // reason why the groups are unknown, for the audit log
 	unknownFields protoimpl.UnknownFields

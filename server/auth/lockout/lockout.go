@@ -73,8 +73,8 @@ func New(maxFailures int) *Guard {
 	return &Guard{maxFailures: maxFailures, byKey: make(map[[sha256.Size]byte]*list.Element), order: list.New()}
 }
 
-// Begin starts a login attempt, or returns a fault if the key is locked. The caller must call end with the
-// result. Until then the attempt counts as a failure. Otherwise, concurrent attempts would allow more guesses
+// Begin starts a login attempt, or returns a fault if the key is locked. The caller must call the returned function
+// with the result. Until then the attempt counts as a failure, so that concurrent attempts can't make more guesses
 // than sequential ones.
 func (g *Guard) Begin(key string, now time.Time) (end func(Result), err error) {
 	g.mu.Lock()
@@ -142,7 +142,7 @@ func (g *Guard) record(key [sha256.Size]byte) *guardRecord {
 	return r
 }
 
-// Fault returns the Limited fault for a lock that lasts for wait.
+// Fault returns the Limited fault for a lock with the given duration.
 func Fault(wait time.Duration) *fault.Error {
 	wait = max(wait.Round(time.Second), time.Second)
 	return fault.Wrap(fault.Limited, &Locked{wait}, "too many failed logins; try again in %s", wait).WithCode(CodeLocked)

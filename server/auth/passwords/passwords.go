@@ -18,8 +18,8 @@ const (
 // minLength is the minimum number of characters of a new password.
 const minLength = 12
 
-// Check returns nil if the user may choose the password as the new one. Otherwise it returns an
-// Invalid fault with code CodeWeak, whose text explains the requirement.
+// Check returns nil if the password is acceptable as the user's new password. Otherwise it returns an Invalid fault
+// with code CodeWeak, whose text explains the requirement.
 func Check(name, password string) error {
 	bad := func(format string, args ...any) error {
 		return fault.New(fault.Invalid, format, args...).WithCode(CodeWeak)

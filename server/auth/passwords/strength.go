@@ -42,8 +42,8 @@ func minimumBits(name, s string) float64 {
 	return cost[len(s)]
 }
 
-// pieceBits returns the cost in bits of guessing one piece. before is the part of the password that precedes
-// the piece, and ranks is the result of ranksOf.
+// pieceBits returns the cost in bits of guessing one piece. `before` is the part of the password that precedes the
+// piece, and `ranks` is the result of ranksOf.
 func pieceBits(piece, before string, ranks map[string]int) float64 {
 	lowest := math.Inf(1)
 	if len(piece) == 1 {
@@ -85,8 +85,7 @@ func reversed(s string) string {
 	return string(b)
 }
 
-// ranksOf returns the words that an attacker who knows the product and the user name would try first, with
-// their ranks.
+// ranksOf returns the ranked words that an attacker would try first, given the product name and the user name.
 func ranksOf(name string) map[string]int {
 	ranks := map[string]int{"nacre": 1, "nacos": 1, "admin": 1, "administrator": 2, "console": 2, "config": 2, "server": 2, "password": 1, "secret": 2, "root": 1}
 	if name = strings.ToLower(name); name != "" {

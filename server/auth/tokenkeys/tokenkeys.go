@@ -1,4 +1,4 @@
-// Package tokenkeys has the keys that sign the access tokens of clients.
+// Package tokenkeys provides the signing keys for client access tokens.
 package tokenkeys
 
 import (
@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/settings"
 )
 
-// fileName is the file with the signing key for client tokens, in the data folder of a node without a shared
-// key.
+// fileName is the file that stores the signing key for client tokens. A node without a shared key keeps it in its
+// data folder.
 const fileName = "token.key"
 
 // New returns a function that returns the signing keys for client tokens, the current one first. Nodes with the

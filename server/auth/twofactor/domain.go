@@ -35,7 +35,8 @@ const policyRow = "*"
 // Factor is the second factor of a user, or the policy. It is immutable.
 type Factor struct {
 	User string `json:"-"`
-	// Secret is shared with the authenticator app. It is encrypted with the data key that Key names, unless Key is "".
+	// Secret is shared with the authenticator app. It is encrypted with the data key named by Key, or unencrypted
+	// if Key is "".
 	Secret string `json:"secret"`
 	Key    string `json:"key,omitzero"`
 	// Step is the time step of the last used code. Codes of this and earlier steps are rejected.
@@ -97,7 +98,8 @@ func (s *State) All() []*Factor {
 	return slices.SortedFunc(maps.Values(s.factors), func(a, b *Factor) int { return strings.Compare(a.User, b.User) })
 }
 
-// Required returns which users must have a second factor, "" for none, and since when.
+// Required returns the policy that says which users must have a second factor ("" for none), and the time when it
+// took effect.
 func (s *State) Required() (who string, sinceMs int64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -107,7 +109,8 @@ func (s *State) Required() (who string, sinceMs int64) {
 	return s.policy.Required, s.policy.EnabledMs
 }
 
-// AdminsRequiredMs returns since when administrators must have a second factor, 0 if they don't have to.
+// AdminsRequiredMs returns the time when a second factor became mandatory for administrators, or 0 if it isn't
+// mandatory.
 func (s *State) AdminsRequiredMs() int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -117,7 +120,7 @@ func (s *State) AdminsRequiredMs() int64 {
 	return cmp.Or(s.policy.AdminsMs, s.policy.EnabledMs)
 }
 
-// put stores after, or removes the user's factor if after is nil, and returns the change.
+// put stores the factor `after`, or removes the user's factor if `after` is nil. It returns the change.
 func (s *State) put(user string, after *Factor) Change {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -182,7 +185,8 @@ var messages = journal.Messages{
 	KindRequire: &twofactorpb.Require{},
 }
 
-// Touches returns the users whose factors are needed to decide cmd. Storage types that load data on demand use it.
+// Touches returns the users whose factors are needed to decide cmd. It is for storage backends that load data on
+// demand.
 func Touches(cmd journal.Command) ([]string, error) {
 	m, err := messages.Decode(cmd)
 	if err != nil {

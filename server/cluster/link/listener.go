@@ -16,18 +16,18 @@ type Listener struct {
 	link  *Link
 	ready chan *Conn
 	done  chan struct{}
-	err   error // the reason why accepting ended; valid once ready is closed
+	err   error // why the accept loop ended; valid once `ready` is closed
 	once  sync.Once
 
 	mu               sync.Mutex
-	handshakes       map[net.Conn]struct{} // connections in the handshake
-	handshakesByAddr map[string]int        // number of connections in the handshake, by address
+	handshakes       map[net.Conn]struct{} // connections with a handshake in progress
+	handshakesByAddr map[string]int        // number of handshakes in progress, by address
 }
 
 // Listen creates a Listener that takes ownership of ln.
 func (l *Link) Listen(ln net.Listener) *Listener {
 	s := &Listener{Listener: ln, link: l, ready: make(chan *Conn), done: make(chan struct{}), handshakes: make(map[net.Conn]struct{}), handshakesByAddr: make(map[string]int)}
-	go s.run() // ends when ln is closed; Close waits for that by draining ready
+	go s.run() // ends when ln is closed; Close waits by draining s.ready
 	return s
 }
 
@@ -125,7 +125,8 @@ func (s *Listener) handshake(nc net.Conn) {
 	}
 }
 
-// trackHandshake registers a connection in the handshake, so that Close can end it. It returns false after Close.
+// trackHandshake registers a connection during its handshake, so that Close can abort it. It returns false after
+// Close.
 func (s *Listener) trackHandshake(nc net.Conn) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,7 +1,9 @@
-// Package aescipher encrypts contents like the plugin "aes" of Nacos clients, which decrypts them in the application.
+// Package aescipher encrypts contents in the format of the "aes" plugin for Nacos clients. The plugin decrypts them
+// in the application.
 //
-// It applies to configurations whose dataId begins with Prefix. The key is stored and sent beside the content, so this
-// protects only against those who see the text without the key. Package secret encrypts stored contents.
+// It applies to configurations whose dataId begins with Prefix. The key is stored and sent with the content, so
+// this only protects against someone who sees the content without the key. For encryption at rest, see package
+// secret.
 package aescipher
 
 import (
@@ -15,24 +17,24 @@ import (
 	"unicode/utf8"
 )
 
-// Prefix begins the dataIds of configurations that the plugin encrypts.
+// Prefix is the dataId prefix of configurations that the plugin encrypts.
 const Prefix = "cipher-aes-"
 
-// keySize is the length of a new key in bytes. The plugin accepts all lengths that AES has.
+// keySize is the length of a new key in bytes. The plugin accepts all AES key lengths.
 const keySize = 16
 
 // Applies reports whether the plugin encrypts configurations with this dataId.
 func Applies(dataID string) bool { return strings.HasPrefix(dataID, Prefix) }
 
-// NewKey returns a random key in the form of the plugin: the hex digits of the key as Base64.
+// NewKey returns a random key in the plugin's format: hex-encoded, then Base64-encoded.
 func NewKey() string {
 	var raw [keySize]byte
 	_, _ = rand.Read(raw[:]) // never fails
 	return base64.StdEncoding.EncodeToString([]byte(hex.EncodeToString(raw[:])))
 }
 
-// block returns the cipher and the initialization vector of a key: its first 16 hex digits. ok is false if the key isn't one
-// of the plugin.
+// block returns the cipher and the initialization vector for a key. The vector is the key's first 16 hex digits. ok
+// is false if the key isn't in the plugin's format.
 func block(key string) (b cipher.Block, iv []byte, ok bool) {
 	digits, err := base64.StdEncoding.DecodeString(key)
 	if err != nil || len(digits) < 2*aes.BlockSize {
@@ -46,7 +48,7 @@ func block(key string) (b cipher.Block, iv []byte, ok bool) {
 	return b, digits[:aes.BlockSize], err == nil
 }
 
-// Encrypt returns the cipher text of content in hex. ok is false if the key isn't one of the plugin.
+// Encrypt returns the hex-encoded ciphertext of content. ok is false if the key isn't in the plugin's format.
 func Encrypt(key string, content []byte) (text []byte, ok bool) {
 	b, iv, ok := block(key)
 	if !ok {
@@ -58,7 +60,7 @@ func Encrypt(key string, content []byte) (text []byte, ok bool) {
 	return hex.AppendEncode(make([]byte, 0, 2*len(raw)), raw), true
 }
 
-// Decrypt returns the content of a cipher text. ok is false if text is not the result of Encrypt with this key.
+// Decrypt decrypts a ciphertext. ok is false if text was not produced by Encrypt with this key.
 func Decrypt(key string, text []byte) (content []byte, ok bool) {
 	b, iv, ok := block(key)
 	if !ok || len(text) == 0 || len(text)%(2*aes.BlockSize) != 0 {

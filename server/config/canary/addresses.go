@@ -17,7 +17,7 @@ func isListSeparator(r rune) bool {
 }
 
 // ParseAddresses parses a list of IP addresses and networks (10.0.0.0/24) and returns them in canonical form,
-// without duplicates. bad is the first item that is neither an address nor a network, "" if all are valid.
+// without duplicates. `bad` is the first item that is neither an address nor a network, or "" if all are valid.
 func ParseAddresses(list string) (all []string, bad string) {
 	for one := range strings.FieldsFuncSeq(list, isListSeparator) {
 		text := ""

@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// A canary for a percentage of the clients has the rule type RulePercent and, unless named otherwise, the
-// name GrayPercent. Nacos doesn't know this type and ignores such canaries.
+// A percentage-based canary has the rule type RulePercent and the default name GrayPercent. Nacos doesn't know this
+// type and ignores such canaries.
 const (
 	RulePercent     = "nacre-percent"
 	GrayPercent     = "percent"

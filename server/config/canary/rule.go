@@ -24,7 +24,7 @@ const (
 	PriorityTag   = 1<<31 - 2
 	PriorityLabel = 1<<31 - 3
 
-	// LabelApp is the label in which clients that connect over gRPC send the name of their application.
+	// LabelApp is the label that carries the application name of gRPC clients.
 	LabelApp = "AppName"
 
 	// RuleVersion is the version of all rules except label rules with several conditions, which have
@@ -101,7 +101,8 @@ type Client struct {
 	Labels map[string]string
 }
 
-// label returns the value of the client label that rules refer to as key, and whether the client has it.
+// label looks up a client label by the key used in rules. It returns the value and whether the client has the
+// label.
 func (c *Client) label(key string) (string, bool) {
 	if key == "ClientIp" {
 		return c.IP, true

@@ -278,9 +278,9 @@ func (x *Note) GetToken() string {
 	return ""
 }
 
-// Attributes are the properties of a configuration other than its content. The application name stays
-// unchanged if app_name is missing, the tags if tags_given is false. A publish replaces all other attributes,
-// except for those in kept.
+// Attributes are the properties of a configuration other than its content. The application name stays unchanged if
+// app_name is missing. The tags stay unchanged if tags_given is false. A publish replaces all other attributes,
+// except those listed in `kept`.
 type Attributes struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
 	Type             string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
@@ -294,9 +294,9 @@ type Attributes struct {
 	EncryptedDataKey string                 `protobuf:"bytes,9,opt,name=encrypted_data_key,json=encryptedDataKey,proto3" json:"encrypted_data_key,omitempty"`
 	// If owner is absent, it stays unchanged, like app_name. Older nodes ignore it.
 	Owner *string `protobuf:"bytes,11,opt,name=owner,proto3,oneof" json:"owner,omitempty"`
-	// kept is the set (config.Fields) of those attributes among type, desc, use, effect and schema that the
-	// publish leaves unchanged. Their fields contain the values that were current on the submitting node,
-	// because older versions ignore kept.
+	// `kept` is a config.Fields set of the attributes that the publish leaves unchanged. It can contain `type`,
+	// `desc`, `use`, `effect` and `schema`. Those fields still carry the submitting node's current values, because
+	// older versions of Nacre ignore `kept`.
 	Kept          uint32 `protobuf:"varint,12,opt,name=kept,proto3" json:"kept,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -582,7 +582,7 @@ type Publish struct {
 	CasMd5        string                 `protobuf:"bytes,7,opt,name=cas_md5,json=casMd5,proto3" json:"cas_md5,omitempty"` // empty: no compare-and-set
 	Gray          *Gray                  `protobuf:"bytes,8,opt,name=gray,proto3" json:"gray,omitempty"`
 	Quota         *Quota                 `protobuf:"bytes,9,opt,name=quota,proto3" json:"quota,omitempty"`
-	IfRevision    uint64                 `protobuf:"varint,10,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // not 0: publish only if the current content has this revision
+	IfRevision    uint64                 `protobuf:"varint,10,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // if not 0, the current content must have this revision
 	Note          *Note                  `protobuf:"bytes,11,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -751,7 +751,7 @@ type Remove struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Key           *Key                   `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	GrayName      string                 `protobuf:"bytes,2,opt,name=gray_name,json=grayName,proto3" json:"gray_name,omitempty"` // empty: the formal content and all canaries
-	Id            int64                  `protobuf:"varint,3,opt,name=id,proto3" json:"id,omitempty"`                            // not 0: remove only if the formal content has this ID
+	Id            int64                  `protobuf:"varint,3,opt,name=id,proto3" json:"id,omitempty"`                            // if not 0, the formal content must have this ID
 	Actor         *Actor                 `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,5,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	Note          *Note                  `protobuf:"bytes,6,opt,name=note,proto3" json:"note,omitempty"`
@@ -875,8 +875,8 @@ func (x *RemoveMany) GetItems() []*Remove {
 	return nil
 }
 
-// ChangeSet changes several configurations together. If one item is refused, none is applied. Nodes of
-// level 0 don't know it; see journal.Level.
+// ChangeSet changes several configurations atomically. If one item is refused, none is applied. Nodes at level 0
+// don't support this command; see journal.Level.
 type ChangeSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Items         []*ChangeSet_Item      `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
@@ -921,8 +921,8 @@ func (x *ChangeSet) GetItems() []*ChangeSet_Item {
 	return nil
 }
 
-// Seal replaces stored contents by the same ones, encrypted. It changes neither revisions nor what clients receive.
-// Nodes of level 0 don't know it; see journal.Level.
+// Seal replaces stored contents with their encrypted form. It changes neither revisions nor what clients receive.
+// Nodes at level 0 don't support this command; see journal.Level.
 type Seal struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Contents      []*Seal_Content        `protobuf:"bytes,1,rep,name=contents,proto3" json:"contents,omitempty"`
@@ -1109,7 +1109,7 @@ type TrimHistory struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	BeforeMs int64                  `protobuf:"varint,1,opt,name=before_ms,json=beforeMs,proto3" json:"before_ms,omitempty"`
 	Limit    int64                  `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
-	// The age of the history to record, in the format of clock.Age. Without marks, no age is recorded.
+	// The history age to record, in the format of clock.Age. If `marks` is empty, no age is recorded.
 	RanMs         int64   `protobuf:"varint,3,opt,name=ran_ms,json=ranMs,proto3" json:"ran_ms,omitempty"`
 	Marks         []int64 `protobuf:"varint,4,rep,packed,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1179,7 +1179,7 @@ type Promote struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Key      *Key                   `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	GrayName string                 `protobuf:"bytes,2,opt,name=gray_name,json=grayName,proto3" json:"gray_name,omitempty"`
-	// Unless if_revision is 0, neither the canary nor the formal content may have a higher revision.
+	// If if_revision is not 0, neither the canary nor the formal content may have a higher revision.
 	IfRevision    uint64 `protobuf:"varint,3,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`
 	Actor         *Actor `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64  `protobuf:"varint,5,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
@@ -1339,11 +1339,11 @@ func (x *Adopt) GetAtMs() int64 {
 
 type ChangeSet_Item struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Either publish or remove is set. Both concern formal contents.
+	// Either `publish` or `remove` is set. Both apply to the formal content.
 	Publish       *Publish `protobuf:"bytes,1,opt,name=publish,proto3" json:"publish,omitempty"`
 	Remove        *Remove  `protobuf:"bytes,2,opt,name=remove,proto3" json:"remove,omitempty"`
-	IfAbsent      bool     `protobuf:"varint,3,opt,name=if_absent,json=ifAbsent,proto3" json:"if_absent,omitempty"`       // publish: only if the configuration does not exist
-	IfRevision    uint64   `protobuf:"varint,4,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // remove, not 0: only if the current content has this revision
+	IfAbsent      bool     `protobuf:"varint,3,opt,name=if_absent,json=ifAbsent,proto3" json:"if_absent,omitempty"`       // for publish: the configuration must not exist
+	IfRevision    uint64   `protobuf:"varint,4,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // for remove: required current revision; 0 for any
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1483,7 +1483,7 @@ func (x *Seal_Content) GetEncryptedDataKey() string {
 	return ""
 }
 
-// Past is a history row with all its columns, because its checksum covers them.
+// Past is a history row. It includes all columns, because the row's checksum covers them.
 type Seal_Past struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Nid           int64                  `protobuf:"varint,1,opt,name=nid,proto3" json:"nid,omitempty"`

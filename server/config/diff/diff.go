@@ -1,8 +1,8 @@
-// Package diff compares two texts line by line, as the diff command does, and finds the changes within lines.
-// It also compares two contents by their keys, and merges two changed versions of a text.
+// Package diff compares two texts line by line, as the diff command does, and finds the changes within lines. It
+// also compares two contents key by key, and does three-way merges.
 //
-// All functions are pure. For texts of many thousand lines with little in common, they return a good result
-// instead of the shortest one, to limit the running time.
+// All functions are pure. For texts with many thousands of lines and little in common, they limit the running time
+// by returning a diff that is good but not minimal.
 package diff
 
 import (
@@ -42,8 +42,8 @@ type Line struct {
 // Hunk is a group of changes with the unchanged lines around them: Lines[From:To] of the comparison.
 type Hunk struct {
 	From, To int
-	// A and B are the line numbers at which the hunk starts in each text, ACount and BCount the numbers of
-	// its lines there. If a count is 0, the line number is that of the line before the hunk.
+	// A and B are the line numbers at which the hunk starts in each text. ACount and BCount are its line counts in
+	// each text. If a count is 0, the line number is that of the line before the hunk.
 	A, ACount, B, BCount int
 }
 
@@ -102,7 +102,7 @@ func (c *Comparison) Rows(from, to int) []Row {
 	return out
 }
 
-// run returns the end index of the consecutive lines with this op. from is the index of the first one.
+// run returns the end index of the run of lines with this op that starts at index `from`.
 func run(lines []Line, from int, op byte) int {
 	for from < len(lines) && lines[from].Op == op {
 		from++

@@ -43,7 +43,7 @@ func texts(t *rapid.T) (a, b string) {
 	return join(la, end.Draw(t, "endA")), join(lb, end.Draw(t, "endB"))
 }
 
-// shortest returns how many lines the shortest script has, by the table of common subsequences.
+// shortest returns the length of the shortest edit script, computed with a longest common subsequence table.
 func shortest(a, b []string) int {
 	row := make([]int, len(b)+1)
 	for _, x := range a {
@@ -114,12 +114,13 @@ func TestLinesGiveBothTextsBackWithTheFewestChanges(t *testing.T) {
 	})
 }
 
-// TestAScriptIsRightWhenTheSearchIsCutShort lets the search end at once, and after the first changes.
+// TestAScriptIsRightWhenTheSearchIsCutShort uses search budgets that run out immediately or after the first few
+// changes.
 func TestAScriptIsRightWhenTheSearchIsCutShort(t *testing.T) {
 	ids := rapid.SliceOfN(rapid.IntRange(0, 30), 200, 400)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := ids.Draw(t, "a"), ids.Draw(t, "b")
-		a, b = append(a, make([]int, 60)...), append(b, make([]int, 60)...) // numbers stay below the number of lines
+		a, b = append(a, make([]int, 60)...), append(b, make([]int, 60)...) // diffIDs needs IDs below the total line count
 		for _, budget := range []int{0, 50, 3000} {
 			s := diffIDs(a, b, budget)
 			var keptA, keptB []int
@@ -140,7 +141,7 @@ func TestAScriptIsRightWhenTheSearchIsCutShort(t *testing.T) {
 	})
 }
 
-// program runs diff or patch, which every Debian has.
+// program runs diff or patch. Both are installed on every Debian system.
 func program(t *testing.T, want int, name string, args ...string) string {
 	t.Helper()
 	out, err := exec.Command(name, args...).CombinedOutput()
@@ -153,7 +154,7 @@ func program(t *testing.T, want int, name string, args ...string) string {
 	return string(out)
 }
 
-// pairsOfTexts returns 120 pairs: the ones that people make, and random edits of a configuration.
+// pairsOfTexts returns 120 pairs of texts: typical manual edits, and random edits of a configuration.
 func pairsOfTexts() [][2]string {
 	base := "server:\n  port: 8080\n  host: a\n\nspring:\n  redis:\n    host: r1\n    port: 6379\n\nlogging:\n  level: info\n"
 	out := [][2]string{
@@ -220,7 +221,7 @@ func TestUnifiedIsWhatDiffPrintsAndPatchApplies(t *testing.T) {
 	}
 }
 
-// changes counts the lines that a unified diff takes away and adds.
+// changes counts the removed and added lines in a unified diff.
 func changes(unified string) [2]int {
 	var n [2]int
 	for i, l := range strings.Split(unified, "\n") {
@@ -255,8 +256,8 @@ func TestSpansAreTheWordsThatChanged(t *testing.T) {
 	}
 }
 
-// TestLargeTextsAreCompared compares what is hard for a search: 10 MiB that differ wholly, in
-// each second line, by order alone, in lines that are all alike.
+// TestLargeTextsAreCompared covers worst cases for the search: 10 MiB texts that differ completely, in every second
+// line or only in line order, and texts with only a few distinct lines.
 func TestLargeTextsAreCompared(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a while with the race detector, which has nothing to find in one goroutine")

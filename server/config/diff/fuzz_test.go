@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-// FuzzDiffAndMerge looks for texts that are not given back whole.
+// FuzzDiffAndMerge looks for inputs that don't survive a diff or merge intact.
 func FuzzDiffAndMerge(f *testing.F) {
 	f.Add("a\nb\nc\n", "a\nB\nc", "a\nb\nc\nd")
 	f.Add("", "a\r\nb", "\n\n")
@@ -46,7 +46,7 @@ func FuzzDiffAndMerge(f *testing.F) {
 	})
 }
 
-// TestLargeTextsAreMerged merges changes of a text of 10 MiB: in each tenth line, of all lines.
+// TestLargeTextsAreMerged merges edits of a 10 MiB text that change every tenth line or all lines.
 func TestLargeTextsAreMerged(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a while with the race detector, which has nothing to find in one goroutine")

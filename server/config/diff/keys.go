@@ -6,7 +6,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-// KeyChange is the change of one key. Before is empty for an added key, After for a removed one.
+// KeyChange is the change of one key. Before is empty for an added key. After is empty for a removed key.
 type KeyChange struct {
 	Key, Before, After string
 }
@@ -80,7 +80,7 @@ func byKey(pairs []format.Pair) map[string][]value {
 	return m
 }
 
-// shown formats values for display, with quotes around strings if quotes is set.
+// shown formats values for display. If `quotes` is true, it puts strings in quotes.
 func shown(values []value, quotes bool) string {
 	out := ""
 	for i, v := range values {

@@ -27,8 +27,8 @@ type Merged struct {
 	Conflicts []Conflict
 }
 
-// Merge applies the changes in mine and theirs to base. If both changed the same or adjacent lines
-// differently, the text contains all three versions between markers, and Conflicts has an entry.
+// Merge does a three-way merge: it applies the changes in `mine` and `theirs` to `base`. If both changed the same
+// or adjacent lines differently, the text contains all three versions between markers, and Conflicts has an entry.
 func Merge(base, mine, theirs []byte) Merged {
 	o, a, b := split(base), split(mine), split(theirs)
 	sa, sb := compare(o, a, Options{}), compare(o, b, Options{})
@@ -59,7 +59,7 @@ func Merge(base, mine, theirs []byte) Merged {
 	}
 }
 
-// matches returns the index in the second text for each line of the first, -1 if it is missing there.
+// matches maps each line of the first text to its index in the second text, or to -1 if it is missing there.
 func matches(s *script, n int) []int {
 	out := make([]int, n)
 	j := 0

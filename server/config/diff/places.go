@@ -7,11 +7,11 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-// Place is a part of two texts: either common lines, or a difference that can be applied independently. Such
-// a difference is one line that replaced another, or lines that only one of the texts has.
+// Place is a section of a comparison: either lines that both texts share, or a difference that can be applied on
+// its own. A difference is one replaced line, or lines that are in only one of the texts.
 type Place struct {
-	// Same are the common lines. If there are none, Left are the lines of the first text and Right those of
-	// the second.
+	// Same holds the common lines. If it is empty, Left holds the lines of the first text and Right those of the
+	// second.
 	Same, Left, Right []Line
 }
 
@@ -43,8 +43,8 @@ func (c *Comparison) Places() []Place {
 	return out
 }
 
-// counterparts appends the places of one group of changes. knownA and knownB are the results of known for a
-// and b. left is how many more bytes may be compared within lines.
+// counterparts appends the places of one group of changes. knownA and knownB are the line identifiers that
+// parents.known returned for a and b. `left` is the remaining budget in bytes for comparisons within lines.
 func counterparts(out []Place, a, b []Line, knownA, knownB []string, left *int) []Place {
 	ids := make(map[string]int, len(a)+len(b))
 	s := diffIDs(intern(knownA, ids, Options{}), intern(knownB, ids, Options{}), wordBudget)
@@ -138,8 +138,8 @@ func (p *parents) enter(line string) string {
 	return key
 }
 
-// known processes lines and returns an identifier for each: the keys of its parents and its own key or, if it
-// has no key, its text without a trailing comma.
+// known processes lines and returns an identifier for each. The identifier consists of the keys of the line's
+// parents and its own key. For a line without a key, its text without a trailing comma is used instead.
 func (p *parents) known(lines []Line) []string {
 	list := make([]string, len(lines))
 	var b strings.Builder
@@ -159,8 +159,8 @@ func (p *parents) known(lines []Line) []string {
 }
 
 const (
-	// Missing checks each place separately only if there are at most mostTried places and the text has at
-	// most mostTriedBytes.
+	// The function Missing checks each place separately only if there are at most mostTried places and the text is
+	// at most mostTriedBytes long.
 	mostTried      = 64
 	mostTriedBytes = 256 << 10
 )
@@ -203,8 +203,8 @@ func Missing(t format.Type, first []byte, places []Place) map[int]bool {
 	return chosen
 }
 
-// Take returns the first text, but with the lines of the second text in the places for which taken returns
-// true.
+// Take returns the first text with selected places replaced by the lines of the second text. The callback `taken`
+// selects places by index.
 func Take(places []Place, taken func(i int) bool) []byte {
 	var b bytes.Buffer
 	open := false // the last line that was written still needs a line break

@@ -7,7 +7,7 @@ import (
 	"unicode"
 )
 
-// script marks the lines of each text that are missing from the other one.
+// script is an edit script: it marks the lines of each text that are missing from the other text.
 type script struct {
 	a, b   []bool
 	coarse bool
@@ -100,7 +100,7 @@ func keep(ids []int, from, to int, other []int32, changed []bool) (kept, at []in
 // box is a pair of ranges, one in each text, that are compared with each other.
 type myers struct {
 	a, b          []int
-	atA, atB      []int // indexes in the texts of the elements of a and b
+	atA, atB      []int // original line indexes of the elements of a and b
 	outA, outB    []bool
 	forward, back []int // the furthest reaching path on each diagonal
 	budget        int
@@ -192,8 +192,8 @@ func (m *myers) middle(a0, a1, b0, b1 int) (x, y int, ok bool) {
 	}
 }
 
-// furthest returns the best point at which to split a box of n by k lines when the search ends early. This is
-// the point that one of the two searches reached furthest from its starting corner.
+// furthest returns the best point at which to split a box of n by k lines when the search ends early. Of all points
+// that the two searches reached, it picks the one furthest from its search's starting corner.
 func furthest(f, r []int, zero int, ends [4]int, n, k int) (x, y int) {
 	best := -1
 	for d := ends[1]; d >= ends[0]; d -= 2 {
@@ -211,8 +211,8 @@ func furthest(f, r []int, zero int, ends [4]int, n, k int) (x, y int) {
 	return x, y
 }
 
-// widen extends the range of diagonals by one on each side, or shrinks it where the box ends. beyond is the
-// value to store for the diagonals directly outside the range.
+// widen extends the range of diagonals by one on each side, or shrinks it where the box ends. `beyond` is the value
+// to store for the diagonals directly outside the range.
 func widen(paths []int, zero, low, high, least, most, beyond int) (int, int) {
 	if low > least {
 		low--
@@ -251,7 +251,7 @@ func (m *myers) anchors(a0, a1, b0, b1 int) {
 	m.search(a0, a1, b0, b1)
 }
 
-// once returns the index of each number that occurs once, and -1 for all others.
+// once maps each number to its index if it occurs exactly once, and to -1 otherwise.
 func once(ids []int) map[int]int {
 	out := make(map[int]int, len(ids))
 	for i, id := range ids {

@@ -1,9 +1,9 @@
 package diff
 
-// slide moves runs of changed lines. If lines repeat, the same change can be shown at several positions.
-// slide chooses the one that diff would choose: as far down as possible, merging runs that meet. On its way
-// down, a run can pass changed lines of the other text. slide then moves it back up next to these lines, so
-// that replaced lines are side by side. The number of changed lines stays the same.
+// slide moves runs of changed lines. If lines repeat, the same change can be shown at several positions. Like the
+// diff command, slide moves a run as far down as possible and merges runs that meet. If the run passed changed
+// lines of the other text on the way, slide moves it back up next to them, so that replaced lines are side by side.
+// The number of changed lines stays the same.
 func slide(ids []int, changed, other []bool) {
 	i, j := 0, 0 // j is the line of the other text that corresponds to line i
 	n := len(ids)
@@ -29,8 +29,8 @@ func slide(ids []int, changed, other []bool) {
 	}
 }
 
-// settle moves the run [start, end) and returns the lines of both texts at which to continue. j is the line
-// of the other text that corresponds to end.
+// settle moves the run [start, end) and returns the line in each text at which to continue. j is the line of the
+// other text that corresponds to `end`.
 func settle(ids []int, changed, other []bool, start, end, j int) (int, int) {
 	n := len(ids)
 	for {
@@ -45,7 +45,7 @@ func settle(ids []int, changed, other []bool, start, end, j int) (int, int) {
 			}
 			j = lineAbove(other, j)
 		}
-		beside := -1 // end of the run when it was last next to changed lines of the other text
+		beside := -1 // run's end when last aligned with changes in the other text
 		if j > 0 && other[j-1] {
 			beside = end
 		}

@@ -5,7 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// Limits of the comparison within lines. Lines beyond them get no spans, except that longer lines get a single one.
+// Limits for the comparison within lines. Lines that exceed a limit get no spans, except that a line longer than
+// mostLineBytes gets a single span.
 const (
 	mostLineBytes = 4096      // per line
 	mostRunLines  = 200       // per run of changed lines
@@ -39,7 +40,7 @@ func (c *Comparison) spans() {
 	}
 }
 
-// middle returns what is between the common start and the common end of two lines.
+// middle returns the spans between the common prefix and the common suffix of two lines.
 func middle(a, b string) (inA, inB []Span) {
 	from, most := 0, min(len(a), len(b))
 	for from < most && a[from] == b[from] {

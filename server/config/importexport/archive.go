@@ -20,7 +20,7 @@ type Item struct {
 	file *packedFile
 }
 
-// Archive is an export that was read and checked completely once. Contents stay compressed.
+// Archive is an exported archive that has been fully read and checked once. Contents stay compressed.
 type Archive struct {
 	// Items are in the order of the archive or, if it has a .metadata.yml, in the order of that file.
 	Items        []Item
@@ -31,13 +31,13 @@ type Archive struct {
 	SystemFiles []string
 }
 
-// Open reads the ZIP, tar or tar.gz of size bytes at r. It unpacks every entry once, through a small buffer,
-// so that damaged, oversized or non-text entries are found before anything is imported. r must stay readable
-// for Content.
+// Open reads a ZIP, tar or tar.gz archive of the given size from r. It unpacks every entry once, through a small
+// buffer, so that damaged, oversized or non-text entries are found before anything is imported. r must stay
+// readable for later calls of Content.
 //
-// Open accepts an export that was unpacked and packed again; see FindRoot. It returns a fault with CodeEmpty
-// if r is not an archive or has no entry group/dataId, with CodeMetadata if the metadata is invalid, with
-// CodeBroken if the archive is damaged, and with CodeTooMuch if it exceeds limits.
+// Open accepts an export that was unpacked and packed again; see FindRoot. It returns a fault with CodeEmpty if r
+// is not an archive or has no entry of the form group/dataId, with CodeMetadata if the metadata is invalid, with
+// CodeBroken if the archive is damaged, and with CodeTooMuch if it exceeds the limits.
 func Open(r io.ReaderAt, size int64, limits Limits) (*Archive, error) {
 	limits = limits.withDefaults()
 	c, err := openContainer(r, size, limits)
@@ -231,8 +231,8 @@ func (o *opening) open(f *packedFile) (io.ReadCloser, error) {
 	return limitedFile{io.LimitReader(in, f.size+1), in}, nil
 }
 
-// limitedFile reads at most one byte more than the archive states as the file's size. This is enough to
-// detect a wrong size.
+// limitedFile reads at most one byte beyond the file size declared in the archive. This is enough to detect a wrong
+// size.
 type limitedFile struct {
 	io.Reader
 	io.Closer

@@ -17,13 +17,13 @@ type Pick struct {
 	Name
 }
 
-// Clone copies the selected configurations, with all their attributes, to another namespace, or under other
-// names to the same one. An ID may be selected several times for several copies. Unknown IDs are ignored.
+// Clone copies the selected configurations with all their attributes, either to another namespace or to new names
+// in the same namespace. An ID may be selected several times for several copies. Unknown IDs are ignored.
 //
-// Clone returns a fault with CodeNothingSelected if picks is empty, with CodeNamespaceAbsent if the namespace
-// doesn't exist, and with CodeEmpty if none of the IDs exists. It returns an Invalid fault if a new name is
-// invalid or if two configurations would get the same name. Nothing is written unless all names are valid. It
-// also returns the errors of PublishEach.
+// Clone returns a fault with CodeNothingSelected if `picks` is empty, with CodeNamespaceAbsent if the namespace
+// doesn't exist, and with CodeEmpty if none of the IDs exists. It returns an Invalid fault if a new name is invalid
+// or if two configurations would get the same name. Nothing is written unless all names are valid. It also returns
+// the errors of PublishEach.
 func (s *Service) Clone(ctx context.Context, by config.Actor, namespace string, picks []Pick, policy config.IfPresent) (Report, error) {
 	if len(picks) == 0 {
 		return Report{}, fault.New(fault.Invalid, "no configurations selected").WithCode(CodeNothingSelected)

@@ -30,7 +30,7 @@ type container struct {
 	sequential bool
 }
 
-// openContainer lists the files of the ZIP, tar or tar.gz of size bytes at r.
+// openContainer lists the files in r, which is a ZIP, tar or tar.gz archive of the given size.
 func openContainer(r io.ReaderAt, size int64, limits Limits) (*container, error) {
 	head := make([]byte, 512)
 	n, err := r.ReadAt(head, 0)
@@ -119,8 +119,7 @@ func isTar(block []byte) bool {
 	return err == nil || err != io.EOF && !errors.Is(err, tar.ErrHeader)
 }
 
-// tarFiles opens the files of a tar archive. Opening a file before the last opened one reads the archive from
-// the start again.
+// tarFiles opens the files of a tar archive. Going back to an earlier file rereads the archive from the start.
 type tarFiles struct {
 	start func() (io.Reader, error)
 	in    *tar.Reader
@@ -173,7 +172,7 @@ func (t *tarFiles) header(i int) (*tar.Header, error) {
 	}
 }
 
-// limitedReader returns a fault if more than most bytes are read.
+// limitedReader returns a fault if more than `most` bytes are read.
 type limitedReader struct {
 	in         io.Reader
 	left, most int64

@@ -83,11 +83,11 @@ func FileName(at time.Time) string {
 	return "nacos_config_export_" + at.Format("20060102150405") + ".zip"
 }
 
-// Write writes the configurations to w as an archive. at is the time of the export.
+// Write writes the configurations to w as an archive. `at` is the time of the export.
 //
-// It returns the configurations that can't be part of the archive: duplicates of a group and dataId (if
-// selected by ID from several namespaces), and names with a part "." or "..", which would be unpacked outside
-// their folder.
+// It returns the configurations that it had to leave out. These are duplicates of a group and dataId (if selected
+// by ID from several namespaces), and names with a "." or ".." path segment, which would be unpacked outside their
+// folder.
 func Write(w io.Writer, entries []*config.Entry, form Form, at time.Time) (leftOut []config.Key, err error) {
 	z := zip.NewWriter(w)
 	written := make(map[Name]bool, len(entries))

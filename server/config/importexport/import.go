@@ -17,11 +17,11 @@ const (
 	chunkBytes = 1 << 20
 )
 
-// ImportRequest has an archive and the options for importing it.
+// ImportRequest holds an archive and the options for importing it.
 type ImportRequest struct {
 	// Namespace is the canonical ID.
 	Namespace string
-	// File is the archive of Size bytes; nil means that none was uploaded.
+	// File is the archive, which is Size bytes long. It is nil if none was uploaded.
 	File io.ReaderAt
 	Size int64
 	// Policy decides what happens to existing configurations. The default of Nacos is config.Abort, which is
@@ -30,8 +30,8 @@ type ImportRequest struct {
 	// AllowMissingKeys replaces encrypted configurations even if the archive has no data key for the new
 	// content.
 	AllowMissingKeys bool
-	// Choose decides what happens to each valid configuration of the archive. place is its index in Items. If
-	// Choose is nil, all are imported.
+	// Choose decides what happens to each valid configuration of the archive. `place` is the configuration's index
+	// in Items. If Choose is nil, all are imported.
 	Choose func(place int, it *Item) Choice
 }
 
@@ -100,8 +100,8 @@ func (s *Service) Import(ctx context.Context, by config.Actor, req ImportRequest
 	return w.report, w.interrupted(w.flush(), len(places))
 }
 
-// item publishes the item at index place of the archive, or adds it to the report if c or a missing data key
-// prevents that.
+// item publishes the archive item at the given index. If the choice c or a missing data key prevents that, it adds
+// the item to the report instead.
 func (w *writer) item(a *Archive, place int, c Choice, req *ImportRequest) error {
 	it := &a.Items[place]
 	if w.aborted {
@@ -125,7 +125,7 @@ func (w *writer) item(a *Archive, place int, c Choice, req *ImportRequest) error
 	return w.add(d)
 }
 
-// interrupted adds to err how many configurations were written before the error occurred.
+// interrupted annotates err with the number of configurations written before the error occurred.
 func (w *writer) interrupted(err error, total int) error {
 	if err == nil || w.report.Succeeded == 0 {
 		return err
@@ -134,8 +134,8 @@ func (w *writer) interrupted(err error, total int) error {
 		w.report.Succeeded, total, fault.TextOf(err)).WithCode(fault.CodeOf(err))
 }
 
-// IsEncrypted reports whether the content of a dataId can be encrypted only by clients. SDKs recognize such a
-// dataId by its prefix. The result is false for the aes plugin, because the server implements that encryption, too.
+// IsEncrypted reports whether a dataId marks content that only clients can encrypt. SDKs recognize such a dataId by
+// its prefix. The result is false for the aes plugin, because the server implements that encryption, too.
 func IsEncrypted(dataID string) bool {
 	return strings.HasPrefix(dataID, "cipher-") && !aescipher.Applies(dataID)
 }
@@ -147,8 +147,8 @@ var MissingKey = fault.New(fault.Conflict, "encrypted, but the data key for the 
 // MissingKeyWarning is the warning for imported content that looks encrypted but has no data key.
 const MissingKeyWarning = "looks encrypted (data ID starts with cipher-), but the data key is missing: applications cannot decrypt it"
 
-// LosesKey reports whether new content with this MD5 and data key would replace the encrypted content of held
-// by content that applications can't decrypt. held may be nil.
+// LosesKey reports whether publishing content with this MD5 and data key would replace the existing encrypted
+// content with content that applications can't decrypt. `held` is the existing entry and may be nil.
 func LosesKey(held *config.Entry, md5, dataKey string) bool {
 	return held != nil && held.Opaque() && dataKey == "" && held.MD5 != md5
 }
@@ -178,8 +178,8 @@ func (s *Service) checkNamespace(id string) error {
 	return fault.New(fault.NotFound, "namespace %q does not exist", id).WithCode(CodeNamespaceAbsent)
 }
 
-// illegalName returns why a name is invalid for a configuration, "" if it is valid. The parts "." and ".."
-// consist of allowed characters, but are rejected because an export with them would be unpacked outside its
+// illegalName returns why a name is invalid for a configuration, or "" if it is valid. The path segments "." and
+// ".." consist of allowed characters, but are rejected because the exported file would be unpacked outside its
 // folder.
 func illegalName(n Name) string {
 	if dots(n.Group) || dots(n.DataID) {
@@ -193,8 +193,8 @@ func illegalName(n Name) string {
 
 func dots(s string) bool { return s == "." || s == ".." }
 
-// Request returns the request that publishes content with d's attributes. held is the configuration that is
-// replaced, nil if there is none. Attributes that d lacks stay unchanged.
+// Request returns the request that publishes content with d's attributes. `held` is the configuration to replace,
+// or nil if there is none. Attributes that d lacks stay unchanged.
 func (d *Description) Request(namespace string, content []byte, held *config.Entry) config.PublishRequest {
 	r := config.PublishRequest{
 		Key:     config.Key{Namespace: namespace, Group: d.Group, DataID: d.DataID},

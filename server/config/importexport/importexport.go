@@ -73,8 +73,8 @@ type Service struct {
 	limits  Limits
 }
 
-// New returns a service that works on configs. exists reports whether a namespace exists, so that it can be
-// the target of an import or clone. limits.MaxContent is always taken from configs.
+// New returns a service that works on configs. The callback `exists` reports whether a namespace exists and can
+// therefore be the target of an import or clone. limits.MaxContent is always taken from configs.
 func New(configs Configs, exists func(namespace string) bool, limits Limits) *Service {
 	limits.MaxContent = configs.MaxContent()
 	return &Service{configs: configs, exists: exists, limits: limits.withDefaults()}
@@ -113,7 +113,7 @@ type Failure struct {
 	Fault *fault.Error
 }
 
-// Reason is the reason why part of an archive was not imported.
+// Reason says why part of an archive was not imported.
 type Reason uint8
 
 // The reasons.

@@ -18,7 +18,7 @@ const (
 	metadataV2 = ".metadata.yml"
 )
 
-// MetadataFile is the name of the metadata file that exports have.
+// MetadataFile is the name of the metadata file in exported archives.
 const MetadataFile = metadataV2
 
 // Description has the name and the attributes of an exported configuration, without its content. Nacos
@@ -26,8 +26,8 @@ const MetadataFile = metadataV2
 type Description struct {
 	Name
 	config.Attributes
-	// given are the attributes that the metadata has for this configuration. If the type is missing there,
-	// Type is derived from the extension of the dataId.
+	// `given` is the set of attributes that the metadata specifies for this configuration. If it doesn't include
+	// the type, Type is derived from the extension of the dataId.
 	given config.Fields
 }
 
@@ -63,7 +63,7 @@ func (d *Description) Given() map[string]any {
 	return all
 }
 
-// The attributes with lines in .meta.yml. lineDataKey is an extension of Nacre that Nacos ignores.
+// The attributes that .meta.yml stores. lineDataKey is a Nacre extension that Nacos ignores.
 const (
 	lineApp     = "app"
 	lineDataKey = "encryptedDataKey"
@@ -121,8 +121,8 @@ func scanLines(data []byte, atEOF bool) (int, []byte, error) {
 	return 0, nil, nil
 }
 
-// maxWholeYAML is the maximum size of metadata that isn't a plain block list, because it must be parsed as
-// one document.
+// maxWholeYAML is the size limit for metadata that isn't a plain block list. Such metadata must be parsed as one
+// document.
 const maxWholeYAML = 1 << 20
 
 // ReadMetadata parses .metadata.yml: a YAML mapping whose list "metadata" has an item for each configuration.
@@ -269,7 +269,7 @@ func descriptionOf(n *yaml.Node, number int) (d Description, err error) {
 			d.DataID = value.Value
 		case key.Value == "group":
 			d.Group = value.Value
-		case f == nil: // unknown attribute, probably of a later version
+		case f == nil: // unknown attribute, probably from a newer server
 		case f.ID != config.FieldTags:
 			d.Give(f.ID, value.Value)
 		default:

@@ -22,7 +22,7 @@ var metadataKeys = func() []string {
 	return keys
 }()
 
-// appendMetadata appends the item of e in .metadata.yml. Nacos ignores unknown keys.
+// appendMetadata appends the .metadata.yml item for e to b. Nacos ignores unknown keys.
 func appendMetadata(b []byte, e *config.Entry) []byte {
 	indent := "- "
 	add := func(key, value string) {
@@ -48,7 +48,7 @@ func appendMetadata(b []byte, e *config.Entry) []byte {
 	return b
 }
 
-// appendLines appends the lines of e in .meta.yml. An application name that Nacos couldn't parse is omitted.
+// appendLines appends the .meta.yml lines for e to b. It omits an application name that Nacos couldn't parse.
 func appendLines(b []byte, e *config.Entry) []byte {
 	n := Name{e.Key.Group, e.Key.DataID}
 	if e.AppName != "" && !strings.ContainsAny(e.AppName, "=|\r\n") {
@@ -74,7 +74,7 @@ func scalar(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", "''") + "'"
 }
 
-// plain reports whether s can be written without quotes. In doubt, it returns false.
+// plain reports whether s can be written without quotes. When in doubt, it returns false.
 func plain(s string) bool {
 	if strings.TrimSpace(s) != s || strings.Contains(s, ": ") || strings.Contains(s, " #") || strings.HasSuffix(s, ":") {
 		return false

@@ -50,8 +50,8 @@ func IsSystemFile(p string) bool {
 	return false
 }
 
-// IsAppleDouble reports whether the file at path is an AppleDouble file, in which macOS stores the attributes
-// of another file. head is the start of its content.
+// IsAppleDouble reports whether the file at path p is an AppleDouble file, which macOS uses to store the attributes
+// of another file. `head` is the start of its content.
 func IsAppleDouble(p string, head []byte) bool {
 	return isHiddenByMac(p) && bytes.HasPrefix(head, []byte("\x00\x05\x16\x07"))
 }

@@ -7,13 +7,13 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// Layout maps file paths in a folder to configuration names and back. docs/import.md describes it for users.
-// The first folder of a path is the group, the rest is the dataId. In the dataId, '/' is written as ':', and
-// any other byte that isn't allowed in names as "::" and two hex digits. A name that can't result from a path
-// in this way (a:b:, x::y) becomes a path that consists of '=' and the unchanged name.
+// Layout maps file paths in a folder to configuration names and back. docs/import.md describes it for users. The
+// first folder of a path is the group, and the rest is the dataId. In the dataId, '/' is written as ':'. Any other
+// byte that isn't allowed in names is written as "::" and two hex digits. Some names, such as a:b: and x::y, can't
+// be produced this way. Their path is '=' followed by the unchanged name.
 //
-// Key and Path are inverse functions: two files never map to the same configuration, and two configurations
-// never to the same file.
+// Key and Path are inverse functions: two files never map to the same configuration, and two configurations never
+// map to the same file.
 type Layout struct {
 	// RootGroup is the group of files outside any folder. If it is empty, every group has a folder, as in the
 	// ZIP format of Nacos, and files outside a folder are invalid.
@@ -53,8 +53,8 @@ func (l Layout) Path(n Name) string {
 	return groupNames.path(n.Group) + "/" + dataIDNames.path(n.DataID)
 }
 
-// rooted reports whether a dataId of the root group is stored outside any folder, which is the case if its
-// path has only one part.
+// rooted reports whether a dataId of the root group is stored at the top level. That is the case if its path has
+// only one segment.
 func (l Layout) rooted(dataID string) bool {
 	return !strings.Contains(dataIDNames.path(dataID), "/")
 }
@@ -126,8 +126,8 @@ func plainByte(c byte) bool {
 
 const upperHex = "0123456789ABCDEF"
 
-// escape writes '/' as ':' and all other bytes that aren't allowed in names, including ':', as "::" and two
-// hex digits. This is unambiguous: clean paths have no empty parts, so one colon is a slash, two are an
+// escape writes '/' as ':'. It writes all other bytes that aren't allowed in names, including ':', as "::" and two
+// hex digits. This is unambiguous because clean paths have no empty segments: one colon is a slash, two start an
 // escaped byte, and three are a slash followed by an escaped byte.
 func escape(path string) string {
 	var b strings.Builder

@@ -32,8 +32,9 @@ const (
 
 const rootDN, rootPassword = "cn=root," + Base, "root"
 
-// Entries are the users and groups of a new server. anna is in shop, which is in developers, which is in staff, which is in
-// shop again. carl and dora are users as in Active Directory, and dora is disabled.
+// Entries are the users and groups of a new server. User anna is in the group shop. The groups form a cycle: shop
+// is in developers, developers in staff, and staff in shop. carl and dora are Active Directory-style users, and
+// dora is disabled.
 const Entries = `dn: dc=example,dc=com
 objectClass: dcObject
 objectClass: organization
@@ -151,8 +152,8 @@ objectclass ( 1.2.840.113556.1.5.8 NAME 'group' SUP top STRUCTURAL MUST ( cn $ g
 
 // Server is a running server.
 type Server struct {
-	// URL accepts connections without TLS and with StartTLS, SecureURL those with TLS. CAFile has the certificate that
-	// signs the server's.
+	// URL accepts plain and StartTLS connections. SecureURL accepts TLS connections. CAFile contains the CA
+	// certificate for the server's certificate.
 	URL, SecureURL, CAFile string
 
 	t       testing.TB
@@ -160,7 +161,7 @@ type Server struct {
 	process *exec.Cmd
 }
 
-// find returns the path of a program, which can be in a folder that isn't in PATH of normal users.
+// find returns the path of a program, even if its folder isn't in a normal user's PATH.
 func find(program string) string {
 	if path, err := exec.LookPath(program); err == nil {
 		return path

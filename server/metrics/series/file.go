@@ -16,9 +16,8 @@ import (
 	"github.com/nacre-server/nacre/server/clock"
 )
 
-// fileVersion is the version of the file format. A server ignores files with another version, so only
-// increase it for changes that older servers would misread. They ignore fields and metrics that they don't
-// know.
+// fileVersion is the version of the file format. A server ignores files with a different version, so only increase
+// it for changes that older servers would misread. Servers ignore unknown fields and metrics.
 const fileVersion = 1
 
 // maxFileBytes limits the decompressed size of a file. A day of 100 metrics takes about 3 MB.
@@ -37,8 +36,8 @@ type savedSeries struct {
 type savedSamples struct {
 	// EndMs is the time of the last values, in ms since 1970.
 	EndMs int64 `json:"endMs"`
-	// Values maps names of metrics to their values, oldest first. Missing values are null. For a day, they are
-	// the means of each minute, and Max has the maximums.
+	// Values maps metric names to their values, oldest first. Missing values are null. In the day's samples, Values
+	// has the mean of each minute and Max has the maximum.
 	Values map[string][]Value `json:"values"`
 	Max    map[string][]Value `json:"max,omitempty"`
 }
@@ -101,7 +100,7 @@ func (s *Series) Restore(path string) error {
 	if s.mean.held == 0 {
 		s.dayMs = 0
 	}
-	// Continue the minute that was cut off, so that the minutes of the day stay evenly spaced.
+	// Resume the minute that the restart interrupted, so that the per-minute samples stay evenly spaced.
 	if s.dayMs > 0 {
 		s.filled = int(min(max(s.lastMs-s.dayMs, 0)/step.Milliseconds(), int64(perMinute-1)))
 	}

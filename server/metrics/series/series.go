@@ -56,7 +56,7 @@ type Series struct {
 	mean   ring  // mean of each minute of the last day
 	most   ring  // maximum of each minute of the last day
 	minute []sum // samples of the current minute
-	filled int   // number of samples in minute
+	filled int   // number of samples in the current minute
 	lastMs int64 // time of the last sample
 	dayMs  int64 // end of the last complete minute
 
@@ -83,7 +83,7 @@ func newRing(sources, size int) ring {
 	return r
 }
 
-// add appends a column. value returns the value for row i.
+// add appends a column. The callback returns the value for row i.
 func (r *ring) add(value func(i int) float64) {
 	for i, row := range r.rows {
 		row[r.next] = float32(value(i))
@@ -92,7 +92,7 @@ func (r *ring) add(value func(i int) float64) {
 	r.held = min(r.held+1, r.size)
 }
 
-// last returns the newest values of a row, oldest first. most is the maximum number of values.
+// last returns the newest values of a row, oldest first. `most` limits how many are returned.
 func (r *ring) last(row, most int) []Value {
 	n := min(r.held, most)
 	out := make([]Value, n)
@@ -141,7 +141,7 @@ func (s *Series) sample() {
 	s.add(ms, now)
 }
 
-// add adds a sample of all metrics. If now is nil, the sample is empty.
+// add adds a sample of all metrics. If `now` is nil, the sample is empty.
 func (s *Series) add(ms int64, now []float64) {
 	at := func(i int) float64 {
 		if now == nil {

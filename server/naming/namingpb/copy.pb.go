@@ -79,7 +79,7 @@ func (Asked_What) EnumDescriptor() ([]byte, []int) {
 	return file_server_naming_namingpb_copy_proto_rawDescGZIP(), []int{4, 0}
 }
 
-// Copy is a client with its registered instances, a part of a large client, or the message that a client was
+// Copy is one of: a client with its registered instances, one part of a large client, or a notice that a client was
 // removed.
 type Copy struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -89,7 +89,7 @@ type Copy struct {
 	Revision      uint64                 `protobuf:"varint,4,opt,name=revision,proto3" json:"revision,omitempty"`
 	Gone          bool                   `protobuf:"varint,5,opt,name=gone,proto3" json:"gone,omitempty"`
 	Why           string                 `protobuf:"bytes,6,opt,name=why,proto3" json:"why,omitempty"`    // why the client was removed
-	Part          uint32                 `protobuf:"varint,7,opt,name=part,proto3" json:"part,omitempty"` // from 0; the client is complete when all parts of one revision have arrived
+	Part          uint32                 `protobuf:"varint,7,opt,name=part,proto3" json:"part,omitempty"` // 0-based; complete once all parts of a revision arrive
 	Parts         uint32                 `protobuf:"varint,8,opt,name=parts,proto3" json:"parts,omitempty"`
 	Who           *Who                   `protobuf:"bytes,9,opt,name=who,proto3" json:"who,omitempty"`                                        // in each part
 	Publications  []*Publication         `protobuf:"bytes,10,rep,name=publications,proto3" json:"publications,omitempty"`                     // a service may be in several parts
@@ -434,8 +434,8 @@ type Asked struct {
 	What  Asked_What             `protobuf:"varint,1,opt,name=what,proto3,enum=nacre.naming.Asked_What" json:"what,omitempty"`
 	Actor *Actor                 `protobuf:"bytes,2,opt,name=actor,proto3" json:"actor,omitempty"`
 	Key   *Key                   `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
-	// Complete for REGISTER and FULL_BEAT. Otherwise it has address and port, for DEREGISTER_MOVED also
-	// the cluster.
+	// For REGISTER and FULL_BEAT, this is the whole instance. Other requests set only the address and port, and
+	// DEREGISTER_MOVED also sets the cluster.
 	Instance      *Instance `protobuf:"bytes,4,opt,name=instance,proto3" json:"instance,omitempty"`
 	Only          bool      `protobuf:"varint,5,opt,name=only,proto3" json:"only,omitempty"`    // the receiving node must not forward the request
 	Client        []*Copy   `protobuf:"bytes,6,rep,name=client,proto3" json:"client,omitempty"` // the client's state on the calling node, if the request changed it there

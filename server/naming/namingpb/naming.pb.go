@@ -243,7 +243,7 @@ func (x *Pair) GetValue() string {
 	return ""
 }
 
-// Of identifies an instance within its service.
+// Of is the identity of an instance within its service.
 type Of struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ip            string                 `protobuf:"bytes,1,opt,name=ip,proto3" json:"ip,omitempty"`
@@ -1041,7 +1041,7 @@ type Override struct {
 	Enabled         *bool                  `protobuf:"varint,3,opt,name=enabled,proto3,oneof" json:"enabled,omitempty"`
 	Weight          *float64               `protobuf:"fixed64,4,opt,name=weight,proto3,oneof" json:"weight,omitempty"`
 	Metadata        []*Pair                `protobuf:"bytes,5,rep,name=metadata,proto3" json:"metadata,omitempty"`                                       // merged over the metadata of the override
-	ReplaceMetadata bool                   `protobuf:"varint,6,opt,name=replace_metadata,json=replaceMetadata,proto3" json:"replace_metadata,omitempty"` // metadata replaces the metadata of the override
+	ReplaceMetadata bool                   `protobuf:"varint,6,opt,name=replace_metadata,json=replaceMetadata,proto3" json:"replace_metadata,omitempty"` // replace the override's metadata instead of merging
 	DropKeys        []string               `protobuf:"bytes,7,rep,name=drop_keys,json=dropKeys,proto3" json:"drop_keys,omitempty"`                       // removed from the metadata of the override
 	Clear           bool                   `protobuf:"varint,8,opt,name=clear,proto3" json:"clear,omitempty"`                                            // removes the override; other settings are ignored
 	Actor           *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
@@ -1260,8 +1260,8 @@ func (x *Drain) GetOfflineMs() int64 {
 	return 0
 }
 
-// Sweep removes overrides whose instance has been missing for too long. An override that was not last changed
-// at at_ms is kept.
+// Sweep removes overrides whose instance has been missing for too long. An override is only removed if its last
+// change time still equals at_ms.
 type Sweep struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ones          []*Sweep_One           `protobuf:"bytes,1,rep,name=ones,proto3" json:"ones,omitempty"`

@@ -19,8 +19,8 @@ import (
 
 const (
 	fileName = "naming.time"
-	// lead is how far the stored time is kept ahead of the latest time that clients have seen, so that writes are
-	// rare.
+	// lead is how far ahead the stored time is kept, relative to the latest time that clients have seen. This makes
+	// writes rare.
 	lead     = time.Minute
 	interval = time.Second
 )

@@ -32,7 +32,7 @@ type Values struct {
 	DefaultInstanceEphemeral           bool
 	// OverriddenServerStatus is the status that the server reports, "" for its real one.
 	OverriddenServerStatus string
-	// Limited are the blocked URL prefixes, the longest first.
+	// Limited lists the blocked URL prefixes, longest first.
 	Limited []Limited
 	// Texts are the values of all switches as text, including those that have the default value.
 	Texts map[string]string

@@ -32,7 +32,8 @@ const dingTalkKeyword = "Nacre"
 // words returns the title followed by the lines, separated by line breaks.
 func (t *Text) words() string { return strings.Join(append([]string{t.Title}, t.Lines...), "\n") }
 
-// withLink appends a link to a text. It cuts the text, but not the link, so that both have at most size bytes.
+// withLink appends a link to a text. It truncates the text, never the link, so that the result has at most `size`
+// bytes.
 func withLink(text, link string, size int) string {
 	if link == "" {
 		return cut(text, size)
@@ -90,7 +91,7 @@ func sign(key, text string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// DingTalkSign returns the parameters timestamp and sign of a request to DingTalk.
+// DingTalkSign returns the `timestamp` and `sign` parameters for a request to DingTalk.
 func DingTalkSign(key string, now time.Time) (timestamp, signature string) {
 	timestamp = strconv.FormatInt(now.UnixMilli(), 10)
 	return timestamp, sign(key, timestamp+"\n"+key)
@@ -127,8 +128,8 @@ func slack(t Text) object {
 	return object{"text": slackEscape.Replace(t.Title), "mrkdwn": false, "blocks": blocks, "unfurl_links": false}
 }
 
-// teams returns an Adaptive Card for a workflow "Post to a channel when a webhook request is received". Text runs don't
-// support Markdown, unlike text blocks.
+// teams returns an Adaptive Card for the Teams workflow "Post to a channel when a webhook request is received".
+// TextRun elements, unlike TextBlock elements, don't interpret Markdown.
 func teams(t Text) object {
 	run := func(text, size, weight string) object {
 		return object{"type": "RichTextBlock", "inlines": []object{{"type": "TextRun", "text": text, "size": size, "weight": weight}}}

@@ -18,7 +18,7 @@ import (
 type Text struct {
 	Title string
 	Lines []string
-	// Link is the URL of a page about it, "" for none. LinkText is the text of the link.
+	// Link is the URL of a page about the notification, "" for none. LinkText is the text of the link.
 	Link, LinkText string
 }
 
@@ -64,7 +64,7 @@ func Line(s string, size int) string { return cut(oneLine(s), size) }
 type language struct {
 	titles  map[string][2]string // by type and phase; the plural form takes the number of items
 	actions map[string]string
-	// byUser, inNamespace, quoted, since and until are format strings with one argument.
+	// `byUser`, `inNamespace`, `quoted`, `since` and `until` are format strings with one argument.
 	byUser, inNamespace, quoted, since, until string
 	afterTitle                                string // takes a duration
 	test                                      string // takes a user name
@@ -109,7 +109,7 @@ var words = map[string]*language{
 	},
 }
 
-// title returns the title of a message, with the namespace if all of its items have the same.
+// title returns the title of a message. It includes the namespace if all items share one.
 func (w *language) title(m *notify.Message) string {
 	forms := w.titles[string(m.Type)+m.Phase]
 	title := forms[0]

@@ -26,7 +26,7 @@ type EventData struct {
 	Title string `json:"title"`
 	URL   string `json:"url,omitempty"`
 	Total int    `json:"total"`
-	// Items has at most notify.MaxItems of the Total items.
+	// Items lists at most notify.MaxItems items; Total counts all of them.
 	Items   []notify.Item `json:"items"`
 	AfterMs int64         `json:"afterMs,omitempty"`
 }
@@ -40,8 +40,8 @@ func Webhook(m *notify.Message, t Text) ([]byte, error) {
 	return json.Marshal(Event{m.Type, time.UnixMilli(m.AtMs).UTC(), EventData{m.Phase, t.Title, t.Link, m.Total, items, m.AfterMs}})
 }
 
-// Sign returns the headers webhook-timestamp and webhook-signature for a request with the header webhook-id, as defined
-// by Standard Webhooks. key must have passed notify.KeyBytes.
+// Sign returns the webhook-timestamp and webhook-signature headers, as defined by Standard Webhooks. id is the
+// request's webhook-id header. key must be valid according to notify.KeyBytes.
 func Sign(key, id string, now time.Time, body []byte) (timestamp, signature string) {
 	secret, _ := notify.KeyBytes(key)
 	timestamp = strconv.FormatInt(now.Unix(), 10)

@@ -253,7 +253,7 @@ func (x *Remove) GetActor() *Actor {
 type Record struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Rows  []*Row                 `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
-	// If set, the progress must have this version. Otherwise, another node has become the leader.
+	// If set, the stored progress must have this version. A mismatch means that another node has become the leader.
 	IfVersion     uint64 `protobuf:"varint,2,opt,name=if_version,json=ifVersion,proto3" json:"if_version,omitempty"`
 	CheckVersion  bool   `protobuf:"varint,3,opt,name=check_version,json=checkVersion,proto3" json:"check_version,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -20,8 +20,9 @@ import (
 // maxAnswer is how much of a response is read.
 const maxAnswer = 16 << 10
 
-// newClient returns a client that connects through c.Dial only. It uses no proxy, because the proxy would connect to
-// addresses that c.Dial refuses, and follows no redirects, because these would receive the message's signature.
+// newClient returns a client that connects only through c.Dial. It uses no proxy, because a proxy could reach
+// addresses that c.Dial refuses. It follows no redirects, because the redirect target would receive the message's
+// signature.
 func newClient(c *Config) *http.Client {
 	return &http.Client{
 		Transport:     &http.Transport{DialContext: c.Dial, TLSClientConfig: &tls.Config{RootCAs: c.Roots}, ForceAttemptHTTP2: true, MaxResponseHeaderBytes: 64 << 10},

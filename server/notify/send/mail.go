@@ -18,7 +18,7 @@ import (
 type MailConfig struct {
 	// Addr is the server's address, host:port. Without it, mail can't be sent.
 	Addr string
-	// TLS is starttls, on for servers that expect TLS from the start, or off.
+	// TLS is "starttls", "on" (implicit TLS) or "off".
 	TLS                string
 	Username, Password string
 	From               string
@@ -30,8 +30,8 @@ var errNoServer = &finalError{fault.New(fault.Invalid, "no SMTP server is config
 // partialError is the error for mail that the server refused for some recipients and accepted for others.
 type partialError struct{ error }
 
-// mail sends a message by mail, with the same Message-ID in all attempts. If the server rejects a recipient, mail
-// sends to each recipient separately, and returns a partialError if only some of them were accepted.
+// mail sends a message by email, with the same Message-ID in all attempts. If the server rejects a recipient, the
+// message is sent to each recipient separately. It returns a partialError if only some recipients were accepted.
 func (s *Sender) mail(ctx context.Context, t *notify.Target, d *notify.Delivery, text format.Text) (code int, err error) {
 	if s.cfg.Mail.Addr == "" {
 		return 0, errNoServer

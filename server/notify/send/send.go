@@ -49,7 +49,7 @@ const (
 	// maxAttempts and maxDelay limit the retries. With the default delay, the last attempt is after about 85 minutes.
 	maxAttempts = 11
 	maxDelay    = time.Hour
-	// recordDelay is the delay before the result of a delivery is stored again after a failure.
+	// recordDelay is the retry delay when storing the result of a delivery fails.
 	recordDelay = time.Second
 )
 

@@ -41,7 +41,7 @@ type receiver struct {
 	got []request
 }
 
-// receive starts a receiver. answer gets the number of the request, from 1.
+// receive starts a receiver. The `answer` callback gets the request's number, starting at 1.
 func receive(t *testing.T, answer func(n int, w http.ResponseWriter, r *http.Request)) *receiver {
 	v := &receiver{}
 	v.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

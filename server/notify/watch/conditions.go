@@ -14,8 +14,8 @@ const (
 	// minChecks is how many consecutive checks must see a condition begin or end before a message is sent. Shorter
 	// blips are ignored.
 	minChecks = 2
-	// maxChecks is the maximum number of checks that a change is delayed, so that similar changes of other
-	// instances, clients or nodes can be sent in the same message.
+	// maxChecks is how many checks a change may be held back, so that it can be sent in one message with similar
+	// changes of other instances, clients or nodes.
 	maxChecks = 6
 	// warmUp is how many checks a new leader runs before it treats missing conditions as ended. Until then, it may
 	// not know all instances and clients.
@@ -26,7 +26,7 @@ const (
 type conditions struct {
 	checked time.Time
 	checks  int
-	// seen counts the consecutive checks that saw a condition begin or end, by phase and condition key.
+	// `seen` counts, by phase and condition key, how many consecutive checks saw a condition begin or end.
 	seen map[string]int
 }
 

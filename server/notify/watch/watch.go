@@ -1,7 +1,8 @@
 // Package watch turns events and conditions into notifications. Only the leader runs it.
 //
-// Events that happen together become one message for each target, and so do conditions that begin or end together.
-// Each step stores the messages together with the progress, so that a new leader neither repeats nor skips any.
+// Events that happen together are combined into one message per target. The same applies to conditions that begin
+// or end together. Each step stores the messages along with the progress, so that a new leader neither repeats nor
+// skips any.
 package watch
 
 import (
@@ -43,8 +44,8 @@ type Config struct {
 	Interval time.Duration
 }
 
-// Wanted has the types of conditions that targets select, with the thresholds of ClientStale conditions in ms. Other
-// types have the threshold 0.
+// Wanted maps the condition types that targets select to their thresholds in ms. Only ClientStale uses thresholds;
+// for other types, the threshold is 0.
 type Wanted map[notify.Type][]int64
 
 // Found has the current conditions.
@@ -58,7 +59,7 @@ type Found struct {
 const (
 	// maxDelay is how long events are collected at most, in multiples of Config.Pause.
 	maxDelay = 10
-	// maxEvents is the number of collected events at which they are sent without further delay.
+	// maxEvents is the batch limit: once this many events are collected, they are sent immediately.
 	maxEvents = 5000
 	// maxSeen is the length of Progress.Seen.
 	maxSeen = 200
@@ -80,7 +81,7 @@ type Watcher struct {
 	targets  []*notify.Target
 
 	events      []event
-	first, last time.Time // when the first and the last of events were read
+	first, last time.Time // when the first and last collected events were read
 
 	conditions
 }
@@ -298,7 +299,7 @@ func (w *Watcher) queue(u *notify.Update, t *notify.Target, m notify.Message) {
 	u.Dropped = append(u.Dropped, finished[:max(len(finished)-notify.MaxFinished, 0)]...)
 }
 
-// store stores an update with the progress, unless it is empty.
+// store writes an update together with the progress. It does nothing if the update is empty.
 func (w *Watcher) store(ctx context.Context, u *notify.Update) error {
 	if len(u.Deliveries)+len(u.Began)+len(u.Ended) == 0 {
 		return nil

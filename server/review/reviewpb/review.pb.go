@@ -176,7 +176,7 @@ type Open struct {
 	ContentKey    string                 `protobuf:"bytes,5,opt,name=content_key,json=contentKey,proto3" json:"content_key,omitempty"` // name of the key with which content is encrypted, empty for none
 	PublishMs     int64                  `protobuf:"varint,6,opt,name=publish_ms,json=publishMs,proto3" json:"publish_ms,omitempty"`   // when to publish, 0 for no fixed time
 	Direct        bool                   `protobuf:"varint,7,opt,name=direct,proto3" json:"direct,omitempty"`                          // scheduled by a user who needs no approval
-	Emergency     bool                   `protobuf:"varint,8,opt,name=emergency,proto3" json:"emergency,omitempty"`                    // direct, although the namespace requires an approval
+	Emergency     bool                   `protobuf:"varint,8,opt,name=emergency,proto3" json:"emergency,omitempty"`                    // `direct` in a namespace that requires approval
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -522,11 +522,11 @@ func (x *Sweep) GetAtMs() int64 {
 	return 0
 }
 
-// Seal replaces the contents of a request, which were stored in clear, by the same ones, encrypted.
+// Seal replaces the plaintext contents of a request with their encrypted form.
 type Seal struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	IfDigest      string                 `protobuf:"bytes,2,opt,name=if_digest,json=ifDigest,proto3" json:"if_digest,omitempty"` // of the contents in clear; without them, the command has no effect
+	IfDigest      string                 `protobuf:"bytes,2,opt,name=if_digest,json=ifDigest,proto3" json:"if_digest,omitempty"` // digest of the plaintext; no effect if it doesn't match
 	Content       []byte                 `protobuf:"bytes,3,opt,name=content,proto3" json:"content,omitempty"`
 	ContentKey    string                 `protobuf:"bytes,4,opt,name=content_key,json=contentKey,proto3" json:"content_key,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -591,7 +591,7 @@ func (x *Seal) GetContentKey() string {
 	return ""
 }
 
-// Reserve lets the numbers of new requests begin after last, because imported history refers to earlier ones.
+// Reserve makes new request numbers start above `last`, because imported history refers to the earlier numbers.
 type Reserve struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Last          uint64                 `protobuf:"varint,1,opt,name=last,proto3" json:"last,omitempty"`

@@ -188,7 +188,7 @@ func (x *Create) GetRoot() *Root {
 	return nil
 }
 
-// Rotate replaces all root keys by the same ones, encrypted with another master key.
+// Rotate re-encrypts all root keys with another master key.
 type Rotate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Roots         []*Root                `protobuf:"bytes,1,rep,name=roots,proto3" json:"roots,omitempty"`
@@ -241,7 +241,7 @@ func (x *Rotate) GetActor() *Actor {
 	return nil
 }
 
-// Progress records up to which row the history was encrypted with a root key.
+// Progress records the last history row that was encrypted with a root key.
 type Progress struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`

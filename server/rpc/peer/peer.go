@@ -32,9 +32,8 @@ const NotSent fault.Code = "notSent"
 // DefaultMaxMessage is the default of Config.MaxMessage.
 const DefaultMaxMessage = 64 << 20
 
-// Handler handles a call from another node. from is the id of that node. The handler must not retain body.
-// If it returns an error that isn't a fault.Error, this node logs the error and the caller receives
-// "internal error".
+// Handler handles a call from another node. `from` is the id of that node. The handler must not retain body. If it
+// returns an error that isn't a fault.Error, this node logs the error and the caller receives "internal error".
 type Handler func(ctx context.Context, from string, body []byte) ([]byte, error)
 
 // Config holds the dependencies and settings of a Server. Link and AddressOf are required.
@@ -168,9 +167,9 @@ func (s *Server) Serve(ln *link.Listener) error {
 	return err
 }
 
-// Call sends a request to the node with the id to. It returns an Unavailable fault if that node is
-// unreachable or doesn't respond before ctx ends. If the node definitely didn't receive the request, the
-// fault has the code NotSent. Faults of the remote handler are returned unchanged.
+// Call sends a request to the node whose id is `to`. It returns an Unavailable fault if that node is unreachable or
+// doesn't respond before ctx ends. If the node definitely didn't receive the request, the fault has the code
+// NotSent. Faults of the remote handler are returned unchanged.
 func (s *Server) Call(ctx context.Context, to, method string, body []byte) ([]byte, error) {
 	c, err := s.connection(to)
 	if err != nil {

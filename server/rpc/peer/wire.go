@@ -44,7 +44,8 @@ func (caller) GetCommonAuthInfo() credentials.CommonAuthInfo {
 	return credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity}
 }
 
-// serverCredentials performs no handshake. It tells gRPC which node package link has authenticated.
+// serverCredentials performs no handshake. It passes gRPC the identity of the node, which package link has already
+// authenticated.
 type serverCredentials struct {
 	credentials.TransportCredentials
 }

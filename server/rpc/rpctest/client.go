@@ -220,10 +220,10 @@ type Client struct {
 type stream struct {
 	grpc.ClientStream
 	ended chan struct{}
-	err   error // why the stream ended; valid after ended is closed
+	err   error // why the stream ended; valid once `ended` is closed
 }
 
-// noStream is the ended stream that last returns if the client never opened one.
+// noStream is a stream that has already ended. Client.last returns it if the client never opened a stream.
 var noStream = func() *stream {
 	s := &stream{ended: make(chan struct{}), err: errors.New("the client has no stream")}
 	close(s.ended)

@@ -82,7 +82,7 @@ type Rule struct {
 	Group         string                 `protobuf:"bytes,4,opt,name=group,proto3" json:"group,omitempty"`                 // pattern
 	DataId        string                 `protobuf:"bytes,5,opt,name=data_id,json=dataId,proto3" json:"data_id,omitempty"` // pattern
 	Schema        string                 `protobuf:"bytes,6,opt,name=schema,proto3" json:"schema,omitempty"`
-	OwnSchema     bool                   `protobuf:"varint,7,opt,name=own_schema,json=ownSchema,proto3" json:"own_schema,omitempty"` // use the attribute schema of each configuration instead
+	OwnSchema     bool                   `protobuf:"varint,7,opt,name=own_schema,json=ownSchema,proto3" json:"own_schema,omitempty"` // use each configuration's schema attribute instead
 	Enforced      bool                   `protobuf:"varint,8,opt,name=enforced,proto3" json:"enforced,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

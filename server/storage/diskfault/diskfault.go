@@ -52,7 +52,7 @@ type Disk struct {
 
 	mu     sync.Mutex
 	counts [Sync + 1]int
-	fails  [Sync + 1]int // by operation, the number of the first call that fails; 0 means that none fails
+	fails  [Sync + 1]int // per operation: first call to fail, 0 for none
 	full   bool          // writes fail because the disk is full
 	undo   []undo        // unsynced writes, oldest first
 }
@@ -73,7 +73,7 @@ var (
 	disks = make(map[string]*Disk) // by folder
 )
 
-// New monitors the files in dir until the returned function closeDisk is called.
+// New monitors the files in dir until closeDisk is called.
 func New(dir string) (d *Disk, closeDisk func(), err error) {
 	register.Do(func() {
 		// SQLite keeps the name, so it is not freed.

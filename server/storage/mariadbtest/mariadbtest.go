@@ -184,9 +184,9 @@ func install(dir string, options ...string) (*Server, error) {
 	return s, os.WriteFile(s.path("init.sql"), []byte(init), 0o644)
 }
 
-// Install creates a server in the empty folder dir, for programs that are not tests. command creates the
-// daemon's command, which may run it in another network namespace. The daemon listens on the address listen,
-// and this process reaches it at host. Call Start to run it and Stop to end it.
+// Install creates a server in the empty folder dir, for use outside tests. `command` builds the daemon's command,
+// for example to run it in another network namespace. The daemon listens on `listen`, and this process connects to
+// it at `host`. Call Start to run it and Stop to end it.
 func Install(dir, listen, host string, port int, command func(name string, args ...string) *exec.Cmd) (*Server, error) {
 	s, err := install(dir)
 	if err != nil {
@@ -196,7 +196,7 @@ func Install(dir, listen, host string, port int, command func(name string, args 
 	return s, nil
 }
 
-// runAs returns the option without which the daemon refuses to run as root.
+// runAs returns the option that the daemon needs to run as root.
 func runAs() []string {
 	if os.Getuid() == 0 {
 		return []string{"--user=root"}

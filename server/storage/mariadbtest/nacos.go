@@ -10,8 +10,8 @@ const (
 	tableOptions = " ENGINE=InnoDB DEFAULT CHARSET=utf8 COLLATE=utf8_bin"
 )
 
-// NacosTables returns the statements that create the tables of Nacos 1.4, 2.1, 2.5 or 3.1, without those for roles and
-// permissions. Encrypted configurations came with 2.1, and canary releases in a table of their own with 2.5.
+// NacosTables returns the statements that create the tables of Nacos 1.4, 2.1, 2.5 or 3.1, except for the role and
+// permission tables. Nacos 2.1 added encrypted configurations, and 2.5 added a dedicated table for canary releases.
 func NacosTables(version string) []string {
 	group, configKey, historyKey, historyMore := "128", "", "", ""
 	switch version {

@@ -88,8 +88,8 @@ func (m *DB) trim(t *transaction) error {
 	} else {
 		m.sinceTrim, m.trimmed = 0, now
 	}
-	// Keep the newest expired entry. After a quiet hour, it describes the current revision, and all nodes
-	// need it to verify that the database is still the same.
+	// Keep the newest expired entry. After an hour without writes, it is the entry for the current revision, which
+	// all nodes need to verify that the database hasn't been replaced.
 	var last uint64
 	err := t.tx.Raw("SELECT revision FROM nacre_change WHERE changed_at < UNIX_TIMESTAMP() - ? ORDER BY changed_at DESC, revision DESC LIMIT 1",
 		int64(changesKept/time.Second)).Scan(&last).Error
@@ -131,9 +131,9 @@ type Part struct {
 	Last bool
 }
 
-// Tail returns the changes after a position, in whole groups, until there are max rows or about 16 MiB. It
-// returns ErrTrimmed if the log no longer has these changes, or no longer has the change named by
-// after.Change. It also returns the faults of Place.
+// Tail returns the changes after a position. It reads whole groups until it has `max` rows or about 16 MiB. It
+// returns ErrTrimmed if the log no longer has these changes, or the change identified by after.Change. It can also
+// return the same faults as Place.
 func (m *DB) Tail(ctx context.Context, after Place, max int) (part Part, err error) {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.ReadTimeout)
 	defer cancel()
@@ -187,7 +187,7 @@ func (t *transaction) tail(after Place, max int) (Part, error) {
 	return part, nil
 }
 
-// knows reports whether the log still has the change that p names. It returns true if p names none.
+// knows reports whether the log still contains the change at p. It returns true if p.Change is empty.
 func (t *transaction) knows(p Place) (bool, error) {
 	if p.Change == "" {
 		return true, nil
@@ -197,8 +197,8 @@ func (t *transaction) knows(p Place) (bool, error) {
 	return n > 0, err
 }
 
-// keysAfter returns the keys of rows that changed after a position, and the position up to which it read. It
-// reads whole groups until it has at least max keys.
+// keysAfter returns the keys of rows that changed after a position, and the last position read. It reads whole
+// groups until it has at least `max` keys.
 func (t *transaction) keysAfter(after Place, max int) (keys []storage.LogKey, at Place, err error) {
 	at = after
 	for at.Revision < t.counted && len(keys) < max {
@@ -258,7 +258,7 @@ func lastOfEach(keys []storage.LogKey) []storage.LogKey {
 
 // present returns the current state of the rows with these keys.
 func (t *transaction) present(keys []storage.LogKey) ([]journal.Change, error) {
-	of := make([]logged, len(keys)) // the tables of keys
+	of := make([]logged, len(keys)) // the table that each key belongs to
 	err := t.hold(func() error {
 		for i, k := range keys {
 			for _, p := range t.parts {

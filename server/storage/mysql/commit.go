@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// maxAttempts limits the retries of a transaction. After a conflict with another transaction, retries
-	// continue until the deadline.
+	// maxAttempts limits the retries of a transaction. It doesn't apply to conflicts with other transactions, which
+	// are retried until the deadline.
 	maxAttempts  = 6
 	firstBackoff = 5 * time.Millisecond
 	maxBackoff   = 200 * time.Millisecond
@@ -26,11 +26,10 @@ const (
 	rollbackTime = time.Second
 )
 
-// Commit implements journal.Committer: it executes the group and writes its changes in one transaction. A
-// transaction that the database rolled back, because of a deadlock or a lost connection, is retried within
-// the write timeout. A command with values that the tables can't store is refused in its own outcome, and the
-// others are committed. If the transaction fails, Commit returns an Unavailable fault, whose text says
-// whether the group may have taken effect.
+// Commit implements journal.Committer: it executes the group and writes its changes in one transaction. After a
+// deadlock or a lost connection, the rolled-back transaction is retried until the write timeout. If the tables
+// can't store a command's values, only that command fails, and the others are committed. If the transaction fails,
+// Commit returns an Unavailable fault, whose text says whether the group may have taken effect.
 func (m *DB) Commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.WriteTimeout)
 	defer cancel()
@@ -208,8 +207,8 @@ type transaction struct {
 	// attempt identifies this attempt in the change log.
 	attempt []byte
 
-	// counted is the database's revision before this transaction, and countedBy identifies the attempt that
-	// committed it. revision is the revision of this group.
+	// `counted` is the database's revision before this transaction, and `countedBy` identifies the attempt that
+	// committed it. `revision` is the revision of this group.
 	counted   uint64
 	countedBy string
 	revision  uint64

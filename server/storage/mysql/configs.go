@@ -72,7 +72,7 @@ func (p *configPart) logged() []logged {
 	return []logged{wholeKeys[config.Entry]{&p.formal, p}, wholeKeys[config.Gray]{&p.grays, p}, &p.quotas[0], &p.quotas[1]}
 }
 
-// wholeKeys is a table that loads all rows of a configuration together.
+// wholeKeys wraps a table so that all rows of a configuration are loaded together.
 type wholeKeys[T any] struct {
 	*table[T]
 	of *configPart
@@ -113,11 +113,12 @@ func byIndex(a, b config.Key) int {
 	return cmp.Or(cmp.Compare(a.DataID, b.DataID), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Namespace, b.Namespace))
 }
 
-// whereKeys restricts tx to rows of the keys, in a form for which both MySQL and MariaDB use the index.
+// whereKeys restricts tx to rows with these keys. The condition is written so that both MySQL and MariaDB use the
+// index.
 func whereKeys(tx *gorm.DB, keys []config.Key) *gorm.DB {
 	type place struct{ namespace, group string }
 	ids := map[place][]string{}
-	var places []place // in the order of keys, so that the same group always gives the same statement
+	var places []place // in key order, to keep the statement deterministic
 	for _, k := range keys {
 		p := place{k.Namespace, k.Group}
 		if ids[p] == nil {
@@ -193,7 +194,7 @@ func (p *configPart) loadUsage(tenants, groups []string) error {
 	}
 	ofNamespace := func(name string, n int64) { p.SetUsage(name, "", n) }
 	ofGroup := func(name string, n int64) { p.SetUsage("", name, n) }
-	// The state has counted the loaded rows, which are only some of all rows. Reset these counts.
+	// The state has counted only the loaded rows, not the whole table. Reset these counts.
 	for _, ns := range tenants {
 		ofNamespace(ns, 0)
 	}

@@ -12,10 +12,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// configWriter collects the changes of configurations and writes them in bulk. If a row changes several
-// times, only its last state is written. If a row is created and then deleted in the same group, it is
-// inserted before it is deleted, because history, outcome and the next row with that key need the id that the
-// database assigns.
+// configWriter collects configuration changes and writes them in bulk. If a row changes several times, only its
+// last state is written. A row that is created and deleted in the same group is still inserted first, because its
+// database-assigned id is needed for the history, the outcome and the next row with that key.
 type configWriter struct {
 	entries    map[config.Key]*slot[config.Entry]
 	variants   map[grayKey]*slot[config.Gray]
@@ -136,7 +135,7 @@ func (p *configPart) addGray(c config.GrayChange) error {
 	return nil
 }
 
-// expect sets id to the row's id, now or, if the row is not inserted yet, after the insert.
+// expect sets *id to the row's id. If the row is not inserted yet, this is deferred until after the insert.
 func (s *rowSlot) expect(id *int64) {
 	if len(s.rows) == 0 {
 		*id = 0
@@ -159,8 +158,8 @@ func (s *rowSlot) inserted(r rowRef) {
 	s.ids = nil
 }
 
-// addHistory collects a history row. Unless whole is set, the row belongs to the change that was added just
-// before, and gets its configuration id from there.
+// addHistory collects a history row. Unless `whole` is set, the row belongs to the most recently added change and
+// takes its configuration id from that change.
 func (p *configPart) addHistory(h *config.History, whole bool) {
 	h.CreatedMs, h.ModifiedMs = seconds(h.CreatedMs), seconds(h.ModifiedMs)
 	p.steps = append(p.steps, storage.HistoryStep{Row: h})
@@ -253,9 +252,9 @@ func (t *transaction) tenantOf(namespace string) string {
 	return namespace
 }
 
-// copyRow sets id, tenant_id and src_user for an update of row i of a key. A key can have two rows (see
-// storage.TenantOld), and the update gives both the same time. If new rows get the tenant_id of Nacos 3, copyRow
-// marks the second row as a copy, so that the first row stays the preferred one.
+// copyRow sets id, tenant_id and src_user for an update of a key's i-th row. A key can have two rows (see
+// storage.TenantOld), and an update gives both the same timestamp. If new rows use the Nacos 3 tenant_id, copyRow
+// marks the second row as a copy, so that the first row is still preferred.
 func (p *configPart) copyRow(i int, ref rowRef, id *int64, tenant, user *string) {
 	*id, *tenant = ref.id, ref.tenant
 	if i > 0 && p.t.tenant == storage.TenantNew {

@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// CodeOtherDatabase is the fault code for a DSN that now leads to another database than the one opened, or to
-// an older state of it. The node then writes nothing there and ignores its content.
+// CodeOtherDatabase is the fault code for a database that was replaced or rolled back since the node opened it. The
+// node then neither writes to it nor uses its content.
 const CodeOtherDatabase fault.Code = "otherDatabase"
 
 // Place is a position in the sequence of a database's changes.
@@ -26,7 +26,7 @@ type Place struct {
 	Change string
 }
 
-// Reaches reports whether a node at position p has the change at position q.
+// Reaches reports whether a node at position p has applied the change at position q.
 func (p Place) Reaches(q Place) bool {
 	return p.Revision > q.Revision || p.Revision == q.Revision && (p.Change == q.Change || p.Change == "" || q.Change == "")
 }
@@ -42,9 +42,9 @@ type counter struct {
 	Instances, Services, Overrides int64
 }
 
-// readCounter reads the counter. If lock is true, it also locks the row, which blocks all other writers. It
-// returns a fault if the database is not the one opened, or if its revision is lower than seen. Pass the
-// value that m.seen had before the transaction began.
+// readCounter reads the counter. If `lock` is true, it also locks the row, which blocks all other writers. It
+// returns a fault if the database was replaced, or if its revision is lower than `seen`. For `seen`, pass the value
+// of m.seen from before the transaction began.
 func (m *DB) readCounter(tx *gorm.DB, seen uint64, lock bool) (c counter, err error) {
 	query := "SELECT r.revision, c.attempt, r.default_tenant, r.database_id, r.instances, r.services, r.overrides FROM nacre_revision r " +
 		"LEFT JOIN nacre_change c ON c.revision = r.revision AND c.part = 0 WHERE r.id = 1"
@@ -76,14 +76,14 @@ func (m *DB) otherDatabase(what string) error {
 		"Restore the right database, or restart this node to serve the current one (if its id differs, with an empty data folder)", m.name, what).WithCode(CodeOtherDatabase)
 }
 
-// saw records a committed revision in m.seen. If the database later has a lower revision, it is another
-// database or an older state.
+// saw records a committed revision in m.seen. If the database later reports a lower revision, it was replaced or
+// rolled back.
 func (m *DB) saw(revision uint64) {
 	for has := m.seen.Load(); has < revision && !m.seen.CompareAndSwap(has, revision); has = m.seen.Load() {
 	}
 }
 
-// transaction returns a transaction that starts at the revision in c. reads makes it read-only.
+// transaction returns a transaction that starts at the revision in c. It is read-only if `reads` is true.
 func (c *counter) transaction(tx *gorm.DB, batchBytes int, reads bool) *transaction {
 	t := &transaction{
 		tx: tx, batchBytes: batchBytes, reads: reads, attempt: newAttempt(), counted: c.Revision, countedBy: c.Attempt, tenant: storage.TenantNew,

@@ -74,14 +74,14 @@ func (o Options) withDefaults() Options {
 // DB is a MySQL or MariaDB database that several nodes, and other programs that use Nacos' tables, may share.
 // It is safe for concurrent use.
 type DB struct {
-	// name identifies the database in messages, without the password. database is its name on the server. id
+	// `name` identifies the database in messages, without the password. `database` is its name on the server. `id`
 	// is the random id that Nacre assigned to it.
 	name, database, id string
 	tokenKey           []byte
 	opts               Options
 	cfg                *driversql.Config
-	// account is the server's name for the user of the connections (CURRENT_USER), quoted as in a GRANT; ""
-	// before the first login.
+	// account is the user name that the server reports for these connections (CURRENT_USER), quoted as in a GRANT;
+	// "" before the first login.
 	account string
 	// settings are the statements that initialize each session.
 	settings []string
@@ -100,8 +100,8 @@ type DB struct {
 	zone *time.Location
 	// writing is a semaphore that allows only one writing transaction at a time.
 	writing chan struct{}
-	// sinceTrim is the number of groups committed since the change log was last trimmed, and trimmed is when
-	// that was. Only the holder of writing may access them.
+	// sinceTrim is the number of groups committed since the change log was last trimmed, and `trimmed` is the time
+	// of that trim. Both are guarded by the `writing` semaphore.
 	sinceTrim int
 	trimmed   time.Time
 }
@@ -243,8 +243,8 @@ const silentTime = 2 * time.Second
 // patient sets a long idle timeout for a session that locks no rows.
 const patient = "SET SESSION wait_timeout = 28800"
 
-// sessionSettings returns the statements that make sessions behave alike on all servers, whatever the
-// server's settings. has contains the session variables that this server knows.
+// sessionSettings returns the statements that make sessions behave the same on all servers, regardless of server
+// settings. `has` contains the session variables that this server supports.
 func (o Options) sessionSettings(has map[string]string) []string {
 	set := "SET SESSION autocommit = 1, completion_type = 0, sql_safe_updates = 0, sql_big_selects = 1, sql_select_limit = 18446744073709551615" +
 		// Strict mode: data that doesn't fit is an error and never truncated.
@@ -271,8 +271,8 @@ func (o Options) sessionSettings(has map[string]string) []string {
 	return []string{set, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"}
 }
 
-// openPool returns a pool of at most conns connections. On each new connection, it executes two lists of SQL
-// statements: first those in statements, then those in more.
+// openPool returns a pool of at most `conns` connections. Each new connection first executes the SQL in
+// `statements`, then the SQL in `more`.
 func openPool(cfg *driversql.Config, statements []string, conns int, more ...string) (*sql.DB, error) {
 	connector, err := driversql.NewConnector(cfg)
 	if err != nil {
@@ -358,8 +358,8 @@ func zoneOf(name string, offset int, now time.Time) *time.Location {
 	return time.FixedZone(name, offset)
 }
 
-// session returns GORM on a single connection, which the caller must release with done. broken discards the
-// connection instead of reusing it.
+// session returns GORM on a single connection. The caller must release it by calling `done`; done(true) discards
+// the connection instead of reusing it.
 func (m *DB) session(ctx context.Context) (tx *gorm.DB, done func(broken bool), err error) {
 	conn, err := m.pool.Conn(ctx)
 	if err != nil {

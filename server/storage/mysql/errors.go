@@ -23,7 +23,7 @@ import (
 type cause uint8
 
 const (
-	// causeOther is an error that neither a retry nor another value can fix.
+	// causeOther is an error that can't be fixed by retrying or by changing a value.
 	causeOther cause = iota
 	// causeLost is a connection that was lost or couldn't be opened. The server rolls back uncommitted work.
 	causeLost
@@ -63,8 +63,8 @@ func causeOf(err error) cause {
 	var n net.Error
 	switch {
 	case errors.As(err, &e) && e.Number == unknownError && strings.Contains(e.Message, "max_allowed_packet"):
-		// The driver sends a value that doesn't fit into one packet as a parameter of a prepared statement.
-		// This value is too long even for that.
+		// The driver sends values larger than one packet as prepared statement parameters. This value is too long
+		// even for that.
 		return causeData
 	case errors.As(err, &e) && e.Number == commitError && strings.Contains(e.Message, "149"):
 		return causeBusy // a deadlock: a member of a replication group preferred another member's transaction
@@ -113,7 +113,7 @@ func (m *DB) unknown(err error) error {
 		"the database %s did not confirm the write; whether it took effect is unknown, check before retrying", m.name)
 }
 
-// readFault converts the error of a query or of opening to a fault for the caller.
+// readFault converts an error from a query or from opening the database to a fault for the caller.
 func (m *DB) readFault(ctx context.Context, err error) error {
 	var newer *storage.NewerError
 	switch {
@@ -178,8 +178,8 @@ func (m *DB) denied(err error) *fault.Error {
 // statementBinlog explains why a server with a statement-based binary log can't be used.
 const statementBinlog = "has binlog_format=STATEMENT, which does not support READ COMMITTED transactions; set binlog_format=ROW (SET GLOBAL binlog_format = 'ROW', and in my.cnf)"
 
-// maxClockSkew is the maximum difference between the database's clock and this machine's. Rows get this
-// machine's time, and other programs that share the database use it to find changes.
+// maxClockSkew is the maximum difference between the database's clock and this machine's. Rows are timestamped with
+// this machine's clock, and other programs that share the database use the timestamps to find changes.
 const maxClockSkew = 30 * time.Second
 
 // checkClock refuses a database whose clock differs too much. unix is its time in seconds.

@@ -11,10 +11,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// Load reads everything that belongs in memory from one consistent snapshot. It passes each row to visit as a
-// change that has only After, and the counters last. The returned index and revision are those of the last
-// change in the snapshot. It blocks until everything is read or ctx ends. If the database can't be read, Load
-// returns an Unavailable fault, and the caller must discard what visit received.
+// Load reads all in-memory state from one consistent snapshot. It calls `visit` for each row, as a change with only
+// After set, and finally for the counters. The returned index and revision are those of the last change in the
+// snapshot. It blocks until everything is read or ctx ends. If the database can't be read, Load returns an
+// Unavailable fault, and the caller must discard everything passed to `visit`.
 func (m *DB) Load(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
 	loaded, err := m.load(ctx, visit, false)
 	return loaded, m.readFault(ctx, err)
@@ -46,8 +46,8 @@ func (m *DB) load(ctx context.Context, visit func(journal.Change), history bool)
 	return loaded, err
 }
 
-// snapshot calls f with a read-only transaction on a consistent snapshot. The statements in first are
-// executed on the connection before the transaction.
+// snapshot calls f with a read-only transaction on a consistent snapshot. The statements in `first` are executed on
+// the connection before the transaction.
 func (m *DB) snapshot(ctx context.Context, f func(t *transaction) error, first ...string) error {
 	seen := m.seen.Load()
 	tx, done, err := m.session(ctx)
@@ -65,7 +65,7 @@ func (m *DB) snapshot(ctx context.Context, f func(t *transaction) error, first .
 	if err == nil {
 		err = f(c.transaction(tx, m.batchBytes, true))
 	}
-	broken = m.rollback(ctx, tx) != nil || len(first) > 0 // the statements in first changed the session
+	broken = m.rollback(ctx, tx) != nil || len(first) > 0 // the `first` statements changed the session
 	if err == nil {
 		m.saw(c.Revision)
 	}
@@ -145,9 +145,9 @@ func eachRow[T any](tx *gorm.DB, t *storage.Table[T], f func([]*T) error) error 
 	}
 }
 
-// hiddenRows returns the ids of rows in the default namespace that are ignored, because another row with the
-// same key is preferred (see storage.TenantOld). tenant is the tenant_id that new rows get. name is the SQL
-// expression for the name of a canary release, or an empty SQL string for config_info.
+// hiddenRows returns the ids of default-namespace rows that are shadowed by a preferred row with the same key (see
+// storage.TenantOld). `tenant` is the tenant_id of new rows. `name` is the SQL expression for the canary release
+// name, or an empty SQL string for config_info.
 func hiddenRows(tx *gorm.DB, tenant, table, name string) (map[int64]bool, error) {
 	var rows []struct {
 		ID                        int64
@@ -155,8 +155,7 @@ func hiddenRows(tx *gorm.DB, tenant, table, name string) (map[int64]bool, error)
 		GrayName, SrcUser         string
 		GmtModified               storage.Millis
 	}
-	// Select only keys that have a row with each tenant_id. These are few, unless Nacos 3 has copied all
-	// rows.
+	// Select only keys that exist under both tenant_ids. There are few of them, unless Nacos 3 has copied all rows.
 	err := tx.Raw("SELECT a.id, a.data_id, a.group_id, a.tenant_id, a.gmt_modified, coalesce(a.src_user, '') AS src_user, "+aliased(name)+" AS gray_name FROM "+table+" a JOIN "+table+" b "+
 		"ON b.data_id = a.data_id AND b.group_id = a.group_id AND b.tenant_id = IF(a.tenant_id = ?, ?, ?)"+sameName(name)+" WHERE a.tenant_id IN (?, ?)",
 		storage.TenantOld, storage.TenantNew, storage.TenantOld, storage.TenantOld, storage.TenantNew).Scan(&rows).Error

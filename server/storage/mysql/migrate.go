@@ -30,13 +30,12 @@ const (
 	anyGray      = "SELECT 1 FROM config_info_gray LIMIT 1"
 )
 
-// columns lists the columns to add to Nacos' tables if they are missing: those that newer Nacos versions
-// introduced, with that version, and Nacre's own. All are nullable, so older Nacos servers, whose INSERT
-// statements don't mention them, can still write rows.
+// columns lists the columns to add to Nacos' tables if they are missing: Nacre's own, and those from newer Nacos
+// versions (noted on each line). All are nullable, so that older Nacos servers can still insert rows without them.
 //
-// The revision is a column rather than a table of its own, which would cost a second write per publish. It is
-// the revision of Nacre's last write: NULL in rows that only Nacos wrote, and outdated if Nacos has changed
-// the row since (compare gmt_modified and md5).
+// The revision is a column because a separate table would cost a second write per publish. It is the revision of
+// Nacre's last write: NULL in rows that only Nacos wrote, and outdated if Nacos has changed the row since (compare
+// gmt_modified and md5).
 var columns = []struct{ table, column, definition string }{
 	{"config_info", "encrypted_data_key", "varchar(1024) DEFAULT ''"},     // 2.1
 	{"his_config_info", "encrypted_data_key", "varchar(1024) DEFAULT ''"}, // 2.1
@@ -123,9 +122,9 @@ func (c *catalog) check() error {
 	return nil
 }
 
-// takeOver returns the statements that add missing columns and indexes to existing Nacos tables, and that
-// copy old canary releases. Missing tables are created by another step with the current schema of Nacos. To
-// these, takeOver adds only the columns and indexes that are specific to Nacre.
+// takeOver returns the statements that add missing columns and indexes to existing Nacos tables and copy old canary
+// releases. Another step creates missing tables with the current Nacos schema, so those tables need only the
+// Nacre-specific columns and indexes.
 func (c *catalog) takeOver(ctx context.Context, db querier) ([]string, error) {
 	var all []string
 	for _, a := range columns {
@@ -346,8 +345,8 @@ func (s *mysqlStep) createsRootKeys() bool {
 	})
 }
 
-// steps returns all migrations in order, without statements that create existing tables or columns. So if the
-// server has no privilege to alter tables, an administrator can execute these statements before it starts.
+// steps returns all migrations in order, omitting statements for tables or columns that already exist. This lets an
+// administrator run the statements in advance if Nacre lacks the privilege to alter tables.
 func (c *catalog) steps(ctx context.Context, db querier) ([]mysqlStep, error) {
 	files := migrations.MySQL()
 	names, err := fs.Glob(files, "*.sql")

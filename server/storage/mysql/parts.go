@@ -87,7 +87,7 @@ func (a *allRows[T]) load(t *transaction) error {
 // logged implements the part interface.
 func (a *allRows[T]) logged() []logged { return []logged{&a.table} }
 
-// keyed is a part with a single table, for a domain whose commands determine which rows they need.
+// keyed is a part with a single table. It loads only the rows that each command needs.
 type keyed[T any] struct {
 	journal.Domain
 	table[T]
@@ -109,7 +109,7 @@ func (k *keyed[T]) load(t *transaction) error { return k.loadWanted(t, k.Domain)
 // logged implements the part interface.
 func (k *keyed[T]) logged() []logged { return []logged{&k.table} }
 
-// hold creates the parts of all domains, calls note, which marks rows for loading, and loads the marked rows.
+// hold creates the parts of all domains, calls `note` to mark rows for loading, and then loads those rows.
 func (t *transaction) hold(note func() error) error {
 	t.parts = t.newParts()
 	if err := note(); err != nil {

@@ -30,14 +30,13 @@ type Held struct {
 	Permissions func() []auth.Permission
 }
 
-// Reconcile finds changes by other programs, such as Nacos or manual SQL, which don't increment the revision
-// in nacre_revision. It covers configurations with their canary releases and tags, namespaces, users and
-// permissions. Each row that differs from have gets a revision and an entry in the change log, so that all
-// nodes apply the changes in the same order. An md5 that doesn't match the content is corrected. Reconcile
-// returns the number of rows found, or an Unavailable fault if the database can't be used.
+// Reconcile finds changes by other programs, such as Nacos or manual SQL, which don't increment the revision in
+// nacre_revision. It covers configurations with their canary releases and tags, namespaces, users and permissions.
+// Each row that differs from the in-memory state gets a revision and an entry in the change log, so that all nodes
+// apply the changes in the same order. An md5 that doesn't match the content is corrected. Reconcile returns the
+// number of rows found, or an Unavailable fault if the database can't be used.
 //
-// Several nodes may run Reconcile at once: the change log tells each node what another one has already
-// recorded.
+// Several nodes may run Reconcile at once: the change log tells each node what another one has already recorded.
 func (m *DB) Reconcile(ctx context.Context, have Held) (found int, err error) {
 	found, err = m.reconcile(ctx, have)
 	return found, m.readFault(ctx, err)
@@ -62,8 +61,8 @@ func (m *DB) reconcile(ctx context.Context, have Held) (found int, err error) {
 	return found + n, err
 }
 
-// adopt records the changes that compare finds. It first compares without locking rows, because there are
-// rarely any changes.
+// adopt records the changes that `compare` finds. It first compares without locking rows, because there are rarely
+// any changes.
 func (m *DB) adopt(ctx context.Context, compare func(*transaction) error) (int, error) {
 	n := 0
 	err := m.snapshot(ctx, func(t *transaction) error {
@@ -159,9 +158,9 @@ func (t *transaction) compareEntry(was, is *config.Entry) {
 	t.changes = append(t.changes, config.EntryChange{Before: was, After: is})
 }
 
-// rightMD5 returns the value that the md5 column of a row must have. For an encrypted content, it returns the
-// current value (has), because only a node with the key can compute the MD5. If another program replaced an
-// encrypted content with plaintext, rightMD5 also removes the name of our data key from *key.
+// rightMD5 returns the correct value for a row's md5 column. For an encrypted content, it returns the current
+// value, `has`, because only a node with the key can compute the MD5. If another program replaced an encrypted
+// content with plaintext, rightMD5 also removes the name of our data key from *key.
 func rightMD5(key *string, content []byte, has string) string {
 	if secret.IsSealed(*key) {
 		if secret.LooksSealed(content) {
@@ -242,8 +241,8 @@ func (t *transaction) compareOthers(have Held, since uint64) error {
 	return nil
 }
 
-// compareRows records the differences between the rows in memory (was) and in the database (is). It skips
-// rows in changed, because the node gets them from the change log.
+// compareRows records the differences between the rows in memory (`was`) and in the database (`is`). It skips the
+// rows in `changed`, because the node gets them from the change log.
 func compareRows[T any](t *transaction, table *storage.Table[T], changed map[storage.LogKey]struct{}, was, is []*T, same func(a, b *T) bool) {
 	differ := make(map[storage.LogKey]journal.Change)
 	held := make(map[storage.LogKey]*T)

@@ -86,7 +86,7 @@ func serviceIDs(keys []naming.Key) [][]byte {
 	return ids
 }
 
-// members returns a set's members in order, so that the same group always gives the same statement.
+// members returns a set's members in sorted order, to keep SQL statements deterministic.
 func members[K comparable](set map[K]struct{}, compare func(a, b K) int) []K {
 	all := make([]K, 0, len(set))
 	for k := range set {

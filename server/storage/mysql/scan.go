@@ -24,8 +24,8 @@ import (
 // but transfers only a few bytes per thousand rows.
 const (
 	idsInBucket = 1024
-	// rowsInQuery is roughly how many rows one query digests. bucketsAtOnce is how many differing ranges one
-	// pass over memory compares row by row.
+	// rowsInQuery is the approximate number of rows hashed per query. bucketsAtOnce is the number of mismatched
+	// ranges compared row by row in one pass over memory.
 	rowsInQuery   = 1 << 16
 	bucketsAtOnce = 64
 	// maxSuspects is about how many keys one scan returns. The next scan finds the rest.
@@ -34,8 +34,8 @@ const (
 
 const namespaceColumn = "CASE tenant_id WHEN '' THEN '" + storage.TenantNew + "' ELSE tenant_id END"
 
-// digestSQL returns SQL for a 64-bit digest of columns, which may be NULL. digestText computes the same
-// digest of their texts. They use SHA2 because MySQL 9.6 has no MD5.
+// digestSQL returns the SQL for a 64-bit digest of the given nullable columns. digestText computes the same digest
+// from the column values. Both use SHA2 because MySQL 9.6 has no MD5.
 func digestSQL(columns ...string) string {
 	for i, c := range columns {
 		columns[i] = "COALESCE(" + c + ", '')"
@@ -63,8 +63,8 @@ func attributeDigests() (list []string) {
 	return list
 }
 
-// checksum returns the same as SQL's CRC32 of the stored content. It detects content that was changed without its md5 and time, and
-// is cheaper than a cryptographic hash.
+// checksum computes the CRC32 of the stored content, matching the SQL function. It detects content changes that
+// didn't update the md5 and timestamp, and is cheaper than a cryptographic hash.
 func checksum(how config.Sealing, content []byte) string {
 	return strconv.FormatUint(uint64(how.StoredSum(content)), 10)
 }
@@ -219,8 +219,8 @@ func (t *scannedTable) buckets(db *gorm.DB, have Held, zone *time.Location) ([]i
 	return slices.Sorted(maps.Keys(differ)), nil
 }
 
-// next returns the end of the range of ids for a query that begins with the id from. The end is exclusive and
-// always the start of a bucket. -1 means that the query reads all remaining rows.
+// next returns the end of the id range for a query that starts at `from`. The end is exclusive and always the start
+// of a bucket. -1 means that the query reads all remaining rows.
 func (t *scannedTable) next(db *gorm.DB, from int64) (int64, error) {
 	var ids []int64
 	err := db.Table(t.name).Where("id >= ?", from).Order("id").Offset(rowsInQuery).Limit(1).Pluck("id", &ids).Error
@@ -230,7 +230,7 @@ func (t *scannedTable) next(db *gorm.DB, from int64) (int64, error) {
 	return max(ids[0]/idsInBucket, from/idsInBucket+1) * idsInBucket, nil
 }
 
-// rows adds the keys of rows that differ in these ranges to suspects.
+// rows compares these id ranges row by row and adds the keys of differing rows to `suspects`.
 func (t *scannedTable) rows(db *gorm.DB, have Held, zone *time.Location, buckets []int64, hidden map[int64]bool, suspects map[config.Key]struct{}) error {
 	type known struct {
 		digestSum

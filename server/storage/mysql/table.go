@@ -56,8 +56,8 @@ func notNull(b []byte) []byte {
 	return b
 }
 
-// insertRows inserts rows in statements of limited size. If a row already exists, the columns in set are
-// updated; if set is empty, an existing row is an error.
+// insertRows inserts rows in statements of limited size. If a row already exists, the columns in `set` are updated;
+// if `set` is empty, an existing row is an error.
 func insertRows[T any](t *transaction, table *storage.Table[T], rows []*T, set []string) error {
 	columns := slices.Concat(storage.Names(table.Hashes), storage.Names(table.Columns), storage.Names(table.Rest))
 	head := "INSERT INTO " + table.Name + " (" + strings.Join(columns, ",") + ") VALUES "
@@ -176,7 +176,7 @@ func (s *table[T]) id(row *T) (column string, id any) {
 	return column, id
 }
 
-// want marks the database row with the same key as row for loading.
+// want marks the database row that has this row's key for loading.
 func (s *table[T]) want(row *T) {
 	_, id := s.id(row)
 	s.wanted[fmt.Sprintf("%s", id)] = id

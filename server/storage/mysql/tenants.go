@@ -8,10 +8,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// chooseTenant decides which tenant_id new rows of the default namespace get. It is empty, as in Nacos 1 and
-// 2, if there are old rows without a tenant_id. It is 'public', as in Nacos 3, if there are no such rows or
-// if Nacos 3 has already copied them. The decision is stored in the database, where all nodes read it in each
-// transaction. It changes only if copies by Nacos 3 appear later.
+// chooseTenant picks the tenant_id for new rows in the default namespace. The id is empty, as in Nacos 1 and 2, if
+// there are old rows without a tenant_id. It is 'public', as in Nacos 3, if there are no such rows or if Nacos 3
+// has already copied them. The choice is stored in the database, and all nodes read it in each transaction. It
+// changes only if Nacos 3 copies the rows later.
 func (m *DB) chooseTenant(ctx context.Context) error {
 	var copies, old bool
 	for _, table := range []string{"config_info", "config_info_gray"} {

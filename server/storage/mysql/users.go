@@ -20,9 +20,9 @@ type authPart struct {
 
 	anyUser, allSessions bool
 	sessionsOf           map[string]struct{} // users whose sessions are all loaded
-	// opened is how many sessions the group may open. most is the lowest session limit in its commands, 0 if
-	// none has a limit. If the group may reach the limit, all sessions are loaded, because the oldest may
-	// have to end.
+	// `opened` is how many sessions the group may open. `most` is the lowest session limit among its commands, 0 if
+	// none has a limit. If the group could reach the limit, all sessions are loaded, because the oldest may have to
+	// be evicted.
 	opened, most int64
 }
 
@@ -117,7 +117,7 @@ func (p *authPart) loadSessions(t *transaction) error {
 	return nil
 }
 
-// usersOf returns the enabled users that query finds in the table users. Nacre treats disabled users as
+// usersOf returns the enabled users that the query finds in the `users` table. Nacre treats disabled users as
 // missing.
 func usersOf(tx, query *gorm.DB) ([]*auth.User, error) {
 	var rows []struct {

@@ -20,8 +20,8 @@ type contents[T any] struct {
 	changed storage.Pairs[int64, T]
 	row     func(*T) row
 	update  statement
-	// relist is like update, but also sets the columns that lists filter on. relisted reports whether a change
-	// affects such a column. It is nil for a table without such columns.
+	// relist is like `update`, but also sets the columns that list queries filter on. `relisted` reports whether a
+	// change affects such a column. It is nil for a table without such columns.
 	relist   statement
 	relisted func(before, after *T) bool
 }
@@ -32,8 +32,8 @@ type row struct {
 	revision      uint64
 }
 
-// newContents returns a table with the key column id. fixed lists the columns that never change, and listed
-// those by which lists are filtered.
+// newContents returns a table whose key is the id column. `fixed` names the columns that never change, and `listed`
+// names the columns that list queries filter on.
 func newContents[T any](t storage.Table[T], of func(*T) row, fixed, listed []string, relisted func(before, after *T) bool) *contents[T] {
 	c := &contents[T]{described: describe(t), row: of, relisted: relisted}
 	fixed = append(fixed, "id")
@@ -41,7 +41,7 @@ func newContents[T any](t storage.Table[T], of func(*T) row, fixed, listed []str
 	return c
 }
 
-// setting returns an UPDATE statement that sets all columns except those listed in but.
+// setting returns an UPDATE statement that sets all columns except those in `but`.
 func (c *contents[T]) setting(but []string) statement {
 	s := statement{binds: make([]bool, len(c.all))}
 	var set []string
@@ -191,7 +191,7 @@ func (g *tags) write(w *writer, t *total) error {
 	})
 }
 
-// load implements part. It keeps the tags for configurations, which are loaded next.
+// load implements part. It saves the tags for the configurations table, which is loaded next.
 func (g *tags) load(l *loader, _ func(journal.Change)) error {
 	return readRows(l, &g.described, false, func(r *storage.TagRow) string {
 		l.tagged[r.ID] = append(l.tagged[r.ID], r.TagName)

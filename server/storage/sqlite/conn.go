@@ -16,9 +16,9 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// conn is a connection to an SQLite file that bypasses GORM and database/sql. This reduces the cost of a
-// statement to a third, which matters because the writer executes some for every publish. It is not safe for
-// concurrent use.
+// conn is a connection to an SQLite file that bypasses GORM and database/sql. This cuts the cost of a statement to
+// a third, which matters because the writer executes several statements per publish. It is not safe for concurrent
+// use.
 type conn struct {
 	db    *sqlite3.SQLiteConn
 	stmts map[string]*stmt
@@ -29,7 +29,7 @@ type stmt struct {
 	query driver.StmtQueryContext
 	close func() error
 	args  []driver.NamedValue
-	visit storage.Column // the method column, to avoid an allocation per call
+	visit storage.Column // cached s.column, to avoid an allocation per call
 	binds []bool         // which columns are bound, nil for all
 	at    int            // number of columns visited
 	err   error          // error of the first value that can't be written
@@ -187,8 +187,8 @@ func (s *stmt) blob(v []byte) {
 	s.arg(v)
 }
 
-// run executes the statement with its arguments. f, which may be nil, is called for each result row, and an
-// error from it ends the run. f may keep texts and contents of a row.
+// run executes the statement with its arguments. If f is not nil, it is called for each result row, and an error
+// from it ends the run. f may retain the row's strings and byte slices.
 func (s *stmt) run(ctx context.Context, f func(row []driver.Value) error) (err error) {
 	if s.err != nil {
 		return s.err

@@ -63,7 +63,7 @@ func (i *DB) Replace(ctx context.Context, path string) error {
 	})
 }
 
-// swap replaces the files. It runs on the writing goroutine, with gate and checkpoints held.
+// swap replaces the files. It runs on the writing goroutine, with the `gate` and `checkpoints` locks held.
 func (i *DB) swap(ctx context.Context, path string) error {
 	// Closing the last connection moves the write-ahead log into the old file and removes the log.
 	if err := i.files.close(); err != nil {

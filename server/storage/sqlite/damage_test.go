@@ -32,7 +32,7 @@ const pageSize = 4096
 type crashedDB struct {
 	file, wal []byte
 	older     []byte // the same file, a few transactions earlier
-	// durable is the last index that Sync returned. states contains the hash of the dump at each index.
+	// `durable` is the last index that Sync returned. `states` contains the hash of the dump at each index.
 	durable uint64
 	states  map[uint64][32]byte
 }
@@ -116,7 +116,8 @@ func fastDir(t testing.TB) string {
 	return dir
 }
 
-// mutations each corrupt a copy of the files and return a description. A nil file stands for a missing one.
+// mutations are functions that each corrupt a copy of the files and return a description. A nil file means a
+// missing file.
 var mutations = []func(r *rand.Rand, w *crashedDB, file, wal []byte) (what string, f, l []byte){
 	func(r *rand.Rand, _ *crashedDB, file, wal []byte) (string, []byte, []byte) {
 		at, bit := r.IntN(len(file)), r.IntN(8)
@@ -196,8 +197,8 @@ func maybeWAL(r *rand.Rand, wal []byte) []byte {
 	return wal
 }
 
-// try opens and verifies the corrupted files. It returns refused if they were rejected, and failure if they
-// were accepted but don't match a valid state.
+// try opens and verifies the corrupted files. `refused` is set if they were rejected. `failure` is set if they were
+// accepted but don't match a valid state.
 func (w *crashedDB) try(path string, file, wal []byte) (refused, failure error) {
 	if err := removeDatabase(path); err != nil {
 		return nil, err

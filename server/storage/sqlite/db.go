@@ -32,8 +32,8 @@ type DB struct {
 	storage.Queries
 	cfg Config
 
-	gate sync.RWMutex // read-locked while queries use files; locked by Replace and Close
-	// Only the writing goroutine may use files.writer. Lock checkpoints before using files.checkpoint.
+	gate sync.RWMutex // read-locked by queries; write-locked by Replace and Close
+	// Only the writing goroutine may use files.writer. Hold the `checkpoints` lock while using files.checkpoint.
 	files       *files
 	checkpoints sync.Mutex
 	slots       chan struct{} // one for each running query
@@ -54,7 +54,7 @@ type DB struct {
 	came     []time.Time // when each group in queue was queued
 	handed   uint64      // last index passed to Write
 	written  uint64
-	advanced chan struct{} // closed and replaced when written increases
+	advanced chan struct{} // closed and replaced when `written` increases
 	err      error
 	closed   bool
 	failFast bool // set by FailFast: Write returns an error instead of waiting
@@ -63,7 +63,7 @@ type DB struct {
 
 // Stats contains counters of a DB since it was opened.
 type Stats struct {
-	// Transactions and Groups are the numbers written, Bytes the size of their contents.
+	// Transactions and Groups count the written transactions and groups. Bytes is the size of their contents.
 	Transactions, Groups, Bytes uint64
 	// Checkpoints is how often the write-ahead log was moved into the database file.
 	Checkpoints uint64
@@ -367,8 +367,8 @@ func (i *DB) writeNext() bool {
 // roomEvery is the retry interval for writes while the disk is full.
 const roomEvery = 250 * time.Millisecond
 
-// writeWhenRoom writes groups in one transaction. While the disk is full, it retries until there is space or
-// the database is closed. Meanwhile Write blocks once it is far enough behind. Unwritten changes are still in
+// writeWhenRoom writes groups in one transaction. While the disk is full, it retries until there is space or the
+// database is closed. Meanwhile, Write blocks once the backlog reaches its limit. Unwritten changes are still in
 // the log.
 func (i *DB) writeWhenRoom(groups []group) error {
 	for full := false; ; full = true {
@@ -400,7 +400,7 @@ func (i *DB) later() bool {
 	}
 }
 
-// onWriter runs do on the writing goroutine, between transactions.
+// onWriter runs the given function on the writing goroutine, between transactions.
 func (i *DB) onWriter(ctx context.Context, do func(*writer) error) error {
 	j := job{do: do, done: make(chan error, 1)}
 	select {
@@ -433,9 +433,9 @@ func (i *DB) checkpointWhenDue() {
 	}
 }
 
-// checkpoint moves the write-ahead log into the database file. Most of the log is moved while the writer
-// continues; the writer waits only while the last part is moved. checkpoint returns the index that is durable
-// in the file, and whether everything was moved, which a reader can prevent.
+// checkpoint moves the write-ahead log into the database file. Most of the log is moved while the writer continues;
+// the writer waits only for the last part. checkpoint returns the index that is durable in the file, and whether
+// the whole log was moved. An active reader can prevent a complete checkpoint.
 func (i *DB) checkpoint(ctx context.Context) (index uint64, done bool, err error) {
 	i.checkpoints.Lock()
 	defer i.checkpoints.Unlock()

@@ -15,10 +15,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage"
 )
 
-// Load reads everything that belongs in memory. It passes each row to visit as a change that has only After,
-// in the order of ids, and the config.Counters last. It verifies the checksum of every row, the digest of
-// every content, and the row count and checksum of every table. If one is wrong, the error is a
-// *CorruptError, and the caller must discard everything that visit received.
+// Load reads all in-memory state. It calls `visit` for each row in id order, as a change with only After set, and
+// finally for the config.Counters. It verifies the checksum of every row, the digest of every content, and the row
+// count and checksum of every table. On a mismatch, it returns a *CorruptError, and the caller must discard
+// everything passed to `visit`.
 func (i *DB) Load(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
 	return load(ctx, i.cfg, forMemory, visit)
 }
@@ -58,13 +58,13 @@ type loader struct {
 	sum     storage.Checksum
 	words   map[string]string  // shared copies of repeated texts
 	tagged  map[int64][]string // tags by the id of their configuration
-	visit   storage.Column     // the method column, to avoid an allocation per call
+	visit   storage.Column     // cached l.column, to avoid an allocation per call
 
 	// The fields below belong to the current row.
 	values []driver.Value // values not read yet
 	first  bool           // no value was read yet
 	id     int64          // the first value, if it is a number
-	bad    bool           // a value has another type than its column
+	bad    bool           // a value's type doesn't match its column
 	wrong  string         // description of a value that can't be decoded
 }
 
@@ -117,9 +117,9 @@ func (l *loader) tables(m *meta, visit func(journal.Change)) error {
 	return nil
 }
 
-// readRows reads the rows of a table and verifies their checksums. If rest is true, it also reads the columns
-// in Table.Rest. For each row with a valid checksum, it calls check, which returns a description of any other
-// damage, "" if there is none.
+// readRows reads the rows of a table and verifies their checksums. If `rest` is true, it also reads the columns in
+// Table.Rest. For each row with a valid checksum, it calls `check`, which returns a description of any other
+// damage, or "" if there is none.
 func readRows[T any](l *loader, d *described[T], rest bool, check func(*T) (wrong string)) error {
 	columns := d.all
 	if rest {
@@ -155,7 +155,7 @@ func readRows[T any](l *loader, d *described[T], rest bool, check func(*T) (wron
 	})
 }
 
-// digest describes the error if a content doesn't match its MD5; "" if it does.
+// digest returns an error description if the content doesn't match its MD5, and "" otherwise.
 func digest(content []byte, want string) string {
 	sum := md5.Sum(content)
 	var text [2 * md5.Size]byte

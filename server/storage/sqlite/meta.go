@@ -14,9 +14,9 @@ import (
 type meta struct {
 	index    uint64
 	counters config.Counters
-	totals   [maxTables]total // in the order of parts
-	// age is the recorded age of the history. It is zero until a node has recorded it. Older versions don't
-	// write it.
+	totals   [maxTables]total // in the same order as parts()
+	// age is the recorded age of the history. It is zero until a node has recorded it. Older versions of Nacre
+	// don't write it.
 	age clock.Age
 }
 
@@ -49,8 +49,8 @@ func (m *meta) set(values map[string]int64) {
 	})
 }
 
-// The saw methods raise the counters above the values of a row. They never lower them, because ids are never
-// reused.
+// The saw* methods advance the counters to account for a row's values. They never lower a counter, because ids are
+// never reused.
 func (m *meta) sawRevision(r uint64) { m.counters.Revision = max(m.counters.Revision, r) }
 func (m *meta) sawID(id int64)       { m.counters.NextID = max(m.counters.NextID, id+1) }
 func (m *meta) sawHistory(nid int64) { m.counters.NextHistory = max(m.counters.NextHistory, nid+1) }

@@ -82,8 +82,8 @@ type files struct {
 	checkpoint *conn
 	pool       *sql.DB
 	read       *gorm.DB
-	// whole is the database file, opened to sync it. It must be closed last, because closing any descriptor
-	// of a file releases all POSIX locks of the process on it, including SQLite's.
+	// whole is a handle to the database file, used for fsync. It must be closed last, because closing any
+	// descriptor of a file releases all of the process's POSIX locks on that file, including SQLite's.
 	whole *os.File
 }
 
@@ -150,9 +150,9 @@ func (f *files) close() error {
 	return errors.Join(errs...)
 }
 
-// ensure makes sure that a database with the current schema exists at cfg.Path. A new one is created under
-// another name and then renamed, so that a file with this name is always complete. So an empty or truncated
-// file is always damaged, and never the database of a new node.
+// ensure makes sure that a database with the current schema exists at cfg.Path. A new database is created under a
+// temporary name and then renamed, so the file at cfg.Path is always complete. An empty or truncated file therefore
+// always means damage, never a new node.
 func ensure(ctx context.Context, cfg Config) error {
 	_, err := os.Stat(cfg.Path)
 	if err == nil {

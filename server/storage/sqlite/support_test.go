@@ -46,7 +46,7 @@ func newMachine() *machine {
 	return m
 }
 
-// apply decides one group of commands and returns its changes.
+// apply executes one group of commands and returns its changes.
 func (m *machine) apply(t interface{ Fatal(...any) }, group []journal.Command) (uint64, []journal.Change) {
 	m.index++
 	var all []journal.Change

@@ -44,7 +44,7 @@ func parts() []part {
 	}
 }
 
-// tableNames are the names of the tables in parts.
+// tableNames are the names of the tables that parts() returns.
 var tableNames = func() (all []string) {
 	for _, p := range parts() {
 		all = append(all, p.title())
@@ -63,7 +63,7 @@ type statement struct {
 // columns.
 type described[T any] struct {
 	storage.Table[T]
-	all, rest []string // column names up to and after the checksum
+	all, rest []string // columns through the checksum, and those after it
 	put, drop statement
 }
 
@@ -103,7 +103,7 @@ func (d *described[T]) dump() (columns, order string) {
 	return strings.Join(slices.Concat(d.all, d.rest), ", "), strings.Join(d.Key, ", ")
 }
 
-// stored returns a row as the database has it. row may be nil.
+// stored converts a row to its stored form. The row may be nil.
 func (d *described[T]) stored(row *T) *T {
 	if d.Stored == nil || row == nil {
 		return row

@@ -92,7 +92,7 @@ func TestOpenMigratesFirstSchemaVersion(t *testing.T) {
 	m := newMeta()
 	m.index = 5
 	m.each(func(name string, value int64) {
-		if table, _, ofTable := strings.Cut(name, "."); ofTable { // later migrations insert the values of the tables that they create
+		if table, _, ofTable := strings.Cut(name, "."); ofTable { // later migrations add the values for their own tables
 			var n int
 			if err := db.QueryRow("SELECT count(*) FROM sqlite_master WHERE name = ?", table).Scan(&n); err != nil || n == 0 {
 				return

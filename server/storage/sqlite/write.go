@@ -48,7 +48,7 @@ func (w *writer) write(groups []group) error {
 	return nil
 }
 
-// add passes a change to its table. It returns false if there is none.
+// add passes a change to its table. It returns false if no table handles the change.
 func (w *writer) add(c journal.Change) bool {
 	for _, p := range w.parts {
 		if p.add(c, &w.next) {

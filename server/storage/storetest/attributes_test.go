@@ -44,7 +44,7 @@ func TestPublishKeepsOmittedAttributes(t *testing.T) {
 	})
 }
 
-// Older versions accepted commas in tags. History stores such a tag as several tags.
+// Older versions of Nacre accepted commas in tags. The history stores such a tag as several tags.
 func TestRestoreSplitsTagsWithCommas(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "t.yaml"}

@@ -113,7 +113,7 @@ func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
 	}
 }
 
-// The current version may have no history row, and a higher revision than any row.
+// The current version may have no history row, and its revision may be higher than that of any row.
 func TestVersionPaginationTerminates(t *testing.T) {
 	for _, revision := range []uint64{1, 2, 5000} {
 		n := newSQLiteNode(t)

@@ -15,13 +15,13 @@ import (
 	"github.com/nacre-server/nacre/server/namespace/namespacepb"
 )
 
-// command is a randomly drawn command. Its ids are those of the model, because each backend has its own ids.
+// command is a randomly drawn command. It uses the model's ids, because each backend assigns its own.
 type command struct {
 	kind journal.Kind
 	msg  proto.Message
 }
 
-// encode returns the command for a backend. id translates the model's ids to the backend's.
+// encode returns the command for a backend. The `id` function translates the model's ids to the backend's.
 func (c command) encode(id func(int64) int64) (journal.Command, error) {
 	msg := c.msg
 	if m, ok := msg.(*configpb.RemoveMany); ok {

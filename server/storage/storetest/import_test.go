@@ -83,8 +83,8 @@ func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 	}
 }
 
-// remoteHistory returns five history rows written by another server after revision first. If numbered is set,
-// their revisions collide with the next local ones; otherwise they have none, as in Nacos.
+// remoteHistory returns five history rows written by another server after the revision `first`. If `numbered` is
+// set, their revisions collide with the next local ones; otherwise they have no revisions, as in Nacos.
 func remoteHistory(k config.Key, first uint64, numbered bool) (rows []journal.Change) {
 	for i := range uint64(5) {
 		content := fmt.Appendf(nil, "%d", i)
@@ -100,8 +100,8 @@ func remoteHistory(k config.Key, first uint64, numbered bool) (rows []journal.Ch
 	return rows
 }
 
-// TestOverwritingImportIsDistinctFromImportedHistory puts another server's history rows between the import that
-// replaced the content and the next local change.
+// TestOverwritingImportIsDistinctFromImportedHistory inserts another server's history rows between an overwriting
+// import and the next local change.
 func TestOverwritingImportIsDistinctFromImportedHistory(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		for name, numbered := range map[string]bool{"nacre": true, "nacos": false} {
@@ -176,8 +176,8 @@ func TestSkippedImportKeepsLocalVersion(t *testing.T) {
 	})
 }
 
-// TestSecondImportKeepsVersionOfFirst imports history whose revisions collide with those of the imports
-// themselves.
+// TestSecondImportKeepsVersionOfFirst imports history whose revisions collide with the local revisions that the
+// imports create.
 func TestSecondImportKeepsVersionOfFirst(t *testing.T) {
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "k"}

@@ -25,7 +25,7 @@ func seedNacosCanaries(t *testing.T, dsn string) {
 		fmt.Sprintf("INSERT INTO config_info_tag (data_id, group_id, tenant_id, content, md5, tag_id) VALUES ('a', 'g', '', 'tagged', '%s', 'x')", digest("tagged")))
 }
 
-// startInterrupter interrupts each start right after its first write statement that no earlier start has
+// startInterrupter interrupts each startup as soon as it has sent a write statement that no earlier startup
 // reached.
 type startInterrupter struct {
 	mu      sync.Mutex

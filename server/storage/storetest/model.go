@@ -424,7 +424,8 @@ func grayRow(g config.Gray, op string, id int64) config.History {
 	}
 }
 
-// replacing returns pairs as an object, with the revision of the replaced row unless op is an insert.
+// replacing returns the key-value pairs as a JSON object. Unless op is an insert, it adds the revision of the
+// replaced row.
 func replacing(op string, revision uint64, pairs ...string) string {
 	o := object(pairs...)
 	if op == "I" {
@@ -433,8 +434,8 @@ func replacing(op string, revision uint64, pairs ...string) string {
 	return strings.TrimSuffix(o, "}") + fmt.Sprintf(`,"was":%d}`, revision)
 }
 
-// object returns pairs as a JSON object without the empty ones. %q is enough for the texts that the generator
-// draws.
+// object returns the key-value pairs as a JSON object, omitting empty values. %q is sufficient quoting for the
+// generated strings.
 func object(pairs ...string) string {
 	var parts []string
 	for i := 0; i < len(pairs); i += 2 {

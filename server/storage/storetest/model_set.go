@@ -57,7 +57,7 @@ func (m *model) changeSet(p *configpb.ChangeSet) config.Outcome {
 	return out
 }
 
-// setItemCode returns the code of the fault that an item has regardless of the other items.
+// setItemCode returns the fault code for an item considered on its own, without the other items.
 func (m *model) setItemCode(item *configpb.ChangeSet_Item) (code fault.Code, existed bool) {
 	if r := item.Remove; r != nil {
 		at := m.entry(keyOf(r.Key))

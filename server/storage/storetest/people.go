@@ -233,7 +233,7 @@ func (p *people) open(m *authpb.Session) {
 	p.Sessions = append(p.Sessions, auth.Session{ID: m.Id, User: m.User, IP: m.Ip, Agent: m.Agent, CreatedMs: m.CreatedMs, ExpiresMs: m.ExpiresMs})
 }
 
-// makeRoom ends the oldest sessions for which counts is true, until their number is below most.
+// makeRoom ends the oldest sessions that match the `counts` predicate, until fewer than `most` of them remain.
 func (p *people) makeRoom(most int64, counts func(auth.Session) bool) (ended int) {
 	for {
 		n := 0
@@ -249,7 +249,7 @@ func (p *people) makeRoom(most int64, counts func(auth.Session) bool) (ended int
 	}
 }
 
-// end removes sessions for which match is true, oldest first. most limits their number.
+// end removes up to `most` matching sessions, oldest first.
 func (p *people) end(most int, match func(auth.Session) bool) (ended int) {
 	slices.SortFunc(p.Sessions, func(a, b auth.Session) int {
 		return cmp.Or(cmp.Compare(a.CreatedMs, b.CreatedMs), strings.Compare(a.ID, b.ID))

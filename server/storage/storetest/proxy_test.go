@@ -17,13 +17,13 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 
-// dbProxy is a TCP proxy for a database. If cut is set, it drops the connection at the next COMMIT, before or
+// dbProxy is a TCP proxy for a database. If `cut` is set, it drops the connection at the next COMMIT, before or
 // after the database receives it.
 type dbProxy struct {
 	listener net.Listener
 	to       string
 	cut      atomic.Int32
-	// stops is called with each statement and drops the connection if it returns true. Set it before the
+	// stops is called with each statement. If it returns true, the proxy drops the connection. Set it before the
 	// first connection.
 	stops   func(statement string) bool
 	running sync.WaitGroup

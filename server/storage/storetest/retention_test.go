@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// trimLater advances the node's uptime by ran, and trims history before and after.
+// trimLater advances the node's uptime by the given duration, and trims the history before and after.
 func (n *node) trimLater(t *testing.T, ran time.Duration) {
 	t.Helper()
 	r := n.Retention()
@@ -17,7 +17,7 @@ func (n *node) trimLater(t *testing.T, ran time.Duration) {
 	n.run(t, r, ran)
 }
 
-// run advances the clock and the node's uptime by ran, and then trims history.
+// run advances the clock and the node's uptime by the given duration, and then trims the history.
 func (n *node) run(t *testing.T, r *config.Retention, ran time.Duration) config.TrimResult {
 	t.Helper()
 	n.now.Add(ran)

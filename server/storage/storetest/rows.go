@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/namespace"
 )
 
-// rows holds all rows of a database, sorted by their keys, and history by age.
+// rows holds all rows of a database. History is sorted by age, and all other rows by key.
 type rows struct {
 	Entries    []config.Entry
 	Grays      []config.Gray

@@ -35,8 +35,8 @@ type counting interface {
 	Place(ctx context.Context) (mysql.Place, error)
 }
 
-// run draws random commands with draw and executes them in groups of random size on a backend that fresh
-// creates. It compares the results with those of the model.
+// run generates random commands with `draw` and executes them in groups of random size on a backend created by
+// `fresh`. It compares the results with those of the model.
 func run(t *testing.T, draw func(*rapid.T) command, fresh func(t *rapid.T) backend) {
 	t.Helper()
 	rapid.Check(t, func(rt *rapid.T) {
@@ -64,8 +64,8 @@ func run(t *testing.T, draw func(*rapid.T) command, fresh func(t *rapid.T) backe
 type comparison struct {
 	model   *model
 	backend backend
-	real    map[idKind]map[int64]int64 // the backend's ids, by the model's
-	known   map[idKind]map[int64]int64 // the model's ids, by the backend's
+	real    map[idKind]map[int64]int64 // model id to backend id
+	known   map[idKind]map[int64]int64 // backend id to model id
 }
 
 func (c *comparison) commit(rt *rapid.T, group []command) {
@@ -143,8 +143,8 @@ func (c *comparison) translated(rt *rapid.T, want, got journal.Outcome) journal.
 	return g
 }
 
-// pairEither calls pair for the id of an outcome. The id belongs to a canary release if the model lists the
-// outcome's revision in grayRevisions, otherwise to a configuration.
+// pairEither calls c.pair for an outcome's id. The id belongs to a canary release if the outcome's revision is in
+// the model's grayRevisions, and otherwise to a configuration.
 func (c *comparison) pairEither(rt *rapid.T, w config.Outcome, got int64) int64 {
 	kind := entryID
 	if c.model.grayRevisions[w.Revision] {
@@ -153,8 +153,8 @@ func (c *comparison) pairEither(rt *rapid.T, w config.Outcome, got int64) int64 
 	return c.pair(rt, kind, w.ID, got)
 }
 
-// pair records that the model's id want and the backend's id got belong to the same row, and returns the
-// model's id for got.
+// pair records that `want` (a model id) and `got` (a backend id) identify the same row. It returns the model id
+// that `got` maps to.
 func (c *comparison) pair(rt *rapid.T, kind idKind, want, got int64) int64 {
 	if c.real[kind] == nil {
 		c.real[kind], c.known[kind] = map[int64]int64{}, map[int64]int64{}

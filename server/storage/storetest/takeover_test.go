@@ -318,8 +318,8 @@ func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
 	}
 }
 
-// Nacos 3 stores each configuration of the default namespace twice, with the namespace ID "" and with public.
-// The copy is newer, but has no type, description and tags.
+// Nacos 3 stores each configuration of the default namespace twice, under the namespace IDs "" and "public". The
+// copy is newer, but has no type, description or tags.
 func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)

@@ -22,8 +22,8 @@ import (
 // Pair holds the file paths of a certificate for 127.0.0.1 and nacre.test, and of its key.
 type Pair struct{ Cert, Key string }
 
-// Files creates a certificate and its key. The certificate was issued a year ago. The parameter left is its
-// remaining lifetime.
+// Files creates a certificate and its key. The certificate was issued a year ago, and `left` is its remaining
+// lifetime.
 func Files(t testing.TB, left time.Duration) Pair {
 	t.Helper()
 	dir := t.TempDir()

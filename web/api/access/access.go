@@ -1,8 +1,8 @@
-// Package access implements Nacos' HTTP API for users, roles and permissions. Its versions 1 and 3 only
-// differ in paths and envelopes.
+// Package access implements Nacos' HTTP API for users, roles and permissions. API versions 1 and 3 differ only in
+// paths and envelopes.
 //
-// Some invalid changes are ignored by Nacos 3.1, which still responds with 200. This package responds with
-// 400 and the reason. Password hashes are never returned.
+// Nacos 3.1 ignores some invalid changes but still responds with 200. This package responds with 400 and the
+// reason. Password hashes are never returned.
 package access
 
 import (
@@ -19,9 +19,9 @@ import (
 
 type api struct {
 	nacos.Deps
-	// envelope wraps the responses to changes.
+	// envelope wraps the responses to write requests.
 	envelope func(data any) any
-	// list wraps the responses to lists and searches.
+	// list wraps the responses to list and search requests.
 	list func(data any) any
 }
 
@@ -74,7 +74,7 @@ func Register(r fiber.Router, d nacos.Deps) {
 	rt.Add(three+"/permission/list", on(v3, "GET", v3.permissions))
 }
 
-// serve returns a Fiber handler that parses the parameters for h and responds to its errors.
+// serve returns a Fiber handler that parses the parameters, calls h, and converts its errors to responses.
 func (a *api) serve(h handler) fiber.Handler {
 	return func(c *fiber.Ctx) error {
 		p, err := nacos.ParamsOf(c)

@@ -14,8 +14,8 @@ import (
 
 const maxPage = 10_000
 
-// matches reports whether value matches a request's filter. The argument name is the parameter that contains
-// the filter. The match is exact unless search=blur, which supports the wildcard *.
+// matches reports whether a value matches the filter in the request parameter `name`. The match is exact unless
+// search=blur, which supports the wildcard *.
 func matches(p *nacos.Params, name, value string) bool {
 	want := p.Text(name)
 	switch {

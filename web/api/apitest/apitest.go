@@ -44,8 +44,8 @@ type Scenario struct {
 	Check func(t *testing.T, body []byte)
 }
 
-// Run runs the scenarios in order against the server at the URL base. The argument configs is the
-// configuration service of this server.
+// Run runs the scenarios in order against the server at the URL `base`. `configs` is that server's configuration
+// service.
 func Run(t *testing.T, base string, configs *config.Service, scenarios []Scenario) {
 	t.Helper()
 	client := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
@@ -155,8 +155,8 @@ func Snapshot(configs *config.Service) Held {
 	return h
 }
 
-// Changes returns the differences between h and the current state, sorted. "+ns/group/dataId" was added, "~"
-// changed, and "-" removed. The name of a canary release follows after a #.
+// Changes returns the sorted differences between h and the current state. Each has the form ns/group/dataId with a
+// prefix: "+" for added, "~" for changed and "-" for removed. For a canary release, "#" and its name are appended.
 func (h Held) Changes(configs *config.Service) []string {
 	var out []string
 	now := Snapshot(configs)

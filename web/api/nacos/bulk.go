@@ -36,7 +36,7 @@ func ImportFile(c *fiber.Ctx) (multipart.File, int64, error) {
 }
 
 // Picks parses the body of a clone request: a JSON list of objects, each with the ID of a configuration and,
-// optionally, the name of its copy. It accepts both spellings that Nacos has for the fields.
+// optionally, the name of its copy. It accepts both of Nacos' spellings of the field names.
 func Picks(body []byte) ([]importexport.Pick, error) {
 	var list []*struct {
 		CfgID           json.RawMessage `json:"cfgId"`
@@ -74,7 +74,7 @@ func Picks(body []byte) ([]importexport.Pick, error) {
 	return picks, nil
 }
 
-// IDs parses a comma-separated list of row IDs. If an item is not a number, bad is the first such item.
+// IDs parses a comma-separated list of row IDs. `bad` is the first item that is not a number, if any.
 func IDs(list string) (ids []int64, bad string) {
 	for one := range strings.SplitSeq(list, ",") {
 		if one = strings.TrimSpace(one); one == "" {
@@ -201,7 +201,8 @@ func ExportRecord(entries []*config.Entry) journal.AuditRecord {
 	return r
 }
 
-// SendZIP does the same as SendExport, for handlers outside the API, which have no Deps and record the export themselves.
+// SendZIP is like SendExport, but for handlers outside the API. Those have no Deps and write the audit record
+// themselves.
 func SendZIP(c *fiber.Ctx, now clock.Clock, log *slog.Logger, contentType string, entries []*config.Entry, form importexport.Form) error {
 	setType(c, contentType)
 	at := now.Now()

@@ -20,8 +20,8 @@ import (
 type Clients interface {
 	// Connected returns all connected clients, in no particular order.
 	Connected() []Connected
-	// LimitClients asks SDK clients to reconnect to another server until only the given number (keep) remains. The
-	// target is the server whose main port is at ip:port, or any other server if ip is empty.
+	// LimitClients asks SDK clients to reconnect to another server until only `keep` clients remain. The target is
+	// the server with the main port ip:port, or any other server if ip is empty.
 	LimitClients(keep int, ip, port string)
 	// Redirect asks one client to reconnect to another server. It returns false if the ID is unknown.
 	Redirect(id, ip, port string) bool
@@ -81,8 +81,8 @@ func (d *Deps) Connections() map[string]Connection {
 	return out
 }
 
-// Reload asks clients to reconnect to another server. The parameter count is the number of clients that may
-// stay, and redirectAddress the address of the other server.
+// Reload asks clients to reconnect to another server. The `count` parameter is the number of clients that may stay,
+// and `redirectAddress` is the address of the other server.
 func (d *Deps) Reload(p *Params) error {
 	keep, err := strconv.Atoi(strings.TrimSpace(p.Text("count")))
 	if err != nil || keep < 0 {

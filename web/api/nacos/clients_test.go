@@ -17,7 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// fakeClients simulates n connected clients. A client for which says returns "" times out after 3 s.
+// fakeClients simulates n connected clients. If the `says` function returns "" for a client, that client times out
+// after 3 s.
 type fakeClients struct {
 	n     int
 	says  func(id string) string

@@ -115,9 +115,8 @@ func (d *Deps) SelfBody() any { return d.Cluster.Members()[0].body() }
 // SelfState returns the state of this node.
 func (d *Deps) SelfState() string { return d.Cluster.Members()[0].State }
 
-// MemberBodies returns the members whose address starts with address and whose state is state, sorted by
-// address. An empty argument matches all members. It returns a Refusal with code IllegalState if Nacos
-// doesn't define the state.
+// MemberBodies returns the members that match an address prefix and a state, sorted by address. An empty argument
+// matches all members. It returns a Refusal with code IllegalState if Nacos doesn't define the state.
 func (d *Deps) MemberBodies(address, state string) (any, error) {
 	state = strings.ToUpper(strings.TrimSpace(state))
 	if state != "" && !slices.Contains(memberStates, state) {
@@ -146,8 +145,8 @@ type serverBody struct {
 	Key            string  `json:"key"`
 }
 
-// ServerBodies returns the members in the format of Nacos 1.x, sorted by address. If up is true, only
-// members in state UP are included.
+// ServerBodies returns the members in the format of Nacos 1.x, sorted by address. If `up` is true, only members in
+// state UP are included.
 func (d *Deps) ServerBodies(up bool) any {
 	list := []serverBody{}
 	for _, m := range d.Cluster.Members() {
@@ -321,8 +320,8 @@ func (p *Params) LoadFactor() (float64, error) {
 	return f, nil
 }
 
-// Loads is the number of clients on each node. The type parameters are the formats in which an API version
-// sends a node and the threshold.
+// Loads is the number of clients on each node. The type parameters are the API version's response formats for a
+// node and for the threshold.
 type Loads[Node, Threshold any] struct {
 	Detail       []Node `json:"detail"`
 	MemberCount  int    `json:"memberCount"`

@@ -152,7 +152,7 @@ func Refuse(status int, code Code, text string) *Refusal {
 // Missing returns the Refusal for a missing required parameter. The text is the API version's wording.
 func Missing(text string) *Refusal { return Refuse(400, ParameterMissing, text) }
 
-// byCode maps fault codes that have their own code in Nacos' table.
+// byCode maps fault codes to Nacos error codes, for faults that have a dedicated one.
 var byCode = map[fault.Code]struct {
 	status int
 	code   Code
@@ -191,8 +191,8 @@ var byKind = map[fault.Kind]struct {
 	fault.Internal:    {500, ServerError},
 }
 
-// RefusalOf converts err for v2 and v3. A Refusal is returned unchanged, a fault is mapped by its code and
-// kind, and any other error becomes an internal error that hides its text.
+// RefusalOf converts err for v2 and v3. A Refusal is returned unchanged, and a fault is mapped by its code and
+// kind. Any other error becomes an internal error, and its text is hidden.
 func RefusalOf(err error) *Refusal {
 	var r *Refusal
 	if errors.As(err, &r) {

@@ -46,8 +46,8 @@ type Deps struct {
 	// Strong blocks until this node has applied all writes that any node acknowledged before the call. It
 	// returns an Unavailable fault if this fails. It is nil on a standalone server.
 	Strong func(context.Context) error
-	// Staleness returns the time since this node was last known to be up to date with the cluster, or a
-	// negative value if it hasn't been since its start. It is nil on a standalone server.
+	// Staleness returns the time since this node was last known to be in sync with the cluster. The result is
+	// negative if the node hasn't been in sync since it started. Staleness is nil on a standalone server.
 	Staleness func() time.Duration
 	// Reads counts reads of single configurations through this API version. It may be nil.
 	Reads interface{ Inc() }
@@ -56,9 +56,9 @@ type Deps struct {
 	// SetLogLevel sets the minimum log level: debug, info, warn or error. It returns an Invalid fault for
 	// other values.
 	SetLogLevel func(level string) error
-	// OnAction, if not nil, records an operator's action in the audit log. Use it only for actions that
-	// aren't journal commands, because the journal records its commands itself. via is the interface that
-	// the request came through, and err the error if the action was refused.
+	// OnAction, if not nil, records an operator's action in the audit log. Use it only for actions that aren't
+	// journal commands, because the journal records those itself. `via` is the interface that the request came
+	// through, and `err` is set if the action was refused.
 	OnAction func(via string, d journal.AuditRecord, err error)
 	// Subscribed, if not nil, is called each time a client queries a service and asks for UDP notifications
 	// of changes. Clients renew the subscription with every query. The strings are valid only during the
@@ -78,7 +78,7 @@ type UDPClient struct {
 	Access auth.Access
 }
 
-// Fresh sets the response header that tells how stale this node's configurations may be. If strong is set, it
+// Fresh sets the response header that tells how stale this node's configurations may be. If `strong` is set, it
 // first waits until the node is up to date, and returns an Unavailable fault if this fails.
 func (d *Deps) Fresh(c *fiber.Ctx, strong bool) error {
 	if strong && d.Strong != nil {
@@ -108,8 +108,8 @@ func (d *Deps) CountRead() {
 	}
 }
 
-// Context returns the context to pass on from a handler. It is not fasthttp's context, which is reused for
-// the next request as soon as the handler returns.
+// Context returns the context that a handler should pass to other calls. It is not fasthttp's context, which is
+// reused for the next request as soon as the handler returns.
 func Context(c *fiber.Ctx) context.Context { return c.UserContext() }
 
 // ServerInfo is the data that Nacos' state endpoints report about this server.

@@ -10,13 +10,13 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// CheckContent rejects a publish whose content would be stored damaged, because it was sent twice or without
-// URL encoding: truncated at an '&', with spaces instead of '+', or with escape sequences decoded that belong
-// to the content. Content without these characters is accepted either way.
+// CheckContent rejects a publish whose content would be stored corrupted because it was sent twice or without URL
+// encoding. Unencoded content is truncated at an '&', its '+' characters become spaces, and its own escape
+// sequences are decoded. Content without these characters is accepted either way.
 //
-// Encoded content is recognized by two properties of encoders: they escape either all or none of the
-// occurrences of a byte, and they always escape certain bytes. If the content is encoded, unknown parameters
-// after it are accepted.
+// Encoded content is recognized by two properties of encoders: they escape either all or none of the occurrences of
+// a byte, and they always escape certain bytes. If the content is encoded, unknown parameters after it are
+// accepted.
 func (p *Params) CheckContent() error {
 	if err := checkEncoding(p.origin.query, false); err != nil {
 		return err
@@ -30,13 +30,13 @@ func (p *Params) CheckContent() error {
 const (
 	// escapedByAll are bytes that every encoder escapes, besides control characters and non-ASCII bytes.
 	escapedByAll = " \"<>\\^`{|}"
-	// escapedInValues are bytes that encoders for a single value escape. Only encoders for whole URLs, such as
+	// escapedInValues are bytes that are escaped when a single value is encoded. Only whole-URL encoders, such as
 	// JavaScript's encodeURI, leave them unescaped, and those are the wrong choice for a value.
 	escapedInValues = "=#"
-	// escapedInForms are bytes that encoders for query strings may leave unescaped (Spring's
-	// UriComponentsBuilder, axios), but encoders for forms rarely do.
+	// escapedInForms are bytes that form encoders almost always escape, but query string encoders (Spring's
+	// UriComponentsBuilder, axios) may not.
 	escapedInForms = ":,;?@$[]"
-	// escapedByHand are bytes that scripts escape in text that they otherwise send unencoded.
+	// escapedByHand are bytes that scripts escape manually in otherwise unencoded text.
 	escapedByHand = "%&+=;#\r\n"
 )
 
@@ -132,9 +132,9 @@ func notEncoded(effect string) error {
 		"The parameter 'content' is not URL-encoded: "+effect+". Encode it, for example with curl --data-urlencode 'content@app.yaml'")
 }
 
-// cutOff returns the first part of the content that an unescaped '&' has separated from the value, or "" if
-// only parameters follow the value. Unless unencoded is set, a part only counts as content if it looks
-// unencoded itself.
+// cutOff returns the first piece of content that an unescaped '&' split off from the value, or "" if only
+// parameters follow the value. Unless `unencoded` is set, a piece counts as content only if it looks unencoded
+// itself.
 func cutOff(before, value, after []byte, unencoded bool) string {
 	if len(after) == 0 {
 		return ""
@@ -158,7 +158,7 @@ func cutOff(before, value, after []byte, unencoded bool) string {
 	return ""
 }
 
-// publishParameters are the parameters of a publish in all API versions, with names as returned by synonym.
+// publishParameters are the publish parameters of all API versions, under their canonical names (see synonym).
 var publishParameters = []string{
 	"dataId", "groupName", "namespaceId", "type", "tag", "betaIps", "appName", "srcUser", "configTags", "desc", "use", "effect", "schema",
 	"encryptedDataKey", "casMd5", "md5", "username", "password", "accessToken", "grayName", "grayRuleExp", "grayVersion", "grayPriority",

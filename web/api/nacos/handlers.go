@@ -18,7 +18,7 @@ type Handler func(*fiber.Ctx, *Params) error
 // HistoryFinder looks up a history row by an ID. It returns nil if there is none.
 type HistoryFinder func(ctx context.Context, id int64) (*config.History, error)
 
-// OKAfter returns a handler that calls do and, if that succeeds, responds with "ok" in the envelope.
+// OKAfter returns a handler that calls `do` and, if that succeeds, responds with "ok" in the envelope.
 func OKAfter(do Handler) Handler {
 	return func(c *fiber.Ctx, p *Params) error {
 		if err := do(c, p); err != nil {
@@ -56,7 +56,7 @@ func (d *Deps) SendSelf(c *fiber.Ctx, _ *Params) error { return OK(c, d.SelfBody
 // SendSelfState responds with the state of this node.
 func (d *Deps) SendSelfState(c *fiber.Ctx, _ *Params) error { return OK(c, d.SelfState()) }
 
-// SendMembers responds with the members selected by the parameters address and state.
+// SendMembers responds with the members selected by the `address` and `state` parameters.
 func (d *Deps) SendMembers(c *fiber.Ctx, p *Params) error {
 	return d.SendMembersAt(c, p.Text("address"), p.Text("state"))
 }
@@ -79,7 +79,7 @@ func (d *Deps) DescribeMembers(c *fiber.Ctx, _ *Params) error {
 	return OK(c, true)
 }
 
-// ChangeLookup switches to the member discovery mode in the parameter type.
+// ChangeLookup switches to the member discovery mode given in the `type` parameter.
 func (d *Deps) ChangeLookup(c *fiber.Ctx, p *Params) error {
 	kind, err := p.Argument("type", "String")
 	if err != nil {

@@ -88,7 +88,7 @@ type HistoryRow struct {
 	EncryptedDataKey *string `json:"encryptedDataKey"`
 }
 
-// replaced matches an attribute of history rows that only Nacre uses: the revision that the change replaced.
+// replaced matches a Nacre-only attribute of history rows: the revision that the change replaced.
 var replaced = regexp.MustCompile(`,"was":\d+|"was":\d+,?`)
 
 // ExtInfo returns the attributes of a history row, except for those that only Nacre uses.
@@ -128,7 +128,7 @@ const (
 	namespaceQuota            = 200
 )
 
-// defaultNamespaceInfo returns the default namespace. The id is the API version's spelling of it.
+// defaultNamespaceInfo returns the default namespace. `id` is its ID in the caller's API version.
 func (d *Deps) defaultNamespaceInfo(id string) NamespaceInfo {
 	return NamespaceInfo{
 		Namespace: id, NamespaceShowName: "public", NamespaceDesc: "Default Namespace", Quota: namespaceQuota,
@@ -136,7 +136,8 @@ func (d *Deps) defaultNamespaceInfo(id string) NamespaceInfo {
 	}
 }
 
-// namespaceInfoOf converts a custom namespace. The kind is the API version's number for this type.
+// namespaceInfoOf converts a custom namespace. `kind` is the type number of custom namespaces in the caller's API
+// version.
 func (d *Deps) namespaceInfoOf(n *namespace.Namespace, kind int) NamespaceInfo {
 	return NamespaceInfo{
 		Namespace: n.ID, NamespaceShowName: n.Name, NamespaceDesc: n.Desc, Quota: namespaceQuota,

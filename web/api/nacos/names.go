@@ -7,8 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// LegacyNamespace returns the namespace ID for a parameter of v1 or v2. Blank, "public" and "null" in any
-// case mean the default namespace, as in Nacos 2.5.
+// LegacyNamespace returns the namespace ID for a v1 or v2 parameter. Blank, "public" and "null" (case-insensitive)
+// mean the default namespace, as in Nacos 2.5.
 func LegacyNamespace(form string) string {
 	form = strings.TrimSpace(form)
 	if form == "" || strings.EqualFold(form, "public") || strings.EqualFold(form, "null") {
@@ -88,7 +88,7 @@ func checkIP(ip string) string {
 	return ""
 }
 
-// firstOf returns the first value of the first parameter in names that is not blank.
+// firstOf returns the first value of the first non-blank parameter in `names`.
 func (p *Params) firstOf(names ...string) string {
 	for _, n := range names {
 		if v, _ := p.First(n); !Blank(v) {
@@ -98,5 +98,5 @@ func (p *Params) firstOf(names ...string) string {
 	return ""
 }
 
-// Operator returns the user that an unauthenticated request names: srcUser, otherwise username.
+// Operator returns the user name given in an unauthenticated request: srcUser or, failing that, username.
 func (p *Params) Operator() string { return truncate(p.firstOf("srcUser", "username"), maxUser) }

@@ -79,8 +79,8 @@ const (
 	clientErrorPrefix = "errCode: 400, errMsg: "
 )
 
-// GroupedKey returns the key of a service. The group may be part of the name, as in group@@name, and defaults
-// to the default group. If the name is invalid, bad is the error message.
+// GroupedKey returns the key of a service. The group may be part of the name, as in group@@name; if none is given,
+// the default group is used. If the name is invalid, `bad` is the error message.
 func GroupedKey(namespace, group, service string) (k naming.Key, bad string) {
 	if Blank(group) {
 		group = resource.DefaultGroup
@@ -136,8 +136,8 @@ func NamingRefusal(err error) error {
 	return err
 }
 
-// maxUser and maxAgent limit the bytes kept of a user name and of a client library's name. Requests can
-// contain any text there.
+// maxUser and maxAgent are the lengths in bytes to which user names and client library names are truncated.
+// Requests can put arbitrary text in both.
 const (
 	maxUser  = 128
 	maxAgent = 256
@@ -153,7 +153,7 @@ func truncate(s string, limit int) string {
 	return strings.ToValidUTF8(strings.Clone(s[:min(len(s), limit)]), "")
 }
 
-// ParseBool parses a boolean as Nacos' naming API does. For other words, known is false.
+// ParseBool parses a boolean as Nacos' naming API does. `known` is false for unrecognized values.
 func ParseBool(word string) (yes, known bool) {
 	word = strings.TrimSpace(word)
 	for _, w := range [...]string{"true", "yes", "on", "t", "y", "1"} {
@@ -169,7 +169,7 @@ func ParseBool(word string) (yes, known bool) {
 	return false, false
 }
 
-// Weight parses the weight of an instance. If it is invalid, bad is the error message.
+// Weight parses the weight of an instance. If it is invalid, `bad` is the error message.
 func Weight(text string) (w float64, bad string) {
 	w, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 	switch {

@@ -111,8 +111,8 @@ type Addresses struct {
 	IPs []string `json:"ips"`
 }
 
-// Statuses returns the instances of the service with the given key, namespace##group@@name or group@@name. If
-// the key is invalid, bad is the error message.
+// Statuses returns the instances of the service with the given key, namespace##group@@name or group@@name. If the
+// key is invalid, `bad` is the error message.
 func (d Services) Statuses(key string) (out Addresses, bad string) {
 	namespace, service, ok := strings.Cut(key, "##")
 	if !ok {

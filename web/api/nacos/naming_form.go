@@ -33,8 +33,8 @@ func MissingArgument(name, kind string) *Refusal {
 	return Missing("Required request parameter '" + name + "' for method parameter type " + kind + " is not present")
 }
 
-// Argument returns a parameter that is not part of a form. It is required, but may be blank. The kind is its
-// Java type, for the error message.
+// Argument returns a parameter that is not part of a form. It is required, but may be blank. `kind` is its Java
+// type, for the error message.
 func (p *Params) Argument(name, kind string) (string, error) {
 	v, ok := p.Get(name)
 	if !ok {
@@ -153,8 +153,8 @@ func (p *Params) IDField() (id naming.InstanceID, err error) {
 	return id, err
 }
 
-// InstanceForm parses the description of an instance into f. The last argument is the default for the field
-// ephemeral.
+// InstanceForm parses the description of an instance into f. The last argument is the default for the `ephemeral`
+// field.
 func (d Services) InstanceForm(p *Params, f *InstanceForm, ephemeral bool) (err error) {
 	if f.Key, err = p.ServiceField(); err != nil {
 		return err
@@ -274,9 +274,9 @@ func (d Services) UpdateMetadata(c *fiber.Ctx, p *Params, drop bool) (Updated, e
 	return Updated{Updated: done}, err
 }
 
-// ServiceWithFilter returns the service of a request together with the address filter in the parameters ip
-// and port. Its arguments are the results of ServiceField or ServiceArgument. If err isn't nil,
-// ServiceWithFilter returns err unchanged.
+// ServiceWithFilter returns the request's service together with the address filter from the `ip` and `port`
+// parameters. Its arguments are the results of ServiceField or ServiceArgument. A non-nil err is returned
+// unchanged.
 func (p *Params) ServiceWithFilter(k naming.Key, err error) (naming.Key, AddressFilter, error) {
 	if err != nil {
 		return k, AddressFilter{}, err
@@ -285,7 +285,7 @@ func (p *Params) ServiceWithFilter(k naming.Key, err error) (naming.Key, Address
 	return k, AddressFilter{p.Field("ip", ""), port}, err
 }
 
-// AddressFilter is an address filter. An empty ip and a negative port match any.
+// AddressFilter filters by address. An empty ip matches any IP address, and a negative port matches any port.
 type AddressFilter struct {
 	ip   string
 	port int

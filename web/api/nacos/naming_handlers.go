@@ -17,7 +17,7 @@ type NamingHandlers struct {
 	Service func(*Params) (naming.Key, error)
 }
 
-// ForInstance returns a handler that passes the instance in a form to the function do.
+// ForInstance returns a handler that parses an instance from the form and passes it to `do`.
 func (h *NamingHandlers) ForInstance(do func(*fiber.Ctx, *Params, *InstanceForm) error) Handler {
 	return OKAfter(func(c *fiber.Ctx, p *Params) error {
 		var f InstanceForm
@@ -28,7 +28,7 @@ func (h *NamingHandlers) ForInstance(do func(*fiber.Ctx, *Params, *InstanceForm)
 	})
 }
 
-// ForService returns a handler that passes the service in a form to the function do.
+// ForService returns a handler that parses a service from the form and passes it to `do`.
 func (h *NamingHandlers) ForService(do func(context.Context, naming.Actor, naming.Service) error) Handler {
 	return OKAfter(func(c *fiber.Ctx, p *Params) error {
 		s, err := h.ServiceForm(p)

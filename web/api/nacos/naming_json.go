@@ -73,7 +73,7 @@ func (b *BeatInfo) set(key, text string) (err error) {
 	return err
 }
 
-// Beat parses the parameter beat. The result may share memory with text.
+// Beat parses the `beat` parameter. The result may share memory with `text`.
 func Beat(text string) (b BeatInfo, ok bool) {
 	v, ok := firstValue(text)
 	if !ok {
@@ -102,7 +102,7 @@ func Beat(text string) (b BeatInfo, ok bool) {
 // Decimal formats a number for JSON as Java formats a double.
 func Decimal(f float64) json.Number { return json.Number(viewjson.AppendDouble(nil, f)) }
 
-// Numbers of the HTTP API's encodings for naming.View.Encoded. Other protocols use higher numbers.
+// IDs of the HTTP API's encodings, for naming.View.Encoded. Other protocols use higher IDs.
 const (
 	formV1 = iota // the service as a JSON object
 	formV2        // the same object in an envelope

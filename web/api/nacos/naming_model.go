@@ -117,8 +117,8 @@ type CatalogQuery struct {
 	Keep func(naming.Key) bool
 }
 
-// Catalog returns a page of services and their total number. Group and name are substrings, ignoring case, or
-// regular expressions. For an invalid expression, it returns a Refusal with status 400.
+// Catalog returns a page of services and their total number. The group and name filters are case-insensitive
+// substrings or regular expressions. For an invalid expression, it returns a Refusal with status 400.
 func (d Services) Catalog(q CatalogQuery, page, size int) (found []naming.Summary, total int, err error) {
 	f := naming.Filter{Namespace: q.Namespace, HasInstances: q.HideEmpty, Keep: q.Keep}
 	if plain.MatchString(q.Group) && plain.MatchString(q.Name) {
@@ -168,8 +168,8 @@ func PageOfList[T any](all []T, page, size int) []T {
 	return all[from:min(from+min(size, len(all)), len(all))]
 }
 
-// PageFor returns the response for a page. The argument items contains only this page, total is the number
-// of items on all pages.
+// PageFor returns the response for a page. `items` contains only this page's items, and `total` is the number of
+// items on all pages.
 func PageFor[T any](items []T, total, page, size int) Page[T] {
 	if items == nil {
 		items = []T{}
@@ -260,8 +260,8 @@ type Metrics struct {
 	Mem                        *json.Number `json:"mem,omitempty"`
 }
 
-// NamingMetrics returns the metrics of the registry. If machine is true, they include CPU, load and memory
-// of the host. If onlyStatus is true, they contain nothing but the status.
+// NamingMetrics returns the metrics of the registry. If `machine` is true, they include the host's CPU, load and
+// memory. If `onlyStatus` is true, they contain only the status.
 func (d Services) NamingMetrics(onlyStatus, machine bool) Metrics {
 	m := Metrics{Status: d.NamingStatus()}
 	if onlyStatus {

@@ -121,12 +121,12 @@ func (d Services) PatchInstance(c *fiber.Ctx, p *Params, k naming.Key, id naming
 	return d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), k, id, patch)
 }
 
-// Heartbeat is a heartbeat request: its parameters and, in a full heartbeat, the parameter beat.
+// Heartbeat is a heartbeat request. A full heartbeat also has the `beat` parameter.
 type Heartbeat struct {
 	Key         naming.Key
 	IP, Cluster string
 	Port        int
-	// Full is the parameter beat. It is "" in a light heartbeat.
+	// Full is the value of the `beat` parameter. It is "" in a light heartbeat.
 	Full string
 }
 
@@ -172,8 +172,8 @@ func (d Services) SendBeatResponse(c *fiber.Ctx, beaten naming.BeatResponse) err
 	return nil
 }
 
-// SendView responds with a service and its instances. The format is that of v2, with an envelope, if
-// enveloped is true, otherwise that of v1.
+// SendView responds with a service and its instances. If `enveloped` is true, it uses the v2 format with an
+// envelope, and otherwise the v1 format.
 func (d Services) SendView(c *fiber.Ctx, v *naming.View, enveloped bool) error {
 	form := formV1
 	if enveloped {
@@ -214,9 +214,9 @@ func (i Instances) MarshalJSON() ([]byte, error) {
 // maxBatch is the maximum number of instances whose metadata one request may change.
 const maxBatch = 1000
 
-// ChangeMetadata overrides metadata of a service's instances. If drop is true, it removes the given keys from
-// their overrides instead. chosen is a JSON list of instances. Unknown instances are skipped, and an empty
-// list selects all. The result contains the changed instances in Nacos' notation.
+// ChangeMetadata overrides metadata of a service's instances. If `drop` is true, it removes the given keys from
+// their overrides instead. `chosen` is a JSON list of instances. Unknown instances are skipped, and an empty list
+// selects all. The result contains the changed instances in Nacos' notation.
 func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen string, m naming.Metadata, drop bool) ([]string, error) {
 	all := d.Naming.Instances(k, "")
 	var list []struct {
@@ -275,7 +275,7 @@ func (d Services) SetSwitch(c *fiber.Ctx, p *Params, localOnly bool) error {
 		return invalid(fmt.Sprintf("the value of the switch has %d bytes, at most %d are allowed", len(value), maxSwitch))
 	}
 	err := d.Naming.SetSwitch(Context(c), d.NamingActor(c, p), entry, value, localOnly)
-	if localOnly { // a change of one node has no journal command, so this code writes the audit log entry
+	if localOnly { // local changes bypass the journal, so audit them here
 		return d.RecordAction(c, "naming.switch", entry, err)
 	}
 	return err
@@ -289,7 +289,7 @@ type Updated struct {
 	Updated []string `json:"updated"`
 }
 
-// SelectorOf parses the parameter selector: JSON that may be URL-encoded twice.
+// SelectorOf parses the `selector` parameter: JSON that may be URL-encoded twice.
 func SelectorOf(text string) (naming.Selector, error) {
 	if Blank(text) {
 		return naming.Selector{}, nil
@@ -338,8 +338,8 @@ func (d Services) CheckerOf(k naming.Key, cluster, text string) (naming.Checker,
 	return checker, nil
 }
 
-// DescribeCluster sets the attributes of a cluster. It parses the health checker and the metadata from the
-// parameter values checker and metadata.
+// DescribeCluster sets the attributes of a cluster. `checker` and `metadata` are the unparsed request values for
+// its health checker and metadata.
 func (d Services) DescribeCluster(c *fiber.Ctx, p *Params, x naming.Cluster, checker, metadata string) (err error) {
 	if x.Checker, err = d.CheckerOf(x.Key, x.Name, checker); err != nil {
 		return err
@@ -372,8 +372,8 @@ func (d Services) Subscribe(c *fiber.Ctx, clientIP string, port int, k naming.Ke
 	d.Subscribed(UDPClient{Source: d.ClientIP(c), ReportedIP: clientIP, Port: port, Agent: truncate(agent, maxAgent), Access: d.AccessOf(c)}, k, clusters)
 }
 
-// agents are the client libraries that support UDP notifications, each with the switch that contains its
-// minimum version.
+// agents are the client libraries that support UDP notifications. Each entry names the registry switch that holds
+// the library's minimum version.
 var agents = [...]struct{ name, minimum string }{
 	{"Nacos-Java-Client", "pushVersion.java"}, {"Nacos-Go-Client", "pushVersion.go"}, {"Nacos-C-Client", "pushVersion.c"}, {"vip-client4cpp", "pushVersion.c"},
 	{"Nacos-CSharp-Client", "pushVersion.csharp"}, {"Nacos-DNS", ""},
@@ -393,7 +393,7 @@ func (d Services) supportsUDPPush(agent string) bool {
 	return false
 }
 
-// older reports whether version is lower than minimum, comparing number by number.
+// older reports whether `version` is lower than `minimum`, comparing their components numerically.
 func older(version, minimum string) bool {
 	for minimum != "" {
 		var v, m string

@@ -16,12 +16,12 @@ const inlinePairs = 16
 // maxPairs is the maximum number of parameters per request. Further ones are ignored, as in Tomcat.
 const maxPairs = 10_000
 
-// Params are a request's parameters as a servlet sees them: those of the query string, followed by those of
-// the form body. Names and values are decoded as UTF-8 regardless of the request's charset. Pairs with broken
-// percent encoding and empty pairs are ignored. If versions of Nacos' API have different names for a
-// parameter, each of them works; see synonym.
+// Params are a request's parameters as a servlet sees them: first those of the query string, then those of the form
+// body. Names and values are decoded as UTF-8 regardless of the request's charset. Empty pairs and pairs with
+// broken percent encoding are ignored. If a parameter has different names in different Nacos API versions, all of
+// them work; see synonym.
 //
-// The zero value is empty; Parse fills it. Params must not be used after the handler returned.
+// The zero value is empty; Parse fills it. Params must not be used after the handler returns.
 type Params struct {
 	n      int
 	inline [inlinePairs]pair
@@ -33,7 +33,7 @@ type Params struct {
 
 // pair is a parameter as sent. The value is decoded when it is first read.
 type pair struct {
-	name    string // as returned by synonym
+	name    string // canonical name; see synonym()
 	sent    string
 	value   []byte
 	encoded bool
@@ -212,8 +212,8 @@ func (one *pair) decoded() []byte {
 	return one.value
 }
 
-// find returns the index of the first pair with this name or a synonym, or -1 if there is none. The search
-// starts at the index from.
+// find returns the index of the first pair with this name or a synonym, or -1 if there is none. The search starts
+// at index `from`.
 func (p *Params) find(name string, from int) int {
 	name, _ = synonym(name)
 	for i := from; i < p.n; i++ {
@@ -227,8 +227,8 @@ func (p *Params) find(name string, from int) int {
 // Has reports whether there is a parameter with this name, even an empty one.
 func (p *Params) Has(name string) bool { return p.find(name, 0) >= 0 }
 
-// Is reports whether any parameter with this name has exactly this value. Nacos selects among several
-// handlers of a path in this way.
+// Is reports whether any parameter with this name has exactly this value. This is how Nacos chooses between several
+// handlers for the same path.
 func (p *Params) Is(name, value string) bool {
 	for i := p.find(name, 0); i >= 0; i = p.find(name, i+1) {
 		if string(p.bytesOf(i)) == value {
@@ -316,8 +316,8 @@ func (p *Params) RequireUnique(names ...string) error {
 	return nil
 }
 
-// synonym maps the names that versions of Nacos' API have for one parameter to a single name, so that a
-// request may use the names of any version. For a parameter with only one name, shared is false.
+// synonym returns the canonical name of a parameter whose name differs between Nacos API versions, so that a
+// request may use any of its names. `shared` is false for a parameter with only one name.
 func synonym(name string) (canonical string, shared bool) {
 	switch name {
 	case "namespaceId", "tenant", "namespace":
@@ -340,9 +340,9 @@ func synonym(name string) (canonical string, shared bool) {
 	return name, false
 }
 
-// merge reports whether the request already contains the parameter under another name (see synonym). If so,
-// it keeps only one value. Two different values are a conflict, unless one is blank, because clients also
-// send fields that they don't use.
+// merge reports whether the request already contains the parameter under another name (see synonym). If so, it
+// keeps only one value. Two different values are a conflict. Blank values are exempt, because clients also send
+// fields that they don't use.
 func (p *Params) merge(one *pair) bool {
 	i := p.find(one.name, 0)
 	if i < 0 || p.at(i).sent == one.sent {

@@ -41,8 +41,9 @@ func (p *Params) PublishRequest(c *fiber.Ctx, key config.Key) config.PublishRequ
 	return d
 }
 
-// gray returns the canary release that a publish is for, or nil if it is for all clients. IP addresses, in the
-// header or the parameter betaIps, take precedence over the parameter tag, and the tag over a rule with labels.
+// gray returns the canary release that a publish is for, or nil if it is for all clients. IP addresses (the
+// `betaIps` header or parameter) take precedence over the `tag` parameter, which takes precedence over a label
+// rule.
 func (p *Params) gray(c *fiber.Ctx) *config.GrayTarget {
 	for _, ips := range []string{headerText(c, "betaIps"), p.Text("betaIps")} {
 		if !Blank(ips) {
@@ -67,8 +68,8 @@ func headerText(c *fiber.Ctx, name string) string {
 	return strings.ToValidUTF8(string(b), "\uFFFD")
 }
 
-// Actor returns the user and address behind a change. The user is the authenticated one or, without
-// authentication, the one that the request names.
+// Actor returns the user and address behind a change. If authentication is off, it uses the user name given in the
+// request.
 func (d *Deps) Actor(c *fiber.Ctx, p *Params) config.Actor {
 	return config.Actor{User: OperatorOf(c, p.Operator()), IP: d.ClientIP(c)}
 }
@@ -78,8 +79,8 @@ func Absent(text string, k config.Key) string {
 	return text + ": dataId '" + k.DataID + "' in group '" + k.Group + "' of namespace '" + k.Namespace + "'"
 }
 
-// ValidWord reports whether Nacos' handlers accept s as a dataId, group, tenant or tag. Allowed are letters
-// and digits of any script and the characters _ - . :
+// ValidWord reports whether Nacos' handlers accept s as a dataId, group, tenant or tag. They allow letters and
+// digits of any script, "_", "-", "." and ":".
 func ValidWord(s string) bool {
 	if Blank(s) {
 		return false
@@ -96,8 +97,8 @@ func ValidWord(s string) bool {
 	return true
 }
 
-// CheckKeyWords is the check of dataId and group that Nacos' handlers do after the parameter check. It
-// returns an error message, or "" if both are valid.
+// CheckKeyWords validates dataId and group as Nacos' handlers do after the parameter check. It returns an error
+// message, or "" if both are valid.
 func CheckKeyWords(dataID, group string) string {
 	if !ValidWord(dataID) {
 		return "invalid dataId : " + dataID
@@ -108,8 +109,8 @@ func CheckKeyWords(dataID, group string) string {
 	return ""
 }
 
-// CheckTag is the check that Nacos' handlers do for the parameter tag. It returns an error message, or "" if
-// the tag is valid or blank.
+// CheckTag validates the `tag` parameter as Nacos' handlers do. It returns an error message, or "" if the tag is
+// valid or blank.
 func CheckTag(tag string) string {
 	switch {
 	case Blank(tag):
@@ -122,8 +123,8 @@ func CheckTag(tag string) string {
 	return ""
 }
 
-// CheckGrayName checks the parameter tag of a removal. In addition to the tags that CheckTag accepts, it may
-// be the name of a canary release: tag_ followed by the tag, or a name that starts with tagv2_.
+// CheckGrayName validates the `tag` parameter of a delete request. It accepts the same tags as CheckTag, and also
+// names of canary releases: "tag_" followed by a tag, or a name that starts with "tagv2_".
 func CheckGrayName(tag string) string {
 	if strings.HasPrefix(tag, canary.GrayLabelPrefix) && ValidWord(tag) {
 		return ""
@@ -134,8 +135,8 @@ func CheckGrayName(tag string) string {
 	return CheckTag(tag)
 }
 
-// RemoveConfig removes a configuration or, with a tag, one of its canary releases. The tag is the name of the
-// release, as in Nacos 3, or the tag it was published with, as in older versions.
+// RemoveConfig removes a configuration or, if `tag` is set, one of its canary releases. `tag` is either the name of
+// the release (Nacos 3) or the tag it was published with (older Nacos versions).
 func (d *Deps) RemoveConfig(ctx context.Context, by config.Actor, k config.Key, tag string) error {
 	out, err := d.Configs.Remove(ctx, by, k, tag, config.Note{})
 	// If there is no release with this name, the value may be the tag of a release. Names that Nacos defines

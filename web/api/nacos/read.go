@@ -21,9 +21,9 @@ var (
 	valueTrue          = []byte("true")
 )
 
-// Find returns the variant of a configuration for the client that sent the request. If the argument tag is
-// empty, the header Vipserver-Tag is used. Find returns false for a tag without a canary release. It doesn't
-// retain the strings in key.
+// Find returns the variant of a configuration for the client that sent the request. If `tag` is empty, the
+// Vipserver-Tag header is used. Find returns false if `tag` is set but matches no canary release. It doesn't retain
+// the strings in `key`.
 func (d *Deps) Find(c *fiber.Ctx, key config.Key, tag string) (config.Variant, bool) {
 	d.CountRead()
 	item := d.Configs.Item(key)
@@ -52,8 +52,8 @@ func (d *Deps) Find(c *fiber.Ctx, key config.Key, tag string) (config.Variant, b
 	return v, true
 }
 
-// DeliveredMD5 returns the MD5 that the delivery ledger expects from a client that polls with the given one. They differ if
-// the content is encrypted for Nacos' client plugins, because HTTP clients receive it in clear.
+// DeliveredMD5 converts the MD5 sent by a polling client to the MD5 that the delivery ledger expects. The two
+// differ if the content is encrypted for Nacos' client plugins, because HTTP clients receive it as plaintext.
 func (d *Deps) DeliveredMD5(key config.Key, client canary.Client, md5 string) string {
 	if !aescipher.Applies(key.DataID) {
 		return md5

@@ -102,8 +102,8 @@ func (d *Deps) ExportedConfigs(c *fiber.Ctx, sel importexport.Selection) ([]*con
 	return found, nil
 }
 
-// AllowIDs returns an error unless the user may do the action, read or write, on all configurations with
-// these row IDs.
+// AllowIDs returns an error unless the user may perform the action (read or write) on all configurations with these
+// row IDs.
 func (d *Deps) AllowIDs(c *fiber.Ctx, action string, ids []int64) error {
 	if len(ids) == 0 || d.AccessOf(c).May(action, auth.All(auth.Configs)) {
 		return nil
@@ -186,14 +186,14 @@ func (d *Deps) ServiceNames(c *fiber.Ctx, namespace, group string, page, size in
 	return PageOfList(all, page, size), len(all)
 }
 
-// ServicesOfClient returns a client of the registry with those of its services that the user may read. It
-// returns false if the client is unknown or the user may read none of its services.
+// ServicesOfClient returns a registry client, including only the services that the user may read. It returns false
+// if the client is unknown or the user may read none of its services.
 func (d *Deps) ServicesOfClient(c *fiber.Ctx, id string) (naming.ClientState, bool) {
 	return d.Nodes.For(d.AccessOf(c)).ServicesOf(c.UserContext(), id)
 }
 
-// NamingClients returns a page of the registry's clients and their total number. It leaves out clients
-// without services that the user may read.
+// NamingClients returns a page of registry clients and their total number. A client is included only if the user
+// may read at least one of its services.
 func (d *Deps) NamingClients(c *fiber.Ctx, text string, page, size int) ([]naming.ClientSummary, int) {
 	return d.Nodes.For(d.AccessOf(c)).RegistryClients(naming.ClientFilter{Text: text}, (page-1)*size, size)
 }

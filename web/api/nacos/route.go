@@ -65,8 +65,8 @@ func EveryMethod(h fiber.Handler) []Method {
 	return list
 }
 
-// Router registers paths that treat methods and slashes as Nacos' framework does: unsupported methods get 405
-// with Allow, OPTIONS is supported, and paths with a trailing slash get 404.
+// Router registers paths and handles methods and slashes as Nacos' framework does: unsupported methods get 405 with
+// an Allow header, OPTIONS is supported, and paths with a trailing slash get 404.
 type Router struct {
 	Fiber fiber.Router
 	Clock clock.Clock
@@ -80,7 +80,7 @@ type Router struct {
 	NoMethod fiber.Handler
 }
 
-// Add registers a path with its methods, in the order in which Nacos lists them in Allow.
+// Add registers a path. Pass its methods in the order of Nacos' Allow header.
 func (r Router) Add(path string, methods ...Method) {
 	d := &dispatcher{clock: r.Clock, methods: methods, noMethod: r.NoMethod, strong: r.Strong}
 	if strings.Contains(path, "/cs/") {
@@ -110,7 +110,7 @@ type dispatcher struct {
 }
 
 const (
-	// HeaderConsistency with the value Strong requests a read that sees every write acknowledged by any node.
+	// HeaderConsistency, when set to Strong, requests a read that sees every write acknowledged by any node.
 	HeaderConsistency = "Nacre-Consistency"
 	Strong            = "strong"
 	// HeaderStaleness is the time in ms since the node was last known to be up to date with the cluster, or
@@ -152,8 +152,8 @@ func (d *dispatcher) serve(c *fiber.Ctx) error {
 	return SendContainerError(c, d.clock, fiber.StatusMethodNotAllowed, "Method '"+method+"' is not supported.")
 }
 
-// Gate returns h or, if class is disabled, a handler that responds with 410 and names the replacement. The
-// argument use is the replacement's method and path, such as "GET /v3/admin/cs/config", or empty.
+// Gate returns h if `class` is enabled. Otherwise it returns a handler that responds with 410 and names the
+// replacement API. `use` is the replacement's method and path, such as "GET /v3/admin/cs/config", or empty.
 func (r Router) Gate(class Class, use string, h fiber.Handler) fiber.Handler {
 	if handler := r.Gone(class, use); handler != nil {
 		return handler

@@ -42,8 +42,8 @@ func (d *Deps) ShownMD5(c *fiber.Ctx, k config.Key, md5 string) string {
 	return d.Configs.Secrets.BlindMD5(md5)
 }
 
-// Shown returns a function that hides the secrets of a configuration if the user who sent the request may not see
-// them. It returns nil if the user may see all secrets.
+// Shown returns a function that hides a configuration's secrets unless the requesting user may see them. It returns
+// nil if the user may see all secrets.
 func (d *Deps) Shown(c *fiber.Ctx) func(config.Key, *config.Item) *config.Item {
 	access := d.ClearAccessOf(c)
 	if access.May(auth.Read, auth.All(auth.Configs)) {

@@ -53,8 +53,8 @@ func OperatorOf(c *fiber.Ctx, claimed string) string {
 }
 
 // AccessOf returns the permissions of the user who sent a request. If authentication is disabled, everything is
-// allowed. On paths that hide secrets (see HidesSecrets), the permission View is enough for reading. The result
-// may be kept after the request.
+// allowed. On paths that hide secrets (see HidesSecrets), the View permission is enough for reading. The result
+// remains valid after the request.
 func (d *Deps) AccessOf(c *fiber.Ctx) auth.Access {
 	access := d.ClearAccessOf(c)
 	if HidesSecrets(c.Path()) {
@@ -74,8 +74,8 @@ func (d *Deps) ClearAccessOf(c *fiber.Ctx) auth.Access {
 // MayRead reports whether the user who sent a request may read everything in r.
 func (d *Deps) MayRead(c *fiber.Ctx, r auth.Resource) bool { return d.AccessOf(c).May(auth.Read, r) }
 
-// Allow returns an error unless the user who sent a request may do the action, read or write, on everything
-// in r. Refusals are logged.
+// Allow returns an error unless the requesting user may perform the action (read or write) on everything in r.
+// Denials are logged.
 func (d *Deps) Allow(c *fiber.Ctx, action string, r auth.Resource) error {
 	return d.Denied(c, r, d.AccessOf(c).Allow(action, r))
 }
@@ -116,8 +116,8 @@ type origin struct {
 // useForm is the advice for bodies in the wrong format.
 const useForm = "send the parameters as a form, for example with curl --data-urlencode 'content@app.yaml'"
 
-// missingCause explains why a parameter that the request seems to contain was not found, or returns "" if
-// there is no indication. The refusal is the error message about the missing parameter.
+// missingCause explains why a parameter was not found although the client apparently sent it. It returns "" if it
+// finds no likely cause. `refusal` is the error message about the missing parameter.
 func (p *Params) missingCause(refusal string) string {
 	quoted := func(name string) bool { return strings.Contains(refusal, "'"+name+"'") }
 	for _, name := range p.origin.broken {
@@ -159,8 +159,7 @@ func (p *Params) Explain(text string) string {
 	return text
 }
 
-// Explained adds the cause to a Refusal about a missing parameter; see Explain. Other errors are returned
-// unchanged.
+// Explained is like Explain, but for a Refusal about a missing parameter. Other errors are returned unchanged.
 func (p *Params) Explained(err error) error {
 	var r *Refusal
 	if errors.As(err, &r) && r.Code == ParameterMissing {

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
-// ticketIn are the credentials for a full export or import.
+// ticketIn contains the credentials for a full export or import.
 type ticketIn struct {
 	Body ticketBody `body:"true"`
 }

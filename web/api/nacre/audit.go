@@ -108,7 +108,7 @@ func auditOperations(a *api) []endpoint.Endpoint {
 	return []endpoint.Endpoint{o}
 }
 
-// auditSheet are the column names of a CSV export.
+// auditSheet contains the column names of a CSV export.
 var auditSheet = []string{"time", "node", "seq", "user", "from", "via", "action", "namespace", "group", "name", "part", "result", "why", "revision", "chain", "token"}
 
 // exportAudit streams the given page of the audit log and all pages after it.

@@ -133,7 +133,7 @@ func (a *api) revertChanges(c *fiber.Ctx, in *revertIn) (*changesAnswer, error) 
 	if err != nil {
 		return nil, err
 	}
-	for i := range list { // check first, because the response can name configurations that have changed
+	for i := range list { // check first: the response can name changed configurations
 		if err := a.Allow(c, auth.Write, auth.OfConfig(list[i].Key)); err != nil {
 			return nil, err
 		}

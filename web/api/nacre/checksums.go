@@ -26,8 +26,8 @@ func (a *api) hideChecksums(c *fiber.Ctx, out any) {
 // other packages may be shared with the server's live data.
 var answers = reflect.TypeFor[configBody]().PkgPath()
 
-// eachChecksum recursively replaces the JSON fields md5 and wantMd5 in v. k is the configuration that they belong
-// to, unless a struct names another one.
+// eachChecksum recursively replaces the JSON fields md5 and wantMd5 in v. The checksums belong to configuration k,
+// unless a struct in v names another configuration.
 func eachChecksum(v reflect.Value, k config.Key, replace func(config.Key, string) string) {
 	switch v.Kind() {
 	case reflect.Pointer:

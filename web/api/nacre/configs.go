@@ -126,7 +126,7 @@ type readIn struct {
 	Consistency string `query:"consistency" enum:"local,strong" doc:"strong: returns the latest acknowledged write of any node. Default: returns the state of this node, which may be slightly stale; in a cluster, the header Nacre-Staleness-Ms gives the maximum delay"`
 }
 
-// fresh ensures the requested consistency. It is called before the read.
+// fresh enforces the requested read consistency. It is called before the read.
 func (in *readIn) fresh(a *api, c *fiber.Ctx) error {
 	return a.Fresh(c, in.Consistency == nacos.Strong)
 }

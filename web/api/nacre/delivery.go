@@ -229,7 +229,7 @@ func (a *api) deliverySummary(c *fiber.Ctx, _ *deliverySummaryIn) (*deliverySumm
 // maxSyncWait is the maximum time that a request may wait for clients to be in sync.
 const maxSyncWait = time.Minute
 
-// waitIn are the parameters to wait until all subscribed clients are in sync with a change.
+// waitIn contains the parameters for waiting until all subscribed clients are in sync with a change.
 type waitIn struct {
 	Wait    string `query:"wait" enum:"sync" doc:"sync: respond when all subscribed clients are in sync, or after the timeout. The change is durable in either case"`
 	Timeout string `query:"timeout" default:"5s" doc:"maximum wait time, up to 60s" example:"5s"`
@@ -255,8 +255,8 @@ type syncAnswer struct {
 	Unreached []unreachedNode `json:"unreached,omitempty" doc:"nodes that did not respond; their clients are neither counted nor waited for; only with wait=sync"`
 }
 
-// sync blocks until all subscribed clients of k are in sync with a revision, but no longer than wait. If
-// wait is 0, it returns immediately.
+// sync blocks until all subscribers of k are in sync with a revision, for at most `wait`. If `wait` is 0, it
+// returns immediately.
 func (a *api) sync(ctx context.Context, k config.Key, revision uint64, wait time.Duration) syncAnswer {
 	if wait <= 0 {
 		return syncAnswer{}

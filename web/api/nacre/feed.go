@@ -100,8 +100,8 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	return nil
 }
 
-// stream writes events until ctx ends or the client disconnects. It also stops when the function permitted
-// returns false, which means that the user may no longer read events.
+// stream writes events until ctx ends or the client disconnects. It also stops when `permitted` returns false,
+// which means that the user may no longer read events.
 func stream(ctx context.Context, w *bufio.Writer, f *feed.Feed, filter feed.Filter, at uint64, permitted func() bool) {
 	// The current event ID is sent first, and again with each heartbeat. A client that reconnects continues
 	// from this ID, even if it has received no events because its filter excluded them.

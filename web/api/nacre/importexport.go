@@ -116,7 +116,7 @@ func (a *api) planOne(c *fiber.Ctx, k config.Key, it planItem, seen map[config.K
 	row.MD5, row.Revision, row.State = existing.Formal.MD5, existing.Formal.Revision, planConflict
 	same := existing.Formal.MD5
 	if !a.SeesMD5s(c, k) {
-		// Compare with the placeholder version. Otherwise the user could confirm guessed secrets.
+		// Compare with the masked content. Otherwise the user could confirm guessed secrets.
 		same = config.MD5(a.Configs.Secrets.HideEntry(existing.Formal).Content)
 	}
 	if same == it.MD5 {
@@ -148,8 +148,8 @@ type importItem struct {
 	givenAttributes
 }
 
-// request returns the publish request for the item. The argument existing is the existing configuration, or nil
-// if there is none.
+// request returns the publish request for the item. `existing` is the current configuration, or nil if there is
+// none.
 func (it *importItem) request(namespace string, existing *config.Entry) config.PublishRequest {
 	d := importexport.Describe(importexport.Name{Group: it.Group, DataID: it.DataID})
 	a, fields := it.values()
@@ -322,8 +322,9 @@ func same(e *config.Entry, d config.PublishRequest) bool {
 	return e != nil && e.Digest() == config.MD5(d.Content) && e.Differ(&d.Attributes)&^d.Keep == 0
 }
 
-// mayCompare reports whether the user may learn that content equals the content of e. Users who may not see its
-// secrets must send it with placeholders. Otherwise they could use the comparison to confirm guessed secrets.
+// mayCompare reports whether the user may learn that `content` equals the content of e. Users who may not see e's
+// secrets must send placeholders in their place. Otherwise they could use the comparison to confirm guessed
+// secrets.
 func (a *api) mayCompare(c *fiber.Ctx, e *config.Entry, content []byte) bool {
 	return a.SeesMD5s(c, e.Key) || config.MD5(content) == config.MD5(a.Configs.Secrets.HideEntry(e).Content)
 }

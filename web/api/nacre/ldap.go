@@ -22,7 +22,7 @@ type ldapStep struct {
 	Text string `json:"text"`
 }
 
-// checkLDAP connects to the LDAP directory like a login, but without a user.
+// checkLDAP connects to the LDAP directory as a login would, but without a user.
 func (a *api) checkLDAP(c *fiber.Ctx, _ *ldapIn) (*ldapAnswer, error) {
 	out := &ldapAnswer{Configured: a.Users.Directory.Configured(), Checks: []ldapStep{}}
 	for _, f := range a.Users.Directory.Check(c.UserContext()) {

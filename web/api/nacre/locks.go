@@ -89,8 +89,8 @@ func (a locksAPI) lock(c *fiber.Ctx, in *lockIn) (*lockBody, error) {
 	return &b, nil
 }
 
-// held returns the lock with a key if it has the given token; token 0 matches any. It returns nil if there
-// is no such lock, and an error if the user may not change it.
+// held returns the lock for `key` if it has the given token; token 0 matches any. It returns nil if there is no
+// such lock, and an error if the user may not change it.
 func (a locksAPI) held(c *fiber.Ctx, key string, token uint64) (*lock.Lock, error) {
 	l, err := a.Locks.Latest(c.UserContext(), key, token)
 	if l == nil || err != nil {

@@ -42,7 +42,7 @@ type Deps struct {
 	Node func() Node
 	// Feed provides the events.
 	Feed *feed.Feed
-	// Draining ends when the server starts to shut down. Event streams then end, too.
+	// Draining is canceled when the server starts to shut down, which ends all event streams.
 	Draining context.Context
 	// Readers returns which events the user may read, or an error if the user may read none. If Readers is
 	// nil, everyone may read all events.
@@ -57,7 +57,7 @@ type Deps struct {
 	Rules    *rules.Service
 	// Encryption gives access to the keys of stored contents.
 	Encryption Encryption
-	// Requests has the requests for approval.
+	// Requests manages the approval requests.
 	Requests *approval.Service
 	// Search is the index of the configurations.
 	Search *search.Index

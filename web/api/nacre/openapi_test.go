@@ -170,7 +170,7 @@ func TestEveryDocumentedParameterIsRead(t *testing.T) {
 		read := fieldsRead(fn, inputName(fn), funcs)
 		if _, ok := reflect.New(o.In).Interface().(interface {
 			fresh(*api, *fiber.Ctx) error
-		}); ok { // fresh runs before the handler if the input implements it
+		}); ok { // the `fresh` method, if any, runs before the handler
 			maps.Copy(read, fieldsRead(funcs["fresh"], "in", funcs))
 		}
 		for _, f := range reflect.VisibleFields(o.In) {
@@ -213,7 +213,8 @@ func inputName(fn *ast.FuncDecl) string {
 	return names[0].Name
 }
 
-// fieldsRead returns the fields of the variable input that fn reads, directly or through its methods.
+// fieldsRead returns the fields that fn reads from the variable named by `input`, directly or through that
+// variable's methods.
 func fieldsRead(fn *ast.FuncDecl, input string, funcs map[string]*ast.FuncDecl) map[string]bool {
 	read := make(map[string]bool)
 	ast.Inspect(fn.Body, func(n ast.Node) bool {

@@ -87,8 +87,8 @@ func (a *api) publish(c *fiber.Ctx, in *publishIn) (*publishAnswer, error) {
 	return out, nil
 }
 
-// published returns the response for a change of k. It first waits until the subscribed clients are in sync;
-// see the method sync.
+// published waits until the subscribed clients are in sync (see api.sync), then returns the response for a change
+// of k.
 func (a *api) published(c *fiber.Ctx, k config.Key, wait time.Duration, out config.Outcome, err error) (*publishAnswer, error) {
 	if err != nil {
 		return nil, err
@@ -278,11 +278,11 @@ type problemBody struct {
 }
 
 const (
-	// maxConcurrentChecks is the number of contents of at least unlimitedCheckSize bytes that are validated
-	// concurrently. A validation can use memory of 300 times the content's size.
+	// maxConcurrentChecks limits concurrent validations of large contents (at least unlimitedCheckSize bytes). A
+	// validation can use 300 times the content's size in memory.
 	maxConcurrentChecks = 2
 	unlimitedCheckSize  = 32 << 10
-	// checkTimeout is the maximum time that such a validation waits before it starts.
+	// checkTimeout is the maximum time that the validation of a large content waits for its turn.
 	checkTimeout = 10 * time.Second
 )
 

@@ -135,7 +135,7 @@ type openRequestIn struct {
 	Body      changesBody `body:"true"`
 }
 
-// openRequest asks for an approval of changes, or schedules them.
+// openRequest requests approval for changes, or schedules them.
 func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*approvalBody, error) {
 	d := &approval.Draft{Namespace: nacos.Namespace(in.Namespace), Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct}
 	for i := range in.Body.Changes {
@@ -161,8 +161,8 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*approvalBody
 	return approvalBodyOf(r), nil
 }
 
-// signedIn returns the user who sent the request. Unlike actor, it never trusts a name in the request, because the author
-// of a request must not approve it under another name.
+// signedIn returns the user who sent the HTTP request. Unlike `actor`, it never trusts a client-supplied name, so
+// that authors can't approve their own changes under another name.
 func (a requestsAPI) signedIn(c *fiber.Ctx) config.Actor {
 	by := config.Actor{IP: a.ClientIP(c)}
 	if u := nacos.UserOf(c); u != nil {

@@ -60,8 +60,8 @@ func seesRule(access auth.Access, r *rules.Rule) bool {
 	return slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return access.MaySome(auth.Read, auth.OfConfig(k)) })
 }
 
-// allowRule returns a Denied fault unless the user may read and write everything that the rule applies to. The
-// permission to view isn't enough, because a user could guess hidden values step by step with schema conditions.
+// allowRule returns a Denied fault unless the user may read and write everything that the rule applies to. The View
+// permission isn't enough, because a user could use schema conditions to guess hidden values step by step.
 func (a rulesAPI) allowRule(c *fiber.Ctx, r *rules.Rule) error {
 	access := a.ClearAccessOf(c)
 	for _, k := range r.Scopes() {

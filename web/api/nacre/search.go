@@ -18,8 +18,8 @@ import (
 
 const (
 	searchTimeout = 5 * time.Second
-	// maskedSearchLimit limits a search that must hide secrets. It stops once it has found this many results beyond the
-	// requested page.
+	// maskedSearchLimit limits searches that must hide secrets. Such a search stops after finding this many results
+	// beyond the requested page.
 	maskedSearchLimit = 10_000
 )
 
@@ -57,7 +57,7 @@ type searchPage struct {
 	Pages    int         `json:"pages"`
 	More     bool        `json:"more" doc:"true if the search ended early, so that there may be more results than total; only for users who don't see all secrets"`
 	Configs  []searchRow `json:"configs"`
-	// Unreached is omitted unless the search has the operator listener:.
+	// Unreached is omitted unless the search uses the "listener:" operator.
 	Unreached []unreachedNode `json:"unreached,omitempty" doc:"nodes that did not respond; listener: ignores their clients"`
 }
 

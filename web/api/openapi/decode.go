@@ -64,7 +64,7 @@ func fieldsOf(t reflect.Type) []field {
 	return out
 }
 
-// Decode parses the request into in, a pointer to an input struct. For an invalid parameter, it returns an
+// Decode parses the request into `in`, a pointer to an input struct. For an invalid parameter, it returns an
 // Invalid fault that contains the value and the expected form. It rejects unknown parameters, too, because a
 // misspelled filter would otherwise return everything.
 func Decode(c *fiber.Ctx, in any) error {

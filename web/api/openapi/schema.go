@@ -29,8 +29,8 @@ type schema struct {
 
 const refPrefix = "#/components/schemas/"
 
-// schemaOf returns the schema of a Go type as encoding/json encodes it. The schemas of structs are added to
-// named, and the result contains references to them. If named is nil, structs are described only as objects.
+// schemaOf returns the schema of a Go type as encoding/json encodes it. Struct schemas are added to `named`, and
+// the result references them. If `named` is nil, structs are described only as objects.
 func schemaOf(t reflect.Type, named map[string]*schema) *schema {
 	if t == reflect.TypeFor[series.Value]() {
 		return &schema{Type: []string{"number", "null"}}

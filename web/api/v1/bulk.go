@@ -89,9 +89,9 @@ func (a *api) clone(c *fiber.Ctx, p *nacos.Params) error {
 	return a.sendReport(c, "Clone Completed Successfully", report, err, true)
 }
 
-// sendReport responds with the result of a transfer. If nothing was written, the response contains an error
-// code but has HTTP status 200, as in Nacos. The argument withCount is false if the request contained no
-// file; the response then has no succCount.
+// sendReport responds with the result of a transfer. If nothing was written, the response contains an error code
+// but has HTTP status 200, as in Nacos. `withCount` is false if the request contained no file; the response then
+// has no succCount.
 func (a *api) sendReport(c *fiber.Ctx, done string, report importexport.Report, err error, withCount bool) error {
 	if err == nil {
 		return sendJSON(c, fiber.StatusOK, nacos.Rest(done, nacos.TransferResultOf(report, nacos.LegacyUnknownTexts)))

@@ -33,7 +33,7 @@ func key(p *nacos.Params) (config.Key, error) {
 	return config.Key{Namespace: nacos.LegacyNamespace(tenant), Group: strings.TrimSpace(group), DataID: strings.TrimSpace(dataID)}, nil
 }
 
-// checkedKey returns the same as the function key, after Nacos' additional check of dataId and group.
+// checkedKey is like `key`, but also applies Nacos' additional check of dataId and group.
 func checkedKey(p *nacos.Params) (config.Key, error) {
 	k, err := key(p)
 	if err != nil {
@@ -45,8 +45,8 @@ func checkedKey(p *nacos.Params) (config.Key, error) {
 	return k, nil
 }
 
-// checkedTag returns the parameter tag, or "" if there is none. The function check returns an error message
-// if the tag is invalid.
+// checkedTag returns the `tag` parameter, or "" if it is missing. `check` validates the tag and returns an error
+// message if it is invalid.
 func checkedTag(p *nacos.Params, check func(string) string) (string, error) {
 	tag, _ := p.View("tag")
 	if text := check(tag); text != "" {
@@ -113,7 +113,7 @@ func sendTrue(c *fiber.Ctx) error {
 	return nil
 }
 
-// remove removes a configuration or, with the parameter tag, a canary release.
+// remove removes a configuration or, if the `tag` parameter is set, a canary release.
 func (a *api) remove(c *fiber.Ctx, p *nacos.Params) error {
 	k, err := checkedKey(p)
 	if err != nil {

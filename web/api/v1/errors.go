@@ -17,8 +17,7 @@ import (
 type failure struct {
 	status int
 	text   string
-	// container means that the response is the error page of Nacos' servlet container, with text as its
-	// message.
+	// container selects the error page of Nacos' servlet container as the response, with `text` as its message.
 	container bool
 	// missing means that a parameter is missing in the request.
 	missing bool
@@ -26,7 +25,7 @@ type failure struct {
 
 func (f *failure) Error() string { return f.text }
 
-// caused returns a failure in the format of Nacos' exception handler, which lists the error and its causes.
+// caused returns a failure in the format of Nacos' exception handler: the error, followed by its causes.
 func caused(status int, texts ...string) error {
 	var b strings.Builder
 	for _, t := range texts {
@@ -39,10 +38,11 @@ func missing(name string) error {
 	return &failure{status: fiber.StatusBadRequest, text: "Required parameter '" + name + "' is not present.", container: true, missing: true}
 }
 
-// unbound returns the failure for a missing parameter of the naming API that Spring binds in Nacos.
+// unbound returns the naming API's failure for a missing parameter, for cases where Nacos uses Spring's parameter
+// binding.
 func unbound(name string) error { return badRequest("Parameter '" + name + "' is missing") }
 
-// require returns the result of fail for the first of the parameters that the request doesn't have.
+// require returns fail(name) for the first parameter that is missing from the request, or nil if none is.
 func require(p *nacos.Params, fail func(name string) error, names ...string) error {
 	for _, name := range names {
 		if !p.Has(name) {
@@ -91,8 +91,8 @@ func (a *api) fail(c *fiber.Ctx, err error) error {
 	return sendText(c, r.Status, "caused: "+r.Text+";")
 }
 
-// sendText responds with text and the content type that Nacos uses. Under /v1/cs, this is JSON, although the
-// text isn't. Elsewhere, it is plain text, with HTML characters escaped.
+// sendText responds with `text` and the content type that Nacos uses. Under /v1/cs, the content type is JSON,
+// although the body isn't. Elsewhere, it is plain text, and HTML characters are escaped.
 func sendText(c *fiber.Ctx, status int, text string) error {
 	if strings.HasPrefix(c.Path(), "/nacos/v1/cs") {
 		return nacos.SendText(c, status, nacos.JSONUTF8, text)

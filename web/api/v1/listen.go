@@ -34,8 +34,8 @@ const (
 const PollHeader = "Content-Type: " + nacos.JSONUTF8 + "\r\n" +
 	"Cache-Control: no-cache,no-store\r\nPragma: no-cache\r\nExpires: Thu, 01 Jan 1970 00:00:00 GMT\r\n"
 
-// listen responds with the configurations of a client that have changed. If there are none and the client
-// asks for a long poll, it waits for the next change.
+// listen responds with the client's changed configurations. If there are none and the client asks for a long poll,
+// it waits for the next change.
 func (a *api) listen(c *fiber.Ctx, p *nacos.Params) error {
 	if a.AcceptsListeners != nil {
 		if err := a.AcceptsListeners(); err != nil {
@@ -81,8 +81,8 @@ func (a *api) listen(c *fiber.Ctx, p *nacos.Params) error {
 	return a.hold(c, &set, hold, slot)
 }
 
-// onlyReadable removes the configurations that the client may not read, so that the client is still notified
-// about the others. It returns an error if none are left.
+// onlyReadable removes the configurations that the client may not read from the set, so that the poll still works
+// for the rest. It returns an error if none are left.
 func (a *api) onlyReadable(c *fiber.Ctx, set *listeningSet) error {
 	set.watches = slices.DeleteFunc(set.watches, func(w delivery.Watch) bool { return !a.MayRead(c, auth.OfConfig(w.Key)) })
 	if len(set.watches) > 0 {
@@ -167,8 +167,8 @@ func (a *api) shortPoll(c *fiber.Ctx, client canary.Client, set *listeningSet) e
 	return nacos.SendText(c, fiber.StatusOK, nacos.JSONUTF8, body)
 }
 
-// readsHeaders reports whether a client expects the response to a short poll in headers. These are clients
-// before 2.0.4 and those that don't send a version.
+// readsHeaders reports whether a client expects the response to a short poll in headers. This applies to clients
+// older than 2.0.4 and to clients that don't send a version.
 func readsHeaders(version string) bool {
 	var parts [3]int
 	for i, part := range strings.SplitN(version, ".", 3) {

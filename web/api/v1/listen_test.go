@@ -217,7 +217,7 @@ func TestPollsWaitForChanges(t *testing.T) {
 			t.Helper()
 			run(t, s.Server, []scenario{{Name: "read by " + ip, Method: "GET", Path: configs + "?dataId=a&group=g", Header: map[string]string{"X-Forwarded-For": ip}, Want: want}})
 		}
-		// The client few is in the canary at both 30% and 60%, the client more only at 60%.
+		// The client `few` is in the canary at both 30% and 60%; `more` is in it only at 60%.
 		var few, more, none string
 		for i := range 250 {
 			switch c := (canary.Client{IP: fmt.Sprintf("10.0.7.%d", i)}); {

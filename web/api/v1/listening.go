@@ -11,14 +11,14 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// Separators in the parameter Listening-Configs, and its maximum number of entries.
+// Separators and maximum number of entries in the Listening-Configs parameter.
 const (
 	wordEnd    = '\x02'
 	lineEnd    = '\x01'
 	maxEntries = 10_000
 )
 
-// errListening is the error for an invalid parameter Listening-Configs.
+// errListening is the error for an invalid Listening-Configs parameter.
 var errListening = errors.New("invalid probeModify")
 
 // listeningSet contains the configurations that a poll listens to.
@@ -29,9 +29,9 @@ type listeningSet struct {
 	spelling map[config.Key]string
 }
 
-// parseListening parses the parameter Listening-Configs. Each entry consists of dataId, group, md5 and an
-// optional tenant, separated by \x02, and ends with \x01. Text after the last entry is ignored. For duplicate
-// entries, the last one wins. If the parameter check rejects a name, refused is its error message.
+// parseListening parses the Listening-Configs parameter. Each entry consists of dataId, group, md5 and an optional
+// tenant, separated by \x02, and ends with \x01. Text after the last entry is ignored. For duplicate entries, the
+// last one wins. If the parameter check rejects a name, `refused` contains the error message.
 func parseListening(text string) (set listeningSet, refused string, err error) {
 	if strings.ContainsAny(text, "%+") { // decoded a second time, as in Nacos
 		if text, err = url.QueryUnescape(text); err != nil {
@@ -151,7 +151,7 @@ func encodeOne(k config.Key, tenant string) []byte {
 	return []byte(b.String())
 }
 
-// encodePlain returns the same as encodeOne, for polls that leave out the tenant for the default namespace.
+// encodePlain is like encodeOne, for polls that omit the tenant for the default namespace.
 func encodePlain(k config.Key) []byte { return encodeOne(k, nacos.LegacyTenant(k.Namespace)) }
 
 // encodeOld encodes the keys for the header that the oldest clients read.

@@ -37,8 +37,8 @@ func TestReadsHeadersByClientVersion(t *testing.T) {
 	}
 }
 
-// FuzzListening checks that parsing Listening-Configs yields only valid, unique keys, and that a client decodes
-// the response to the same keys.
+// FuzzListening checks that parsing Listening-Configs yields only valid, unique keys, and that a client decodes the
+// same keys from the response.
 func FuzzListening(f *testing.F) {
 	for _, s := range []string{
 		"a\x02g\x02m\x01", "a\x02g\x02m\x02t\x01", "a\x02g\x02\x02\x01b\x02g\x02m\x02public\x01", "a\x02g\x01", "\x01", "a%02g%02m%01", "a\x02g\x02m\x01tail",

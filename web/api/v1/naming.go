@@ -66,7 +66,7 @@ func (a *servicesAPI) register(rt nacos.Router) {
 	}
 }
 
-// serveNaming returns a Fiber handler for h. It applies the URL limits, the overridden server status and the
+// serveNaming returns a Fiber handler for h. It applies the URL limits, the server status override and the
 // parameter check, and reports errors in the format of the naming API.
 func (a *servicesAPI) serveNaming(h nacos.Handler) fiber.Handler {
 	return func(c *fiber.Ctx) error {
@@ -91,8 +91,8 @@ func (a *servicesAPI) serveNaming(h nacos.Handler) fiber.Handler {
 	}
 }
 
-// accepts reports whether a server with the overridden status accepts a request. Operators' requests are always
-// accepted, so that they can change the status back.
+// accepts reports whether a request is allowed while the server status is overridden with `status`. Requests to the
+// operator API are always allowed, so that operators can change the status back.
 func (a *servicesAPI) accepts(c *fiber.Ctx, status string) bool {
 	reads := c.Method() == fiber.MethodGet || c.Method() == fiber.MethodHead
 	return status == "UP" || status == "WRITE_ONLY" && !reads || status == "READ_ONLY" && reads || operates(c)
@@ -103,7 +103,7 @@ func operates(c *fiber.Ctx) bool {
 	return strings.HasPrefix(c.Path(), "/nacos/v1/ns/operator/") || strings.HasPrefix(c.Path(), "/nacos/v1/ns/ops/")
 }
 
-// limited returns the status with which requests for a URL are blocked, or 0 if the URL is not blocked.
+// limited returns the HTTP status for requests to a blocked URL, or 0 if the URL is not blocked.
 func (a *servicesAPI) limited(c *fiber.Ctx) int {
 	for _, l := range a.Naming.Switches().Limited {
 		if strings.HasPrefix(string(c.Context().RequestURI()), l.URL) && !operates(c) {
@@ -163,8 +163,8 @@ func optional(p *nacos.Params, name, byDefault string) string {
 	return v
 }
 
-// requiredParam returns a required parameter, trimmed like the result of optional. If it is blank or missing,
-// requiredParam returns an error.
+// requiredParam returns a required parameter without surrounding white space. It returns an error if the parameter
+// is blank or missing.
 func requiredParam(p *nacos.Params, name string) (string, error) {
 	v := optional(p, name, "")
 	if v == "" {
@@ -452,8 +452,7 @@ type pushes struct {
 	Reset   bool    `json:"reset"`
 }
 
-// costs contains the times in ms until notifications were acknowledged, or -1 before the first
-// acknowledgment.
+// costs contains the acknowledgment latencies of notifications in ms, or -1 before the first acknowledgment.
 type costs struct {
 	Average int64 `json:"avgPushCost"`
 	Most    int64 `json:"maxPushCost"`
@@ -472,8 +471,8 @@ func (a *servicesAPI) pushState(c *fiber.Ctx, p *nacos.Params) error {
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, out)
 }
 
-// responsible responds with the server that is responsible for an instance. This is always the current one,
-// as every node accepts all requests.
+// responsible responds with the server that is responsible for an instance. That is always this server, because
+// every node accepts all requests.
 func (a *servicesAPI) responsible(c *fiber.Ctx, p *nacos.Params) error {
 	if err := require(p, unbound, "ip", "port"); err != nil {
 		return err

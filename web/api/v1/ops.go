@@ -35,14 +35,14 @@ func (a *api) registerOps(rt nacos.Router) {
 	}
 }
 
-// listening is the response to both listener queries. The misspelled field name is Nacos'.
+// listening is the response to both listener queries. The misspelled field name comes from Nacos.
 type listening struct {
 	CollectStatus int               `json:"collectStatus"`
 	Status        map[string]string `json:"lisentersGroupkeyStatus"`
 }
 
-// listeners responds with the IP addresses of the clients that listen to a configuration, each with the MD5
-// of the version that the client has.
+// listeners responds with the IP address of each client that listens to a configuration, and the MD5 of that
+// client's content.
 func (a *api) listeners(c *fiber.Ctx, p *nacos.Params) error {
 	k, err := key(p)
 	if err != nil {
@@ -63,8 +63,8 @@ func (a *api) listeners(c *fiber.Ctx, p *nacos.Params) error {
 	return sendJSON(c, fiber.StatusOK, out)
 }
 
-// listenersOf responds with the configurations that the clients at an IP address listen to. Unless all=true,
-// it only includes the default namespace and namespaces whose ID contains the parameter tenant.
+// listenersOf responds with the configurations that the clients at an IP address listen to. Unless all=true, it
+// only includes the default namespace and namespaces whose ID contains the value of the `tenant` parameter.
 func (a *api) listenersOf(c *fiber.Ctx, p *nacos.Params) error {
 	ip, ok := p.Get("ip")
 	if !ok {
@@ -132,7 +132,7 @@ func notDerby(c *fiber.Ctx, _ *nacos.Params) error {
 	return sendJSON(c, fiber.StatusOK, nacos.RestOf(500, "The current storage mode is not Derby", nil))
 }
 
-// capacityRow is a quota. A limit of 0 is reported as the default that applies instead.
+// capacityRow is a quota. If a limit is 0, the default limit applies and is reported instead.
 type capacityRow struct {
 	ID           string  `json:"id"`
 	Quota        int64   `json:"quota"`
@@ -148,8 +148,8 @@ type capacityRow struct {
 
 const capacityKeyMissing = "The parameter group and tenant cannot be empty at the same time"
 
-// capacityOf returns the namespace or group whose quota a request is about. field is the name of the
-// parameter that contains it, and name the parameter's value.
+// capacityOf returns the namespace or group that a quota request refers to. `field` is the parameter that specifies
+// it ("group" or "tenant"), and `name` is that parameter's value.
 func capacityOf(p *nacos.Params) (field, name, namespace, group string, ok bool) {
 	tenant, g := p.Text("tenant"), p.Text("group")
 	switch {

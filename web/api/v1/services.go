@@ -15,16 +15,16 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// maxServices and maxInstances are the maximum page sizes for services with details and for instances. Pages
-// of names are not limited. Dubbo and Spring Cloud request all names at once, and would miss providers if
-// there was a limit.
+// maxServices and maxInstances are the maximum page sizes for detailed service lists and for instance lists. Lists
+// of service names are not limited, because Dubbo and Spring Cloud request all names at once and would otherwise
+// miss providers.
 const (
 	maxServices  = 10_000
 	maxInstances = 10_000
 )
 
-// boundService returns the same as serviceKey. It is for handlers whose parameters are bound by Spring in
-// Nacos: they have a different message for a missing service name.
+// boundService is like serviceKey, but has a different error message for a missing service name. It is for handlers
+// where Nacos uses Spring's parameter binding.
 func boundService(p *nacos.Params) (naming.Key, error) {
 	if !p.Has("serviceName") {
 		return naming.Key{}, unbound("serviceName")
@@ -207,8 +207,8 @@ type subscriber struct {
 	Cluster     string `json:"cluster"`
 }
 
-// subscribers responds with the subscribers of a service, and of other services whose group and name contain
-// the given ones.
+// subscribers responds with the subscribers of a service. It also includes the subscribers of services whose group
+// and name contain the requested group and name as substrings.
 func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 	k, err := serviceKey(p)
 	if err != nil {

@@ -61,8 +61,8 @@ func (a *api) serve(h nacos.Handler) fiber.Handler {
 	}
 }
 
-// gate returns h or, if class is disabled, a handler that responds with 410. The argument use is the method
-// and path of the replacement; see nacos.Router.Gate.
+// gate returns h if `class` is enabled, otherwise a handler that responds with 410. `use` is the method and path of
+// the replacement API; see nacos.Router.Gate.
 func gate(rt nacos.Router, class nacos.Class, use string, h nacos.Handler) nacos.Handler {
 	if handler := rt.Gone(class, use); handler != nil {
 		return func(c *fiber.Ctx, _ *nacos.Params) error { return handler(c) }
@@ -100,8 +100,8 @@ type form struct {
 	handler     nacos.Handler
 }
 
-// choose returns a handler that calls the first of forms whose parameter value the request contains. If none
-// matches, it calls plain.
+// choose returns a handler that dispatches by parameter value to the first matching entry in `forms`. If none
+// matches, it calls `plain`.
 func choose(plain nacos.Handler, forms ...form) nacos.Handler {
 	return func(c *fiber.Ctx, p *nacos.Params) error {
 		for i := range forms {

@@ -59,7 +59,7 @@ func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
 	return nacos.OK(c, true)
 }
 
-// remove removes a configuration or, with the parameter tag, a canary release.
+// remove removes a configuration or, if the `tag` parameter is set, a canary release.
 func (a *api) remove(c *fiber.Ctx, p *nacos.Params) error {
 	k, err := key(p)
 	if err != nil {
@@ -135,8 +135,8 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 	return nacos.OK(c, nacos.PageOf(rows, nacos.HistoryRowOf))
 }
 
-// row looks up a history row with find, or returns nil if there is none. name is the parameter that contains
-// the row's ID.
+// row calls `find` to look up a history row, and returns nil if there is none. `name` is the request parameter that
+// contains the row's ID.
 func (a *api) row(c *fiber.Ctx, p *nacos.Params, name string, find nacos.HistoryFinder) (*config.History, error) {
 	k, err := key(p)
 	if err != nil {
@@ -200,7 +200,7 @@ type pair struct {
 	LastModifiedTime string  `json:"lastModifiedTime"`
 }
 
-// version contains the fields that a pair has twice: for the configuration before and after the change.
+// version contains the fields of one side of a pair: the configuration before or after the change.
 type version struct{ md5, content, dataKey, extInfo *string }
 
 func versionOf(md5 string, content []byte, dataKey, extInfo string) version {
@@ -240,8 +240,8 @@ func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
 	})
 }
 
-// after returns the configuration as it was after the update in row. This is the version that the next
-// change replaced or, if there was none, the current one.
+// after returns the configuration as it was after the update in `row`. That is the version replaced by the next
+// change, or the current version if there was no later change.
 func (a *api) after(c *fiber.Ctx, row *config.History) (version, error) {
 	next, err := a.Configs.Queries.HistoryNext(nacos.Context(c), row)
 	if err != nil {

@@ -29,8 +29,7 @@ func (a *api) registerLoader(rt nacos.Router) {
 	}
 }
 
-// ownGet returns a handler that calls h, except for requests that a browser may have sent for a page of
-// another site.
+// ownGet wraps h to reject possible cross-site requests from browsers.
 func ownGet(h nacos.Handler) nacos.Handler {
 	return func(c *fiber.Ctx, p *nacos.Params) error {
 		if !origin.OwnGet(&c.Request().Header) {

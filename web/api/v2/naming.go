@@ -54,7 +54,7 @@ func (a *servicesAPI) register(rt nacos.Router) {
 	}
 }
 
-// groupedKey returns the service of a request whose parameter serviceName must contain the group, as in
+// groupedKey returns the service key of a request. The serviceName parameter must include the group, as in
 // group@@name.
 func groupedKey(p *nacos.Params) (naming.Key, error) {
 	name, ok := p.View("serviceName")

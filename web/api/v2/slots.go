@@ -26,8 +26,8 @@ type slots struct {
 
 func newSlots() *slots { return &slots{running: make(chan struct{}, searchesAtOnce)} }
 
-// take waits for a slot, at most for the duration limit. The caller must release the slot by calling done.
-// If too many searches are already waiting, take fails immediately.
+// take waits up to `limit` for a slot. The caller must call `done` to release the slot. If too many searches are
+// already waiting, take fails immediately.
 func (s *slots) take(ctx context.Context, limit time.Duration) (done func(), err error) {
 	done = func() { <-s.running }
 	select {

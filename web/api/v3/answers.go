@@ -21,7 +21,7 @@ const (
 type responseCache struct {
 	slots [answerSlots]struct {
 		held atomic.Pointer[cachedResponse]
-		seen atomic.Uint64 // revision that was last read without being cached
+		seen atomic.Uint64 // revision of the last read that was not cached
 	}
 	bytes atomic.Int64
 }
@@ -31,8 +31,8 @@ type cachedResponse struct {
 	body []byte // immutable
 }
 
-// get returns the cached response for e, or nil. If keep is true, the caller should create the response and
-// pass it to put.
+// get returns the cached response for e, or nil. If `keep` is true, the caller should create the response and pass
+// it to `put`.
 func (a *responseCache) get(e *config.Entry) (body []byte, keep bool) {
 	s := &a.slots[e.Revision%answerSlots]
 	if h := s.held.Load(); h != nil && h.of == e {

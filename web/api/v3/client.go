@@ -73,8 +73,8 @@ func (a *api) sendFormal(c *fiber.Ctx, e *config.Entry) error {
 	return v.send(c)
 }
 
-// sendGray responds with a canary release. The type in the response is that of the formal configuration, or
-// text if there is none.
+// sendGray responds with a canary release. The response has the type of the formal (non-canary) configuration, or
+// "text" if there is none.
 func sendGray(c *fiber.Ctx, g *config.Gray, formal *config.Entry) error {
 	v := content{g.Sealing.Delivered(g.EncryptedDataKey, g.Content), config.TypeText, g.MD5, g.ModifiedMs, nacos.NullText(g.EncryptedDataKey), answerFormal}
 	if formal != nil {

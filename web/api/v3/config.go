@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-// maxPageSize is the maximum size of a page of configurations, which is then about 3 MB.
+// maxPageSize is the maximum size of a page of configurations. A full page is about 3 MB.
 const maxPageSize = 10_000
 
 // basicInfo is a configuration without its content.
@@ -103,7 +103,7 @@ func blank(b []byte) bool {
 	return true
 }
 
-// removeConfig removes a configuration or, with the parameter tag, a canary release.
+// removeConfig removes a configuration or, if the `tag` parameter is set, a canary release.
 func (a *api) removeConfig(c *fiber.Ctx, p *nacos.Params) error {
 	k, err := keyOf(p)
 	if err != nil {

@@ -17,8 +17,8 @@ type grayInfo struct {
 	GrayRule string `json:"grayRule"`
 }
 
-// grayOf converts a canary release. Only the console's API includes the type, which is that of the
-// configuration itself.
+// grayOf converts a canary release. Only the console API includes the type, which is taken from the formal
+// (non-canary) configuration.
 func grayOf(g *config.Gray, formal *config.Entry, s side) grayInfo {
 	b := basicOf(g.Key, g.ID, g.MD5)
 	b.AppName, b.ModifyTime = g.AppName, g.ModifiedMs
@@ -58,8 +58,8 @@ func (a *api) removeBeta(c *fiber.Ctx, p *nacos.Params) error {
 	return nacos.OK(c, true)
 }
 
-// listenerInfo contains the MD5s of the versions that clients have. The keys are client addresses in a query
-// by configuration, and group keys of configurations (see nacos.GroupKey) in a query by address.
+// listenerInfo contains the MD5s of the clients' contents. In a query by configuration, the keys are client
+// addresses. In a query by address, they are the configurations' group keys (see nacos.GroupKey).
 type listenerInfo struct {
 	QueryType       string            `json:"queryType"`
 	ListenersStatus map[string]string `json:"listenersStatus"`

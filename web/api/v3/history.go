@@ -66,8 +66,8 @@ func (a *api) previousHistory(c *fiber.Ctx, p *nacos.Params) error {
 	return sendRow(c, p, "id", "previous config history for id = %d not exist", a.Configs.Queries.HistoryPrevious)
 }
 
-// sendRow responds with a history row. The function find returns the row for the ID in the parameter name,
-// and absent is the error message if there is none. The request must also name the row's configuration.
+// sendRow responds with a history row. `name` is the request parameter that contains the ID, `find` looks up the
+// row, and `absent` is the error message if there is none. The request must also identify the row's configuration.
 func sendRow(c *fiber.Ctx, p *nacos.Params, name, absent string, find nacos.HistoryFinder) error {
 	k, err := keyOf(p)
 	if err != nil {

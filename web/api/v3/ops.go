@@ -44,8 +44,8 @@ func (a *api) derbyImport(c *fiber.Ctx, _ *nacos.Params) error {
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, nacos.Result{Code: 500, Message: "Limited to embedded storage mode"})
 }
 
-// clientMetrics responds with the state of a configuration that the clients at an IP address have cached.
-// Only clients connected over gRPC can be queried, not those that poll.
+// clientMetrics responds with the cached state of a configuration on each client at an IP address. Only gRPC
+// clients can be queried, not polling clients.
 func (a *api) clientMetrics(c *fiber.Ctx, p *nacos.Params) error {
 	if err := check(p); err != nil {
 		return err

@@ -170,8 +170,8 @@ func publisherOf(client string, i *naming.Instance) any {
 
 func subscriberOf(s nacos.Subscriber) any { return subscribes{&s.ID, s.App, s.SDK, s.Address} }
 
-// responsible responds with the server that is responsible for an instance. This is always the current one,
-// as every node accepts all requests.
+// responsible responds with the server that is responsible for an instance. That is always this server, because
+// every node accepts all requests.
 func (a *servicesAPI) responsible(c *fiber.Ctx, p *nacos.Params) error {
 	if err := p.RequireArguments("String", "ip", "port"); err != nil {
 		return err

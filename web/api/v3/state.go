@@ -18,8 +18,8 @@ func (a *api) consoleState(c *fiber.Ctx, _ *nacos.Params) error {
 
 func (a *api) liveness(c *fiber.Ctx, _ *nacos.Params) error { return nacos.OK(c, "ok") }
 
-// readiness responds with status 503 and the reason if the server is not ready. In that case, Nacos responds with
-// 200 in the admin API and 500 in the console API, but a load balancer would treat 200 as ready.
+// readiness responds with status 503 and the reason if the server is not ready. This differs from Nacos, which
+// responds with 200 in the admin API and 500 in the console API. A load balancer would treat 200 as ready.
 func (a *api) readiness(c *fiber.Ctx, _ *nacos.Params) error {
 	err := a.Ready()
 	if err == nil {

@@ -31,8 +31,8 @@ func (a *api) exportConfigs(c *fiber.Ctx, p *nacos.Params) error {
 	return a.SendExport(c, nacos.Zip, entries, importexport.FormV2)
 }
 
-// adminTexts are the admin API's messages for parts of an archive that were not imported. The console API
-// uses those of v1.
+// adminTexts are the admin API's messages for parts of an archive that were not imported. The console API uses the
+// v1 messages.
 var adminTexts = nacos.UnknownTexts{NotInMetadata: "Item not found in metadata: ", NotInFile: "Item not found in file: "}
 
 // transferCodes are the errors that Nacos sends with status 200.

@@ -41,7 +41,7 @@ const (
 	apiAudit = "/nacre/v1/audit"
 	// auditRows is the number of entries per page.
 	auditRows = 100
-	// maxRefreshTime is the query time above which open pages refresh less often.
+	// maxRefreshTime is a threshold: if the query takes longer, open pages refresh less often.
 	maxRefreshTime = 100 * time.Millisecond
 	// hashShown is the number of characters shown of a hash.
 	hashShown = 12
@@ -117,7 +117,7 @@ func msText(ms int64) string {
 	return strconv.FormatInt(ms, 10)
 }
 
-// actionOptions returns the options of the action filter: all kinds of actions and, if another action is chosen, that one.
+// actionOptions returns the options of the action filter: all action kinds, plus `chosen` if it isn't one of them.
 func actionOptions(w *views.Texts, chosen string) []components.Option {
 	all := []components.Option{{Text: w.AllActions}}
 	for _, k := range w.Kinds() {
@@ -132,8 +132,8 @@ func actionOptions(w *views.Texts, chosen string) []components.Option {
 	return page.Select(chosen, all...)
 }
 
-// pager returns links to older entries and back to the newest entries. at is the cursor of this page, "" for
-// the newest entries. next is the cursor of the next page, "" if there is none.
+// pager returns links to older entries and back to the newest entries. `at` is the cursor of this page, "" for the
+// newest entries. `next` is the cursor of the next page, "" if there is none.
 func (v *view) pager(at, next string) *components.Pager {
 	if at == "" && next == "" {
 		return nil

@@ -98,7 +98,8 @@ func columns(w *i18n.Clients, order paging.Order, m *views.List) (out []componen
 }
 
 // find returns one page of clients, the total number of clients and the nodes that didn't respond. Unless f.Sort is
-// set, clients tracked by package delivery come first, and then those that appear only in the service registry.
+// set, clients tracked by the `delivery` package come first, followed by those that appear only in the service
+// registry.
 func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, total int, gone []clusterquery.MissingNode) {
 	visible, ctx := v.Nodes.For(v.Access()), v.Ctx.UserContext()
 	only := naming.ClientFilter{Text: f.Text, Behind: f.Behind, Keep: notListed(f)}
@@ -118,7 +119,7 @@ func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, 
 	others, total := visible.RegistryClients(only, 0, math.MaxInt)
 	type client struct {
 		clusterquery.Client
-		registry *naming.ClientSummary // nil if package delivery tracks the client
+		registry *naming.ClientSummary // nil if the `delivery` package tracks the client
 	}
 	all := make([]client, 0, len(tracked)+len(others))
 	for i := range tracked {
@@ -139,8 +140,8 @@ func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, 
 	return rows, listening + total, gone
 }
 
-// notListed returns a filter for clients that package delivery doesn't track, so that only the service registry knows
-// them.
+// notListed returns a filter for clients that are known only to the service registry, and not to the `delivery`
+// package.
 func notListed(f delivery.ClientFilter) func(*naming.Client) bool {
 	unconnected := clientview.Unconnected()
 	return func(c *naming.Client) bool {
@@ -160,7 +161,7 @@ func (v *view) transportOptions(chosen string) []components.Option {
 	return options
 }
 
-// ledgerRow returns the row of a client tracked by package delivery. It adds the client's numbers from the
+// ledgerRow returns the row of a client tracked by the `delivery` package. It adds the client's counts from the
 // service registry.
 func (v *view) ledgerRow(c *clusterquery.Client) views.ListRow {
 	s := c.Services
@@ -182,8 +183,8 @@ func (v *view) registryRow(c *naming.ClientSummary) views.ListRow {
 	}
 }
 
-// figures returns the number of clients by transport. UDP is only listed if it is in use. Users with limited
-// permissions get no figures, because the numbers include all clients.
+// figures returns the number of clients by transport. UDP is only listed if it is in use. The result is empty for
+// users with limited permissions, because the counts include all clients.
 func (v *view) figures() []components.Figure {
 	if !v.Access().ReadsAll() {
 		return nil
@@ -218,9 +219,8 @@ func (v *view) number(n int) string {
 	return v.Count(n)
 }
 
-// namespacesOf returns the names of the namespaces that a client uses. tenant is the namespace that the
-// client reports. Many clients report none or a wrong one, so tenant only counts if the client doesn't use
-// any configuration or service.
+// namespacesOf returns the names of the namespaces that a client uses. `tenant` is the namespace reported by the
+// client. It is often missing or wrong, so it is used only if the client has no configurations or services.
 func (v *view) namespacesOf(tenant string, used ...[]string) string {
 	ids := slices.Concat(used...)
 	if len(ids) == 0 && tenant != "" {
@@ -315,8 +315,8 @@ func (v *view) detail() error {
 	return v.Render(views.ClientPage(m))
 }
 
-// registryDetail shows a client that only uses services. gone contains the nodes that didn't respond. Only
-// the client's own node knows its subscriptions, so the page doesn't mention other nodes.
+// registryDetail shows a client that only uses services. `gone` lists the nodes that didn't respond. The page warns
+// only about the client's own node, because no other node knows the client's subscriptions.
 func (v *view) registryDetail(c *naming.ClientState, gone []clusterquery.MissingNode) error {
 	gone = slices.DeleteFunc(gone, func(a clusterquery.MissingNode) bool { return a.ID != c.Node })
 	w, s := &v.Words.Clients, &v.Words.Services
@@ -352,8 +352,8 @@ func namespacesOfServices(c *naming.ClientState) (ids []string) {
 const maxOthers = 10
 
 // sameAddress returns the other clients with the same IP address. An application that uses HTTP can appear as
-// several clients: for polling, for heartbeats and for UDP pushes. If there are more than maxOthers, more
-// links to the complete list.
+// several clients: for polling, for heartbeats and for UDP pushes. If their number exceeds maxOthers, `more` is a
+// link to the complete list.
 func (v *view) sameAddress(ip, but string) (others []views.Link, more *views.Link) {
 	if ip == "" {
 		return nil, nil

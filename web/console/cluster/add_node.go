@@ -104,9 +104,9 @@ func (v *view) addPage(heading, lead string) views.AddNode {
 		Crumbs: []components.Crumb{{Href: page.PathCluster, Text: views.TextsIn(v.Words).Title}, {Text: heading}}}
 }
 
-// proposedAddress suggests an address for the new node. It returns the address of the member to replace if
-// that member doesn't respond, or the same host with a higher port if all nodes run on this machine.
-// Otherwise it returns "".
+// proposedAddress suggests an address for the new node. When replacing a member that doesn't respond, it suggests
+// that member's address. If all nodes run on this machine, it suggests the same host with a higher port. Otherwise
+// it returns "".
 func (j *addition) proposedAddress() string {
 	if j.gone && j.old.Name == j.old.ID { // the address is unknown
 		return ""

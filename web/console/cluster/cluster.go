@@ -92,8 +92,8 @@ func (v *view) chartNode() string {
 	return v.Nodes.LocalMember().ID
 }
 
-// unreachableSince returns when node n lost contact with a peer, as Unix time in ms. It returns 0 if the peer
-// is reachable or unknown.
+// unreachableSince returns the time at which node n lost contact with a peer, as Unix time in ms. It returns 0 if
+// the peer is reachable or unknown.
 func unreachableSince(n *clusterquery.Node, id string) int64 {
 	for _, r := range n.Reaches {
 		if r.ID == id && !r.OK {

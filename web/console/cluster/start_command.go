@@ -30,8 +30,8 @@ var nodeSettings = []string{
 // keptSettings are the nodeSettings that this server keeps when it restarts as a cluster member.
 var keptSettings = []string{"grpc-addr", "dns-addr", "console-addr"}
 
-// settingsFor returns the settings for a node at the given address. It copies this server's settings, except
-// for nodeSettings. own names nodeSettings that are copied anyway, for the command that restarts this server.
+// settingsFor returns the settings for a node at the given address. It copies this server's settings, except for
+// nodeSettings. `own` lists the nodeSettings to copy anyway, for the command that restarts this server.
 func (v *view) settingsFor(at cluster.Entry, dir string, list []string, own ...string) []setting {
 	s := &v.Settings
 	all := []setting{{"mode", settings.ModeCluster}, {"http-addr", at.Addr()}}
@@ -67,8 +67,8 @@ func isLoopback(host string) bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// secretVariables returns the environment variables that the new node needs but whose secret values are never
-// shown.
+// secretVariables returns the names of the secret environment variables that the new node needs. Their values are
+// never shown.
 func (v *view) secretVariables() (names []string) {
 	if v.Settings.ClusterKey != "" && v.Settings.ClusterKeyFile == "" {
 		names = append(names, settings.Env("cluster-key"))
@@ -79,7 +79,7 @@ func (v *view) secretVariables() (names []string) {
 	return names
 }
 
-// withSecretsNote adds a comment before text for each secret that the user must set.
+// withSecretsNote prefixes `text` with one comment for each secret that the user must set.
 func (v *view) withSecretsNote(text string) string {
 	for _, name := range slices.Backward(v.secretVariables()) {
 		text = "# " + i18n.Fill(clusterviews.AddTextsIn(v.Words).Same, name) + "\n" + text
@@ -94,7 +94,7 @@ func (v *view) command(id, title string, list []setting) config.Snippet {
 	for _, s := range list {
 		before := " "
 		if slices.ContainsFunc(v.Settings.Describe(), func(l settings.Line) bool { return l.Name == s.name && l.Bare }) {
-			before = "=" // the value of this flag is optional, so the flag would ignore a value after a space
+			before = "=" // "=" is required for flags whose value is optional
 		}
 		b.WriteString(" \\\n  --" + s.name + before + quote(s.value, `'\''`))
 	}
@@ -118,8 +118,8 @@ func (v *view) startSnippets(list []setting) []config.Snippet {
 
 var plainValue = regexp.MustCompile(`^[A-Za-z0-9_./][A-Za-z0-9_./,:%@+-]*$`)
 
-// quote quotes a value for a shell or for YAML. mark is the escaped form of a single quote, which differs
-// between shells and YAML.
+// quote quotes a value for a shell or for YAML. `mark` is the escaped form of a single quote, which differs between
+// shells and YAML.
 func quote(value, mark string) string {
 	if plainValue.MatchString(value) {
 		return value

@@ -25,9 +25,9 @@ import (
 // maxCanaryClients is the maximum number of clients listed per canary.
 const maxCanaryClients = 12
 
-// canaries shows the canaries of a configuration and the clients that receive them. If the query parameter
-// "live" is set, it renders only the clients. The parameter "widen" contains the name of a canary and opens
-// the form that changes the canary's clients.
+// canaries shows the canaries of a configuration and the clients that receive them. If the query parameter "live"
+// is set, it renders only the clients. If the parameter "widen" names a canary, it opens the form for changing that
+// canary's clients.
 func (v *view) canaries() error {
 	open := widening{gray: v.Ctx.Query("widen")}
 	if g := v.Configs.Item(v.key).Gray(open.gray); g != nil {
@@ -226,10 +226,9 @@ func (v *view) widen() error {
 	return v.Done(page.ConfigURL(v.key, page.TabCanary), i18n.Fill(w.Widened, name), pathWiden, page.Fields(undo)...)
 }
 
-// retarget changes the rule of canary g and returns the name of the canary that has the new rule. If the new
-// rule has another type, retarget publishes a new canary and only then removes g, so that clients that match
-// both rules don't receive the formal content in between. It returns a Conflict fault (CodeCAS) if g has
-// another revision.
+// retarget changes the rule of canary g and returns the name of the canary that has the new rule. If the rule type
+// changes, it publishes a new canary before removing g. This way, clients that match both rules never fall back to
+// the non-canary content. It returns a Conflict fault (CodeCAS) if g is not at the given revision.
 func (v *view) retarget(g *config.Gray, it *config.Item, rule canary.Rule, revision uint64) (name string, now uint64, err error) {
 	if g.Revision != revision {
 		return "", 0, fault.New(fault.Conflict, "canary %s has changed", g.Name).WithCode(config.CodeCAS)
@@ -283,8 +282,8 @@ func (v *view) stopCanary() error {
 	return v.Done(page.ConfigURL(k, page.TabCanary), i18n.Fill(w.Stopped, gray), "")
 }
 
-// canaryForm returns the configuration key and the name of the canary in the form. If the form is invalid,
-// back is a function that sends the error response, otherwise nil.
+// canaryForm returns the configuration key and the canary name from the form. If the form is invalid, `back` is a
+// function that sends the error response. Otherwise `back` is nil.
 func (v *view) canaryForm() (k config.Key, gray string, back func() error) {
 	k, gray = v.key, v.Value("gray")
 	switch w := publish.TextsIn(v.Words); {

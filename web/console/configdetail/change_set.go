@@ -41,8 +41,8 @@ func (v *view) setSizes(list []config.Version) (map[string]int, error) {
 	return sizes, nil
 }
 
-// readableSet returns the changes in a change set that the user may read, and the number of those that the user
-// may not. It ignores changes of canaries.
+// readableSet returns the changes in a change set that the user may read, and the number of hidden changes. It
+// ignores changes to canaries.
 func (v *view) readableSet(id string) (list []config.Version, hidden int, err error) {
 	all, err := v.Configs.Versions.OfSet(v.Ctx.UserContext(), id)
 	all = slices.DeleteFunc(all, func(x config.Version) bool { return x.GrayName != "" })
@@ -66,8 +66,8 @@ func changeSetURL(id string) string {
 	return page.PathChangeSet + "?" + url.Values{"set": {id}}.Encode()
 }
 
-// changeSet shows the configurations of a change set and the form to revert it. problem is the reason why it wasn't
-// reverted, "" for none.
+// changeSet shows the configurations of a change set and the form to revert it. `problem` explains why a revert
+// failed, or is "".
 func (v *view) changeSet(status int, problem string) error {
 	w, id := history.TextsIn(v.Words), v.Value("set")
 	list, hidden, err := v.readableSet(id)
@@ -128,7 +128,7 @@ func (v *view) changeSet(status int, problem string) error {
 	return v.RenderStatus(status, history.SetPage(m))
 }
 
-// setItem shows the change of one configuration. number is its position in the set, starting at 1. left is the
+// setItem shows the change to one configuration. `number` is its position in the set, starting at 1. `left` is the
 // number of diff lines that still fit on the page.
 func (v *view) setItem(x *config.Version, number int, left *int) (item history.SetItem, err error) {
 	row := v.changeRow(x)

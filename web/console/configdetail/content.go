@@ -115,8 +115,7 @@ func (v *view) addErrors(m *views.Content, e *config.Entry) {
 	}
 }
 
-// splitLines splits content into lines, including their line endings. all is false if the content was
-// truncated.
+// splitLines splits content into lines, including their line endings. `all` is false if the content was truncated.
 func splitLines(content []byte) (lines []string, all bool) {
 	all = true
 	if len(content) > maxShownBytes {

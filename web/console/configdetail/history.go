@@ -94,8 +94,8 @@ func (v *view) history() error {
 	return v.Render(history.HistoryPage(m))
 }
 
-// wholeChanges returns the number of versions to show on a page. It is size, unless that would split versions
-// with the same revision between two pages.
+// wholeChanges returns the number of versions to show on a page. It returns `size`, unless that would split
+// versions with the same revision across two pages.
 func wholeChanges(list []config.Version, size int) int {
 	parts := func(n int) bool { return n < len(list) && list[n-1].Revision == list[n].Revision }
 	n := min(size, len(list))
@@ -286,8 +286,8 @@ func (v *view) version() error {
 	return v.Render(history.ComparisonPage(m))
 }
 
-// addVersionLinks adds links to the previous and next version, and to the pages that undo the change or restore
-// the version. older is the previous version, nil if there is none.
+// addVersionLinks adds links to the previous and next version, and to the pages that undo the change or restore the
+// version. `older` is the previous version, nil if there is none.
 func (v *view) addVersionLinks(m *history.Comparison, x, older *config.Version) error {
 	w := history.TextsIn(v.Words)
 	at := func(path string, revision uint64) string {
@@ -389,8 +389,8 @@ func (v *view) restore() error {
 	}
 	revision, gray := parseVersionID(v.Ctx.FormValue("v"))
 	seen := v.Revision("now")
-	// Restore skips the conflict check if seen is 0. Therefore, detect here that the configuration was
-	// created in the meantime.
+	// Restore skips the conflict check if `seen` is 0, so check here whether the configuration was created in the
+	// meantime.
 	if _, now := configview.CurrentBody(v.Configs.Item(k), gray); seen == 0 && now != 0 {
 		return v.askRestore(fiber.StatusConflict, history.TextsIn(v.Words).RestoreChanged)
 	}

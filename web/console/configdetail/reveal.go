@@ -20,10 +20,10 @@ const (
 	ofDownload = "download"
 )
 
-// fieldSecret is the form field with the name of the only secret to show.
+// fieldSecret is the form field that names a single secret to reveal.
 const fieldSecret = "secret"
 
-// reveal shows a page with its secrets, or with one of them.
+// reveal shows a page with all of its secrets revealed, or just one.
 func (v *view) reveal() error {
 	of := v.Ctx.Query("of")
 	revision := uint64(0)
@@ -36,7 +36,7 @@ func (v *view) reveal() error {
 	var err error
 	if name := v.Ctx.FormValue(fieldSecret); name != "" {
 		if of == ofVersion || of == ofCompare {
-			name = config.SecretKey(name) // comparisons reveal by key, so record the key in the audit log
+			name = config.SecretKey(name) // diffs identify secrets by key; use it in the audit log
 		}
 		err = v.Secrets.RevealOne(v.key, revision, name)
 	} else {
@@ -56,7 +56,7 @@ func (v *view) reveal() error {
 	return v.content()
 }
 
-// showSecrets shows the content with a button to reveal each secret. e is the configuration with its secrets.
+// showSecrets shows the content with a button to reveal each secret. e is the unmasked configuration.
 func (v *view) showSecrets(m *views.Content, shown, e *config.Entry) {
 	own := *shown
 	var all []config.Secret
@@ -70,7 +70,7 @@ func (v *view) showSecrets(m *views.Content, shown, e *config.Entry) {
 	}
 }
 
-// addKeyButtons adds the buttons that reveal a single secret to a list of changed keys.
+// addKeyButtons adds a reveal button to each secret in the list of changed keys.
 func (v *view) addKeyButtons(m *history.Comparison) {
 	if m.Reveal == nil || m.Keys == nil || v.Secrets.HideAll {
 		return

@@ -77,8 +77,8 @@ func (v *view) clone(keys []config.Key) error {
 // plannedCopy is a selected configuration and its copy.
 type plannedCopy struct{ from, to config.Key }
 
-// planCopies returns the copies in the target namespace, with the names and the group that the user typed. A copy
-// that would have the same key as its original gets a free name.
+// planCopies returns the copies in the target namespace, with the names and the group that the user typed. If a
+// copy would have the same key as its original, it gets an unused name.
 func (v *view) planCopies(keys []config.Key, target string) []plannedCopy {
 	plan := make([]plannedCopy, len(keys))
 	group := strings.TrimSpace(v.Ctx.FormValue("group"))
@@ -95,7 +95,7 @@ func (v *view) planCopies(keys []config.Key, target string) []plannedCopy {
 // nameField returns the name of the field with the new name of a configuration.
 func nameField(k config.Key) string { return "name " + page.RowID(k) }
 
-// freeName returns a name for a copy next to its original: app-copy.yaml for app.yaml.
+// freeName returns an unused name for a copy in the same namespace and group, such as app-copy.yaml for app.yaml.
 func (v *view) freeName(k config.Key) string {
 	base, extension := k.DataID, path.Ext(k.DataID)
 	if base = strings.TrimSuffix(base, extension); base == "" {
@@ -137,7 +137,7 @@ func (v *view) selectedRows(target string) map[config.Key]bool {
 	return keys
 }
 
-// copies returns publish requests for the ticked rows, separated into new and existing configurations. stale
+// copies returns publish requests for the ticked rows, separated into new and existing configurations. `stale`
 // reports whether a configuration has changed since the page was loaded.
 func (v *view) copies(plan []plannedCopy) (added, replaced []config.PublishRequest, stale bool) {
 	targets := make(map[config.Key]config.Key, len(plan))

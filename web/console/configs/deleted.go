@@ -71,8 +71,8 @@ func (v *view) undelete() error {
 
 func (v *view) undo() error { return v.restore(config.NoteUndo, history.TextsIn(v.Words).UndoDone) }
 
-// restore restores the deleted configuration named in the form. kind is the kind of change for the history,
-// and said is the message for the user.
+// restore restores the deleted configuration named in the form. `kind` is the kind of change for the history, and
+// `said` is the message for the user.
 func (v *view) restore(kind, said string) error {
 	k, err := v.ConfigKey()
 	if err != nil {

@@ -30,8 +30,8 @@ func (v *view) draftsURL() string {
 	return pathDrafts + "?" + url.Values{"ns": {v.Namespace}}.Encode()
 }
 
-// ownDrafts returns the user's drafts in the current namespace that the user may publish, most recently saved
-// first.
+// ownDrafts returns the user's drafts in the current namespace, most recently saved first. It omits drafts that the
+// user may not publish.
 func (v *view) ownDrafts() []draft.Info {
 	return slices.DeleteFunc(v.Drafts.Of(v.User.Name), func(d draft.Info) bool {
 		on := auth.OfConfig(d.Key)
@@ -92,8 +92,8 @@ func (v *view) changeOf(d *draft.Draft) draftChange {
 	return c
 }
 
-// changedAttributes describes how after differs from the attributes of the published configuration now, which is
-// nil for a new configuration.
+// changedAttributes describes how `after` differs from the attributes of `now`, the published configuration. `now`
+// is nil for a new configuration.
 func (v *view) changedAttributes(now *config.Entry, after *config.Attributes) (list []string) {
 	var before config.Attributes
 	if now != nil {
@@ -174,7 +174,8 @@ func (v *view) publishDrafts() error {
 	return v.finish(v.backToListURL(), i18n.Fill(w.Replaced, v.Count(done)), err)
 }
 
-// dropDrafts deletes the drafts of published changes. It keeps those that another tab has saved again in the meantime.
+// dropDrafts deletes the drafts whose changes were published. It keeps a draft if another browser tab has saved it
+// again in the meantime.
 func (v *view) dropDrafts(all []draftChange, published []config.PublishRequest) {
 	versions := make(map[config.Key]uint64, len(all))
 	for i := range all {

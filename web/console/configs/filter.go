@@ -19,10 +19,10 @@ type filter struct {
 	text               string // may contain operators
 	group, kind, owner string
 	all                bool   // all namespaces
-	sort               string // key of orders, after a minus sign if descending, "" for the default order
+	sort               string // key in `orders`; "-" prefix if descending; "" for default
 }
 
-// orders maps the columns that can be sorted to search orders.
+// orders maps each sortable column to its search order.
 var orders = map[string]search.Order{"group": search.ByGroup, "name": search.ByName, "modified": search.ByModified, "size": search.BySize}
 
 // maxGroups is the maximum number of suggested groups.

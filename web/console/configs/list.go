@@ -63,9 +63,9 @@ func routes(r *page.Router) {
 
 type view struct {
 	*page.Request
-	// omitted is the number of selected configurations that the user may not use for the action.
+	// omitted is the number of selected configurations skipped because the user lacks permission for the action.
 	omitted int
-	// missing are the nodes whose listeners the last search could not include.
+	// missing lists the nodes whose listeners are missing from the last search.
 	missing []clusterquery.MissingNode
 }
 
@@ -76,7 +76,7 @@ const (
 	pathColumns   = page.PathConfigs + "/columns"
 	// maxHits is the maximum number of search hits shown per row.
 	maxHits = 3
-	// enoughResults is the number of results after the current page at which a search stops counting.
+	// enoughResults limits counting: a search stops after this many results beyond the current page.
 	enoughResults = 10_000
 	// longName is the length in bytes above which names may be truncated and get a tooltip.
 	longName = 40
@@ -153,8 +153,8 @@ func (v *view) addActions(m *configs.List) {
 	}
 }
 
-// showList renders the whole page or, while the user types, only the results. For the results, the status is
-// always 200, because an incomplete search isn't an error.
+// showList renders the whole page, or only the results while the user is typing. In the latter case, the status is
+// always 200, because an incomplete query isn't an error.
 func (v *view) showList(m configs.List) error {
 	if v.Ctx.Get("HX-Request") == "" {
 		return v.Render(configs.Page(m))
@@ -211,8 +211,8 @@ func (v *view) countReadable(all bool) (string, error) {
 	return v.Words.Number(v.Configs.CountIn(ns)), nil
 }
 
-// total formats the number of results, with a + if the search stopped counting. Without a filter, that only happens
-// for permissions such as *.yml, which have to be checked name by name.
+// total formats the number of results, with a "+" if the search stopped counting. Without a filter, counting stops
+// early only if the user's permissions are patterns such as *.yml, which must be checked name by name.
 func (v *view) total(r search.Result) string {
 	if r.More {
 		return v.Count(r.Total) + "+"
@@ -398,8 +398,8 @@ func (v *view) searchHelp(all bool) (list []configs.Example) {
 	return list
 }
 
-// columns returns the optional columns, and which of them are visible: those that the user selected, unless
-// they are empty in all rows.
+// columns returns the optional columns and their visibility. A column is visible if the user selected it and at
+// least one row has a value in it.
 func (v *view) columns(rows []configs.Row) (list []components.Option, shows map[string]bool) {
 	chosen, set := strings.Split(v.Ctx.Cookies(cookieColumns), "."), v.Ctx.Cookies(cookieColumns) != ""
 	w := v.Words

@@ -124,7 +124,7 @@ func (v *view) breaks(e *config.Entry, content []byte) string {
 	return i18n.Fill(configs.TextsIn(v.Words).ReplaceBreaks, strconv.Itoa(p.Line), textview.ProblemText(v.Request, p))
 }
 
-// showReplace shows the form and, unless found is nil, the changes.
+// showReplace shows the form and, unless `found` is nil, the changes.
 func (v *view) showReplace(status int, keys []config.Key, found []replacement, problem string) error {
 	w := configs.TextsIn(v.Words)
 	m := configs.Replace{Selection: v.selectionPage(pathReplace, w.ReplaceTitleOne, w.ReplaceTitle, len(keys))}

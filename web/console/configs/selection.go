@@ -29,8 +29,8 @@ const (
 	maxSelected    = 500
 )
 
-// withSelected calls serve with the selected configurations that the user may read. If action is auth.Write,
-// the user must be allowed to change them, too. If none are left, it returns a Denied fault.
+// withSelected calls `serve` with the selected configurations that the user may read. If `action` is auth.Write,
+// the user must also be allowed to change them. If no configurations are left, it returns a Denied fault.
 func withSelected(action string, serve func(*view, []config.Key) error) func(*view) error {
 	return func(v *view) error {
 		keys, err := v.selected()
@@ -130,7 +130,7 @@ func (v *view) selectionRow(k config.Key) configs.SelectedRow {
 	}
 }
 
-// deleteDialog returns the dialog with the content of the page that confirms a deletion.
+// deleteDialog returns the delete confirmation page m as a dialog.
 func (v *view) deleteDialog(m configs.Selection, typed string) components.Confirm {
 	c := components.Confirm{
 		Title: m.Title, Text: m.Texts.DeleteText, Unaffected: m.Omitted, Action: m.Action, Button: v.Words.Parts.Delete,

@@ -18,9 +18,9 @@ const (
 	maxTogetherBytes = 8 << 20
 )
 
-// publishTogether publishes the requests in batches and returns the number of published ones. Usually, all fit into one
-// batch. If a request is refused, its batch isn't published, and no further batches follow. A request without IfRevision
-// is refused if the configuration exists.
+// publishTogether publishes the requests in batches and returns how many were published. Usually, they all fit into
+// one batch. If a request is rejected, neither its batch nor any later batch is published. A request without
+// IfRevision is rejected if the configuration exists.
 func (v *view) publishTogether(requests []config.PublishRequest) (done int, err error) {
 	for len(requests) > 0 {
 		var items []config.SetItem
@@ -40,7 +40,7 @@ func (v *view) publishTogether(requests []config.PublishRequest) (done int, err 
 	return done, nil
 }
 
-// asksApproval reports whether the changes must become a request for approval.
+// asksApproval reports whether the changes must be submitted for approval.
 func (v *view) asksApproval(requests []config.PublishRequest) bool {
 	return slices.ContainsFunc(requests, func(r config.PublishRequest) bool { return confirm.AsksApproval(v.Request, r.Key.Namespace) })
 }
@@ -54,7 +54,7 @@ func (v *view) askTogether(requests []config.PublishRequest) error {
 	return confirm.AskApproval(v.Request, requests[0].Note.Comment, items...)
 }
 
-// refuse shows the form again with the reason why nothing was published. stale is the text for the case that a
+// refuse shows the form again with the reason why nothing was published. `stale` is the message to show if a
 // configuration has changed since the form was loaded.
 func (v *view) refuse(err error, stale string, show func(problem string) error) error {
 	var refused *fault.Error
@@ -67,8 +67,8 @@ func (v *view) refuse(err error, stale string, show func(problem string) error) 
 	return show(v.ErrorText(err))
 }
 
-// finish redirects to a page that shows the message said. If err isn't nil, only some of the changes were published, and
-// the message also contains the reason.
+// finish redirects to a page and shows the message `said` there. If err isn't nil, only some of the changes were
+// published, and the message also contains the reason.
 func (v *view) finish(to, said string, err error) error {
 	if err != nil {
 		said += " " + i18n.Fill(configs.TextsIn(v.Words).Stopped, v.ErrorText(err))

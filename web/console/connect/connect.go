@@ -37,8 +37,7 @@ func routes(r *page.Router) {
 
 type view struct{ *page.Request }
 
-// onePort is the value of the query parameter "ports" that selects snippets in which gRPC uses the HTTP port
-// too.
+// onePort is the value of the query parameter "ports" that selects the snippets for gRPC on the HTTP port.
 const onePort = "one"
 
 // show shows addresses, settings and code snippets for a namespace.

@@ -77,7 +77,7 @@ type formErrors struct {
 	problems                        []format.Problem
 }
 
-// validate checks the form and returns its errors. The result ok reports whether the change can be reviewed.
+// validate checks the form and returns its errors. `ok` reports whether the change can proceed to the review.
 func (v *view) validate(wk *form) (m formErrors, ok bool) {
 	w := edit.TextsIn(v.Words)
 	number := func(n int) string { return v.Count(n) }

@@ -35,8 +35,8 @@ type comparison struct{ *page.Request }
 
 const (
 	pathSideLines = page.PathCompare + "/lines"
-	// maxComparedBytes is the maximum total size of the contents that a list page compares by key. Rows
-	// beyond this limit show no summary of the differences.
+	// maxComparedBytes limits the total size of the contents that one list page compares key by key. Rows beyond
+	// this limit show no summary of the differences.
 	maxComparedBytes = 2 << 20
 )
 
@@ -145,7 +145,7 @@ func (v *comparison) compareNamespaces() error {
 	return v.Render(compare.ListPage(m))
 }
 
-// pairRow returns the table row for a pair. left is the number of content bytes that may still be compared.
+// pairRow returns the table row for a pair. `left` is the number of content bytes that may still be compared.
 func (v *comparison) pairRow(c *pair, from string, left *int) compare.Row {
 	w := compare.TextsIn(v.Words)
 	k := c.key()
@@ -177,8 +177,8 @@ func (v *comparison) pairRow(c *pair, from string, left *int) compare.Row {
 	return row
 }
 
-// linesURL returns the URL of the page that copies individual changes to configuration k from a configuration in
-// another namespace. preset is the value of the "take" parameter.
+// linesURL returns the URL of the page that copies individual changes into k from a configuration in another
+// namespace. `preset` is the value of the "take" parameter.
 func linesURL(k, from config.Key, preset string) string {
 	q := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}, "from": {from.Namespace}}
 	if from.DataID != k.DataID {
@@ -206,8 +206,8 @@ func (v *comparison) sourceOf(k config.Key) config.Key {
 	return config.Key{Namespace: v.Value("from"), Group: k.Group, DataID: cmp.Or(v.Value(fieldSource), k.DataID)}
 }
 
-// readPair reads the keys of the target and the source from the request and returns their published versions,
-// nil if there is none. It returns an Invalid fault if a key is malformed.
+// readPair reads the target and source keys from the request and returns their published versions, or nil for a
+// missing one. It returns an Invalid fault if a key is malformed.
 func (v *comparison) readPair() (k config.Key, from, into *config.Entry, err error) {
 	if k, err = v.ConfigKey(); err != nil {
 		return k, nil, nil, err
@@ -298,8 +298,8 @@ func (v *comparison) showLines(status int, k config.Key, from, into *config.Entr
 // isEncrypted reports whether the content was encrypted by a client. Such content can't be merged by line.
 func isEncrypted(e *config.Entry) bool { return e != nil && e.Opaque() }
 
-// differences compares two entries, ignoring line endings. It returns the target's content and the changed
-// and unchanged sections (places). The result few is false if there are too many differences to list.
+// differences compares two entries, ignoring line endings. It returns the target's content and, in `places`, the
+// changed and unchanged sections. `few` is false if there are too many differences to list.
 func differences(from, into *config.Entry) (here []byte, places []diff.Place, few bool) {
 	if into != nil {
 		here, _ = unixLines(into.Content)
@@ -316,8 +316,8 @@ func differences(from, into *config.Entry) (here []byte, places []diff.Place, fe
 	return here, places, rows <= textview.MaxDiffRows
 }
 
-// linesPiece renders one section of the comparison. Long unchanged sections are folded, and a changed section
-// has a checkbox in its first row. folded is the number of hidden lines that the page may still contain.
+// linesPiece renders one section of the comparison. Long unchanged sections are folded, and a changed section has a
+// checkbox in its first row. `folded` is the page's remaining budget of folded lines.
 func (v *comparison) linesPiece(p *diff.Place, number int, theirs string, ticked bool, folded *int) (out compare.Section) {
 	if !p.Differs() {
 		shown := len(p.Same)

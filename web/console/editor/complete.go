@@ -15,13 +15,13 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
-// checkedKey returns the configuration whose content the editor's script validates. The group and the data ID may be
-// missing or invalid while the user creates a configuration.
+// checkedKey returns the key of the configuration that the editor's script is validating. The group and the data ID
+// may be missing or invalid while the user creates a configuration.
 func (v *view) checkedKey() config.Key {
 	return config.Key{Namespace: cmp.Or(v.Ctx.Query("ns"), resource.DefaultNamespace), Group: v.Ctx.Query("group"), DataID: v.Ctx.Query("dataId")}
 }
 
-// typeOf returns the format in which rules validate the content.
+// typeOf returns the format that validation rules assume for the content.
 func (v *view) typeOf(k config.Key, content string) format.Type {
 	return format.Type(textview.TypeOf(v.Ctx.FormValue("type"), k, []byte(content)))
 }
@@ -43,7 +43,8 @@ type aboutKey struct {
 	Deprecated bool   `json:"deprecated,omitempty"`
 }
 
-// complete suggests keys and values from the validation rules. The form field content has the text up to the cursor.
+// complete suggests keys and values from the validation rules. The form field "content" contains the text up to the
+// cursor.
 func (v *view) complete() error {
 	k, list, content := v.checkedKey(), []suggestion{}, v.Ctx.FormValue("content")
 	typed := ""

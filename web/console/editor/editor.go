@@ -44,8 +44,8 @@ func routes(r *page.Router) {
 	one.Get(page.PathEdit, on((*view).editPage))
 	one.Get(pathOthers, on((*view).others))
 	members.Post(pathReveal, on((*view).revealSecrets))
-	// These handlers check the permissions themselves, so that users whose permissions were revoked get back
-	// the text they typed.
+	// These handlers check permissions themselves, so that users don't lose the text they typed if their
+	// permissions were revoked.
 	users.Post(pathReview, on((*view).review))
 	users.Post(pathPublish, on((*view).publish))
 	users.Post(pathDraft, on((*view).saveDraft))
@@ -132,8 +132,8 @@ type published struct {
 	gray     *config.Gray  // the canary, nil when the configuration itself is edited
 }
 
-// publishedOf returns the published version of configuration k or, if gray isn't "", of the canary with that
-// name. It returns nil if that version doesn't exist or the user may not read it.
+// publishedOf returns the published version of configuration k or, if `gray` is set, of the canary with that name.
+// It returns nil if that version doesn't exist or the user may not read it.
 func (v *view) publishedOf(k config.Key, gray string) *published {
 	it := v.Configs.Item(k)
 	if it == nil || !v.CanRead(auth.OfConfig(k)) {

@@ -63,7 +63,7 @@ func (v *view) topNames(of map[string]int) []publish.Count {
 	return list
 }
 
-// target returns the form part in which the user chooses between publishing to all clients and a canary.
+// target returns the part of the form where the user chooses whether to publish to all clients or as a canary.
 func (v *view) target(wk *form, h *published, p decision, rows []delivery.Listening) publish.Target {
 	t := publish.Target{Canary: p.canary}
 	if wk.gray != "" {

@@ -15,8 +15,8 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
-// merge handles a form that is based on an old version. It shows the editor with the user's changes merged
-// into the published version h, which is nil if the configuration was deleted.
+// merge handles a form that is based on an outdated version of the configuration. It shows the editor with the
+// user's changes merged into the published version h. h is nil if the configuration was deleted.
 func (v *view) merge(wk *form, h *published) error {
 	w := edit.TextsIn(v.Words)
 	told := &edit.Merge{}
@@ -98,8 +98,8 @@ func (v *view) deletedBy(ctx context.Context, wk *form) (by string, ms int64) {
 	return v.Subject("", ""), 0
 }
 
-// mergeAttributes returns the published attributes (theirs), overwritten with those that the user changed
-// (mine) since the base version.
+// mergeAttributes does a three-way merge. It returns the published attributes (`theirs`), overwritten with the
+// user's changes from `base` to `mine`.
 func mergeAttributes(base, mine, theirs config.Attributes) config.Attributes {
 	theirs.Copy(mine.Differ(&base)&configview.Edited, &mine)
 	return theirs

@@ -8,9 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// Values of the query parameter "match", which selects the configurations that are compared with each other.
-// Without the parameter, these are configurations with the same name, and configurations whose names differ
-// only in the Spring profile.
+// Values of the query parameter "match", which selects how configurations are paired for comparison. By default,
+// they are paired if their names are equal or differ only in the Spring profile.
 const (
 	matchSameName = "name"
 	// matchDefault also pairs a name without a profile with a name that has one, such as application.yml with
@@ -54,8 +53,8 @@ func (c *pair) renamed() bool {
 	return c.from != nil && c.into != nil && c.from.Key.DataID != c.into.Key.DataID
 }
 
-// pairs returns the configurations of both namespaces that the user may read and whose group or data ID
-// contains text, sorted by group and data ID.
+// pairs returns the readable configurations of both namespaces, sorted by group and data ID. It includes only those
+// whose group or data ID contains `text`.
 func (v *comparison) pairs(from, into, text, match string) []pair {
 	list := pairByName(v.published(from), v.published(into))
 	if match != matchSameName {
@@ -107,7 +106,7 @@ func pairByName(from, into []*config.Entry) []pair {
 	return list
 }
 
-// contains reports whether the group or one of the data IDs contains text, which is in lower case.
+// contains reports whether the group or one of the data IDs contains `text`. `text` must be in lower case.
 func (c *pair) contains(text string) bool {
 	for _, e := range []*config.Entry{c.from, c.into} {
 		if e != nil && strings.Contains(strings.ToLower(e.Key.Group+"\n"+e.Key.DataID), text) {
@@ -117,9 +116,9 @@ func (c *pair) contains(text string) bool {
 	return false
 }
 
-// matchProfiles pairs configurations that exist in only one namespace and whose names differ only in the
-// profile. If a namespace has several candidates, it uses the one whose profile is the name of the namespace.
-// Otherwise the candidates stay unpaired. bare reports whether names without a profile match, too.
+// matchProfiles pairs the remaining unpaired configurations if their names differ only in the profile. If a
+// namespace has several candidates, it uses the one whose profile matches the namespace's name. Without such a
+// match, the candidates stay unpaired. If `bare` is set, names without a profile match, too.
 func (v *comparison) matchProfiles(list []pair, from, into string, bare bool) []pair {
 	type side struct{ named, others []int } // indexes in list
 	candidates := make(map[config.Key]*[2]side)
@@ -152,7 +151,8 @@ func (v *comparison) matchProfiles(list []pair, from, into string, bare bool) []
 			}
 		}
 	}
-	// Names without a counterpart in the smaller namespace can't match, so don't store those of the larger one.
+	// Index the smaller namespace first. Names in the larger one are stored only if they have a counterpart,
+	// because the rest can't match.
 	if v.Configs.CountIn(from) <= v.Configs.CountIn(into) {
 		add(0, from, false)
 		add(1, into, true)
@@ -179,14 +179,15 @@ func (v *comparison) matchProfiles(list []pair, from, into string, bare bool) []
 	return slices.DeleteFunc(list, func(c pair) bool { return c == pair{} })
 }
 
-// profiles contains the usual names of Spring profiles for stages. None of them contains a dash.
+// profiles contains common Spring profile names for deployment environments. None of them contains a dash.
 var profiles = []string{
 	"dev", "develop", "development", "local", "test", "testing", "ci", "int", "integration", "sit", "qa", "uat",
 	"stage", "staging", "pre", "preprod", "prod", "prd", "production", "live", "demo",
 }
 
-// splitProfile removes the profile from a data ID: order-service-test.yml becomes order-service.yml and test.
-// It only recognizes the names in profiles and own. If it finds no profile, it returns the data ID unchanged.
+// splitProfile removes the profile from a data ID: "order-service-test.yml" becomes "order-service.yml" and "test".
+// It only recognizes the names listed in `profiles` or `own`. If it finds no profile, it returns the data ID
+// unchanged.
 func splitProfile(dataID string, own []string) (stem, profile string) {
 	name, extension := dataID, ""
 	if i := strings.LastIndexByte(dataID, '.'); i >= 0 {

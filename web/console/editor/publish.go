@@ -88,13 +88,14 @@ func (v *view) showDenied(wk *form, err error) error {
 	return v.showReview(fiber.StatusForbidden, wk, h, wrong.problems, p)
 }
 
-// deniedText says why a form can't be published, that its text is kept on the page, and who can grant access.
+// deniedText returns the message for a denied publish. It gives the reason, says that the user's text is still on
+// the page, and names who can grant access.
 func (v *view) deniedText(err error, wk *form) string {
 	return v.ErrorText(err) + ". " + edit.TextsIn(v.Words).TextKept + v.askOwner(v.publishedOf(wk.key, wk.gray))
 }
 
-// askOwner returns a sentence with the owner of a configuration that the user may not change. It returns "" if there is
-// no owner or h is nil.
+// askOwner returns a sentence that names the configuration's owner, for users who may not change it. It returns ""
+// if there is no owner or h is nil.
 func (v *view) askOwner(h *published) string {
 	if h == nil || h.Get(config.FieldOwner) == "" {
 		return ""
@@ -102,8 +103,8 @@ func (v *view) askOwner(h *published) string {
 	return " " + i18n.Fill(edit.TextsIn(v.Words).AskOwner, h.Get(config.FieldOwner))
 }
 
-// ifValid calls next if the form can be published. Otherwise it shows the errors, a merge with a newer
-// version, or a notice that nothing changed.
+// ifValid calls `next` if the form can be published. Otherwise it shows the errors, a merge with a newer version,
+// or a notice that nothing changed.
 func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) error {
 	wrong, ok := v.validate(wk)
 	if !ok {
@@ -132,15 +133,15 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 // decision contains the user's choices in the review.
 type decision struct {
 	comment string
-	// canary reports whether only the clients selected by target receive the change. latest is the revision
-	// of the latest canary that the user saw, 0 for none.
+	// `canary` is set if only the clients selected by `target` receive the change. `latest` is the revision of the
+	// latest canary that the user saw, 0 for none.
 	canary bool
 	target rollout.Target
 	latest uint64
 	// Errors shown in the form.
 	problem, wrongComment, wrongTyped, wrongTarget, wrongTime string
-	// asks reports whether the changes become a request for approval. scheduled means that they need no approval
-	// and are published at publishMs.
+	// `asks` is set if the changes are submitted for approval. `scheduled` is set if they need no approval and are
+	// published at publishMs.
 	asks, scheduled bool
 	publishMs       int64
 }

@@ -25,8 +25,8 @@ func (v *view) revealSecrets() error {
 }
 
 // hideUnchanged replaces the secrets in the form with placeholders if they equal those of the published version.
-// The form can contain plaintext secrets after the user revealed them. If this request reveals secrets, it does
-// the opposite and replaces the placeholders with the secrets.
+// The form can contain plaintext secrets after the user revealed them. If the current request is one to reveal
+// secrets, hideUnchanged does the opposite and replaces the placeholders with the secrets.
 func (v *view) hideUnchanged(w *form) {
 	if !v.Secrets.Readable(w.key) {
 		return

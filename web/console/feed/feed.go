@@ -71,7 +71,7 @@ func (v *view) show() error {
 	return v.Render(views.Page(m))
 }
 
-// kindOptions returns the options of the event filter. Chosen kinds that aren't standard options are added.
+// kindOptions returns the options of the event filter: the standard options, plus any other kinds in `chosen`.
 func kindOptions(w *views.Texts, chosen []string) []components.Option {
 	out := []components.Option{
 		{Value: "config", Text: w.Config}, {Value: "gray", Text: w.Gray}, {Value: "client", Text: w.Client},

@@ -15,9 +15,9 @@ import (
 	"github.com/nacre-server/nacre/web/mount"
 )
 
-// Readers returns a function that determines which events the client of a request may read. The client loses
-// access when its session expires or its user is deleted. If authentication is off, API clients without a
-// session can read everything. The function returns a Denied fault if the client may not read any events.
+// Readers returns a function that determines which events a request's client may read. The client loses access when
+// its session expires or its user is deleted. If authentication is off, API clients without a session can read
+// everything. The function returns a Denied fault if the client may not read any events.
 func Readers(d page.Deps) func(*fiber.Ctx) (feed.Reader, error) {
 	return func(c *fiber.Ctx) (feed.Reader, error) {
 		var user func() *auth.User // returns nil once the session or user no longer exists

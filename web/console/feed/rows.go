@@ -21,7 +21,7 @@ import (
 	"github.com/nacre-server/nacre/web/mount"
 )
 
-// paramRows is the query parameter with which the page asks the WebSocket feed for rows in a language.
+// paramRows is the query parameter that asks the WebSocket feed for rendered rows. Its value is the language.
 const paramRows = "rows"
 
 // Renderer returns a function that renders events as rows of the page, in the order of the events. It returns nil if
@@ -116,8 +116,8 @@ func (v *writer) slot(slot string, t eventview.Kind, e *feed.Event) views.TextPa
 	return views.TextPart{Text: e.Text, Href: page.PathConfigs + "?" + url.Values{"ns": {e.Namespace}}.Encode()}
 }
 
-// serverStates returns the texts of server states. Other states are reasons why the server isn't ready, and
-// are shown unchanged.
+// serverStates returns the texts of the known server states. Any other state is a reason why the server isn't
+// ready, and is shown unchanged.
 func serverStates(w *views.Texts) map[string]string {
 	return map[string]string{"ready": w.Ready, "stopping": w.Stopping}
 }

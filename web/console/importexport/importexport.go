@@ -58,8 +58,8 @@ const (
 
 func (v *view) start() error { return v.showStart(fiber.StatusOK, "", "") }
 
-// showStart shows the import and export forms. Each form shows its own error: problem for the import,
-// exportProblem for the export.
+// showStart shows the import and export forms. Each form shows its own error: `problem` for the import,
+// `exportProblem` for the export.
 func (v *view) showStart(status int, problem, exportProblem string) error {
 	w := views.TextsIn(v.Words)
 	in := auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}
@@ -210,9 +210,9 @@ const (
 	isIllegal
 )
 
-// compare compares a configuration in the file with the published one. Configurations with the same content
-// count as equal, unless only the file contains an encryption key (EncryptedDataKey). The error explains why
-// the configuration can't be imported: it is invalid, or the user may not change it.
+// compare compares a configuration in the file with the published one. They are equal if they have the same
+// content, unless only the one in the file has an EncryptedDataKey. An error means that the configuration can't be
+// imported: it is invalid, or the user may not change it.
 func (v *view) compare(ns string, it *importexport.Item) (comparison, *config.Entry, error) {
 	if err := v.Configs.Check(it.Request(ns, []byte("-"), nil)); err != nil {
 		return isIllegal, nil, err
@@ -227,7 +227,7 @@ func (v *view) compare(ns string, it *importexport.Item) (comparison, *config.En
 	}
 	same := held.Digest()
 	if !v.Secrets.Readable(k) {
-		// Compare with the placeholder version. Otherwise the user could confirm guessed secrets.
+		// Compare with the masked content. Otherwise the user could confirm guessed secrets.
 		same = config.MD5(v.Secrets.ForUse(held).Content)
 	}
 	if same == it.MD5 && (it.EncryptedDataKey == "" || held.EncryptedDataKey != "") {
@@ -405,10 +405,10 @@ func (v *view) run() error {
 	return v.Redirect(importURL(u))
 }
 
-// choice decides which configurations in the file are imported. Those listed in the preview are imported if
-// they are ticked. The preview lists only the first maxRows. Of the others, new ones are imported, and
-// existing ones are overwritten if the user has selected that option. Configurations that are unchanged or
-// were published after the preview are skipped.
+// choice decides which configurations in the file are imported. The preview lists only the first maxRows
+// configurations, which are imported if they are ticked. Unlisted configurations are imported if they are new, and
+// overwrite existing ones only if the user selected that option. Configurations that are unchanged or were
+// published after the preview are skipped.
 func (v *view) choice(ns string) func(int, *importexport.Item) importexport.Choice {
 	rows, seen := v.selectedRows(), v.Revision("seen")
 	listed, _ := strconv.Atoi(v.Ctx.FormValue("last"))

@@ -12,7 +12,7 @@ import (
 // Limits for uploaded files that await confirmation.
 const (
 	maxUploads     = 16
-	maxUploadBytes = 64 << 20 // in total, or the maximum size of one file if that is larger
+	maxUploadBytes = 64 << 20 // in total; raised to the per-file limit if that is larger
 	uploadLife     = 15 * time.Minute
 )
 
@@ -23,7 +23,7 @@ type upload struct {
 	content               []byte // nil after the import
 	forget                *time.Timer
 
-	// taken means that the import has started. Once done is set, report and err contain the result.
+	// `taken` means that the import has started. Once `done` is set, `report` and `err` contain the result.
 	taken, done bool
 	report      importexport.Report
 	err         error

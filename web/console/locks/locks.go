@@ -59,7 +59,7 @@ func (v *view) list(problem string) error {
 	order := paging.OrderOf(v.Ctx, page.PathLocks, q, slices.Collect(maps.Keys(byLock))...)
 	paging.SortBy(order, found, byLock)
 	here := v.Here()
-	if v.IsWrite() { // refreshes can't repeat the form submission
+	if v.IsWrite() { // auto-refresh can't repeat a form submission
 		here = page.PathLocks
 	}
 	m := views.List{

@@ -148,8 +148,7 @@ func (v *view) contentOf(namespace string) string {
 	return strings.Join(held, " ")
 }
 
-// form adds the labels, the limits, the target and the button text to f, which contains the submitted values
-// and errors.
+// form adds the labels, limits, action URL and button text to f, which contains the submitted values and errors.
 func (v *view) form(f views.Form, action, button string) views.Form {
 	w := views.TextsIn(v.Words)
 	f.Action, f.Button = action, button

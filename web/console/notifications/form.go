@@ -15,7 +15,7 @@ import (
 // newEvents are the events that are selected in the form for a new target.
 var newEvents = []notify.Type{notify.ConfigChanged, notify.InstanceUnhealthy, notify.NodeDown, notify.CertificateExpiring}
 
-// newPage shows the form for a new target of the kind in the query.
+// newPage shows the form for a new target. The query specifies the kind of target.
 func (v *view) newPage() error {
 	kind := notify.Kind(v.Ctx.Query("kind"))
 	if kindName(views.TextsIn(v.Words), kind) == "" {
@@ -37,7 +37,7 @@ func (v *view) showNew(kind notify.Kind, f views.Form) error {
 	return v.Render(views.NewPage(m))
 }
 
-// formOf returns a form with the values of a target. It never contains the URL and the key.
+// formOf returns a form with the values of a target, except for its URL and key.
 func formOf(t *notify.Target) views.Form {
 	f := views.Form{
 		Name: components.Field{Value: t.Name}, Recipients: components.Field{Value: strings.Join(t.Recipients, "\n")}, Disabled: t.Disabled,
@@ -149,7 +149,7 @@ func (v *view) create() error {
 		}
 		return err
 	}
-	if key != "" { // it can only be shown in this response
+	if key != "" { // the key can only be shown in this response
 		saved := v.Notify.Target(t.Name)
 		if saved == nil {
 			return v.NotFound()

@@ -46,7 +46,8 @@ type view struct{ *page.Request }
 
 func targetURL(name string) string { return pathTarget + "?" + url.Values{"name": {name}}.Encode() }
 
-// withTarget calls serve with the target named in the request. If it doesn't exist, it responds with status 404.
+// withTarget calls `serve` with the target named in the request. It responds with status 404 if the target doesn't
+// exist.
 func withTarget(serve func(*view, *notify.Target) error) func(*view) error {
 	return func(v *view) error {
 		t := v.Notify.Target(v.Value("name"))

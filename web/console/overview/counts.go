@@ -92,12 +92,12 @@ type result[T any] struct {
 	value T
 }
 
-// get returns the cached value. It first computes the value again if it is older than longLife, or if it is
-// older than life and changed returns true.
+// get returns the cached value. It first recomputes the value if it is older than longLife, or if it is older than
+// `life` and `changed` returns true.
 //
-// part means that the user may read only a part of the data. Users with the same roles then share a value.
-// All users who may read everything share another one. Permission checks are slow, so for part, life is at
-// least 100 times the duration of the last computation.
+// `part` means that the user may read only part of the data. Such users share a cached value if they have the same
+// roles. Users who may read everything all share one value. Permission checks are slow, so if `part` is set, `life`
+// is raised to at least 100 times the duration of the last computation.
 func (c *cache[T]) get(v *view, part bool, life time.Duration, changed func(T) bool, compute func() T) T {
 	roles := ""
 	if part {

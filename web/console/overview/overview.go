@@ -77,8 +77,8 @@ func (v *view) health() cluster.Health {
 	return h
 }
 
-// figures returns the numbers of objects that the user may read, such as configurations and services. Each
-// number links to the list of these objects if the user can open that list.
+// figures returns counts of the objects that the user may read, such as configurations and services. Each count
+// links to the corresponding list if the user can open it.
 func (v *view) figures(configs *configCounts) []components.Figure {
 	w, services := home.TextsIn(v.Words), v.counts.readableServices(v)
 	unhealthy := components.Figure{Label: w.Unhealthy, Value: v.Count(services.Unhealthy), Href: v.linkTo(page.PathServices, "?all=1&show="+page.ShowUnhealthy)}

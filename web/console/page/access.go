@@ -29,8 +29,8 @@ const (
 	// Members is for pages that any user with permissions can use. Handlers must show only what the user may
 	// read, and call RequireWrite for everything they change.
 	Members
-	// ConfigAccess is for pages and forms about the configuration in the fields ns, group and dataId. It
-	// requires permission to read it or, for POST requests, to write it.
+	// ConfigAccess is for pages and forms about one configuration, identified by the fields ns, group and dataId.
+	// It requires permission to read the configuration or, for POST requests, to write it.
 	ConfigAccess
 	// ServiceAccess is like ConfigAccess, for the service in the fields ns, group and name.
 	ServiceAccess
@@ -48,7 +48,7 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 		r := s.newRequest(c)
 		write := r.IsWrite()
 		switch {
-		case write && !origin.Own(&r.Ctx.Request().Header): // browsers that send no origin rely on the CSRF token
+		case write && !origin.Own(&r.Ctx.Request().Header): // without an origin, only the CSRF token is checked
 			return r.RejectForm()
 		case access == Public:
 			return r.answer(serve(r))
@@ -80,9 +80,9 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 // NeedsTwoFactor reports whether the user must set up a second factor before using the console.
 func (r *Request) NeedsTwoFactor() bool { return r.Auth.TwoFactor.SetupRequired(r.User, r.Session) }
 
-// Permits reports whether a user can view pages with this access (auth.View), submit their forms (auth.Write), or reveal
-// the secrets on them (auth.Read). x is the
-// configuration or service that a page with ConfigAccess or ServiceAccess is about.
+// Permits reports whether a user can perform an action on pages with the given access level: view them (auth.View),
+// submit their forms (auth.Write), or reveal their secrets (auth.Read). For ConfigAccess and ServiceAccess, x is
+// the page's configuration or service.
 func (d *Deps) Permits(u *auth.User, access Access, action string, x auth.Resource) bool {
 	may := d.ReadAccess(u)
 	switch {
@@ -104,7 +104,7 @@ func (d *Deps) Permits(u *auth.User, access Access, action string, x auth.Resour
 	return true
 }
 
-// authorize returns a Denied fault if the user can't use a page with this access.
+// authorize returns a Denied fault if the user can't use a page with the given access level.
 func (r *Request) authorize(access Access) error {
 	action, needed := auth.Read, auth.View
 	if r.IsWrite() {
@@ -152,8 +152,8 @@ func (d *Deps) IsMember(u *auth.User) bool {
 	return a.MaySome(auth.Read, auth.Resource{}) || a.MaySome(auth.Write, auth.Resource{})
 }
 
-// ReadAccess returns what u may see. Pages hide secrets, so the permission to view is enough. If authentication is off,
-// local users may see everything. SSO users always need permissions because the provider may admit anyone.
+// ReadAccess returns what u may see. Pages hide secrets, so the View permission is enough. If authentication is
+// off, local users may see everything. SSO users always need permissions because the provider may admit anyone.
 func (d *Deps) ReadAccess(u *auth.User) auth.Access {
 	if !d.Settings.Auth && !u.Foreign() {
 		return auth.Access{}

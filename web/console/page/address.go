@@ -48,9 +48,8 @@ func (r *Request) BackOr(path string) string {
 // PlainHost matches hosts that need no quoting in a shell command.
 var PlainHost = regexp.MustCompile(`^[A-Za-z0-9.-]+(:[0-9]{1,5})?$|^\[[0-9A-Fa-f:.]+\](:[0-9]{1,5})?$`)
 
-// Origin returns the base URL under which the browser reached this server, including the path prefix of a
-// proxy. Clients control the Host header. If its value doesn't match PlainHost, the URL contains http-addr
-// instead.
+// Origin returns the base URL that the browser used to reach this server, including any proxy path prefix. Clients
+// control the Host header, so if it doesn't match PlainHost, the http-addr setting is used instead.
 func (r *Request) Origin() string {
 	host, scheme := r.Ctx.Hostname(), "http"
 	if !PlainHost.MatchString(host) {

@@ -83,7 +83,7 @@ func (r *Request) KeepReadable(q *search.Query) {
 	}
 	q.KeepPrefixes = func(ns, group string) (prefixes []search.Prefix) {
 		for _, text := range access.ReadablePrefixes(ns, group) {
-			// A permission that matches the text of this pattern covers every name that the pattern matches.
+			// If a permission matches this pattern as a literal name, it covers every name with this prefix.
 			all := auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs, Name: text + "*"}
 			prefixes = append(prefixes, search.Prefix{Text: text, All: access.May(auth.Read, all)})
 		}

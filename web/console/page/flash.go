@@ -16,7 +16,7 @@ const cookieFlash = "nacre_flash"
 // Flash is a message about the last action, shown on the next page.
 type Flash struct {
 	Text string `json:"t"`
-	// Bad means that the action failed.
+	// Bad is set if the action failed.
 	Bad bool `json:"b,omitempty"`
 	// To is the URL that the undo form is sent to, and Undo contains the form's fields. Both are empty if the
 	// action can't be undone.

@@ -81,8 +81,8 @@ func FormTime(c *fiber.Ctx, name string) int64 {
 	return at.UnixMilli()
 }
 
-// PasswordTyped is a hidden form field. It is set if a form is submitted again after a login and its password
-// was discarded. It lets the server distinguish a discarded password from one that the user left empty.
+// PasswordTyped is a hidden form field. It is set when a form is resubmitted after a login and the typed password
+// was discarded. It lets the server distinguish a discarded password from a field that the user left empty.
 const PasswordTyped = "passwordTyped"
 
 // PasswordField returns a field for a new password.

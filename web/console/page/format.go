@@ -61,7 +61,7 @@ func (f *Format) Author(user, ip string) string {
 	return f.Subject(user, "")
 }
 
-// WithToken adds the name of the API token that the author used, "" for none.
+// WithToken appends the name of the API token that the author used. If `token` is "", it appends nothing.
 func WithToken(author, token string) string { return strings.TrimSuffix(author+" · "+token, " · ") }
 
 // Subject is like Author, but its text fits at the beginning of a sentence.
@@ -69,9 +69,9 @@ func (f *Format) Subject(user, ip string) string {
 	return cmp.Or(user, ip, history.TextsIn(f.Words).Unknown)
 }
 
-// RevisionName formats a revision. Changes that another program made directly in the database have no
-// revision. They are shown as "N" followed by the row ID of the history entry, and the versions that they
-// replaced as "<N" followed by that ID.
+// RevisionName formats a revision. Changes that another program made directly in the database have no revision.
+// Such a change is shown as "N" followed by the row ID of its history entry. The version it replaced is shown as
+// "<N" followed by the same ID.
 func RevisionName(revision uint64) string {
 	switch id, replaced := config.HistoryRowID(revision); {
 	case id == 0:

@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/views/layout"
 )
 
-// Frame returns the layout around a page: navigation, preferences and notices. section is the path of the
-// current section, "" for none.
+// Frame returns the layout around a page: navigation, preferences and notices. `section` is the path of the current
+// section, "" for none.
 func (r *Request) Frame(title, section string) layout.Page {
 	w, f := r.Words, &r.Words.Frame
 	p := layout.Page{

@@ -63,7 +63,7 @@ func (f *Format) Health(c Condition) cluster.Health {
 // Majority returns the quorum of a cluster with this many voters.
 func Majority(voters int) int { return voters/2 + 1 }
 
-// condition returns the condition of the server as far as this node knows, without queries to other nodes.
+// condition returns the server's condition from this node's local state, without querying other nodes.
 func (d *Deps) condition() Condition {
 	c := Condition{Members: 1, Up: 1, Quorum: 1}
 	if err := d.Ready(); err != nil {

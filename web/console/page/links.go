@@ -68,7 +68,7 @@ const (
 // status 200.
 var HomePaths = []string{PathHome, "/nacos", "/nacos/", "/nacos/index.html"}
 
-// withQuery adds alternating names and values to q and appends the query to path.
+// withQuery adds the name-value pairs in `more` to q, and appends the resulting query to `path`.
 func withQuery(path string, q url.Values, more []string) string {
 	for i := 0; i+1 < len(more); i += 2 {
 		q.Set(more[i], more[i+1])
@@ -106,7 +106,7 @@ func VersionID(revision uint64, canary string) string {
 	return id
 }
 
-// ListURL returns the URL of the configuration list, filtered by search. If all is set, it searches all
+// ListURL returns the URL of the configuration list, filtered by `search`. If `all` is set, it searches all
 // namespaces.
 func ListURL(ns, search string, all bool) string {
 	q := url.Values{"ns": {ns}}

@@ -75,11 +75,13 @@ func (r *Request) FindNamespaces(text string) []*namespace.Namespace {
 	})
 }
 
-// maxNamespaces is the maximum length of the namespace menu. The command palette also finds other namespaces.
+// maxNamespaces is the maximum length of the namespace menu. The remaining namespaces can be found with the command
+// palette.
 const maxNamespaces = 1000
 
-// NamespaceMenu returns the namespaces that the user may see, and the current one. If the pages of the section at this
-// path are per namespace, selecting another namespace stays in the section. Otherwise it opens the configuration list.
+// NamespaceMenu returns the namespaces that the user may see, and the current one. `section` is the path of the
+// current section. If that section is PerNamespace, the menu entries link to it. Otherwise they link to the
+// configuration list.
 func (r *Request) NamespaceMenu(section string) (all []layout.Namespace, current layout.Namespace) {
 	at := PathConfigs
 	if slices.ContainsFunc(r.sections, func(s *Section) bool { return s.Path == section && s.PerNamespace }) {

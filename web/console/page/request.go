@@ -33,7 +33,7 @@ type Request struct {
 	File *File
 
 	nonce     string // for the content security policy
-	formToken string // cached by CSRF
+	formToken string // cached result of the CSRF method
 }
 
 func (s *Server) newRequest(c *fiber.Ctx) *Request {
@@ -102,8 +102,8 @@ func (r *Request) AuditAs(d journal.AuditRecord) {
 	r.Note(journal.ByConsole, d, nil)
 }
 
-// SignedInUser returns a function that looks up the user of a request, nil if no user is signed in. The
-// lookup doesn't extend the session.
+// SignedInUser returns a function that looks up the signed-in user of a request, or returns nil if there is none.
+// The lookup doesn't extend the session.
 func SignedInUser(users *auth.Service) func(*fiber.Ctx) *auth.User {
 	return func(c *fiber.Ctx) *auth.User { return UserOfSession(users, cookie.Session(c)) }
 }

@@ -74,7 +74,8 @@ func (s *Secrets) Readable(k config.Key) bool {
 	return !r.Settings.Auth && !r.User.Foreign() || r.Auth.May(r.User, auth.Read, auth.OfConfig(k))
 }
 
-// MD5 returns md5, the MD5 of a version of k, or a substitute checksum if the user may not see the secrets of k.
+// MD5 returns the given MD5 of a version of k unchanged if the user may see the secrets of k. Otherwise it returns
+// a substitute checksum.
 func (s *Secrets) MD5(k config.Key, md5 string) string {
 	if s.Readable(k) {
 		return md5
@@ -90,8 +91,8 @@ func (s *Secrets) ForUse(e *config.Entry) *config.Entry {
 	return s.request.Configs.Secrets.HideEntry(e)
 }
 
-// RevealForm returns the form that shows the page again with the secrets of k. It returns nil if the page has none, or
-// if the user may not see them. action is the form's target.
+// RevealForm returns the form that reloads the page with the secrets of k revealed. It returns nil if the page has
+// no hidden secrets, or if the user may not see them. `action` is the form's action URL.
 func (s *Secrets) RevealForm(k config.Key, action string, hidden bool) *components.Reveal {
 	if !hidden || s.Revealed || !s.Readable(k) {
 		return nil

@@ -24,11 +24,11 @@ type Section struct {
 	PerNamespace bool
 	// Access defines who can use the pages. Single routes can override it with Router.For.
 	Access Access
-	// Needs hides the section in the navigation from users who can't read any resource of this kind, such as
-	// services. If Needs is "", nothing is hidden.
+	// Needs is a resource kind, such as services. If it is set, the navigation hides the section from users who
+	// can't read any resource of that kind.
 	Needs auth.Kind
-	// Waiting returns the number of items that need the user's attention, which the navigation shows. It may be
-	// nil.
+	// Waiting returns the number of items that need the user's attention. The navigation shows this number. Waiting
+	// may be nil.
 	Waiting func(*Request) int
 	Routes  func(*Router)
 }
@@ -48,7 +48,7 @@ const (
 // Handler handles a request. If it returns an error, an error page is shown.
 type Handler func(*Request) error
 
-// With adapts the methods of a section's view type to handlers. For each request, it calls view to create the
+// With adapts the methods of a section's view type to handlers. For each request, it calls `view` to create the
 // receiver.
 func With[V any](view func(*Request) V) func(func(V) error) Handler {
 	return func(serve func(V) error) Handler {
@@ -63,7 +63,7 @@ type Router struct {
 	access Access
 }
 
-// For returns a router that registers pages with another access level than the section's.
+// For returns a router that registers pages with a different access level from the section's.
 func (r *Router) For(a Access) *Router { return &Router{Server: r.Server, routes: r.routes, access: a} }
 
 // Get registers a page.

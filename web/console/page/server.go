@@ -84,7 +84,7 @@ type Deps struct {
 	// Members returns the known cluster members, reachable or not. It is nil on a standalone node.
 	Members func() []cluster.Member
 	// Note adds an action to the audit log. It is only for actions that aren't replicated commands, because
-	// those are recorded automatically. via is the interface that was used, such as journal.ByConsole. If the
+	// commands are recorded automatically. `via` is the interface that was used, such as journal.ByConsole. If the
 	// action was denied or failed, err is the reason.
 	Note func(via string, d journal.AuditRecord, err error)
 }

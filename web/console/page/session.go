@@ -42,8 +42,8 @@ func unmask(text string) string {
 // formKey signs the CSRF tokens of this process.
 var formKey = NewSecret()
 
-// FormToken returns the CSRF token of the request. issued reports whether this process created the token,
-// even if it belongs to another session.
+// FormToken returns the CSRF token of the request. `issued` reports whether this process created the token, even if
+// it belongs to another session.
 func (r *Request) FormToken() (token string, issued bool) {
 	sent := r.Ctx.Get("X-CSRF-Token")
 	if sent == "" {

@@ -95,8 +95,8 @@ func (f *results) add(kind string, list []entry) {
 	}
 }
 
-// clients returns the clients whose name, address or application contains text. Users with limited
-// permissions only see clients that use a configuration or service that the user can read.
+// clients returns the clients whose name, address or application contains `text`. Users with limited permissions
+// see a client only if they can read one of its configurations or services.
 func (v *view) clients(text string) (list []entry) {
 	access, most := v.Access(), maxEntries
 	configs, services := access.ReadableConfigs(""), access.ReadableServices("")

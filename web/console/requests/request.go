@@ -27,8 +27,8 @@ import (
 // lateAfter is the delay after which a scheduled change counts as published late.
 const lateAfter = time.Minute
 
-// find returns the request for approval that the HTTP request names. It returns a NotFound fault if the user may
-// not view it.
+// find returns the approval request identified by the HTTP request. It returns a NotFound fault if the user may not
+// view it.
 func (v *view) find() (*review.Request, error) {
 	id := v.Revision("id")
 	r := v.Requests.Get(id)
@@ -181,9 +181,9 @@ func (v *view) describe(m *views.Request, r *review.Request) {
 	m.PublishNow, m.Schedule, m.Cancel = mayWrite, mayWrite, mayWrite && r.Status == review.Scheduled
 }
 
-// item shows the change of one configuration. It compares with the content that the request replaces, even if that has
-// changed since. The diff starts at the line from. If it is too long for one page, next is the line at which it continues,
-// otherwise 0.
+// item shows the change to one configuration. It compares with the version that the request is based on, even if
+// the configuration has changed since. The diff starts at line `from`. If it is too long for one page, `next` is
+// the line where it continues, otherwise 0.
 func (v *view) item(r *review.Request, i int, change *config.SetItem, from int) (item views.Item, next int, err error) {
 	w, k := views.TextsIn(v.Words), change.Key()
 	item = views.Item{Icon: "edit", Change: w.Edits, Href: page.ConfigURL(k, page.TabContent), DataID: k.DataID, Group: k.Group}

@@ -1,4 +1,4 @@
-// Package requests implements the console pages for requests for approval.
+// Package requests implements the console pages for approval requests.
 package requests
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/paging"
 )
 
-// Section is the console section for requests for approval.
+// Section is the console section for approval requests.
 var Section = page.Section{
 	Path: page.PathRequests, Title: func(w *i18n.Words) string { return views.TextsIn(w).Title },
 	Icon: "check", Key: "a", Group: page.Configurations, Access: page.Members, Routes: routes,

@@ -53,14 +53,14 @@ func routes(r *page.Router) {
 
 type view struct{ *page.Request }
 
-// sees reports whether the user may read a configuration that the rule can apply to.
+// sees reports whether the user may read at least one configuration that the rule can apply to.
 func (v *view) sees(r *schema.Rule) bool {
 	access := v.Access()
 	return slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return access.MaySome(auth.Read, auth.OfConfig(k)) })
 }
 
-// canChange reports whether the user may write everything that the rule applies to, and read it with its secrets.
-// Otherwise a user could guess hidden values step by step with schema conditions.
+// canChange reports whether the user has write and read access, including secrets, to everything that the rule
+// applies to. Without this check, a user could use schema conditions to guess hidden values step by step.
 func (v *view) canChange(r *schema.Rule) bool {
 	return !slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return !v.CanWrite(auth.OfConfig(k)) || !v.Secrets.Readable(k) })
 }
@@ -134,7 +134,7 @@ func (v *view) editPage() error {
 		return fault.New(fault.NotFound, "validation rule %s not found", name)
 	}
 	var report *schema.Report
-	if v.canChange(r) { // only then may the user see all configurations that the rule applies to
+	if v.canChange(r) { // implies read access to all of the rule's configurations
 		found, err := v.Rules.Scan(v.Ctx.UserContext(), *r, v.Ctx.Query("from"), scanTime)
 		if err != nil {
 			return err
@@ -250,7 +250,7 @@ func encode(texts map[string]string) string {
 	return string(b)
 }
 
-// typed returns the rule in the form.
+// typed returns the rule as submitted in the form.
 func (v *view) typed() schema.Rule {
 	value := func(name string) string { return strings.TrimSpace(v.Ctx.FormValue(name)) }
 	r := schema.Rule{

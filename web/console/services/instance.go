@@ -282,8 +282,8 @@ type phrase struct {
 	text    func(*i18n.InstanceDetails) string
 }
 
-// sentences are matched against the whole message because they may contain commas. Their captured groups are
-// translated too.
+// sentences lists phrases that may contain commas, so they are matched against the whole message. Their captured
+// groups are translated too.
 var sentences = []phrase{
 	{regexp.MustCompile(`^one of two registrations ended \((.+)\); that of (.+) is shown$`), func(d *i18n.InstanceDetails) string { return d.OneRegistrationEnded }},
 	{regexp.MustCompile(`^connection closed: (.+)$`), func(d *i18n.InstanceDetails) string { return d.ConnectionClosed }},

@@ -129,8 +129,8 @@ func (v *instanceView) instances() error {
 		},
 		Empty: components.Empty{Icon: "services", Title: w.NoInstanceYet, Text: w.NoInstanceYetText, Href: page.PathConnect, Action: w.EmptyAction},
 	}
-	// Only offer the cluster filter if there are several clusters. clusters contains two strings for each
-	// cluster and two for the option "all clusters".
+	// Only offer the cluster filter if there are several clusters. `clusters` contains two strings for each cluster
+	// and two for the option "all clusters".
 	if m.Has.Cluster = len(clusters) > 4; m.Has.Cluster {
 		m.Filter.Choices = append(m.Filter.Choices, views.Select{Name: "cluster", Label: w.Cluster, Options: options(cluster, clusters...)})
 	}
@@ -233,8 +233,8 @@ func (v *instanceView) shortMetadata(m naming.Metadata) string {
 	return strings.Join(list, ", ")
 }
 
-// instanceState returns the state of an instance. note explains why the instance is unhealthy, or names the
-// user who overrides its settings.
+// instanceState returns the state of an instance. `note` explains why the instance is unhealthy, or names the user
+// who overrode its settings.
 func (v *instanceView) instanceState(i *naming.Instance, why *naming.Diagnosis) (state components.State, note string) {
 	w, o, drain, drained := &v.Words.Services, why.Override, "", false
 	if o != nil {
@@ -331,7 +331,7 @@ func (v *instanceView) setOverride(k naming.Key, id naming.InstanceID, want over
 	})
 }
 
-// undoState encodes the current override of an instance. The undo form of the next change contains it.
+// undoState encodes the current override of an instance, for the undo form of the next change.
 func (v *instanceView) undoState(k naming.Key, id naming.InstanceID) string {
 	o := v.Naming.State().Override(k, id)
 	was := overrideOf(o)
@@ -429,9 +429,9 @@ func (v *instanceView) readOverride(value func(string) string) (want override, w
 	return want, wrong
 }
 
-// changeInstances applies an action to the selected instances. The user must confirm taking instances offline
-// or draining them by typing a text in two cases: no healthy instance would be left in a protected namespace,
-// or there are too many instances to undo the change.
+// changeInstances applies an action to the selected instances. Taking instances offline or draining them needs a
+// typed confirmation in two cases: no healthy instance would be left in a protected namespace, or there are too
+// many instances to undo the change.
 func (v *instanceView) changeInstances() error {
 	k := v.key
 	do := v.Ctx.FormValue("do")
@@ -488,7 +488,7 @@ func (v *instanceView) changeInstances() error {
 	return v.DoneWith(back, done)
 }
 
-// confirmInstances shows the dialog or page in which the user confirms an action by typing a text. stays says which
+// confirmInstances shows the dialog or page for the typed confirmation of an action. `stays` describes which
 // instances keep serving.
 func (v *instanceView) confirmInstances(k naming.Key, ids []naming.InstanceID, do, back, typed, stays string) error {
 	w, name := &v.Words.Services, ids[0].Address()

@@ -210,8 +210,8 @@ func (v *view) saveService() error {
 	return v.showSettings(status, &s, t, wrong)
 }
 
-// readMetadata parses a JSON object whose values are strings, numbers or booleans. Empty text means no
-// metadata. It adds errors to the given field errors and returns them.
+// readMetadata parses a JSON object whose values are strings, numbers or booleans. Empty text means no metadata. It
+// adds any errors to `wrong` and returns the updated map.
 func (v *view) readMetadata(text string, wrong fieldErrors) (naming.Metadata, fieldErrors) {
 	if strings.TrimSpace(text) == "" {
 		return nil, wrong
@@ -281,7 +281,7 @@ func (v *view) clusterSettings() error {
 	return v.showCluster(fiber.StatusOK, *c, c.Name != "", formatMetadata(c.Metadata), nil)
 }
 
-// showCluster shows the settings form of a cluster. If fixed is set, the name can't be edited.
+// showCluster shows the settings form of a cluster. If `fixed` is set, the name can't be edited.
 func (v *view) showCluster(status int, c naming.Cluster, fixed bool, metadata string, wrong fieldErrors) error {
 	w := &v.Words.Services
 	kinds := make([]string, 0, 10)

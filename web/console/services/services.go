@@ -235,8 +235,8 @@ func (v *view) ownerChoice(all bool, chosen string) []views.Select {
 	return []views.Select{{Name: "owner", Label: v.Words.Parts.Owner, Options: options(chosen, list...)}}
 }
 
-// find returns one page of the services that match f and their total number. count is a text with this
-// number. If f selects unhealthy services, the text also contains the number of unhealthy instances.
+// find returns one page of the services that match f, and their total number. `count` is the total as display text.
+// If f selects unhealthy services, the text also contains the number of unhealthy instances.
 func (v *view) find(f naming.Filter, order paging.Order, pageNo int) (found []naming.Summary, total int, count string) {
 	w := &v.Words.Services
 	if order.By == "" && !f.Unhealthy {
@@ -350,8 +350,8 @@ func (v *view) serviceState(s *naming.Summary) components.State {
 	return state
 }
 
-// isProtected reports whether too few instances are healthy. In that case, clients receive all instances as
-// healthy.
+// isProtected reports whether the service's protection threshold is triggered because too few instances are
+// healthy. In that case, all instances are reported to clients as healthy.
 func isProtected(s *naming.Summary) bool {
 	online := s.Instances - s.Disabled
 	return s.Settings != nil && online > 0 && float32(s.Serving)/float32(online) <= float32(s.Settings.ProtectThreshold)

@@ -68,7 +68,7 @@ func (v *view) askLogin(status int, problem, said string) error {
 func (v *view) login() error {
 	w := login.TextsIn(v.Words)
 	v.kept = v.readKeptForm()
-	if v.kept != nil && v.User != nil && v.Ctx.FormValue("do") == "on" { // the user signed in in another tab in the meantime
+	if v.kept != nil && v.User != nil && v.Ctx.FormValue("do") == "on" { // the user has meanwhile signed in from another tab
 		return v.offerForm(fiber.StatusOK, v.kept, w.ResubmitText)
 	}
 	if !v.hasEntryToken() {

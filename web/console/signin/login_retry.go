@@ -35,7 +35,8 @@ const (
 // omittedFields contain secrets and are never included in a page.
 var omittedFields = []string{"csrf", "password", "old", "new", "again", "code", "secret"}
 
-// omits reports whether a field can contain a secret. url and key are secret only in the forms of notifications.
+// omits reports whether a field can contain a secret. The fields "url" and "key" are secret only in notification
+// forms.
 func (f *keptForm) omits(name string) bool {
 	return slices.Contains(omittedFields, name) || strings.HasPrefix(f.action, page.PathNotify) && (name == "url" || name == "key")
 }

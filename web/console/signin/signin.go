@@ -46,8 +46,8 @@ type view struct {
 
 func newView(r *page.Request) *view { return &view{Request: r} }
 
-// Require responds to requests that lack a valid session, a valid CSRF token or the required permission, and to forms of users
-// who must set up a second factor first.
+// Require responds to requests that lack a valid session, a valid CSRF token or the required permission. It also
+// handles forms submitted by users who must set up a second factor first.
 func Require(r *page.Request) error {
 	v := newView(r)
 	home := !v.IsWrite() && slices.Contains(page.HomePaths, v.Ctx.Path())

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// expiryWarning is how long before its expiry a token is marked.
+	// expiryWarning is the remaining lifetime below which a token is marked as expiring.
 	expiryWarning = 14 * 24 * time.Hour
 	// defaultDays is the preselected lifetime of a token.
 	defaultDays = "90"
@@ -36,7 +36,7 @@ func tokenRoutes(account *page.Router) {
 	account.Post(page.PathTokens+"/revoke", on((*view).revokeToken))
 }
 
-// tokensURL returns the URL of the page with a user's tokens. Pass the constant everyone for the tokens of all
+// tokensURL returns the URL of the page with a user's tokens. Pass the `everyone` constant for the tokens of all
 // users.
 func (v *view) tokensURL(user string) string {
 	if user == v.User.Name {
@@ -45,8 +45,8 @@ func (v *view) tokensURL(user string) string {
 	return page.PathTokens + "?" + url.Values{"user": {user}}.Encode()
 }
 
-// tokens shows the user's API tokens. Administrators can also view those of other users. created describes a token
-// that was just created, if any.
+// tokens shows the user's API tokens. Administrators can also view those of other users. `created` describes a
+// token that was just created, if any.
 func (v *view) tokens(created []components.Fact) error {
 	w, admin := login.AccountTextsIn(v.Words), v.IsAdmin()
 	whose := v.Value("user")

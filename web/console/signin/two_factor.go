@@ -101,7 +101,8 @@ func (v *view) showTwoFactor(status int, m login.TwoFactor) error {
 	return v.RenderStatus(status, login.TwoFactorPage(m))
 }
 
-// qrPath returns a QR code as the path of its dark modules in an SVG, and the size of the code with its quiet zone.
+// qrPath returns a QR code as an SVG path of its dark modules (squares), and the code's size including the quiet
+// zone (margin).
 func qrPath(text string) (path, size string, err error) {
 	const quiet = 4
 	code, err := qr.Encode(text, qr.M, qr.Unicode)

@@ -26,8 +26,8 @@ const (
 	maxSummary = 5
 )
 
-// accessTo returns the user's access to whole namespaces, such as auth.Read, by namespace ID. The ID ""
-// stands for all namespaces.
+// accessTo maps namespace IDs to the user's namespace-wide access, such as auth.Read. The ID "" stands for all
+// namespaces.
 func (v *view) accessTo(u *auth.User) map[string]string {
 	access := map[string]string{}
 	for _, r := range v.Auth.Accounts.NamespaceRoles(u) {
@@ -39,8 +39,8 @@ func (v *view) accessTo(u *auth.User) map[string]string {
 	return access
 }
 
-// accessForm returns the form fields that select the access to each namespace. chosen maps namespace IDs to
-// the current access, and "" stands for all namespaces. u is nil for a new user.
+// accessForm returns the form fields that select the access to each namespace. `chosen` maps namespace IDs to the
+// current access; the ID "" stands for all namespaces. u is nil for a new user.
 func (v *view) accessForm(chosen map[string]string, u *auth.User) views.Access {
 	w := views.TextsIn(v.Words)
 	m := views.Access{Texts: w}
@@ -78,8 +78,7 @@ func (v *view) accessForm(chosen map[string]string, u *auth.User) views.Access {
 	return m
 }
 
-// otherPermissions returns the permissions of a user, except for permissions for whole namespaces that
-// accessForm shows.
+// otherPermissions returns a user's permissions, except for the namespace-wide ones that accessForm shows.
 func (v *view) otherPermissions(u *auth.User) []auth.Permission {
 	if u == nil {
 		return nil
@@ -111,8 +110,8 @@ func (v *view) readAccess() map[string]string {
 	return access
 }
 
-// saveAccess changes the user's access to the namespaces in chosen. It returns the fields of the undo form,
-// which restores the previous access.
+// saveAccess changes the user's access to the namespaces in `chosen`. It returns the fields of the undo form, which
+// restores the previous access.
 func (v *view) saveAccess(name string, chosen map[string]string) (undo []layout.Field, err error) {
 	u := v.Auth.User(name)
 	if u == nil {
@@ -222,7 +221,7 @@ func (v *view) addUser() error {
 	case code == auth.CodePassword:
 		f.Password.Error = page.PasswordProblem(v.Request, password)
 	case fault.KindOf(err) == fault.Invalid:
-		f.Role.Error = login.TextsIn(v.Words).UserRule // roles follow the same rule
+		f.Role.Error = login.TextsIn(v.Words).UserRule // role names follow the same rule as user names
 	case fault.KindOf(err) == fault.Internal:
 		return err
 	default:
@@ -235,7 +234,8 @@ func (v *view) addUser() error {
 	return v.showNew(f, access, problem)
 }
 
-// showNew shows the form for a new user. f contains submitted values and errors, access the chosen access.
+// showNew shows the form for a new user. f contains the submitted values and errors, and `access` contains the
+// chosen namespace access.
 func (v *view) showNew(f views.Form, access map[string]string, problem string) error {
 	w := views.TextsIn(v.Words)
 	m := views.New{Head: v.detailHead(w.New, components.Crumb{Href: page.PathUsers, Text: w.Title}), Form: v.userForm(f)}

@@ -32,7 +32,7 @@ func textOf(w *views.Texts, action string, texts map[string]string) string {
 	return cmp.Or(texts[rest], rest) + " + " + w.Emergency
 }
 
-// actionOptions returns the options of a selection of actions.
+// actionOptions returns the options for a dropdown of actions.
 func actionOptions(w *views.Texts, selected string, actions ...string) []components.Option {
 	all := make([]components.Option, len(actions))
 	for i, action := range actions {

@@ -15,8 +15,8 @@ import (
 
 const (
 	pathRights = page.PathUsers + "/check"
-	// The permission check offers these kinds in addition to those of resources: kindServer for pages about the
-	// whole server, and kindAccounts for pages that only administrators can open.
+	// In addition to the resource kinds, the permission check offers kindServer for server-wide pages and
+	// kindAccounts for administrator-only pages.
 	kindServer   auth.Kind = "server"
 	kindAccounts auth.Kind = "accounts"
 	// maxAnswers is the maximum number of permissions listed in the result of a permission check.
@@ -79,8 +79,8 @@ func (v *view) readResource() (on auth.Resource, action string) {
 	return on, part("action")
 }
 
-// readPermissions reads the permissions from the form. A name without a kind results in one permission for
-// configurations and one for services.
+// readPermissions reads the permissions from the form. If the form has a resource name but no kind, it returns two
+// permissions: one for configurations and one for services.
 func (v *view) readPermissions(role string) (list []auth.Permission) {
 	on, action := v.readResource()
 	text := v.Ctx.FormValue("resource")
@@ -126,7 +126,7 @@ func (v *view) permitForm(wrong string) views.PermissionForm {
 	return f
 }
 
-// check shows whether a user has a permission or, without a user, which users have it.
+// check shows whether a user has a permission. If no user is given, it lists the users who have it.
 func (v *view) check() error {
 	w := views.TextsIn(v.Words)
 	on, action := v.readResource()

@@ -102,8 +102,8 @@ func (v *view) addRole() error {
 	return v.showRoles(name, holder)
 }
 
-// showRole shows a role, even if no user has it. General errors (problem) appear at the top of the page,
-// errors of a new permission (wrong) in its form.
+// showRole shows a role, even if no user has it. `problem` is a general error, shown at the top of the page.
+// `wrong` is an error in a new permission, shown in the permission form.
 func (v *view) showRole(role, problem string, user components.Field, wrong string) error {
 	w := views.TextsIn(v.Words)
 	m := views.Role{Head: v.detailHead(role, components.Crumb{Href: pathRoles, Text: w.Roles})}

@@ -253,7 +253,7 @@ func (v *view) setRole(user, role, back, to string) (problem string, err error) 
 	case fault.KindOf(err) == fault.NotFound:
 		return w.Unknown, nil
 	case fault.KindOf(err) == fault.Invalid:
-		return login.TextsIn(v.Words).UserRule, nil // roles follow the same rule
+		return login.TextsIn(v.Words).UserRule, nil // role names follow the same rule as user names
 	}
 	return v.ErrorText(err), nil
 }

@@ -83,7 +83,7 @@ type Enable struct {
 	Recovery      []string               `protobuf:"bytes,4,rep,name=recovery,proto3" json:"recovery,omitempty"` // SHA-256 of the recovery codes in hex
 	AtMs          int64                  `protobuf:"varint,5,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	Actor         *Actor                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`
-	Key           string                 `protobuf:"bytes,7,opt,name=key,proto3" json:"key,omitempty"` // name of the data key with which the secret is encrypted, empty if it isn't
+	Key           string                 `protobuf:"bytes,7,opt,name=key,proto3" json:"key,omitempty"` // name of the data key for the secret; empty if unencrypted
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -171,7 +171,7 @@ func (x *Enable) GetKey() string {
 type UseCode struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	EnabledMs     int64                  `protobuf:"varint,2,opt,name=enabled_ms,json=enabledMs,proto3" json:"enabled_ms,omitempty"` // rejected unless two-factor login was enabled at this time
+	EnabledMs     int64                  `protobuf:"varint,2,opt,name=enabled_ms,json=enabledMs,proto3" json:"enabled_ms,omitempty"` // rejected unless it matches the factor's EnabledMs
 	Step          int64                  `protobuf:"varint,3,opt,name=step,proto3" json:"step,omitempty"`                            // time step of the code, 0 for a recovery code
 	Recovery      string                 `protobuf:"bytes,4,opt,name=recovery,proto3" json:"recovery,omitempty"`                     // SHA-256 of the recovery code
 	Ip            string                 `protobuf:"bytes,5,opt,name=ip,proto3" json:"ip,omitempty"`
@@ -297,11 +297,11 @@ func (x *Disable) GetActor() *Actor {
 	return nil
 }
 
-// Seal replaces a secret that was stored in clear by the same one, encrypted.
+// Seal replaces a plaintext secret with its encrypted form.
 type Seal struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	EnabledMs     int64                  `protobuf:"varint,2,opt,name=enabled_ms,json=enabledMs,proto3" json:"enabled_ms,omitempty"` // no effect unless two-factor login was enabled at this time
+	EnabledMs     int64                  `protobuf:"varint,2,opt,name=enabled_ms,json=enabledMs,proto3" json:"enabled_ms,omitempty"` // no effect unless it matches the factor's EnabledMs
 	Secret        string                 `protobuf:"bytes,3,opt,name=secret,proto3" json:"secret,omitempty"`
 	Key           string                 `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"` // name of the data key
 	unknownFields protoimpl.UnknownFields

@@ -31,13 +31,12 @@ import (
 
 // Memory is the in-memory state from which a node serves.
 type Memory interface {
-	// Load reads the whole database. It blocks until that is done. It returns the position that was read, and
-	// a function that replaces the current state with the loaded one and notifies subscribers of the
-	// differences. That function does not block.
+	// Load reads the whole database and blocks until it is done. It returns the position that was read and a
+	// non-blocking function, `take`, which swaps in the loaded state and notifies subscribers of the differences.
 	Load(ctx context.Context, db *mysql.DB) (take func(), at mysql.Place, err error)
 	// ApplyExternal applies changes that were made in the database. It does not block.
 	ApplyExternal(changes ...journal.Change)
-	// Reach is called when all changes up to and including revision, and no later ones, have been applied.
+	// Reach is called when exactly the changes up to and including `revision` have been applied.
 	Reach(revision uint64)
 }
 
@@ -54,8 +53,8 @@ type Config struct {
 	// Held gives access to the in-memory state, which is compared with the database to find changes by other
 	// programs. The node sets Held.Revision itself.
 	Held mysql.Held
-	// Duties reports whether this node runs the tasks that run on only one node of the cluster. Other nodes
-	// scan for external changes half as often (see ReconcileEvery). Default: always true.
+	// Duties reports whether this node runs the cluster's singleton tasks. Other nodes scan for external changes
+	// half as often (see ReconcileEvery). Default: always true.
 	Duties func() bool
 	// ReconcileEvery is the interval of scans for changes by programs that don't increment the database's
 	// revision, such as Nacos. Default 15 s.
@@ -68,7 +67,7 @@ type Config struct {
 // is safe for concurrent use.
 type Node struct {
 	cfg   Config
-	known string // the id of the database to which the data folder belongs, "" before the first start
+	known string // id of the data folder's database, "" before first start
 
 	db      atomic.Pointer[mysql.DB]       // nil until the first connection
 	queries atomic.Pointer[config.Queries] // nil until the first connection
@@ -78,8 +77,8 @@ type Node struct {
 
 	peers   Peers // nil for a single node
 	others  func() []string
-	changed chan struct{} // signaled by each commit, for notify
-	wake    chan struct{} // signaled when another node has committed, for tail
+	changed chan struct{} // wakes notify() after each commit
+	wake    chan struct{} // wakes tail() when another node has committed
 
 	// following is a semaphore held while changes are read from the database and applied to memory.
 	following chan struct{}
@@ -88,10 +87,10 @@ type Node struct {
 	position mysql.Place // the position in the database that memory reflects
 	newest   uint64      // revision of this node's last commit, which memory may not have reached yet
 	// heard is the highest revision reported by other nodes. It is reset when the database becomes available and
-	// when the field refuses changes.
+	// whenever `refuses` changes.
 	heard uint64
-	// refuses means that the database was replaced or has lost changes, so its revisions can't be compared with
-	// this node's.
+	// refuses is true if the database was replaced or has lost changes, so that its revisions can't be compared
+	// with this node's.
 	refuses bool
 	state   State
 }
@@ -341,7 +340,7 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 }
 
 // committed applies this node's commit to memory, unless another node has committed in between. In that case,
-// follow reads both changes from the database.
+// n.follow reads both changes from the database.
 func (n *Node) committed(before, after mysql.Place, changes []journal.Change) {
 	_ = failpoint.Inject("external/after-commit") // tests can kill the process before others are notified
 	n.mu.Lock()
@@ -399,8 +398,8 @@ func (n *Node) follow(ctx context.Context, until mysql.Place) error {
 	return nil
 }
 
-// reload replaces memory with a complete load. The caller holds n.following, except in begin, where nothing
-// else follows the database yet.
+// reload replaces memory with a complete load. The caller must hold n.following. n.begin is exempt, because nothing
+// else follows the database at that point.
 func (n *Node) reload(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
@@ -491,13 +490,13 @@ func (n *Node) Run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// elsewhereEvery is the number of intervals between scans for external changes on nodes for which Config.Duties
-// returns false. These nodes must scan, too: if the main scanning node has already loaded a change, it finds no
-// difference, and doesn't record the change for the other nodes.
+// elsewhereEvery is the number of intervals between scans for external changes when Config.Duties returns false.
+// Such nodes must still scan: if the main scanning node has already loaded a change, it sees no difference and
+// never records the change for the other nodes.
 const elsewhereEvery = 2
 
-// reconcile periodically looks for changes by other programs, until ctx ends. It records them in the change
-// log, from which tail applies them to memory.
+// reconcile periodically looks for changes by other programs, until ctx ends. It records them in the change log,
+// and n.tail then applies them to memory.
 func (n *Node) reconcile(ctx context.Context) error {
 	if n.WaitReady(ctx) != nil {
 		return nil

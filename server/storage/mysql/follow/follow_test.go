@@ -249,7 +249,7 @@ func TestManualDatabaseChangesAreDetected(t *testing.T) {
 	}
 }
 
-// The node that runs the scan may have loaded a manual change at startup, and then finds no difference.
+// The scanning node may have loaded a manual change at startup, in which case its scans don't detect that change.
 func TestNodeWithoutDutiesDetectsManualChange(t *testing.T) {
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)

@@ -26,7 +26,8 @@ const notifyTimeout = 300 * time.Millisecond
 // notifyAgain is the delay before unreached nodes are notified again.
 const notifyAgain = time.Second
 
-// UsePeers makes the node notify other nodes of its commits. others returns their ids. Call it before Run.
+// UsePeers makes the node notify other nodes of its commits. The `others` function returns their ids. Call UsePeers
+// before Run.
 func (n *Node) UsePeers(p Peers, others func() []string) { n.peers, n.others = p, others }
 
 // Handlers returns the methods that other nodes may call, by name.

@@ -30,7 +30,7 @@ func (n *Node) RequestContent(ctx context.Context, name string) ([]byte, error) 
 	return db.RequestContent(ctx, name)
 }
 
-// absent returns the fault of queries before the first connection to the database.
+// absent returns the fault for queries that are made before the first connection to the database.
 func (n *Node) absent() error {
 	return fault.New(fault.Unavailable, "%s", n.State().Why)
 }

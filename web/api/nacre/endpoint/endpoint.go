@@ -21,8 +21,8 @@ type Endpoint struct {
 	Call func(c *fiber.Ctx, in any) (out any, err error)
 }
 
-// JSON returns an operation that is handled by f. The request is parsed into an input struct of type In,
-// whose tags openapi.Decode describes, and the result of f is sent as JSON.
+// JSON returns an operation handled by f. The request is parsed into a struct of type In (see openapi.Decode for
+// its tags), and the result of f is sent as JSON.
 func JSON[In, Out any](o openapi.Operation, f func(*fiber.Ctx, *In) (Out, error)) Endpoint {
 	o.In, o.Out = reflect.TypeFor[In](), reflect.TypeFor[Out]()
 	return Endpoint{o, f, func(c *fiber.Ctx, in any) (any, error) {

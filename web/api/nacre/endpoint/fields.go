@@ -6,7 +6,7 @@ type PageIn struct {
 	Size int `query:"size" default:"50" min:"1" max:"500" doc:"page size"`
 }
 
-// PageCount returns the number of pages for total rows.
+// PageCount returns the number of pages needed for `total` rows.
 func (in *PageIn) PageCount(total int) int { return (total + in.Size - 1) / in.Size }
 
 // NotNil returns list, or an empty list instead of nil, which would be sent as null.

@@ -37,9 +37,9 @@ func NodeName(r *page.Request, m clusterquery.Member) string {
 	return m.Name
 }
 
-// Unconnected returns a filter for one query of the service registry. It accepts the clients without a gRPC
-// connection, which package delivery doesn't track. It accepts each only once: after a node has failed, the
-// registry has both the client's new session and the copy from the failed node.
+// Unconnected returns a single-use filter for a service registry query. It accepts clients without a gRPC
+// connection; the `delivery` package doesn't track them. It also removes duplicates: after a node failure, the
+// registry has both a client's new session and the copy from the failed node.
 func Unconnected() func(*naming.Client) bool {
 	seen := map[string]bool{}
 	return func(c *naming.Client) bool {
@@ -84,8 +84,8 @@ func AppName(app string) string {
 	return app
 }
 
-// name returns the display name of a client: the application, the first service that the client registers, or
-// the client's address, whichever is known first.
+// name returns the display name of a client. In order of preference, it uses the application name, the first
+// service that the client registers, or the client's address.
 func name(r *page.Request, id, app, address string) string {
 	if app = AppName(app); app != "" {
 		return app

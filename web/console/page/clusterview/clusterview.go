@@ -22,8 +22,7 @@ type State struct {
 	Here    *clusterquery.Node
 	// Leader is the current leader, nil if no responding node is the leader.
 	Leader *clusterquery.Node
-	// Voters contains the IDs of the voting members. Up is the number of voters that respond, Needed the
-	// quorum.
+	// Voters contains the IDs of the voting members. Up is the number of voters that respond. Needed is the quorum.
 	Voters     []string
 	Up, Needed int
 }

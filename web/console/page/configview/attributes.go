@@ -78,8 +78,8 @@ func DraftAttributes(d *draft.Draft) config.Attributes {
 	return a
 }
 
-// AttributePairs returns the label, old text and new text of each attribute for textview.Pairs, except for
-// the type.
+// AttributePairs returns the label, old text and new text of each attribute except the type. The result is the
+// input for textview.Pairs.
 func AttributePairs(w *i18n.Words, before, after *config.Attributes) [][3]string {
 	var pairs [][3]string
 	for _, one := range Attributes(w) {

@@ -15,8 +15,8 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
-// CurrentBody returns the published content and attributes of a canary, or of the configuration itself if
-// canary is "". The result is empty if that version doesn't exist.
+// CurrentBody returns the published content and attributes of a canary, or of the configuration itself if `canary`
+// is "". The result is empty if that version doesn't exist.
 func CurrentBody(item *config.Item, canary string) (body config.Body, revision uint64) {
 	switch {
 	case item == nil:

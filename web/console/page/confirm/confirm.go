@@ -1,6 +1,6 @@
-// Package confirm guards changes in important namespaces. In a protected namespace, the user must type its name.
-// In a namespace that requires approval, a change becomes a request for approval unless the user gives a reason to
-// bypass it.
+// Package confirm guards changes in important namespaces. In a protected namespace, the user must type the
+// namespace's name. In a namespace that requires approval, a change is submitted for approval unless the user gives
+// a reason to bypass that step.
 package confirm
 
 import (
@@ -18,8 +18,9 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// WantsDialog reports whether a script asks for the confirmation of a form with the attribute data-confirms, before
-// it submits the form. The handler must then change nothing, and respond with Dialog or NoDialog.
+// WantsDialog reports whether this request only asks for a form's confirmation dialog. A script sends such a
+// request before it submits a form with the data-confirms attribute. The handler must then change nothing, and
+// respond with Dialog or NoDialog.
 func WantsDialog(r *page.Request) bool { return r.Ctx.FormValue("dialog") != "" }
 
 // Dialog responds with the dialog that confirms a form.
@@ -47,8 +48,8 @@ func Field(r *page.Request, ns string) *components.Field {
 	return nil
 }
 
-// AddTo adds the confirmation that a change in the namespace needs to dialog c: a reason field, or the namespace
-// name to type.
+// AddTo adds the confirmation required by the namespace to dialog c: either a reason field or a field for typing
+// the namespace's name.
 func AddTo(r *page.Request, c *components.Confirm, ns string) {
 	if r.Requests.Requires(ns) {
 		c.Reason = reasonField(r, ns)
@@ -57,7 +58,8 @@ func AddTo(r *page.Request, c *components.Confirm, ns string) {
 	}
 }
 
-// reasonField returns the field for the reason to publish without an approval, nil if the user may not do so.
+// reasonField returns the field where the user gives a reason for bypassing approval. It returns nil if the user
+// may not bypass it.
 func reasonField(r *page.Request, ns string) *components.Field {
 	if !MayBypass(r, ns) {
 		return nil
@@ -66,8 +68,8 @@ func reasonField(r *page.Request, ns string) *components.Field {
 	return &components.Field{Name: page.FieldReason, Label: w.Reason, Hint: w.ReasonHint, Value: r.Value(page.FieldReason), Autocomplete: "off", MaxLength: strconv.Itoa(config.MaxComment)}
 }
 
-// Given reports whether the user confirmed a change of configurations; see Field. It is always true in a namespace
-// that requires approval, because a change without a reason only becomes a request there.
+// Given reports whether the user confirmed a change to configurations; see Field. It is always true in a namespace
+// that requires approval, because there a change without a reason is just submitted for approval.
 func Given(r *page.Request, ns string) bool { return r.Requests.Requires(ns) || isTyped(r, ns) }
 
 // isTyped reports whether the user typed the name of a protected namespace. It is always true for an unprotected
@@ -89,8 +91,8 @@ func MayBypass(r *page.Request, ns string) bool {
 	return r.Auth.MaySome(r.User, auth.Emergency, auth.Resource{Namespace: ns, Kind: auth.Configs})
 }
 
-// AsksApproval reports whether a submitted change of configurations must become a request: the namespace requires an
-// approval, and the user gave no reason to publish without it.
+// AsksApproval reports whether a configuration change must be submitted for approval. That is the case if the
+// namespace requires approval and the user gave no reason to bypass it.
 func AsksApproval(r *page.Request, ns string) bool {
 	return r.Requests.Requires(ns) && strings.TrimSpace(r.Ctx.FormValue(page.FieldReason)) == ""
 }

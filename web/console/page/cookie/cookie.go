@@ -12,9 +12,9 @@ import (
 
 var portOfHost = regexp.MustCompile(`^(?:[^:]*|\[[^\]]*\]):([0-9]{1,5})$`)
 
-// nameOf returns the name of a cookie that is specific to this server. It contains the port because
-// browsers send cookies to all ports of a host. Over TLS it has the __Host- prefix, or __Secure- behind a
-// path prefix, where __Host- isn't allowed.
+// nameOf returns a cookie name that is specific to this server. The name contains the port, because browsers send
+// cookies to all ports of a host. Over TLS, it starts with "__Host-". If the server is behind a path prefix,
+// "__Host-" isn't allowed, so "__Secure-" is used instead.
 func nameOf(c *fiber.Ctx, name string) string {
 	if port := portOfHost.FindStringSubmatch(c.Hostname()); port != nil {
 		name += "_" + port[1]
@@ -31,8 +31,8 @@ func nameOf(c *fiber.Ctx, name string) string {
 // Get returns the value of a cookie written by Set, "" if it is missing.
 func Get(c *fiber.Ctx, name string) string { return c.Cookies(nameOf(c, name)) }
 
-// Set writes a cookie that only this server reads. If life is 0, the cookie expires with the browser
-// session; if it is negative, the cookie is deleted.
+// Set writes a cookie that only this server reads. If `life` is 0, the cookie expires with the browser session; if
+// it is negative, the cookie is deleted.
 func Set(c *fiber.Ctx, name, value string, life time.Duration) {
 	set(c, fiber.CookieSameSiteStrictMode, nameOf(c, name), value, life)
 }

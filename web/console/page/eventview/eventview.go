@@ -59,7 +59,7 @@ func Kinds(w *feedviews.Texts) map[feed.Kind]Kind {
 // Name returns the name of an event kind in the user's language.
 func Name(r *page.Request, k feed.Kind) string { return Kinds(feedviews.TextsIn(r.Words))[k].Name }
 
-// Tone returns the kind of the components.State that represents an event on a client's page.
+// Tone returns the components.State kind, such as "good" or "bad", for an event on a client's page.
 func Tone(k feed.Kind) string {
 	switch k {
 	case feed.ClientBehind:

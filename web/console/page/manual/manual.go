@@ -84,7 +84,7 @@ func exists(file string) bool {
 // Match is a page or section found by Search. For a section, Page is the title of the page that contains it.
 type Match struct{ Title, Page, Href string }
 
-// Search returns the pages and sections whose titles contain all words of text, at most limit. Pages come first.
+// Search returns up to `limit` pages and sections whose titles contain all words of `text`. Pages come first.
 func Search(text string, limit int) (found []Match) {
 	words := strings.Fields(strings.ToLower(text))
 	matches := func(title string) bool {

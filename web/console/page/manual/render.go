@@ -49,8 +49,8 @@ func HTML(name, copyText string) (string, bool) {
 	return out.String(), true
 }
 
-// ids generates the same heading IDs as GitHub, so that links to sections work in both places. It counts how often each
-// ID was used.
+// ids generates the same heading IDs as GitHub, so that section links work both on GitHub and in the console. It
+// counts how often each ID was used.
 type ids map[string]int
 
 var notInID = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
@@ -115,7 +115,8 @@ func resolveLinks(root ast.Node) {
 	}
 }
 
-// nodes renders headings with a link to themselves, code blocks with a copy button, and tables in a scrollable box.
+// nodes is a renderer that adds anchor links to headings, copy buttons to code blocks, and scrollable boxes around
+// tables.
 type nodes struct {
 	copyText string
 	blocks   int

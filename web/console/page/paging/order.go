@@ -11,7 +11,7 @@ import (
 )
 
 // Order is the sort order that the user selected for a list. The query parameter "sort" contains the name of the
-// column, after a minus sign if the order is descending.
+// column, prefixed with "-" for descending order.
 type Order struct {
 	// By is the name of the column, "" for the list's default order.
 	By         string
@@ -20,9 +20,9 @@ type Order struct {
 	query      url.Values
 }
 
-// OrderOf reads the sort order of the list at path from the request. q contains the other query parameters of
-// the list, and OrderOf adds the sort order to it. If the column isn't in columns, the list keeps its default
-// order.
+// OrderOf reads a list's sort order from the request. `path` is the list's path, and q contains its other query
+// parameters; OrderOf adds the sort order to q. If the requested column isn't in `columns`, the list keeps its
+// default order.
 func OrderOf(c *fiber.Ctx, path string, q url.Values, columns ...string) Order {
 	by, descending := strings.CutPrefix(c.Query("sort"), "-")
 	o := Order{path: path, query: q}
@@ -64,7 +64,8 @@ func (o Order) Column(name, text, class string) components.Column {
 	return c
 }
 
-// SortBy sorts a list by the column that the user chose. compare contains the comparison for each column.
+// SortBy sorts a list by the column that the user chose. `compare` contains the comparison function for each
+// column.
 func SortBy[T any](o Order, list []T, compare map[string]func(a, b T) int) {
 	f := compare[o.By]
 	if f == nil {

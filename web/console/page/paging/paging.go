@@ -28,7 +28,7 @@ func Number(c *fiber.Ctx, param string) int {
 	return n
 }
 
-// LastPage returns the page number, or the number of the last page if the list has fewer pages.
+// LastPage clamps a page number to the last page of a list with `total` rows.
 func LastPage(number, total int) int { return min(number, max((total+PerPage-1)/PerPage, 1)) }
 
 // Rows returns the rows of a page. If the page no longer exists because the list has become shorter, it
@@ -43,7 +43,7 @@ func Links(r *page.Request, path string, q url.Values, number, total int) compon
 	return links(r, "page", path, q, number, total, false)
 }
 
-// OpenLinks is like Links. If more is true, total is only the number of rows found so far.
+// OpenLinks is like Links. If `more` is true, `total` is only the number of rows found so far.
 func OpenLinks(r *page.Request, path string, q url.Values, number, total int, more bool) components.Pager {
 	return links(r, "page", path, q, number, total, more)
 }
@@ -53,7 +53,8 @@ func ShortLinks(r *page.Request, path string, q url.Values, number, total int) *
 	return ShortLinksOf(r, "page", path, q, number, total)
 }
 
-// ShortLinksOf is like ShortLinks with another query parameter, for pages with several lists.
+// ShortLinksOf is like ShortLinks, but uses the query parameter `param` for the page number. It is for pages with
+// several lists.
 func ShortLinksOf(r *page.Request, param, path string, q url.Values, number, total int) *components.Pager {
 	if total <= PerPage {
 		return nil

@@ -25,7 +25,7 @@ const (
 	maxMatches = 100
 )
 
-// Canary is the canary release whose target clients the form selects. Gray is its name, "" for a new canary
+// Canary is the canary release whose clients are selected in the form. Gray is its name, "" for a new canary
 // release.
 type Canary struct {
 	Key  config.Key
@@ -35,8 +35,8 @@ type Canary struct {
 	Listeners []delivery.Listening
 }
 
-// Form returns the form fields that select the canary's clients, filled with the selection t. problem is the
-// error to show, "" for none. If keepType is set, the user can't change the type of the canary's rule.
+// Form returns the form fields that select the canary's clients, filled in from t. `problem` is the error to show,
+// "" for none. If keepType is set, the user can't change the type of the canary's rule.
 func (c *Canary) Form(r *page.Request, t *Target, problem string, keepType bool) publish.TargetForm {
 	w := publish.TextsIn(r.Words)
 	m := publish.TargetForm{
@@ -119,9 +119,8 @@ func StateOf(words *i18n.Words, s delivery.State) components.State {
 	return components.State{Kind: "wait", Text: w.Behind}
 }
 
-// choice returns a list of options and the field other, in which the user can type further values. order
-// contains the values of the options, and notes their texts. If there are no options, label is the label of
-// the field.
+// choice returns a list of options and a text field, `other`, for additional values. `order` contains the option
+// values, and `notes` maps them to their texts. If there are no options, the text field is labeled with `label`.
 func choice(r *page.Request, name, legend, label string, other components.Field, order []string, notes map[string]string, selected []string) *publish.Choice {
 	c := &publish.Choice{Name: name, Legend: legend, Other: other}
 	c.Other.Autocomplete = "off"
@@ -144,7 +143,8 @@ func rest(c *publish.Choice, selected []string) []string {
 	})
 }
 
-// counted returns the keys of clients, sorted by number of clients, and a text with that number for each key.
+// counted takes a map of client counts. It returns the keys, sorted by descending count, and a text with the count
+// for each key.
 func counted(r *page.Request, clients map[string]int) (order []string, notes map[string]string) {
 	notes = make(map[string]string, len(clients))
 	for v, n := range clients {

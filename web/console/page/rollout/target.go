@@ -26,8 +26,8 @@ const (
 	byAddress = "ip"
 )
 
-// Target contains the user's selection of clients. Each list contains the ticked values, and the field after
-// the list contains the values that the user typed.
+// Target contains the user's selection of clients. The slices contain the ticked values. The corresponding string
+// fields, such as otherApps, contain the values that the user typed.
 type Target struct {
 	by          string
 	percent     string
@@ -78,7 +78,7 @@ func Of(g *config.Gray) Target {
 	return t
 }
 
-// Fields returns the form fields of a selection that Of returned.
+// Fields returns the form fields for t, which must have been created by Of.
 func (t *Target) Fields() [][2]string {
 	return [][2]string{{"by", t.by}, {"percent", t.percent}, {"other-apps", t.otherApps}, {"other-labels", t.otherLabels}, {"others", t.otherIPs}}
 }
@@ -198,7 +198,7 @@ func Describe(words *i18n.Words, r canary.Rule) string {
 	return i18n.Fill(w.CanaryOther, r.JSON())
 }
 
-// Replaced returns the canary that would be replaced by a new canary with this type of rule, nil if there is
+// Replaced returns the existing canary that a new canary with this rule type would replace, or nil if there is
 // none. The console starts at most one canary of each type.
 func Replaced(it *config.Item, ruleType string) *config.Gray {
 	if it != nil {
@@ -214,9 +214,10 @@ func Replaced(it *config.Item, ruleType string) *config.Gray {
 // maxName is the maximum length of a name derived from a rule.
 const maxName = 64
 
-// NameFor returns the name under which to publish a canary with rule r: gray if that canary has a rule of the same
-// type, otherwise the name of the canary that it replaces, or a new name. A canary never keeps its name when the type
-// changes: a Nacos server that doesn't know the new type would continue to apply the old rule.
+// NameFor returns the name for publishing a canary with rule r. It keeps the name `gray` if that canary's rule has
+// the same type. Otherwise it returns the name of the canary being replaced, or a new name. A canary is always
+// renamed when its rule type changes, because a Nacos server that doesn't know the new type would continue to apply
+// the old rule.
 func NameFor(it *config.Item, gray string, r canary.Rule) string {
 	if g := it.Gray(gray); g != nil && g.Rule.Type == r.Type {
 		return gray

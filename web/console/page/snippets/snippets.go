@@ -27,8 +27,8 @@ func Ports(r *page.Request) (said, odd string) {
 	return said, odd
 }
 
-// ClientHost returns the host under which the browser reached this server. Applications can usually reach the
-// server under the same host.
+// ClientHost returns the host that the browser used to reach this server. Applications can usually use the same
+// host.
 func ClientHost(r *page.Request) string {
 	u, err := url.Parse(r.APIOrigin())
 	if err != nil {

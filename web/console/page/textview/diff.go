@@ -49,14 +49,15 @@ func Difference(r *page.Request, a, b Side) components.Diff {
 type Options struct {
 	// Type is the type of the contents, "" if it is unknown.
 	Type string
-	// Start is the line of the comparison at which the diff starts, from 0.
+	// Start is the zero-based line of the comparison where the diff starts.
 	Start int
 	// Files describes the downloads that are offered if the page can't show the whole diff. If Files.Address is
 	// empty, none are offered.
 	Files Files
 }
 
-// DifferenceOf is like Difference, with options. If the diff is truncated, next is the line at which it continues, otherwise 0.
+// DifferenceOf is like Difference, with options. If the diff is truncated, `next` is the line where it continues,
+// otherwise 0.
 func DifferenceOf(r *page.Request, a, b Side, o Options) (d components.Diff, next int) {
 	w := &r.Words.Parts
 	d = components.Diff{Left: a.Name, Right: b.Name, Split: r.Value("view") == "split"}
@@ -176,8 +177,8 @@ func LineNo(n int) string {
 	return strconv.Itoa(n)
 }
 
-// firstShown returns the offset from which a line is shown. It is 0 unless truncating the line would cut off a
-// change, as in minified JSON. Then it is shortly before the first change.
+// firstShown returns the offset where the displayed part of a line starts. This is normally 0. If truncating the
+// line would cut off a change, as in minified JSON, the offset is shortly before the first change.
 func firstShown(text string, l *diff.Line) int {
 	if n := len(l.Spans); n == 0 || l.Spans[n-1].To <= maxDiffLine {
 		return 0
@@ -293,8 +294,8 @@ func Pairs(r *page.Request, all [][3]string) []components.KeyChange {
 // maxKeyValue is the maximum length of displayed values in bytes.
 const maxKeyValue = 400
 
-// truncate shortens s to a maximum length in bytes without splitting a character. end is "…" if s was
-// truncated, otherwise "".
+// truncate shortens s to a maximum length in bytes without splitting a character. `end` is "…" if s was truncated,
+// otherwise "".
 func truncate(s string, most int) (text, end string) {
 	if len(s) <= most {
 		return s, ""
@@ -311,8 +312,8 @@ func Short(s string) string {
 	return text + end
 }
 
-// Compare adds the differences by line and by key to m, and links to the other views of the diff. address is
-// the URL of the page.
+// Compare adds the line diff and the changed keys to m, along with links to the other diff views. `address` is the
+// URL of the page.
 func Compare(r *page.Request, m *history.Difference, left, right Side, address, typ string) {
 	ComparePart(r, m, left, right, Options{Type: typ, Files: Files{Address: address, Name: cmp.Or(r.Value("dataId"), "content")}})
 	m.Views = viewTabs(r, address)
@@ -352,7 +353,7 @@ func viewTabs(r *page.Request, address string) []components.Tab {
 }
 
 // Limit is for pages with several diffs. It drops the folded lines of d, and subtracts the number of remaining
-// lines from the page's line budget, left.
+// lines from `left`, the page's line budget.
 func Limit(d *components.Diff, left *int) {
 	for i := range d.Sections {
 		if s := &d.Sections[i]; s.FoldLabel != "" {

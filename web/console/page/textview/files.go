@@ -15,7 +15,7 @@ type Files struct {
 	Address, Name string
 	// Number distinguishes several comparisons on a page.
 	Number int
-	// Posts means that the page is the response to a form, so a download must submit that form again.
+	// Posts is set if the page is the response to a form. A download must then submit that form again.
 	Posts bool
 }
 
@@ -41,10 +41,10 @@ func (f Files) requested(r *page.Request) string {
 // Requested reports whether the browser asks for a file of this comparison instead of the page.
 func (f Files) Requested(r *page.Request) bool { return f.requested(r) != "" }
 
-// Offer adds the download links to a diff. The diff file is only offered if comparable is set, which means that
+// Offer adds the download links to a diff. The diff file is only offered if `comparable` is set, which means that
 // the texts are short enough to compare.
 func (f Files) Offer(r *page.Request, d *components.Diff, comparable bool) {
-	if f.Address == "" || r.Secrets.HideAll { // the files would contain only a placeholder, even if this page shows secrets
+	if f.Address == "" || r.Secrets.HideAll { // files would be only a placeholder, even after a reveal
 		return
 	}
 	w := &r.Words.Parts

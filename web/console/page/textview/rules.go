@@ -26,13 +26,13 @@ func ScriptProblems(r *page.Request, list []format.Problem) []ScriptProblem {
 	return out
 }
 
-// RuleProblems returns the violations of validation rules in the content of a configuration. own is the
-// configuration's "schema" attribute. It returns nil if the user has no access to the configuration.
+// RuleProblems returns the validation rule violations in a configuration's content. `own` is the configuration's
+// "schema" attribute. It returns nil if the user has no access to the configuration.
 func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte) (list []format.Problem) {
 	if x := auth.OfConfig(k); !r.CanRead(x) && !r.CanWrite(x) {
 		return nil
 	}
-	if !r.Secrets.Readable(k) { // with their own schema, users could guess hidden values
+	if !r.Secrets.Readable(k) { // a custom schema would let users guess hidden values
 		own = SchemaOf(r, k)
 	}
 	it := r.Configs.Item(k)
