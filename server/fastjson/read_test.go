@@ -26,7 +26,7 @@ func tree(v Value) any {
 		return s
 	case null:
 		return nil
-	case truth:
+	case boolean:
 		var b bool
 		_ = v.Bool(&b)
 		return b

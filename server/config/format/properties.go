@@ -3,6 +3,8 @@ package format
 import (
 	"bytes"
 	"unicode/utf8"
+
+	"github.com/nacre-server/nacre/server/fastjson"
 )
 
 // parseProperties parses the format of Java's Properties class. Each logical line has a key and a value and
@@ -228,34 +230,13 @@ func (p *propParser) escape(i, end int) ([]byte, int) {
 	case 'f':
 		return []byte{'\f'}, 2
 	case 'u':
-		if i+6 > end || !isHex(p.text[i+2:i+6]) {
+		c, n := fastjson.UnicodeEscape(p.text[i:end])
+		if n == 0 {
 			p.fail("propEscape", i, min(i+6, end))
 			return nil, 2
-		}
-		c, n := hexRune(p.text[i+2:i+6]), 6
-		if c >= 0xd800 && c < 0xdc00 && i+12 <= end && p.text[i+6] == '\\' && p.text[i+7] == 'u' && isHex(p.text[i+8:i+12]) {
-			if low := hexRune(p.text[i+8 : i+12]); low >= 0xdc00 && low < 0xe000 {
-				c, n = (c-0xd800)<<10+low-0xdc00+0x10000, 12
-			}
 		}
 		return utf8.AppendRune(nil, c), n
 	default:
 		return []byte{c}, 2
 	}
-}
-
-func hexRune(b []byte) rune {
-	n := rune(0)
-	for _, c := range b {
-		switch {
-		case c >= 'a':
-			c -= 'a' - 10
-		case c >= 'A':
-			c -= 'A' - 10
-		default:
-			c -= '0'
-		}
-		n = n<<4 | rune(c)
-	}
-	return n
 }

@@ -303,15 +303,6 @@ func (into *Value) setTOML(p *tomlParser, v *unstable.Node, key int) {
 	}
 }
 
-// item adds an element to a list. It returns nil if v is nil.
-func (v *Value) item() *Value {
-	if v == nil {
-		return nil
-	}
-	v.Items = append(v.Items, new(Value))
-	return v.Items[len(v.Items)-1]
-}
-
 // scalar reports an invalid value and returns false, so that callers can return its result.
 func (p *tomlParser) scalar(code string, v *unstable.Node, key int, text string) bool {
 	from, to := key, key+1

@@ -1,12 +1,11 @@
 package format
 
 import (
-	"bytes"
-	"encoding/json"
 	"math/big"
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/fastjson"
 	"github.com/nacre-server/nacre/server/fault"
 )
 
@@ -61,10 +60,7 @@ func (t Type) HasTree() bool { return t == YAML || t == JSON || t == TOML || t =
 func Parse(t Type, content []byte) (*Document, error) {
 	d := &Document{Type: t, report: newReport(content)}
 	r := d.report
-	r.most, r.errorsOnly = 1, true
-	if t != JSON {
-		r.tree = d
-	}
+	r.most, r.errorsOnly, r.tree = 1, true, d
 	s := &pairs{err: errNotWanted}
 	if r.checkUTF8(true) {
 		parsers[t](r, s)
@@ -74,12 +70,6 @@ func Parse(t Type, content []byte) (*Document, error) {
 	}
 	if s.err != errNotWanted {
 		return nil, s.err
-	}
-	if t == JSON {
-		text, from := r.body()
-		p := &jsonReader{Decoder: json.NewDecoder(bytes.NewReader(text)), text: text, base: from}
-		p.UseNumber()
-		d.Values = []*Value{p.value()}
 	}
 	return d, nil
 }
@@ -94,62 +84,19 @@ func (d *Document) Problem(severity, code string, from, to int, args ...any) Pro
 	return r.problems()[0]
 }
 
-// jsonReader reads valid JSON with positions.
-type jsonReader struct {
-	*json.Decoder
-	text []byte
-	base int
-}
-
-// start returns the offset of the next token.
-func (p *jsonReader) start() int {
-	at := int(p.InputOffset())
-	for at < len(p.text) && bytes.IndexByte([]byte(" \t\r\n,:"), p.text[at]) >= 0 {
-		at++
+// item adds an element to a list. It returns nil if v is nil.
+func (v *Value) item() *Value {
+	if v == nil {
+		return nil
 	}
-	return at + p.base
-}
-
-func (p *jsonReader) value() *Value {
-	v := &Value{From: p.start()}
-	token, err := p.Token()
-	if err != nil {
-		return v // impossible: parseJSON has accepted the text
-	}
-	switch t := token.(type) {
-	case bool:
-		v.Kind, v.Text = Bool, strconv.FormatBool(t)
-	case json.Number:
-		v.Kind, v.Text = Number, t.String()
-	case string:
-		v.Kind, v.Text = String, t
-	case json.Delim:
-		v.Kind = List
-		if t == '{' {
-			v.Kind = Object
-		}
-		for p.More() {
-			if v.Kind == List {
-				v.Items = append(v.Items, p.value())
-				continue
-			}
-			m := Member{From: p.start()}
-			name, _ := p.Token()
-			m.Name, _ = name.(string)
-			m.To, m.Value = int(p.InputOffset())+p.base, p.value()
-			v.Members = append(v.Members, m)
-		}
-		_, _ = p.Token()
-		return v
-	}
-	v.To = int(p.InputOffset()) + p.base
-	return v
+	v.Items = append(v.Items, new(Value))
+	return v.Items[len(v.Items)-1]
 }
 
 // setNumber makes v a number, or a string if JSON can't represent the number. text uses Go or YAML notation.
 func (v *Value) setNumber(text string) {
 	v.Kind, v.Text = Number, strings.TrimPrefix(strings.ReplaceAll(text, "_", ""), "+")
-	if isNumber([]byte(v.Text)) {
+	if fastjson.IsNumber(v.Text) {
 		return
 	}
 	if n, ok := new(big.Int).SetString(v.Text, 0); ok && len(v.Text) < 1000 {
@@ -157,10 +104,7 @@ func (v *Value) setNumber(text string) {
 		return
 	}
 	f, err := strconv.ParseFloat(v.Text, 64)
-	if v.Text = strconv.FormatFloat(f, 'g', -1, 64); err != nil || !isNumber([]byte(v.Text)) {
+	if v.Text = strconv.FormatFloat(f, 'g', -1, 64); err != nil || !fastjson.IsNumber(v.Text) {
 		v.Kind, v.Text = String, text
 	}
 }
-
-// IsNumber reports whether text is a number in JSON's notation.
-func IsNumber(text string) bool { return isNumber([]byte(text)) }

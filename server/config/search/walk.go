@@ -6,6 +6,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/fastjson"
 )
 
 // syntax is the notation of a content, which determines how its keys are found.
@@ -65,7 +68,7 @@ func walk(t syntax, content []byte, f visit) {
 	case toml:
 		w.toml()
 	case jsonText:
-		w.json(false)
+		w.json(&fastjson.Scanner{Text: content}, false)
 	case xmlText:
 		w.xml()
 	case plain:
@@ -209,13 +212,14 @@ func (w *walker) yaml() {
 // returns false if the walk must end.
 func (w *walker) flow(from int) bool {
 	more := true
-	inner := walker{content: w.content, at: from, path: w.path, visit: func(path, value []byte, start int) bool {
+	inner := walker{path: w.path, visit: func(path, value []byte, start int) bool {
 		more = w.visit(path, value, start)
 		return more
 	}}
-	inner.json(true)
-	if inner.at > w.at {
-		w.at = inner.at
+	s := fastjson.Scanner{Text: w.content, At: from}
+	inner.json(&s, true)
+	if s.At > w.at {
+		w.at = s.At
 		w.next()
 	}
 	return more
@@ -391,4 +395,21 @@ func tomlTable(text []byte) (name []byte, list, ok bool) {
 	}
 	name = bytes.TrimSpace(name)
 	return name, false, len(name) > 0 && bytes.IndexByte(name, ',') < 0
+}
+
+// xml visits the keys that the parser finds. A content with an error has none.
+func (w *walker) xml() {
+	pairs, err := format.Flatten(format.XML, w.content)
+	if err != nil {
+		return
+	}
+	line := 0
+	for i := range pairs {
+		for more := true; more && line < pairs[i].Line; line++ {
+			_, more = w.next()
+		}
+		if !w.visit([]byte(pairs[i].Key), []byte(pairs[i].Value), w.start) {
+			return
+		}
+	}
 }

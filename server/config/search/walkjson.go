@@ -3,14 +3,15 @@ package search
 import (
 	"bytes"
 	"strconv"
+	"strings"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/fastjson"
 )
 
 // json visits each key and list element. If the value is an object or a list, this visit has no value, and
 // the members are visited next. If flow is true, json reads a single YAML flow collection, in which texts
 // need no quotation marks.
-func (w *walker) json(flow bool) {
+func (w *walker) json(s *fastjson.Scanner, flow bool) {
 	var key []byte // the previous token if it was a string; it is a key if a colon follows
 	named := false // the last level is a key whose value hasn't been read yet
 	done := func() {
@@ -19,27 +20,11 @@ func (w *walker) json(flow bool) {
 		}
 		named = false
 	}
-	for w.at < len(w.content) {
-		c := w.content[w.at]
-		switch c {
-		case '\n', ' ', '\t', '\r':
-			w.at++
-		case '"':
-			if !named {
-				w.start = w.at
-			}
-			text := w.jsonString()
-			if n := len(w.levels); !named && key == nil && n > 0 && w.levels[n-1].indent == inObject {
-				key = text
-				continue
-			}
-			w.nextElement(named)
-			if !w.visit(w.path, text, w.start) {
-				return
-			}
-			done()
+	for {
+		switch kind, from, text := s.Next(); kind {
+		case fastjson.End:
+			return
 		case ':':
-			w.at++
 			if key != nil && len(w.levels) < maxLevels {
 				w.pushKey(0, key)
 				named = true
@@ -47,9 +32,8 @@ func (w *walker) json(flow bool) {
 			key = nil
 		case '{', '[':
 			if !named {
-				w.start = w.at
+				w.start = from
 			}
-			w.at++
 			w.nextElement(named)
 			if !w.visit(w.path, nil, w.start) {
 				return
@@ -58,13 +42,12 @@ func (w *walker) json(flow bool) {
 				return
 			}
 			l := level{indent: inObject, length: len(w.path), index: -1}
-			if c == '[' {
+			if kind == '[' {
 				l.indent = inList
 			}
 			w.levels = append(w.levels, l)
 			named, key = false, nil
 		case '}', ']':
-			w.at++
 			done()
 			key = nil
 			if len(w.levels) > 0 {
@@ -77,15 +60,20 @@ func (w *walker) json(flow bool) {
 				return
 			}
 		case ',':
-			w.at++
 			done()
 			key = nil
 		default:
 			if !named {
-				w.start = w.at
+				w.start = from
 			}
-			text := w.bare(flow)
-			if n := len(w.levels); flow && !named && key == nil && n > 0 && w.levels[n-1].indent == inObject {
+			canBeKey := true
+			if kind == fastjson.Word {
+				if flow {
+					text = flowScalar(s, from)
+				}
+				text, canBeKey = unquote(text), flow
+			}
+			if n := len(w.levels); canBeKey && !named && key == nil && n > 0 && w.levels[n-1].indent == inObject {
 				key = text
 				continue
 			}
@@ -115,50 +103,17 @@ func (w *walker) nextElement(named bool) {
 	w.path = append(strconv.AppendInt(append(w.path[:l.length], '['), int64(l.index), 10), ']')
 }
 
-// bare reads a text without quotation marks: a number, true, false or null or, if flow is true, any text.
-func (w *walker) bare(flow bool) []byte {
-	start := w.at
-	for w.at++; w.at < len(w.content); w.at++ {
-		c := w.content[w.at]
-		if bytes.IndexByte([]byte(",]}\r\n"), c) >= 0 || !flow && bytes.IndexByte([]byte(": \t\"{["), c) >= 0 {
+// flowScalar returns the unquoted YAML scalar that starts at from, and moves s to its end. Unlike a JSON
+// word, it can contain spaces, quotes, and colons that no space follows.
+func flowScalar(s *fastjson.Scanner, from int) []byte {
+	for ; s.At < len(s.Text); s.At++ {
+		c := s.Text[s.At]
+		if strings.IndexByte(",]}\r\n", c) >= 0 {
 			break
 		}
-		if flow && c == ':' && (w.at+1 == len(w.content) || bytes.IndexByte([]byte(" \t\r\n"), w.content[w.at+1]) >= 0) {
+		if c == ':' && (s.At+1 == len(s.Text) || strings.IndexByte(" \t\r\n", s.Text[s.At+1]) >= 0) {
 			break
 		}
 	}
-	return unquote(bytes.TrimRight(w.content[start:w.at], " \t"))
-}
-
-// jsonString reads a string and returns it without decoding escapes.
-func (w *walker) jsonString() []byte {
-	start := w.at + 1
-	for w.at = start; w.at < len(w.content); w.at++ {
-		switch w.content[w.at] {
-		case '\\':
-			w.at++
-		case '"':
-			w.at++
-			return w.content[start : w.at-1]
-		}
-	}
-	w.at = len(w.content)
-	return w.content[min(start, len(w.content)):]
-}
-
-// xml visits the keys that the parser finds. A content with an error has none.
-func (w *walker) xml() {
-	pairs, err := format.Flatten(format.XML, w.content)
-	if err != nil {
-		return
-	}
-	line := 0
-	for i := range pairs {
-		for more := true; more && line < pairs[i].Line; line++ {
-			_, more = w.next()
-		}
-		if !w.visit([]byte(pairs[i].Key), []byte(pairs[i].Value), w.start) {
-			return
-		}
-	}
+	return bytes.TrimRight(s.Text[from:s.At], " \t")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/fastjson"
 )
 
 // cursor is what a user is typing: a key or a value.
@@ -130,11 +131,12 @@ func jsonCursor(text string) (c cursor, ok bool) {
 	var levels []level
 	text = strings.TrimPrefix(text, "\ufeff")
 	bare, start := "", 0 // a number or word that is not in quotes, and its offset
-	for i := 0; i < len(text); i++ {
+	s := fastjson.Scanner{Text: []byte(text), SingleLine: true}
+	for kind, from, token := s.Next(); kind != fastjson.End; kind, from, token = s.Next() {
 		top := len(levels) - 1
-		switch b := text[i]; b {
+		switch kind {
 		case '{', '[':
-			levels = append(levels, level{list: b == '[', value: b == '['})
+			levels = append(levels, level{list: kind == '[', value: kind == '['})
 			bare = ""
 		case '}', ']':
 			if levels = levels[:max(top, 0)]; len(levels) == 0 {
@@ -151,29 +153,18 @@ func jsonCursor(text string) (c cursor, ok bool) {
 				levels[top].value = true
 			}
 			bare = ""
-		case ' ', '\t', '\n', '\r':
-		case '"':
-			end := i + 1
-			for end < len(text) && text[end] != '"' && text[end] != '\n' {
-				if text[end] == '\\' {
-					end++
-				}
-				end++
+		case fastjson.Unclosed: // the string that the user is typing
+			c.typed, c.quoted, bare = string(token), true, ""
+		case fastjson.Quoted:
+			if top >= 0 && !levels[top].value {
+				levels[top].key = string(token)
 			}
-			if end >= len(text) { // the string that the user is typing
-				c.typed, c.quoted, bare = text[i+1:], true, ""
-			} else if top >= 0 && !levels[top].value {
-				levels[top].key = text[i+1 : end]
-				bare = "-" // a colon must follow
-			} else {
-				bare = "-"
-			}
-			i, start = end, end
-		default:
+			bare, start = "-", s.At-1 // punctuation must follow
+		case fastjson.Word:
 			if bare == "" {
-				start = i
+				start = from
 			}
-			bare = text[start : i+1]
+			bare = text[start:s.At]
 		}
 	}
 	if len(levels) == 0 || bare == "-" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/fastjson"
 )
 
 // place is a value as JSON Schema sees it, with its position in the content.
@@ -223,7 +224,7 @@ func typed(text string, c *scope, lists int) any {
 		return text
 	}
 	options := []any{text}
-	if format.IsNumber(text) {
+	if fastjson.IsNumber(text) {
 		options = append(options, number(text))
 	}
 	switch strings.ToLower(text) {
