@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/fastjson"
@@ -17,84 +18,59 @@ func parseProperties(r *report, s *pairs) {
 	for _, p.at = r.body(); p.at < len(r.text); {
 		p.logical()
 	}
-	if p.beyond > 0 {
-		r.warn("propUnicode", p.firstBeyond, p.firstBeyond+1, p.beyond)
+	if p.nonASCII > 0 {
+		r.warn("propUnicode", p.firstNonASCII, p.firstNonASCII+1, p.nonASCII)
 	}
 }
 
 type propParser struct {
 	*report
-	s                   *pairs
-	at                  int
-	seen                map[string]int // offsets of keys
-	beyond, firstBeyond int            // number and first offset of lines with non-ASCII characters
+	s                       *pairs
+	at                      int
+	seen                    map[string]int // offsets of keys
+	nonASCII, firstNonASCII int            // number and first offset of lines with non-ASCII characters
 }
 
-// natural returns the end of a natural line and the start of the next one. from is an offset in the line.
-func (p *propParser) natural(from int) (end, next int) {
-	i := bytes.IndexAny(p.text[from:], "\r\n")
-	if i < 0 {
-		return len(p.text), len(p.text)
+// nextLine returns the next natural line without its line break, and the offset at which it ends.
+func (p *propParser) nextLine() (line []byte, end int) {
+	line = p.text[p.at:]
+	if i := bytes.IndexAny(line, "\r\n"); i >= 0 {
+		line = line[:i]
 	}
-	end, next = from+i, from+i+1
-	if p.text[end] == '\r' && next < len(p.text) && p.text[next] == '\n' {
-		next++
+	end = p.at + len(line)
+	if p.at = end + 1; bytes.HasPrefix(p.text[end:], []byte("\r\n")) {
+		p.at++
 	}
-	return end, next
-}
-
-func isBlank(c byte) bool { return c == ' ' || c == '\t' || c == '\f' }
-
-func (p *propParser) skipBlanks(from, end int) int {
-	for from < end && isBlank(p.text[from]) {
-		from++
-	}
-	return from
+	return line, end
 }
 
 // propText is a logical line with its escapes decoded.
 type propText struct {
 	key, value []byte
-	part       int
 	separated  bool // the separator contains = or :
 	warned     bool // a lost backslash was already reported
 	from       int  // offset of the value, 0 if it is empty
 }
 
-// The parts of a logical line.
-const (
-	propKey   = iota
-	propGap   // white space, possibly with = or :
-	propValue // to the end of the line
-)
-
 // logical parses one logical line.
 func (p *propParser) logical() {
-	end, next := p.natural(p.at)
-	from := p.skipBlanks(p.at, end)
-	p.at = next
-	if from == end || p.text[from] == '#' || p.text[from] == '!' {
-		return
-	}
-	if from+1 == end && p.text[from] == '\\' && next < len(p.text) {
-		return // only a backslash: the next line is the first part of this logical line
+	var splitter PropertySplitter
+	line, last := p.nextLine()
+	l, ok := splitter.Split(line)
+	if !ok || string(l.Text) == `\` && p.at < len(p.text) {
+		return // after only a backslash, the next line is the first part of this logical line
 	}
 	var t propText
-	key, last := from, from
-	for {
-		goesOn := p.piece(&t, from, end)
-		last = end
-		if !goesOn {
+	key := last - len(l.Text)
+	for p.decode(&t, l, last); splitter.continued; p.decode(&t, l, last) {
+		if p.at >= len(p.text) {
+			p.warn("propContinuation", last-1, last)
 			break
 		}
-		if next >= len(p.text) {
-			p.warn("propContinuation", end-1, end)
-			break
-		}
-		end, next = p.natural(next)
-		from = p.skipBlanks(p.startOf(end, last), end)
-		p.at = next
+		line, last = p.nextLine()
+		l, _ = splitter.Split(line)
 	}
+	t.separated = splitter.separated
 	if last > key && isBlank(p.text[last-1]) && len(t.value) > 0 {
 		start := last
 		for isBlank(p.text[start-1]) {
@@ -103,15 +79,6 @@ func (p *propParser) logical() {
 		p.warn("propTrailing", start, last)
 	}
 	p.pair(&t, key, last)
-}
-
-// startOf returns the start of the line that ends at end. last is the end of the previous line.
-func (p *propParser) startOf(end, last int) int {
-	start := last + 1
-	if p.text[last] == '\r' && start < len(p.text) && p.text[start] == '\n' {
-		start++
-	}
-	return min(start, end)
 }
 
 func (p *propParser) pair(t *propText, key, last int) {
@@ -139,69 +106,25 @@ func (p *propParser) pair(t *propText, key, last int) {
 	}
 }
 
-// piece parses one natural line of a logical line. It returns true if the next natural line continues it.
-func (p *propParser) piece(t *propText, from, end int) (goesOn bool) {
-	beyond := false
-	for i := from; i < end; i++ {
-		c := p.text[i]
-		if c >= utf8.RuneSelf && !beyond {
-			if beyond = true; p.beyond == 0 {
-				p.firstBeyond = i
-			}
-			p.beyond++
+// decode appends the key and value of a natural line to t. end is the offset at which the line ends.
+func (p *propParser) decode(t *propText, l PropertyLine, end int) {
+	from := end - len(l.Text)
+	if i := slices.IndexFunc(l.Text, func(c byte) bool { return c >= utf8.RuneSelf }); i >= 0 {
+		if p.nonASCII++; p.nonASCII == 1 {
+			p.firstNonASCII = from + i
 		}
-		if c == '\\' {
-			if i+1 == end {
-				return true
-			}
+	}
+	for i := from; i < from+len(l.Key); {
+		t.key, i = p.appendChar(t.key, i, end)
+	}
+	for i := end - len(l.Value); i < end && string(p.text[i:end]) != `\`; {
+		if t.from == 0 {
+			t.from = i
+		}
+		if p.text[i] == '\\' {
 			p.checkBackslash(t, i)
-			b, n := p.escape(i, end)
-			if t.part == propGap {
-				t.part = propValue
-			}
-			t.start(i)
-			t.write(b...)
-			i += n - 1
-			continue
 		}
-		if t.gap(c) {
-			continue
-		}
-		t.start(i)
-		t.write(c)
-	}
-	return false
-}
-
-// gap reports whether c belongs to the separator between key and value.
-func (t *propText) gap(c byte) bool {
-	switch {
-	case t.part == propValue:
-		return false
-	case isBlank(c):
-		t.part = propGap
-		return true
-	case (c == '=' || c == ':') && !t.separated:
-		t.part, t.separated = propGap, true
-		return true
-	case t.part == propGap:
-		t.part = propValue
-	}
-	return false
-}
-
-// start notes where the value starts.
-func (t *propText) start(at int) {
-	if t.part == propValue && t.from == 0 {
-		t.from = at
-	}
-}
-
-func (t *propText) write(b ...byte) {
-	if t.part == propValue {
-		t.value = append(t.value, b...)
-	} else {
-		t.key = append(t.key, b...)
+		t.value, i = p.appendChar(t.value, i, end)
 	}
 }
 
@@ -211,32 +134,39 @@ func (p *propParser) checkBackslash(t *propText, i int) {
 	c := p.text[i+1]
 	drive := len(t.value) == 2 && isLetter(t.value[0]) && t.value[1] == ':'
 	known := bytes.IndexByte([]byte("tnrfu"), c) >= 0
-	if t.warned || t.part == propKey || known && !drive || !known && !isLetter(c) && (c < '0' || c > '9') && bytes.IndexByte([]byte(".[](){}*+?^$|"), c) < 0 {
+	if t.warned || known && !drive || !known && !isLetter(c) && (c < '0' || c > '9') && bytes.IndexByte([]byte(".[](){}*+?^$|"), c) < 0 {
 		return
 	}
 	t.warned = true
 	p.warn("propBackslash", i, i+2)
 }
 
-// escape decodes the escape sequence at i and returns the result and the length of the sequence.
-func (p *propParser) escape(i, end int) ([]byte, int) {
-	switch c := p.text[i+1]; c {
+// appendChar appends the byte or the decoded escape sequence at i, and returns the offset after it. end is
+// the end of the line. A backslash that continues the line is dropped.
+func (p *propParser) appendChar(out []byte, i, end int) (_ []byte, next int) {
+	switch {
+	case p.text[i] != '\\':
+		return append(out, p.text[i]), i + 1
+	case i+1 == end:
+		return out, end
+	}
+	c := p.text[i+1]
+	switch c {
 	case 't':
-		return []byte{'\t'}, 2
+		c = '\t'
 	case 'n':
-		return []byte{'\n'}, 2
+		c = '\n'
 	case 'r':
-		return []byte{'\r'}, 2
+		c = '\r'
 	case 'f':
-		return []byte{'\f'}, 2
+		c = '\f'
 	case 'u':
-		c, n := fastjson.UnicodeEscape(p.text[i:end])
+		r, n := fastjson.UnicodeEscape(p.text[i:end])
 		if n == 0 {
 			p.fail("propEscape", i, min(i+6, end))
-			return nil, 2
+			return out, i + 2
 		}
-		return utf8.AppendRune(nil, c), n
-	default:
-		return []byte{c}, 2
+		return utf8.AppendRune(out, r), i + n
 	}
+	return append(out, c), i + 2
 }

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"runtime"
@@ -12,6 +13,7 @@ import (
 	"unsafe"
 
 	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/config/format"
 )
 
 // benchCount returns the number of configurations to search: 100,000, or that of the variable NACRE_BENCH_CONFIGS.
@@ -145,5 +147,39 @@ func BenchmarkAfterAPublish(b *testing.B) {
 			b.Fatal(err)
 		}
 		i++
+	}
+}
+
+// BenchmarkKeys compares walk with the parsers of package format on the same settings in each syntax.
+func BenchmarkKeys(b *testing.B) {
+	_, yamlContent := sampleContent(0)
+	pairs, err := format.Flatten(format.YAML, yamlContent)
+	if err != nil {
+		b.Fatal(err)
+	}
+	var lines []byte // valid as properties and as TOML
+	object := make(map[string]string)
+	for _, p := range pairs {
+		lines, object[p.Key] = fmt.Appendf(lines, "%s = %q\n", p.Key, p.Value), p.Value
+	}
+	jsonContent, err := json.MarshalIndent(object, "", "  ")
+	if err != nil {
+		b.Fatal(err)
+	}
+	for typ, content := range map[format.Type][]byte{
+		format.YAML: yamlContent, format.JSON: jsonContent, format.TOML: lines, format.Properties: lines,
+	} {
+		b.Run(string(typ)+"/walk", func(b *testing.B) {
+			for b.Loop() {
+				walk(syntaxOf(string(typ), ""), content, func(_, _ []byte, _ int) bool { return true })
+			}
+		})
+		b.Run(string(typ)+"/parse", func(b *testing.B) {
+			for b.Loop() {
+				if err := format.Locate(typ, content, func(format.Pair, int, int) {}); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
 	}
 }

@@ -52,7 +52,12 @@ type visit func(path, value []byte, start int) bool
 
 // walk finds the keys of a content in one pass, with almost no allocations. It is made for searching, not for
 // validation: it supports the common forms of each syntax, doesn't decode escapes, and tolerates invalid
-// content. Only XML is fully parsed, which takes many times as long.
+// content.
+//
+// It shares the JSON tokenizer and the properties splitter with package format, but uses a full parser only
+// for XML. The parsers stop at the first error and are slower: 40 times for YAML, 15 for TOML and properties,
+// 5 for JSON (BenchmarkKeys). Even if only the prefilter's candidates are parsed, the key searches of
+// BenchmarkFind take 13 to 74 times the CPU time.
 func walk(t syntax, content []byte, f visit) {
 	w := walkers.Get().(*walker)
 	w.content, w.at, w.start, w.visit, w.path, w.levels = content, 0, 0, f, w.path[:0], w.levels[:0]
@@ -282,43 +287,20 @@ func unquote(value []byte) []byte {
 }
 
 func (w *walker) properties() {
-	more := false // the previous line ends with a backslash
-	for {
-		line, ok := w.next()
+	var splitter format.PropertySplitter
+	for line, more := w.next(); more; line, more = w.next() {
+		l, ok := splitter.Split(line)
 		if !ok {
-			return
-		}
-		text := bytes.TrimLeft(line, " \t\f")
-		if !more && (len(text) == 0 || text[0] == '#' || text[0] == '!') {
 			continue
 		}
-		value := text
-		if !more {
-			end := propertyKey(text)
-			w.path = append(w.path[:0], text[:min(end, maxPath)]...)
-			value = bytes.TrimLeft(text[end:], " \t\f")
-			if len(value) > 0 && (value[0] == '=' || value[0] == ':') {
-				value = bytes.TrimLeft(value[1:], " \t\f")
-			}
+		value := l.Text
+		if l.First {
+			w.path, value = append(w.path[:0], l.Key[:min(len(l.Key), maxPath)]...), l.Value
 		}
-		more = (len(text)-len(bytes.TrimRight(text, `\`)))%2 == 1
 		if !w.visit(w.path, value, w.start) {
 			return
 		}
 	}
-}
-
-// propertyKey returns the end offset of the key.
-func propertyKey(text []byte) int {
-	for i := 0; i < len(text); i++ {
-		switch text[i] {
-		case '\\':
-			i++
-		case '=', ':', ' ', '\t', '\f':
-			return i
-		}
-	}
-	return len(text)
 }
 
 func (w *walker) toml() {
