@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// tree reads a body into what encoding/json makes of it.
+// tree converts a value to the types that encoding/json decodes to.
 func tree(v Value) any {
 	switch v.kind {
 	case object:
@@ -34,7 +34,7 @@ func tree(v Value) any {
 	return json.Number(v.raw)
 }
 
-func FuzzFieldsReadsWhatEncodingJSONReads(f *testing.F) {
+func FuzzFieldsMatchesEncodingJSON(f *testing.F) {
 	for _, s := range []string{`{}`, ` {"a" : [1, 2.5e3, -0, "x\u00e9\ud83d\udc1a\n", null, true, {"b":{}}] , "a":"last"} `, `{"a":"\ud800"}`, `{"a":01}`, `{"a":tru}`, `{"a"}`, `{,}`, "{\"a\":\"\x01\"}", `[]`, `{"a":1}x`, "{\"a\":\"\xff\"}"} {
 		f.Add([]byte(s))
 	}
@@ -42,16 +42,16 @@ func FuzzFieldsReadsWhatEncodingJSONReads(f *testing.F) {
 		got := map[string]any{}
 		err := Fields(b, func(name string, v Value) error { got[name] = tree(v); return nil })
 		if !utf8.Valid(b) {
-			return // encoding/json repairs what we refuse
+			return // encoding/json repairs invalid UTF-8, Fields rejects it
 		}
 		var want map[string]any
 		wantErr := unmarshal(b, &want)
 		if err == nil && wantErr != nil {
-			t.Fatalf("%q is read, encoding/json says %v", b, wantErr)
+			t.Fatalf("accepted %q, but encoding/json returns %v", b, wantErr)
 		}
 		if err != nil {
 			if wantErr == nil && want != nil && depth(want) < 40 {
-				t.Fatalf("%q is refused, encoding/json reads it", b)
+				t.Fatalf("rejected %q, but encoding/json accepts it", b)
 			}
 			return
 		}
@@ -128,7 +128,7 @@ func TestScalarsAreCoerced(t *testing.T) {
 			return err
 		})
 		if bad != r.err || (err == nil) != (r.err == "") {
-			t.Errorf("%s: refused %q (%v), want %q", r.body, bad, err, r.err)
+			t.Errorf("%s: rejected %q (%v), want %q", r.body, bad, err, r.err)
 		}
 		if r.err == "" && (text != r.text || num != r.num || flag != r.flag) {
 			t.Errorf("%s: got %q %d %t", r.body, text, num, flag)
@@ -136,7 +136,7 @@ func TestScalarsAreCoerced(t *testing.T) {
 	}
 }
 
-func TestATextIsTakenInEveryWay(t *testing.T) {
+func TestTextAccessorsAgree(t *testing.T) {
 	for _, r := range []struct{ value, want string }{
 		{`""`, ""}, {`"a"`, "a"}, {`7`, "7"}, {`true`, "true"}, {`"\"\\\/\b\f\n\r\t"`, "\"\\/\b\f\n\r\t"}, {`"\u00e9\uD83D\udc1a!"`, "\u00e9\U0001f41a!"},
 		{`"\ud83d"`, "\ufffd"}, {`"\ud83dx\udc1a"`, "\ufffdx\ufffd"}, {`"\ud83d\u0041"`, "\ufffdA"}, {`"\ud83d\n"`, "\ufffd\n"}, {`"a\\u0041"`, `a\u0041`},
@@ -162,7 +162,7 @@ func TestATextIsTakenInEveryWay(t *testing.T) {
 	}
 }
 
-func TestDeepNestingIsRefused(t *testing.T) {
+func TestFieldsRejectsDeepNesting(t *testing.T) {
 	body := []byte(`{"a":`)
 	for range 100_000 {
 		body = append(body, '[')

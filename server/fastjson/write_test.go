@@ -9,19 +9,19 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestJSONStringsReadBackAsTheyWere(t *testing.T) {
+func TestAppendUTF8RoundTrips(t *testing.T) {
 	for _, text := range []string{
 		"", "a", "1234567", "12345678", "123456789", `"`, `\`, "\n", "1234567\n", "12345678\n", "a\x00b\x1fc\x7f", "key: \"wert\"\r\n\tx: \\y\n",
 		"文字 und é", "\u2028\u2029", strings.Repeat("x", 1000) + "\n" + strings.Repeat("é\"", 500), "\xef\xbb\xbfbom", " !#[]~",
 	} {
-		checkJSON(t, text)
+		checkRoundTrip(t, text)
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		checkJSON(t, rapid.StringOf(rapid.OneOf(rapid.Rune(), rapid.RuneFrom([]rune("\"\\\n\r\t\x00\x1f !#[]ab")))).Draw(t, "text"))
+		checkRoundTrip(t, rapid.StringOf(rapid.OneOf(rapid.Rune(), rapid.RuneFrom([]rune("\"\\\n\r\t\x00\x1f !#[]ab")))).Draw(t, "text"))
 	})
 }
 
-func checkJSON(t interface {
+func checkRoundTrip(t interface {
 	Helper()
 	Fatalf(string, ...any)
 }, text string) {
@@ -29,11 +29,11 @@ func checkJSON(t interface {
 	got := AppendUTF8([]byte("before"), []byte(text))
 	quoted, ok := bytes.CutPrefix(got, []byte("before"))
 	if !ok || !json.Valid(quoted) {
-		t.Fatalf("%q is written %s", text, got)
+		t.Fatalf("%q encodes to %s", text, got)
 	}
 	var back string
 	if err := json.Unmarshal(quoted, &back); err != nil || back != text {
-		t.Fatalf("%q is written %s and read %q (%v)", text, quoted, back, err)
+		t.Fatalf("%q encodes to %s and decodes to %q (%v)", text, quoted, back, err)
 	}
 }
 
@@ -43,9 +43,9 @@ func FuzzAppendString(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		valid := strings.ToValidUTF8(text, "\uFFFD")
-		checkJSON(t, valid)
+		checkRoundTrip(t, valid)
 		if got := AppendString(nil, text); string(got) != string(AppendUTF8(nil, []byte(valid))) {
-			t.Fatalf("%q is written %s", text, got)
+			t.Fatalf("%q encodes to %s", text, got)
 		}
 	})
 }

@@ -16,8 +16,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// texts draws two texts that have lines in common.
-func texts(t *rapid.T) (a, b string) {
+// drawTexts draws two texts that have lines in common.
+func drawTexts(t *rapid.T) (a, b string) {
 	line := rapid.SampledFrom([]string{"a", "b", "c", "", "}", "  x: 1", "y"})
 	list := rapid.SliceOfN(line, 0, 30)
 	la := list.Draw(t, "a")
@@ -43,8 +43,8 @@ func texts(t *rapid.T) (a, b string) {
 	return join(la, end.Draw(t, "endA")), join(lb, end.Draw(t, "endB"))
 }
 
-// shortest returns the length of the shortest edit script, computed with a longest common subsequence table.
-func shortest(a, b []string) int {
+// editDistance returns the length of the shortest edit script, computed with a longest common subsequence table.
+func editDistance(a, b []string) int {
 	row := make([]int, len(b)+1)
 	for _, x := range a {
 		left := 0
@@ -61,9 +61,9 @@ func shortest(a, b []string) int {
 	return len(a) + len(b) - 2*row[len(b)]
 }
 
-func TestLinesGiveBothTextsBackWithTheFewestChanges(t *testing.T) {
+func TestLinesIsLosslessAndMinimal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a, b := texts(t)
+		a, b := drawTexts(t)
 		c := Lines([]byte(a), []byte(b), Options{})
 		var ga, gb strings.Builder
 		at, bt := 0, 0
@@ -93,7 +93,7 @@ func TestLinesGiveBothTextsBackWithTheFewestChanges(t *testing.T) {
 		if ga.String() != a || gb.String() != b {
 			t.Fatalf("got %q and %q of %q and %q", ga.String(), gb.String(), a, b)
 		}
-		if want := shortest(split([]byte(a)), split([]byte(b))); c.Added+c.Removed != want {
+		if want := editDistance(split([]byte(a)), split([]byte(b))); c.Added+c.Removed != want {
 			t.Fatalf("+%d -%d, but %d are enough", c.Added, c.Removed, want)
 		}
 		if c.Equal() != (a == b) {
@@ -114,9 +114,9 @@ func TestLinesGiveBothTextsBackWithTheFewestChanges(t *testing.T) {
 	})
 }
 
-// TestAScriptIsRightWhenTheSearchIsCutShort uses search budgets that run out immediately or after the first few
+// TestScriptIsValidWhenBudgetRunsOut uses search budgets that run out immediately or after the first few
 // changes.
-func TestAScriptIsRightWhenTheSearchIsCutShort(t *testing.T) {
+func TestScriptIsValidWhenBudgetRunsOut(t *testing.T) {
 	ids := rapid.SliceOfN(rapid.IntRange(0, 30), 200, 400)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := ids.Draw(t, "a"), ids.Draw(t, "b")
@@ -135,14 +135,14 @@ func TestAScriptIsRightWhenTheSearchIsCutShort(t *testing.T) {
 				}
 			}
 			if !slices.Equal(keptA, keptB) {
-				t.Fatalf("with %d steps %v and %v are said to be equal", budget, keptA, keptB)
+				t.Fatalf("with %d steps %v and %v are reported as equal", budget, keptA, keptB)
 			}
 		}
 	})
 }
 
-// program runs diff or patch. Both are installed on every Debian system.
-func program(t *testing.T, want int, name string, args ...string) string {
+// runProgram runs diff or patch. Both are installed on every Debian system.
+func runProgram(t *testing.T, want int, name string, args ...string) string {
 	t.Helper()
 	out, err := exec.Command(name, args...).CombinedOutput()
 	if exit, ok := err.(*exec.ExitError); ok && exit.ExitCode() <= want {
@@ -154,8 +154,8 @@ func program(t *testing.T, want int, name string, args ...string) string {
 	return string(out)
 }
 
-// pairsOfTexts returns 120 pairs of texts: typical manual edits, and random edits of a configuration.
-func pairsOfTexts() [][2]string {
+// samplePairs returns 120 pairs of texts: typical manual edits, and random edits of a configuration.
+func samplePairs() [][2]string {
 	base := "server:\n  port: 8080\n  host: a\n\nspring:\n  redis:\n    host: r1\n    port: 6379\n\nlogging:\n  level: info\n"
 	out := [][2]string{
 		{"", ""}, {"", "a\n"}, {"a\n", ""}, {"a", "a\n"}, {"a\n", "a"}, {"a", "b"}, {base, base},
@@ -186,9 +186,9 @@ func pairsOfTexts() [][2]string {
 	return out
 }
 
-func TestUnifiedIsWhatDiffPrintsAndPatchApplies(t *testing.T) {
+func TestUnifiedMatchesDiffAndPatch(t *testing.T) {
 	dir := t.TempDir()
-	same, pairs := 0, pairsOfTexts()
+	same, pairs := 0, samplePairs()
 	for i, p := range pairs {
 		fa, fb := filepath.Join(dir, fmt.Sprintf("a%d", i)), filepath.Join(dir, fmt.Sprintf("b%d", i))
 		for name, text := range map[string]string{fa: p[0], fb: p[1]} {
@@ -196,12 +196,12 @@ func TestUnifiedIsWhatDiffPrintsAndPatchApplies(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		want := program(t, 1, "diff", "-u", "--minimal", "--label", "a", "--label", "b", fa, fb)
+		want := runProgram(t, 1, "diff", "-u", "--minimal", "--label", "a", "--label", "b", fa, fb)
 		got := Unified([]byte(p[0]), []byte(p[1]), "a", "b")
 		if got == want {
 			same++
-		} else if changes(got) != changes(want) {
-			t.Errorf("pair %d: %v changes, diff has %v:\n%s\nnot\n%s", i, changes(got), changes(want), got, want)
+		} else if countChanges(got) != countChanges(want) {
+			t.Errorf("pair %d: %v changes, diff has %v:\n%s\nnot\n%s", i, countChanges(got), countChanges(want), got, want)
 		}
 		if got == "" {
 			continue
@@ -210,19 +210,19 @@ func TestUnifiedIsWhatDiffPrintsAndPatchApplies(t *testing.T) {
 		if err := os.WriteFile(file, []byte(got), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		program(t, 0, "patch", "--binary", "-s", fa, file)
+		runProgram(t, 0, "patch", "--binary", "-s", fa, file)
 		if after, err := os.ReadFile(fa); err == nil && string(after) != p[1] && p[1] != "" {
 			t.Errorf("pair %d: patched to %q, not %q", i, after, p[1])
 		}
 	}
-	t.Logf("%d of %d are the very text of diff -u --minimal", same, len(pairs))
+	t.Logf("%d of %d are identical to diff -u --minimal", same, len(pairs))
 	if same*10 < len(pairs)*8 {
-		t.Errorf("only %d of %d are the very text of diff -u --minimal", same, len(pairs))
+		t.Errorf("only %d of %d are identical to diff -u --minimal", same, len(pairs))
 	}
 }
 
-// changes counts the removed and added lines in a unified diff.
-func changes(unified string) [2]int {
+// countChanges counts the removed and added lines in a unified diff.
+func countChanges(unified string) [2]int {
 	var n [2]int
 	for i, l := range strings.Split(unified, "\n") {
 		if i > 1 && strings.HasPrefix(l, "-") {
@@ -235,14 +235,14 @@ func changes(unified string) [2]int {
 	return n
 }
 
-func TestSpaceIsIgnoredWhenAsked(t *testing.T) {
+func TestLinesIgnoreSpace(t *testing.T) {
 	c := Lines([]byte("a:  1\n\tb\nc\n"), []byte("a: 1\nb  \nd\n"), Options{IgnoreSpace: true})
 	if c.Added != 1 || c.Removed != 1 || c.Lines[0].Text != "a: 1" {
 		t.Fatalf("got %+v", c)
 	}
 }
 
-func TestSpansAreTheWordsThatChanged(t *testing.T) {
+func TestSpansMarkChangedWords(t *testing.T) {
 	c := Lines([]byte("port: 8080 # 端口\n"), []byte("port: 9090 # 端\n"), Options{})
 	mark := func(l Line) string {
 		out := ""
@@ -260,7 +260,7 @@ func TestSpansAreTheWordsThatChanged(t *testing.T) {
 // line or only in line order, and texts with only a few distinct lines.
 func TestLargeTextsAreCompared(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes a while with the race detector, which has nothing to find in one goroutine")
+		t.Skip("slow with the race detector, and not concurrent")
 	}
 	const size = 10 << 20
 	text := func(line func(i int) string) []byte {
@@ -275,11 +275,11 @@ func TestLargeTextsAreCompared(t *testing.T) {
 	a := text(func(i int) string { n++; return fmt.Sprintf("key%d: value", i) })
 	order := r.Perm(n)
 	for name, b := range map[string][]byte{
-		"wholly":           text(func(i int) string { return fmt.Sprintf("name%d: value", i) }),
+		"all lines":        text(func(i int) string { return fmt.Sprintf("name%d: value", i) }),
 		"each second line": text(func(i int) string { return fmt.Sprintf("key%d: value", i+i%2*10_000_000) }),
 		"order":            text(func(i int) string { return fmt.Sprintf("key%d: value", order[i%n]) }),
 		"few kinds":        text(func(int) string { return fmt.Sprintf("key%d: value", r.IntN(100)) }),
-		"nothing":          a,
+		"identical":        a,
 		"short lines":      text(func(int) string { return string(rune('a' + r.IntN(4))) })[:2<<20],
 	} {
 		start := time.Now()

@@ -36,7 +36,7 @@ func FuzzDiffAndMerge(f *testing.F) {
 		}
 		ab, ba := Merge([]byte(base), []byte(mine), []byte(theirs)), Merge([]byte(base), []byte(theirs), []byte(mine))
 		if len(ab.Conflicts) != len(ba.Conflicts) || len(ab.Conflicts) == 0 && string(ab.Text) != string(ba.Text) {
-			t.Fatalf("merged to %q, from the other side to %q", ab.Text, ba.Text)
+			t.Fatalf("merged to %q, with sides swapped to %q", ab.Text, ba.Text)
 		}
 		for _, typ := range format.Types() {
 			if c, err := Keys(typ, []byte(mine), []byte(mine)); err == nil && !c.Empty() {
@@ -49,7 +49,7 @@ func FuzzDiffAndMerge(f *testing.F) {
 // TestLargeTextsAreMerged merges edits of a 10 MiB text that change every tenth line or all lines.
 func TestLargeTextsAreMerged(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes a while with the race detector, which has nothing to find in one goroutine")
+		t.Skip("slow with the race detector, and not concurrent")
 	}
 	lines := strings.SplitAfter(strings.Repeat("some.key: a value of some length\n", 10<<20/33), "\n")
 	for i := range lines {

@@ -11,9 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-func TestMergeKeepsWhatOneSideChanged(t *testing.T) {
+func TestMergeKeepsOneSidedChanges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		base, x := texts(t)
+		base, x := drawTexts(t)
 		b, m := []byte(base), []byte(x)
 		for name, got := range map[string]Merged{"mine": Merge(b, m, b), "theirs": Merge(b, b, m), "both": Merge(b, m, m)} {
 			if string(got.Text) != x || len(got.Conflicts) > 0 {
@@ -23,25 +23,25 @@ func TestMergeKeepsWhatOneSideChanged(t *testing.T) {
 	})
 }
 
-func TestMergeIsTheSameFromEitherSideAndLosesNoLine(t *testing.T) {
+func TestMergeIsSymmetricAndLossless(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		base, mine := texts(t)
-		_, theirs := texts(t)
+		base, mine := drawTexts(t)
+		_, theirs := drawTexts(t)
 		ab, ba := Merge([]byte(base), []byte(mine), []byte(theirs)), Merge([]byte(base), []byte(theirs), []byte(mine))
 		if len(ab.Conflicts) != len(ba.Conflicts) {
-			t.Fatalf("%d conflicts, from the other side %d", len(ab.Conflicts), len(ba.Conflicts))
+			t.Fatalf("%d conflicts, with sides swapped %d", len(ab.Conflicts), len(ba.Conflicts))
 		}
 		for i, c := range ab.Conflicts {
 			if d := ba.Conflicts[i]; c.Mine != d.Theirs || c.Theirs != d.Mine || c.Base != d.Base || c.From != d.From || c.To != d.To {
-				t.Fatalf("conflict %d is %+v, from the other side %+v", i, c, d)
+				t.Fatalf("conflict %d is %+v, with sides swapped %+v", i, c, d)
 			}
 			lines := strings.Split(string(ab.Text), "\n")
 			if lines[c.From-1] != MarkMine || lines[c.To-1] != MarkTheirs {
-				t.Fatalf("conflict %+v is not where it says in %q", c, ab.Text)
+				t.Fatalf("conflict %+v has the wrong position in %q", c, ab.Text)
 			}
 		}
 		if len(ab.Conflicts) == 0 && string(ab.Text) != string(ba.Text) {
-			t.Fatalf("got %q, from the other side %q", ab.Text, ba.Text)
+			t.Fatalf("got %q, with sides swapped %q", ab.Text, ba.Text)
 		}
 		have := lineSet(string(ab.Text))
 		for side, text := range map[string]string{"mine": mine, "theirs": theirs} {
@@ -62,7 +62,7 @@ func lineSet(text string) map[string]bool {
 	return set
 }
 
-func TestConflictsStandBetweenMarks(t *testing.T) {
+func TestMergeWritesConflictMarkers(t *testing.T) {
 	got := Merge([]byte("a\nb\nc\nd\ne\n"), []byte("a\nB\nc\nd\ne\nf"), []byte("a\nβ\nc\nD\ne\n"))
 	want := "a\n<<<<<<< mine\nB\n|||||||\nb\n=======\nβ\n>>>>>>> theirs\nc\nD\ne\nf"
 	if string(got.Text) != want || len(got.Conflicts) != 1 || got.Conflicts[0] != (Conflict{"b\n", "B\n", "β\n", 2, 8}) {
@@ -74,7 +74,7 @@ func TestConflictsStandBetweenMarks(t *testing.T) {
 func TestMergeAgreesWithDiff3(t *testing.T) {
 	dir := t.TempDir()
 	agreed := 0
-	pairs := pairsOfTexts()
+	pairs := samplePairs()
 	for i := 15; i < len(pairs); i++ {
 		base, mine := pairs[i][0], pairs[i][1]
 		lines := strings.SplitAfter(base, "\n")
@@ -86,17 +86,17 @@ func TestMergeAgreesWithDiff3(t *testing.T) {
 			}
 		}
 		got := Merge([]byte(base), []byte(mine), []byte(theirs))
-		want := program(t, 1, "diff3", "-m", filepath.Join(dir, "mine"), filepath.Join(dir, "base"), filepath.Join(dir, "theirs"))
+		want := runProgram(t, 1, "diff3", "-m", filepath.Join(dir, "mine"), filepath.Join(dir, "base"), filepath.Join(dir, "theirs"))
 		if len(got.Conflicts) == 0 && string(got.Text) == want {
 			agreed++
 		} else if len(got.Conflicts) == 0 && !strings.Contains(want, "<<<<<<<") {
 			t.Errorf("pair %d: got %q, diff3 has %q", i, got.Text, want)
 		}
 	}
-	t.Logf("%d of %d merges are those of diff3, to the byte", agreed, len(pairs)-15)
+	t.Logf("%d of %d merges are identical to diff3", agreed, len(pairs)-15)
 }
 
-func TestKeysTellWhatAPersonChanged(t *testing.T) {
+func TestKeysReportsChangedValues(t *testing.T) {
 	c, err := Keys(format.YAML, []byte("db:\n  pool:\n    max: 5\n  url: a\nold: 1\nlist: [a, b]\nn: 1\n"), []byte("# moved\nlist: [a, c]\ndb.url: b\ndb:\n  pool: {max: 5}\nnew: x\nn: '1'\n"))
 	if err != nil {
 		t.Fatal(err)
@@ -109,9 +109,9 @@ func TestKeysTellWhatAPersonChanged(t *testing.T) {
 		t.Fatalf("got %+v, not %+v", c.Changed, want)
 	}
 	if c, err := Keys(format.JSON, nil, []byte(`{"a": 1}`)); err != nil || len(c.Added) != 1 {
-		t.Fatalf("of nothing: %+v, %v", c, err)
+		t.Fatalf("empty first text: %+v, %v", c, err)
 	}
 	if _, err := Keys(format.JSON, []byte(`{`), []byte(`{}`)); err == nil {
-		t.Fatal("a broken content was compared")
+		t.Fatal("invalid content was accepted")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-func TestAllThatIsTakenMakesOneTextTheOther(t *testing.T) {
+func TestTakeAllYieldsSecondText(t *testing.T) {
 	line := rapid.SampledFrom([]string{"a: 1", "a: 2", "b=1", "b = 2", "  c: x", "plain", "text", "", "# note", "a: 1"})
 	text := rapid.Custom(func(t *rapid.T) string {
 		s := strings.Join(rapid.SliceOfN(line, 0, 12).Draw(t, "lines"), "\n")
@@ -30,35 +30,35 @@ func TestAllThatIsTakenMakesOneTextTheOther(t *testing.T) {
 	})
 }
 
-func TestWhatIsMissingCanBeTakenWithoutWhatDiffers(t *testing.T) {
+func TestMissingSelectsOnlyAdditions(t *testing.T) {
 	for name, c := range map[string]struct {
-		here, there, want string
-		of                format.Type
+		first, second, want string
+		typ                 format.Type
 	}{
 		"a new key between values that differ": {
 			"db:\n  url: prod\n  pool: 50\nlog: warn\n", "db:\n  url: dev\n  timeout: 3s\n  pool: 5\nlog: debug\nnew: true\n",
 			"db:\n  url: prod\n  timeout: 3s\n  pool: 50\nlog: warn\nnew: true\n",
 			format.YAML,
 		},
-		"at an end without a line break":      {"a=1", "a=2\nb=3", "a=1\nb=3", format.Properties},
-		"what only this side has stays":       {"a=1\nhere=1\n", "a=1\nthere=1\n", "a=1\nhere=1\nthere=1\n", format.Properties},
-		"JSON, of which the comma differs":    {"{\n  \"a\": 1\n}\n", "{\n  \"a\": 1,\n  \"b\": 2\n}\n", "{\n  \"a\": 1\n  \"b\": 2\n}\n", format.JSON}, // see Commas
-		"lines of text stand for one another": {"one\ntwo\n", "one\nzwei\n", "one\ntwo\n", format.Text},
-		"a key that is there elsewhere":       {"a=1\nx=0\n", "x=0\na=4\n", "a=1\nx=0\n", format.Properties},
-		"another parent of the same keys":     {"mysql:\n  host: p\n  port: 1\n", "redis:\n  host: t\n  port: 2\n", "mysql:\n  host: p\n  port: 1\nredis:\n  host: t\n  port: 2\n", format.YAML},
-		"a parent alone is not taken":         {"mysql:\n  host: p\n", "redis:\n  host: p\n", "mysql:\n  host: p\n", format.YAML},
-		"one more of a list":                  {"hosts:\n  - a\n  - b", "hosts:\n  - a\n  - b\n  - c", "hosts:\n  - a\n  - b\n  - c", format.YAML},
-		"one more of a list in JSON":          {"[\n  \"a\",\n  \"b\"\n]", "[\n  \"a\",\n  \"b\",\n  \"c\"\n]", "[\n  \"a\",\n  \"b\"\n  \"c\"\n]", format.JSON},
+		"no final line break":             {"a=1", "a=2\nb=3", "a=1\nb=3", format.Properties},
+		"keeps keys of the first text":    {"a=1\nhere=1\n", "a=1\nthere=1\n", "a=1\nhere=1\nthere=1\n", format.Properties},
+		"JSON with a different comma":     {"{\n  \"a\": 1\n}\n", "{\n  \"a\": 1,\n  \"b\": 2\n}\n", "{\n  \"a\": 1\n  \"b\": 2\n}\n", format.JSON}, // see Commas
+		"changed lines of plain text":     {"one\ntwo\n", "one\nzwei\n", "one\ntwo\n", format.Text},
+		"moved key":                       {"a=1\nx=0\n", "x=0\na=4\n", "a=1\nx=0\n", format.Properties},
+		"another parent of the same keys": {"mysql:\n  host: p\n  port: 1\n", "redis:\n  host: t\n  port: 2\n", "mysql:\n  host: p\n  port: 1\nredis:\n  host: t\n  port: 2\n", format.YAML},
+		"a parent alone is not taken":     {"mysql:\n  host: p\n", "redis:\n  host: p\n", "mysql:\n  host: p\n", format.YAML},
+		"added list element":              {"hosts:\n  - a\n  - b", "hosts:\n  - a\n  - b\n  - c", "hosts:\n  - a\n  - b\n  - c", format.YAML},
+		"added list element in JSON":      {"[\n  \"a\",\n  \"b\"\n]", "[\n  \"a\",\n  \"b\",\n  \"c\"\n]", "[\n  \"a\",\n  \"b\"\n  \"c\"\n]", format.JSON},
 	} {
-		places := Lines([]byte(c.here), []byte(c.there), Options{}).Places()
-		missing := Missing(c.of, []byte(c.here), places)
+		places := Lines([]byte(c.first), []byte(c.second), Options{}).Places()
+		missing := Missing(c.typ, []byte(c.first), places)
 		if got := string(Take(places, func(i int) bool { return missing[i] })); got != c.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
 		}
 	}
 }
 
-func TestCommasOfJSONFitTheLinesThatWereTaken(t *testing.T) {
+func TestCommasRepairsJSON(t *testing.T) {
 	for _, c := range [][2]string{
 		{"{\n  \"a\": 1\n  \"b\": [\n    \"x\"\n    \"y\",\n  ],\n}\n", "{\n  \"a\": 1,\n  \"b\": [\n    \"x\",\n    \"y\"\n  ]\n}\n"},
 		{"[\n  {\n    \"a\": {}\n  }\n  {}\n]", "[\n  {\n    \"a\": {}\n  },\n  {}\n]"},
@@ -68,7 +68,7 @@ func TestCommasOfJSONFitTheLinesThatWereTaken(t *testing.T) {
 			t.Errorf("got\n%s\nwant\n%s", got, c[1])
 		}
 		if got := string(Commas([]byte(c[1]))); got != c[1] {
-			t.Errorf("what was right became\n%s", got)
+			t.Errorf("valid text became\n%s", got)
 		}
 	}
 }

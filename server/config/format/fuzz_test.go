@@ -15,8 +15,9 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// sane fails when what is told of a content can't be: places outside of it, words without a text.
-func sane(t *testing.T, typ Type, content []byte) (valid bool) {
+// checkInvariants fails if a problem is out of range, out of order or has no message, or if Check and
+// Flatten disagree. It reports whether the content is valid.
+func checkInvariants(t *testing.T, typ Type, content []byte) (valid bool) {
 	t.Helper()
 	valid = true
 	problems := Check(typ, content)
@@ -30,10 +31,10 @@ func sane(t *testing.T, typ Type, content []byte) (valid bool) {
 			t.Fatalf("%s: %+v is outside of %q", typ, p, content)
 		}
 		if p.Line < last.Line || p.Line == last.Line && p.Column < last.Column {
-			t.Fatalf("%s: %+v stands after %+v", typ, p, last)
+			t.Fatalf("%s: %+v comes after %+v", typ, p, last)
 		}
 		if p.Text == "" || strings.Contains(p.Text, "%!") || !utf8.ValidString(p.Text) {
-			t.Fatalf("%s: %+v has a bad text", typ, p)
+			t.Fatalf("%s: %+v has an invalid message", typ, p)
 		}
 		last = p
 		valid = valid && p.Severity != Error
@@ -43,7 +44,7 @@ func sane(t *testing.T, typ Type, content []byte) (valid bool) {
 	}
 	pairs, err := Flatten(typ, content)
 	if valid != (err == nil) && !slices.ContainsFunc(problems, func(p Problem) bool { return p.Code == "yamlLarge" }) {
-		t.Fatalf("%s: %q is valid: %v, but its pairs: %v", typ, content, valid, err)
+		t.Fatalf("%s: %q is valid: %v, but Flatten returns %v", typ, content, valid, err)
 	}
 	for _, p := range pairs {
 		if p.Line < 1 || p.Line > len(lines) {
@@ -53,8 +54,8 @@ func sane(t *testing.T, typ Type, content []byte) (valid bool) {
 	return valid
 }
 
-// sameAfterPretty fails when a new layout changes what a content says or is not one.
-func sameAfterPretty(t *testing.T, typ Type, content []byte) {
+// checkPrettyKeepsPairs fails if Pretty changes the pairs of a content or makes it invalid.
+func checkPrettyKeepsPairs(t *testing.T, typ Type, content []byte) {
 	t.Helper()
 	out, err := Pretty(typ, content)
 	if err != nil {
@@ -63,7 +64,7 @@ func sameAfterPretty(t *testing.T, typ Type, content []byte) {
 	before, err1 := Flatten(typ, content)
 	after, err2 := Flatten(typ, out)
 	if err1 != nil || err2 != nil {
-		t.Fatalf("%s: laid out anew, %q has the error %v, before %v: %q", typ, content, err2, err1, out)
+		t.Fatalf("%s: %q has error %v after formatting and %v before: %q", typ, content, err2, err1, out)
 	}
 	if !slices.EqualFunc(before, after, samePair) {
 		t.Fatalf("%s: %q became %q: %v, not %v", typ, content, out, after, before)
@@ -76,7 +77,7 @@ func FuzzAnyFormat(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
 		for _, typ := range Types() {
-			sane(t, typ, content)
+			checkInvariants(t, typ, content)
 		}
 		if typ := Detect("", content); !typ.Valid() {
 			t.Fatalf("detected %q", typ)
@@ -89,11 +90,11 @@ func FuzzJSON(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		valid := sane(t, JSON, content)
+		valid := checkInvariants(t, JSON, content)
 		if want := json.Valid(bytes.TrimPrefix(content, bom)) && utf8.Valid(content); valid != want && bytes.Count(content, []byte{'['})+bytes.Count(content, []byte{'{'}) < MostDepth {
 			t.Fatalf("%q: %v, but %v", content, Check(JSON, content), want)
 		}
-		sameAfterPretty(t, JSON, content)
+		checkPrettyKeepsPairs(t, JSON, content)
 	})
 }
 
@@ -102,7 +103,7 @@ func FuzzYAML(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		valid := sane(t, YAML, content)
+		valid := checkInvariants(t, YAML, content)
 		d := yaml.NewDecoder(bytes.NewReader(content))
 		for {
 			var n yaml.Node
@@ -110,7 +111,7 @@ func FuzzYAML(f *testing.F) {
 				return
 			} else if err != nil {
 				if valid {
-					t.Fatalf("%q is said to be valid, but: %v", content, err)
+					t.Fatalf("%q passes Check, but the decoder returns %v", content, err)
 				}
 				return
 			}
@@ -123,10 +124,10 @@ func FuzzTOML(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		valid := sane(t, TOML, content)
+		valid := checkInvariants(t, TOML, content)
 		var v map[string]any
 		if err := toml.Unmarshal(bytes.TrimPrefix(content, bom), &v); valid != (err == nil) {
-			t.Fatalf("%q: %v, but the library says %v", content, Check(TOML, content), err)
+			t.Fatalf("%q: %v, but the decoder returns %v", content, Check(TOML, content), err)
 		}
 	})
 }
@@ -136,7 +137,7 @@ func FuzzXML(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		valid := sane(t, XML, content)
+		valid := checkInvariants(t, XML, content)
 		d := xml.NewDecoder(bytes.NewReader(bytes.TrimPrefix(content, bom)))
 		d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
 		for valid {
@@ -144,12 +145,12 @@ func FuzzXML(f *testing.F) {
 				break
 			} else if err != nil {
 				if !strings.Contains(err.Error(), "entity") {
-					t.Fatalf("%q is said to be valid, but: %v", content, err)
+					t.Fatalf("%q passes Check, but the decoder returns %v", content, err)
 				}
 				return
 			}
 		}
-		sameAfterPretty(t, XML, content)
+		checkPrettyKeepsPairs(t, XML, content)
 	})
 }
 
@@ -157,13 +158,13 @@ func FuzzProperties(f *testing.F) {
 	for _, s := range []string{"a=1\nb : \\\n   2\nc\\ d = \\u4e2d\\\n\n", "a\\:b=c", "\\u12", "a b = c", "=x", "a = \\ud83d\\ude00"} {
 		f.Add([]byte(s))
 	}
-	f.Fuzz(func(t *testing.T, content []byte) { sane(t, Properties, content) })
+	f.Fuzz(func(t *testing.T, content []byte) { checkInvariants(t, Properties, content) })
 }
 
-// FuzzPrettyYAML looks for contents that a new layout would change.
+// FuzzPrettyYAML checks that formatting keeps all keys and values.
 func FuzzPrettyYAML(f *testing.F) {
 	for _, s := range []string{"# head\na:   1 # why\nb: [x,  y]\n\n# foot\n", "a: |\n  x\n  y\n---\nb: 'c'\n", "a: &x {b: 1}\nc: *x\n", "- \"multi\n  line\"\n", "a: >-\n  folded\n  text\n"} {
 		f.Add([]byte(s))
 	}
-	f.Fuzz(func(t *testing.T, content []byte) { sameAfterPretty(t, YAML, content) })
+	f.Fuzz(func(t *testing.T, content []byte) { checkPrettyKeepsPairs(t, YAML, content) })
 }

@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// javaProperties reads contents, a line each in base64, and writes what Properties make of each: "err" or
-// "ok" and the pairs in the order of their keys.
+// javaProperties reads one base64 content per line and loads it with java.util.Properties. It prints "err",
+// or "ok" and the sorted pairs.
 const javaProperties = `
 import java.io.StringReader;
 import java.nio.file.*;
@@ -38,12 +38,12 @@ public class Read {
     }
 }`
 
-// TestPropertiesAreReadAsJavaReadsThem compares with java.util.Properties, on contents that are made
-// of what is special in the format. An escape \u that goes on in the next line is an error here alone.
-func TestPropertiesAreReadAsJavaReadsThem(t *testing.T) {
+// TestPropertiesMatchJava compares with java.util.Properties on random special characters. Unlike Java,
+// this package rejects a \u escape that continues on the next line.
+func TestPropertiesMatchJava(t *testing.T) {
 	java, err := exec.LookPath("java")
 	if err != nil {
-		t.Skip("THERE IS NO java: what it makes of properties is not compared")
+		t.Skip("java is not installed")
 	}
 	r := rand.New(rand.NewPCG(1, 2))
 	parts := []string{"a", "b", "=", ":", " ", "\t", "\n", "\r", "\\", "\\\n", "#", "!", `\u0041`, `\u0g`, "中", "\f", `\t`, "x"}
@@ -65,21 +65,21 @@ func TestPropertiesAreReadAsJavaReadsThem(t *testing.T) {
 	out, err := exec.CommandContext(t.Context(), java, source, data).CombinedOutput()
 	if err != nil {
 		if strings.Contains(string(out), "jdk.compiler") {
-			t.Skip("THIS java HAS NO COMPILER: what it makes of properties is not compared")
+			t.Skip("java has no compiler")
 		}
 		t.Fatalf("%v: %.500s", err, out)
 	}
 	for i, want := range strings.Split(strings.TrimSuffix(string(out), "\n"), "\n") {
 		if strings.HasSuffix(texts[i], "\\\r\n") {
-			continue // Java makes a pair of a backslash before an LF at the end, but not before CR and LF
+			continue // at the end, Java returns a pair for a backslash before LF, but not before CRLF
 		}
-		if got := asJavaWrites(texts[i]); got != want {
+		if got := encodeLikeJava(texts[i]); got != want {
 			t.Errorf("%q: got %s, Java has %s", texts[i], got, want)
 		}
 	}
 }
 
-func asJavaWrites(text string) string {
+func encodeLikeJava(text string) string {
 	pairs, err := Flatten(Properties, []byte(text))
 	if err != nil {
 		return "err"

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestProblemsNameTheMistake has slips that people make, with the place and a word of the message that must name them.
-func TestProblemsNameTheMistake(t *testing.T) {
+// TestCheckExplainsCommonMistakes checks the position and a keyword of each message.
+func TestCheckExplainsCommonMistakes(t *testing.T) {
 	for _, c := range []struct {
 		name, text string
 		typ        Type
@@ -26,20 +26,21 @@ func TestProblemsNameTheMistake(t *testing.T) {
 		{"value and children", "a: 1\n  b: 2", YAML, "2:3-7 yamlDeeper", "already has a value"},
 		{"list on the line of its key", "a: - b", YAML, "1:4-5 yamlDash", "next line"},
 		{"text that starts with >", "a: > x", YAML, "1:6-7 yamlBlock", "quotes"},
-		{"character beyond ASCII", "a = 中", TOML, "1:5-6 tomlSyntax", "'中'"},
+		{"non-ASCII character", "a = 中", TOML, "1:5-6 tomlSyntax", "'中'"},
 		{"emoji in a key", "😀 = 1", TOML, "1:1-3 tomlSyntax", "'😀'"},
 	} {
 		t.Run(string(c.typ)+": "+c.name, func(t *testing.T) {
 			problems := Check(c.typ, []byte(c.text))
-			if got := told(problems); got != c.want || !strings.Contains(problems[0].Text, c.word) {
+			if got := formatProblems(problems); got != c.want || !strings.Contains(problems[0].Text, c.word) {
 				t.Errorf("got  %s %+v\nwant %s with %q", got, problems, c.want, c.word)
 			}
 		})
 	}
 }
 
-// TestContentsThatJavaReadsOtherwise has contents that are valid, but that Java's parsers refuse or read as something else.
-func TestContentsThatJavaReadsOtherwise(t *testing.T) {
+// TestCheckReportsJavaIncompatibilities covers valid contents that Java's parsers reject or interpret
+// differently.
+func TestCheckReportsJavaIncompatibilities(t *testing.T) {
 	for _, c := range []struct {
 		name, text string
 		typ        Type
@@ -70,7 +71,7 @@ func TestContentsThatJavaReadsOtherwise(t *testing.T) {
 		{"Windows path", `dir=C:\temp\new`, Properties, "[1:7-9 propBackslash]"},
 		{"Windows share", `dir=\\server\share`, Properties, "[1:13-15 propBackslash]"},
 		{"regular expression", `id=\d+`, Properties, "[1:4-6 propBackslash]"},
-		{"escapes that are meant", `a=x\ty\n\:\=\ \\d\u0041\"`, Properties, ""},
+		{"intended escapes", `a=x\ty\n\:\=\ \\d\u0041\"`, Properties, ""},
 
 		{"XML 1.1", "<?xml version='1.1'?><a/>", XML, ""},
 		{"text before the declaration", "\n<?xml version='1.0'?><a/>", XML, "2:1-22 xmlDeclaration"},
@@ -82,15 +83,15 @@ func TestContentsThatJavaReadsOtherwise(t *testing.T) {
 		{"attributes without a space", "<a b='1'c='2'/>", XML, "1:9-10 xmlSpace"},
 	} {
 		t.Run(string(c.typ)+": "+c.name, func(t *testing.T) {
-			if got := told(Check(c.typ, []byte(c.text))); got != c.want {
+			if got := formatProblems(Check(c.typ, []byte(c.text))); got != c.want {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
 		})
 	}
 }
 
-// TestValuesThatSpringChanges has what SnakeYAML 2.2 makes of unquoted values; "" where the text stays or says the same.
-func TestValuesThatSpringChanges(t *testing.T) {
+// TestJavaTextMatchesSnakeYAML lists how SnakeYAML 2.2 converts unquoted values; "" means unchanged.
+func TestJavaTextMatchesSnakeYAML(t *testing.T) {
 	for value, want := range map[string]string{
 		"010266": "4278", "0x1F4": "500", "12:30": "750", "1:30:45": "5445", "0b101": "5", "+8613800": "8613800",
 		"1.10": "1.1", "0.50": "0.5", "12e4567": "Infinity", "1e3": "1000.0", "1e10": "1.0E10", "yes": "true", "NO": "false", "Off": "false",

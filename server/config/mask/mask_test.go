@@ -24,7 +24,7 @@ func TestSecretsAreHidden(t *testing.T) {
 		{"YAML", "db:\n  user: root\n  password: hunter2 # old: x\n  pool: 5\n", format.YAML, "db:\n  user: root\n  password: ((hidden)) # old: x\n  pool: 5\n"},
 		{"YAML strings", "a-token: 'it''s'\nb_secret: \"a\\\"b\"\nc: 'x'\nPASS: 123456\n", format.YAML, "a-token: ((hidden))\nb_secret: ((hidden))\nc: 'x'\nPASS: ((hidden))\n"},
 		{"YAML block text", "tls:\n  private-key: |\n    line 1\n\n    line 2\n  port: 1\nsecret: >-\n  a\n  b\nend: 1", format.YAML, "tls:\n  private-key: ((hidden))\n  port: 1\nsecret: ((hidden))\nend: 1"},
-		{"YAML text of several lines", "password: one\n  two\nb: 1\n", format.YAML, "password: ((hidden))\nb: 1\n"},
+		{"YAML multi-line string", "password: one\n  two\nb: 1\n", format.YAML, "password: ((hidden))\nb: 1\n"},
 		{"YAML lists", "passwords:\n- a1\n- b2\nusers:\n- {name: eve, password: c3}\n- name: bob\n  password: d4\n", format.YAML,
 			"passwords:\n- ((hidden-1))\n- ((hidden-2))\nusers:\n- {name: eve, password: ((hidden-1))}\n- name: bob\n  password: ((hidden-2))\n"},
 		{"YAML anchors", "x: &p hunter2\npassword: *p\ntoken: &t abc\n", format.YAML, "x: &p ((hidden))\npassword: *p\ntoken: &t ((hidden))\n"},
@@ -60,11 +60,11 @@ func TestSecretsAreHidden(t *testing.T) {
 				t.Errorf("hidden twice:\n%s", again)
 			}
 			if back, err := Default().Restore(c.typ, got, text); err != nil || string(back) != c.text {
-				t.Errorf("put back: %v\n%s", err, back)
+				t.Errorf("restored: %v\n%s", err, back)
 			}
 			edited := append(bytes.Clone(got), '\n')
 			if back, err := Default().Restore(c.typ, edited, text); err != nil || string(back) != c.text+"\n" {
-				t.Errorf("put back after a change: %v\n%s", err, back)
+				t.Errorf("restored after an edit: %v\n%s", err, back)
 			}
 		})
 	}
@@ -91,7 +91,7 @@ func TestRulesMatchKeys(t *testing.T) {
 	}
 }
 
-func TestPlaceholdersStayInTheirPlace(t *testing.T) {
+func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 	const stored = "db:\n  user: root\n  password: hunter2\n  url: http://u:pw@h/\nusers:\n- password: a1\n- password: b2\nnote: x\n"
 	for _, c := range []struct{ name, edited, want, problem string }{
 		{"another value changed", "db:\n  user: me\n  password: ((hidden))\n", "db:\n  user: me\n  password: hunter2\n", ""},
@@ -103,10 +103,10 @@ func TestPlaceholdersStayInTheirPlace(t *testing.T) {
 		{"under another secret key", "mail:\n  password: ((hidden))\n", "", "has none for this key"},
 		{"in a comment", "# ((hidden))\n", "", "line 1"},
 		{"within a value", "db:\n  password: x((hidden))\n", "", "line 2"},
-		{"of a password in a URL as a whole value", "db:\n  url: ((hidden))\n", "", "line 2"},
-		{"of another version", "db:\n  password: ((hidden-changed))\n", "", "none for this key"},
-		{"that is ambiguous", "users:\n- password: ((hidden))\n", "", "none for this key"},
-		{"of a broken content", "db:\n  password: ((hidden))\n b: 1\n", "", ""},
+		{"URL password as a whole value", "db:\n  url: ((hidden))\n", "", "line 2"},
+		{"from another version", "db:\n  password: ((hidden-changed))\n", "", "none for this key"},
+		{"ambiguous", "users:\n- password: ((hidden))\n", "", "none for this key"},
+		{"in invalid content", "db:\n  password: ((hidden))\n b: 1\n", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := Default().Restore(format.YAML, []byte(c.edited), []byte(stored))
@@ -210,10 +210,10 @@ func TestNoSecretSurvives(t *testing.T) {
 			}
 		}
 		if back, err := rules.Restore(typ, hidden, text); err != nil || !bytes.Equal(back, text) {
-			t.Fatalf("%v: put back\n%s\nof\n%s", err, back, text)
+			t.Fatalf("%v: restored\n%s\nof\n%s", err, back, text)
 		}
 		if back, err := rules.Restore(typ, append(bytes.Clone(hidden), '\n'), text); err != nil || string(back) != string(text)+"\n" {
-			t.Fatalf("%v: put back after a change\n%s\nhidden\n%s\nof\n%s", err, back, hidden, text)
+			t.Fatalf("%v: restored after an edit\n%s\nhidden\n%s\nof\n%s", err, back, hidden, text)
 		}
 	})
 }
@@ -285,7 +285,7 @@ func yamlOf(doc map[string]any) []byte {
 	return pretty
 }
 
-func TestTimeGrowsWithTheContent(t *testing.T) {
+func TestHideTakesLinearTime(t *testing.T) {
 	size := 1 << 20
 	if testing.Short() { // also with the race detector
 		size = 1 << 17

@@ -41,7 +41,7 @@ func reportCPU(b *testing.B, from time.Duration) {
 // BenchmarkFind measures searches as in the API, which counts all results, and as in the console, which counts up to 10,000 and
 // hides secrets.
 func BenchmarkFind(b *testing.B) {
-	h := many(benchCount())
+	h := sampleFixture(benchCount())
 	h.index.orders[ByGroup].sorted()
 	h.index.prefilter.refresh(b.Context())
 	runtime.GC()
@@ -80,7 +80,7 @@ func BenchmarkFind(b *testing.B) {
 // BenchmarkUncached measures the first search in the console for a word in most contents. Later ones find the contents with
 // hidden secrets in the cache.
 func BenchmarkUncached(b *testing.B) {
-	h := many(benchCount())
+	h := sampleFixture(benchCount())
 	h.index.orders[ByGroup].sorted()
 	from := cpu()
 	for b.Loop() {
@@ -95,7 +95,7 @@ func BenchmarkUncached(b *testing.B) {
 
 // BenchmarkSort measures what the first search after a start does if Run hasn't done it.
 func BenchmarkSort(b *testing.B) {
-	h := many(benchCount())
+	h := sampleFixture(benchCount())
 	from := cpu()
 	for b.Loop() {
 		x := New(Source{Get: h.Get, Each: h.Each})
@@ -106,7 +106,7 @@ func BenchmarkSort(b *testing.B) {
 
 // BenchmarkSignatures measures the background work that the first search requests, and the memory that it adds.
 func BenchmarkSignatures(b *testing.B) {
-	h := many(benchCount())
+	h := sampleFixture(benchCount())
 	from, size := cpu(), 0
 	for b.Loop() {
 		x := New(Source{Get: h.Get, Each: h.Each})
@@ -123,7 +123,7 @@ func BenchmarkSignatures(b *testing.B) {
 
 // BenchmarkNames measures the palette.
 func BenchmarkNames(b *testing.B) {
-	h := many(benchCount())
+	h := sampleFixture(benchCount())
 	for _, text := range []string{"s", "ser", "s77", "service 42 ns-0", "xyz"} {
 		b.Run(strings.ReplaceAll(text, " ", "+"), func(b *testing.B) {
 			from := cpu()
@@ -137,9 +137,9 @@ func BenchmarkNames(b *testing.B) {
 	}
 }
 
-// BenchmarkAfterAPublish measures a search that has a new name to put in.
-func BenchmarkAfterAPublish(b *testing.B) {
-	h := many(benchCount())
+// BenchmarkFindAfterPublish measures a search that must first insert a new name.
+func BenchmarkFindAfterPublish(b *testing.B) {
+	h := sampleFixture(benchCount())
 	i := 0
 	for b.Loop() {
 		h.put(entry(fmt.Sprintf("ns-03/g/new-%d", i), "x"))

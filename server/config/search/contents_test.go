@@ -94,9 +94,9 @@ func sampleContent(i int) (typ string, content []byte) {
 	return "yaml", []byte(b.String())
 }
 
-// many holds n configurations with sample contents, in 20 namespaces.
-func many(n int) *held {
-	h := newHeld()
+// sampleFixture returns n configurations with sample contents, in 20 namespaces.
+func sampleFixture(n int) *fixture {
+	h := newFixture()
 	for i := range n {
 		typ, content := sampleContent(i)
 		h.put(config.Entry{

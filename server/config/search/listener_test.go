@@ -7,9 +7,9 @@ import (
 )
 
 func TestListenerOperator(t *testing.T) {
-	h := newHeld()
-	standing := map[string][2]int{"idle": {0, 0}, "fresh": {2, 0}, "stale": {2, 1}}
-	for name := range standing {
+	h := newFixture()
+	listeners := map[string][2]int{"idle": {0, 0}, "fresh": {2, 0}, "stale": {2, 1}}
+	for name := range listeners {
 		h.put(config.Entry{Key: config.Key{Namespace: "public", Group: "g", DataID: name}, Content: []byte("x")})
 	}
 	for text, want := range map[string][]string{
@@ -21,9 +21,9 @@ func TestListenerOperator(t *testing.T) {
 		}
 		q.HasListener = func(k config.Key) bool {
 			if q.Listener == ListenerBehind {
-				return standing[k.DataID][1] > 0
+				return listeners[k.DataID][1] > 0
 			}
-			return standing[k.DataID][0] > 0
+			return listeners[k.DataID][0] > 0
 		}
 		found, err := h.index.Find(t.Context(), q, 1, 10)
 		if err != nil || len(found.Items) != len(want) {
@@ -38,7 +38,7 @@ func TestListenerOperator(t *testing.T) {
 	}
 	for _, wrong := range []string{"listener:", "listener:all", "-listener:none", "listener:14"} {
 		if _, err := Parse(wrong, nowMs); err == nil {
-			t.Errorf("%q is understood", wrong)
+			t.Errorf("accepted %q", wrong)
 		}
 	}
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-// folded writes each letter as the least of those that are the same in another case and take as many bytes.
-func folded(s string) string {
+// foldCase replaces each letter with its smallest case variant of the same UTF-8 length.
+func foldCase(s string) string {
 	var b strings.Builder
 	for i, r := range s {
 		if r == utf8.RuneError && !strings.HasPrefix(s[i:], "\uFFFD") {
@@ -35,19 +35,19 @@ func folded(s string) string {
 	return b.String()
 }
 
-func TestATextIsFoundWhereFoldingBothFindsIt(t *testing.T) {
+func TestNeedleMatchesCaseFoldedIndex(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		letters := rapid.SampledFrom([]string{"a", "A", "b", "B", "ß", "ẞ", "k", "K", "Ж", "ж", "σ", "ς", "Σ", "配", "置", " ", ".", "ǅ", "ǆ", "\xff", "é", "É"})
 		text := strings.Join(rapid.SliceOfN(letters, 0, 30).Draw(t, "text"), "")
 		word := strings.Join(rapid.SliceOfN(letters, 1, 4).Draw(t, "word"), "")
-		if got, want := newNeedle(word).index([]byte(text)), strings.Index(folded(text), folded(word)); got != want {
+		if got, want := newNeedle(word).index([]byte(text)), strings.Index(foldCase(text), foldCase(word)); got != want {
 			t.Fatalf("%q in %q is at %d, not %d", word, text, got, want)
 		}
 	})
 }
 
-// naive is Find without anything clever.
-func naive(h *held, q Query) []string {
+// naiveFind is a reference implementation of Find.
+func naiveFind(h *fixture, q Query) []string {
 	var out []string
 	in := func(s, part string) bool { return strings.Contains(strings.ToLower(s), strings.ToLower(part)) }
 	h.Each(func(k config.Key, it *config.Item) bool {
@@ -95,9 +95,9 @@ func naive(h *held, q Query) []string {
 	return out
 }
 
-func TestASearchFindsWhatANaiveOneFinds(t *testing.T) {
+func TestFindMatchesNaiveSearch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := newHeld()
+		h := newFixture()
 		name := rapid.SampledFrom([]string{"a", "B", "ab", "ba", "AB", "c"})
 		query := rapid.Custom(func(t *rapid.T) Query {
 			list := func(label string) []string { return rapid.SliceOfN(name, 0, 2).Draw(t, label) }
@@ -133,7 +133,7 @@ func TestASearchFindsWhatANaiveOneFinds(t *testing.T) {
 				e.Tags = rapid.SliceOfN(name, 0, 2).Draw(t, "tags")
 				h.put(e)
 			},
-			"publish a variant": func(t *rapid.T) {
+			"publish a canary": func(t *rapid.T) {
 				n := func(label string) string { return name.Draw(t, label) }
 				h.gray(config.Gray{Key: key(n("ns") + "/" + n("group") + "/" + n("dataId")), Name: "beta", Content: []byte(n("content")), SrcUser: n("by"), ModifiedMs: rapid.Int64Range(10, 19).Draw(t, "ms")})
 			},
@@ -144,7 +144,7 @@ func TestASearchFindsWhatANaiveOneFinds(t *testing.T) {
 					return true
 				})
 				if len(keys) == 0 {
-					t.Skip("nothing is there")
+					t.Skip("no configurations")
 				}
 				slices.SortFunc(keys, func(a, b config.Key) int { return ByGroup.compare(&row{key: a}, &row{key: b}) })
 				h.remove(rapid.SampledFrom(keys).Draw(t, "key"))
@@ -163,7 +163,7 @@ func TestASearchFindsWhatANaiveOneFinds(t *testing.T) {
 					}
 				}
 				slices.Sort(got)
-				if want := naive(h, q); !slices.Equal(got, want) || r.Total != len(want) {
+				if want := naiveFind(h, q); !slices.Equal(got, want) || r.Total != len(want) {
 					t.Fatalf("%+v finds %v, not %v", q, got, want)
 				}
 			},
@@ -171,7 +171,7 @@ func TestASearchFindsWhatANaiveOneFinds(t *testing.T) {
 	})
 }
 
-// leaves writes the keys and values of a tree as walk is to find them.
+// leaves adds the paths and values that walk must find in a tree to out.
 func leaves(path string, v any, out map[string]string) {
 	switch v := v.(type) {
 	case map[string]any:
@@ -198,7 +198,7 @@ func tree(depth int) *rapid.Generator[any] {
 		rapid.Map(rapid.SliceOfN(tree(depth-1), 1, 3), func(l []any) any { return l }))
 }
 
-func TestKeysAreThoseThatAParserFinds(t *testing.T) {
+func TestWalkFindsMarshaledKeys(t *testing.T) {
 	for name, c := range map[string]struct {
 		syntax syntax
 		write  func(any) ([]byte, error)
@@ -234,7 +234,7 @@ func TestKeysAreThoseThatAParserFinds(t *testing.T) {
 	}
 }
 
-func TestKeysOfEachSyntax(t *testing.T) {
+func TestWalkEachSyntax(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		syntax
@@ -242,9 +242,9 @@ func TestKeysOfEachSyntax(t *testing.T) {
 	}{
 		{"yaml: lists at the indent of their key", yaml, "a:\n- x\n- y: 1\n  z: 2\nb: 3\n", "a= a[0]=x a[1].y=1 a[1].z=2 b=3"},
 		{"yaml: lists of lists", yaml, "a:\n  - - 1\n    - 2\n  - - 3\n", "a= a[0][0]=1 a[0][1]=2 a[1][0]=3"},
-		{"yaml: text blocks and what comes after", yaml, "a: |\n  b: no\n\n  c\nd: >-\n  e\nf: 1\n", "a=| a=b: no a=c d=>- d=e f=1"},
+		{"yaml: block scalars and following keys", yaml, "a: |\n  b: no\n\n  c\nd: >-\n  e\nf: 1\n", "a=| a=b: no a=c d=>- d=e f=1"},
 		{"yaml: quoted keys, comments, documents", yaml, "%YAML 1.2\n---\n\"a: b\": 1 \n# c: 2\n'd': 'x: y' # z\n---\ne: f # g: h\n", "a: b=1 d=x: y ---[1].e=f # g: h"},
-		{"yaml: a colon without a space is no key", yaml, "a:\n  http://x\nb:\n  c:\tx\r\n", "a= a=http://x b= b.c=x"},
+		{"yaml: a colon without a space is not a key", yaml, "a:\n  http://x\nb:\n  c:\tx\r\n", "a= a=http://x b= b.c=x"},
 		{"properties", properties, "# a=b\n! c\n a.b = c=d\\\n  e : f\n\nx:y\nz 1\nonly\n k\\=k=v", `a.b=c=d\ a.b=e : f x=y z=1 only= k\=k=v`},
 		{"toml", toml, "t = 1\n[a.b] # x\nc = \"d\"\ne = '''\n[no]\n'''\n[[l]]\nn = 1\n[l.m]\no = 2\n[[l]]\nn = 3\n", "t=1 a.b= a.b.c=d a.b.e=' a.b.e=[no] a.b.e=''' l[0]= l[0].n=1 l[0].m= l[0].m.o=2 l[1]= l[1].n=3"},
 		{"json", jsonText, `{"a": {"b": [1, {"c": "d\"e"}, [true]]}, "f": null}`, `= a= a.b= a.b[0]=1 a.b[1]= a.b[1].c=d\"e a.b[2]= a.b[2][0]=true f=null`},
@@ -252,7 +252,7 @@ func TestKeysOfEachSyntax(t *testing.T) {
 			"a= a.b=1 a.c= a.c[0]=x y a.c[1]= a.c[1].d=http://h:1/p a.f= g= g[0]=1 g[1]=2 g[0]= g[0].h=i j=k"},
 		{"yaml that is json", yaml, "{\n  \"a\": {\"b\": \"c: d\"}\n}\n", "= a= a.b=c: d"},
 		{"xml", xmlText, "<a>\n  <b c='d'>e</b>\n  <b>f</b>\n</a>", ""},
-		{"json that is none", jsonText, `{"a" "b": [}] "c`, ""},
+		{"invalid json", jsonText, `{"a" "b": [}] "c`, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var got []string
@@ -284,7 +284,7 @@ func FuzzWalk(f *testing.F) {
 		if word == "" || strings.ContainsRune(word, 0) {
 			return
 		}
-		h := newHeld()
+		h := newFixture()
 		for _, typ := range []string{"yaml", "json", "toml", "properties", "xml", "text"} {
 			e := entry("ns/g/"+typ, content)
 			e.Type = typ
@@ -315,15 +315,15 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		h := shop()
+		h := shopFixture()
 		if _, err := h.index.Find(t.Context(), q, 1, 10); err != nil {
 			t.Fatal(err)
 		}
 	})
 }
 
-// TestKeysAreThoseThatTheConsoleShows asks for each key that the format's parser finds.
-func TestKeysAreThoseThatTheConsoleShows(t *testing.T) {
+// TestWalkFindsFlattenedKeys checks that walk finds each key of format.Flatten on the same line.
+func TestWalkFindsFlattenedKeys(t *testing.T) {
 	for _, c := range []struct {
 		as   format.Type
 		in   syntax
@@ -348,7 +348,7 @@ func TestKeysAreThoseThatTheConsoleShows(t *testing.T) {
 				return true
 			})
 			if !slices.Contains(lines, p.Line) {
-				t.Errorf("%s: %s is in the line %d, not in %v", c.as, p.Key, p.Line, lines)
+				t.Errorf("%s: %s is on line %d, found on %v", c.as, p.Key, p.Line, lines)
 			}
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-func TestNamesThatAreMostAlikeComeFirst(t *testing.T) {
-	h := newHeld()
+func TestNamesRanksBestMatchFirst(t *testing.T) {
+	h := newFixture()
 	for _, k := range []string{
 		"dev/DEFAULT_GROUP/order-service.yaml", "dev/DEFAULT_GROUP/service.yaml", "prod/DEFAULT_GROUP/order-service.yaml", "dev/order/gateway.yaml",
 		"dev/DEFAULT_GROUP/border.json", "dev/DEFAULT_GROUP/pay.order", "dev/DEFAULT_GROUP/order", "dev/DEFAULT_GROUP/orderServiceFlags.toml",
@@ -14,15 +14,15 @@ func TestNamesThatAreMostAlikeComeFirst(t *testing.T) {
 		h.put(entry(k, "x"))
 	}
 	for _, c := range []struct{ name, text, want string }{
-		{"the name itself, then its beginning, then its parts", "ORDER",
+		{"exact name, then prefix, then parts", "ORDER",
 			"dev/order dev/order-service.yaml prod/order-service.yaml dev/orderServiceFlags.toml dev/pay.order dev/gateway.yaml dev/border.json"},
 		{"letters of a name", "osf", "dev/orderServiceFlags.toml"},
-		{"the beginnings of parts before letters within", "os", "dev/orderServiceFlags.toml dev/order-service.yaml prod/order-service.yaml dev/border.json"},
+		{"initials before inner letters", "os", "dev/orderServiceFlags.toml dev/order-service.yaml prod/order-service.yaml dev/border.json"},
 		{"two words, one in the namespace", "order-s prod", "prod/order-service.yaml"},
 		{"words in any order", "yaml gate", "dev/gateway.yaml"},
-		{"nothing", " ", ""},
-		{"none", "xyz", ""},
-		{"no ASCII", "订单", ""},
+		{"blank", " ", ""},
+		{"no match", "xyz", ""},
+		{"non-ASCII", "订单", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := h.index.Names(t.Context(), c.text, nil, 7)
@@ -34,7 +34,7 @@ func TestNamesThatAreMostAlikeComeFirst(t *testing.T) {
 				names = append(names, m.Key.Namespace+"/"+m.Key.DataID)
 			}
 			if got := strings.Join(names, " "); got != c.want {
-				t.Errorf("%q is like\n%s, not\n%s", c.text, got, c.want)
+				t.Errorf("%q matches\n%s, want\n%s", c.text, got, c.want)
 			}
 		})
 	}

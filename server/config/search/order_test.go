@@ -12,15 +12,15 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-func sized(k string, size int, modifiedMs int64) config.Entry {
+func sizedEntry(k string, size int, modifiedMs int64) config.Entry {
 	e := entry(k, strings.Repeat("x", size))
 	e.ModifiedMs = modifiedMs
 	return e
 }
 
 func TestResultsAreSorted(t *testing.T) {
-	h := newHeld()
-	for _, e := range []config.Entry{sized("a/g1/z", 3, 40), sized("a/g2/b", 1, 10), sized("b/g1/c", 2, 30), sized("c/g0/a", 9, 20)} {
+	h := newFixture()
+	for _, e := range []config.Entry{sizedEntry("a/g1/z", 3, 40), sizedEntry("a/g2/b", 1, 10), sizedEntry("b/g1/c", 2, 30), sizedEntry("c/g0/a", 9, 20)} {
 		h.put(e)
 	}
 	for _, c := range []struct {
@@ -58,14 +58,14 @@ func TestResultsAreSorted(t *testing.T) {
 // TestOrdersFollowChanges compares the orders with sorting everything, after random changes.
 func TestOrdersFollowChanges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := newHeld()
+		h := newFixture()
 		for range rapid.IntRange(0, 3000).Draw(t, "before") {
-			h.put(sized(fmt.Sprintf("n%d/g%d/c%04d", h.Stats().Configs%3, h.Stats().Configs%7, h.Stats().Configs), 1, 5))
+			h.put(sizedEntry(fmt.Sprintf("n%d/g%d/c%04d", h.Stats().Configs%3, h.Stats().Configs%7, h.Stats().Configs), 1, 5))
 		}
 		for range rapid.IntRange(1, 4).Draw(t, "rounds") {
 			for range rapid.IntRange(0, 200).Draw(t, "changes") {
 				n := rapid.IntRange(0, 3200).Draw(t, "config")
-				h.put(sized(fmt.Sprintf("n%d/g%d/c%04d", n%3, n%7, n), rapid.IntRange(1, 50).Draw(t, "size"), rapid.Int64Range(0, 50).Draw(t, "time")))
+				h.put(sizedEntry(fmt.Sprintf("n%d/g%d/c%04d", n%3, n%7, n), rapid.IntRange(1, 50).Draw(t, "size"), rapid.Int64Range(0, 50).Draw(t, "time")))
 			}
 			for by := range orderCount {
 				list := h.index.orders[by].sorted()
@@ -84,18 +84,18 @@ func TestOrdersFollowChanges(t *testing.T) {
 	})
 }
 
-// TestAPageCostsTheSameForAnyNumber counts what a page reads and copies after a change.
-func TestAPageCostsTheSameForAnyNumber(t *testing.T) {
+// TestPageCostIsIndependentOfIndexSize counts what a page reads and copies after a change.
+func TestPageCostIsIndependentOfIndexSize(t *testing.T) {
 	const size = 100
 	for _, n := range []int{2_000, 100_000} {
-		h, reads := newHeld(), 0
+		h, reads := newFixture(), 0
 		get := h.Get
 		h.index = New(Source{Each: h.Each, Get: func(k config.Key) *config.Item {
 			reads++
 			return get(k)
 		}})
 		for i := range n {
-			h.put(sized(fmt.Sprintf("n%d/g%d/c%06d", i%4, i%50, i), 1+i%100, int64(i)))
+			h.put(sizedEntry(fmt.Sprintf("n%d/g%d/c%06d", i%4, i%50, i), 1+i%100, int64(i)))
 		}
 		for by := range orderCount {
 			for _, q := range []Query{{Order: by}, {Order: by, Within: "n1", Descending: true}} {
@@ -105,7 +105,7 @@ func TestAPageCostsTheSameForAnyNumber(t *testing.T) {
 					}
 				}
 				find()
-				h.put(sized(fmt.Sprintf("n1/g7/new%d-%t", by, q.Descending), 5, 500))
+				h.put(sizedEntry(fmt.Sprintf("n1/g7/new%d-%t", by, q.Descending), 5, 500))
 				var before, after runtime.MemStats
 				reads = 0
 				runtime.ReadMemStats(&before)

@@ -57,7 +57,7 @@ func TestSignatureNeverRulesOutAttributes(t *testing.T) {
 	value := rapid.SampledFrom([]string{"k8s", "K8S", "\u212a8s", "team.pay", "TEAM", "m.pa", "支付组", "\xffa\xfe", "\xfea\xff"})
 	values := rapid.SliceOfN(value, 0, 2)
 	rapid.Check(t, func(t *rapid.T) {
-		h := newHeld()
+		h := newFixture()
 		for i := range 20 {
 			e := entry(fmt.Sprint("ns/g/", i), "x")
 			e.Type, e.Tags = value.Draw(t, "type"), values.Draw(t, "tags")
@@ -78,7 +78,7 @@ func TestSignatureNeverRulesOutAttributes(t *testing.T) {
 
 func TestRareWordReadsFewConfigurations(t *testing.T) {
 	const n = 2000
-	h, reads := many(n), new(atomic.Int64)
+	h, reads := sampleFixture(n), new(atomic.Int64)
 	plain := h.index
 	x := New(Source{Each: h.Each, Get: func(k config.Key) *config.Item {
 		reads.Add(1)
@@ -104,7 +104,7 @@ func TestRareWordReadsFewConfigurations(t *testing.T) {
 
 func TestSignaturesAreComputedOnRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := shop()
+		h := shopFixture()
 		p := &h.index.prefilter
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
@@ -139,7 +139,7 @@ func TestSignaturesAreComputedOnRequest(t *testing.T) {
 
 // TestPublishDuringRefreshIsFound searches for each new content while signatures are computed all the time.
 func TestPublishDuringRefreshIsFound(t *testing.T) {
-	h := many(100)
+	h := sampleFixture(100)
 	ctx, cancel := context.WithCancel(t.Context())
 	var refresher sync.WaitGroup
 	defer refresher.Wait()
@@ -161,7 +161,7 @@ func TestPublishDuringRefreshIsFound(t *testing.T) {
 // TestKeepGroupDoesNotChangeResults compares the pages of a user with partial access with those that only Keep
 // filters.
 func TestKeepGroupDoesNotChangeResults(t *testing.T) {
-	h := many(1500)
+	h := sampleFixture(1500)
 	rapid.Check(t, func(t *rapid.T) {
 		share := rapid.SampledFrom([]Kept{KeptAll, KeptNone, KeptSome})
 		namespaces := rapid.SliceOfN(share, 20, 20).Draw(t, "namespaces")

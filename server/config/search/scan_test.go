@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// scanned returns the keys that a search must find, by reading all names and contents.
-func scanned(h *held, q Query) (found []string) {
+// scanAll returns the keys that a search must find, by reading all names and contents.
+func scanAll(h *fixture, q Query) (found []string) {
 	in := func(k config.Key, it *config.Item, w *word) bool {
 		names := k.DataID + "\x00" + k.Group
 		if it.Formal != nil && it.Formal.Desc != nil {
@@ -52,9 +52,9 @@ func scanned(h *held, q Query) (found []string) {
 	return found
 }
 
-// TestFindsTheSameAsByScanning compares searches with reading everything, after random changes. The user may not read all
+// TestFindMatchesFullScan compares searches with reading everything, after random changes. The user may not read all
 // configurations and doesn't see secrets. Signatures are missing, current or out of date.
-func TestFindsTheSameAsByScanning(t *testing.T) {
+func TestFindMatchesFullScan(t *testing.T) {
 	service, _ := config.New(nil, config.Options{})
 	texts := []string{
 		"redis", "Redis-7", "is-42", "timeout", "TIME", "cache", "配置中心", "置中", "ЗАПРОС", "запрос", "прос", "Ärger", "ärGER", "ß", "\xff\xfe", "K", "k8s", "ıI", "Ⱥⱥ", "ǅungla",
@@ -75,7 +75,7 @@ func TestFindsTheSameAsByScanning(t *testing.T) {
 	})
 	name := rapid.SampledFrom([]string{"a", "B", "redis", "запрос", "c-7"})
 	rapid.Check(t, func(t *rapid.T) {
-		h := newHeld()
+		h := newFixture()
 		for range rapid.IntRange(1, 4).Draw(t, "rounds") {
 			for range rapid.IntRange(0, 12).Draw(t, "changes") {
 				k := config.Key{Namespace: name.Draw(t, "namespace"), Group: name.Draw(t, "group"), DataID: name.Draw(t, "dataId")}
@@ -130,7 +130,7 @@ func TestFindsTheSameAsByScanning(t *testing.T) {
 					t.Fatalf("order %d: %s with signatures, %s without", q.Order, names(found), names(plain))
 				}
 				slices.Sort(got)
-				if want := scanned(h, q); !slices.Equal(got, want) {
+				if want := scanAll(h, q); !slices.Equal(got, want) {
 					t.Fatalf("%q without %q, key %q, value %q: found %v, want %v", q.Terms.Words, q.Not.Words, q.Key, q.Value, got, want)
 				}
 			}
@@ -138,11 +138,11 @@ func TestFindsTheSameAsByScanning(t *testing.T) {
 	})
 }
 
-// TestPlaceholdersDoNotTellSecrets searches for parts of placeholders, which one of the secrets has, too.
-func TestPlaceholdersDoNotTellSecrets(t *testing.T) {
+// TestPlaceholdersDoNotLeakSecrets searches for parts of placeholders that also occur in a secret.
+func TestPlaceholdersDoNotLeakSecrets(t *testing.T) {
 	service, _ := config.New(nil, config.Options{})
 	for _, secret := range []string{"hidden-1", "xyz"} {
-		h := newHeld()
+		h := newFixture()
 		e := entry("ns/g/a.yaml", "pins:\n  - password: "+secret+"\n  - password: abc\n")
 		e.Type = "yaml"
 		h.put(e)
@@ -163,7 +163,7 @@ func TestPlaceholdersDoNotTellSecrets(t *testing.T) {
 
 func TestHitsAreOutsidePlaceholders(t *testing.T) {
 	service, _ := config.New(nil, config.Options{})
-	h := newHeld()
+	h := newFixture()
 	e := entry("ns/g/a.yaml", "password: xyz\n# a hidden feature\n")
 	e.Type = "yaml"
 	h.put(e)
@@ -176,7 +176,7 @@ func TestHitsAreOutsidePlaceholders(t *testing.T) {
 
 // TestCommonWordsHideFewSecrets limits the contents whose secrets are hidden for a page, because that takes long.
 func TestCommonWordsHideFewSecrets(t *testing.T) {
-	h := many(3000)
+	h := sampleFixture(3000)
 	hidden := new(atomic.Int64)
 	q := Query{Enough: 10_000, Shown: func(_ config.Key, it *config.Item) *config.Item { hidden.Add(1); return it }}
 	for text, most := range map[string]int64{"service-00": 0, "-wrong": 0, "datasource": 1000} {
@@ -195,7 +195,7 @@ func TestCommonWordsHideFewSecrets(t *testing.T) {
 // TestEndingEarlyFindsTheNextPage checks a search that could end exactly at the end of its page.
 func TestEndingEarlyFindsTheNextPage(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	h := newHeld()
+	h := newFixture()
 	for i := range 10 * scanSize {
 		h.put(entry(fmt.Sprintf("ns/g/%04d", i), "word"))
 	}

@@ -20,33 +20,33 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const nowMs = 1_800_000_000_000
 
-// held is a config.State that an index follows.
-type held struct {
+// fixture is a config.State with its index.
+type fixture struct {
 	*config.State
 	index *Index
 }
 
-func newHeld() *held {
-	h := &held{State: config.NewState(nil)}
+func newFixture() *fixture {
+	h := &fixture{State: config.NewState(nil)}
 	h.index = New(Source{Get: h.Get, Each: h.Each})
 	return h
 }
 
-// put loads an entry as a publish would leave it.
-func (h *held) put(e config.Entry) {
+// put stores an entry and notifies the index, like a publish.
+func (h *fixture) put(e config.Entry) {
 	before := h.Get(e.Key)
 	h.LoadEntry(&e)
 	h.index.Changed(e.Key, before, h.Get(e.Key))
 }
 
-func (h *held) gray(g config.Gray) {
+func (h *fixture) gray(g config.Gray) {
 	before := h.Get(g.Key)
 	h.LoadGray(&g)
 	h.index.Changed(g.Key, before, h.Get(g.Key))
 }
 
-// remove does without Decide: it replaces the state by one that lacks the key.
-func (h *held) remove(k config.Key) {
+// remove deletes a key without a command, by replacing the state.
+func (h *fixture) remove(k config.Key) {
 	without := config.NewState(nil)
 	h.Each(func(o config.Key, it *config.Item) bool {
 		if o != k {
@@ -73,8 +73,8 @@ func entry(k, content string) config.Entry {
 	return config.Entry{Key: key(k), Content: []byte(content), MD5: config.MD5([]byte(content)), Attributes: config.Attributes{Type: "text"}, ModifiedMs: nowMs}
 }
 
-func shop() *held {
-	h := newHeld()
+func shopFixture() *fixture {
+	h := newFixture()
 	desc := "Of the till, with ÄPFEL"
 	for _, e := range []config.Entry{
 		{Key: key("dev/order/app.yaml"), Attributes: config.Attributes{Type: "yaml", AppName: "shop", Tags: []string{"web", "EU"}}, SrcUser: "alice", ModifiedMs: nowMs - 3600_000,
@@ -94,7 +94,7 @@ func shop() *held {
 	return h
 }
 
-func find(t *testing.T, h *held, text string) Result {
+func find(t *testing.T, h *fixture, text string) Result {
 	t.Helper()
 	q, err := Parse(text, nowMs)
 	if err != nil {
@@ -105,7 +105,7 @@ func find(t *testing.T, h *held, text string) Result {
 		t.Fatalf("%s: %v", text, err)
 	}
 	if r.Total != len(r.Items) {
-		t.Errorf("%s: %d in all, %d on the page", text, r.Total, len(r.Items))
+		t.Errorf("%s: total %d, but %d on the page", text, r.Total, len(r.Items))
 	}
 	return r
 }
@@ -118,28 +118,28 @@ func names(r Result) string {
 	return strings.Join(out, " ")
 }
 
-func TestWhatIsAskedIsFound(t *testing.T) {
-	h := shop()
+func TestFindByQuery(t *testing.T) {
+	h := shopFixture()
 	const (
 		app, db, till, prod, none, readme = "dev/order/app.yaml", "dev/order/db.properties", "dev/pay/till.json", "prod/order/app.yaml", "prod/pay/none.yaml", "public/DEFAULT_GROUP/readme"
 	)
 	all := strings.Join([]string{app, db, till, prod, none, readme}, " ")
 	for _, c := range []struct{ name, text, want string }{
-		{"nothing asked finds all, in order", "", all},
+		{"empty query finds all in order", "", all},
 		{"a word in a content, in any case", "redis", app + " " + readme},
 		{"in a dataId", "APP.", app + " " + prod},
 		{"in a group", "default_", readme},
-		{"in a description, beyond ASCII", "äpfel", till},
-		{"of Chinese", "配置", till},
-		{"in a variant", "variant", till},
-		{"in a variant of what is not published", "lonely", none},
-		{"all words must be there", "redis twice", readme},
-		{"words in quotation marks hold together", `"say \"redis\""`, readme},
+		{"non-ASCII in a description", "äpfel", till},
+		{"Chinese", "配置", till},
+		{"in a canary", "variant", till},
+		{"in a canary without a formal version", "lonely", none},
+		{"all words must match", "redis twice", readme},
+		{"quoted phrase", `"say \"redis\""`, readme},
 		{"a path in YAML", "spring.redis.host", app},
 		{"a part of a path in YAML", "ring.REDIS.ho", app},
 		{"a path with an index in YAML", "redis.ports[1]", app},
 		{"a path in JSON", "pay.limits[1].max", till},
-		{"a path that is none", "spring.host", ""},
+		{"unknown path", "spring.host", ""},
 		{"a path in properties", "db.pool.max", db},
 		{"a word with a colon", "jdbc:mysql", db},
 		{"a namespace", "ns:DEV", app + " " + db + " " + till},
@@ -153,17 +153,17 @@ func TestWhatIsAskedIsFound(t *testing.T) {
 		{"not a part of a tag", "tag:we", ""},
 		{"not a tag", "tag:web -tag:eu", till},
 		{"an application", "app:SHO", app + " " + db + " " + prod},
-		{"who changed it last", "by:alice", app},
-		{"who changed a variant last", "by:carol", till + " " + none},
+		{"last author", "by:alice", app},
+		{"last author of a canary", "by:carol", till + " " + none},
 		{"a key", "key:redis.host", app},
-		{"a key above", "key:spring.redis", app},
+		{"parent key", "key:spring.redis", app},
 		{"a key in properties", "key:POOL", db},
 		{"a key is not a value", "key:20", ""},
 		{"a value", "value:20", db + " " + till},
 		{"a value with a key", "key:limits value:20", till},
 		{"a value of another key", "key:host value:6379", ""},
 		{"a value with spaces", `value:"say "`, ""},
-		{"changed lately", "changed:<2h", app + " " + till + " " + prod + " " + none + " " + readme},
+		{"changed recently", "changed:<2h", app + " " + till + " " + prod + " " + none + " " + readme},
 		{"changed long ago", "changed:>1w", db},
 		{"changed without a sign", "changed:1m", till + " " + none + " " + readme},
 		{"without a word", "ns:dev -redis", db + " " + till},
@@ -177,8 +177,8 @@ func TestWhatIsAskedIsFound(t *testing.T) {
 	}
 }
 
-func TestHitsSayWhereItStands(t *testing.T) {
-	h := shop()
+func TestHitsReportPositions(t *testing.T) {
+	h := shopFixture()
 	h.put(entry("dev/x/long", strings.Repeat("a", 500)+" needle "+strings.Repeat("b", 500)))
 	for _, c := range []struct {
 		text string
@@ -207,7 +207,7 @@ func TestHitsSayWhereItStands(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongIsSaid(t *testing.T) {
+func TestParseErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		`"open`:                   "missing quotation mark",
 		`"a"b`:                    "missing space",
@@ -239,8 +239,8 @@ func TestWhatIsWrongIsSaid(t *testing.T) {
 	}
 }
 
-func TestPagesGoOn(t *testing.T) {
-	h := newHeld()
+func TestPagesCoverAllResults(t *testing.T) {
+	h := newFixture()
 	for i := range 1500 {
 		h.put(entry(fmt.Sprintf("ns%d/g/c%04d", i%3, i), fmt.Sprint("even ", i%2 == 0)))
 	}
@@ -267,8 +267,8 @@ func TestPagesGoOn(t *testing.T) {
 	}
 }
 
-func TestTheIndexFollowsTheState(t *testing.T) {
-	h := newHeld()
+func TestIndexFollowsChanges(t *testing.T) {
+	h := newFixture()
 	h.put(entry("a/g/1", "x"))
 	if got := names(find(t, h, "")); got != "a/g/1" {
 		t.Fatal(got)
@@ -284,7 +284,7 @@ func TestTheIndexFollowsTheState(t *testing.T) {
 	if got := names(find(t, h, "")); got != "a/g/0 a/g/3 b/g/2" {
 		t.Fatal(got)
 	}
-	for i := range maxPending + 10 { // more than is taken note of
+	for i := range maxPending + 10 { // overflows the list of pending changes
 		h.put(entry(fmt.Sprintf("c/g/%05d", i), "z"))
 	}
 	q, _ := Parse("z", nowMs)
@@ -293,8 +293,8 @@ func TestTheIndexFollowsTheState(t *testing.T) {
 	}
 }
 
-func TestTheIndexFollowsAStateThatIsReplaced(t *testing.T) {
-	h := &held{}
+func TestIndexFollowsReplacedState(t *testing.T) {
+	h := &fixture{}
 	h.index = New(Source{Get: func(k config.Key) *config.Item { return h.Get(k) }, Each: func(f func(config.Key, *config.Item) bool) { h.Each(f) }})
 	h.State = config.NewState(h.index.Changed)
 	fresh := func(keys ...string) *config.State {
@@ -308,13 +308,13 @@ func TestTheIndexFollowsAStateThatIsReplaced(t *testing.T) {
 	for _, keys := range [][]string{{"a/g/1", "a/g/2"}, {"a/g/0", "a/g/2"}, {}, {"b/g/1"}} {
 		h.Replace(fresh(keys...))
 		if got := names(find(t, h, "")); got != strings.Join(keys, " ") {
-			t.Errorf("%v was put in place, there is %s", keys, got)
+			t.Errorf("replaced the state with %v, found %s", keys, got)
 		}
 	}
 }
 
-func TestSearchesGoOnWhileThingsChange(t *testing.T) {
-	h := shop()
+func TestFindDuringPublishes(t *testing.T) {
+	h := shopFixture()
 	ctx, cancel := context.WithCancel(t.Context())
 	var searching sync.WaitGroup
 	for i := range 2 {
@@ -343,8 +343,8 @@ func TestSearchesGoOnWhileThingsChange(t *testing.T) {
 	}
 }
 
-func TestASearchEndsWithItsContext(t *testing.T) {
-	h := shop()
+func TestFindStopsWhenContextEnds(t *testing.T) {
+	h := shopFixture()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	q, _ := Parse("redis", nowMs)
@@ -354,13 +354,13 @@ func TestASearchEndsWithItsContext(t *testing.T) {
 }
 
 func TestLargeContentsAreSearchedInTime(t *testing.T) {
-	h := newHeld()
+	h := newFixture()
 	for name, line := range map[string]string{
 		"lines.yaml": "a:\n b: c\n", "deep.yaml": "- - - - - - - -\n", "flow.yaml": "{a: [", "one.json": `{"a": [{"b": 1}, `, "table.toml": "[[a.b]]\nc = 1\n",
 		"escape.properties": `a\\=b\`, "quotes.yaml": `"`, "elements.xml": "<a b='c'>",
 	} {
 		e := entry("ns/g/"+name, strings.Repeat(line, 4<<20/len(line))+"\n# zzz")
-		e.Type = "" // the name says it
+		e.Type = "" // detected from the file extension
 		h.put(e)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -375,8 +375,8 @@ func TestLargeContentsAreSearchedInTime(t *testing.T) {
 	}
 }
 
-func TestSearchesWaitForEachOtherUpToALimit(t *testing.T) {
-	h := shop()
+func TestSearchQueueIsBounded(t *testing.T) {
+	h := shopFixture()
 	for range maxAtOnce {
 		h.index.turns <- struct{}{}
 	}

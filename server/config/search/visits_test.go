@@ -13,9 +13,9 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 )
 
-// grouped returns an index of n configurations in 50 groups, and the number of configurations that searches
+// groupedIndex returns an index of n configurations in 50 groups, and the number of configurations that searches
 // have read.
-func grouped(n int) (*Index, *atomic.Int64) {
+func groupedIndex(n int) (*Index, *atomic.Int64) {
 	s, visits := config.NewState(nil), new(atomic.Int64)
 	for i := range n {
 		s.LoadEntry(&config.Entry{
@@ -30,7 +30,7 @@ func grouped(n int) (*Index, *atomic.Int64) {
 	return New(Source{Get: get, Each: s.Each}), visits
 }
 
-func TestPageVisitsAsManyConfigurationsInALargeServerAsInASmallOne(t *testing.T) {
+func TestPageReadsAreBounded(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // each processor searches a block at a time
 	inGroup := func(k config.Key) bool { return k.Group == "team-07" }
 	for _, tc := range []struct {
@@ -52,7 +52,7 @@ func TestPageVisitsAsManyConfigurationsInALargeServerAsInASmallOne(t *testing.T)
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			for _, n := range []int{8_000, 16_000} {
-				x, visits := grouped(n)
+				x, visits := groupedIndex(n)
 				q, err := Parse(tc.text, nowMs)
 				if err != nil {
 					t.Fatal(err)
@@ -88,7 +88,7 @@ func TestPageVisitsAsManyConfigurationsInALargeServerAsInASmallOne(t *testing.T)
 
 func TestEndingEarlyKeepsTheOrderOfResults(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
-	x, _ := grouped(8_000)
+	x, _ := groupedIndex(8_000)
 	for order := range orderCount {
 		for _, descending := range []bool{false, true} {
 			for _, text := range []string{"type:yaml", "group:team-1 timeout", "-group:team-1 type:json"} {
@@ -108,10 +108,10 @@ func TestEndingEarlyKeepsTheOrderOfResults(t *testing.T) {
 				}
 				name := fmt.Sprintf("%s in order %d, descending %t", text, order, descending)
 				if !slices.EqualFunc(some.Items, all.Items, func(a, b Row) bool { return a.Key == b.Key }) {
-					t.Errorf("%s: another page", name)
+					t.Errorf("%s: page differs", name)
 				}
 				if all.More || !some.More || some.Total < 200 || some.Total >= all.Total {
-					t.Errorf("%s: %d results, more: %t; in all %d, more: %t", name, some.Total, some.More, all.Total, all.More)
+					t.Errorf("%s: %d results, more: %t; full search: %d, more: %t", name, some.Total, some.More, all.Total, all.More)
 				}
 			}
 		}
@@ -120,7 +120,7 @@ func TestEndingEarlyKeepsTheOrderOfResults(t *testing.T) {
 
 func TestEndingEarlyMixesNamespaces(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
-	h := many(4000)
+	h := sampleFixture(4000)
 	for order := range orderCount {
 		for _, descending := range []bool{false, true} {
 			q := Query{Terms: Terms{Types: []string{"yaml"}}, Order: order, Descending: descending}
@@ -136,7 +136,7 @@ func TestEndingEarlyMixesNamespaces(t *testing.T) {
 				}
 				name := fmt.Sprintf("order %d, descending %t, %d are enough", order, descending, enough)
 				if !slices.EqualFunc(some.Items, all.Items, func(a, b Row) bool { return a.Key == b.Key }) {
-					t.Errorf("%s: another page", name)
+					t.Errorf("%s: page differs", name)
 				}
 				if early := enough == 100; some.More != early || some.Total < 200 || early != (some.Total < all.Total) {
 					t.Errorf("%s: %d of %d results, more: %t", name, some.Total, all.Total, some.More)
@@ -147,7 +147,7 @@ func TestEndingEarlyMixesNamespaces(t *testing.T) {
 }
 
 func TestGroupsBeyondTheLimitAreSearchedToo(t *testing.T) {
-	h := newHeld()
+	h := newFixture()
 	for i := range 2 * maxGroups {
 		h.put(entry(fmt.Sprintf("public/team-%04d/a", i), "x"))
 	}
@@ -166,7 +166,7 @@ func TestGroupsBeyondTheLimitAreSearchedToo(t *testing.T) {
 
 func TestTimeoutInTheFirstBlockIsNotAnEmptyResult(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
-	h := newHeld()
+	h := newFixture()
 	name := func(i int) string { return fmt.Sprintf("public/g/%04d", i) }
 	for i := range 3 * blockSize {
 		h.put(entry(name(i), "x"))
@@ -190,7 +190,7 @@ func TestTimeoutInTheFirstBlockIsNotAnEmptyResult(t *testing.T) {
 // TestPrefixesAvoidTheScan compares the pages of a user who may read some Data IDs with those that only Keep
 // filters.
 func TestPrefixesAvoidTheScan(t *testing.T) {
-	x, _ := grouped(8_000)
+	x, _ := groupedIndex(8_000)
 	for _, tc := range []struct {
 		name       string
 		prefixes   []Prefix

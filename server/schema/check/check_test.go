@@ -16,7 +16,7 @@ import (
 //go:embed testdata/spring.json
 var springSchema string
 
-func compiled(t testing.TB, text string) *Schema {
+func mustCompile(t testing.TB, text string) *Schema {
 	t.Helper()
 	s, problems := Compile(text)
 	if s == nil {
@@ -25,8 +25,8 @@ func compiled(t testing.TB, text string) *Schema {
 	return s
 }
 
-// found returns the problems of a content as "line path: text".
-func found(t testing.TB, s *Schema, typ format.Type, content string) []string {
+// problemsOf returns the problems of a content as "line path: text".
+func problemsOf(t testing.TB, s *Schema, typ format.Type, content string) []string {
 	t.Helper()
 	doc, err := format.Parse(typ, []byte(content))
 	if err != nil {
@@ -62,7 +62,7 @@ endpoints:
 `
 
 func TestCheckSpring(t *testing.T) {
-	s := compiled(t, springSchema)
+	s := mustCompile(t, springSchema)
 	for _, tt := range []struct {
 		name    string
 		typ     format.Type
@@ -94,14 +94,14 @@ func TestCheckSpring(t *testing.T) {
 		{"TOML", format.TOML, "[server]\nport = 0x1F90\nshutdown = 'now'\n[spring.datasource]\nurl = 'jdbc:x'\nhikari.maximum-pool-size = 1_000\n[[endpoints]]\nhost = 'a'\n[[endpoints]]\nport = 70000\n", []string{
 			"3 server.shutdown: expected one of: immediate, graceful", "6 spring.datasource.hikari.maximum-pool-size: must be at most 100", "9 endpoints[1]: missing key host", "10 endpoints[1].port: must be at most 65535"}},
 	} {
-		if got := found(t, s, tt.typ, tt.content); !slices.Equal(got, tt.want) {
+		if got := problemsOf(t, s, tt.typ, tt.content); !slices.Equal(got, tt.want) {
 			t.Errorf("%s:\n got %q\nwant %q", tt.name, got, tt.want)
 		}
 	}
 }
 
 func TestProblemPositions(t *testing.T) {
-	s := compiled(t, `{"properties":{"größe":{"type":"integer","maximum":1},"b":{"const":1}}}`)
+	s := mustCompile(t, `{"properties":{"größe":{"type":"integer","maximum":1},"b":{"const":1}}}`)
 	for typ, content := range map[format.Type]string{
 		format.YAML: "# 𝄞\n{größe: 17}", format.JSON: "\n{\"größe\":17}", format.TOML: "\n\"größe\" = 17", format.Properties: "\ngröße = 17",
 	} {
@@ -120,7 +120,7 @@ func TestProblemPositions(t *testing.T) {
 	}
 }
 
-func TestCompileReportsProblemsOfSchemas(t *testing.T) {
+func TestCompileReportsSchemaProblems(t *testing.T) {
 	for schema, want := range map[string]string{
 		`{"type":"int"}`:                   "1: type: expected one of: array, boolean, integer, null, number, object, string",
 		"{\n\"properties\":{\"a\":5}}":     "2: properties.a: expected boolean or object, found number",
@@ -141,8 +141,8 @@ func TestCompileReportsProblemsOfSchemas(t *testing.T) {
 		}
 	}
 	for _, draft := range []string{"http://json-schema.org/draft-04/schema#", "http://json-schema.org/draft-06/schema#", "http://json-schema.org/draft-07/schema#", "https://json-schema.org/draft/2019-09/schema", "https://json-schema.org/draft/2020-12/schema"} {
-		s := compiled(t, fmt.Sprintf(`{"$schema":%q,"$id":"https://example.org/a","definitions":{"n":{"type":"integer"}},"properties":{"a":{"$ref":"#/definitions/n"}}}`, draft))
-		if got := found(t, s, format.JSON, `{"a":"x"}`); !slices.Equal(got, []string{"1 a: expected integer, found string"}) {
+		s := mustCompile(t, fmt.Sprintf(`{"$schema":%q,"$id":"https://example.org/a","definitions":{"n":{"type":"integer"}},"properties":{"a":{"$ref":"#/definitions/n"}}}`, draft))
+		if got := problemsOf(t, s, format.JSON, `{"a":"x"}`); !slices.Equal(got, []string{"1 a: expected integer, found string"}) {
 			t.Errorf("%s: %q", draft, got)
 		}
 	}
@@ -151,21 +151,21 @@ func TestCompileReportsProblemsOfSchemas(t *testing.T) {
 // TestCheckIsBounded validates contents and schemas that would take hours without a limit.
 func TestCheckIsBounded(t *testing.T) {
 	begin := time.Now()
-	twice := compiled(t, `{"anyOf":[{"properties":{"a":{"$ref":"#"}},"maxProperties":0},{"properties":{"a":{"$ref":"#"}},"minProperties":9}]}`)
-	if got := found(t, twice, format.JSON, strings.Repeat(`{"a":`, 60)+"1"+strings.Repeat("}", 60)); len(got) != 1 || !strings.Contains(got[0], "too many steps") {
+	twice := mustCompile(t, `{"anyOf":[{"properties":{"a":{"$ref":"#"}},"maxProperties":0},{"properties":{"a":{"$ref":"#"}},"minProperties":9}]}`)
+	if got := problemsOf(t, twice, format.JSON, strings.Repeat(`{"a":`, 60)+"1"+strings.Repeat("}", 60)); len(got) != 1 || !strings.Contains(got[0], "too many steps") {
 		t.Errorf("%.300q", got)
 	}
-	slow := compiled(t, `{"items":{"pattern":"^(`+strings.Repeat("a?", 400)+`b|`+strings.Repeat("(a|aa)*", 200)+`c)$"}}`)
-	if got := found(t, slow, format.JSON, `["`+strings.Repeat("a", 9<<20)+`"]`); len(got) != 1 {
+	slow := mustCompile(t, `{"items":{"pattern":"^(`+strings.Repeat("a?", 400)+`b|`+strings.Repeat("(a|aa)*", 200)+`c)$"}}`)
+	if got := problemsOf(t, slow, format.JSON, `["`+strings.Repeat("a", 9<<20)+`"]`); len(got) != 1 {
 		t.Errorf("%.300q", got)
 	}
-	open := compiled(t, `{"additionalProperties":{"$ref":"#"},"maximum":5,"multipleOf":3}`)
-	found(t, open, format.Properties, strings.Repeat("a.", 1<<19)+"b=1")
-	found(t, open, format.Properties, strings.Repeat(strings.Repeat("x", 1000)+".", 3000)+"b[99999999999]=1\nb[999999999]=1")
-	found(t, open, format.JSON, `{"a":1e999999999,"b":-1e999999999,"c":1e-999999999,"d":[1e400]}`)
-	found(t, open, format.JSON, `{"a":0.`+strings.Repeat("1", 9<<20)+`}`)
-	repeated := compiled(t, `{"items":{"pattern":"^(a?){1000}$"}}`)
-	if got := found(t, repeated, format.JSON, `["`+strings.Repeat("a", 9<<20)+`"]`); len(got) != 1 || !strings.Contains(got[0], "too many steps") {
+	open := mustCompile(t, `{"additionalProperties":{"$ref":"#"},"maximum":5,"multipleOf":3}`)
+	problemsOf(t, open, format.Properties, strings.Repeat("a.", 1<<19)+"b=1")
+	problemsOf(t, open, format.Properties, strings.Repeat(strings.Repeat("x", 1000)+".", 3000)+"b[99999999999]=1\nb[999999999]=1")
+	problemsOf(t, open, format.JSON, `{"a":1e999999999,"b":-1e999999999,"c":1e-999999999,"d":[1e400]}`)
+	problemsOf(t, open, format.JSON, `{"a":0.`+strings.Repeat("1", 9<<20)+`}`)
+	repeated := mustCompile(t, `{"items":{"pattern":"^(a?){1000}$"}}`)
+	if got := problemsOf(t, repeated, format.JSON, `["`+strings.Repeat("a", 9<<20)+`"]`); len(got) != 1 || !strings.Contains(got[0], "too many steps") {
 		t.Errorf("%.300q", got)
 	}
 	if s, _ := Compile(`{"pattern":"(` + strings.Repeat("a", 4000) + `){800}"}`); s != nil {
@@ -174,25 +174,25 @@ func TestCheckIsBounded(t *testing.T) {
 	if s, _ := Compile(`{"allOf":[` + strings.Repeat("{},", 200_000) + `true]}`); s != nil {
 		t.Error("a schema with 200,000 subschemas is accepted")
 	}
-	compiled(t, `{"allOf":[`+strings.Repeat(`{"maximum":1e1000000},`, 10_000)+`true]}`)
-	lists := compiled(t, `{"$defs":{"a":{"type":["array","integer"],"items":{"$ref":"#/$defs/a"}}},"properties":{"a":{"$ref":"#/$defs/a"}}}`)
-	if got := found(t, lists, format.Properties, "a=1,2"); len(got) != 0 {
+	mustCompile(t, `{"allOf":[`+strings.Repeat(`{"maximum":1e1000000},`, 10_000)+`true]}`)
+	lists := mustCompile(t, `{"$defs":{"a":{"type":["array","integer"],"items":{"$ref":"#/$defs/a"}}},"properties":{"a":{"$ref":"#/$defs/a"}}}`)
+	if got := problemsOf(t, lists, format.Properties, "a=1,2"); len(got) != 0 {
 		t.Errorf("%q", got)
 	}
-	found(t, lists, format.Properties, "a=x,y")
-	endless := compiled(t, `{"properties":{"a":{"$ref":"#"},"b":{"$ref":"#"},"c":{"$ref":"#"},"d":{"$ref":"#"},"e":{"$ref":"#"},"f":{"$ref":"#"}}}`)
+	problemsOf(t, lists, format.Properties, "a=x,y")
+	endless := mustCompile(t, `{"properties":{"a":{"$ref":"#"},"b":{"$ref":"#"},"c":{"$ref":"#"},"d":{"$ref":"#"},"e":{"$ref":"#"},"f":{"$ref":"#"}}}`)
 	endless.Complete(t.Context(), format.Properties, "a")
 	endless.Complete(t.Context(), format.JSON, strings.Repeat("[", 5<<20))
 	endless.Complete(t.Context(), format.JSON, `{"a":`+strings.Repeat("1", 5<<20))
 	endless.Complete(t.Context(), format.YAML, strings.Repeat("- ", 5<<20)+"a")
-	found(t, open, format.Properties, "a"+strings.Repeat("[0]", 3<<20)+"=1")
+	problemsOf(t, open, format.Properties, "a"+strings.Repeat("[0]", 3<<20)+"=1")
 	if took := time.Since(begin); took > time.Minute {
 		t.Errorf("took %s", took)
 	}
 }
 
-func TestCheckWaitsOnlyUntilTheContextEnds(t *testing.T) {
-	s := compiled(t, "{}")
+func TestCheckStopsWaitingWhenContextEnds(t *testing.T) {
+	s := mustCompile(t, "{}")
 	doc, err := format.Parse(format.JSON, []byte("{}"))
 	if err != nil {
 		t.Fatal(err)
@@ -210,7 +210,7 @@ func TestCheckWaitsOnlyUntilTheContextEnds(t *testing.T) {
 }
 
 func TestComplete(t *testing.T) {
-	s := compiled(t, springSchema)
+	s := mustCompile(t, springSchema)
 	for _, tt := range []struct {
 		typ    format.Type
 		before string
@@ -258,7 +258,7 @@ func TestComplete(t *testing.T) {
 }
 
 func TestDescribe(t *testing.T) {
-	s := compiled(t, springSchema)
+	s := mustCompile(t, springSchema)
 	for _, tt := range []struct {
 		typ              format.Type
 		text, at         string
@@ -286,7 +286,7 @@ func TestDescribe(t *testing.T) {
 }
 
 func FuzzCheck(f *testing.F) {
-	s := compiled(f, springSchema)
+	s := mustCompile(f, springSchema)
 	types := []format.Type{format.YAML, format.JSON, format.TOML, format.Properties}
 	f.Add(0, validYAML)
 	f.Add(1, `{"server":{"port":1e5,"shutdown":null},"endpoints":[{}]}`)
