@@ -73,7 +73,10 @@ func TestChangeCanBeUndoneFromDiffPage(t *testing.T) {
 		return href
 	}
 	change := s.get(first(regexp.MustCompile(`<th scope="row"><a href="([^"]+)"`), s.get("/console/changes?ns=dev&user=bob").body))
-	change.is(200, "port: 3", s.clock.Now().UTC().Format("2006-01-02T15")).hides("→ Restore")
+	change.is(200, "port: 3", s.clock.Now().UTC().Format("2006-01-02T15")).hides("Restore")
+	if regexp.MustCompile(`Revision [0-9]+ →`).MatchString(text(change.body)) {
+		t.Error("the latest revision links to a newer one")
+	}
 	older := s.get(link(change, "← Revision [0-9]+")).is(200, "port: 2", "Restore", "Undo this change")
 	s.get(link(older, "Revision [0-9]+ →")).is(200, "port: 3")
 	undo := s.get(link(change, "Undo this change")).is(200, "port: 2")

@@ -46,12 +46,15 @@ func TestConnectPageShowsServerAddresses(t *testing.T) {
 
 func TestConnectSnippetsRejectInvalidNames(t *testing.T) {
 	s := signedIn(t)
-	for _, query := range []string{"dataId=a%27%3Brm", "group=%24(x)", "dataId=a%0Ab"} {
-		a := s.get("/console/connect?"+query).is(400, "hello.properties")
-		for _, bad := range []string{"';rm'", "$(x)'", `"a"b"`} {
-			if strings.Contains(text(a.body), bad) {
-				t.Errorf("%s: a command has %s", query, bad)
-			}
+	snippets := func(a answer) string {
+		return strings.Join(regexp.MustCompile(`(?s)<pre.*?</pre>`).FindAllString(a.body, -1), "\n")
+	}
+	if !strings.Contains(snippets(s.get("/console/connect?dataId=marker").is(200)), "marker") {
+		t.Fatal("no snippet contains the valid name")
+	}
+	for _, query := range []string{"dataId=marker%27%3Brm", "group=%24(marker)", "dataId=marker%0Ab", "dataId=marker%22b"} {
+		if strings.Contains(snippets(s.get("/console/connect?"+query).is(400, "hello.properties")), "marker") {
+			t.Errorf("%s: a snippet contains the invalid name", query)
 		}
 	}
 	s.get("/console/connect?ns=a%22b").is(400, "an invalid character").hides("hello.properties")

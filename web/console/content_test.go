@@ -60,11 +60,13 @@ func TestContentPageShowsSyntaxErrors(t *testing.T) {
 	s.describe("public", "g", "broken.yaml", "a: 1\nb: [1, 2\nc: 3\n", "yaml", "")
 	s.describe("public", "g", "right.yaml", "a: 1\n", "yaml", "")
 	s.describe("public", "g", "plain", "b: [1, 2\n", "text", "")
-	if a := s.get("/console/config?group=g&dataId=broken.yaml").is(200, "may fail to parse this yaml"); !regexp.MustCompile(`href="#l[23]"`).MatchString(a.body) {
+	const warning = "may fail to parse"
+	a := s.get("/console/config?group=g&dataId=broken.yaml").is(200, warning+" this yaml")
+	if !regexp.MustCompile(`href="#l[23]"`).MatchString(a.body) {
 		t.Error("the line is not linked")
 	}
-	s.get("/console/config?group=g&dataId=right.yaml").is(200).hides("stumble")
-	s.get("/console/config?group=g&dataId=plain").is(200).hides("stumble")
+	s.get("/console/config?group=g&dataId=right.yaml").is(200).hides(warning)
+	s.get("/console/config?group=g&dataId=plain").is(200).hides(warning)
 }
 
 func TestContentPageMentionsCanaries(t *testing.T) {

@@ -208,9 +208,10 @@ func TestContentWithNULIsNotEditable(t *testing.T) {
 func TestEditorWarnsAboutTypeMismatch(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
-	s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "The content looks like YAML, but the type is Text")
+	const warning = "The content looks like"
+	s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, warning+" YAML, but the type is Text")
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "a\n", "alice")
-	s.get(editPath + keyQuery("a.txt")).hides("It looks like")
+	s.get(editPath + keyQuery("a.txt")).is(http.StatusOK).hides(warning)
 }
 
 func TestEditorKeepsAttributesMissingFromForm(t *testing.T) {

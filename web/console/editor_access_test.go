@@ -132,7 +132,8 @@ func TestCompareShowsOnlyReadableNamespaces(t *testing.T) {
 	s.publish("test", "pay", "app.yml", "port: 9\n", "alice")
 	reader := s.member(t, "reader", "dev:*:*", "r")
 	s.post("/console/users/permit", fields("role", "readers", "resource", "test:shop:*", "action", "r")).is(303)
-	reader.get("/console/compare?ns=dev&from=test").is(200, "app.yml shop", "Different").hides("Copy to dev", "app.yml pay Missing")
+	reader.get("/console/compare?ns=dev&from=test").is(200, "app.yml shop Different", "app.yml pay Only in dev").
+		hides("Copy to dev", "app.yml pay Different")
 	for _, from := range []string{"test", "prod"} {
 		if a := reader.get("/console/compare?ns=dev&from=" + from).is(200); strings.Contains(a.body, `value="prod"`) {
 			t.Errorf("from %s: the namespace prod can be selected", from)

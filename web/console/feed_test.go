@@ -31,7 +31,7 @@ func TestFeedPageWorksWithoutJavaScript(t *testing.T) {
 	c := s.connectListener(delivery.Client{ID: "c1", IP: "10.0.0.1", Remote: "10.0.0.1:5001", App: "orders", SDK: "Nacos-Go-Client:v2.2.7"})
 	c.listen(appKey, "a: 1")
 	a := s.get("/console/feed").is(200, "alice published app.yaml", "revision "+number(revision), "unknown user at 10.0.0.9 published first", "dev / g", "orders 10.0.0.1 connected", "created namespace Development", "Server state: ready")
-	if strings.Index(a.body, ">app.yaml<") > strings.Index(a.body, ">first<") {
+	if shown := text(a.body); strings.Index(shown, "published app.yaml") > strings.Index(shown, "published first") {
 		t.Error("the newest is not the first")
 	}
 	for _, want := range []string{`href="/console/config?dataId=app.yaml&amp;group=g&amp;ns=public"`, `href="/console/client?id=c1"`, `href="/console/configs?ns=dev"`, `data-feed="/ws/feed"`} {

@@ -88,7 +88,7 @@ func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
 	}
 	s.get(path(one, two, "")).is(200, "1 key changed · 1 key added · 1 key removed", "2 lines added", "new = <y>", "Attributes", "new words", fmt.Sprintf("Revision %d → Revision %d", one, two))
 	s.get(path(two, one, "&view=split")).is(200, "2 lines removed")
-	s.get(path(two, two, "")).is(200, "No differences").hides("Keys:")
+	s.get(path(two, two, "")).is(200, "No differences").hides("key changed", "keys changed")
 	s.get("/console/config/compare?"+keyOf(k, "from", revision(one)).Encode()).is(200, "→ Current")
 	s.get(path(one, 99, "")).is(404, "Revision 99 was not found")
 	s.get("/console/config/version?"+keyOf(k, "v", revision(two)).Encode()).is(200, "Changed", "from 10.0.0.9", "port= 2", "new words")

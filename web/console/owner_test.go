@@ -141,7 +141,11 @@ func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	s.register("stock", "10.0.0.2", 80)
-	if a := s.get("/console/services").is(http.StatusOK, "orders"); strings.Contains(a.body, ">Owner</th>") {
+	hasOwnerColumn := func() bool {
+		list := s.get("/console/services").is(http.StatusOK, "orders").body
+		return strings.Contains(text(first(regexp.MustCompile(`(?s)<thead>(.*?)</thead>`), list)), "Owner")
+	}
+	if hasOwnerColumn() {
 		t.Error("the list has a column without owners")
 	}
 	settings := pageOf("/console/service/settings", serviceParams(ordersKey))
@@ -150,6 +154,9 @@ func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
 		return s.post("/console/service/settings", s.get(settings).form("/console/service/settings#problem", "owner", owner, "metadata", metadata))
 	}
 	save("Team pay", `{"zone":"a"}`).is(http.StatusSeeOther)
+	if !hasOwnerColumn() {
+		t.Error("the list has no owner column")
+	}
 	if m := s.Naming().State().Service(ordersKey).Metadata.Map(); len(m) != 2 || m["owner"] != "Team pay" || m["zone"] != "a" {
 		t.Errorf("the metadata is %v", m)
 	}

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -468,17 +469,23 @@ func TestDuplicateSubmitsApplyOnce(t *testing.T) {
 	form.Set("type", "text")
 	form.Set("base", fmt.Sprint(revision))
 	var all sync.WaitGroup
+	var created atomic.Int32
 	for range 8 {
 		all.Go(func() { s.postParts("/console/config/publish", form, nil) })
-		all.Go(func() { s.post("/console/namespaces", url.Values{"id": {"twice"}, "name": {"twice"}}) })
+		all.Go(func() {
+			if s.post("/console/namespaces", fields("id", "twice", "name", "Duplicate")).StatusCode == 303 {
+				created.Add(1)
+			}
+		})
 	}
 	all.Wait()
 	versions, err := s.Configs().Versions.List(t.Context(), k, 0, 10)
 	if err != nil || len(versions) != 2 {
 		t.Errorf("%d changes, %v", len(versions), err)
 	}
-	if a := s.get("/console/namespaces"); strings.Count(a.body, ">twice<") > 3 {
-		t.Error("the namespace is there more than once")
+	rows := strings.Count(text(s.get("/console/namespaces").body), "Duplicate twice")
+	if created.Load() != 1 || rows != 1 {
+		t.Errorf("the namespace was created %d times and is listed %d times, want 1 and 1", created.Load(), rows)
 	}
 }
 

@@ -215,7 +215,7 @@ func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
 	ann := s.newBrowser(t)
 	ann.loginViaProvider(t, p, "/console/login/sso").is(200)
 	s.login()
-	s.get("/console/users/user?user=ann").is(200, "signs in through single sign-on", "Sign out everywhere").hides("Set the password")
+	s.get("/console/users/user?user=ann").is(200, "signs in through single sign-on", "Sign out everywhere").hides("Set password")
 	if err := s.Users().Accounts.ResetPassword(t.Context(), auth.Actor{User: admin}, "ann", password); fault.CodeOf(err) != auth.CodeForeign {
 		t.Errorf("a password is set: %v", err)
 	}

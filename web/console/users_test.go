@@ -193,7 +193,7 @@ func TestPasswordMustBeReenteredAfterSessionExpiry(t *testing.T) {
 	login := s.post("/console/users/password", form, "Origin", s.url).is(401, "Sign in").hides("what the application has").hiddenFields()
 	login.Set("username", admin)
 	login.Set("password", password)
-	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").hides("passwordTyped</").hiddenFields()
+	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").hides("passwordTyped").hiddenFields()
 	s.postParts("/console/users/password", again, nil).is(400, "Enter the password again")
 	if s.Users().User("shop").Hash != before {
 		t.Error("it has a password that nobody chose")
