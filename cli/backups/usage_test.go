@@ -7,10 +7,11 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/porttest"
 )
 
 func TestBackupAndRestoreRejectInvalidArguments(t *testing.T) {
-	nobody := []string{"NACRE_SERVER=http://127.0.0.1:1", "NACRE_PASSWORD=x"}
+	nobody := []string{"NACRE_SERVER=http://" + porttest.Refusing(t), "NACRE_PASSWORD=x"}
 	for _, tc := range []struct {
 		name, args, says string
 		environ          []string

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/porttest"
 	"github.com/nacre-server/nacre/server/settings"
 )
 
@@ -171,7 +172,7 @@ func TestDoctorDoesNotReportUnreadableFilesAsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	looked := func() string {
-		_, out, _ := clitest.Run(t, nil, "doctor", "--server", "http://127.0.0.1:1", "--data-dir", dir)
+		_, out, _ := clitest.Run(t, nil, "doctor", "--server", "http://"+porttest.Refusing(t), "--data-dir", dir)
 		return out
 	}
 	if out := looked(); !strings.Contains(out, "too many levels of symbolic links") || strings.Contains(out, "restore a backup") {

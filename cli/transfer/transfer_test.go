@@ -28,6 +28,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/importexport"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/porttest"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
@@ -428,7 +429,7 @@ func TestImportAndExportUsage(t *testing.T) {
 		{"a device", []string{"import", "/dev/null", "--namespace", "dev"}, command.ExitUsage, "neither an archive nor a folder"},
 		{"a namespace that is not there", []string{"import", dir, "--namespace", "nope"}, command.ExitFail, "--create-namespace"},
 		{"a server that is none", []string{"import", dir, "--namespace", "dev", "--server", "localhost:8848"}, command.ExitUsage, "http://127.0.0.1:8848"},
-		{"a server that is not there", []string{"import", dir, "--namespace", "dev", "--server", "http://127.0.0.1:1"}, command.ExitFail, "cannot connect"},
+		{"a server that is not there", []string{"import", dir, "--namespace", "dev", "--server", "http://" + porttest.Refusing(t)}, command.ExitFail, "cannot connect"},
 		{"a group that is illegal", []string{"import", dir, "--namespace", "dev", "--root-group", "a b"}, command.ExitUsage, "--root-group"},
 		{"export of a namespace that is not there", []string{"export", "--namespace", "nope", "--out", dir}, command.ExitFail, "namespace nope not found"},
 		{"export of nothing", []string{"export", "--namespace", "dev", "--out", dir}, command.ExitFail, "no configurations to export"},

@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/watch"
 	"github.com/nacre-server/nacre/server/feed"
+	"github.com/nacre-server/nacre/server/porttest"
 )
 
 func TestWatchExitsOnPermanentErrors(t *testing.T) {
@@ -22,7 +23,7 @@ func TestWatchExitsOnPermanentErrors(t *testing.T) {
 		code   int
 		stderr string
 	}{
-		{"no server", []string{"--server", "http://127.0.0.1:1"}, command.ExitFail, "cannot connect"},
+		{"no server", []string{"--server", "http://" + porttest.Refusing(t)}, command.ExitFail, "cannot connect"},
 		{"a number that is none", []string{"--since", "x"}, command.ExitUsage, `--since is "x"`},
 		{"an unknown kind", []string{"--kind", "confg"}, command.ExitUsage, "confg"},
 		{"an unknown kind among others", []string{"--kind", "config,confg"}, command.ExitUsage, "confg"},

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/naming/namingpb"
+	"github.com/nacre-server/nacre/server/porttest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
@@ -75,7 +76,7 @@ func TestOpenExplainsMissingPrivileges(t *testing.T) {
 	mustRefuse(t, strings.Replace(dsn, "nacre:nacre@", "nacre:wrong@", 1), mysql.Options{}, fault.Invalid, "rejected the DSN's user")
 	mustRefuse(t, strings.Replace(dsn, name, "nacre_missing", 1), mysql.Options{}, fault.Invalid, "database nacre_missing", "CREATE DATABASE")
 	mustRefuse(t, "nonsense", mysql.Options{}, fault.Invalid, "user:password@tcp(host:3306)/database")
-	mustRefuse(t, "u:p@tcp(127.0.0.1:1)/x", mysql.Options{}, fault.Unavailable, "can't be reached")
+	mustRefuse(t, "u:p@tcp("+porttest.Refusing(t)+")/x", mysql.Options{}, fault.Unavailable, "can't be reached")
 }
 
 func TestOpenRejectsClockSkew(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/porttest"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
@@ -382,13 +383,14 @@ func TestOpenRejectsNewerSchema(t *testing.T) {
 }
 
 func TestOpenRejectsUnusableDSN(t *testing.T) {
+	server := "root@tcp(" + porttest.Refusing(t) + ")/"
 	for _, tt := range []struct {
 		name, dsn string
 		kind      fault.Kind
 	}{
 		{"no DSN at all", "mysql://root@x/y", fault.Invalid},
-		{"no database", "root@tcp(127.0.0.1:1)/", fault.Invalid},
-		{"nobody there", "root@tcp(127.0.0.1:1)/nacos", fault.Unavailable},
+		{"no database", server, fault.Invalid},
+		{"connection refused", server + "nacos", fault.Unavailable},
 	} {
 		if _, err := mysql.Open(context.Background(), tt.dsn, mysql.Options{}); fault.KindOf(err) != tt.kind {
 			t.Errorf("%s: %v", tt.name, err)
