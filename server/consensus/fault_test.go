@@ -164,14 +164,15 @@ func TestFullDiskRejectsWritesUntilSpaceIsFreed(t *testing.T) {
 }
 
 func TestCommitWithoutLeaderFailsFast(t *testing.T) {
-	n := start(t, t.TempDir(), nil)
+	n := start(t, t.TempDir(), func(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = time.Hour, time.Hour })
 	if err := n.raft.Load().Shutdown().Error(); err != nil {
 		t.Fatal(err)
 	}
-	begin := time.Now()
-	_, err := n.Commit(context.Background(), []journal.Command{command(1, 10)})
-	if fault.KindOf(err) != fault.Unavailable || time.Since(begin) > time.Second {
-		t.Errorf("after %s: %v", time.Since(begin), err)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	_, err := n.Commit(ctx, []journal.Command{command(1, 10)})
+	if fault.KindOf(err) != fault.Unavailable || !errors.Is(err, raft.ErrRaftShutdown) {
+		t.Errorf("got %v, want a refusal without waiting for a timeout", err)
 	}
 	for _, cause := range []error{raft.ErrNotLeader, raft.ErrLeadershipLost, raft.ErrEnqueueTimeout, raft.ErrRaftShutdown, errNoRoom, syscall.EIO} {
 		if err := n.explain(cause); fault.KindOf(err) != fault.Unavailable || !errors.Is(err, cause) {

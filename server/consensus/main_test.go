@@ -58,7 +58,7 @@ type ledger struct {
 	slow    time.Duration // delay of Copy, Verify and Sync
 	full    chan struct{} // non-nil while the disk is full
 	hasty   chan struct{} // closed by FailFast
-	copies  int
+	copies  []time.Time   // start of each Copy
 	copyErr error
 	damaged bool // the database and its copies fail verification
 }
@@ -178,7 +178,7 @@ func (l *ledger) Copy(_ context.Context, path string) (uint64, error) {
 	l.wait()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.copies++
+	l.copies = append(l.copies, time.Now())
 	if l.copyErr != nil {
 		return 0, l.copyErr
 	}

@@ -20,24 +20,23 @@ func TestIsolatedLeaderRejectsWritesAndStrongReads(t *testing.T) {
 	old := c.leader(c.members...)
 	eventually(t, w.more(200))
 	c.network.isolate(old.id, true)
-	begin := time.Now()
-	for range 20 {
-		if _, err := old.group.Submit(context.Background(), command(w.next.Add(1), 10)); err == nil {
-			if held := len(old.ledger.applied()); time.Since(begin) > 100*time.Millisecond {
-				t.Errorf("a leader that is cut off acknowledged after %s, with %d commands", time.Since(begin), held)
-			}
-			continue
-		} else if fault.KindOf(err) != fault.Unavailable {
-			t.Errorf("it says %v", err)
-		}
-		if time.Since(begin) > 3*time.Second {
-			break
-		}
+	// The contexts have no deadline, so only the node's own timeout can end these calls.
+	if limit := old.cfg.ConfirmTimeout; limit >= 3*time.Second {
+		t.Errorf("writes time out after %s, want less than 3s", limit)
 	}
-	start := time.Now()
-	_, err := old.Commit(context.Background(), nil)
-	if took := time.Since(start); fault.KindOf(err) != fault.Unavailable || took > 6*time.Second || !strings.Contains(err.Error(), "nothing was written") {
-		t.Errorf("without a majority a write says %v after %s", err, took)
+	_, err := old.group.Submit(context.Background(), command(w.next.Add(1), 10))
+	if fault.KindOf(err) != fault.Unavailable {
+		t.Errorf("a write on the isolated leader returned %v", err)
+	}
+	eventually(t, func() error {
+		if old.raft.Load().State() == raft.Leader {
+			return errors.New("the isolated node is still the leader")
+		}
+		return nil
+	})
+	_, err = old.Commit(context.Background(), nil)
+	if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), "nothing was written") {
+		t.Errorf("a write without quorum returned %v", err)
 	}
 	if err := old.Strong(context.Background()); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("without a majority a strong read says %v", err)

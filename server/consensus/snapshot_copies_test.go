@@ -19,7 +19,7 @@ import (
 func (l *ledger) copied() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.copies
+	return len(l.copies)
 }
 
 // failCopies makes every Copy return err. Pass nil to let it succeed again.
@@ -35,13 +35,23 @@ func TestFailedSnapshotCopyBacksOff(t *testing.T) {
 	l := c.members[0].ledger
 	l.failCopies(syscall.ENOSPC)
 	fresh := c.join(func(*Node) {})
-	time.Sleep(2 * time.Second)
-	if n := l.copied(); n < 1 || n > 3 {
-		t.Errorf("the image was copied %d times in 2 s", n)
-	}
+	eventually(t, func() error {
+		if n := l.copied(); n < 2 {
+			return fmt.Errorf("%d attempts to copy the database, want 2", n)
+		}
+		return nil
+	})
 	l.failCopies(nil)
 	c.ready(fresh)
 	checkSequence(t, c.waitEqual(c.members...), 0, 600)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	// These are lower bounds, so a slow machine can't break them.
+	for i, want := range []time.Duration{firstCopyPause, 2 * firstCopyPause} {
+		if pause := l.copies[i+1].Sub(l.copies[i]); pause < want {
+			t.Errorf("retry %d came after %s, want at least %s", i+1, pause, want)
+		}
+	}
 }
 
 func TestSnapshotCopyIsReusedAfterRejection(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/apitoken"
@@ -77,14 +76,14 @@ func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 	if revoked, err := c.Nodes[2].Users().APITokens.Revoke(ctx, by, token.ID); !revoked || err != nil {
 		t.Fatal(revoked, err)
 	}
-	limit := time.After(time.Second)
 	for i, s := range c.Nodes {
-		for status(s) != http.StatusUnauthorized {
-			select {
-			case <-limit:
-				t.Fatalf("node %d still accepts the token after a second", i)
-			default:
-			}
+		// A node acknowledges a write only after it has applied all earlier ones, including the revocation.
+		later := auth.TokenRequest{Owner: "nacos", Name: fmt.Sprint("later-", i), Access: apitoken.AccessRead}
+		if _, _, err := s.Users().APITokens.Create(ctx, by, later); err != nil {
+			t.Fatal(err)
+		}
+		if got := status(s); got != http.StatusUnauthorized {
+			t.Errorf("node %d answers the revoked token with %d", i, got)
 		}
 		if text := query(clients[i]); !strings.Contains(text, "token invalid") {
 			t.Errorf("a query by gRPC is answered with %q", text)

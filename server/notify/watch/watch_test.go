@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -123,7 +124,12 @@ func many(n int) (ids []string) {
 	return ids
 }
 
+// The test uses fake time, because a real stall between two events would split their group.
 func TestEventsAndConditionsAreGroupedAndSurviveALeaderChange(t *testing.T) {
+	synctest.Test(t, testGroupingAndLeaderChange)
+}
+
+func testGroupingAndLeaderChange(t *testing.T) {
 	service, _ := notifytest.New(nil)
 	s := &sources{service: service, feed: feed.New(clock.System{}, 0), revision: 10}
 	s.feed.Open()
