@@ -74,7 +74,8 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 	}
 }
 
-// Headers and small bodies must arrive within ten seconds, even if the client keeps sending bytes.
+// Headers and small bodies must arrive within ten seconds, even if the client keeps sending bytes. Chunked
+// bodies count as large; package httpconn tests their timeout.
 func TestSlowClientsTimeOut(t *testing.T) {
 	t.Parallel()
 	a := startTarget(t, 400<<20)
@@ -87,7 +88,6 @@ func TestSlowClientsTimeOut(t *testing.T) {
 	kinds := map[string]string{
 		"a head": "GET /nacos/v1/cs/configs?dataId=d HTTP/1.1\r\nX: ",
 		"a body": publishHead + "Content-Length: 4000\r\n\r\ndataId=slow&group=DEFAULT_GROUP&content=",
-		"chunks": publishHead + "Transfer-Encoding: chunked\r\n\r\nfff\r\ndataId=small&group=DEFAULT_GROUP&content=",
 	}
 	for i := range 300 {
 		kind := []string{"a head", "a body", "a head"}[i%3]

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
+	"io"
 	"net"
+	"sync"
 	"testing"
 	"time"
 
@@ -14,15 +17,22 @@ import (
 // start serves w until the test ends and returns the address.
 func start(t *testing.T, w *testServer) string {
 	t.Helper()
+	addr, _ := startStoppable(t, w)
+	return addr
+}
+
+// startStoppable is like start, and also returns a function that stops the server and waits for it.
+func startStoppable(t *testing.T, w *testServer) (addr string, stop func()) {
+	t.Helper()
 	udp, tcp, err := Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- w.Serve(ctx, udp, tcp) }()
-	t.Cleanup(func() {
-		stop()
+	stop = sync.OnceFunc(func() {
+		cancel()
 		select {
 		case err := <-ended:
 			if err != nil {
@@ -32,7 +42,8 @@ func start(t *testing.T, w *testServer) string {
 			t.Error("it does not end")
 		}
 	})
-	return tcp.Addr().String()
+	t.Cleanup(stop)
+	return tcp.Addr().String(), stop
 }
 
 func ask(t *testing.T, network, addr string, q *lib.Msg) *lib.Msg {
@@ -96,14 +107,22 @@ func TestServerSurvivesMalformedPackets(t *testing.T) {
 	}
 }
 
-func TestShutdownAfterIdleConnection(t *testing.T) {
-	addr := start(t, newTestServer())
-	idle, err := net.Dial("tcp", addr)
+func TestShutdownClosesIdleConnection(t *testing.T) {
+	addr, stop := startStoppable(t, newTestServer())
+	idle, err := lib.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { idle.Close() })
-	ask(t, "tcp", addr, query("nacre.", "SOA"))
+	defer idle.Close()
+	// A response proves that the server has accepted the connection.
+	client := lib.Client{Timeout: 20 * time.Second}
+	if _, _, err := client.ExchangeWithConn(query("nacre.", "SOA"), idle); err != nil {
+		t.Fatal(err)
+	}
+	stop()
+	if _, err := idle.ReadMsg(); !errors.Is(err, io.EOF) {
+		t.Errorf("read after shutdown: %v, want EOF", err)
+	}
 }
 
 func TestListenFailsOnAddressInUse(t *testing.T) {

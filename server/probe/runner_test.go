@@ -137,22 +137,28 @@ func TestHealthFlipsAfterEnoughResults(t *testing.T) {
 }
 
 func TestProbingCanBeSwitchedOff(t *testing.T) {
-	reg := &registry{}
-	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, probeAll, Networks{})
-	ctx, cancel := context.WithCancel(t.Context())
-	var run sync.WaitGroup
-	run.Go(func() { _ = r.Run(ctx) })
-	ln := listen(t)
-	p := persistent(ln.Addr(), true)
-	ln.Close()
-	r.Changed(nil, p)
-	for range 20 {
-		r.wakeRun()
-	}
-	cancel()
-	run.Wait()
-	if len(reg.healths()) != 0 || len(r.queue) != 1 {
-		t.Errorf("found %v, %d in the queue", reg.healths(), len(r.queue))
+	for _, enabled := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			// Each probe starts by reading the cluster's settings. With the checker None, it opens no socket.
+			var probes atomic.Int32
+			settings := func(naming.Key, string) *naming.Cluster {
+				probes.Add(1)
+				c := new(naming.Cluster)
+				c.Checker.Type = None
+				return c
+			}
+			reg := &registry{switches: switches.Values{HealthCheckEnabled: enabled}}
+			r := NewRunner(reg, settings, probeAll, Networks{})
+			r.Changed(nil, persistent(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, true))
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+			defer cancel()
+			if err := r.Run(ctx); err != nil {
+				t.Fatal(err)
+			}
+			if n := probes.Load(); (n > 0) != enabled || r.Len() != 1 {
+				t.Errorf("enabled=%v: %d probes of %d instances", enabled, n, r.Len())
+			}
+		})
 	}
 }
 

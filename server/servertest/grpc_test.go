@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
@@ -63,7 +64,8 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	for module, client := range clients {
 		select {
 		case <-client.Ended():
-		case <-t.Context().Done():
+		case <-time.After(30 * time.Second):
+			t.Fatalf("the client for %s is still connected", module)
 		}
 		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
 			t.Errorf("the client for %s ended with %v", module, err)

@@ -184,23 +184,41 @@ func waitFor(t *testing.T, ok func() bool) {
 	}
 }
 
+// The test changes the filter at the end of the pause. Events that were not withheld would have been sent
+// under the old filter.
 func TestPauseDelaysEventsWithoutLoss(t *testing.T) {
 	r := start(t, 100)
 	c := r.dial(t, "")
-	say := func(what string) {
-		if err := c.WriteJSON(map[string]string{"type": what}); err != nil {
+	send := func(request string) {
+		if err := c.WriteMessage(websocket.TextMessage, []byte(request)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	say("pause")
-	time.Sleep(50 * time.Millisecond)
-	for range 10 {
-		r.feed.Append(feed.Event{Kind: feed.ServerState})
+	send(`{"type":"pause"}`)
+	// The server reads frames in order, so its pong confirms the pause. The handler runs inside read.
+	c.SetPongHandler(func(string) error {
+		for i := range 10 {
+			r.feed.Append(feed.Event{Kind: feed.ServerState})
+			r.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: fmt.Sprint(i)})
+		}
+		send(`{"type":"pause"}`) // after any request, a reader that is not paused receives all new events
+		send(`{"type":"filter","kinds":"config"}`)
+		send(`{"type":"resume"}`)
+		return nil
+	})
+	if err := c.WriteMessage(websocket.PingMessage, nil); err != nil {
+		t.Fatal(err)
 	}
-	say("resume")
-	got := 0
-	for got < 10 {
-		got += len(read(t, c).Events)
+	for got := 0; got < 10; {
+		for _, e := range read(t, c).Events {
+			if e.Kind != feed.ConfigPublished {
+				t.Fatalf("event %+v was sent during the pause", e)
+			}
+			if e.DataID != fmt.Sprint(got) {
+				t.Fatalf("got event %s, want %d", e.DataID, got)
+			}
+			got++
+		}
 	}
 }
 

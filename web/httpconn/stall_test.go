@@ -94,3 +94,24 @@ func TestHijackedConnectionHasNoBodyTimeout(t *testing.T) {
 		t.Fatalf("%q, %v: the connection did not live through the silence", b, err)
 	}
 }
+
+func TestTricklingChunkedBodyTimesOut(t *testing.T) {
+	t.Parallel()
+	s := start(t, func(c *Config) {
+		// Only the minimum rate can end the request before the client gives up.
+		c.Stall, c.Grace = time.Hour, 200*time.Millisecond
+		c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
+			return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
+		}
+	})
+	c, r := dial(t, s.addr)
+	go func() {
+		_, err := io.WriteString(c, "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n")
+		for ; err == nil; time.Sleep(20 * time.Millisecond) {
+			_, err = io.WriteString(c, "1\r\nx\r\n")
+		}
+	}()
+	if code, _ := readResponse(t, r); code != 408 {
+		t.Errorf("got %d, want 408", code)
+	}
+}

@@ -15,8 +15,9 @@ import (
 type Journal struct {
 	State *notify.State
 
-	mu      sync.Mutex
-	failing error
+	mu       sync.Mutex
+	failing  error
+	failures int
 }
 
 // Fail makes all further commands fail with err, or none if err is nil.
@@ -26,11 +27,19 @@ func (j *Journal) Fail(err error) {
 	j.failing = err
 }
 
+// Failures returns how many commands have failed because of Fail.
+func (j *Journal) Failures() int {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.failures
+}
+
 // Submit implements journal.Journal.
 func (j *Journal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.failing != nil {
+		j.failures++
 		return journal.Result{}, j.failing
 	}
 	out, _, err := j.State.Decide(cmd)

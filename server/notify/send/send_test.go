@@ -62,6 +62,16 @@ func (v *receiver) requests() []request {
 	return append([]request(nil), v.got...)
 }
 
+// waitFor polls until ok returns true, and fails the test after 20 seconds.
+func waitFor(t *testing.T, what string, ok func() bool) {
+	t.Helper()
+	for end := time.Now().Add(20 * time.Second); !ok(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
 func reply(text string) func(int, http.ResponseWriter, *http.Request) {
 	return func(_ int, w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, text) }
 }
@@ -325,17 +335,13 @@ func TestTestMessagesBypassQueue(t *testing.T) {
 	notifytest.Save(t, s, "paused", notify.Webhook, notify.Secrets{URL: v.URL}, func(t *notify.Target) { t.Disabled = true })
 	queue(t, s, "a", hostile())
 	run(t, s, send.Config{FirstRetry: time.Hour})
-	for s.Deliveries("a")[0].Attempts == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	waitFor(t, "the first attempt", func() bool { return s.Deliveries("a")[0].Attempts > 0 })
 	queue(t, s, "paused", hostile())
 	for _, name := range []string{"a", "paused"} {
 		if _, err := s.Test(t.Context(), notify.Actor{}, name); err != nil {
 			t.Fatal(err)
 		}
-		for s.Deliveries(name)[1].Status != notify.Delivered {
-			time.Sleep(time.Millisecond)
-		}
+		waitFor(t, "the test message to "+name, func() bool { return s.Deliveries(name)[1].Status == notify.Delivered })
 		if d := s.Deliveries(name)[0]; d.Status != notify.Pending {
 			t.Errorf("%s: %+v", name, d)
 		}
@@ -348,9 +354,7 @@ func TestResultsAreStoredBeforeTheNextMessage(t *testing.T) {
 	notifytest.Save(t, s, "a", notify.Webhook, notify.Secrets{URL: v.URL}, nil)
 	queue(t, s, "a", hostile())
 	run(t, s, send.Config{})
-	for len(v.requests()) == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	waitFor(t, "a failed attempt to store the result", func() bool { return j.Failures() > 0 })
 	j.Fail(nil)
 	if d := finished(t, s, "a", 1)[0]; d.Status != notify.Delivered || len(v.requests()) != 1 {
 		t.Errorf("%d requests, %+v", len(v.requests()), d)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+	"google.golang.org/grpc/connectivity"
 
 	"github.com/nacre-server/nacre/server/cluster/link"
 	"github.com/nacre-server/nacre/server/fault"
@@ -163,11 +164,22 @@ func TestCallFollowsAddressChange(t *testing.T) {
 	}
 }
 
-func TestCallWorksAfterForget(t *testing.T) {
+func TestForgetClosesConnectionAndCallReconnects(t *testing.T) {
 	var n nodes
 	a, _ := n.start(t, "a", nil)
 	n.start(t, "c", map[string]Handler{"test/echo": echo})
+	a.Forget("c") // no connection yet
+	if _, err := a.Call(timeoutContext(t), "c", "test/echo", nil); err != nil {
+		t.Fatal(err)
+	}
+	old, err := a.connection("c")
+	if err != nil {
+		t.Fatal(err)
+	}
 	a.Forget("c")
+	if state := old.GetState(); state != connectivity.Shutdown {
+		t.Errorf("the connection is %s after Forget", state)
+	}
 	if _, err := a.Call(timeoutContext(t), "c", "test/echo", nil); err != nil {
 		t.Fatal(err)
 	}

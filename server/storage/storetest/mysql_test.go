@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -213,21 +214,37 @@ func TestContentAboveMaxPacketFailsOnlyItsCommand(t *testing.T) {
 }
 
 func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
+	const maxConns, queryConns, queries = 16, 10, 40
 	dsn := mariadbtest.Shared(t).Database(t)
-	m := open(t, dsn, mysql.Options{})
+	m := open(t, dsn, mysql.Options{MaxConns: maxConns, ReadTimeout: time.Minute})
 	other := openSQL(t, dsn)
 	other.SetMaxOpenConns(1) // table locks belong to a connection
 	mustExec(t, other, "LOCK TABLES nacre_draft WRITE")
 	var reading sync.WaitGroup
-	for range 40 {
-		reading.Go(func() { _, _ = m.Draft(t.Context(), "u", public("a")) })
+	var returned atomic.Int32
+	for range queries {
+		reading.Go(func() {
+			_, _ = m.Draft(t.Context(), "u", public("a"))
+			returned.Add(1)
+		})
 	}
-	time.Sleep(200 * time.Millisecond) // let the queries block on the lock
+	eventually(t, func() error {
+		var blocked int
+		err := other.QueryRow("SELECT COUNT(*) FROM information_schema.processlist " +
+			"WHERE db = DATABASE() AND state LIKE 'Waiting for table%'").Scan(&blocked)
+		if err == nil && blocked < queryConns {
+			err = fmt.Errorf("%d queries wait for the lock, want %d", blocked, queryConns)
+		}
+		return err
+	})
 	for i := range 5 {
 		mustCommit(t, m, publish(t, public("a"), fmt.Sprint(i), ""))
 		if _, err := m.Place(t.Context()); err != nil {
 			t.Error(err)
 		}
+	}
+	if n := returned.Load(); n != 0 {
+		t.Errorf("%d queries returned before the writes were done", n)
 	}
 	mustExec(t, other, "UNLOCK TABLES")
 	reading.Wait()
