@@ -1,10 +1,13 @@
 package console_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/config"
@@ -204,5 +207,34 @@ func TestCanaryDoesNotOverwriteConcurrentCanary(t *testing.T) {
 	s.postParts(publishPath, review, nil).is(http.StatusConflict, "Replaces the current canary: Clients at 10.0.0.7.")
 	if g := s.gray("a.txt", "beta"); string(g.Content) != "bob's" {
 		t.Errorf("%q", g.Content)
+	}
+}
+
+func TestDuplicateSubmitsApplyOnce(t *testing.T) {
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a.txt"}
+	revision := s.publish(k.Namespace, k.Group, k.DataID, "old", admin)
+	form := configParams(k)
+	form.Set("content", "new")
+	form.Set("type", "text")
+	form.Set("base", fmt.Sprint(revision))
+	var all sync.WaitGroup
+	var created atomic.Int32
+	for range 8 {
+		all.Go(func() { s.postParts("/console/config/publish", form, nil) })
+		all.Go(func() {
+			if s.post("/console/namespaces", fields("id", "twice", "name", "Duplicate")).StatusCode == 303 {
+				created.Add(1)
+			}
+		})
+	}
+	all.Wait()
+	versions, err := s.Configs().Versions.List(t.Context(), k, 0, 10)
+	if err != nil || len(versions) != 2 {
+		t.Errorf("%d changes, %v", len(versions), err)
+	}
+	rows := strings.Count(text(s.get("/console/namespaces").body), "Duplicate twice")
+	if created.Load() != 1 || rows != 1 {
+		t.Errorf("the namespace was created %d times and is listed %d times, want 1 and 1", created.Load(), rows)
 	}
 }
