@@ -59,14 +59,19 @@ for arch in "${arches[@]}"; do
 	mkdir "$dir"
 	if [ "$arch" = "$host" ]; then cp "$work/nacre" "$dir/nacre"; else build "$arch" "$dir/nacre"; fi
 	cp -r "$work/man" "$work/completion" LICENSE packaging/nacre.yml packaging/systemd/nacre.service "$dir"
-	tar --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner -C "$work" -c "$name" | gzip -n9 >"$out/$name.tar.gz"
+	tar --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner -C "$work" -cf "$out/$name.tar" "$name"
+	# Each of the four files takes ten seconds on one core, so they are made at the same time.
+	gzip -n9 "$out/$name.tar" &
+	jobs=($!)
 	gzip -n9 "$dir"/man/*
 	cp -r packaging/scripts "$dir"
 	for packager in deb rpm; do
-		(cd "$dir" && GOARCH=$arch "$cache/bin/nfpm" package -f "$work/src/packaging/nfpm.yml" -p $packager -t "$out/$name.$packager" >/dev/null)
+		(cd "$dir" && GOARCH=$arch "$cache/bin/nfpm" package -f "$work/src/packaging/nfpm.yml" -p $packager -t "$out/$name.$packager" >/dev/null) &
+		jobs+=($!)
 	done
 	# From the binary, which names its modules. They are in the module cache, so nothing is downloaded.
 	GOPROXY=off "$cache/bin/cyclonedx-gomod" bin -json -std -licenses -noserial -notimestamp -output "$out/$name.cdx.json" "$dir/nacre" 2>/dev/null
+	for job in "${jobs[@]}"; do wait "$job"; done
 done
 cd "$out"
 sha256sum -- * >"$work/SHA256SUMS"
