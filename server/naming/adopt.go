@@ -12,10 +12,10 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// Adopt imports rows from another server, and keeps their timestamps and authors. Each row is passed as a
-// change whose Before is nil. An existing row with different content is replaced only if replace is true. If
-// only the health of an instance differs, the content counts as equal. Call CheckRow for each row first. The
-// results are in the order of the rows.
+// Adopt imports rows from another server, and keeps their timestamps and authors. Each row is passed as a change
+// whose Before is nil. An existing row with different content is replaced only if `replace` is true. If only the
+// health of an instance differs, the content counts as equal. Call CheckRow for each row first. The results are in
+// the order of the rows.
 func (cm *Commands) Adopt(ctx context.Context, by Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
 	m := &namingpb.Adopt{Replace: replace, Actor: by.pb()}
 	for _, c := range rows {
@@ -139,8 +139,8 @@ func rowPB(c journal.Change) *namingpb.Adopt_Row {
 	return &namingpb.Adopt_Row{}
 }
 
-// rowOf returns a row as a change whose Before is nil. It returns nil for an unknown type of row, which a
-// newer version may have sent.
+// rowOf returns a row as a change whose Before is nil. It returns nil for an unknown type of row, which a newer
+// version of Nacre may have sent.
 func rowOf(r *namingpb.Adopt_Row) journal.Change {
 	switch {
 	case r.GetInstance() != nil:
@@ -199,8 +199,8 @@ func (s *State) adopt(m *namingpb.Adopt) (out Outcome, changes []journal.Change)
 	return out, changes
 }
 
-// conflictsInKind reports whether a row can't be imported because a service for ephemeral instances would
-// then have persistent ones.
+// conflictsInKind reports whether importing a row would leave an ephemeral service with persistent instances. Such
+// a row can't be imported.
 func (s *State) conflictsInKind(row journal.Change) bool {
 	switch c := row.(type) {
 	case InstanceChange:
@@ -224,8 +224,8 @@ func equalRows(a, b journal.Change) bool {
 	return proto.Equal(x, y)
 }
 
-// adopt adds what must be loaded to import a row: the existing row, and the rows that determine whether its
-// service has ephemeral or persistent instances.
+// adopt adds the rows that must be loaded to import r: the existing row, and the rows that determine whether its
+// service is ephemeral or persistent.
 func (t *Touched) adopt(r *namingpb.Adopt_Row) {
 	row := rowOf(r)
 	switch c := row.(type) {

@@ -74,8 +74,9 @@ type Session struct {
 	table    *runCopies // set for the copy of another node's client, nil for clients of this node
 	notifier Notifier   // nil when the client receives no pushes
 	lastSeen atomic.Int64
-	// Used for clients whose node is down, and for clients that moved to another node. probed is set once the
-	// client's instances are being probed. responds is set while they are considered alive.
+	// These flags apply to clients whose node is down, and to clients that moved to another node. `probed` is set
+	// once probing of the client's instances has started. `responds` is set while the instances are considered
+	// alive.
 	probed, responds atomic.Bool
 	moved            atomic.Bool // the client moved to another node; see MarkMoving
 
@@ -267,13 +268,13 @@ func (r *Registry) checkLimits(k Key, n int64) error {
 	return fault.New(fault.Limited, "service %s would have %d instances, at most %d are allowed (setting max-instances-per-service)", k, n, r.cfg.MaxPerService).WithCode(CodeLimit)
 }
 
-// publish replaces the instances that the client has in a service with list.
+// publish replaces the client's instances in a service with the given list.
 func (c *Session) publish(k Key, list []*Instance, by string) error {
 	return c.setPublication(k, list, by, c.client.Kind == PersistentClient) // the journal has already accepted persistent instances
 }
 
-// setPublication replaces the instances that the client has in a service with list. If decided is set, the
-// change was accepted earlier, so names and limits are not checked.
+// setPublication replaces the client's instances in a service with the given list. If `decided` is set, the change
+// was accepted earlier, so names and limits are not checked.
 func (c *Session) setPublication(k Key, list []*Instance, by string, decided bool) error {
 	r := c.registry
 	if !decided {
@@ -310,8 +311,8 @@ func checkKey(k *Key) error {
 	return invalidName(resource.CheckServiceKey(*k))
 }
 
-// getOrCreatePublication returns the client's publication in s, and creates it if there is none. Unless
-// decided is set, it returns a fault if n instances would exceed a limit. The caller holds s.mu.
+// getOrCreatePublication returns the client's publication in s, and creates it if there is none. Unless `decided`
+// is set, it returns a fault if n instances would exceed a limit. The caller holds s.mu.
 func (c *Session) getOrCreatePublication(s *service, n int, decided bool) (*publication, error) {
 	r := c.registry
 	c.mu.Lock()

@@ -84,8 +84,8 @@ type ClientSummary struct {
 	Published, Subscribed int
 	// Behind counts the services with a pending push.
 	Behind int
-	// Namespaces are the namespaces of the client's services, sorted. Service is the alphabetically first
-	// name of the services that the client has registered instances in, or "" if there are none.
+	// Namespaces are the namespaces of the client's services, sorted. Service is the first service, by name, in
+	// which the client has registered instances, or "" if there is none.
 	Namespaces []string
 	Service    string
 }
@@ -103,8 +103,8 @@ type ClientFilter struct {
 	Readable func(Key) bool
 }
 
-// Select returns the clients of all nodes that f selects, sorted by id, and their total number. The result
-// found starts at the index from and has at most limit clients.
+// Select returns the clients of all nodes that f selects, sorted by id, and their total number. It skips the first
+// `from` clients and returns at most `limit`.
 func (q *Queries) Select(f ClientFilter, from, limit int) (found []ClientSummary, total int) {
 	all := q.selected(f)
 	from = min(max(from, 0), len(all))

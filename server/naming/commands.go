@@ -42,8 +42,8 @@ func (r *Registry) RegisterPersistent(ctx context.Context, by Actor, k Key, i In
 		Key: keyPB(k), Instance: instancePB(instance), Actor: by.pb(), AtMs: r.wall(), MaxService: r.cfg.MaxPerService, MaxAll: r.cfg.MaxInstances,
 	}
 	if _, err = r.Commands.submit(ctx, KindRegister, m); fault.CodeOf(err) == CodeKind {
-		// The service was created for ephemeral instances a short time ago, but has none. Retry with a later
-		// time, which State accepts; see kindReservation.
+		// The service was recently created for ephemeral instances, but has none. Retry with a later timestamp,
+		// which State accepts; see kindReservation.
 		m.AtMs += kindReservation
 		_, err = r.Commands.submit(ctx, KindRegister, m)
 	}

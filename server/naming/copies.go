@@ -22,8 +22,8 @@ type Copies struct {
 	wake     chan struct{}
 
 	changedMu sync.Mutex
-	// changed has the ids of the clients to send to the other nodes. The value is the reason if the client
-	// was removed.
+	// `changed` has the ids of the clients to send to the other nodes. For a removed client, the value is the
+	// reason for the removal.
 	changed map[string]string
 
 	mu   sync.Mutex
@@ -48,8 +48,8 @@ func (c *Copies) init(r *Registry) {
 	c.deregistrations = make(map[deregistration]int64)
 }
 
-// Copies returns the replication of clients between nodes. The first call enables it: from then on, changes
-// are recorded for the other nodes. Call Copies before serving.
+// Copies returns the component that replicates clients between nodes. The first call enables replication: from then
+// on, changes are recorded for the other nodes. Call Copies before serving.
 func (r *Registry) Copies() *Copies {
 	r.copies.enabled.Store(true)
 	return &r.copies
@@ -83,7 +83,7 @@ func (c *Copies) markChanged(id, reason string) {
 	}
 }
 
-// Wake returns a channel that has a value when Changed has something to return.
+// Wake returns a channel that is signaled when there are changes to fetch with Changed.
 func (c *Copies) Wake() <-chan struct{} { return c.wake }
 
 // ClientChange identifies a client of this node whose state must be sent to the other nodes. Reason is set if
@@ -150,7 +150,7 @@ func (c *Copies) ClientsOfRun(node string, incarnation uint64) (ClientList, bool
 	return out, true
 }
 
-// each calls f for the clients of this node that other nodes have copies of.
+// each calls f for each client of this node that is replicated to other nodes.
 func (c *Copies) each(f func(*Session)) {
 	r := c.registry
 	var batch []*Session
@@ -208,10 +208,9 @@ func (c *Session) currentRevision() uint64 {
 // partOverhead is the number of bytes that each part reserves for fields other than the publications.
 const partOverhead = 8 << 10
 
-// Encode encodes a client for Merge on another node, in one or more parts of at most maxBytes. The parameters
-// node and incarnation identify the run that owns the client. If this node's current run owns the client, but
-// the client no longer exists or has no instances, the result is a message that the client was removed. If
-// another run owns it, the result is empty in this case.
+// Encode encodes a client for Merge on another node, in one or more parts of at most maxBytes. `node` and
+// `incarnation` identify the run that owns the client. If the client no longer exists or has no instances, the
+// result depends on the owner: it is a removal message for this node's current run, and empty for any other run.
 func (c *Copies) Encode(node string, incarnation uint64, change ClientChange, maxBytes int) [][]byte {
 	var out [][]byte
 	for _, m := range c.encode(node, incarnation, change, maxBytes) {
@@ -236,7 +235,7 @@ func (c *Copies) encode(node string, incarnation uint64, change ClientChange, ma
 	if s != nil {
 		revision, pubs := s.snapshot()
 		if revision == 0 {
-			return nil // a new client, which is sent once it has a revision, or an incomplete copy
+			return nil // a new client without a revision yet, or an incomplete copy
 		}
 		if len(pubs) > 0 {
 			head.Revision, head.Who = revision, clientPB(s.client)
@@ -270,7 +269,7 @@ func (c *Session) snapshot() (revision uint64, pubs []*namingpb.Publication) {
 	return revision, pubs
 }
 
-// splitCopy returns head with pubs, in parts. The parameter maxBytes is the maximum size of a part in bytes.
+// splitCopy combines `head` and `pubs` into one or more parts of at most maxBytes bytes each.
 func splitCopy(head *namingpb.Copy, pubs []*namingpb.Publication, maxBytes int) []*namingpb.Copy {
 	var parts []*namingpb.Copy
 	var last *namingpb.Copy

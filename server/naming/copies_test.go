@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// newPeers returns n nodes. The test must pass their messages to each other.
+// newPeers returns n nodes. The test must deliver the messages between them.
 func newPeers(t tester, n int) []*testRegistry {
 	var list []*testRegistry
 	for i := range n {
@@ -197,7 +197,7 @@ func TestCopiesConvergeInAnyOrder(t *testing.T) {
 					once[name] = true
 				}
 			})
-			// The state of ended runs depends on the order of messages until it expires.
+			// Until it expires, the state of an ended run depends on the order of messages.
 			for _, t := range w.copies.runs {
 				t.expiresAt = 0
 			}

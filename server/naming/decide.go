@@ -96,9 +96,9 @@ func (s *State) instance(k *namingpb.Key, id *namingpb.Of) *Persistent {
 	return nil
 }
 
-// kindReservation is how long, in ms, a service that was created for ephemeral instances rejects persistent
-// ones. RegisterPersistent avoids the rejection by retrying with a later time. The rule can't be removed: all
-// nodes must reach the same decision, including those with older versions.
+// kindReservation is how long, in ms, a service that was created for ephemeral instances rejects persistent ones.
+// RegisterPersistent avoids the rejection by retrying with a later timestamp. The rule can't be removed: all nodes
+// must reach the same decision, including those that run older versions of Nacre.
 const kindReservation = 60_000
 
 func (s *State) register(m *namingpb.Register) (Outcome, []journal.Change) {
@@ -293,12 +293,12 @@ func (s *State) override(m *namingpb.Override) (Outcome, []journal.Change) {
 	return Outcome{Existed: existed}, []journal.Change{OverrideChange{before, after}}
 }
 
-// replaces reports whether m replaces all settings of an existing override. If so, a temporary m makes a permanent
-// override temporary, too.
+// replaces reports whether m replaces all settings of an existing override. If it does and m is temporary, a
+// permanent override becomes temporary, too.
 //
-// replaces returns false if both take the instance offline. Otherwise, an application that disables its own
-// instance on shutdown would make an operator's permanent setting temporary, and the instance would later come back
-// online.
+// replaces returns false if both m and the existing override take the instance offline. Otherwise, an application
+// that disables its own instance on shutdown would make an operator's permanent setting temporary, and the instance
+// would later come back online.
 func replaces(m *namingpb.Override, before *Override) bool {
 	if before.Enabled != nil && !*before.Enabled && m.Enabled != nil && !*m.Enabled {
 		return false

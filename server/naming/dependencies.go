@@ -11,7 +11,7 @@ type Touched struct {
 	Rows []journal.Change
 	// Services are services for which all rows are needed, except the rows of persistent instances.
 	Services []Key
-	// Counted are services whose number of persistent instances is needed.
+	// Counted lists the services for which the number of persistent instances is needed.
 	Counted []Key
 }
 
@@ -74,8 +74,8 @@ func (s *State) Totals() Totals {
 	return Totals{s.persistent, s.described, s.overrides}
 }
 
-// SetTotals sets the total numbers of rows, and the number of persistent instances of each Counted service.
-// Call it if only the rows that a group of commands needs were loaded into s.
+// SetTotals sets the total numbers of rows, and the number of persistent instances of each service in
+// Touched.Counted. Call it if s was loaded only partially, with the rows needed for a group of commands.
 func (s *State) SetTotals(all Totals, instances map[Key]int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

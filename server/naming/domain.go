@@ -114,7 +114,7 @@ func (r *Registry) applyService(k Key, after *Service, by Actor) {
 	r.events.add(r, Event{Kind: kind, Key: s.key, By: by.String()})
 }
 
-// applyOverride sets the override of an instance. If after is nil, it removes the override.
+// applyOverride sets the override of an instance. If `after` is nil, it removes the override.
 func (r *Registry) applyOverride(k Key, id InstanceID, after *Override, by Actor) {
 	r.noteOverride(k, id, after, by)
 	s := r.lock(&k)
@@ -267,7 +267,7 @@ func (s *State) currentRow(c journal.Change) journal.Change {
 	return nil
 }
 
-// serviceOf returns the service whose row c changes. For a switch, it returns the zero Key.
+// serviceOf returns the key of the service that c affects. For a switch, it returns the zero Key.
 func serviceOf(c journal.Change) Key {
 	switch k := rowKey(c).(type) {
 	case instanceRow:
@@ -286,7 +286,7 @@ func serviceOf(c journal.Change) Key {
 func authorOf(c journal.Change) Actor {
 	switch c := c.(type) {
 	case InstanceChange:
-		// A change of the health was found by a probe, not made by the user who registered the instance.
+		// Health changes come from probes, not from the user who registered the instance.
 		if c.After != nil && (c.Before == nil || c.Before.Instance.Healthy == c.After.Instance.Healthy) {
 			return Actor{User: c.After.User, IP: c.After.IP}
 		}

@@ -11,7 +11,7 @@ type EventKind uint8
 
 // The kinds of events.
 const (
-	// ServiceAppeared means that a service got its first instance, ServiceGone that it lost its last one.
+	// ServiceAppeared means that a service got its first instance. ServiceGone means that it lost its last one.
 	ServiceAppeared EventKind = iota
 	ServiceGone
 	// InstanceUp means that an instance was registered or became healthy. InstanceDown means that it was
@@ -20,10 +20,10 @@ const (
 	InstanceDown
 	InstanceChanged
 	InstanceRemoved
-	// InstanceOverridden means that an instance is shown with other values, because its override changed or a
+	// InstanceOverridden means that the effective values of an instance changed, because its override changed or a
 	// drain took effect.
 	InstanceOverridden
-	// ServiceDescribed means that the settings of a service changed, ServiceRemoved that the service was
+	// ServiceDescribed means that the settings of a service changed. ServiceRemoved means that the service was
 	// removed.
 	ServiceDescribed
 	ServiceRemoved
@@ -34,7 +34,7 @@ type Event struct {
 	AtMs int64
 	Kind EventKind
 	Key  Key
-	// Of and the following fields describe the instance, with its override applied.
+	// The field `Of` and the fields after it describe the instance, with its override applied.
 	Of               InstanceID
 	Healthy, Enabled bool
 	Weight           float64

@@ -70,7 +70,7 @@ func TestApplyExternalReproducesState(t *testing.T) {
 	})
 }
 
-// changesNothing reports whether a change leaves its row as it was. Decide emits events for such a change, but
+// changesNothing reports whether any of the changes is a no-op. Decide emits events for such a change, but
 // ApplyExternal doesn't.
 func changesNothing(changes []journal.Change) bool {
 	for _, c := range changes {

@@ -94,7 +94,7 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for n := range instances / 5 / 100 { // each 5 s
+		for n := range instances / 5 / 100 { // one heartbeat per instance every 5 s
 			c := (step*instances/5/100 + n) / 10 % clients
 			if b, err := r.HTTP.Beat(alice, keys[(c*10+n%10*499)%len(keys)], Instance{IP: typicalInstance(c, 0).IP, Port: 8080}, false); err != nil || !b.Known {
 				t.Fatalf("%+v, %v", b, err)
@@ -102,7 +102,8 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 		}
 		busy += time.Since(from)
 	}
-	// The counts alone can be zero while a change is between the list of changed services and the sessions.
+	// Checking the counters is not enough: they can be zero while a change has left the list of changed services
+	// but has not reached the sessions yet.
 	eventually(t, func() error {
 		latest := map[Key]uint64{}
 		for _, k := range keys {

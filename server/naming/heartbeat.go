@@ -39,9 +39,8 @@ type HTTPClients struct {
 // UseOwners makes the registry part of a cluster. Call it once, before serving.
 func (h *HTTPClients) UseOwners(o Owners) { h.owners = o }
 
-// remoteOwner returns the node to which requests of the client at an address are forwarded, or "" if this
-// node handles them. While a client moves to a new owner, the old owner handles its requests until the new
-// one has taken over the client.
+// remoteOwner returns the node that handles requests for the client at an address, or "" if that is this node.
+// While a client moves to a new owner, the old owner handles its requests until the new one has taken over.
 func (h *HTTPClients) remoteOwner(a addr) string {
 	if h.owners == nil || h.r.addrSession(clientAddr{a, true}) != nil {
 		return ""
@@ -162,9 +161,9 @@ func (h *HTTPClients) Deregister(by Actor, k Key, ip string, port int) (bool, er
 	return h.deregisterLocally(by, k, ip, port, true)
 }
 
-// deregisterLocally removes an instance from this node, and from this node's copies of clients whose node is
-// down. If all is set, it also removes the instance from other nodes that own the client. A client that is
-// moving between nodes may have several owners.
+// deregisterLocally removes an instance from this node, and from this node's copies of clients whose node is down.
+// If `all` is set, it also removes the instance from other nodes that own the client. A client that is moving
+// between nodes may have several owners.
 func (h *HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, all bool) (existed bool, err error) {
 	a := clientAddr{addr{ip, port}, true}
 	if h.owners != nil {
@@ -280,8 +279,8 @@ func (h *HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatR
 	return out, nil
 }
 
-// heartbeat is the heartbeat state of a publication. The service's lock guards the timer and changes of
-// settings; settings can be read without the lock.
+// heartbeat is the heartbeat state of a publication. The service's lock guards the timer and writes to the
+// settings. The settings can be read without the lock.
 type heartbeat struct {
 	timer     timer
 	last      atomic.Int64 // when the last heartbeat was received, in registry time
@@ -306,8 +305,8 @@ func (p *publication) recordRemoteHeartbeat() {
 	}
 }
 
-// resetHeartbeatTimer sets the timer for the next check of the heartbeats of the currently published
-// instance. The caller holds the service's lock.
+// resetHeartbeatTimer schedules the next heartbeat check for the currently published instance. The caller holds the
+// service's lock.
 func (p *publication) resetHeartbeatTimer() {
 	if p.removed || len(p.entries) == 0 {
 		return

@@ -24,7 +24,7 @@ const (
 	// Probed is the result of a health check that did not change the health, or the reason why the health is
 	// unknown.
 	Probed
-	// OverrideSet means that an override was set, OverrideRemoved that it was removed.
+	// OverrideSet means that an override was set. OverrideRemoved means that it was removed.
 	OverrideSet
 	OverrideRemoved
 )
@@ -54,8 +54,8 @@ const (
 	historyShards = 16
 )
 
-// history keeps the histories of a limited number of instances. When the limit is reached, the history whose
-// latest entry is the oldest is dropped.
+// history keeps the histories of a limited number of instances. When the limit is reached, the least recently
+// updated history is dropped.
 type history struct {
 	seed   maphash.Seed
 	limit  int
@@ -64,8 +64,8 @@ type history struct {
 
 type historyShard struct {
 	mu sync.Mutex
-	// m has the histories by a hash of the instance's service, address, port and cluster. If two instances
-	// have the same hash, which is very unlikely, the history with the latest entry replaces the other one.
+	// m has the histories, keyed by a hash of the instance's service, address, port and cluster. A hash collision
+	// is very unlikely; if one occurs, the most recently updated history replaces the other.
 	m          map[uint64]*instanceHistory
 	head, tail *instanceHistory // list sorted by the time of the latest entry; head is dropped first
 }
@@ -163,7 +163,7 @@ func (h *history) get(k Key, id InstanceID) (notes []HistoryEntry, goneMs int64)
 	return slices.Clone(p.entries), p.removedMs
 }
 
-// sweep drops the histories of instances that were removed at ms or before.
+// sweep drops the histories of instances that were removed at or before the given time.
 func (h *history) sweep(ms int64) {
 	for i := range h.shards {
 		sh := &h.shards[i]

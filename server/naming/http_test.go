@@ -12,13 +12,13 @@ import (
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )
 
-// testCluster connects nodes that query each other. owner owns all clients without a connection. Nodes in
-// down don't respond.
+// testCluster connects nodes that query each other. `owner` is the node that owns all connectionless clients. Nodes
+// in `down` don't respond.
 type testCluster struct {
 	nodes []*testRegistry
 	owner string
 	down  map[string]bool
-	mu    sync.Mutex // guards asked during concurrent requests
+	mu    sync.Mutex // guards `asked` during concurrent requests
 	asked int
 	// compared is the number of rounds in which the nodes have compared their data.
 	compared int

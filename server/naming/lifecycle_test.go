@@ -35,7 +35,7 @@ func TestMetadataSetsHeartbeatTimeouts(t *testing.T) {
 		w.expect(k, Query{}, "1- ")
 		time.Sleep(7 * time.Second)
 		w.expect(k, Query{}, "")
-		// Timeouts of many turns of the timing wheel.
+		// Use timeouts that span many turns of the timing wheel.
 		i.Metadata = MetadataOf(map[string]string{BeatTimeoutKey: "600000", DeleteAfterKey: "1200000"})
 		w.mustRemove(w.Overrides.Clear(context.Background(), alice, k, InstanceID{IP: "10.0.0.1", Port: 1}))
 		w.must(w.HTTP.Register(alice, k, i))
@@ -133,7 +133,8 @@ func TestSwitchSetsHeartbeatInterval(t *testing.T) {
 	}
 }
 
-// A node's local value applies until the switch is set for the cluster, to any value and on any node.
+// A node's local value applies until the switch is set cluster-wide, regardless of the new value and of the node
+// that sets it.
 func TestClusterSwitchReplacesLocalValue(t *testing.T) {
 	w := newTestRegistry(t, Config{})
 	ctx := t.Context()

@@ -22,11 +22,11 @@ const (
 	// removalRetention is how long the removal of a client is remembered. Older messages that still arrive in
 	// that time don't restore the client.
 	removalRetention = time.Minute
-	// maxPartial is the maximum number of clients per run that have been received only in part.
+	// maxPartial is the maximum number of partially received clients per run.
 	maxPartial = 64
 )
 
-// runCopies has the copies of the clients of one run of a node. Copies.mu guards all fields but orphaned.
+// runCopies has the copies of the clients of one run of a node. Copies.mu guards all fields except `orphaned`.
 type runCopies struct {
 	run
 	// orphaned means that the run has ended or its node is down. Its clients are then dropped at expiresAt,
@@ -46,7 +46,7 @@ type removedClient struct {
 	at       int64 // in registry time
 }
 
-// partialClient is a client that has been received only in part.
+// partialClient is a partially received client.
 type partialClient struct {
 	revision uint64
 	missing  int
@@ -270,8 +270,8 @@ func (c *Copies) dropEarlier(t *runCopies, id string) {
 	}
 }
 
-// dropCopy removes the copy of a client if it is not newer than revision, and records the removal. With
-// revision 0, it removes the copy whatever its revision is, and records nothing.
+// dropCopy removes the copy of a client unless it is newer than the given revision, and records the removal. With
+// revision 0, it removes the copy unconditionally and records nothing.
 func (c *Copies) dropCopy(t *runCopies, id string, revision uint64, reason string) {
 	if s := t.clients[id]; s != nil && (revision == 0 || s.currentRevision() <= revision) {
 		delete(t.clients, id)
@@ -300,7 +300,7 @@ func (c *Session) closeCopy(reason string) {
 	}
 }
 
-// unpublishCopy removes the instances that the client of a copy has in one service.
+// unpublishCopy removes the instances that a copied client has in one service.
 func (c *Session) unpublishCopy(p *publication, reason string) {
 	p.service.mu.Lock()
 	c.mu.Lock()

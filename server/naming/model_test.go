@@ -88,8 +88,8 @@ func (m *model) expire(now time.Time) (certain bool) {
 	return certain
 }
 
-// outranks reports whether f is listed instead of another registration with the same name. The later one wins,
-// unless it has missed heartbeats.
+// outranks reports whether f is listed instead of another registration with the same name. The later registration
+// wins, unless it has missed heartbeats.
 func (f *modelInstance) outranks(old *modelInstance) bool {
 	silent := func(f *modelInstance) bool { return !f.beat.IsZero() && !f.instance.Healthy }
 	if silent(f) != silent(old) {

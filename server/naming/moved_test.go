@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// In this test, a client deregisters on its new node before its registration there exists or was replicated.
+// In this test, a client deregisters on its new node before it has registered there, or before that registration
+// was replicated.
 func TestMovedClientDeregistersInstanceOnOldNode(t *testing.T) {
 	for name, move := range map[string]func(c *Session, others ...*testRegistry){
 		"its node is down": func(_ *Session, others ...*testRegistry) {
@@ -104,8 +105,8 @@ func TestMovingClientIsKeptUntilItRegistersElsewhere(t *testing.T) {
 	})
 }
 
-// In this test, a node drops the unreachable clients of a down node. A third node that compares its data with
-// it must keep them.
+// In this test, node b drops the unreachable clients of node a, which it considers down. Node c must keep these
+// clients after it compares its data with b's.
 func TestExpiredOrphansStayOnOtherNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newPeers(t, 3)

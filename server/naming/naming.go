@@ -197,7 +197,7 @@ func CheckWeight(w float64) error {
 	return nil
 }
 
-// CheckMetadata returns a fault if the keys and values of m have more than limit characters in total.
+// CheckMetadata returns a fault if the keys and values of m have more than `limit` characters in total.
 func CheckMetadata(m Metadata, limit int) error {
 	if n := m.Size(); n > limit {
 		return fault.New(fault.Invalid, "the metadata has %d characters in keys and values, at most %d are allowed (setting max-metadata)", n, limit).WithCode(CodeMetadata)

@@ -20,7 +20,8 @@ func (w *testRegistry) deregister(k Key, port int) bool {
 	return known
 }
 
-// SDKs ignore a view whose timestamp is not later than that of the previous one, from any node.
+// SDKs ignore a view unless its timestamp is later than that of the previous view, even if the two come from
+// different nodes.
 func TestLastRefMsIncreasesAcrossNodes(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
 	fast := newTestRegistry(t, Config{Node: "n1", Clock: clock.NewFixed(now.Add(time.Hour))})
@@ -39,7 +40,7 @@ func TestLastRefMsIncreasesAcrossNodes(t *testing.T) {
 	if now := slow.Lookup(k, Query{}).LastRefMs; now <= was {
 		t.Errorf("the next node reports a change at %d, after one at %d", now, was)
 	}
-	// A node without any copies learns the timestamp when it compares its data.
+	// A node without any copies learns the timestamp when it compares its data with another node's.
 	known, _ := fast.Copies().ClientsOfRun("n1", 0)
 	third.Copies().MarkAlive("n1", known.Incarnation, known.NewestRefMs)
 	e, _ := third.connect("c3")

@@ -11,9 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )
 
-// RemoveMissing drops copies of clients that no longer exist on their node. The parameter listed has the
-// clients that the given run of the node had at revision asOf, but only those with an id for which covered
-// returns true. A copy with such an id is dropped if it is neither listed nor newer than asOf.
+// RemoveMissing drops copies of clients that no longer exist on their node. `listed` has the clients of the given
+// run at revision asOf, restricted to the ids for which `covered` returns true. A copy with such an id is dropped
+// unless it is listed or newer than asOf.
 func (c *Copies) RemoveMissing(node string, incarnation, asOf uint64, covered func(id string) bool, listed []Version) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -46,8 +46,8 @@ type CopiedRun struct {
 	Node        string
 	Incarnation uint64
 	Clients     int
-	// ExpiresIn is the longest time for which the clients are still kept after their run has ended or their
-	// node went down. It is 0 while the run is alive.
+	// ExpiresIn is the maximum remaining time before the clients are dropped, if their run has ended or their node
+	// is down. It is 0 while the run is alive.
 	ExpiresIn time.Duration
 }
 
@@ -93,8 +93,8 @@ func (c *Copies) MarkAlive(node string, incarnation uint64, newestRefMs int64) {
 	}
 }
 
-// orphanRun makes the clients of a run expire, as described at MarkDown. Instances that their client has
-// registered again on another node are dropped at once, even if the client has already deregistered them
+// orphanRun makes the clients of a run expire, as described at MarkDown. If a client has registered an instance
+// again on another node, the old registration is dropped at once, even if the client has since deregistered it
 // there.
 func (c *Copies) orphanRun(t *runCopies, left time.Duration) {
 	now := c.registry.mono()
@@ -112,8 +112,8 @@ func (c *Copies) orphanRun(t *runCopies, left time.Duration) {
 	}
 }
 
-// dropSuperseded drops the instances of an orphaned client that were registered again on another node. The
-// parameter after has the instances that were registered and then deregistered on another node.
+// dropSuperseded drops an orphaned client's instances if they were registered again on another node. `after` has
+// the instances that were registered and then deregistered on another node.
 func (c *Copies) dropSuperseded(s *Session, after map[*entry]bool) {
 	s.mu.Lock()
 	pubs := slices.Clone(s.pubs.Items())
@@ -145,7 +145,7 @@ func (c *Copies) Expire() {
 			for id, s := range t.clients {
 				if t.expiresAtLatest <= now || !s.responds.Load() {
 					c.dropCopy(t, id, 0, "its node "+t.node+" is down, and it did not come to another")
-					t.asOf = 0 // the list is incomplete now: other nodes may still reach the node, and must keep its clients
+					t.asOf = 0 // incomplete now; nodes that still reach it must keep its clients
 				}
 			}
 			if len(t.clients) == 0 {
@@ -173,8 +173,8 @@ type Orphan struct {
 // instances, a few are enough to tell whether it is alive.
 const maxOrphanAddresses = 3
 
-// Orphans returns the gRPC clients whose node is down, and those that this node asked to move to another one.
-// Each is kept for up to ReturnTime, unless SetOrphanAlive reports that it doesn't respond.
+// Orphans returns the gRPC clients whose node is down, and those that this node asked to move elsewhere. Each is
+// kept for up to ReturnTime, unless SetOrphanAlive reports that it doesn't respond.
 func (c *Copies) Orphans() (list []Orphan) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -236,11 +236,11 @@ func (e *entry) orphaned() bool {
 // involvesCopy reports whether a or b belongs to a client of another node.
 func involvesCopy(a, b *entry) bool { return a.pub.session.table != nil || b.pub.session.table != nil }
 
-// supersede removes old registrations of instances whose clients have moved to another node. If an instance
-// is registered by an orphaned client and by a client that isn't orphaned, the registration of the orphaned
-// client is removed. supersede checks only the instances in entries, which belong to s, and returns the
-// remaining ones. unreplicated is the subset that no other node had registered with the same content. The
-// caller holds s.mu.
+// supersede removes old registrations of instances whose clients have moved to another node. If both an orphaned
+// and a non-orphaned client have registered an instance, the orphaned client's registration is removed.
+//
+// It checks only `entries`, which belong to s, and returns those that remain. `unreplicated` has the remaining
+// entries that no other node had registered with the same content. The caller holds s.mu.
 func (s *service) supersede(entries []*entry) (remaining, unreplicated []*entry) {
 	var removed []*entry
 	for _, e := range entries {
@@ -324,7 +324,7 @@ func (c *Session) recordLost(e *entry) {
 	c.lost.list[lostInstance{e.pub.service.key, e.registered.Of()}] = true
 }
 
-// lostBefore returns the instances that a copy with this revision must not restore.
+// lostBefore returns the instances that must not be restored by a copy with this revision.
 func (c *Session) lostBefore(revision uint64) map[lostInstance]bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -338,9 +338,9 @@ func (c *Session) lostBefore(revision uint64) map[lostInstance]bool {
 // maxSuperseded is the maximum number of instances that supersededEntries remembers.
 const maxSuperseded = 100_000
 
-// supersededEntries remembers registrations whose instance was also registered on another node and then
-// deregistered there. If the node of a remembered registration turns out to be down, the registration must be
-// removed at once, because its client has already moved and deregistered.
+// supersededEntries remembers a registration if the same instance was registered and then deregistered on another
+// node. If the original node turns out to be down, that registration must be removed at once, because its client
+// has already moved and deregistered.
 type supersededEntries struct {
 	mu   sync.Mutex
 	list []supersededEntry // the oldest first
@@ -372,7 +372,7 @@ func (o *supersededEntries) add(e *entry, at int64) {
 	}
 }
 
-// since returns the instances that were recorded after a time.
+// since returns the instances that were recorded after the given time.
 func (o *supersededEntries) since(at int64) map[*entry]bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -385,7 +385,7 @@ func (o *supersededEntries) since(at int64) map[*entry]bool {
 	return list
 }
 
-// trim deletes the instances that were recorded at a time or before.
+// trim deletes the instances that were recorded at or before the given time.
 func (o *supersededEntries) trim(at int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -16,9 +16,9 @@ import (
 	"github.com/nacre-server/nacre/server/resource"
 )
 
-// Override has the settings that an operator or an application has set for an instance. They take precedence
-// over the registered values, whichever client registers the instance. Values of this type are immutable. Key
-// and Of identify the database row.
+// Override has the settings that an operator or an application has set for an instance. They take precedence over
+// the registered values, whichever client registers the instance. Values of this type are immutable. The fields
+// `Key` and `Of` identify the database row.
 type Override struct {
 	Key Key
 	Of  InstanceID
@@ -38,8 +38,8 @@ type Override struct {
 	AtMs     int64
 }
 
-// Drain reduces the weight to zero between FromMs and UntilMs, and takes the instance offline at OfflineMs,
-// in ms since 1970.
+// Drain reduces the weight to zero between FromMs and UntilMs, and takes the instance offline at OfflineMs. All
+// times are in ms since 1970.
 type Drain struct{ FromMs, UntilMs, OfflineMs int64 }
 
 // drainSteps is the number of steps in which the weight is reduced.
@@ -185,14 +185,13 @@ func (ov *Overrides) Clear(ctx context.Context, by Actor, k Key, id InstanceID) 
 	return ov.submit(ctx, by, k, id, &namingpb.Override{Clear: true}, Patch{})
 }
 
-// maxDrain is the longest duration of a ramp-down, and the longest wait between its end and the time when the
-// instance goes offline.
+// maxDrain limits both the duration of a ramp-down and the wait after it, before the instance goes offline.
 const maxDrain = 7 * 24 * time.Hour
 
-// Drain takes an instance out of service. First, it reduces the weight to zero in steps; the parameter over
-// is the total duration of these steps. After the additional duration wait, the instance goes offline. The
-// drain continues if the instance registers again or a node restarts. If the instance is already being
-// drained, the new drain continues from the current weight. The faults are those of Set.
+// Drain takes an instance out of service. It reduces the weight to zero in steps, which take `over` in total. After
+// a further `wait`, the instance goes offline. The drain continues if the instance registers again or a node
+// restarts. If the instance is already being drained, the new drain continues from the current weight. The faults
+// are those of Set.
 func (ov *Overrides) Drain(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration) error {
 	if over < 0 || wait < 0 || over > maxDrain || wait > maxDrain {
 		return fault.New(fault.Invalid, "ramp-down and grace period must be from 0 to %s each", maxDrain).WithCode(CodeDrain)
@@ -200,8 +199,8 @@ func (ov *Overrides) Drain(ctx context.Context, by Actor, k Key, id InstanceID, 
 	now := ov.r.wall()
 	until := now + over.Milliseconds()
 	d := Drain{now, until, until + wait.Milliseconds()}
-	// Compute the continued drain here, not when the command is executed. Nodes with older versions would
-	// otherwise compute a different result from the same command.
+	// Compute the continued drain here, not when the command is executed. Otherwise, nodes that run older versions
+	// of Nacre would compute a different result from the same command.
 	if id.Cluster == "" {
 		id.Cluster = resource.DefaultCluster
 	}
@@ -247,9 +246,9 @@ func (ov *Overrides) submit(ctx context.Context, by Actor, k Key, id InstanceID,
 	return out.Existed, err
 }
 
-// drains has the clock offset of each drain, in ms: the registry time minus the time of the node that
-// received the request. With this offset, an instance has the same weight on all nodes, even if their clocks
-// differ or are changed. Drains that were loaded at the start have no offset, and use this node's clock.
+// drains has the clock offset of each drain, in ms: the registry time minus the clock time of the node that
+// received the request. With this offset, an instance has the same weight on all nodes, even if their clocks differ
+// or are changed. Drains that were loaded at startup have no offset, and use this node's clock.
 type drains struct {
 	mu sync.RWMutex
 	m  map[overrideRow]int64
@@ -347,10 +346,9 @@ func (s *service) stepDrains() {
 	}
 }
 
-// A temporary override (see Override.Brief) is removed if a change gives it the values that the instance is
-// registered with anyway. It is also removed when the instance is deregistered, so that the next instance at
-// this address does not inherit it. If the instance disappears without deregistering, Tidy removes the
-// override.
+// A temporary override (see Override.Brief) is removed if a change makes it equal to the instance's registered
+// values. It is also removed when the instance is deregistered, so that the next instance at this address does not
+// inherit it. If the instance disappears without deregistering, Tidy removes the override.
 
 // dropRedundant removes the temporary override that was written at atMs if it doesn't change the registered
 // instance.
@@ -382,7 +380,7 @@ func (ov *Overrides) sweep(ctx context.Context, overrides ...*Override) error {
 	return err
 }
 
-// removableOverrides has the temporary overrides of instances that clients of this node deregistered.
+// removableOverrides has the temporary overrides of instances that were deregistered by this node's clients.
 type removableOverrides struct {
 	any  atomic.Bool
 	mu   sync.Mutex
@@ -442,8 +440,8 @@ const (
 // absences records when each key was first found to be missing, in registry time.
 type absences[K comparable] map[K]int64
 
-// missingFor updates the record with the keys that are absent now. It returns the keys that have been absent
-// for at least the duration minimum.
+// missingFor updates the record with the keys that are absent now. It returns the keys that have been absent for at
+// least `minimum`.
 func (a absences[K]) missingFor(minimum time.Duration, now int64, absent []K) (expired []K) {
 	current := make(map[K]bool, len(absent))
 	for _, k := range absent {
@@ -458,11 +456,12 @@ func (a absences[K]) missingFor(minimum time.Duration, now int64, absent []K) (e
 	return expired
 }
 
-// Tidy removes permanent overrides whose instance has been missing for Config.OverrideRetention, and
-// temporary overrides whose instance has been missing for a minute. Otherwise overrides would accumulate,
-// because containers get new addresses all the time. Tidy also removes the configured clusters of services
-// that no longer exist. It returns when ctx ends. Call Tidy in its own goroutine; in a cluster, only on the
-// leader. After a restart, all these times start again.
+// Tidy removes permanent overrides whose instance has been missing for Config.OverrideRetention, and temporary
+// overrides whose instance has been missing for a minute. Otherwise overrides would accumulate, because containers
+// get new addresses all the time. Tidy also removes the configured clusters of services that no longer exist.
+//
+// It returns when ctx ends. Call Tidy in its own goroutine; in a cluster, only on the leader. A restart resets all
+// these retention periods.
 func (ov *Overrides) Tidy(ctx context.Context) error {
 	ticker := time.NewTicker(tidyInterval)
 	defer ticker.Stop()
@@ -481,8 +480,8 @@ func (ov *Overrides) Tidy(ctx context.Context) error {
 	}
 }
 
-// tidy removes those overrides whose instance has been missing for at least the duration retention. If a
-// write fails, the next check retries it.
+// tidy removes the overrides whose instance has been missing for at least `retention`. If a write fails, the next
+// check retries it.
 func (ov *Overrides) tidy(ctx context.Context, overrides []*Override, retention time.Duration, record absences[instanceName]) {
 	var absent []instanceName
 	for _, o := range overrides {

@@ -238,7 +238,7 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 		weight := 20.0
 		replicate(2, nodes[2].Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
 		shown(14, true)
-		replicate(2, nodes[2].Overrides.Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // again, by another clock
+		replicate(2, nodes[2].Overrides.Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // drain again, on a node with a different clock
 		shown(13, true)
 		time.Sleep(15 * time.Second)
 		shown(0, true)
@@ -247,7 +247,8 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 		replicate(1, nodes[1].Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
 		shown(0, false)
 
-		// A node that applies the command late must not start the drain at that time.
+		// A node that applies the command late must time the drain from the request, not from when it applies the
+		// command.
 		w := newTestRegistry(t, Config{Clock: clocks[1], IsCurrent: func() bool { return false }})
 		defer w.run()()
 		s, _ := w.connect("1")

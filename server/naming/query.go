@@ -267,8 +267,8 @@ type Filter struct {
 	Group, Name string
 	// Owner is a case-insensitive substring of the owner.
 	Owner string
-	// HasInstances selects services with instances, Unhealthy those with an unhealthy instance that is not
-	// disabled.
+	// HasInstances selects services with instances. Unhealthy selects services with an unhealthy instance that is
+	// not disabled.
 	HasInstances, Unhealthy bool
 	// Address selects services that have an instance at this ip or ip:port.
 	Address string
@@ -299,7 +299,7 @@ func (q *Queries) Catalog(f Filter, page, size int) (found []Summary, total int)
 	return found, len(keys)
 }
 
-// selects reports whether a service has the owner and the instances that f selects. f.Owner must be lower case.
+// selects reports whether a service matches the owner and instance conditions of f. f.Owner must be lower case.
 func (q *Queries) selects(f *Filter, k Key) bool {
 	s := q.r.lock(&k)
 	if s == nil {
@@ -341,8 +341,8 @@ func (q *Queries) Clusters(k Key) []*Cluster {
 type Subscriber struct {
 	Client   Client
 	Clusters string
-	// SinceMs is when the client subscribed, PushedMs and AckedMs are the times of the last push and
-	// acknowledgement, in ms since 1970.
+	// SinceMs is when the client subscribed. PushedMs and AckedMs are the times of the last push and
+	// acknowledgement. All are in ms since 1970.
 	SinceMs, PushedMs, AckedMs int64
 	// InSync means that no push is pending. Attempts is how often the latest view was sent.
 	InSync   bool
@@ -445,7 +445,7 @@ type UnhealthyInstance struct {
 	Of  InstanceID
 }
 
-// Unhealthy returns the unhealthy instances that are not disabled, in order, at most limit of them.
+// Unhealthy returns up to `limit` unhealthy instances that are not disabled, in order.
 func (q *Queries) Unhealthy(limit int) (found []UnhealthyInstance) {
 	for _, k := range q.keys() {
 		s := q.r.lock(&k)

@@ -37,35 +37,36 @@ type Config struct {
 	// MaxInstances limits the instances of all services together. Default 1,000,000. MaxPerService limits the
 	// instances of one service. Default 100,000.
 	MaxInstances, MaxPerService int64
-	// MaxServices is the limit of services. Default 200,000.
+	// MaxServices is the maximum number of services. Default 200,000.
 	MaxServices int64
 	// MaxPublished limits the services in which one client registers instances. MaxSubscribed limits the
 	// services that one client subscribes to. Default 10,000 each.
 	MaxPublished, MaxSubscribed int
-	// MaxSubscriptions is the limit of subscriptions of all clients. Default 5,000,000, which take up to
-	// about 1 GB of memory.
+	// MaxSubscriptions is the maximum number of subscriptions across all clients. Default 5,000,000, which take up
+	// to about 1 GB of memory.
 	MaxSubscriptions int64
-	// MaxMetadata is the limit of characters in keys and values of an instance's or a service's metadata.
-	// Default 65,536.
+	// MaxMetadata is the maximum number of characters in the metadata (keys and values) of an instance or a
+	// service. Default 65,536.
 	MaxMetadata int
-	// MaxOverrides is the limit of instances with overrides. Default 100,000.
+	// MaxOverrides is the maximum number of instances with overrides. Default 100,000.
 	MaxOverrides int64
-	// MaxHistories is the limit of instances whose history is kept, including removed ones. Default 50,000.
+	// MaxHistories is the maximum number of instances whose history is kept, including removed instances. Default
+	// 50,000.
 	MaxHistories int
 
 	// Events, when not nil, is called for each event, one at a time and in order. It must not block: further
 	// events wait in a queue, and are dropped when the queue is full.
 	Events func(Event)
-	// PersistentChanged, when not nil, is called for each persistent instance that was registered (before is
-	// nil), changed or removed (after is nil). It runs on the goroutine that applies commands, and must not
+	// PersistentChanged, when not nil, is called for each persistent instance that was registered (`before` is
+	// nil), changed or removed (`after` is nil). It runs on the goroutine that applies commands, and must not
 	// block.
 	PersistentChanged func(before, after *Persistent)
 	// ClusterChanged, when not nil, is called for each cluster whose settings changed. Like
 	// PersistentChanged, it must not block.
 	ClusterChanged func(k Key, cluster string)
-	// IsCurrent, when not nil, reports whether this node has applied the whole journal. If so, the next
-	// command to be applied was submitted just now, so this node's monotonic clock can time a drain that the
-	// command starts. IsCurrent runs on the goroutine that applies commands, and must not block.
+	// IsCurrent, when not nil, reports whether this node has applied the whole journal. If so, the next command was
+	// submitted just now, so a drain that it starts can be timed with this node's monotonic clock. IsCurrent runs
+	// on the goroutine that applies commands, and must not block.
 	IsCurrent func() bool
 	// Acked, when not nil, is called with the time from a push to its acknowledgement. It must not block.
 	Acked func(time.Duration)
@@ -127,9 +128,9 @@ type Registry struct {
 	fuzzy           *fuzzy.Index[Key]
 	switches        switches.Table
 	wake            chan struct{}
-	// localRefMs is the highest lastRefMs of the services on this node, remoteRefMs the highest that another
-	// node has reported. SDKs ignore a view whose lastRefMs is lower than one that they have received from
-	// any node. Each change therefore gets a higher value than both, even if the clocks of the nodes differ.
+	// localRefMs is the highest lastRefMs of the services on this node. remoteRefMs is the highest that another
+	// node has reported. SDKs ignore a view if they have already received a higher lastRefMs from any node. Each
+	// change therefore gets a higher value than both fields, even if the clocks of the nodes differ.
 	localRefMs, remoteRefMs atomic.Int64
 
 	// loading is nonzero while a row is being loaded. It then holds the time at which the row's instance was last
@@ -138,7 +139,7 @@ type Registry struct {
 
 	nodeID atomic.Pointer[string]
 	copies Copies
-	// revisions counts the changes of instances that clients of this node registered.
+	// revisions counts the changes to instances registered by this node's clients.
 	revisions atomic.Uint64
 
 	counts counters
@@ -158,7 +159,7 @@ type counters struct {
 	registered, deregistered, heartbeats, unhealthy, expired atomic.Uint64
 }
 
-// acked counts an acknowledgement that arrived ms after the push.
+// acked counts an acknowledgement that arrived `ms` milliseconds after the push.
 func (c *counters) acked(ms int64) {
 	c.ackMs.Add(uint64(ms))
 	c.ackCount.Add(1)
@@ -227,7 +228,8 @@ func (r *Registry) UseNode(id string, previous uint64) {
 
 func (r *Registry) node() string { return *r.nodeID.Load() }
 
-// MaxMetadata returns the limit of characters in keys and values of an instance's or a service's metadata.
+// MaxMetadata returns the maximum number of characters in the metadata (keys and values) of an instance or a
+// service.
 func (r *Registry) MaxMetadata() int { return r.cfg.MaxMetadata }
 
 // State returns the durable state.
@@ -280,8 +282,8 @@ func (r *Registry) lock(k *Key) *service {
 	}
 }
 
-// getOrCreateLocked returns a service and locks it. If the service doesn't exist, it is created. The limit of
-// services is ignored if always is set.
+// getOrCreateLocked returns a service and locks it. If the service doesn't exist, it is created. If `always` is
+// set, Config.MaxServices is ignored.
 func (r *Registry) getOrCreateLocked(k *Key, always bool) (*service, error) {
 	for {
 		if s := r.lock(k); s != nil {

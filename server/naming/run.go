@@ -169,9 +169,8 @@ func (d *dirtyList) add(s *service) {
 	}
 }
 
-// take removes the services whose first change was at or before deadline, and appends them to
-// dst. It returns the time of the first change of the remaining services, or the constant never if none
-// remains.
+// take removes the services whose first change was at or before the deadline, and appends them to dst. It also
+// returns the time of the earliest change among the remaining services, or `never` if none remain.
 func (d *dirtyList) take(dst []*service, deadline int64) ([]*service, int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -195,8 +194,8 @@ func (d *dirtyList) take(dst []*service, deadline int64) ([]*service, int64) {
 // are checked once per turn.
 const wheelSlots = 128
 
-// timer checks a publication's heartbeats, cleans up an empty service, or applies the next step of a drain.
-// The wheel's lock guards prev, next, at and slot.
+// timer checks a publication's heartbeats, cleans up an empty service, or applies the next step of a drain. The
+// wheel's lock guards `prev`, `next`, `at` and `slot`.
 type timer struct {
 	pub        *publication
 	service    *service

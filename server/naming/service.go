@@ -19,8 +19,8 @@ type service struct {
 	exists bool
 	// dirty means that changes are waiting to be pushed to subscribers.
 	dirty bool
-	// kind is ephemeral or persistent, like all instances of the service. When the service has been empty for
-	// Config.EmptyServiceTTL, it is reset to anyKind.
+	// kind is ephemeral or persistent, and matches all instances of the service. It is reset to anyKind when the
+	// service has been empty for Config.EmptyServiceTTL.
 	kind kind
 	// sorted has the instances of all publications, sorted by name, which is the address, port and cluster.
 	// Among instances with the same name, the latest registration comes first; see compareEntries.
@@ -72,9 +72,9 @@ func (e *entry) missesHeartbeats() bool {
 	return e.pub.session.client.Kind == HeartbeatClient && !e.registered.Healthy
 }
 
-// compareEntries orders instances by address, port and cluster. If several clients registered the same
-// instance, the registration to show comes first: one with current heartbeats before one that misses them,
-// then the latest.
+// compareEntries orders instances by address, port and cluster. If several clients registered the same instance,
+// the registration to show comes first: registrations that miss heartbeats sort last, and otherwise the latest
+// sorts first.
 func compareEntries(a, b *entry) int {
 	c := compareIDs(a.registered, b.registered)
 	if silent := a.missesHeartbeats(); c == 0 && silent != b.missesHeartbeats() {
@@ -129,10 +129,9 @@ func (s *service) changed() {
 	}
 }
 
-// put replaces the instances that p publishes with list, and reports whether anything changed. No two
-// instances in list may have the same address, port and cluster. The registration is attributed to the given
-// actor. For a copy of another node's client, seqs has the entry.seq of each instance. For a client of this
-// node, it is nil.
+// put replaces the instances of p with `list`, and reports whether anything changed. No two instances in `list` may
+// have the same address, port and cluster. The registration is attributed to the given actor. For a copy of another
+// node's client, `seqs` has the entry.seq of each instance. For a client of this node, it is nil.
 func (s *service) put(p *publication, list []*Instance, seqs []uint64, by string) bool {
 	if len(p.entries) == 1 && len(list) == 1 && compareIDs(p.entries[0].registered, list[0]) == 0 {
 		moved := false
@@ -181,7 +180,7 @@ func (s *service) put(p *publication, list []*Instance, seqs []uint64, by string
 		s.revision = max(s.revision, seq)
 	}
 	p.entries = entries
-	s.insert(added, by) // before remove, so that a service whose only instance is replaced is never empty
+	s.insert(added, by) // insert first, so the service is never briefly empty
 	s.remove(removed, "the client registered others in its place", by)
 	s.collectRemovable(removed)
 	return changed || len(removed) > 0 || len(added) > 0
@@ -210,7 +209,8 @@ func (s *service) replace(e *entry, i *Instance) {
 	e.shown = s.withOverride(i)
 }
 
-// setSeqs sets the seqs of a copy's instances to those from the owning node, and reports whether any changed.
+// setSeqs updates entry.seq of a copy's instances to the values from the owning node, and reports whether any
+// changed.
 func (s *service) setSeqs(entries []*entry, seqs []uint64) bool {
 	var moved []*entry
 	var to []uint64
@@ -358,8 +358,8 @@ func (s *service) removeSorted(removed []*entry) {
 	}
 }
 
-// reorder makes changes that may move entries within the list. The function change is called with the index
-// of each entry in entries, and changes that entry. The caller holds s.mu.
+// reorder applies changes that may affect the sort order of entries. It calls `change` with each index into
+// `entries`, and the callback modifies that entry. The caller holds s.mu.
 func (s *service) reorder(entries []*entry, change func(n int)) {
 	if len(entries) > maxSingleMoves {
 		for n := range entries {

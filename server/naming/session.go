@@ -34,8 +34,8 @@ const (
 	withheldRetryDelay = time.Second
 )
 
-// subscription is a client's subscription to a service. The service's lock guards the index (at), the
-// session's lock all other fields. Changes of clusters and sentRevision need both locks.
+// subscription is a client's subscription to a service. The service's lock guards the index `at`, and the session's
+// lock guards all other fields. Changing `clusters` or `sentRevision` requires both locks.
 type subscription struct {
 	outbox.Delivery[*subscription] // RetryAt is in registry time
 
@@ -195,8 +195,8 @@ func (c *Session) SetReadPermission(mayRead func(Key) bool) {
 	c.mayRead = mayRead
 }
 
-// TakePending appends the views that are due to dst, at most limit of them, and marks them as sent. The
-// caller must call Acked or PushFailed for each of these views. If TakePending appends no view, none is due.
+// TakePending appends up to `limit` due views to dst, and marks them as sent. The caller must call Acked or
+// PushFailed for each of these views. If TakePending appends no view, none is due.
 func (c *Session) TakePending(dst []Push, limit int) []Push {
 	r := c.registry
 	c.mu.Lock()
@@ -301,8 +301,8 @@ func (c *Session) requeueUnacknowledged(now int64) bool {
 	return c.outbox.Next() != nil
 }
 
-// updateSubscribers computes the current views of the subscribers of s. It appends the sessions that must be
-// notified to the list notified.
+// updateSubscribers computes the current views for the subscribers of s. It appends the sessions that must be
+// notified to the given slice.
 func (s *service) updateSubscribers(notified []*Session) []*Session {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -159,7 +159,7 @@ func set[K comparable, V any](m map[K]*V, k K, v *V) map[K]*V {
 	return m
 }
 
-// loadActor is the actor for rows that are loaded at the start.
+// loadActor is the actor for rows that are loaded at startup.
 var loadActor = Actor{Client: "\x00loaded", historical: true}
 
 // Load implements journal.Domain. The registry applies the row without emitting an Event.
@@ -192,7 +192,7 @@ func (s *State) Replace(loaded journal.Domain) {
 	s.notifyWatcher(differences(before, s.Rows()), Actor{historical: true})
 }
 
-// differences returns the changes that turn before into after. Both are lists of rows as returned by Rows.
+// differences returns the changes that turn `before` into `after`. Both are lists of rows as returned by Rows.
 func differences(before, after []journal.Change) (changes []journal.Change) {
 	rows := make(map[any]journal.Change, len(before))
 	for _, c := range before {
@@ -206,7 +206,7 @@ func differences(before, after []journal.Change) (changes []journal.Change) {
 			changes = append(changes, x)
 		}
 	}
-	for _, c := range before { // removed rows, in the order of before
+	for _, c := range before { // removed rows, in their original order
 		if was, exists := rows[rowKey(c)]; exists {
 			changes = append(changes, combineChanges(was, nil))
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )
 
-// anyCommand draws a command. It uses few names, so that commands affect each other.
+// anyCommand generates a random command. It uses only a few names, so that commands affect each other.
 func anyCommand(t *rapid.T) journal.Command {
 	pick := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(t, label) }
 	k := &namingpb.Key{Namespace: "public", Group: pick("group", "g", "h"), Name: pick("name", "a", "b")}

@@ -9,9 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )
 
-// encodeForAnswer returns the current state of a client of this node, or a message that the client was
-// removed. It is sent in the response to a node that forwarded a client request, if that request changed the
-// client.
+// encodeForAnswer returns the current state of a client of this node, or a message that the client was removed. If
+// a forwarded request changed the client, the response to the forwarding node includes this result.
 func (c *Copies) encodeForAnswer(id string) (list []*namingpb.Copy) {
 	r := c.registry
 	for _, m := range c.encode(r.node(), r.incarnation, ClientChange{ID: id, Reason: "deregistered"}, maxAnswerBytes) {
@@ -65,8 +64,8 @@ type deregistration struct {
 }
 
 const (
-	// deregistrationRetention is the minimum time for which a deregistered instance is not taken over from a
-	// copy. After that time, all copies have been updated.
+	// deregistrationRetention is how long, at least, a deregistration prevents this node from taking over the
+	// instance from a copy. After that time, all copies have been updated.
 	deregistrationRetention = 6 * time.Second
 	// maxDeregistrations is the maximum number of deregistrations that are remembered.
 	maxDeregistrations = 100_000
@@ -152,16 +151,15 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 	return taken
 }
 
-// requiredComparisons is how many comparisons must show that the new owner has a client before this node releases
-// the client. Two are needed because only the second is guaranteed to have started after the move. By then, the
-// other nodes have also compared their data.
+// requiredComparisons is how many data comparisons must confirm that the new owner has a client before this node
+// releases the client. Two are needed because only the second is guaranteed to have started after the move. By
+// then, the other nodes have also compared their data.
 const requiredComparisons = 2
 
-// RebalanceClients moves each HeartbeatClient to the node that should own it, and returns how many clients
-// this node took over and released. This node releases a client only after several comparisons with the new
-// owner have shown that the new owner has the client. The function compared returns the number of successful
-// comparisons with a node, or 0 if that node can't be reached. Call RebalanceClients about every two seconds,
-// from one goroutine.
+// RebalanceClients moves each HeartbeatClient to the node that should own it, and returns how many clients this
+// node took over and released. This node releases a client only after several data comparisons have confirmed that
+// the new owner has it. The callback `compared` returns the number of successful comparisons with a node, or 0 if
+// that node can't be reached. Call RebalanceClients about every two seconds, from one goroutine.
 func (c *Copies) RebalanceClients(compared func(node string) int) (takenOver, released int) {
 	r := c.registry
 	if r.HTTP.owners == nil {
@@ -207,8 +205,8 @@ func (c *Copies) RebalanceClients(compared func(node string) int) (takenOver, re
 	return takenOver, released
 }
 
-// handover is the planned release of a client to its new owner. The field compared is the number of
-// comparisons with the new owner when it was first found to have all instances of the client.
+// handover is the planned release of a client to its new owner. `compared` is the comparison count at the time when
+// the new owner was first seen to have all of the client's instances.
 type handover struct {
 	to       string
 	compared int

@@ -43,8 +43,8 @@ type View struct {
 	encoded [Forms][]byte
 }
 
-// Encoded returns an encoding of the view. The form is a number below Forms that identifies the encoding; all
-// packages that encode views must agree on these numbers. The result is cached, so encode is called only the
+// Encoded returns an encoding of the view. `form` is a number below Forms that identifies the encoding; all
+// packages that encode views must agree on these numbers. The result is cached, so `encode` is called only the
 // first time. The bytes must not be changed.
 func (v *View) Encoded(form int, encode func(*View) []byte) []byte {
 	v.mu.Lock()
@@ -58,8 +58,8 @@ func (v *View) Encoded(form int, encode func(*View) []byte) []byte {
 // defaultCacheMs is the default time after which clients poll again. The switch pushCacheMillis changes it.
 const defaultCacheMs = 10_000
 
-// EncodedFor does the same as Encoded, for an encoding that contains the time after which clients poll again.
-// The result is cached only if cacheMs is the default.
+// EncodedFor is like Encoded, for an encoding that contains the clients' poll interval, cacheMs. The result is
+// cached only if cacheMs is the default.
 func (v *View) EncodedFor(cacheMs int64, form int, encode func(*View) []byte) []byte {
 	if cacheMs != defaultCacheMs {
 		return encode(v)
@@ -176,8 +176,8 @@ func (s *service) setSettings(d *Service) {
 	}
 }
 
-// labels returns the client's values for the labels that the service's selector names. It returns "" if there
-// is no selector, or if the client lacks one of the labels.
+// labels returns the client's values for the labels in the service's selector. It returns "" if there is no
+// selector, or if the client lacks one of the labels.
 func (s *service) labels(clientLabels Metadata) string {
 	if len(s.selector) == 0 || len(clientLabels) == 0 {
 		return ""
@@ -247,7 +247,7 @@ func (s *service) compute(a viewKey) *View {
 	return v
 }
 
-// clustersOf returns the clusters in a comma-separated list. The result is empty for all clusters.
+// clustersOf returns the clusters in a comma-separated list. An empty result means all clusters.
 func clustersOf(list string) (clusters []string) {
 	if list == "" {
 		return nil

@@ -141,7 +141,7 @@ func (q *Queue[S]) list(s state) *list[S] {
 // list is a doubly linked list.
 type list[S Subscription[S]] struct{ head, tail S }
 
-// join makes b follow a. A nil a is the start of the list, and a nil b is its end.
+// join links b after a. If a is nil, b becomes the head of the list. If b is nil, a becomes the tail.
 func (l *list[S]) join(a, b S) {
 	var none S
 	if a == none {

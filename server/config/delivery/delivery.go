@@ -41,11 +41,11 @@ type Client struct {
 	ID string
 	// Transport is GRPC or HTTP.
 	Transport string
-	// IP is the address that the client reports, which canary rules match. Remote is the address and port of
-	// its socket.
+	// IP is the address that the client reports; canary rules are matched against it. Remote is the address and
+	// port of the client's socket.
 	IP, Remote string
-	// App is the name of the application, SDK the client library with its version, and Tag the tag that
-	// canary rules match.
+	// App is the name of the application. SDK is the client library with its version. Tag is the client's tag,
+	// which canary rules match.
 	App, SDK, Tag string
 	// Tenant is the namespace that the client reports, in the client's spelling.
 	Tenant string
@@ -66,7 +66,7 @@ type Config struct {
 	Item func(config.Key) *config.Item
 	// Revision returns the revision of the last change; it must not block.
 	Revision func() uint64
-	// Events, if not nil, receives events for operators, one after the other and in order. It must not block.
+	// Events, if not nil, receives events for operators, one at a time and in order. It must not block.
 	Events func(Event)
 	// Acked, if not nil, receives the time between a push and its acknowledgment, in whole milliseconds. It
 	// must not block.

@@ -30,7 +30,7 @@ type Event struct {
 	Kind   Kind
 	Client Client
 	Key    config.Key
-	// Revision is the revision that the client should have, MD5 the hash of the content that it has. For
+	// Revision is the revision that the client should have. MD5 is the hash of the content that the client has. For
 	// ConfigInSync, both describe the current formal content.
 	Revision uint64
 	MD5      string

@@ -31,8 +31,8 @@ type Listeners struct {
 	// happened, or if there were no listeners at the time.
 	Revision            uint64
 	ChangedMs, SyncedMs int64
-	// BehindMs is when the listener that has been out of date the longest became out of date, in ms since
-	// 1970. It is 0 if all are in sync.
+	// BehindMs is the earliest time at which any of the out-of-date listeners became out of date, in ms since 1970.
+	// It is 0 if all are in sync.
 	BehindMs int64
 }
 

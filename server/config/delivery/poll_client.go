@@ -27,9 +27,8 @@ const (
 	pollClientTimeout, disconnectedTimeout = 60 * time.Second, 10 * time.Second
 	// maxSharedClients is the maximum size of pollClientTable.sharedClients.
 	maxSharedClients = 10_000
-	// maxKeyComparisons limits the search for an idle client that has a key in common with a poll. If more
-	// clients than this are idle, the search is skipped. Otherwise, it compares at most this many keys of
-	// each client.
+	// maxKeyComparisons limits the search for an idle client that shares a key with a poll. It is both the maximum
+	// number of keys compared per client and the number of idle clients above which the search is skipped.
 	maxKeyComparisons = 64
 )
 
@@ -39,9 +38,9 @@ const pollIDPrefix = "poll_"
 // IsPollClient reports whether id belongs to a polling client.
 func IsPollClient(id string) bool { return strings.HasPrefix(id, pollIDPrefix) }
 
-// PollClient is the state of a polling client. It is kept between polls: a poll reuses the state of an idle
-// client with the same address, application, library, tag and tenant if the port or the set of keys is also
-// the same. If few clients are idle, one common key is enough.
+// PollClient is the state of a polling client. It is kept between polls. A poll reuses the state of an idle client
+// that has the same address, application, library, tag and tenant, and either the same port or the same set of
+// keys. If few clients are idle, one shared key is enough.
 type PollClient struct {
 	Session
 	waiter           Waiter // the waiting poll; guarded by the session
@@ -176,8 +175,8 @@ func (l *Ledger) WaitingPolls() (polls, keys int64) {
 	return l.waitingPolls.Load(), l.waitingKeys.Load()
 }
 
-// EndPoll ends the poll. left means that the client closed its connection while waiting. The PollClient must
-// not be used afterwards.
+// EndPoll ends the poll. `left` means that the client closed its connection while waiting. The PollClient must not
+// be used afterwards.
 func (s *PollClient) EndPoll(left bool) {
 	s.mu.Lock()
 	s.polling = false
@@ -191,7 +190,7 @@ func (s *PollClient) EndPoll(left bool) {
 	s.ledger.wakeRun()
 }
 
-// acquire returns the idle client that a poll belongs to, or creates one. made reports whether it is new.
+// acquire returns the idle client that a poll belongs to, or creates one. `made` reports whether the client is new.
 func (t *pollClientTable) acquire(p Poller, ident, set uint64, ws []Watch) (s *PollClient, made bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -221,8 +220,8 @@ func (t *pollClientTable) acquire(p Poller, ident, set uint64, ws []Watch) (s *P
 	return s, made
 }
 
-// sharedClient returns the Client value that all polling clients with the same application, library, tag and
-// tenant share to save memory.
+// sharedClient returns a shared Client value. To save memory, all polling clients with the same application,
+// library, tag and tenant use the same one.
 func (t *pollClientTable) sharedClient(p Poller) *Client {
 	key := Poller{App: p.App, SDK: p.SDK, Tag: p.Tag, Tenant: p.Tenant}
 	if c := t.sharedClients[key]; c != nil {

@@ -28,8 +28,8 @@ const (
 type Listening struct {
 	Client Client
 	Key    config.Key
-	// MD5 is the hash of the content that the client has, WantMD5 of the content that it should have. ""
-	// means no content.
+	// MD5 is the hash of the content that the client has. WantMD5 is the hash of the content that it should have.
+	// "" means no content.
 	MD5, WantMD5 string
 	// Gray is the name of the canary that the client should receive, "" for the formal content.
 	Gray  string
@@ -103,8 +103,8 @@ func (l *Ledger) SyncCounts(k config.Key) (all SyncCounts) {
 	return all
 }
 
-// ListenedKeys returns the existing configurations that have a listener, in no particular order. If behindOnly
-// is true, the listener must be out of date.
+// ListenedKeys returns the existing configurations that have a listener, in no particular order. If behindOnly is
+// true, it returns only those with an out-of-date listener.
 func (l *Ledger) ListenedKeys(behindOnly bool) (keys []config.Key) {
 	for i := range l.shards {
 		sh := &l.shards[i]
@@ -131,7 +131,7 @@ func (l *Ledger) ListeningsOfConfig(k config.Key) []Listening {
 const unlimitedPageSize = 1 << 31
 
 // ListeningsPage returns a page of the listeners of k in the given state ("" for any), in the order of
-// ListeningsOfConfig. total is the number of listeners in that state on all pages, and all has the counts of
+// ListeningsOfConfig. `total` is the number of listeners in that state on all pages, and `all` has the counts of
 // every state. Pages start at 1.
 func (l *Ledger) ListeningsPage(k config.Key, state State, page, size int) (rows []Listening, total int, all SyncCounts) {
 	x := l.Listeners(k, ListenerFilter{State: state}, page, size)
@@ -247,8 +247,8 @@ type ClientFilter struct {
 	// clients with pending notifications of services. The ledger doesn't track these notifications, so the
 	// caller must pass the IDs of these clients to Clients.
 	Behind, Services bool
-	// Sort is a key of clusterquery.ClientOrders, with a minus sign in front for the reverse order, or "" for the
-	// order by ID. The ledger ignores it and always orders clients by ID.
+	// Sort is a key of clusterquery.ClientOrders, optionally prefixed with "-" to reverse the order. "" sorts by
+	// ID. The ledger ignores this field and always sorts clients by ID.
 	Sort string
 }
 
@@ -265,8 +265,8 @@ type ClientState struct {
 
 // Scope limits a list of clients to what a user may read. The zero value has no limits.
 type Scope struct {
-	// Readable reports whether the user may read a configuration. Clients that subscribe to none of these are
-	// left out, unless Visible returns true for them. Nil selects all clients.
+	// Readable reports whether the user may read a configuration. Clients that subscribe to no readable
+	// configuration are left out, unless Visible returns true for them. Nil selects all clients.
 	Readable func(config.Key) bool
 	// Visible reports whether to include a client without readable configurations. idle means that the client
 	// subscribes to no configuration at all.

@@ -11,8 +11,8 @@ const (
 	// behindReportDelayMs is how long a client can be out of date before this is reported. For a client that
 	// was never in sync, initialReportDelayMs applies instead.
 	behindReportDelayMs, initialReportDelayMs = 1_000, 10_000
-	// graceEach postpones retries and reports for each pending change of any client, up to maxGrace. A large fleet
-	// needs seconds to fetch a change, and retries would slow it down further.
+	// Retries and reports are postponed by graceEach for each pending change across all clients, up to maxGrace. A
+	// large fleet needs seconds to fetch a change, and retries would slow it down further.
 	graceEach, maxGrace = 200 * time.Microsecond, 20 * time.Second
 	// A client is looping after loopThreshold listen requests with the same wrong MD5, each within
 	// loopMaxGapMs of the previous one. It no longer counts as looping when it hasn't sent a listen request

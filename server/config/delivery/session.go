@@ -82,7 +82,7 @@ type entry struct {
 // Key returns the key of e in Session.entries.
 func (e *entry) Key() *topic { return e.topic }
 
-// maxScannedEntries is the number of subscriptions up to which lockAndFind compares all their keys.
+// maxScannedEntries is the largest number of subscriptions for which lockAndFind uses a linear search.
 const maxScannedEntries = 16
 
 // Session is the state of one listening client. Its methods are safe for concurrent use.
@@ -167,8 +167,8 @@ func (s *Session) addListening(t *topic) (*entry, error) {
 	return e, nil
 }
 
-// recordListen records that the client reported md5. It returns whether this differs from want, the expected
-// MD5. The shard and the session must be locked.
+// recordListen records that the client reported md5. It returns whether this differs from `want`, the expected MD5.
+// The shard and the session must be locked.
 func (s *Session) recordListen(e *entry, md5, want string) (differs bool) {
 	t, now := e.topic, s.ledger.wall()
 	last := e.listenedMs
@@ -291,7 +291,7 @@ func (s *Session) SetReadCheck(canRead func(config.Key) bool) {
 	s.canRead = canRead
 }
 
-// TakePending appends up to most pending changes to dst and marks them as sent. The caller must call Acked or
+// TakePending appends up to `most` pending changes to dst and marks them as sent. The caller must call Acked or
 // PushFailed for each. If TakePending appends nothing, there are no changes to send now.
 func (s *Session) TakePending(dst []Push, most int) []Push {
 	l := s.ledger
@@ -343,7 +343,7 @@ func (s *Session) recordPushResult(k config.Key, revision uint64, ok bool) {
 }
 
 // lockAndFind locks the session and returns its subscription to k, or nil. Sessions with few subscriptions don't
-// lock the key's shard, for which all clients that acknowledge one change would compete.
+// lock the key's shard. This avoids lock contention when many clients acknowledge the same change.
 func (s *Session) lockAndFind(k config.Key) *entry {
 	s.mu.Lock()
 	if s.entries.Len() <= maxScannedEntries {

@@ -1,7 +1,7 @@
 package delivery
 
-// CountBehindSince returns the number of clients that have been out of date for a configuration since ms or
-// longer. ms is a time in ms since 1970.
+// CountBehindSince returns the number of clients that have been out of date for a configuration since the given
+// time or earlier. The time is in ms since 1970.
 func (l *Ledger) CountBehindSince(ms int64) (clients int) {
 	for _, s := range l.pending.AppendTo(nil) {
 		if s.behindSince(ms) {
@@ -22,8 +22,8 @@ func (s *Session) behindSince(ms int64) bool {
 	return false
 }
 
-// BehindSince returns the subscriptions that have been out of date since ms or longer, at most limit of them. ms is a
-// time in ms since 1970.
+// BehindSince returns up to `limit` subscriptions that have been out of date since the given time or earlier. The
+// time is in ms since 1970.
 func (l *Ledger) BehindSince(ms int64, limit int) (found []Listening) {
 	for _, s := range l.pending.AppendTo(nil) {
 		if !s.behindSince(ms) {

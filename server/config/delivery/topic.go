@@ -28,8 +28,8 @@ type topic struct {
 	waiters    chan struct{} // closed when all listeners are in sync; nil if no goroutine waits
 	behind     int
 	reportSync bool // emit ConfigInSync when all listeners have the last change
-	// changedMs is when the key last changed while it had listeners, syncedMs when all of them had that
-	// change. Both are in ms since 1970, 0 if it hasn't happened.
+	// changedMs is when the key last changed while it had listeners. syncedMs is when all listeners had received
+	// that change. Both are in ms since 1970, or 0 if it hasn't happened.
 	changedMs, syncedMs int64
 }
 

@@ -10,7 +10,7 @@ var endings = map[string]Type{
 	"xml": XML, "html": HTML, "htm": HTML, "txt": Text, "text": Text, "md": Text, "log": Text, "csv": Text,
 }
 
-// detectFrom is how many bytes of a content are examined to detect its type.
+// detectFrom is how many bytes at the start of the content are examined to detect its type.
 const detectFrom = 64 << 10
 
 // Detect guesses the format of a content: from its file extension if that is known, otherwise from its first

@@ -59,8 +59,8 @@ const (
 type Problem struct {
 	// Line starts at 1. A line ends with LF, CR or CRLF.
 	Line int `json:"line"`
-	// Column and EndColumn count UTF-16 code units from 1, like browser editors. The problem ends before
-	// EndColumn, on the same line. If something is missing, both are the position at which it belongs.
+	// Column and EndColumn count UTF-16 code units from 1, like browser editors. The problem ends before EndColumn,
+	// on the same line. If the problem is a missing token, both are the position where it was expected.
 	Column    int    `json:"column"`
 	EndColumn int    `json:"endColumn"`
 	Severity  string `json:"severity"`
@@ -79,8 +79,7 @@ type Pair struct {
 	// Value is the text of a string, or the source text of any other value. Empty objects and lists are "{}"
 	// and "[]".
 	Value string
-	// Quoted means that Value is a string in a format that has other types as well. It distinguishes "1" from
-	// 1.
+	// Quoted means that Value is a string, in a format that also has non-string types. It distinguishes "1" from 1.
 	Quoted bool
 	// Line is the line of the key, from 1.
 	Line int
@@ -131,7 +130,7 @@ type pairs struct {
 	list []Pair
 	size int
 	err  error
-	// visit receives the values instead of list; see Locate.
+	// visit, if set, receives each value, which is then not added to `list`. See Locate.
 	visit func(p Pair, from, to int)
 }
 

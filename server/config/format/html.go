@@ -6,7 +6,8 @@ import (
 	"golang.org/x/net/html"
 )
 
-// lenient contains the HTML elements whose end tag is optional, void the elements without an end tag.
+// `lenient` contains the HTML elements whose end tag is optional. `void` contains the elements that have no end
+// tag.
 var (
 	lenient = names("html head body p li dt dd option optgroup tr td th thead tbody tfoot colgroup caption rt rp")
 	void    = names("area base br col embed hr img input link meta param source track wbr")

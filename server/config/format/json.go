@@ -40,9 +40,8 @@ func (p *jsonParser) start() int {
 	return p.At
 }
 
-// unexpected reports an error at the current position and returns false, so that callers can return its
-// result. If the cause is known, such as a comment or an unclosed bracket, it reports that cause instead of
-// code.
+// unexpected reports an error at the current position and returns false, so that callers can return its result. If
+// the cause is known, such as a comment or an unclosed bracket, it reports that cause instead of `code`.
 func (p *jsonParser) unexpected(code string, args ...any) bool {
 	if p.At >= len(p.text) && len(p.opens) > 0 {
 		o := p.opens[len(p.opens)-1]
@@ -172,8 +171,8 @@ func (p *jsonParser) open() bool {
 	return true
 }
 
-// next moves to the next member of the current object or array, which ends with the character end. more is
-// false after the last member; ok is false after an error.
+// next moves to the next member of the current object or array, whose closing character is `end`. `more` is false
+// after the last member; `ok` is false after an error.
 func (p *jsonParser) next(end byte) (more, ok bool) {
 	switch c := p.Peek(); {
 	case c == end:

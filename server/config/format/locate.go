@@ -81,7 +81,7 @@ func blockEnd(text []byte, at int) int {
 	for head < len(text) && text[head] != '\n' {
 		head++
 	}
-	indent := 0 // of the text; the first line with content determines it
+	indent := 0 // indent of the text, set by the first non-empty line
 	if explicit := bytes.IndexAny(text[at:min(at+3, head)], "123456789"); explicit >= 0 {
 		start := bytes.LastIndexByte(text[:at], '\n') + 1
 		indent = indentOf(text[start:]) + 1
@@ -121,7 +121,7 @@ func isTopLevel(text []byte, at int) bool {
 	return len(bytes.Trim(text[start:at], "- ")) == 0
 }
 
-// plainEnd returns the end of an unquoted scalar with this value. Its line breaks are folded in value.
+// plainEnd returns the end of the unquoted scalar with the given value. In `value`, line breaks are already folded.
 func plainEnd(text []byte, at int, value string) int {
 	end := at
 	for i := 0; i < len(value); {

@@ -85,7 +85,7 @@ func prettyXML(content []byte) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// xmlNode is an element or, if element is false, any other node such as text or a comment.
+// xmlNode is an XML element or, if `element` is false, any other node such as text or a comment.
 type xmlNode struct {
 	head, tail []byte // the tags, as in the source
 	children   []*xmlNode

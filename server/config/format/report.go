@@ -51,7 +51,7 @@ func (r *report) add(severity, code string, from, to int, args []any) {
 	r.list = append(r.list, found{from, to, severity, code, args})
 }
 
-// runeStart returns the offset at which a character starts. at is the offset of any of its bytes.
+// runeStart returns the start offset of the character that contains the byte at offset `at`.
 func (r *report) runeStart(at int) int {
 	for back := range utf8.UTFMax {
 		if start := at - back; start >= 0 && start < len(r.text) && utf8.RuneStart(r.text[start]) {

@@ -95,7 +95,8 @@ func parseTOML(r *report, s *pairs) {
 // firstByte matches go-toml's description of a non-ASCII character, which names only its first byte.
 var firstByte = regexp.MustCompile(`U\+00[89A-F][0-9A-F] '.+'`)
 
-// wholeCharacter replaces the first byte named in message with the whole character at the start of text.
+// wholeCharacter fixes an error message that names only the first byte of a character. It substitutes the whole
+// character, which is at the start of `text`.
 func wholeCharacter(message string, text []byte) string {
 	c, _ := utf8.DecodeRune(text)
 	return firstByte.ReplaceAllLiteralString(message, fmt.Sprintf("U+%04X '%c'", c, c))
@@ -221,8 +222,8 @@ func (p *tomlParser) keyValue(t *tomlTable, path string, e *unstable.Node, depth
 	return p.value(path, e.Value(), n.from, depth+len(names), m.value)
 }
 
-// value checks a value whose key is at offset key, and adds its pairs. It stores the value in into, which is nil if no
-// tree is needed. It returns false after an error.
+// value checks a value and adds its pairs. `key` is the offset of its key. The value is stored in `into`, which is
+// nil if no tree is needed. It returns false after an error.
 func (p *tomlParser) value(path string, v *unstable.Node, key, depth int, into *Value) bool {
 	if depth > MostDepth {
 		p.fail("tooDeep", key, key+1, MostDepth)
@@ -279,7 +280,7 @@ func (p *tomlParser) value(path string, v *unstable.Node, key, depth int, into *
 	return true
 }
 
-// setTOML sets the kind, text and position of a value. It does nothing if into is nil.
+// setTOML sets the kind, text and position of a value. It does nothing if the receiver is nil.
 func (into *Value) setTOML(p *tomlParser, v *unstable.Node, key int) {
 	if into == nil {
 		return

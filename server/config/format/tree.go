@@ -22,7 +22,8 @@ const (
 	Object
 )
 
-// Value is a value of a content with its position. It must not be changed: YAML aliases share their values.
+// Value is a parsed value with its position in the content. It must not be changed, because YAML aliases share
+// their values.
 type Value struct {
 	Kind Kind
 	// Text is the text of a string, true or false, or a number as JSON writes it.

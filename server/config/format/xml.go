@@ -96,8 +96,8 @@ func (p *xmlParser) syntax(err error, from int) {
 // declaration matches a valid XML declaration.
 var declaration = regexp.MustCompile(`^<\?xml\s+version\s*=\s*["'](1\.[01])["'](?:\s+encoding\s*=\s*["']([A-Za-z][A-Za-z0-9._-]*)["'])?(?:\s+standalone\s*=\s*["'](?:yes|no)["'])?\s*\?>`)
 
-// xmlDeclaration checks the declaration at the start of text, if any. It returns the text for the decoder,
-// with version 1.1 replaced because the decoder rejects it. It returns false after an error.
+// xmlDeclaration checks the declaration at the start of `text`, if any. It returns the text to pass to the decoder,
+// in which version 1.1 is replaced because the decoder rejects it. It returns false after an error.
 func (r *report) xmlDeclaration(text []byte, base int) ([]byte, bool) {
 	if !bytes.HasPrefix(text, []byte("<?xml")) || len(text) > 5 && (isLetter(text[5]) || text[5] == '-') {
 		return text, true
@@ -121,8 +121,8 @@ func (r *report) xmlDeclaration(text []byte, base int) ([]byte, bool) {
 	return text, true
 }
 
-// crowded returns the offset in a tag of the first attribute without white space before it, -1 if there is
-// none.
+// crowded returns the offset, within a tag, of the first attribute that is not preceded by white space. It returns
+// -1 if there is none.
 func crowded(tag []byte) int {
 	quote := byte(0)
 	for i, c := range tag {

@@ -26,7 +26,7 @@ type yamlParser struct {
 	lines []int // offsets of line starts, with the line breaks of YAML
 	sizes map[*yaml.Node]size
 	trees map[*yaml.Node]*Value // values of anchors
-	near  place                 // last result of the method offset; keeps scanning a long line linear
+	near  place                 // last result of `offset`; keeps long lines linear to scan
 }
 
 // place is a position as go-yaml counts it, with its offset.
@@ -227,9 +227,9 @@ func (p *yamlParser) expands(doc *yaml.Node) bool {
 	return ok
 }
 
-// size is the number of values in a node. own counts the values written in the node, extra the values that
-// are added when its aliases are expanded. underWay is set while the size is being computed, to detect an
-// alias that contains itself.
+// size is the number of values in a node. `own` counts the values written in the node, and `extra` those added by
+// expanding its aliases. `underWay` is set while the size is being computed, to detect an alias that contains
+// itself.
 type size struct {
 	own, extra int
 	underWay   bool
@@ -282,7 +282,7 @@ func (p *yamlParser) loop(n, target *yaml.Node) {
 	}
 }
 
-// flatten adds the pairs of n. line is the line of its key, with the line breaks of YAML.
+// flatten adds the pairs of n. `line` is the line number of its key, counted by YAML's line break rules.
 func (p *yamlParser) flatten(path string, n *yaml.Node, line, depth int) {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
@@ -324,8 +324,8 @@ func (p *yamlParser) flatten(path string, n *yaml.Node, line, depth int) {
 	}
 }
 
-// members adds the pairs of a mapping, except for the keys in hidden. The pairs that the mapping inherits
-// through "<<" come last.
+// members adds the pairs of a mapping, except for the keys in `hidden`. The pairs that the mapping inherits through
+// "<<" come last.
 func (p *yamlParser) members(path string, n *yaml.Node, hidden map[string]bool, depth int) {
 	var merged []*yaml.Node
 	own := hidden
@@ -356,7 +356,7 @@ func (p *yamlParser) members(path string, n *yaml.Node, hidden map[string]bool, 
 	}
 }
 
-// merge adds the pairs that a mapping inherits from m through "<<", except for the keys in hidden. If several
+// merge adds the pairs that a mapping inherits from m through "<<", except for the keys in `hidden`. If several
 // merged mappings have the same key, the first one wins.
 func (p *yamlParser) merge(path string, m *yaml.Node, hidden map[string]bool, depth int) {
 	if m.Kind == yaml.AliasNode {

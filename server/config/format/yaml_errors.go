@@ -84,7 +84,7 @@ func (p *yamlParser) unexpectedColon(at int) {
 		p.fail("yamlColon", at, at+1)
 		return
 	}
-	first := 0 // start of the first of the lines without a key directly above
+	first := 0 // start of the run of keyless lines directly above
 	for above := line - 1; above > 0; above-- {
 		from, to := p.lineStarts()[above-1], p.lineEnd(above)
 		if text := bytes.TrimSpace(p.text[from:to]); len(text) == 0 || keySeparator.Match(text) {
@@ -126,7 +126,7 @@ func (p *yamlParser) badSeparator(pos int) bool {
 	return true
 }
 
-// afterQuote reports a quoted text that ends directly before offset pos, although more text follows in the
+// afterQuote reports a quoted string that ends directly before offset pos and is followed by more text on the same
 // line. It returns false if there is none.
 func (p *yamlParser) afterQuote(pos int) bool {
 	before := bytes.TrimRight(p.text[:pos], " ")

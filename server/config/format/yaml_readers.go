@@ -23,9 +23,9 @@ func (p *yamlParser) checkReaders(docs []*yaml.Node) {
 	}
 }
 
-// tabs reports the first tab where SnakeYAML allows only spaces: everywhere except in texts and comments.
-// go-yaml ignores such tabs. To find them, tabs replaces them with a character that go-yaml rejects in the
-// same places.
+// tabs reports the first tab in a place where SnakeYAML allows only spaces, which is everywhere except in strings
+// and comments. go-yaml ignores such tabs, so this method finds them by replacing them with a character that
+// go-yaml rejects in the same places.
 func (p *yamlParser) tabs(docs []*yaml.Node) {
 	if bytes.IndexByte(p.text, '\t') < 0 {
 		return
@@ -50,9 +50,8 @@ func (p *yamlParser) tabs(docs []*yaml.Node) {
 // them, because go-yaml would otherwise read both as one text.
 var afterIndicator = regexp.MustCompile("([:?-])`")
 
-// tabAfterPlain searches n and its descendants for an unquoted text, and returns the offset of the first tab
-// that starts a line within or directly after such a text. If there is none, it returns the length of the
-// content.
+// tabAfterPlain returns the offset of the first tab that indents a line inside or directly after an unquoted
+// scalar. It searches n and its descendants. If there is no such tab, it returns the length of the content.
 func (p *yamlParser) tabAfterPlain(n *yaml.Node) int {
 	if !isPlain(n) {
 		for _, c := range n.Content {
@@ -138,9 +137,8 @@ func (p *yamlParser) keyAsJava(k, v *yaml.Node, inBraces bool) {
 	}
 }
 
-// commentedOut warns about a value that is ignored because it starts with "#". at is the offset at which the
-// value's key ends. If white space follows the "#", the comment is probably intended, and there is no
-// warning.
+// commentedOut warns about a value that is ignored because it starts with "#". `at` is the end offset of the
+// value's key. If white space follows the "#", the comment is probably intended, and there is no warning.
 func (p *yamlParser) commentedOut(at int) {
 	rest := bytes.TrimLeft(p.text[at:], " ")
 	if len(rest) < 2 || rest[0] != ':' {
@@ -171,8 +169,8 @@ var (
 	oddFloat  = regexp.MustCompile(`^[0-9]+[eE][0-9]+$|^[-+]?[0-9]+\.[0-9]+0$`)
 )
 
-// javaText returns the text that an application gets when SnakeYAML (used by Spring) parses the unquoted text
-// s. It returns false if that text is s or equivalent.
+// javaText returns the text that an application gets when SnakeYAML (used by Spring) parses the unquoted scalar s.
+// It returns false if the result is equal or equivalent to s.
 func javaText(s string) (string, bool) {
 	if s == "" || len(s) > 100 {
 		return "", false
@@ -269,7 +267,8 @@ func hidden(text string, key bool) (at int, c rune) {
 	return -1, 0
 }
 
-// warnHidden reports the character c that hidden found at index i of a text that starts at offset.
+// warnHidden reports the invisible character c; see the function `hidden`. The character is at index i of a text
+// that starts at `offset`.
 func (r *report) warnHidden(offset int, i int, c rune) {
 	// Escapes or line breaks can make the text differ from its source.
 	if !bytes.HasPrefix(r.text[min(offset+i, len(r.text)):], []byte(string(c))) {

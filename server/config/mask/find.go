@@ -27,11 +27,11 @@ type finder struct {
 	text   []byte
 	quotes bool // placeholders need quotes
 	spans  []span
-	// known are the byte ranges of all values. A comment can't start inside one.
+	// `known` has the byte ranges of all values. A comment can't start inside one.
 	known [][2]int
-	// named and values handle objects such as {"name": "DB_PASSWORD", "value": "…"}. named records the objects
-	// whose name member is a secret key. values are the value members, which are secret if their object is in
-	// named.
+	// These fields handle objects such as {"name": "DB_PASSWORD", "value": "…"}. `named` records the objects whose
+	// "name" member is a secret key. `values` has the "value" members, which are secret if their object is in
+	// `named`.
 	named  map[string]bool
 	values []candidate
 }
@@ -41,8 +41,8 @@ type candidate struct {
 	parent string
 }
 
-// find returns the secrets of a content in order. They don't overlap. parsed is false if the content was searched
-// line by line, because it is plain text or has a syntax error.
+// find returns the secrets in the content, in order and without overlaps. `parsed` is false if the content was
+// searched line by line, because it is plain text or has a syntax error.
 func (r *Rules) find(t format.Type, text []byte) (spans []span, parsed bool) {
 	if declared, ok := strings.CutPrefix(string(t), either); ok {
 		return r.findEither(format.Type(declared), text)
@@ -136,7 +136,7 @@ func (f *finder) visit(p format.Pair, from, to int) {
 	f.inside(s)
 }
 
-// mayHoldSecret is a quick check of whether the method inside can find anything in a value.
+// mayHoldSecret is a quick check of whether finder.inside could find a secret in a value.
 func mayHoldSecret(raw []byte) bool {
 	return bytes.ContainsAny(raw, "=:@") || bytes.Contains(raw, keyMark)
 }

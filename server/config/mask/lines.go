@@ -8,7 +8,7 @@ import (
 // keyMark occurs in the first and last line of a PEM private key.
 var keyMark = []byte("PRIVATE KEY-----")
 
-// maxValue is the maximum number of bytes that are searched for the end of a value with several lines.
+// maxValue is the maximum number of bytes to search for the end of a multi-line value.
 const maxValue = 64 << 10
 
 // scan is the state of a line-by-line search.
@@ -178,8 +178,8 @@ func (s *scan) nest(indent int, name string) string {
 	return path + name
 }
 
-// value hides the value of an assignment and returns the offset after it. The parameters name and value are the
-// offsets at which the name and the value start.
+// value hides the value of an assignment and returns the offset after it. `name` and `value` are the start offsets
+// of the name and the value.
 func (s *scan) value(from, name, value, end int, key string, first bool) int {
 	if value < end {
 		if stop, ok := s.quoted(value, end, key); ok {
@@ -389,7 +389,7 @@ func (s *scan) tagName(offset, end int) string {
 	return string(s.text[offset:to])
 }
 
-// element processes the text of the XML element tag, which starts at offset.
+// element processes the text of the open XML element, s.tag. The text starts at `offset`.
 func (s *scan) element(offset int) int {
 	short := normalize(s.tag[strings.LastIndexByte(s.tag, ':')+1:])
 	stop := until(s.text, offset, s.to, "<")

@@ -26,8 +26,8 @@ var (
 // either marks the types that Either returns.
 const either = "either "
 
-// Either returns a type that makes the search parse a content both as t and as its detected format. Use it for
-// contents that may not be in format t, such as a canary whose configuration has since changed its type.
+// Either returns a type that makes the search parse content twice: as t and as its detected format. Use it for
+// content that may not be in format t, such as a canary whose configuration has since changed its type.
 func Either(t format.Type) format.Type { return either + t }
 
 // Has reports whether content contains a placeholder.
@@ -78,8 +78,8 @@ func (r *Rules) Hide(t format.Type, content []byte) []byte {
 	return masked
 }
 
-// HideExcept is like Hide, but leaves the secret named shown visible. Pass "" to hide all. It also returns all
-// secrets in order.
+// HideExcept is like Hide, but leaves one secret visible: the one whose name is `shown`. Pass "" to hide all. It
+// also returns all secrets in order.
 func (r *Rules) HideExcept(t format.Type, content []byte, shown string) ([]byte, []Secret) {
 	masked, secrets := r.hide(t, content)
 	list := make([]Secret, len(secrets))
@@ -136,7 +136,7 @@ func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed 
 	return spans, parsed
 }
 
-// HideUnchanged hides the secrets in edited that have the same key and value in stored. New and changed secrets
+// HideUnchanged hides the secrets in `edited` that have the same key and value in `stored`. New and changed secrets
 // stay visible.
 func (r *Rules) HideUnchanged(t format.Type, edited, stored []byte) []byte {
 	_, secrets := r.hide(t, stored)
@@ -177,7 +177,8 @@ func (r *Rules) hide(t format.Type, content []byte) ([]byte, []secret) {
 	return hide(spans, content, nil)
 }
 
-// hide replaces spans of content. changed reports whether a secret differs from that of another version; nil means none.
+// hide replaces the given spans of the content with placeholders. The callback `changed` reports whether a secret
+// differs from the one in another version of the content. If it is nil, no secret counts as changed.
 func hide(spans []span, content []byte, changed func(id, []byte) bool) ([]byte, []secret) {
 	if len(spans) == 0 {
 		return content, nil
@@ -213,9 +214,9 @@ func hide(spans []span, content []byte, changed func(id, []byte) bool) ([]byte, 
 	return append(out, content[at:]...), secrets
 }
 
-// Restore replaces the placeholders in edited with the secrets of stored. edited must be derived from Hide(stored).
-// Each placeholder gets the stored value with the same key. Restore returns an Invalid fault with CodeHidden if
-// there is no such value, or if the placeholder is at a position where the value would be visible.
+// Restore replaces the placeholders in `edited` with the secrets in `stored`. `edited` must be derived from
+// Hide(stored). Each placeholder gets the stored value with the same key. Restore returns an Invalid fault with
+// CodeHidden if there is no such value, or if the placeholder is at a position where the value would be visible.
 func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
 	marks := placeholders.FindAllSubmatchIndex(edited, -1)
 	if len(marks) == 0 {
@@ -258,8 +259,8 @@ func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
 	return out, nil
 }
 
-// byKey maps the keys that the secrets have in the masked content to their values. These keys can differ from the
-// original ones if only one of the two contents can be parsed. If parsed is false, the keys come from a
+// byKey returns the values of the secrets, indexed by their keys in the masked content. These keys can differ from
+// those in the original content if only one of the two can be parsed. If `parsed` is false, the keys come from a
 // line-by-line search.
 func (r *Rules) byKey(t format.Type, masked []byte, secrets []secret, parsed bool) map[id][]byte {
 	spans := r.findLines(masked)
@@ -292,7 +293,7 @@ func isAlone(value, placeholder []byte) bool {
 	return bytes.Equal(value, placeholder)
 }
 
-// visible returns the index of the first byte range in places that Hide would leave visible, or -1 if there is
+// visible returns the index of the first byte range in `places` that Hide would leave visible, or -1 if there is
 // none.
 func (r *Rules) visible(t format.Type, content []byte, places [][2]int) int {
 	spans, _ := r.find(t, content)

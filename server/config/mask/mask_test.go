@@ -124,8 +124,8 @@ func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 	}
 }
 
-// TestVersionsOfAnotherTypeAreHidden compares YAML with the properties that replaced it. Read as properties, db is a
-// harmless key.
+// TestVersionsOfAnotherTypeAreHidden compares a YAML version with the properties version that replaced it. If the
+// YAML were parsed as properties, "db" would look like a harmless key.
 func TestVersionsOfAnotherTypeAreHidden(t *testing.T) {
 	yaml, properties := []byte("passwords:\n  db: hunter2\nport: 80\n"), []byte("port=80\n")
 	a, b := Default().HidePair(format.Properties, yaml, properties, "")
@@ -137,7 +137,8 @@ func TestVersionsOfAnotherTypeAreHidden(t *testing.T) {
 	}
 }
 
-// TestCanariesOfAnotherTypeAreEdited edits a YAML canary after its configuration got the type properties.
+// TestCanariesOfAnotherTypeAreEdited edits a YAML canary after the type of its configuration was changed to
+// properties.
 func TestCanariesOfAnotherTypeAreEdited(t *testing.T) {
 	const canary, shown = "passwords:\n  db: hunter2\nport: 80\n", "passwords:\n  db: ((hidden))\nport: 80\n"
 	typ := Either(format.Properties)
@@ -150,7 +151,7 @@ func TestCanariesOfAnotherTypeAreEdited(t *testing.T) {
 	}
 }
 
-// TestNoSecretSurvives draws contents with many secrets in all formats, valid or not.
+// TestNoSecretSurvives generates valid and invalid content with many secrets, in all formats.
 func TestNoSecretSurvives(t *testing.T) {
 	keys := []string{"password", "db-password", "API_TOKEN", "secret", "host", "port", "list", "name", "url"}
 	rules := Default()

@@ -55,8 +55,8 @@ func Default() *Rules {
 
 var ignored = strings.NewReplacer("-", "", "_", "", "@", "", `"`, "")
 
-// normalize removes everything from a part of a path that doesn't matter: the index of a list, the @ of an XML
-// attribute, dashes, underscores and case.
+// normalize prepares one part of a path for comparison. It removes list indexes, the @ of an XML attribute, dashes
+// and underscores, and folds case.
 func normalize(part string) string {
 	if i := strings.IndexByte(part, '['); i > 0 {
 		part = part[:i]

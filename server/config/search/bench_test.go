@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/format"
 )
 
-// benchCount returns the number of configurations to search: 100,000, or that of the variable NACRE_BENCH_CONFIGS.
+// benchCount returns the number of configurations to search: NACRE_BENCH_CONFIGS if it is set, otherwise 100,000.
 func benchCount() int {
 	if n, err := strconv.Atoi(os.Getenv("NACRE_BENCH_CONFIGS")); err == nil && n > 0 {
 		return n
@@ -33,13 +33,13 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// reportCPU reports the CPU time per operation since the time from.
+// reportCPU reports the CPU time used per operation. `from` is the CPU time at the start.
 func reportCPU(b *testing.B, from time.Duration) {
 	b.ReportMetric(float64((cpu()-from).Microseconds())/1000/float64(b.N), "cpu-ms/op")
 }
 
-// BenchmarkFind measures searches as in the API, which counts all results, and as in the console, which counts up to 10,000 and
-// hides secrets.
+// BenchmarkFind measures API searches, which count all results, and console searches, which count up to 10,000 and
+// hide secrets.
 func BenchmarkFind(b *testing.B) {
 	h := sampleFixture(benchCount())
 	h.index.orders[ByGroup].sorted()
@@ -77,8 +77,8 @@ func BenchmarkFind(b *testing.B) {
 	}
 }
 
-// BenchmarkUncached measures the first search in the console for a word in most contents. Later ones find the contents with
-// hidden secrets in the cache.
+// BenchmarkUncached measures the first console search for a word that occurs in most configurations. Later searches
+// get the masked content from the cache.
 func BenchmarkUncached(b *testing.B) {
 	h := sampleFixture(benchCount())
 	h.index.orders[ByGroup].sorted()
@@ -93,7 +93,7 @@ func BenchmarkUncached(b *testing.B) {
 	reportCPU(b, from)
 }
 
-// BenchmarkSort measures what the first search after a start does if Run hasn't done it.
+// BenchmarkSort measures the initial sort, which the first search after startup must do if Run hasn't done it yet.
 func BenchmarkSort(b *testing.B) {
 	h := sampleFixture(benchCount())
 	from := cpu()
@@ -121,7 +121,7 @@ func BenchmarkSignatures(b *testing.B) {
 	b.ReportMetric(float64(h.Stats().Bytes)/float64(benchCount()), "content-B/config")
 }
 
-// BenchmarkNames measures the palette.
+// BenchmarkNames measures the name search of the console's command palette.
 func BenchmarkNames(b *testing.B) {
 	h := sampleFixture(benchCount())
 	for _, text := range []string{"s", "ser", "s77", "service 42 ns-0", "xyz"} {

@@ -22,8 +22,8 @@ var (
 		rate-limit concurrency base-path topic bucket prefix schema version`)
 )
 
-// sampleContent returns typical settings of a service with 1 to 5 KB, the same for the same i. Three of four are YAML, the others
-// are properties.
+// sampleContent returns 1 to 5 KB of typical service settings. The result depends only on i. Three out of four are
+// YAML, and the others are properties.
 func sampleContent(i int) (typ string, content []byte) {
 	r := rand.New(rand.NewPCG(uint64(i), 1))
 	word := func() string { return benchWords[r.IntN(len(benchWords))] }

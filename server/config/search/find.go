@@ -54,7 +54,7 @@ func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, erro
 	spans, exact := m.narrow(&list)
 	total, counted := countRows(spans), exact && m.all
 	if !counted {
-		// One result after the page shows that there is a next one.
+		// Find one result beyond the page, to know whether there is a next page.
 		least, enough := page*size+1, 0
 		if total, counted = x.countByGroup(m); counted {
 			enough = least
@@ -76,8 +76,8 @@ func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, erro
 	return out, nil
 }
 
-// countByGroup counts the results of a query in another order than ByGroup without a scan. ok is false if the
-// results don't consist of whole groups.
+// countByGroup counts the results of a query without a scan, using the ByGroup ordering. It is for queries with any
+// other order. ok is false if the results don't consist of whole groups.
 func (x *Index) countByGroup(m *matcher) (total int, ok bool) {
 	if !m.all || m.q.Order == ByGroup {
 		return 0, false
@@ -103,14 +103,16 @@ func (x *Index) load(m *matcher, keys []config.Key) []Row {
 const (
 	// scanSize is the number of rows that are searched before a search checks whether it has enough results.
 	scanSize = 64
-	// shownCost is the number of results that take as long as hiding the secrets of one content.
+	// shownCost is the cost of hiding the secrets of one configuration, as a multiple of the cost of finding one
+	// result.
 	shownCost = 20
 )
 
-// scan returns the matching rows. in[i] is the range of these rows that come from spans[i]. If enough is not 0,
-// scan ends after this many matches or when ctx ends, and more reports whether it skipped rows. The results
-// are then those that come first in the order of the query, for which scan can merge the spans into one. If scan must hide
-// secrets, it ends earlier, but not before it has found the first least matches.
+// scan returns the matching rows. in[i] is the range of result rows that come from spans[i].
+//
+// If `enough` is not 0, scan stops after that many matches or when ctx ends, and `more` reports whether it skipped
+// rows. It then returns the first matches in query order, and may merge the spans into one to find them. If scan
+// must hide secrets, it stops earlier, but not before it has found `least` matches.
 func (x *Index) scan(ctx context.Context, m *matcher, list *rows, spans []span, least, enough int) (found rows, in []span, more bool, err error) {
 	var blocks [][]row
 	ends := make([]int, len(spans)) // the number of blocks up to the end of each span
@@ -172,14 +174,14 @@ func (x *Index) scan(ctx context.Context, m *matcher, list *rows, spans []span, 
 		}
 		in = append(in, span{from, found.len()})
 	}
-	if err != nil && found.len() == 0 { // only rows behind the first skipped one matched
+	if err != nil && found.len() == 0 { // all matches came after the first skipped row
 		return rows{}, nil, false, err
 	}
 	return found, in, more, nil
 }
 
-// each processes the numbers from 0 to count-1 in ascending order on all processors, until done returns true.
-// Each goroutine calls worker once and passes its numbers to the function that worker returned.
+// each processes the numbers from 0 to count-1 in ascending order on all processors, until `done` returns true.
+// Each goroutine calls `worker` once to get a function, and then calls that function with each of its numbers.
 func (x *Index) each(ctx context.Context, count int, done func() bool, worker func() func(int)) error {
 	if err := x.enter(ctx); err != nil {
 		return err

@@ -41,7 +41,7 @@ const (
 // hits returns the first match of each word, followed by the first match of the key and value.
 func (m *matcher) hits(k config.Key, it *config.Item) []Hit {
 	var out []Hit
-	var seen *config.Item // it as the user may see it, nil until a content is needed
+	var seen *config.Item // the item as the user may see it; nil until needed
 	in := func(mark *needle, find func(syntax, []byte) (place, bool)) (Hit, bool) {
 		if seen == nil {
 			if seen = it; m.q.Shown != nil {
@@ -95,7 +95,7 @@ func (p *pair) mark() *needle {
 	return p.key
 }
 
-// hitIn returns the first match of find in the contents of an item.
+// hitIn returns the first match that the function `find` reports in the contents of an item.
 func hitIn(k config.Key, it *config.Item, mark *needle, find func(syntax, []byte) (place, bool)) (h Hit, ok bool) {
 	contents(k, it, func(gray string, t syntax, content []byte) bool {
 		var p place
@@ -146,8 +146,8 @@ func pathAt(t syntax, content []byte, offset int) string {
 	return string(last)
 }
 
-// cutText returns the line and the position of the match in the result. from is the offset of the match in
-// the line. A long line is shortened around the match.
+// cutText returns the line, shortened around the match if it is long, and the position of the match in the returned
+// text. `from` is the offset of the match in the original line.
 func cutText(line []byte, from, length int) (text string, start, end int) {
 	line = bytes.TrimRight(line, " \t")
 	from = min(from, len(line))

@@ -38,10 +38,11 @@ func New(source Source) *Index {
 	return x
 }
 
-// prepareDelay is how long after the start Run sorts the configurations. Until then, reconnecting clients need the CPU.
+// prepareDelay is how long Run waits after startup before it sorts the configurations. Until then, reconnecting
+// clients need the CPU.
 const prepareDelay = 10 * time.Second
 
-// Run sorts the configurations in the background, so that the first list after a start doesn't have to. It
+// Run sorts the configurations in the background, so that the first list request after startup doesn't have to. It
 // also computes the signatures that searches request, until ctx ends. Without Run, searches read all contents.
 func (x *Index) Run(ctx context.Context) error {
 	t := time.NewTimer(prepareDelay)

@@ -117,12 +117,12 @@ func newPair(key, value string) *pair {
 
 // scratch belongs to one goroutine.
 type scratch struct {
-	names []byte // a buffer in which the names of a configuration are joined to search them all at once
+	names []byte // buffer for searching a configuration's names all at once
 	shown int    // the number of calls of Query.Shown
 }
 
-// fitsByName reports whether the names alone satisfy the query. That saves looking up the configuration, whose
-// cache misses cost more than searching a short content.
+// fitsByName reports whether the names alone satisfy the query. This avoids looking up the configuration, which
+// causes CPU cache misses that cost more than searching short content.
 func (m *matcher) fitsByName(names []byte) bool {
 	if m.attributes || len(m.not) > 0 || m.pair != nil {
 		return false
@@ -156,7 +156,7 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 		names = append(append(names, 0), *it.Formal.Desc...)
 		s.names = names
 	}
-	// Hiding secrets takes long, so the contents are searched with them first.
+	// Hiding secrets is slow, so search the unmasked content first.
 	check := m.q.Shown != nil && m.pair != nil
 	for i := range m.words {
 		if w := &m.words[i]; w.index(names) < 0 {
@@ -193,8 +193,9 @@ func (s *scratch) show(m *matcher, k config.Key, it *config.Item) *config.Item {
 	return withoutPlaceholders(seen)
 }
 
-// withoutPlaceholders returns a copy of an item in which searches can't match placeholders. If they could, a search for
-// a part of "hidden" would tell whether a secret contains it, because the original content must match, too.
+// withoutPlaceholders returns a copy of an item in which searches can't match placeholders. Otherwise, searching
+// for a substring of "hidden" would reveal whether a secret contains that substring, because a result must match
+// both the masked and the original content.
 func withoutPlaceholders(it *config.Item) *config.Item {
 	out := &config.Item{Grays: make([]*config.Gray, len(it.Grays))}
 	if it.Formal != nil {
@@ -281,8 +282,8 @@ func changedBy(it *config.Item) string {
 	return user
 }
 
-// contents calls f for the formal content and those of the canaries until f returns true. It reports whether
-// f did.
+// contents calls f for the formal content and for the content of each canary, until f returns true. It reports
+// whether f returned true.
 func contents(k config.Key, it *config.Item, f func(gray string, t syntax, content []byte) bool) bool {
 	t := plain
 	if it.Formal != nil {
@@ -319,7 +320,7 @@ func (w *word) inContents(k config.Key, it *config.Item) bool {
 // place is the position of a match in a content.
 type place struct {
 	offset int
-	exact  bool // the match starts at offset; otherwise it is in the line or key that starts there
+	exact  bool // `offset` is the match itself, not just its line or key
 }
 
 // find returns the position of the word in a content, either as text or as the path of a key.
@@ -356,8 +357,8 @@ func (p *pair) find(t syntax, content []byte) (place, bool) {
 	return findPair(t, content, p.key, p.value)
 }
 
-// findPair returns the first key whose path contains key and whose value contains value. Nil matches
-// everything.
+// findPair returns the position of the first entry whose path contains `key` and whose value contains `value`. A
+// nil needle matches everything.
 func findPair(t syntax, content []byte, key, value *needle) (at place, ok bool) {
 	walk(t, content, func(path, v []byte, start int) bool {
 		if key != nil && key.index(path) < 0 || value != nil && value.index(v) < 0 {

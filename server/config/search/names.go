@@ -31,9 +31,9 @@ const FieldNamespace = "namespace"
 // MaxMatches is the maximum number of names returned.
 const MaxMatches = 100
 
-// Names returns the configurations whose names match text, best first. most limits their number. Each word of
-// text must occur in the dataId, the group or the namespace, or its letters must occur in the dataId in the
-// same order. Case is ignored. keep is like Query.Keep. Names returns the same faults as Find.
+// Names returns up to `most` configurations whose names match `text`, best first. Each word must occur in the
+// dataId, the group or the namespace, or its letters must occur in the dataId in the same order. Case is ignored.
+// `keep` is like Query.Keep. Names returns the same faults as Find.
 func (x *Index) Names(ctx context.Context, text string, keep func(config.Key) bool, most int) ([]Match, error) {
 	var words []*needle
 	for _, w := range strings.Fields(text[:min(len(text), maxQuery)]) {
@@ -57,7 +57,7 @@ func (x *Index) Names(ctx context.Context, text string, keep func(config.Key) bo
 				if score == 0 {
 					continue
 				}
-				if n := len(*own); n == most { // of equal matches, the first ones are kept
+				if n := len(*own); n == most { // on a tie, keep the earlier matches
 					if last := &(*own)[n-1]; score < last.score || score == last.score && len(k.DataID) >= len(last.Key.DataID) {
 						continue
 					}
@@ -84,8 +84,7 @@ func (x *Index) Names(ctx context.Context, text string, keep func(config.Key) bo
 	return out, nil
 }
 
-// insert adds m to a sorted list. most limits the length of the list: if it is exceeded, the last entry is
-// dropped.
+// insert adds m to a sorted list. If the list then has more than `most` entries, the last one is dropped.
 func insert(list []Match, m Match, most int) []Match {
 	if len(list) == most && byScore(m, list[most-1]) >= 0 {
 		return list
@@ -111,7 +110,7 @@ const (
 	scattered  = 10  // for each letter
 	together   = 15  // for each letter that directly follows the previous one
 	initial    = 20  // for each letter at a boundary
-	mostOfBits = 380 // maximum for scattered letters, so that they score less than inside
+	mostOfBits = 380 // cap for scattered letters; keeps them below `inside`
 )
 
 // outerMatch is a match in a group or namespace. Its score is 0 if there is none.
@@ -124,7 +123,8 @@ type outerMatch struct {
 type liker struct {
 	words []*needle
 	name  []byte // a buffer
-	// outer has the places of the words in the group and namespace of the last name, which many names share.
+	// outer caches the positions of the words in the group and namespace of the previous name, because many names
+	// share both.
 	outer            []outerMatch
 	group, namespace string
 }
@@ -253,7 +253,7 @@ func (x *Index) Keys(namespace string) iter.Seq[config.Key] {
 	}
 }
 
-// Groups returns the first groups of a namespace, sorted. most limits their number.
+// Groups returns the first `most` groups of a namespace, in sorted order.
 func (x *Index) Groups(namespace string, most int) (groups []string) {
 	list := x.orders[ByGroup].sorted()
 	for at := list.search(func(r *row) bool { return r.key.Namespace >= namespace }); at < list.len() && len(groups) < most; {

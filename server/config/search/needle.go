@@ -14,10 +14,10 @@ import (
 // Kelvin and Ångström signs) match only themselves.
 type needle struct {
 	lower []byte // with A-Z in lowercase
-	loose []bool // marks the bytes of the letters in cased; nil if there are none
+	loose []bool // marks the bytes of the letters in `cased`; nil if none
 	cased []letter
 
-	anchor int    // index in lower of the byte that is searched first
+	anchor int    // index in `lower` of the byte that is searched for first
 	values []byte // the bytes that can occur at anchor
 }
 

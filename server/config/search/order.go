@@ -51,7 +51,7 @@ func (o Order) compare(a, b *row) int {
 	return o.compareAll(a, b)
 }
 
-// compareAll compares rows by the criteria of the order. It compares namespaces only if these are equal.
+// compareAll compares rows by the sort keys of the order. It uses the namespace only to break ties.
 func (o Order) compareAll(a, b *row) int {
 	if c := cmp.Compare(a.value, b.value); c != 0 {
 		return c
@@ -67,17 +67,17 @@ func (o Order) compareAll(a, b *row) int {
 // dropped, and the next search reads all configurations again.
 const maxPending = 1 << 16
 
-// ordering is a sorted list of all configurations. It is created by the first search that needs it, and then
-// follows all changes. Lock order: merge, mu.
+// ordering is a sorted list of all configurations. It is created by the first search that needs it, and is then
+// kept up to date. Lock order: merge, mu.
 type ordering struct {
 	by     Order
 	source *Source
 
 	merge sync.Mutex // held by the search that updates list
 
-	mu      sync.Mutex // never held for long, so that note doesn't block
+	mu      sync.Mutex // never held for long, so that `note` doesn't block
 	list    rows
-	known   bool  // list is complete except for pending
+	known   bool  // `list` is complete except for `pending`
 	pending []row // added or removed since list was updated
 }
 
@@ -105,7 +105,7 @@ func (o *ordering) note(k config.Key, before, after *config.Item) {
 	}
 }
 
-// take returns the list and the changes since the last call. If known is false, the list must be read again.
+// take returns the list and the changes since the last call. If `known` is false, the list must be rebuilt.
 func (o *ordering) take() (list rows, pending []row, known bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -154,8 +154,8 @@ func (o *ordering) read() rows {
 	return list
 }
 
-// changes returns the changes to the list for the pending rows. It compares each row with the current
-// configuration. If they differ, the row is removed, and the row of the current configuration is added.
+// changes turns the pending rows into changes to the list. It compares each row with the current configuration. If
+// they differ, the old row is removed and the current one is added.
 func (o *ordering) changes(pending []row) []change {
 	out := make([]change, 0, len(pending))
 	for _, r := range pending {

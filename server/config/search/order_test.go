@@ -55,7 +55,7 @@ func TestResultsAreSorted(t *testing.T) {
 	}
 }
 
-// TestOrdersFollowChanges compares the orders with sorting everything, after random changes.
+// TestOrdersFollowChanges makes random changes, and compares each order with the result of a full sort.
 func TestOrdersFollowChanges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := newFixture()

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 )
 
-// span is a range of rows: from the first index up to the second.
+// span is the range of rows [from, to).
 type span struct{ from, to int }
 
 func countRows(spans []span) (total int) {
@@ -34,8 +34,8 @@ func (m *matcher) narrow(list *rows) (spans []span, exact bool) {
 	return m.inGroups(list, spans)
 }
 
-// inNamespaces returns the rows in the matching namespaces as spans: a single span if nothing must be
-// excluded and the rows are already in the order of the query, otherwise one span for each namespace.
+// inNamespaces returns the rows in the matching namespaces as spans. The result is a single span if no rows are
+// excluded and they are already in query order. Otherwise, there is one span per namespace.
 func (m *matcher) inNamespaces(list *rows) (spans []span) {
 	all := span{0, list.len()}
 	if w := m.q.Within; w != "" {
@@ -89,7 +89,7 @@ func (m *matcher) inGroups(list *rows, spans []span) (in []span, exact bool) {
 	return in, exact
 }
 
-// prefixes returns the starts of the Data IDs that Keep can accept in the group of k.
+// prefixes returns the Data ID prefixes that Keep can accept in the group of k.
 func (q *Query) prefixes(k config.Key, kept Kept) []Prefix {
 	if kept == KeptSome && q.KeepPrefixes != nil {
 		return q.KeepPrefixes(k.Namespace, k.Group)
@@ -109,8 +109,7 @@ func withPrefix(list *rows, group span, prefix string) span {
 	return span{from, first(from, func(id string) bool { return !strings.HasPrefix(id, prefix) })}
 }
 
-// pick returns a page of the rows in the spans, in the order of the query. from is the index of its first
-// row.
+// pick returns a page of the rows in the spans, in query order. `from` is the index of the page's first row.
 func (q *Query) pick(list *rows, spans []span, from, most int) (keys []config.Key) {
 	total := countRows(spans)
 	if q.Order != ByGroup && len(spans) > 1 {
@@ -149,8 +148,9 @@ func (q *Query) merge(list *rows, spans []span) *merged {
 	return h
 }
 
-// mergedBlocks divides the rows of the spans into blocks after merging them. Each call of take returns the next block and its
-// index, whatever its argument. The rows of a block are in ascending order, and have only keys. take is safe for concurrent use.
+// mergedBlocks merges the rows of the spans and divides them into blocks. Each call of `take` ignores its argument
+// and returns the next block with its index. The rows of a block are in ascending order and have only their keys
+// set. `take` is safe for concurrent use.
 func (q *Query) mergedBlocks(list *rows, spans []span) (take func(int) (int, []row), count int) {
 	total := countRows(spans)
 	h, taken := q.merge(list, spans), 0

@@ -12,8 +12,8 @@ import (
 const (
 	// refreshAfter is the number of changes after which a search requests new signatures for them.
 	refreshAfter = 256
-	// maxSorted is the maximum number of candidates that a search sorts. If there are more, it scans the
-	// sorted list of all configurations, in which it can end early.
+	// maxSorted is the maximum number of candidates that a search sorts. If there are more, the search scans the
+	// sorted list of all configurations instead, which lets it stop early.
 	maxSorted = 20_000
 )
 
@@ -24,11 +24,11 @@ type prefilter struct {
 	source *Source
 	wanted chan struct{} // requests a refresh
 
-	mu        sync.Mutex   // never held for long, so that note doesn't block
+	mu        sync.Mutex   // never held for long, so that `note` doesn't block
 	list      []signed     // sorted ByGroup; immutable
-	changed   []config.Key // since list was computed; only appended to
+	changed   []config.Key // keys changed since `list` was computed; append-only
 	following bool         // changes are recorded
-	ready     bool         // list is complete except for changed
+	ready     bool         // `list` is complete except for `changed`
 }
 
 // note records that a configuration has changed. After maxPending changes without a refresh, it drops all
@@ -96,7 +96,7 @@ func (p *prefilter) refresh(ctx context.Context) {
 	list = append(list, old...)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.following { // otherwise, note has dropped changes in the meantime
+	if p.following { // otherwise, `note` has dropped changes in the meantime
 		p.list, p.changed, p.ready = list, slices.Clone(p.changed[len(changed):]), true
 	}
 }
@@ -133,8 +133,8 @@ func (p *prefilter) candidates(q *Query) (found rows, ok bool) {
 	return found, true
 }
 
-// sortedRows returns one row for each changed configuration and each one in list whose index is in passed.
-// It omits deleted configurations.
+// sortedRows returns one row for each key in `changed`, and one for each entry of `list` whose index is in
+// `passed`. It omits deleted configurations.
 func (p *prefilter) sortedRows(by Order, list []signed, passed []int32, changed []config.Key) []row {
 	all := make([]row, len(passed))
 	for i, at := range passed {

@@ -137,7 +137,8 @@ func TestSignaturesAreComputedOnRequest(t *testing.T) {
 	})
 }
 
-// TestPublishDuringRefreshIsFound searches for each new content while signatures are computed all the time.
+// TestPublishDuringRefreshIsFound searches for each newly published content while signatures are continuously
+// refreshed.
 func TestPublishDuringRefreshIsFound(t *testing.T) {
 	h := sampleFixture(100)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -158,8 +159,8 @@ func TestPublishDuringRefreshIsFound(t *testing.T) {
 	}
 }
 
-// TestKeepGroupDoesNotChangeResults compares the pages of a user with partial access with those that only Keep
-// filters.
+// TestKeepGroupDoesNotChangeResults checks that a user with partial access gets the same pages with KeepGroup as
+// with Keep alone.
 func TestKeepGroupDoesNotChangeResults(t *testing.T) {
 	h := sampleFixture(1500)
 	rapid.Check(t, func(t *rapid.T) {

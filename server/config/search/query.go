@@ -26,11 +26,11 @@ type Query struct {
 	// KeepPrefixes, if set, narrows down a group for which KeepGroup returns KeptSome: Keep accepts only Data IDs
 	// with one of these prefixes. They must be sorted, and none may start with another.
 	KeepPrefixes func(namespace, group string) []Prefix
-	// Shown, if set, returns a configuration as the user may see it. Searches in contents then find only what it has, except
-	// for the placeholders of secrets.
+	// Shown, if set, returns a configuration as the user may see it. Content searches then match only this masked
+	// version, and never the placeholders of secrets.
 	Shown func(config.Key, *config.Item) *config.Item
-	// Enough, if not 0, lets the search end early when it has found this many results after the requested page, or fewer
-	// if they depend on contents with hidden secrets. See Result.More.
+	// Enough, if not 0, lets the search end early once it has found this many results beyond the requested page.
+	// The search may end sooner if it must hide secrets to check the results. See Result.More.
 	Enough int
 	// Key and Value must occur in the same line of a content: Key in the full path of a key
 	// (spring.redis.host, list[0].name) and Value in its value. Only yaml, json, toml, properties and xml
@@ -49,17 +49,17 @@ type Query struct {
 	Descending bool
 }
 
-// Kept is the share of a group or namespace that Query.Keep accepts.
+// Kept says whether Query.Keep accepts some, none or all of the configurations in a group or namespace.
 type Kept uint8
 
-// The shares. KeptSome is always a valid answer.
+// The values of Kept. KeptSome is always a valid answer.
 const (
 	KeptSome Kept = iota
 	KeptNone
 	KeptAll
 )
 
-// Prefix is the start of Data IDs. All reports whether Query.Keep accepts all of them.
+// Prefix is a Data ID prefix. All reports whether Query.Keep accepts all Data IDs with this prefix.
 type Prefix struct {
 	Text string
 	All  bool
@@ -88,15 +88,15 @@ type Terms struct {
 	// Words must occur in the dataId, the group, the description, the formal content, the content of a
 	// canary, or the path of a key.
 	Words []string
-	// Namespaces, Types and Tags must match exactly. Groups and By, the author of the last change, match
-	// substrings.
+	// Namespaces, Types and Tags must match exactly. Groups and By match substrings. By is the author of the last
+	// change.
 	Namespaces, Groups, Types, Tags, By []string
 	// Attributes match substrings of the other attributes.
 	Attributes map[config.Fields][]string
 }
 
-// NameNamespaces lets namespace conditions contain names as well as IDs. For each entry, it adds the IDs that
-// the function ids returns.
+// NameNamespaces lets namespace conditions contain names as well as IDs. For each entry, it calls `ids` and adds
+// the returned IDs.
 func (q *Query) NameNamespaces(ids func(name string) []string) {
 	for _, list := range []*[]string{&q.Terms.Namespaces, &q.Not.Namespaces} {
 		for _, name := range slices.Clone(*list) {

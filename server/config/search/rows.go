@@ -8,8 +8,8 @@ import (
 // blockSize is the usual number of rows in a block.
 const blockSize = 512
 
-// rows is a sorted list, stored in blocks. It is immutable: the method with returns a changed list and copies
-// only the blocks that differ. So the cost of a change hardly depends on the length of the list.
+// rows is a sorted list, stored in blocks. It is immutable: rows.with returns a new list and copies only the blocks
+// that differ, so the cost of a change barely depends on the length of the list.
 type rows struct {
 	blocks [][]row // no block is empty
 	ends   []int   // the number of rows up to the end of each block
@@ -33,8 +33,8 @@ func (l *rows) at(i int) *row {
 	return &l.blocks[b][i-l.ends[b]+len(l.blocks[b])]
 }
 
-// search returns the index of the first row for which after returns true. after must be false for all rows
-// before it and true for all rows behind it.
+// search returns the index of the first row for which the predicate `after` is true. The predicate must be false
+// for all earlier rows and true for all later ones.
 func (l *rows) search(after func(*row) bool) int {
 	b := sort.Search(len(l.blocks), func(i int) bool { return after(&l.blocks[i][len(l.blocks[i])-1]) })
 	if b == len(l.blocks) {

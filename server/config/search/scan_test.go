@@ -174,7 +174,8 @@ func TestHitsAreOutsidePlaceholders(t *testing.T) {
 	}
 }
 
-// TestCommonWordsHideFewSecrets limits the contents whose secrets are hidden for a page, because that takes long.
+// TestCommonWordsHideFewSecrets checks that only a limited number of configurations are masked to produce one page,
+// because masking is slow.
 func TestCommonWordsHideFewSecrets(t *testing.T) {
 	h := sampleFixture(3000)
 	hidden := new(atomic.Int64)

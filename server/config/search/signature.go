@@ -22,7 +22,7 @@ type signed struct {
 	salt byte
 }
 
-// Limits of a signature. Within its size limits, it is as short as maxDensity allows.
+// Limits of a signature. Within these size limits, a signature is as short as maxDensity allows.
 const (
 	minSignature = 8        // bytes
 	maxSignature = 64 << 10 // bytes
@@ -56,7 +56,8 @@ func (g gram) bit(salt byte, size int) (index int, mask byte) {
 	return int(h>>3) & (size - 1), 1 << (h & 7)
 }
 
-// mayContain reports whether the configuration can contain all grams. False is always right.
+// mayContain reports whether the configuration can contain all grams. It can return false positives, but never
+// false negatives.
 func (s *signed) mayContain(grams []gram) bool {
 	for _, g := range grams {
 		if i, mask := g.bit(s.salt, len(s.filter)); s.filter[i]&mask == 0 {
@@ -66,8 +67,8 @@ func (s *signed) mayContain(grams []gram) bool {
 	return true
 }
 
-// exactValue returns the text that stands for a type or a tag, which match only as a whole. It is the same for
-// all values that strings.EqualFold treats as equal.
+// exactValue returns the text that represents a type or a tag in a signature. Types and tags match only as a whole.
+// The result is the same for all values that strings.EqualFold treats as equal.
 func exactValue(value string) string {
 	return "\x01\x02" + strings.Map(func(r rune) rune {
 		least := r
@@ -78,8 +79,8 @@ func exactValue(value string) string {
 	}, value) + "\x02\x01"
 }
 
-// appendFolded appends text with one form for all letters that a needle treats as equal. The length of the
-// text doesn't change.
+// appendFolded appends the case-folded text: letters that a needle treats as equal get the same form. The length of
+// the text doesn't change.
 func appendFolded(dst, text []byte) []byte {
 	for i := 0; i < len(text); {
 		if text[i] < utf8.RuneSelf {
@@ -104,10 +105,10 @@ func appendFolded(dst, text []byte) []byte {
 	return dst
 }
 
-// grams returns the grams that every match has. There are none for texts of less than three bytes.
+// grams returns the grams that every match must contain. Texts shorter than three bytes have none.
 func (q *Query) grams() (all []gram) {
 	texts := append([]string{q.Key, q.Value}, q.Terms.Words...)
-	// A list of several values requires none of them in particular.
+	// The values in a list are alternatives, so a value is required only if it is the only one.
 	for _, list := range [][]string{q.Terms.Types, q.Terms.Tags} {
 		if len(list) == 1 {
 			texts = append(texts, exactValue(list[0]))
@@ -119,7 +120,7 @@ func (q *Query) grams() (all []gram) {
 		}
 	}
 	for _, text := range texts {
-		if utf8.ValidString(text) { // other texts can match a part of a letter, which folding may change
+		if utf8.ValidString(text) { // invalid UTF-8 can match part of a letter that folding changes
 			eachGram(appendFolded(nil, []byte(text)), func(g gram) { all = append(all, g) })
 		}
 	}
@@ -188,7 +189,8 @@ func (s *signer) addPaths(t syntax, content []byte) {
 		for from < min(len(path), len(s.lastPath)) && path[from] == s.lastPath[from] {
 			from++
 		}
-		// The first letter that differs can start a few bytes earlier, and its grams before that.
+		// Back up to the start of the first character that differs, and further to include the grams that overlap
+		// it.
 		from = max(from-(utf8.UTFMax-1)-(longestGram-1), 0)
 		for from > 0 && !utf8.RuneStart(path[from]) {
 			from--

@@ -187,8 +187,8 @@ func TestTimeoutInTheFirstBlockIsNotAnEmptyResult(t *testing.T) {
 	}
 }
 
-// TestPrefixesAvoidTheScan compares the pages of a user who may read some Data IDs with those that only Keep
-// filters.
+// TestPrefixesAvoidTheScan checks that a user who may read only some Data IDs gets the same pages with KeepPrefixes
+// as with Keep alone.
 func TestPrefixesAvoidTheScan(t *testing.T) {
 	x, _ := groupedIndex(8_000)
 	for _, tc := range []struct {

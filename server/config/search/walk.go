@@ -194,8 +194,8 @@ func (w *walker) yaml() {
 			value = after
 		}
 		if len(value) > 0 && (value[0] == '{' || value[0] == '[') {
-			// value is a subslice of line, so the difference between their capacities is the offset of value
-			// in line.
+			// `value` is a subslice of `line`, so the difference between their capacities is its offset in the
+			// line.
 			if !w.flow(w.start + cap(line) - cap(value)) {
 				return
 			}
@@ -213,8 +213,8 @@ func (w *walker) yaml() {
 	}
 }
 
-// flow reads the YAML flow collection at the offset from, and moves w to the line after the collection. It
-// returns false if the walk must end.
+// flow reads the YAML flow collection that starts at offset `from`, and moves w to the line after the collection.
+// It returns false if the walk must end.
 func (w *walker) flow(from int) bool {
 	more := true
 	inner := walker{path: w.path, visit: func(path, value []byte, start int) bool {

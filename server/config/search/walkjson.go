@@ -8,9 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/fastjson"
 )
 
-// json visits each key and list element. If the value is an object or a list, this visit has no value, and
-// the members are visited next. If flow is true, json reads a single YAML flow collection, in which texts
-// need no quotation marks.
+// json visits each key and list element. Objects and lists are visited without a value, followed by their members.
+// If `flow` is true, json reads a single YAML flow collection, in which strings need no quotes.
 func (w *walker) json(s *fastjson.Scanner, flow bool) {
 	var key []byte // the previous token if it was a string; it is a key if a colon follows
 	named := false // the last level is a key whose value hasn't been read yet
@@ -92,7 +91,7 @@ const (
 	inList   = 2
 )
 
-// nextElement counts a value in a list and sets its index at the end of the path.
+// nextElement advances to the next element of a list, and puts its index at the end of the path.
 func (w *walker) nextElement(named bool) {
 	n := len(w.levels)
 	if named || n == 0 || w.levels[n-1].indent != inList {

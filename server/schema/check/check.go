@@ -72,8 +72,8 @@ func isProfile(v *format.Value) bool {
 	return legacy != nil && legacy.Kind == format.String
 }
 
-// find returns the value at a dotted path, whether the content nests the parts or joins them with dots. If below is
-// set, find also matches a key that starts with the path.
+// find returns the value at a dotted path, whether the content nests the parts or joins them with dots. If `below`
+// is set, find also matches a key that starts with the path.
 func find(v *format.Value, path string, below bool) *format.Value {
 	for i := range v.Members {
 		m := &v.Members[i]
@@ -174,7 +174,8 @@ func (c *collector) walk(e *jsonschema.ValidationError) (out []finding) {
 	return c.at(e, p, code, args...)
 }
 
-// at returns a finding about a whole value. A missing key is shown at the key of its object.
+// at returns a finding about a whole value. If an object lacks a key, the finding is positioned at the object's own
+// key.
 func (c *collector) at(e *jsonschema.ValidationError, p *place, code string, args ...any) []finding {
 	from, to := p.from, p.to
 	if p.members != nil || p.items != nil || to <= from {
@@ -185,7 +186,7 @@ func (c *collector) at(e *jsonschema.ValidationError, p *place, code string, arg
 	return []finding{{e.InstanceLocation, from, to, code, args}}
 }
 
-// key returns a finding about the key name of the object p.
+// key returns a finding about the key with the given name in the object p.
 func (c *collector) key(at []string, p *place, name, code string, args ...any) finding {
 	from, to := p.from, p.from
 	if m := p.members[name]; m != nil {
@@ -194,7 +195,7 @@ func (c *collector) key(at []string, p *place, name, code string, args ...any) f
 	return finding{append(slices.Clone(at), name), from, to, code, args}
 }
 
-// maxSimilar is the maximum length in bytes of names that are compared to find a typing error.
+// maxSimilar is the maximum length, in bytes, of the names that are compared to detect a typo.
 const maxSimilar = 200
 
 func (c *collector) unknown(at []string, p *place, name string) finding {
@@ -311,7 +312,7 @@ func rat(r *big.Rat) string {
 	return strings.TrimRight(r.FloatString(12), "0")
 }
 
-// values returns allowed values for a message, at most 12 of them.
+// values formats up to 12 allowed values for a message.
 func values(all []any) string {
 	const most = 12
 	var out []string
@@ -329,7 +330,7 @@ func values(all []any) string {
 	return strings.Join(out, ", ")
 }
 
-// list returns names for a message.
+// list formats names for a message.
 func list(names []string) string {
 	names = slices.Sorted(slices.Values(names))
 	const most = 5

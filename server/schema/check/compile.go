@@ -49,9 +49,9 @@ func (s *Schema) release() { <-s.busy }
 // location is the URL under which schemas are compiled. References to other documents fail.
 const location = "nacre:///schema"
 
-// Compile compiles a JSON Schema of draft 4 to 2020-12; the default is 2020-12. References to other documents than the
-// schema itself and the meta-schemas are refused. If the schema is invalid, Compile returns its problems, at least one
-// of which is an error.
+// Compile compiles a JSON Schema of draft 4 to 2020-12; the default is 2020-12. References may point only to the
+// schema itself and to the meta-schemas. If the schema is invalid, Compile returns its problems, at least one of
+// which is an error.
 func Compile(text string) (*Schema, []format.Problem) {
 	content := []byte(text)
 	if len(text) > MaxSchema {
@@ -67,8 +67,8 @@ func Compile(text string) (*Schema, []format.Problem) {
 	if n := subschemas(doc.Values[0]); n > maxSubschemas {
 		return nil, general("the schema has %d objects and booleans, at most %d are allowed", n, maxSubschemas)
 	}
-	// Compile without additional vocabularies first, because with them the library validates the schema itself only
-	// partially.
+	// First compile without additional vocabularies. If they are enabled, the library only partially validates the
+	// schema itself.
 	if _, err := compile(text, nil); err != nil {
 		return nil, schemaProblems(doc, err)
 	}
@@ -107,7 +107,7 @@ func general(text string, args ...any) []format.Problem {
 	return []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Error, Args: []any{}, Text: fmt.Sprintf(text, args...)}}
 }
 
-// compile compiles a schema. Its validations count their steps unless count is nil.
+// compile compiles a schema. If `count` is not nil, validations against the schema record their steps in it.
 func compile(text string, count *steps) (out *jsonschema.Schema, err error) {
 	defer func() {
 		if r := recover(); r != nil { // such as a number with a gigantic exponent
@@ -127,7 +127,7 @@ func compile(text string, count *steps) (out *jsonschema.Schema, err error) {
 		if len(s) > maxPattern {
 			return nil, fmt.Errorf("the pattern has %d bytes, at most %d are allowed", len(s), maxPattern)
 		}
-		if compiled { // the pattern comes from a content, through the format "regex"
+		if compiled { // a pattern in the content, checked by the "regex" format
 			count.take(len(s))
 		}
 		parsed, err := syntax.Parse(s, syntax.Perl)
@@ -248,7 +248,8 @@ func schemaProblems(doc *format.Document, err error) []format.Problem {
 	return general("%s", text)
 }
 
-// maxDigits is the length in bytes above which numbers are rounded. The library needs quadratic time for their digits.
+// maxDigits is the length in bytes above which numbers are rounded. The library's run time is quadratic in the
+// number of digits.
 const maxDigits = 1000
 
 // number converts a number to the form that the library expects. The library can't handle gigantic exponents.
@@ -265,7 +266,7 @@ func number(text string) any {
 	return n
 }
 
-// convertNumbers converts all numbers in a JSON value, which it changes.
+// convertNumbers converts all numbers in a JSON value in place.
 func convertNumbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:

@@ -26,7 +26,7 @@ const (
 
 // Option is a suggestion for a key or value.
 type Option struct {
-	// Label is the key or value without quotes, Insert the text that replaces what the user has typed.
+	// Label is the key or value without quotes. Insert is the text that replaces what the user has typed.
 	Label, Insert string
 	// IsValue distinguishes values from keys.
 	IsValue bool
@@ -55,8 +55,8 @@ func (s *Schema) wait(ctx context.Context) bool {
 	}
 }
 
-// Complete returns suggestions for the key or value at the end of text, which is the content up to the cursor. typed is
-// the part of text that they replace.
+// Complete returns suggestions for the key or value at the cursor. `text` is the content up to the cursor. `typed`
+// is the part of it that a suggestion replaces.
 func (s *Schema) Complete(ctx context.Context, t format.Type, text string) (options []Option, typed string) {
 	at, ok := cursorAt(t, text)
 	if !ok || len(at.path) > format.MostDepth {
@@ -125,7 +125,7 @@ type writer struct {
 	t       format.Type
 	quoted  bool
 	options []Option
-	objects int // number of objects that flat has searched
+	objects int // number of objects that writer.flat has searched
 }
 
 // properties returns the keys that the schemas of a scope declare.

@@ -10,7 +10,8 @@ import (
 
 // cursor is what a user is typing: a key or a value.
 type cursor struct {
-	// path has the keys of the objects around the cursor and, for a value, its own key. An element of a list is "[]".
+	// path has the keys of the objects that enclose the cursor. If the cursor is in a value, the path also includes
+	// the key of that value. A list element is "[]".
 	path  []string
 	value bool
 	// typed is the part of the key or value that is already there, without quotes.
@@ -19,8 +20,8 @@ type cursor struct {
 	quoted bool
 }
 
-// cursorAt returns what the user is typing at the end of text, which is usually not valid. ok is false where neither a
-// key nor a value can be completed.
+// cursorAt returns what the user is typing at the end of `text`. The text is usually not syntactically valid. ok is
+// false if neither a key nor a value can be completed there.
 func cursorAt(t format.Type, text string) (c cursor, ok bool) {
 	switch t {
 	case format.YAML:
@@ -50,7 +51,7 @@ type yamlLine struct {
 	dashes []int // their columns
 	column int   // of the key
 	key    string
-	// rest is the text after the colon. If there is no colon, hasKey is false and rest is the whole text.
+	// rest is the text after the colon. If there is no colon, hasKey is false and `rest` is the whole text.
 	rest   string
 	hasKey bool
 }
@@ -111,7 +112,7 @@ func yamlCursor(lines []string) (c cursor, ok bool) {
 			c.path = append(c.path, l.key)
 			column, inList = l.column, false
 		} else if l.hasKey && isParent {
-			return c, false // below a key with a value, such as a text of several lines
+			return c, false // below a key that has a value, e.g. in a multi-line string
 		}
 		if n := len(c.path); len(l.dashes) > 0 && l.dashes[0] < column {
 			enter(l)

@@ -15,7 +15,7 @@ type scope struct {
 	index  int // of a list's element, -1 for a key
 	direct []*jsonschema.Schema
 	known  bool
-	every  []*jsonschema.Schema // cached result of the method all; nil until its first call
+	every  []*jsonschema.Schema // cached result of scope.all; nil until its first call
 }
 
 func (s *Schema) scope() *scope {

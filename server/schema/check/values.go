@@ -42,7 +42,7 @@ func builderFor(t format.Type) *builder {
 	return &builder{never}
 }
 
-// entry is a member of an object. name is the part of its key that is below the object.
+// entry is a member of an object. `name` is its key, relative to that object.
 type entry struct {
 	name string
 	*format.Member
@@ -174,9 +174,9 @@ const (
 	maxDeclared = 1 << 10
 )
 
-// cut splits a name into its first part and the rest. rest is "" if the whole name is one key. That is the case if
-// the schema declares the dotted name, such as "com.example", or maps arbitrary names to scalar values, as for
-// logging.level.
+// cut splits a name into its first part and the rest. `rest` is "" if the whole name is one key. That is the case
+// if the schema declares the dotted name, such as "com.example", or if it maps arbitrary names to scalar values, as
+// for logging.level.
 func (b *builder) cut(name string, c *scope) (head, rest string) {
 	if !strings.ContainsAny(name, ".[") {
 		return name, ""
@@ -216,8 +216,8 @@ func (b *builder) cut(name string, c *scope) (head, rest string) {
 // maxLists limits the nesting depth when a string is converted to a list, because a list schema can be recursive.
 const maxLists = 3
 
-// typed converts a string to the type that the schema expects, as applications do when they read properties. lists
-// is the current nesting depth; see maxLists.
+// typed converts a string to the type that the schema expects, as applications do when they read properties.
+// `lists` is the current nesting depth; see maxLists.
 func typed(text string, c *scope, lists int) any {
 	direct := c.schemas()
 	if len(direct) == 0 {
