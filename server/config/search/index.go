@@ -54,10 +54,15 @@ func (x *Index) Run(ctx context.Context) error {
 		case <-t.C:
 			x.orders[ByGroup].sorted()
 		case <-x.prefilter.wanted:
+			x.orders[ByGroup].sorted()
 			x.prefilter.refresh(ctx)
 		}
 	}
 }
+
+// Prepare makes Run sort the configurations and compute their signatures, unless it has done so already. Call it when
+// a search is likely to follow. It does not block.
+func (x *Index) Prepare() { x.prefilter.prepare() }
 
 // Changed records that a configuration was created, changed or deleted. It is used as config.Options.Stored,
 // so it runs on the goroutine that applies changes. It does not block.

@@ -18,7 +18,7 @@ const (
 )
 
 // prefilter rules out configurations by their signatures, so that a search doesn't have to read them.
-// Signatures are computed in the background, and only on request of a search. A configuration that has changed
+// Signatures are computed in the background, and only on request. A configuration that has changed
 // since then is never ruled out.
 type prefilter struct {
 	source *Source
@@ -51,12 +51,25 @@ func (p *prefilter) current() (list []signed, changed []config.Key, ready bool) 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.ready || len(p.changed) >= refreshAfter {
-		select {
-		case p.wanted <- struct{}{}:
-		default:
-		}
+		p.requestRefresh()
 	}
 	return p.list, p.changed, p.ready
+}
+
+// prepare requests a refresh if there are no signatures.
+func (p *prefilter) prepare() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.ready {
+		p.requestRefresh()
+	}
+}
+
+func (p *prefilter) requestRefresh() {
+	select {
+	case p.wanted <- struct{}{}:
+	default:
+	}
 }
 
 // refresh computes the signatures that are missing or out of date. Only one goroutine may call it at a time.

@@ -134,6 +134,12 @@ func TestSignaturesAreComputedOnRequest(t *testing.T) {
 			t.Errorf("without signatures: found %q", got)
 		}
 		expect("after the last search", 7, 0)
+		publish(refreshAfter)
+		h.index.Prepare()
+		expect("after Prepare with signatures", 7, refreshAfter)
+		publish(maxPending)
+		h.index.Prepare()
+		expect("after Prepare without signatures", 7, 0)
 	})
 }
 

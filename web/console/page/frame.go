@@ -45,6 +45,7 @@ func (r *Request) Frame(title, section string) layout.Page {
 	p.Namespaces, p.Namespace = r.NamespaceMenu(section)
 	p.Nav = r.navigation(section)
 	p.Help = helpURL(r.Ctx.Path(), section)
+	r.Search.Prepare() // each page has the command palette
 	return p
 }
 
