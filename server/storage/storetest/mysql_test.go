@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"net/url"
 	"slices"
@@ -213,6 +214,36 @@ func TestContentAboveMaxPacketFailsOnlyItsCommand(t *testing.T) {
 	}
 }
 
+// countWaitingForTable counts the queries that wait for a table lock in the database of db. It doesn't use
+// information_schema.processlist, which MySQL can't read while a query contains binary data.
+func countWaitingForTable(db *sql.DB) (n int, err error) {
+	var own string
+	if err := db.QueryRow("SELECT DATABASE()").Scan(&own); err != nil {
+		return 0, err
+	}
+	rows, err := db.Query("SHOW PROCESSLIST")
+	if err != nil {
+		return 0, err
+	}
+	defer rows.Close()
+	columns, err := rows.Columns()
+	if err != nil {
+		return 0, err
+	}
+	var database, state, ignored sql.NullString
+	row := slices.Repeat([]any{&ignored}, len(columns))
+	row[slices.Index(columns, "db")], row[slices.Index(columns, "State")] = &database, &state
+	for rows.Next() {
+		if err := rows.Scan(row...); err != nil {
+			return 0, err
+		}
+		if database.String == own && strings.HasPrefix(state.String, "Waiting for table") {
+			n++
+		}
+	}
+	return n, rows.Err()
+}
+
 func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
 	const maxConns, queryConns, queries = 16, 10, 40
 	dsn := mariadbtest.Shared(t).Database(t)
@@ -229,9 +260,7 @@ func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
 		})
 	}
 	eventually(t, func() error {
-		var blocked int
-		err := other.QueryRow("SELECT COUNT(*) FROM information_schema.processlist " +
-			"WHERE db = DATABASE() AND state LIKE 'Waiting for table%'").Scan(&blocked)
+		blocked, err := countWaitingForTable(other)
 		if err == nil && blocked < queryConns {
 			err = fmt.Errorf("%d queries wait for the lock, want %d", blocked, queryConns)
 		}
