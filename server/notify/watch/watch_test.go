@@ -31,6 +31,7 @@ type sources struct {
 	history    []feed.Event
 	conditions []string // IDs of unhealthy instances
 	silent     bool
+	converted  int // calls of Config.Items
 }
 
 func (s *sources) publish(n int) {
@@ -55,6 +56,9 @@ func (s *sources) lead(t *testing.T) (stop func()) {
 	w := watch.New(watch.Config{
 		Service: s.service, Feed: s.feed, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), Kinds: []string{"config", "lock"},
 		Items: func(e feed.Event) (notify.Type, []notify.Item) {
+			s.mu.Lock()
+			s.converted++
+			s.mu.Unlock()
 			if e.Kind == feed.LockExpired { // any event without a revision
 				return notify.ApprovalRequested, []notify.Item{{Group: "a", Comment: e.Text}, {Group: "b", Comment: e.Text}}
 			}
@@ -122,6 +126,25 @@ func many(n int) (ids []string) {
 		ids = append(ids, fmt.Sprint("127.0.0.1:", 1000+i))
 	}
 	return ids
+}
+
+func TestEventsAreSkippedUntilATargetExists(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		service, _ := notifytest.New(nil)
+		s := &sources{service: service, feed: feed.New(clock.System{}, 0), revision: 10}
+		s.feed.Open()
+		stop := s.lead(t)
+		synctest.Wait()
+		s.publish(3)
+		time.Sleep(time.Second)
+		notifytest.Save(t, service, "ops", notify.Slack, notify.Secrets{URL: "http://127.0.0.1:1"}, nil)
+		s.publish(2)
+		s.wait(t, "config.changed 2")
+		stop()
+		if s.converted != 2 {
+			t.Errorf("converted %d events, want only the 2 after the target was saved", s.converted)
+		}
+	})
 }
 
 // The test uses fake time, because a real stall between two events would split their group.
