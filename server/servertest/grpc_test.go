@@ -78,5 +78,5 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 		}
 		return err
 	})
-	checkServesFromMemory(t, "who found no other node and came back", grpcClients(t, last), "no quorum")
+	checkServesFromMemory(t, "clients that reconnected for lack of another node", grpcClients(t, last), "no quorum")
 }

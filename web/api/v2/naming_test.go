@@ -80,7 +80,7 @@ func TestInstances(t *testing.T) {
 		{Name: "lists leave disabled ones out", Method: "GET", Path: instanceAt + "/list?serviceName=s", HasNot: []string{"10.0.0.2"}},
 		rejected("a list needs a service", "GET", instanceAt+"/list", nil, 400, missing("Required request parameter 'serviceName' for method parameter type String is not present")),
 		rejected("a list of a cluster that can't be", "GET", instanceAt+"/list?serviceName=s&clusterName=a,b.c", nil, 400, "Param 'cluster' is illegal, illegal characters should not appear in the param.\r\n"),
-		rejected("a health that nobody may say", "PUT", "/nacos/v2/ns/health/instance", instance("healthy", "true"), 400, failure("30000", "server error", "health check is still working, service: DEFAULT_GROUP@@s, cluster: DEFAULT")),
+		rejected("manual health while checks are on", "PUT", "/nacos/v2/ns/health/instance", instance("healthy", "true"), 400, failure("30000", "server error", "health check is still working, service: DEFAULT_GROUP@@s, cluster: DEFAULT")),
 		rejected("a health that is not said", "PUT", "/nacos/v2/ns/health", instance(), 400, missing("Required parameter 'healthy' type Boolean is not present")),
 		send("it is deregistered", "DELETE", at, nil, done),
 		send("which nobody minds twice", "DELETE", at, nil, done),

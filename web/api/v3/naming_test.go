@@ -83,7 +83,7 @@ func TestNamingAdminAPI(t *testing.T) {
 		rejected("instances of no service", "GET", at+"/list?serviceName=none", nil, 404, absent),
 		rejected("on the console, too", "GET", consoleNs+"/instance/list?serviceName=none", nil, 404, absent),
 		rejected("instances of no cluster", "GET", at+"/list?serviceName=s&clusterName=x", nil, 404, refused(30000, "server error", "cluster x is not found!")),
-		rejected("health that nobody may say", "PUT", adminNs+"/health/instance", instance("healthy", "true"), 400, refused(30000, "server error", "health check is still working, service: DEFAULT_GROUP@@s, cluster: DEFAULT")),
+		rejected("manual health while checks are on", "PUT", adminNs+"/health/instance", instance("healthy", "true"), 400, refused(30000, "server error", "health check is still working, service: DEFAULT_GROUP@@s, cluster: DEFAULT")),
 		send("a cluster", "PUT", adminNs+"/cluster", cluster, done),
 		send("on the console, too", "PUT", consoleNs+"/service/cluster", cluster, done),
 		rejected("a cluster without a checker", "PUT", adminNs+"/cluster", form("serviceName", "s", "clusterName", "c", "checkPort", "1", "useInstancePort4Check", "true"), 400, missing("healthChecker")),
