@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -72,17 +71,4 @@ func RegistryClient(c *naming.ClientSummary) Client {
 
 func servicesOf(c *naming.ClientSummary) Services {
 	return Services{Published: c.Published, Subscribed: c.Subscribed, Behind: c.Behind, Namespaces: c.Namespaces, Name: c.Service}
-}
-
-// sorted sorts the rows and returns one page. `sort` is a value of delivery.ClientFilter.Sort.
-func (x clientsResponse) sorted(sort string, page, size int) clientsResponse {
-	all := clientRows(Member{}, &x)
-	compare := ClientOrder(sort)
-	slices.SortFunc(all, func(a, b Client) int { return compare(&a, &b) })
-	from := min(max(page-1, 0)*size, len(all))
-	out := clientsResponse{Total: x.Total}
-	for _, c := range all[from:min(from+size, len(all))] {
-		out.Rows, out.Services = append(out.Rows, c.ClientState), append(out.Services, c.Services)
-	}
-	return out
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/ranked"
 )
 
 // Listening is a client's subscription to a configuration and the node that the client is connected to.
@@ -158,25 +159,33 @@ type clientsResponse struct {
 func (n *Nodes) localClients(access auth.Access, f delivery.ClientFilter, page, size int) clientsResponse {
 	pending, services := map[string]bool{}, access.ReadableServices("")
 	if f.Behind && f.Services {
-		list, _ := n.cfg.Naming.Queries.Select(naming.ClientFilter{Behind: true, Keep: isConnection, Readable: services}, 0, unlimitedPage)
-		for i := range list {
-			pending[list[i].ID] = true
+		for c := range n.cfg.Naming.Queries.Summaries(naming.ClientFilter{Behind: true, Keep: isConnection, Readable: services}) {
+			pending[c.ID] = true
 		}
 	}
-	from, most := page, size
-	if f.Sort != "" {
-		from, most = 1, unlimitedPage
+	servicesByID := func(id string) Services {
+		s, _ := n.cfg.Naming.Queries.SummaryOf(id, services) // clients without services are unknown; their counts are 0
+		return servicesOf(&s)
 	}
-	rows, total := n.cfg.Ledger.ClientsIn(n.scope(access), f, pending, from, most)
-	out := clientsResponse{rows, total, make([]Services, len(rows))}
+	var out clientsResponse
+	if f.Sort == "" {
+		out.Rows, out.Total = n.cfg.Ledger.ClientsIn(n.scope(access), f, pending, page, size)
+		for i := range out.Rows {
+			out.Services = append(out.Services, servicesByID(out.Rows[i].ID))
+		}
+		return out
+	}
+	rows, total := ranked.Page(func(yield func(Client) bool) {
+		for c := range n.cfg.Ledger.AllClientsIn(n.scope(access), f, pending) {
+			if !yield(Client{ClientState: c, Services: servicesByID(c.ID)}) {
+				return
+			}
+		}
+	}, (page-1)*size, size, ClientOrder(f.Sort))
 	for i := range rows {
-		// The registry doesn't know clients without services. Their counts are 0.
-		s, _ := n.cfg.Naming.Queries.SummaryOf(rows[i].ID, services)
-		out.Services[i] = servicesOf(&s)
+		out.Rows, out.Services = append(out.Rows, rows[i].ClientState), append(out.Services, rows[i].Services)
 	}
-	if f.Sort != "" {
-		return out.sorted(f.Sort, page, size)
-	}
+	out.Total = total
 	return out
 }
 

@@ -3,6 +3,7 @@ package clusterquery
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"strings"
 
@@ -88,6 +89,12 @@ func (v View) RegistryClients(f naming.ClientFilter, from, most int) ([]naming.C
 	return v.nodes.cfg.Naming.Queries.Select(f, from, most)
 }
 
+// AllRegistryClients is like RegistryClients, but returns all selected clients in no particular order.
+func (v View) AllRegistryClients(f naming.ClientFilter) iter.Seq[naming.ClientSummary] {
+	f.Readable = v.access.ReadableServices("")
+	return v.nodes.cfg.Naming.Queries.Summaries(f)
+}
+
 // scope returns which configurations and clients a user may see in the delivery ledger.
 func (n *Nodes) scope(access auth.Access) delivery.Scope {
 	readable := access.ReadableConfigs("")
@@ -95,16 +102,14 @@ func (n *Nodes) scope(access auth.Access) delivery.Scope {
 		return delivery.Scope{}
 	}
 	uses := map[string]bool{} // whether the user may read a service of the connection
-	all, _ := n.cfg.Naming.Queries.Select(naming.ClientFilter{Keep: isConnection}, 0, unlimitedPage)
-	for i := range all {
-		if all[i].Published+all[i].Subscribed > 0 {
-			uses[all[i].ID] = false
+	for c := range n.cfg.Naming.Queries.Summaries(naming.ClientFilter{Keep: isConnection}) {
+		if c.Published+c.Subscribed > 0 {
+			uses[c.ID] = false
 		}
 	}
-	visible, _ := n.cfg.Naming.Queries.Select(naming.ClientFilter{Keep: isConnection, Readable: access.ReadableServices("")}, 0, unlimitedPage)
-	for i := range visible {
-		if _, ok := uses[visible[i].ID]; ok {
-			uses[visible[i].ID] = true
+	for c := range n.For(access).AllRegistryClients(naming.ClientFilter{Keep: isConnection}) {
+		if _, ok := uses[c.ID]; ok {
+			uses[c.ID] = true
 		}
 	}
 	return delivery.Scope{Readable: readable, Visible: func(c *delivery.Client, idle bool) bool {

@@ -2,8 +2,11 @@ package naming
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
+
+	"github.com/nacre-server/nacre/server/ranked"
 )
 
 // ClientState is a client with its registered instances and its subscriptions.
@@ -96,6 +99,9 @@ type ClientFilter struct {
 	Text string
 	// Behind selects clients with pending pushes.
 	Behind bool
+	// Unconnected selects clients without a gRPC connection, and each of them only once: after a node failure, the
+	// registry has both a client's new session and the copy from the failed node.
+	Unconnected bool
 	// Keep, when not nil, reports whether a client may be selected. It must not call the registry.
 	Keep func(*Client) bool
 	// Readable, when not nil, reports whether a service may be read. Clients without readable services are
@@ -106,12 +112,22 @@ type ClientFilter struct {
 // Select returns the clients of all nodes that f selects, sorted by id, and their total number. It skips the first
 // `from` clients and returns at most `limit`.
 func (q *Queries) Select(f ClientFilter, from, limit int) (found []ClientSummary, total int) {
-	all := q.selected(f)
-	from = min(max(from, 0), len(all))
-	for _, c := range all[from:min(from+max(limit, 0), len(all))] {
+	page, total := ranked.Page(slices.Values(q.selected(f)), from, limit, compareClients)
+	for _, c := range page {
 		found = append(found, c.summary(f.Readable))
 	}
-	return found, len(all)
+	return found, total
+}
+
+// Summaries returns the clients of all nodes that f selects, in no particular order.
+func (q *Queries) Summaries(f ClientFilter) iter.Seq[ClientSummary] {
+	return func(yield func(ClientSummary) bool) {
+		for _, c := range q.selected(f) {
+			if !yield(c.summary(f.Readable)) {
+				return
+			}
+		}
+	}
 }
 
 // SummaryOf returns the summary of one client, and false if the client is unknown. If readable is not nil, the
@@ -127,12 +143,15 @@ func (q *Queries) SummaryOf(id string, readable func(Key) bool) (ClientSummary, 
 	return c.summary(readable), true
 }
 
-// selected returns the sessions of the clients that f selects, sorted by client id.
+// selected returns the sessions of the clients that f selects, in no particular order.
 func (q *Queries) selected(f ClientFilter) []*Session {
 	text := strings.ToLower(strings.TrimSpace(f.Text))
 	var all []*Session
 	keep := func(c *Session) {
 		x := c.client
+		if f.Unconnected && x.Kind == GRPCClient {
+			return
+		}
 		if (text == "" || contains(text, x.ID, x.IP, x.Remote, x.App, x.SDK)) && (f.Keep == nil || f.Keep(x)) && (!f.Behind || c.hasPending()) {
 			all = append(all, c)
 		}
@@ -150,8 +169,16 @@ func (q *Queries) selected(f ClientFilter) []*Session {
 		}
 		b.mu.RUnlock()
 	}
+	local := len(all)
 	if !f.Behind { // pushes are pending only for clients of this node
 		q.r.copies.eachCopy(keep)
+	}
+	if f.Unconnected && len(all) > local {
+		seen := make(map[string]bool, len(all))
+		all = slices.DeleteFunc(all, func(c *Session) (duplicate bool) {
+			duplicate, seen[c.client.ID] = seen[c.client.ID], true
+			return duplicate
+		})
 	}
 	if f.Readable != nil {
 		all = slices.DeleteFunc(all, func(c *Session) bool {
@@ -159,10 +186,12 @@ func (q *Queries) selected(f ClientFilter) []*Session {
 			return x.Published+x.Subscribed == 0 || f.Behind && x.Behind == 0
 		})
 	}
-	slices.SortFunc(all, func(a, b *Session) int {
-		return cmp.Or(strings.Compare(a.client.ID, b.client.ID), strings.Compare(a.client.Node, b.client.Node), cmp.Compare(a.client.Incarnation, b.client.Incarnation))
-	})
 	return all
+}
+
+func compareClients(x, y **Session) int {
+	a, b := (*x).client, (*y).client
+	return cmp.Or(strings.Compare(a.ID, b.ID), strings.Compare(a.Node, b.Node), cmp.Compare(a.Incarnation, b.Incarnation))
 }
 
 func (c *Session) hasPending() bool {

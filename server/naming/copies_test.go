@@ -58,6 +58,24 @@ func (w *testRegistry) describeCopies(keys ...Key) string {
 	return text + strings.Join(known, "\n")
 }
 
+func TestUnconnectedClientsAreListedOnce(t *testing.T) {
+	w := newPeers(t, 2)
+	a, b, k := w[0], w[1], key("orders")
+	c, _ := a.connect("c1")
+	a.must(c.RegisterBatch(k, []Instance{at(1)}))
+	a.must(a.HTTP.Register(alice, k, at(2)))
+	a.must(a.HTTP.Register(alice, k, at(3)))
+	b.merge(a.pendingMessages()...)
+	b.must(b.HTTP.Register(alice, k, at(2))) // the client has moved to b
+	if _, total := b.Queries.Select(ClientFilter{}, 0, 0); total != 4 {
+		t.Fatalf("%d sessions and copies, want 4", total)
+	}
+	list, total := b.Queries.Select(ClientFilter{Unconnected: true}, 0, 10)
+	if total != 2 || list[0].Port != 2 || list[0].Copy || list[1].Port != 3 || !list[1].Copy {
+		t.Errorf("got %+v, want the session of port 2 and the copy of port 3", list)
+	}
+}
+
 func TestNodeListsInstancesOfPeers(t *testing.T) {
 	w := newPeers(t, 2)
 	a, b := w[0], w[1]

@@ -2,11 +2,13 @@ package delivery
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/ranked"
 )
 
 // State tells whether a listener is in sync.
@@ -282,6 +284,27 @@ func (l *Ledger) Clients(f ClientFilter, pendingServices map[string]bool, page, 
 
 // ClientsIn is like Clients, for the clients and configurations that a user may read.
 func (l *Ledger) ClientsIn(scope Scope, f ClientFilter, pendingServices map[string]bool, page, size int) ([]ClientState, int) {
+	byID := func(a, b **Session) int { return compareSessions(*a, *b) }
+	sessions, total := ranked.Page(slices.Values(l.selected(scope, f, pendingServices)), (page-1)*size, size, byID)
+	var out []ClientState
+	for _, s := range sessions {
+		out = append(out, s.state(scope.Readable))
+	}
+	return out, total
+}
+
+// AllClientsIn is like ClientsIn, but returns all selected clients in no particular order.
+func (l *Ledger) AllClientsIn(scope Scope, f ClientFilter, pendingServices map[string]bool) iter.Seq[ClientState] {
+	return func(yield func(ClientState) bool) {
+		for _, s := range l.selected(scope, f, pendingServices) {
+			if !yield(s.state(scope.Readable)) {
+				return
+			}
+		}
+	}
+}
+
+func (l *Ledger) selected(scope Scope, f ClientFilter, pendingServices map[string]bool) []*Session {
 	want := strings.ToLower(strings.TrimSpace(f.Text))
 	var chosen []*Session
 	for _, s := range l.sessions.snapshot() {
@@ -304,13 +327,7 @@ func (l *Ledger) ClientsIn(scope Scope, f ClientFilter, pendingServices map[stri
 			chosen = append(chosen, s)
 		}
 	}
-	slices.SortFunc(chosen, compareSessions)
-	from := min(max(page-1, 0)*size, len(chosen))
-	var out []ClientState
-	for _, s := range chosen[from:min(from+size, len(chosen))] {
-		out = append(out, s.state(scope.Readable))
-	}
-	return out, len(chosen)
+	return chosen
 }
 
 // LatestClient returns the client that connected last.

@@ -3,7 +3,6 @@ package clients
 
 import (
 	"maps"
-	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/ranked"
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -102,7 +102,9 @@ func columns(w *i18n.Clients, order paging.Order, m *views.List) (out []componen
 // registry.
 func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, total int, gone []clusterquery.MissingNode) {
 	visible, ctx := v.Nodes.For(v.Access()), v.Ctx.UserContext()
-	only := naming.ClientFilter{Text: f.Text, Behind: f.Behind, Keep: notListed(f)}
+	// The `delivery` package tracks all clients with a gRPC connection, so only the others come from the registry.
+	only := naming.ClientFilter{Text: f.Text, Behind: f.Behind, Unconnected: true,
+		Keep: func(c *naming.Client) bool { return f.Transport == "" || f.Transport == c.Kind.String() }}
 	if f.Sort == "" {
 		tracked, listening, gone := visible.Clients(ctx, f, pageNo, paging.PerPage)
 		others, total := visible.RegistryClients(only, (pageNo-1)*paging.PerPage-listening, paging.PerPage-len(tracked))
@@ -116,37 +118,32 @@ func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, 
 	}
 	// The rows of the requested page can come from either list, so load all that could be on it before merging them.
 	tracked, listening, gone := visible.Clients(ctx, f, 1, pageNo*paging.PerPage)
-	others, total := visible.RegistryClients(only, 0, math.MaxInt)
 	type client struct {
 		clusterquery.Client
-		registry *naming.ClientSummary // nil if the `delivery` package tracks the client
+		registry naming.ClientSummary // empty if the `delivery` package tracks the client
 	}
-	all := make([]client, 0, len(tracked)+len(others))
-	for i := range tracked {
-		all = append(all, client{Client: tracked[i]})
-	}
-	for i := range others {
-		all = append(all, client{clusterquery.RegistryClient(&others[i]), &others[i]})
+	all := func(yield func(client) bool) {
+		for i := range tracked {
+			if !yield(client{Client: tracked[i]}) {
+				return
+			}
+		}
+		for c := range visible.AllRegistryClients(only) {
+			if !yield(client{clusterquery.RegistryClient(&c), c}) {
+				return
+			}
+		}
 	}
 	compare := clusterquery.ClientOrder(f.Sort)
-	slices.SortFunc(all, func(a, b client) int { return compare(&a.Client, &b.Client) })
-	for _, c := range all[min((pageNo-1)*paging.PerPage, len(all)):min(pageNo*paging.PerPage, len(all))] {
-		if c.registry != nil {
-			rows = append(rows, v.registryRow(c.registry))
+	found, merged := ranked.Page(all, (pageNo-1)*paging.PerPage, paging.PerPage, func(a, b *client) int { return compare(&a.Client, &b.Client) })
+	for i := range found {
+		if c := &found[i]; c.registry.ID != "" {
+			rows = append(rows, v.registryRow(&c.registry))
 		} else {
 			rows = append(rows, v.ledgerRow(&c.Client))
 		}
 	}
-	return rows, listening + total, gone
-}
-
-// notListed returns a filter for clients that are known only to the service registry, and not to the `delivery`
-// package.
-func notListed(f delivery.ClientFilter) func(*naming.Client) bool {
-	unconnected := clientview.Unconnected()
-	return func(c *naming.Client) bool {
-		return unconnected(c) && (f.Transport == "" || f.Transport == c.Kind.String())
-	}
+	return rows, listening + merged - len(tracked), gone
 }
 
 func (v *view) transportOptions(chosen string) []components.Option {
@@ -372,9 +369,8 @@ func (v *view) sameAddress(ip, but string) (others []views.Link, more *views.Lin
 			add(clientview.Listener(v.Request, &c.Client, c.Connected, c.Node))
 		}
 	}
-	unconnected := clientview.Unconnected()
-	registering, _ := visible.RegistryClients(naming.ClientFilter{Text: ip,
-		Keep: func(c *naming.Client) bool { return unconnected(c) && c.IP == ip && c.ID != but }}, 0, maxOthers+1)
+	registering, _ := visible.RegistryClients(naming.ClientFilter{Text: ip, Unconnected: true,
+		Keep: func(c *naming.Client) bool { return c.IP == ip && c.ID != but }}, 0, maxOthers+1)
 	for i := range registering {
 		add(clientview.Registered(v.Request, &registering[i].Client))
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/web/console/page/clientview"
 )
 
 const (
@@ -69,7 +68,7 @@ func (c *counts) allClients(v *view) clientCounts {
 		ctx := v.Ctx.UserContext()
 		count := func(behind bool) int { // must agree with the list of clients
 			_, listening, _ := v.Nodes.Clients(ctx, delivery.ClientFilter{Behind: behind, Services: behind}, 1, 1)
-			_, others := v.Naming.Queries.Select(naming.ClientFilter{Behind: behind, Keep: clientview.Unconnected()}, 0, 0)
+			_, others := v.Naming.Queries.Select(naming.ClientFilter{Behind: behind, Unconnected: true}, 0, 0)
 			return listening + others
 		}
 		if n.total = count(false); n.total > 0 {

@@ -119,7 +119,7 @@ func (v *view) clients(text string) (list []entry) {
 			list = append(list, clientEntry(clientview.Listener(v.Request, &c.Client, true, v.Nodes.LocalMember())))
 		}
 	}
-	others, _ := v.Naming.Queries.Select(naming.ClientFilter{Text: text, Keep: clientview.Unconnected()}, 0, most)
+	others, _ := v.Naming.Queries.Select(naming.ClientFilter{Text: text, Unconnected: true}, 0, most)
 	for _, c := range others {
 		if len(list) < maxEntries && readable(c.ID) {
 			list = append(list, clientEntry(clientview.Registered(v.Request, &c.Client)))

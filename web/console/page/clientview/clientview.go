@@ -37,20 +37,6 @@ func NodeName(r *page.Request, m clusterquery.Member) string {
 	return m.Name
 }
 
-// Unconnected returns a single-use filter for a service registry query. It accepts clients without a gRPC
-// connection; the `delivery` package doesn't track them. It also removes duplicates: after a node failure, the
-// registry has both a client's new session and the copy from the failed node.
-func Unconnected() func(*naming.Client) bool {
-	seen := map[string]bool{}
-	return func(c *naming.Client) bool {
-		if c.Kind == naming.GRPCClient || seen[c.ID] {
-			return false
-		}
-		seen[c.ID] = true
-		return true
-	}
-}
-
 // Listener describes a client that listens to configurations.
 func Listener(r *page.Request, c *delivery.Client, connected bool, at clusterquery.Member) views.ClientInfo {
 	w := &r.Words.Clients
