@@ -157,16 +157,17 @@ const (
 // returns false. The line is passed without its newline and must not be retained. `after` is the file offset just
 // past the newline.
 func readLinesBackwards(file io.ReaderAt, size int64, f func(line []byte, after int64) bool) error {
+	var buf []byte
 	var rest []byte // data that was read but not passed to f yet, including the newline
 	whole := false  // whether `rest` ends with a complete line
 	for from := size; from > 0; {
 		n := min(from, readBlockSize)
 		from -= n
-		buf := make([]byte, int(n)+len(rest))
+		buf = slices.Grow(buf[:0], int(n)+len(rest))[:int(n)+len(rest)]
+		copy(buf[n:], rest)
 		if _, err := file.ReadAt(buf[:n], from); err != nil {
 			return err
 		}
-		copy(buf[n:], rest)
 		rest = buf
 		if !whole {
 			end := bytes.LastIndexByte(rest, '\n')

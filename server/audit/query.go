@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -83,6 +84,7 @@ type search struct {
 	size           int
 	requiredBytes  [][]byte // see Filter.requiredBytes
 	requiredFolded [][]byte // the texts of the case-insensitive filters, in lower case
+	folded         []byte   // a buffer for the current line in lower case
 	complete       bool     // the page is complete; there may be more lines before Next
 	early          int      // number of consecutive lines before FromMs
 }
@@ -163,9 +165,9 @@ func (s *search) accepts(line []byte) bool {
 		}
 	}
 	if len(s.requiredFolded) > 0 {
-		small := bytes.ToLower(line)
+		s.folded = appendLower(s.folded[:0], line)
 		for _, text := range s.requiredFolded {
-			if !bytes.Contains(small, text) {
+			if !bytes.Contains(s.folded, text) {
 				return false
 			}
 		}
@@ -179,6 +181,21 @@ func (s *search) accepts(line []byte) bool {
 	}
 	s.Entries = append(s.Entries, e)
 	return true
+}
+
+// appendLower appends bytes.ToLower(text) to dst. It converts ASCII eight bytes at a time, because a search converts
+// up to maxBytesRead.
+func appendLower(dst, text []byte) []byte {
+	const ones, high = 0x0101010101010101, 0x8080808080808080
+	for ; len(text) >= 8; text = text[8:] {
+		word := binary.LittleEndian.Uint64(text)
+		if word&high != 0 {
+			break
+		}
+		upper := (word + (0x80-'A')*ones) &^ (word + (0x7f-'Z')*ones) & high // the high bit of each byte in A-Z
+		dst = binary.LittleEndian.AppendUint64(dst, word|upper>>2)
+	}
+	return append(dst, bytes.ToLower(text)...)
 }
 
 // matches reports whether e matches f. Text and Actor must be in lower case.
