@@ -56,11 +56,14 @@ func (o Order) compareAll(a, b *row) int {
 	if c := cmp.Compare(a.value, b.value); c != 0 {
 		return c
 	}
-	name, group := strings.Compare(a.key.DataID, b.key.DataID), strings.Compare(a.key.Group, b.key.Group)
+	first, second := [2]string{a.key.DataID, b.key.DataID}, [2]string{a.key.Group, b.key.Group}
 	if o == ByGroup {
-		return cmp.Or(group, name, strings.Compare(a.key.Namespace, b.key.Namespace))
+		first, second = second, first
 	}
-	return cmp.Or(name, group, strings.Compare(a.key.Namespace, b.key.Namespace))
+	if c := strings.Compare(first[0], first[1]); c != 0 { // reading the other names would cause more cache misses
+		return c
+	}
+	return cmp.Or(strings.Compare(second[0], second[1]), strings.Compare(a.key.Namespace, b.key.Namespace))
 }
 
 // maxPending is the maximum number of changes kept for the next search. If there are more, the list is
