@@ -375,8 +375,7 @@ func (s *Server) Run(ctx context.Context) error {
 	if s.datagrams != nil {
 		run.Go(func() error { return s.datagrams.Serve(runCtx, s.udpConn) })
 	}
-	run.Go(func() error { return s.series.Run(runCtx) })
-	run.Go(func() error { return s.saveSeries(runCtx) })
+	run.Go(func() error { return s.recordSeries(runCtx) })
 	if s.certificate != nil {
 		run.Go(func() error { return s.certificate.Run(runCtx, s.opts.Log) })
 	}

@@ -33,14 +33,18 @@ func (s *Server) openSeries() {
 	}
 }
 
-// saveSeries writes the time series to the data folder regularly and when ctx ends.
-func (s *Server) saveSeries(ctx context.Context) error {
+// recordSeries samples the time series, and writes them to the data folder regularly and when ctx ends.
+func (s *Server) recordSeries(ctx context.Context) (runErr error) {
+	ended := make(chan error)
+	go func() { ended <- s.series.Run(ctx) }()
 	path, failing := filepath.Join(s.settings.DataDir, seriesFile), false
 	tick := time.NewTicker(seriesInterval)
 	defer tick.Stop()
-	for ctx.Err() == nil {
+	for running := true; running; {
 		select {
-		case <-ctx.Done():
+		case runErr = <-ended:
+			running = false
+			s.series.Sample()
 		case <-tick.C:
 		}
 		err := s.series.Save(path)
@@ -49,7 +53,7 @@ func (s *Server) saveSeries(ctx context.Context) error {
 		}
 		failing = err != nil
 	}
-	return nil
+	return runErr
 }
 
 func (s *Server) timeSeries() *series.Series {
@@ -57,14 +61,13 @@ func (s *Server) timeSeries() *series.Series {
 		return series.Quantile(q, 1000, func() series.Buckets { return metrics.BucketsOf(h) })
 	}
 	changes, pushes, fsync := s.metrics.ChangeSeconds(), s.metrics.PushSeconds(), s.metrics.FsyncSeconds()
-	const perSecond = "per second"
 	return series.New(s.opts.Clock, []series.Source{
-		{Name: "publishes", Unit: perSecond, Read: series.Rate(func() uint64 { return s.configs.WriteStats().Published })},
+		{Name: "publishes", Unit: series.PerSecond, Read: series.Rate(func() uint64 { return s.configs.WriteStats().Published })},
 		{Name: "publish_p50", Unit: "ms", Read: ms(.5, changes)},
 		{Name: "publish_p99", Unit: "ms", Read: ms(.99, changes)},
-		{Name: "reads", Unit: perSecond, Read: series.Rate(s.metrics.ReadCount)},
-		{Name: "requests", Unit: perSecond, Read: series.Rate(func() uint64 { return s.metrics.Requests().Total() + s.rpc.Stats().Requests })},
-		{Name: "pushes", Unit: perSecond, Read: series.Rate(func() uint64 { return s.ledger.Summary().Pushes })},
+		{Name: "reads", Unit: series.PerSecond, Read: series.Rate(s.metrics.ReadCount)},
+		{Name: "requests", Unit: series.PerSecond, Read: series.Rate(func() uint64 { return s.metrics.Requests().Total() + s.rpc.Stats().Requests })},
+		{Name: "pushes", Unit: series.PerSecond, Read: series.Rate(func() uint64 { return s.ledger.Summary().Pushes })},
 		{Name: "push_p50", Unit: "ms", Read: ms(.5, pushes)},
 		{Name: "push_p99", Unit: "ms", Read: ms(.99, pushes)},
 		{Name: "connections", Read: func() float64 { return float64(s.web.Stats().Conns.Open + s.rpc.Stats().Open) }},

@@ -99,10 +99,14 @@ func TestChartsSurviveRestart(t *testing.T) {
 	if restarts, _ := charted(first); restarts != 0 {
 		t.Errorf("a new server has %d restarts", restarts)
 	}
+	first.publish("dev", "g", "app.yaml", "a: 1", "alice")
 	if err := first.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	second := signedIn(t, servertest.InDir(dir))
+	if a := second.get("/nacre/v1/series?range=1h&names=publishes"); !regexp.MustCompile(`[\[,]0\.\d`).MatchString(a.body) {
+		t.Errorf("the publish right before the shutdown is missing: %s", a.body)
+	}
 	until(t, func() string {
 		if restarts, values := charted(second); restarts != 1 || values < 2 {
 			return fmt.Sprintf("%d restarts, %d values", restarts, values)

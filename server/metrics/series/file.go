@@ -31,6 +31,8 @@ type savedSeries struct {
 	// Hour has the samples of the last hour, every 5 seconds. Day has those of the last day, every minute.
 	Hour savedSamples `json:"hour"`
 	Day  savedSamples `json:"day"`
+	// Pending is the number of samples at the end of Hour that are not part of a minute in Day yet.
+	Pending int `json:"pending"`
 }
 
 type savedSamples struct {
@@ -51,7 +53,7 @@ func (s *Series) Save(path string) error {
 		return nil
 	}
 	out := savedSeries{
-		Version: fileVersion, RestartsMs: s.restartsSince(s.lastMs - (24 * time.Hour).Milliseconds()),
+		Version: fileVersion, Pending: s.filled, RestartsMs: s.restartsSince(s.lastMs - (24 * time.Hour).Milliseconds()),
 		Hour: savedSamples{EndMs: s.lastMs, Values: s.saved(&s.fine)},
 		Day:  savedSamples{EndMs: s.dayMs, Values: s.saved(&s.mean), Max: s.saved(&s.most)},
 	}
@@ -101,8 +103,14 @@ func (s *Series) Restore(path string) error {
 		s.dayMs = 0
 	}
 	// Resume the minute that the restart interrupted, so that the per-minute samples stay evenly spaced.
-	if s.dayMs > 0 {
-		s.filled = int(min(max(s.lastMs-s.dayMs, 0)/step.Milliseconds(), int64(perMinute-1)))
+	if f.Pending == 0 && s.dayMs > 0 { // the field is optional
+		f.Pending = int((s.lastMs - s.dayMs) / step.Milliseconds())
+	}
+	s.filled = min(max(f.Pending, 0), perMinute-1)
+	for i := range s.minute {
+		for _, v := range s.fine.last(i, s.filled) {
+			s.minute[i].add(float64(v))
+		}
 	}
 	s.restarts = append(f.RestartsMs, now)
 	return nil

@@ -2,6 +2,7 @@ package series
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/nacre-server/nacre/server/clock"
@@ -21,7 +23,7 @@ func recorded(at *clock.Fixed, n int, more ...Source) *Series {
 	s := New(at, append([]Source{{Name: "n", Read: func() float64 { v++; return v }}}, more...))
 	for range n {
 		at.Add(step)
-		s.sample()
+		s.Sample()
 	}
 	return s
 }
@@ -40,7 +42,7 @@ func TestSamplesSurviveRestart(t *testing.T) {
 	if err := after.Restore(path); err != nil {
 		t.Fatal(err)
 	}
-	after.sample()
+	after.Sample()
 	table := read(t, after, Hour)
 	values := table.Lines[1].Values
 	if n := len(values); n != 32 || values[0] != 1 || values[29] != 30 || !math.IsNaN(float64(values[30])) || values[31] != 100 {
@@ -54,17 +56,58 @@ func TestSamplesSurviveRestart(t *testing.T) {
 	}
 	for range 4 { // completes the minute that the restart cut off
 		at.Add(step)
-		after.sample()
+		after.Sample()
 	}
 	day := read(t, after, Day, "n")
 	if v := day.Lines[0].Values; len(v) != 3 || v[0] != 6.5 || v[1] != 18.5 || day.StartMs != saved.StartMs || day.Lines[0].Max[1] != 24 {
 		t.Errorf("the day has %v, from %d, want %d", day.Lines[0], day.StartMs, saved.StartMs)
 	}
 	at.Add(25 * time.Hour)
-	after.sample()
+	after.Sample()
 	if r := read(t, after, Day).RestartsMs; len(r) != 0 {
 		t.Errorf("a day later, the restart is still there: %v", r)
 	}
+}
+
+func TestRatesAddUpToCounterAcrossRestarts(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "charts")
+	synctest.Test(t, func(t *testing.T) {
+		var s *Series
+		total := 0.0
+		// Each run publishes once per second, except for the last, which lets the minute end.
+		for _, seconds := range []int{82, 13, 2, 0} {
+			var published uint64
+			s = New(clock.System{}, []Source{{Name: "publishes", Unit: PerSecond, Read: Rate(func() uint64 { return published })}})
+			if err := s.Restore(path); err != nil {
+				t.Fatal(err)
+			}
+			for i := range cmp.Or(seconds, 70) {
+				if i%5 == 0 {
+					s.Sample()
+				}
+				if time.Sleep(time.Second); seconds > 0 {
+					published++
+				}
+			}
+			s.Sample()
+			if err := s.Save(path); err != nil {
+				t.Fatal(err)
+			}
+			total += float64(published)
+			time.Sleep(12 * time.Second)
+		}
+		for _, rang := range Ranges() {
+			table, sum := read(t, s, rang), 0.0
+			for _, v := range table.Lines[0].Values {
+				if !math.IsNaN(float64(v)) {
+					sum += float64(v) * float64(table.StepMs) / 1000
+				}
+			}
+			if math.Round(sum) != total {
+				t.Errorf("range %s has %v publishes, want %v", rang, sum, total)
+			}
+		}
+	})
 }
 
 func TestUnusableFilesAreIgnored(t *testing.T) {
@@ -100,7 +143,7 @@ func TestUnusableFilesAreIgnored(t *testing.T) {
 		if err := s.Restore(path); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
-		s.sample()
+		s.Sample()
 		if table := read(t, s, Hour); len(table.Lines[0].Values) != 1 || len(table.RestartsMs) != 0 {
 			t.Errorf("%s leaves %+v", name, table)
 		}
@@ -129,7 +172,7 @@ func TestFileFormat(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = `{"version":1,"restartsMs":[],"hour":{"endMs":1800000065000,"values":{"n":[1,2,3,4,5,6,7,8,9,10,11,12,13]}},` +
-		`"day":{"endMs":1800000060000,"values":{"n":[6.5]},"max":{"n":[12]}}}`
+		`"day":{"endMs":1800000060000,"values":{"n":[6.5]},"max":{"n":[12]}},"pending":1}`
 	if got := strings.TrimSpace(string(unpacked(t, b))); got != want {
 		t.Errorf("%s", got)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // Rate returns a Source.Read function that returns how much a counter has grown per second since the previous
-// call.
+// call. The last sample before a shutdown comes early. It counts as a whole step, so that rates add up to the counter.
 func Rate(count func() uint64) func() float64 {
 	var last uint64
 	var at time.Time
@@ -21,7 +21,7 @@ func Rate(count func() uint64) func() float64 {
 		if first || since <= 0 || n < before {
 			return math.NaN()
 		}
-		return float64(n-before) / since
+		return float64(n-before) / max(since, step.Seconds())
 	}
 }
 

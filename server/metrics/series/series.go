@@ -22,12 +22,15 @@ import (
 type Source struct {
 	// Name identifies the metric, in lower case with underscores.
 	Name string
-	// Unit is ms, bytes, per second, or "" for a count.
+	// Unit is ms, bytes, PerSecond, or "" for a count.
 	Unit string
 	// Read returns the current value, or NaN if there is none. It is called every 5 s by one goroutine and must
 	// not block.
 	Read func() float64
 }
+
+// PerSecond is the unit of a Rate.
+const PerSecond = "per second"
 
 // The available time ranges.
 const (
@@ -67,6 +70,18 @@ type Series struct {
 type sum struct {
 	sum, most float64
 	count     int
+}
+
+// add adds a sample, unless it is missing.
+func (m *sum) add(v float64) {
+	if math.IsNaN(v) {
+		return
+	}
+	if m.count == 0 || v > m.most {
+		m.most = v
+	}
+	m.sum += v
+	m.count++
 }
 
 // ring is a ring buffer of columns. Each column has one value per source.
@@ -115,7 +130,7 @@ func (s *Series) Run(ctx context.Context) error {
 	tick := time.NewTicker(step)
 	defer tick.Stop()
 	for {
-		s.sample()
+		s.Sample()
 		select {
 		case <-ctx.Done():
 			return nil
@@ -124,7 +139,8 @@ func (s *Series) Run(ctx context.Context) error {
 	}
 }
 
-func (s *Series) sample() {
+// Sample records the current values. Call it after Run has returned, to record the time since the last sample.
+func (s *Series) Sample() {
 	now := make([]float64, len(s.sources))
 	for i, src := range s.sources {
 		now[i] = src.Read()
@@ -152,14 +168,7 @@ func (s *Series) add(ms int64, now []float64) {
 	s.lastMs = ms
 	s.fine.add(at)
 	for i := range s.minute {
-		if v := at(i); !math.IsNaN(v) {
-			m := &s.minute[i]
-			if m.count == 0 || v > m.most {
-				m.most = v
-			}
-			m.sum += v
-			m.count++
-		}
+		s.minute[i].add(at(i))
 	}
 	if s.filled++; s.filled < perMinute {
 		return
@@ -167,6 +176,9 @@ func (s *Series) add(ms int64, now []float64) {
 	s.mean.add(func(i int) float64 {
 		if s.minute[i].count == 0 {
 			return math.NaN()
+		}
+		if s.sources[i].Unit == PerSecond { // nothing happened while the server was down
+			return s.minute[i].sum / float64(perMinute)
 		}
 		return s.minute[i].sum / float64(s.minute[i].count)
 	})

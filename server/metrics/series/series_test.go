@@ -108,11 +108,11 @@ func TestUnknownRangeOrMetricListsValidValues(t *testing.T) {
 func TestMissedSamplesAreGaps(t *testing.T) {
 	at := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s := New(at, []Source{{Name: "one", Read: func() float64 { return 1 }}})
-	s.sample()
+	s.Sample()
 	at.Add(20 * time.Second)
-	s.sample()
+	s.Sample()
 	at.Add(-time.Hour) // the clock is set back
-	s.sample()
+	s.Sample()
 	table := read(t, s, Hour)
 	if b, _ := json.Marshal(table.Lines[0].Values); string(b) != "[1,null,null,null,1,1]" {
 		t.Errorf("%s", b)
@@ -121,7 +121,7 @@ func TestMissedSamplesAreGaps(t *testing.T) {
 		t.Errorf("it begins %d ms from where it should", table.StartMs-want)
 	}
 	at.Add(1000 * 24 * time.Hour)
-	s.sample()
+	s.Sample()
 	if l := read(t, s, Day).Lines[0]; len(l.Values) != dayCount || !math.IsNaN(float64(l.Values[0])) {
 		t.Errorf("a thousand days later the day has %d values, the first is %v", len(l.Values), l.Values[0])
 	}
@@ -216,7 +216,7 @@ func TestMemoryIsBounded(t *testing.T) {
 	if size > 1<<20 {
 		t.Errorf("30 figures take %d bytes", size)
 	}
-	if n := testing.AllocsPerRun(100, s.sample); n > 4 {
+	if n := testing.AllocsPerRun(100, s.Sample); n > 4 {
 		t.Errorf("a sample allocates %v times", n)
 	}
 }
