@@ -43,7 +43,9 @@ func checkInvariants(t *testing.T, typ Type, content []byte) (valid bool) {
 		return valid
 	}
 	pairs, err := Flatten(typ, content)
-	if valid != (err == nil) && !slices.ContainsFunc(problems, func(p Problem) bool { return p.Code == "yamlLarge" }) {
+	// Check also rejects tabs that only Spring's parser can't read. Flatten must still find the secrets in such content.
+	mayDiffer := func(p Problem) bool { return p.Code == "yamlLarge" || p.Code == "yamlTab" && err == nil }
+	if valid != (err == nil) && !slices.ContainsFunc(problems, mayDiffer) {
 		t.Fatalf("%s: %q is valid: %v, but Flatten returns %v", typ, content, valid, err)
 	}
 	for _, p := range pairs {
@@ -99,7 +101,7 @@ func FuzzJSON(f *testing.F) {
 }
 
 func FuzzYAML(f *testing.F) {
-	for _, s := range []string{"a: 1\nb:\n- x\n- y: {z: [1]}\n", "a: &a [1]\nb: *a\n", "a: |\n  x\n\ty\n", "---\na: 1\n...\n---\nb\n", "? a\n: b\n", "a: \"\\x41\"\n# c\n", "<<: {a: 1}\na: 2", "a: &a [*a]"} {
+	for _, s := range []string{"a: 1\nb:\n- x\n- y: {z: [1]}\n", "a: &a [1]\nb: *a\n", "a: |\n  x\n\ty\n", "---\na: 1\n...\n---\nb\n", "? a\n: b\n", "a: \"\\x41\"\n# c\n", "<<: {a: 1}\na: 2", "a: &a [*a]", "0\n\t0"} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
