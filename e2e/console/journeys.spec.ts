@@ -347,7 +347,24 @@ test("a viewer's clock that is two days off does not matter", async ({ page }) =
   await expect(page.locator("table.configs time").first()).toHaveText("just now");
   await page.goto("/");
   await expect(page.locator("main time").first()).toHaveText("just now");
-  await expect(page.locator("main time").first()).toHaveAttribute("title", new RegExp(String(new Date().getFullYear())));
+  await keysBound(page);
+  await page.locator("main time").first().hover();
+  await expect(page.locator("main time").first()).toHaveAttribute("title", new RegExp(`, ${new Date().getFullYear()} at `));
+});
+
+test("filters search without waiting for a pause in typing", async ({ page }) => {
+  await page.clock.install();
+  for (const list of ["configs", "deleted", "services", "clients", "locks", "feed", "audit", "users", "namespaces"]) {
+    await page.goto(`/console/${list}`);
+    await keysBound(page);
+    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 5_000));
+    const response = page.waitForResponse(new RegExp(`/console/${list}\\?.*=zq`));
+    await page.locator("main .filters [type=search]").first().fill("zq");
+    await page.clock.runFor(1);
+    await response;
+    await page.clock.resume();
+    await expect(page).toHaveURL(/=zq/);
+  }
 });
 
 test("leaving a page and coming back finds filters, place and selection as they were", async ({ page }) => {

@@ -1,6 +1,7 @@
 // Enhances server-rendered pages with copy buttons, local times, filters, toasts and lazily loaded modules.
-import { bindSearch } from "./list.ts";
-import { say, serverNow, word } from "./page.ts";
+import { bindFilters, bindSearch } from "./list.ts";
+import { say, word } from "./page.ts";
+import { bindDays, bindZone, localTimes } from "./times.ts";
 
 const menus = "details.switcher, details.account, details.menu";
 
@@ -13,6 +14,7 @@ export function enhance(root: ParentNode): void {
   for (const toast of fresh<HTMLElement>(root, ".toast")) bindToast(toast);
   for (const form of fresh<HTMLFormElement>(root, "form[method=post]")) bindOnce(form);
   for (const box of fresh<HTMLElement>(root, "[data-select-all]")) bindSelection(box);
+  for (const form of fresh<HTMLFormElement>(root, "form.filters[hx-get]")) bindFilters(form);
   for (const form of fresh<HTMLFormElement>(root, "form[data-live-search]")) bindSearch(form);
   for (const menu of fresh<HTMLDetailsElement>(root, menus)) bindMenu(menu);
   for (const confirm of fresh<HTMLDetailsElement>(root, "details.sure")) bindConfirm(confirm);
@@ -27,21 +29,6 @@ export function enhance(root: ParentNode): void {
   for (const table of fresh<HTMLTableElement>(root, "table[data-days]")) bindDays(table);
   for (const input of fresh<HTMLInputElement>(root, "input[data-zoned]")) bindZone(input);
   localTimes(root);
-}
-
-/** Shows the user's time zone next to a date-time field, and adds a hidden field with the time in Unix milliseconds. */
-function bindZone(input: HTMLInputElement): void {
-  const zone = input.parentElement?.querySelector("[data-zone]");
-  if (zone) zone.textContent = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const ms = document.createElement("input");
-  ms.type = "hidden";
-  ms.name = `${input.name}Ms`;
-  input.after(ms);
-  const update = (): void => {
-    ms.value = input.value === "" ? "" : String(new Date(input.value).getTime());
-  };
-  input.addEventListener("input", update);
-  update();
 }
 
 /** The enhanced elements by selector. An element can match several selectors. */
@@ -259,49 +246,3 @@ document.addEventListener("click", (event) => {
     if (menu.open && event.target instanceof Node && !menu.contains(event.target)) menu.open = false;
   }
 });
-
-const moment = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "long", timeStyle: "long" });
-
-/** Adds the local time with its time zone as a tooltip to each time. */
-function localTimes(root: ParentNode): void {
-  for (const time of root.querySelectorAll("time")) {
-    const at = new Date(time.dateTime);
-    if (Number.isNaN(at.getTime())) continue;
-    time.title = moment.format(at);
-    if (time.dataset.clock !== undefined) time.textContent = ofDay.format(at);
-    if (time.dataset.full !== undefined) time.textContent = moment.format(at);
-  }
-}
-
-const ofDate = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "full" });
-
-/** Regroups the rows of a table by day in the user's time zone. The server groups them by day in UTC. */
-function bindDays(table: HTMLTableElement): void {
-  const heading = table.querySelector("tr.day");
-  const rows = [...table.querySelectorAll<HTMLElement>("tbody tr:not(.day)")];
-  for (const body of table.querySelectorAll("tbody")) body.remove();
-  let last = "";
-  for (const row of rows) {
-    const day = ofDate.format(new Date(row.querySelector("time")?.dateTime ?? 0));
-    if (day !== last && heading) {
-      const first = heading.cloneNode(true) as HTMLElement;
-      first.querySelector("th")?.replaceChildren(day);
-      table.createTBody().append(first);
-      last = day;
-    }
-    table.tBodies[table.tBodies.length - 1]?.append(row);
-  }
-}
-
-const ofDay = new Intl.DateTimeFormat(document.documentElement.lang, { timeStyle: "medium", hourCycle: "h23" });
-
-const relative = new Intl.RelativeTimeFormat(document.documentElement.lang, { numeric: "auto" });
-
-/** Formats a timestamp in ms as a relative time, using the server's clock. */
-export function ago(ms: number): string {
-  const seconds = Math.max(0, Math.round((serverNow() - ms) / 1000));
-  if (seconds < 60) return relative.format(-seconds, "second");
-  if (seconds < 3600) return relative.format(-Math.floor(seconds / 60), "minute");
-  if (seconds < 86_400) return relative.format(-Math.floor(seconds / 3600), "hour");
-  return relative.format(-Math.floor(seconds / 86_400), "day");
-}

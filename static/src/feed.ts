@@ -1,5 +1,5 @@
 // The live feed. The server renders all rows: the first ones in the page, later ones over a WebSocket.
-import { serverNow } from "./page.ts";
+import { isTyping, serverNow } from "./page.ts";
 
 interface Message {
   type: "hello" | "rows" | "gap" | "at" | "held";
@@ -178,7 +178,9 @@ export function mountFeed(box: HTMLElement): void {
     over.abort();
     leave();
   }, on);
-  connect();
+  // Each letter typed into the filter replaces the feed, so wait for a pause before connecting.
+  show(words.connecting);
+  timer = setTimeout(connect, isTyping(document.activeElement) ? 200 : 0);
 }
 
 const twoDigits = (n: number) => String(n).padStart(2, "0");
@@ -208,8 +210,6 @@ function parse(html: string): HTMLElement[] {
 /** Shows the times of rows in the local time zone. */
 function localize(rows: ParentNode): void {
   for (const time of rows.querySelectorAll("time")) {
-    const at = new Date(time.dateTime);
-    time.title = at.toLocaleString(document.documentElement.lang);
-    time.textContent = clock(at);
+    time.textContent = clock(new Date(time.dateTime));
   }
 }

@@ -1,13 +1,11 @@
-// The list of configurations. It searches while the user types, and restores the selection when the user
+// Lists. Filters apply while the user types, and the list of configurations restores its selection when the user
 // returns to the page.
 
 /**
- * Searches while the user types. The event "go" makes htmx send the form. Letters that an input method is
- * still composing are ignored.
+ * Applies a filter form while the user types. The event "go" makes htmx send the form. Letters that an input method
+ * is still composing are ignored.
  */
-export function bindSearch(form: HTMLFormElement): void {
-  const list = () => document.querySelector<HTMLElement>(form.dataset.liveSearch ?? "");
-  const input = form.querySelector<HTMLInputElement>("input[type=search]");
+export function bindFilters(form: HTMLFormElement): void {
   let timer = 0;
   const go = (delay: number) => {
     clearTimeout(timer);
@@ -19,6 +17,12 @@ export function bindSearch(form: HTMLFormElement): void {
   });
   form.addEventListener("compositionend", () => go(0));
   form.addEventListener("submit", () => clearTimeout(timer));
+}
+
+/** Keeps the selection of configurations across searches and navigation, and marks an invalid search. */
+export function bindSearch(form: HTMLFormElement): void {
+  const list = () => document.querySelector<HTMLElement>(form.dataset.liveSearch ?? "");
+  const input = form.querySelector<HTMLInputElement>("input[type=search]");
 
   // When the list is updated, the same configurations stay selected.
   let kept = new Set<string>();

@@ -14,6 +14,8 @@ type List struct {
 	Live  clients.Refresh
 	// Logs contains the result of the integrity check of each node's audit log.
 	Logs []Log
+	// VerifyHref is the URL of the page with Logs. It is "" if Logs is complete.
+	VerifyHref string
 	// Actor and Text are the search texts. From and To are dates as YYYY-MM-DD, "" for no limit.
 	Actor, Text, From, To        string
 	Actions, Namespaces, Results []components.Option

@@ -15,7 +15,7 @@ type Texts struct {
 	Title, Lead                                string
 	CSV, JSONLines                             string
 	Logs                                       string
-	Verified                                   string
+	Verify, Verified                           string
 	VerifiedText                               string // number of lines, start of the last hash
 	Tampered, Verifying, NotVerified           string
 	VerifyingText                              string // number of remaining files
@@ -123,8 +123,8 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 var english = Texts{
 	Title: "Audit log", Lead: "Changes to this server, and denied access attempts.",
 	CSV: "Export CSV", JSONLines: "Export JSONL",
-	Logs:     "Node logs",
-	Verified: "Verified", VerifiedText: "%s line{|s}, hash %s…",
+	Logs:   "Node logs",
+	Verify: "Verify log", Verified: "Verified", VerifiedText: "%s line{|s}, hash %s…",
 	Tampered: "Tampered", Verifying: "Verifying", NotVerified: "Not verified",
 	VerifyingText: "%s file{|s} remaining",
 	Text:          "Resource", Actor: "User or address", Apply: "Filter",
@@ -175,8 +175,8 @@ var english = Texts{
 var chinese = Texts{
 	Title: "审计日志", Lead: "本服务器的变更和被拒绝的访问。",
 	CSV: "导出 CSV", JSONLines: "导出 JSONL",
-	Logs:     "节点日志",
-	Verified: "已校验", VerifiedText: "共 %s 行，哈希 %s…",
+	Logs:   "节点日志",
+	Verify: "校验日志", Verified: "已校验", VerifiedText: "共 %s 行，哈希 %s…",
 	Tampered: "已被篡改", Verifying: "正在校验", NotVerified: "未校验",
 	VerifyingText: "还剩 %s 个文件",
 	Text:          "配置、服务、用户…", Actor: "用户或地址", Apply: "筛选",

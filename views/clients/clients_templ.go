@@ -769,7 +769,7 @@ func filters(f Filter) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 57, "\" hx-trigger=\"input changed delay:150ms, change, submit\" hx-select=\"#live\" hx-select-oob=\"#csv\" hx-target=\"#live\" hx-swap=\"outerMorph\" hx-sync=\"#live:replace\" hx-replace-url=\"true\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 57, "\" hx-trigger=\"go, submit\" hx-select=\"#live\" hx-select-oob=\"#csv\" hx-target=\"#live\" hx-swap=\"outerMorph\" hx-sync=\"#live:replace\" hx-replace-url=\"true\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -323,7 +323,7 @@ func ListPage(m List) templ.Component {
 				}()
 			}
 			ctx = templ.InitializeContext(ctx)
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 23, "<div><form class=\"filters\" method=\"get\" action=\"/console/users\" role=\"search\" hx-get=\"/console/users\" hx-trigger=\"input changed delay:150ms, submit\" hx-select=\"#users\" hx-target=\"#users\" hx-swap=\"outerHTML\" hx-sync=\"this:replace\" hx-replace-url=\"true\"><input type=\"search\" name=\"q\" value=\"")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 23, "<div><form class=\"filters\" method=\"get\" action=\"/console/users\" role=\"search\" hx-get=\"/console/users\" hx-trigger=\"go, submit\" hx-select=\"#users\" hx-target=\"#users\" hx-swap=\"outerHTML\" hx-sync=\"this:replace\" hx-replace-url=\"true\"><input type=\"search\" name=\"q\" value=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

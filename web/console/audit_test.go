@@ -29,7 +29,7 @@ func TestAuditPageListsChanges(t *testing.T) {
 	if err := s.Naming().RegisterPersistent(t.Context(), naming.Actor{IP: "10.0.0.7"}, naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1}); err != nil {
 		t.Fatal(err)
 	}
-	all := s.get("/console/audit").is(200, "Verified", "Published a configuration", "bob <b>", "g · Development", "Denied", "Cas publish fail", "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
+	all := s.get("/console/audit?verify=1").is(200, "Verified", "Published a configuration", "bob <b>", "g · Development", "Denied", "Cas publish fail", "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
 	all.is(200, "revision 2")
 	for query, want := range map[string][2]string{ // texts that the page contains and doesn't contain
 		"actor=ALICE": {"alice", "bob"}, "result=refused": {"carol", "alice"}, "action=instance": {"orders", "alice"}, "text=orders": {"10.0.0.1:80", "app.yaml"},
@@ -65,7 +65,8 @@ func TestAuditPageListsChanges(t *testing.T) {
 	if err := os.WriteFile(files[0], []byte(strings.Replace(string(b), "alice", "mally", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.get("/console/audit").is(200, "Tampered", "was changed or replaced")
+	s.get("/console/audit").is(200, "Verifying", "Verify log").hides("Tampered")
+	s.get("/console/audit?verify=1").is(200, "Tampered", "was changed or replaced")
 }
 
 func TestAuditPageRequiresAdmin(t *testing.T) {
@@ -90,5 +91,5 @@ func TestAuditPageRequiresAdmin(t *testing.T) {
 func TestAuditPageReportsDisabledLog(t *testing.T) {
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.Audit = false }))
 	s.publish("dev", "g", "app.yaml", "a: 1", "alice")
-	s.get("/console/audit").is(200, "Not verified", "the audit log is disabled").hides("alice")
+	s.get("/console/audit?verify=1").is(200, "Not verified", "the audit log is disabled").hides("alice")
 }

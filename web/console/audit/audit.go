@@ -92,12 +92,23 @@ func (v *view) list() error {
 	default:
 		m.Empty = components.Empty{Icon: "history", Title: w.None, Text: w.NoneText}
 	}
-	if v.Ctx.Get(components.HeaderAutoRefresh) == "" { // automatic refreshes only update the list
-		for _, a := range v.Nodes.AuditChecks(v.Ctx.UserContext()) {
-			m.Logs = append(m.Logs, v.logState(a))
-		}
+	complete := false
+	if get("verify") != "" && v.Ctx.Get(components.HeaderAutoRefresh) == "" { // automatic refreshes only update the list
+		m.Logs, complete = v.verify()
+	}
+	if !complete {
+		m.VerifyHref = page.PathAudit + "?verify=1"
 	}
 	return v.Render(views.ListPage(m))
+}
+
+// verify checks the logs of all nodes. `complete` is false if a node needs another request to finish.
+func (v *view) verify() (logs []views.Log, complete bool) {
+	complete = true
+	for _, a := range v.Nodes.AuditChecks(v.Ctx.UserContext()) {
+		logs, complete = append(logs, v.logState(a)), complete && a.Value.Left == 0
+	}
+	return logs, complete
 }
 
 // parseDay parses a date and adds a number of days to it. It returns the original text and the start of the
@@ -145,6 +156,7 @@ func (v *view) pager(at, next string) *components.Pager {
 	to := func(place string) string {
 		q, _ := url.ParseQuery(string(v.Ctx.Request().URI().QueryString())) // invalid parameters are dropped
 		q.Del("next")
+		q.Del("verify")
 		if place != "" {
 			q.Set("next", place)
 		}
