@@ -2,7 +2,7 @@
 # The same flags in all targets, so that they share the build cache.
 export GOFLAGS := -trimpath $(GOFLAGS)
 
-.PHONY: help quick generate build install uninstall dist test-packages test-chart run test test-mysql race lint e2e sdk torture bench bench-peers clean
+.PHONY: help quick generate build install uninstall dist test-packages test-chart run test test-mysql race lint e2e sdk torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -96,6 +96,10 @@ bench: ## run the Go benchmarks
 
 bench-peers: build ## compare bin/nacre with r-nacos, whose binary RNACOS names; ARGS='-scenario mixed -rounds 1' for less
 	go run ./e2e/bench -start nacre=bin/nacre $(if $(RNACOS),-start r-nacos=$(RNACOS)) -json /dev/null $(ARGS)
+
+bench-console: build ## measure the console in a browser, with 100,000 configurations and 20,000 instances
+	scripts/setup.sh e2e
+	NACRE_PROBE_NETWORKS=127.0.0.0/8 node_modules/.bin/playwright test -c e2e/console/bench.config.ts $(ARGS)
 
 clean: ## remove build output, but no data
 	rm -rf bin dist .cache node_modules

@@ -1,7 +1,7 @@
 // Checks every page for axe violations in both themes and languages, for layout at every width, and for missing
 // translations. With SHOTS=1, it saves screenshots of all pages to e2e/console/shots.
 import type { Browser, Page } from "@playwright/test";
-import { accessible, axeFor, configPath, expect, hard, looked, measured, Server, shoot, testOn, type Watch, within } from "./fixture.ts";
+import { accessible, axeFor, configPath, expect, hard, looked, Server, shoot, testOn, type Watch, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
 import type { Session } from "./server.ts";
 
@@ -327,17 +327,6 @@ test("reduced motion: nothing moves", async ({ browser, watch }) => {
       expect(moving, path).toEqual([]);
     }
   });
-});
-
-test("first paint of each page", async ({ page }) => {
-  const took: [string, number][] = [];
-  for (const [name, path] of [["overview", "/"], ["list", "/console/configs?ns=orders"], ["content", configPath(key)], ["clients", configPath(key, "clients")], ["history", configPath(key, "history")], ["editor", configPath(key, "edit")], ["feed", "/console/feed"], ["cluster", "/console/cluster"]] as const) {
-    await page.goto(path);
-    const painted = () => page.evaluate(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? 0);
-    await expect.poll(painted).toBeGreaterThan(0);
-    took.push([name, await painted()]);
-  }
-  for (const [name, ms] of took) measured(`first paint: ${name}`, ms, 300);
 });
 
 test("what has the focus is seen: no bar covers it", async ({ page }) => {

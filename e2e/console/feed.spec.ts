@@ -179,19 +179,22 @@ test("a page that nobody sees keeps nothing growing", async ({ page }) => {
   expect(await rows(page).count()).toBeLessThanOrEqual(1_000);
 });
 
-test("soak, shortened: 20 events a second for 20 seconds", async ({ page }) => {
+// SOAK_SECONDS=3600 runs the full hour.
+test("20 events per second don't make the page grow", async ({ page }) => {
+  const seconds = Number(process.env.SOAK_SECONDS ?? 20);
+  test.setTimeout(100_000 + 1_500 * seconds);
   await page.goto("/console/feed");
   await live(page);
   await publish(1_000); // fills the page to its row limit
   await pause(1_500);
   const used = await heap(page);
-  for (let i = 0; i < 20; i++) {
+  for (let i = 0; i < seconds; i++) {
     const next = pause(1_000);
     await publish(20);
     await next;
   }
   const grown = (await heap(page)) - used;
-  measured("heap grown by 20 s of 20 events a second", grown / 2 ** 20, 30, "MiB");
+  measured(`heap grown by ${seconds} s of 20 events a second`, grown / 2 ** 20, 30, "MiB");
   expect(grown).toBeLessThan(30 * 2 ** 20);
 });
 

@@ -4,6 +4,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { type Key, type Server, pause } from "./server.ts";
 
@@ -56,6 +57,38 @@ export class Polls {
       }
     }
   }
+}
+
+/**
+ * Starts long-polling clients on plain sockets, and returns a function that stops them. A thousand Polls would use
+ * more CPU than the server and the browser together. The clients don't reconnect, and the configuration must be in the
+ * default namespace.
+ */
+export function startCrowd(server: Server, { group = "DEFAULT_GROUP", dataId }: Key, count: number): () => void {
+  const headers = "HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: Nacos-Java-Client:v1.4.8\r\n";
+  const read = `GET /nacos/v1/cs/configs?${new URLSearchParams({ dataId, group })} ${headers}\r\n`;
+  const listen = (content: string) => {
+    const md5 = createHash("md5").update(content, "latin1").digest("hex");
+    const body = new URLSearchParams({ "Listening-Configs": [dataId, group, md5].join(between) + end }).toString();
+    return `POST /nacos/v1/cs/configs/listener ${headers}Long-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+  };
+  const sockets = Array.from({ length: count }, () => {
+    const socket = connect(server.port, "127.0.0.1").setEncoding("latin1");
+    let request = read;
+    let response = "";
+    socket.write(request);
+    return socket.on("data", (chunk) => {
+      response += chunk;
+      const start = response.indexOf("\r\n\r\n") + 4;
+      if (start < 4 || response.length - start < Number(/content-length: (\d+)/i.exec(response)?.[1])) return;
+      const body = response.slice(start);
+      response = "";
+      if (request === read) request = listen(body);
+      else if (body !== "") request = read; // the configuration has changed
+      socket.write(request);
+    });
+  });
+  return () => sockets.forEach((socket) => socket.destroy());
 }
 
 /** A process that runs Nacos Go SDK clients. */

@@ -1,5 +1,5 @@
 // Tests the command palette and keyboard shortcuts.
-import { accessible, expect, keysBound, measured, Server, sinceInput, testOn } from "./fixture.ts";
+import { accessible, expect, keysBound, Server, testOn } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -17,10 +17,8 @@ test("three letters and Enter lead to a configuration of any namespace", async (
   const input = page.locator("#palette").getByRole("combobox");
   await expect(input).toBeFocused();
   await accessible(page);
-  const shown = sinceInput(page, "#palette [role=option]", "zebra-crossing");
   await input.pressSequentially("zebr", { delay: 30 });
   await expect(page.locator("#palette").getByRole("option", { name: /zebra-crossing/ })).toBeVisible();
-  measured("palette: from the last letter to the configuration", await shown, 150);
   await expect(input).toHaveAttribute("aria-activedescendant", /palette-/);
   while (!(await page.locator("#palette").getByRole("option", { selected: true }).textContent())?.includes("zebra")) await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
@@ -57,18 +55,6 @@ test("letters that an input method still composes are not searched for, and its 
   await expect(page.locator("#palette").getByRole("option", { name: "Staging 预发" })).toBeVisible();
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/ns=staging/);
-});
-
-test("what is found answers in time among 100,000", async ({ page }) => {
-  await page.goto("/");
-  const took: number[] = [];
-  for (const q of ["ser", "service-99", "serv 123", "zebra", "team-7", "yaml", "xyzzy", "se", "crossing", "quagga"]) {
-    const from = performance.now();
-    const answer = await page.request.get(`/console/find?${new URLSearchParams({ q, ns: "public" })}`, { headers: { Accept: "application/json" } });
-    took.push(performance.now() - from);
-    expect(answer.status()).toBe(200);
-  }
-  measured("palette: the server's answer, the slowest of 10", Math.max(...took), 150);
 });
 
 test("the keys are listed, and each of them works", async ({ page }) => {
