@@ -91,6 +91,19 @@ test("operators narrow, and what is wrong with a search is said beside it", asyn
   await expect(rows(page)).toHaveCount(1);
 });
 
+test("old results fade while a search is slow", async ({ page }) => {
+  await page.goto("/console/configs");
+  await keysBound(page);
+  let respond = () => {};
+  const released = new Promise<void>((done) => (respond = done));
+  await page.route(/q=cjk/, (route) => released.then(() => route.continue()));
+  await search(page).fill("cjk");
+  await expect(page.locator("#found")).toHaveCSS("opacity", "0.55");
+  respond();
+  await expect(rows(page)).toHaveCount(1);
+  await expect(page.locator("#found")).toHaveCSS("opacity", "1");
+});
+
 test("names that are hard to show are shown, and are only text", async ({ page }) => {
   await page.goto("/console/configs?q=group:hard");
   await expect(rows(page)).toContainText(hard.long);

@@ -19,10 +19,19 @@ export function bindFilters(form: HTMLFormElement): void {
   form.addEventListener("submit", () => clearTimeout(timer));
 }
 
-/** Keeps the selection of configurations across searches and navigation, and marks an invalid search. */
+/** Keeps the selection of configurations across searches and navigation, and marks slow and invalid searches. */
 export function bindSearch(form: HTMLFormElement): void {
   const list = () => document.querySelector<HTMLElement>(form.dataset.liveSearch ?? "");
   const input = form.querySelector<HTMLInputElement>("input[type=search]");
+
+  // Mark searches that take longer than 0.25 s. A delayed CSS transition would repaint the list in every search.
+  let slow = 0;
+  form.addEventListener("htmx:before:request", () => (slow ||= setTimeout(() => form.classList.add("slow"), 250)));
+  document.addEventListener("htmx:after:swap", () => {
+    clearTimeout(slow);
+    slow = 0;
+    form.classList.remove("slow");
+  });
 
   // When the list is updated, the same configurations stay selected.
   let kept = new Set<string>();
