@@ -197,7 +197,7 @@ var owners = []struct {
 	{"golang.org/x/crypto", []string{"server/auth"}},
 	{"github.com/pquerna/otp", []string{"server/auth"}},
 	{"github.com/boombuler/barcode", []string{"web/console"}},
-	{"google.golang.org/grpc", []string{"server/rpc", "server/probe"}},
+	{"google.golang.org/grpc", []string{"server/rpc/peer", "server/rpc/rpctest", "server/probe"}},
 	{"github.com/prometheus/", []string{"server/metrics"}},
 	{"github.com/a-h/templ", []string{"views", "web/console"}},
 	{"github.com/yuin/goldmark", []string{"web/console/page/manual"}},

@@ -114,7 +114,7 @@ func TestGarbageClosesOnlyItsOwnConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, _ = io.WriteString(nc, text)
-		_ = nc.SetReadDeadline(clock.Mono().Add(9 * time.Second)) // below 10 s, after which gRPC closes any silent connection
+		_ = nc.SetReadDeadline(clock.Mono().Add(9 * time.Second)) // the server closes silent connections after 10 s
 		if _, err := io.Copy(io.Discard, nc); err != nil && strings.Contains(err.Error(), "timeout") {
 			t.Errorf("%s: the connection stays open", name)
 		}
@@ -362,7 +362,7 @@ func TestThousandsOfNewConnectionsDoNotBlockCalls(t *testing.T) {
 	if slowest > 10*time.Second {
 		t.Errorf("a call took %v meanwhile", slowest)
 	}
-	if each > 40<<10 {
+	if each > 12<<10 {
 		t.Errorf("each holds %d bytes", each)
 	}
 	for _, nc := range conns {
@@ -404,9 +404,9 @@ func TestIdleClientMemoryIsBounded(t *testing.T) {
 	waitRegistered(t, s, n+1)
 	each := (memoryInUse() - before) / n
 	t.Logf("a client that listens for 10 configurations costs %d bytes of heap and stacks", each)
-	limit := int64(36 << 10)
+	limit := int64(10 << 10)
 	if raceEnabled {
-		limit = 48 << 10
+		limit = 16 << 10
 	}
 	if each > limit {
 		t.Errorf("a client that listens for 10 configurations costs %d bytes, at most %d are right", each, limit)

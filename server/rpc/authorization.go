@@ -139,10 +139,10 @@ func (c *Conn) restrictPushes() {
 // authorize authenticates and authorizes a request. It returns the context for the handler, which contains
 // the user, or the error response and false.
 func (s *Server) authorize(ctx context.Context, c *Conn, m *payload.Message) (context.Context, reply, bool) {
-	typ := string(m.Type)
-	if s.cfg.Users == nil || typ == "HealthCheckRequest" {
+	if s.cfg.Users == nil || string(m.Type) == "HealthCheckRequest" {
 		return ctx, reply{}, true
 	}
+	typ := string(m.Type)
 	token := m.Header("accessToken")
 	if scheme, rest, _ := strings.Cut(m.Header("Authorization"), " "); token == "" && strings.EqualFold(scheme, "Bearer") {
 		token = strings.TrimSpace(rest)

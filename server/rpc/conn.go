@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
-	"google.golang.org/grpc"
 
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/clock"
@@ -19,8 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
-// maxUnread limits the number of bytes that were sent to a client but not yet acknowledged. gRPC can queue
-// more than this for each stream, so sending never blocks.
+// maxUnread limits the number of bytes that were sent to a client but not yet acknowledged.
 const maxUnread = 48 << 10
 
 // ignoredUnread is how many bytes a client may leave unacknowledged while it still counts as reading its stream. It
@@ -49,9 +47,8 @@ type Conn struct {
 	// server only when its connection is closed.
 	ignoresReset bool
 
-	stream grpc.ServerStream
-	limit  *rate.Limiter // nil when requests are not limited
-	closed sync.Once
+	stream pushStream
+	limit  *rate.Limiter             // nil when requests are not limited
 	user   atomic.Pointer[auth.User] // user of the latest request; nil for none
 
 	queued    atomic.Bool // is in the queue of connections with pending pushes
@@ -61,17 +58,25 @@ type Conn struct {
 	configs  patterns[config.Key]
 	services patterns[naming.Key]
 
-	mu               sync.Mutex // guards the fields below, except `waiting`
+	mu               sync.Mutex // guards the fields below
 	ended            bool
 	questions        map[uint64]*question
-	sent             int64        // total size in bytes of the requests sent to the client
-	read             int64        // how much of `sent` the client has acknowledged
-	unreadFrom       int64        // when maxUnread was first exceeded, in ns of Server.mono; 0 while the client reads
-	expiredQuestions int          // number of expired entries in questions
-	pushesPaused     bool         // pending pushes wait until the client has read more
-	waiting          atomic.Int32 // unanswered questions that haven't expired
+	sent             int64 // total size in bytes of the requests sent to the client
+	read             int64 // how much of `sent` the client has acknowledged
+	unreadFrom       int64 // when maxUnread was first exceeded, in ns of Server.mono; 0 while the client reads
+	expiredQuestions int   // number of expired entries in questions
+	pushesPaused     bool  // pending pushes wait until the client has read more
+	// nextDeadline is at or before the first deadline of the unexpired questions, and 0 if there are none. It may
+	// be read without mu.
+	nextDeadline atomic.Int64
 
 	sending sync.Mutex // serializes writes to the stream
+}
+
+// pushStream is the stream of a client, a *transport.Stream outside of tests.
+type pushStream interface {
+	Send(message []byte) error
+	End(status error)
 }
 
 // question is a request that was sent to the client.
@@ -148,15 +153,14 @@ func (c *Conn) send(id uint64, encoded []byte, timeout time.Duration, body func(
 			c.expiredQuestions--
 		}
 	}
-	c.questions[id] = &question{sentOffset: c.sent, deadline: now + int64(timeout), done: done, body: body}
-	if before == nil {
-		c.waiting.Add(1)
-	}
+	deadline := now + int64(timeout)
+	c.questions[id] = &question{sentOffset: c.sent, deadline: deadline, done: done, body: body}
+	c.nextDeadline.Store(earlier(c.nextDeadline.Load(), deadline))
 	c.mu.Unlock()
 	if !c.srv.fitsClients(len(encoded), "push", c.Client.Remote) {
 		return before, errTooLarge
 	}
-	return before, c.stream.SendMsg(&outgoing{b: encoded})
+	return before, c.stream.Send(encoded)
 }
 
 // notify sends a message that needs no answer. It drops the message if the client doesn't read.
@@ -170,7 +174,7 @@ func (c *Conn) notify(encoded []byte) {
 	}
 	c.mu.Unlock()
 	if fits {
-		_ = c.stream.SendMsg(&outgoing{b: encoded}) // fails only when the stream has ended
+		_ = c.stream.Send(encoded) // fails only when the stream has ended
 	}
 }
 
@@ -219,10 +223,11 @@ func (c *Conn) completeQuestion(id uint64, ok bool, body []byte) {
 		return
 	}
 	delete(c.questions, id)
-	if q.done != nil {
-		c.waiting.Add(-1)
-	} else {
+	if q.done == nil {
 		c.expiredQuestions--
+	}
+	if len(c.questions) == c.expiredQuestions {
+		c.nextDeadline.Store(0)
 	}
 	resume := false
 	if q.sentOffset > c.read {
@@ -260,24 +265,37 @@ func (c *Conn) dropExpiredQuestions() {
 // expireQuestions fails the questions whose deadline has passed. Their entries remain without the callback,
 // because a late answer still shows that the client reads its stream.
 func (c *Conn) expireQuestions(now int64) {
-	if c.waiting.Load() == 0 {
+	if next := c.nextDeadline.Load(); next == 0 || now < next {
 		return
 	}
 	var expired []func(bool)
+	var next int64
 	c.mu.Lock()
 	for _, q := range c.questions {
-		if q.done != nil && now >= q.deadline {
+		switch {
+		case q.done == nil:
+		case now < q.deadline:
+			next = earlier(next, q.deadline)
+		default:
 			expired = append(expired, q.done)
 			q.done = nil
-			c.waiting.Add(-1)
 			c.expiredQuestions++
 		}
 	}
+	c.nextDeadline.Store(next)
 	c.dropExpiredQuestions()
 	c.mu.Unlock()
 	for _, done := range expired {
 		done(false)
 	}
+}
+
+// earlier returns the earlier of two deadlines. a may be 0 for none.
+func earlier(a, b int64) int64 {
+	if a == 0 {
+		return b
+	}
+	return min(a, b)
 }
 
 // unreadSince returns when the client's unread bytes reached maxUnread, in ns of Server.mono. It returns 0 if
@@ -301,11 +319,6 @@ func (c *Conn) end() {
 	c.mu.Unlock()
 	c.link.registered.CompareAndSwap(c, nil)
 	c.srv.removeClient(c)
-	for _, q := range questions {
-		if q.done != nil {
-			q.done(false)
-		}
-	}
 	c.configs.end()
 	c.services.end()
 	if c.naming != nil && !c.srv.moved.retain(c) {
@@ -314,10 +327,16 @@ func (c *Conn) end() {
 	if c.Session != nil {
 		c.Session.Close()
 	}
+	// Last, because a takeover then registers another client with the same ID.
+	for _, q := range questions {
+		if q.done != nil {
+			q.done(false)
+		}
+	}
 }
 
 // close closes the connection from the server's side after sending queued messages.
-func (c *Conn) close() { c.closed.Do(c.link.hangUp) }
+func (c *Conn) close() { c.link.conn.HangUp() }
 
 // Notify implements delivery.Notifier.
 func (c *Conn) Notify() { c.srv.pushes.add(c) }

@@ -7,15 +7,11 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/peer"
-	"google.golang.org/grpc/status"
-
 	"github.com/nacre-server/nacre/server/fastjson"
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/rpc/payload"
+	"github.com/nacre-server/nacre/server/rpc/transport"
 )
 
 // clusterTypes are requests between cluster nodes. Clients may not send them.
@@ -28,54 +24,77 @@ var clusterTypes = map[string]bool{
 // clients that retry immediately.
 const rateLimitDelay = time.Second
 
-// linkOf returns the connection of a call.
-func linkOf(ctx context.Context) (*link, error) {
-	if p, ok := peer.FromContext(ctx); ok {
-		if l, ok := p.AuthInfo.(*link); ok {
-			return l, nil
-		}
-	}
-	return nil, status.Error(codes.Internal, "request without a connection")
+// blockingTypes are the requests that wait for the disk or for other nodes, or that may scan all names. All others
+// are handled on the connection's goroutine.
+var blockingTypes = map[string]bool{
+	"ConfigPublishRequest": true, "ConfigRemoveRequest": true, "PersistentInstanceRequest": true,
+	"LockOperationRequest": true, "ConfigFuzzyWatchRequest": true, "NamingFuzzyWatchRequest": true,
 }
 
-// unary handles one request. Business errors are responses with gRPC status 0.
-func (s *Server) unary(_ any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
-	l, err := linkOf(ctx)
+// maxUnreadResponses limits the bytes of responses that wait because one client hasn't read them.
+const maxUnreadResponses = 64 << 20
+
+// Call implements transport.Handler.
+func (l *link) Call(request []byte) ([]byte, error) {
+	s, m := l.srv, &l.request
+	defer func() { *m = payload.Message{} }()
+	var err error
+	if *m, err = payload.Decode(request); err != nil {
+		s.requests.Add(1)
+		s.failed.Add(1)
+		return nil, transport.Errorf(transport.Internal, "invalid protobuf: %v", err)
+	}
+	if !l.mayBlock(m) {
+		return l.respond(s.callContext, m)
+	}
+	if n := int64(len(request)); n >= transport.LargeMessage && s.transport.Buffered()+n > transport.MaxBuffered {
+		s.requests.Add(1)
+		return s.fail(typedFailure(string(m.Type), codeRateLimited, "too many large requests at once, try again")).b, nil
+	}
+	return nil, transport.ErrWouldBlock
+}
+
+// CallBlocking implements transport.Handler.
+func (l *link) CallBlocking(ctx context.Context, request []byte) ([]byte, error) {
+	m, err := payload.Decode(request)
 	if err != nil {
 		return nil, err
 	}
-	var in incoming
-	if err := decode(&in); err != nil {
-		return nil, err // too large, or an unknown compression
-	}
-	defer in.free()
+	return l.respond(journal.WithSource(ctx, journal.ByGRPC), &m)
+}
+
+// mayBlock reports whether handling a request may have to wait: because of its type, to check a password, or to
+// delay the response to a request above the rate limit.
+func (l *link) mayBlock(m *payload.Message) bool {
+	c := l.registered.Load()
+	return blockingTypes[string(m.Type)] || l.srv.cfg.Users != nil && m.Header("password") != "" ||
+		c != nil && c.limit != nil && c.limit.Tokens() < 1
+}
+
+// respond handles one request. Business errors are responses with gRPC status 0.
+func (l *link) respond(ctx context.Context, m *payload.Message) ([]byte, error) {
+	s := l.srv
 	s.requests.Add(1)
-	m, err := payload.Decode(in.bytes())
-	if err != nil {
-		s.failed.Add(1)
-		return nil, status.Error(codes.Internal, "invalid protobuf: "+err.Error())
-	}
-	if n := int64(len(m.Body)); n >= largeMessage {
-		defer s.unfinished.Add(-n)
-		if s.unfinished.Add(n) > maxUnfinished {
-			s.failed.Add(1)
-			return &outgoing{b: typedFailure(string(m.Type), codeRateLimited, "too many large requests at once, try again").b}, nil
-		}
-	}
-	out := &outgoing{b: s.handleRequest(ctx, l, &m).b}
+	r := s.handleRequest(ctx, l, m)
 	if c := l.registered.Load(); c != nil && c.ignoresReset && s.stopping.Load() {
 		// Return a gRPC error instead of an error response. After an error response, nacos-sdk-python
 		// reconnects twice: once because of the error, and once because the connection ended. The first new
 		// connection is then closed, which can stop the client's listeners for good.
-		return nil, status.Error(codes.Unavailable, "the server is stopping")
+		return nil, transport.Errorf(transport.Unavailable, "the server is stopping")
 	}
-	if size := len(out.b); !s.fitsClients(size, string(m.Type), l.remote) {
-		out.b = s.tooLarge(string(m.Type), size).b
+	if size := len(r.b); size >= transport.LargeMessage {
+		if typ := string(m.Type); !s.fitsClients(size, typ, l.remote) {
+			r = s.tooLarge(typ, size)
+		} else if l.conn.Queued() > maxUnreadResponses { // concurrent requests have filled the queue
+			r = s.fail(tooManyUnread(typ))
+		}
 	}
-	if len(out.b) >= largeMessage {
-		out.link, out.request = l, string(m.Type)
-	}
-	return out, nil
+	return r.b, nil
+}
+
+// tooManyUnread returns the failure response for a client that sends requests but doesn't read the responses.
+func tooManyUnread(typ string) reply {
+	return typedFailure(typ, codeRateLimited, "too many unread responses on this connection, retry later")
 }
 
 // handlePanic recovers from a panic in a request handler. It logs the panic and sets r to an error
@@ -125,14 +144,15 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 	l.recordActivity()
 	if c.limit != nil && !c.limit.Allow() {
 		s.failed.Add(1)
-		sleep(ctx, rateLimitDelay)
+		if ctx != s.callContext { // a blocking call may have taken the last token since mayBlock
+			sleep(ctx, rateLimitDelay)
+		}
 		return typedFailure(string(m.Type), codeRateLimited, "more than "+strconv.Itoa(s.cfg.Limits.Rate)+" requests a second on one connection (setting grpc-max-rate)")
 	}
-	if l.unsentResponses.Load() > maxUnreadResponses {
-		s.failed.Add(1)
-		return tooManyAnswers(string(m.Type))
+	if l.conn.Queued() > maxUnreadResponses {
+		return s.fail(tooManyUnread(string(m.Type)))
 	}
-	ctx, refusal, ok := s.authorize(journal.WithSource(ctx, journal.ByGRPC), c, m)
+	ctx, refusal, ok := s.authorize(ctx, c, m)
 	if !ok {
 		return refusal
 	}

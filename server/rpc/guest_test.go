@@ -120,29 +120,17 @@ func monitorAfter(s *Server, d time.Duration) { monitorAt(s, s.mono()+int64(d)) 
 // to check what must not have happened yet.
 func monitorAfterActivity(s *Server, d time.Duration) { monitorAt(s, recordActivity(s)+int64(d)) }
 
-// recordActivity marks every client as active and every incomplete message as growing, and returns the
-// current time.
+// recordActivity marks all clients as active, and returns the time.
 func recordActivity(s *Server) int64 {
 	now := s.mono()
-	for _, l := range s.allLinks() {
+	for _, l := range s.appendLinks(nil) {
 		l.active.Store(now)
-		l.frames.mu.Lock()
-		l.frames.lastGrowth = now
-		l.frames.mu.Unlock()
 	}
 	return now
 }
 
 // monitorAt runs the connection monitor as if Server.mono returned the time `now`.
-func monitorAt(s *Server, now int64) {
-	links := s.allLinks()
-	for _, l := range links {
-		if c := l.registered.Load(); c != nil {
-			c.expireQuestions(now)
-		}
-	}
-	s.checkLinks(links, now)
-}
+func monitorAt(s *Server, now int64) { s.checkLinks(s.appendLinks(nil), now) }
 
 // until polls the callback until it returns nil. On timeout the test fails with the last error.
 func until(t testing.TB, what func() error) {

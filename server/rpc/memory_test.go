@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc"
-
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
@@ -50,19 +48,18 @@ func inMemory(tb testing.TB) *Server {
 }
 
 // sink is a stream that accepts every message and keeps the last one.
-type sink struct {
-	grpc.ServerStream
-	last []byte
-}
+type sink struct{ last []byte }
 
-func (s *sink) SendMsg(m any) error {
-	s.last = m.(*outgoing).b
+func (s *sink) Send(message []byte) error {
+	s.last = message
 	return nil
 }
 
+func (s *sink) End(error) {}
+
 // attachClient returns a registered client connection without a socket.
 func attachClient(s *Server, ip string) (*link, *Conn) {
-	l := &link{srv: s, id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
+	l := &link{srv: s, conn: s.transport.NewConn(nil, nil), id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
 	c := &Conn{srv: s, link: l, sdk: true, stream: &sink{}, Client: delivery.Client{ID: l.id, Transport: delivery.GRPC, IP: ip}}
 	c.Session = s.cfg.Ledger.Open(c.Client, c)
 	l.registered.Store(c)

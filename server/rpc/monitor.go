@@ -2,10 +2,10 @@ package rpc
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
-
-	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 
 // monitor checks all connections regularly until ctx ends. It expires unanswered questions and closes the
@@ -14,6 +14,7 @@ func (s *Server) monitor(ctx context.Context) {
 	t := time.NewTicker(tick)
 	defer t.Stop()
 	last, resumeAt := s.mono(), int64(0)
+	var links []*link
 	for {
 		select {
 		case <-ctx.Done():
@@ -28,40 +29,37 @@ func (s *Server) monitor(ctx context.Context) {
 		if last = now; now < resumeAt {
 			continue
 		}
-		links := s.allLinks()
-		for _, l := range links {
-			if c := l.registered.Load(); c != nil {
-				c.expireQuestions(now)
-			}
-		}
 		s.moved.closeExpired(now)
+		links = s.appendLinks(links[:0])
 		s.checkLinks(links, now)
+		clear(links)
 	}
 }
 
-func (s *Server) allLinks() []*link {
+// appendLinks appends all open connections to dst.
+func (s *Server) appendLinks(dst []*link) []*link {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	out := make([]*link, 0, len(s.links))
-	for l := range s.links {
-		out = append(out, l)
-	}
-	return out
+	return slices.AppendSeq(slices.Grow(dst, len(s.links)), maps.Keys(s.links))
 }
 
-// checkLinks sends a detection request to silent clients and closes the connections of those that don't
-// respond.
+// checkLinks expires questions, sends a detection request to silent clients, and closes the connections of those
+// that don't respond.
 func (s *Server) checkLinks(links []*link, now int64) {
+	ahead := now - s.mono() // about 0, except in tests
 	for _, l := range links {
+		if c := l.registered.Load(); c != nil {
+			c.expireQuestions(now) // may end or replace the client
+		}
 		c := l.registered.Load()
 		quiet := now - l.active.Load()
-		if l.isStalled(now - int64(messageStallTimeout)) {
-			l.hangUp()
+		if stalled := l.conn.StalledFor(); stalled > 0 && int64(stalled)+ahead >= int64(messageStallTimeout) {
+			l.conn.HangUp()
 			continue
 		}
 		if c == nil {
 			if quiet >= int64(setupTimeout) {
-				l.hangUp()
+				l.conn.HangUp()
 			}
 			continue
 		}
@@ -77,7 +75,6 @@ func (s *Server) checkLinks(links []*link, now int64) {
 			continue
 		}
 		id := s.nextID()
-		b := append(requestBody(id), `,"module":"internal"}`...)
 		since := l.active.Load()
 		onAnswer := func(ok bool) {
 			c.detecting.Store(false)
@@ -85,7 +82,7 @@ func (s *Server) checkLinks(links []*link, now int64) {
 				s.drop(c, "keepalive timeout")
 			}
 		}
-		if !c.ask(id, payload.Encode("ClientDetectionRequest", "", b), detectTimeout, onAnswer) {
+		if !c.ask(id, detectionRequest(id), detectTimeout, onAnswer) {
 			// The request can't be sent until the client has read earlier messages. If the client answers
 			// one of those messages within detectTimeout, it counts as active.
 			c.detecting.Store(false)
@@ -123,8 +120,8 @@ func (s *Server) resetAll(ctx context.Context) {
 	}
 	all := make(chan struct{})
 	go func() { resets.Wait(); close(all) }()
-	// The goroutine ends at the latest when Shutdown stops gRPC, because that completes the unanswered
-	// questions.
+	// The goroutine ends at the latest when Shutdown closes the connections, because that completes the
+	// unanswered questions.
 	limit := time.NewTimer(shutdownWait)
 	defer limit.Stop()
 	select {

@@ -584,7 +584,8 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	}
 	all.Wait()
 	waitRegistered(t, s, 0)
-	until(t, func() error { return goleak.Find(before) })
+	idleStacks := goleak.IgnoreAnyFunction("github.com/nacre-server/nacre/server/rpc/transport.newStack.func1")
+	until(t, func() error { return goleak.Find(before, idleStacks) })
 	if st := s.Stats(); st.Open != 0 || s.sdks.Load() != 0 || len(s.perIP) != 0 {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)
 	}

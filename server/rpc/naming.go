@@ -349,10 +349,10 @@ func (s *Server) subscribe(_ context.Context, c *Conn, m *payload.Message) reply
 // serviceResponse returns a success response with a service view. `more` contains additional JSON fields.
 func (s *Server) serviceResponse(response, more string, v *naming.View) reply {
 	info := s.serviceInfo(v)
-	b := make([]byte, 0, 96+len(info))
-	b = append(append(b, `{"resultCode":200,"errorCode":0`...), more...)
-	b = append(append(b, `,"serviceInfo":`...), info...)
-	return reply{payload.Encode(response, "", append(b, `,"success":true}`...))}
+	start, end := `{"resultCode":200,"errorCode":0`+more+`,"serviceInfo":`, `,"success":true}`
+	size := len(start) + len(info) + len(end)
+	b := append(payload.Head(response, "", size, size), start...)
+	return reply{append(append(b, info...), end...)}
 }
 
 // listServices handles ServiceListRequest on connections of any module. The page size is unlimited, because

@@ -1,39 +1,39 @@
 // Package rpc serves the gRPC API of Nacos to SDKs: connections, requests, and pushes that clients
 // acknowledge. It is the only package that serves clients over gRPC.
 //
-// A link is a TCP connection. A Conn is a link whose client has completed its setup. Requests are handled
-// on gRPC's goroutines. A few workers send the pushes. A worker never waits for a client: the amount of
-// unread data per client is limited, and further pushes stay pending in package delivery.
+// A link is an HTTP/2 connection, served by package transport. A Conn is a link whose client has completed its
+// setup. Requests are handled on the link's goroutine, unless they have to wait. A few workers send the pushes.
+// A worker never waits for a client: the amount of unread data per client is limited, and further pushes stay
+// pending in package delivery.
 package rpc
 
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"log/slog"
 	"net"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/keepalive"
 
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/fuzzy"
+	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/rpc/payload"
+	"github.com/nacre-server/nacre/server/rpc/transport"
 )
 
 // Limits restrict what clients may use. Zero values mean the defaults.
 type Limits struct {
 	// Message is the maximum size in bytes of a message from a client. Default 10 MiB, as in Nacos.
 	Message int
-	// Connections is the maximum number of open connections. Default 50,000.
+	// Connections is the maximum number of open connections. Default 200,000.
 	Connections int
 	// PerIP is the maximum number of open connections from one address; 0 means no limit.
 	PerIP int
@@ -87,9 +87,8 @@ type handler func(ctx context.Context, c *Conn, m *payload.Message) reply
 type Server struct {
 	cfg       Config
 	epoch     time.Time
-	grpc      *grpc.Server
+	transport *transport.Server
 	handlers  map[string]handler
-	forwarded *connListener
 	pushes    *pusher
 	bodies    *bodyCache
 	size      sizeGuard
@@ -98,18 +97,24 @@ type Server struct {
 	configFuzzy  *fuzzyHandler[config.Key]
 	serviceFuzzy *fuzzyHandler[naming.Key]
 
-	stopping atomic.Bool
-	ids      atomic.Uint64
+	// callContext is the context of requests that are handled without waiting.
+	callContext context.Context
+	ids         atomic.Uint64
 
-	mu     sync.Mutex
-	links  map[*link]struct{}
-	perIP  map[string]int
-	splits splits
+	stopping   atomic.Bool     // Shutdown was called
+	closed     context.Context // ends when Shutdown closes the connections; canceled under mu
+	markClosed context.CancelFunc
+	accepting  sync.WaitGroup // connections that were accepted but not yet started
+
+	mu        sync.Mutex
+	listeners []net.Listener
+	links     map[*link]struct{}
+	perIP     map[string]int
+	splits    splits
 
 	sdks                                atomic.Int64
 	accepted, refused, requests, failed atomic.Uint64
 	timedOut                            atomic.Uint64
-	unfinished                          atomic.Int64 // bytes of messages that are incomplete or being handled
 }
 
 // New returns a server. Call Run and Serve to start it.
@@ -120,45 +125,24 @@ func New(cfg Config) *Server {
 		}
 	}
 	set(&cfg.Limits.Message, 10<<20)
-	set(&cfg.Limits.Connections, 50_000)
+	set(&cfg.Limits.Connections, 200_000)
 	if cfg.TLS != nil {
 		cfg.TLS = cfg.TLS.Clone()
 		cfg.TLS.NextProtos = []string{"h2"} // gRPC is the only protocol on the gRPC port
 	}
 	s := &Server{
 		cfg: cfg, epoch: clock.Mono(), handlers: make(map[string]handler), links: make(map[*link]struct{}),
-		perIP: make(map[string]int), forwarded: newConnListener(), bodies: newBodyCache(),
+		perIP: make(map[string]int), bodies: newBodyCache(),
+		callContext: journal.WithSource(context.Background(), journal.ByGRPC),
 	}
+	s.closed, s.markClosed = context.WithCancel(context.Background())
 	s.size.max = sdkMaxMessage
 	if cfg.Configs != nil {
 		s.size.max = max(s.size.max, cfg.Configs.MaxContent())
 	}
-	s.grpc = grpc.NewServer(
-		grpc.Creds(transportCredentials{s}),
-		grpc.ForceServerCodecV2(codec{}),
-		grpc.MaxRecvMsgSize(cfg.Limits.Message),
-		grpc.MaxSendMsgSize(1<<31-1),
-		grpc.NumStreamWorkers(streamWorkers),
-		grpc.SharedWriteBuffer(true),
-		grpc.ReadBufferSize(0), // links have their own read buffers
-		grpc.WriteBufferSize(writeBuffer),
-		grpc.StaticStreamWindowSize(window),
-		grpc.StaticConnWindowSize(2*window),
-		grpc.MaxHeaderListSize(64<<10),
-		grpc.MaxConcurrentStreams(maxStreams),
-		grpc.ConnectionTimeout(10*time.Second),
-		// SDKs ping every minute, the Go SDK even without a call.
-		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 2 * time.Hour, Timeout: 20 * time.Second}),
-		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true}),
-	)
-	s.grpc.RegisterService(&grpc.ServiceDesc{
-		ServiceName: "Request", HandlerType: (*any)(nil),
-		Methods: []grpc.MethodDesc{{MethodName: "request", Handler: s.unary}},
-	}, nil)
-	s.grpc.RegisterService(&grpc.ServiceDesc{
-		ServiceName: "BiRequestStream", HandlerType: (*any)(nil),
-		Streams: []grpc.StreamDesc{{StreamName: "requestBiStream", Handler: s.stream, ServerStreams: true, ClientStreams: true}},
-	}, nil)
+	s.transport = transport.NewServer(transport.Config{
+		UnaryPath: "/Request/request", StreamPath: "/BiRequestStream/requestBiStream", MaxMessage: cfg.Limits.Message,
+	})
 	s.pushes = newPusher(s)
 	s.handlers["HealthCheckRequest"] = healthCheck
 	registerConfigs(s)
@@ -168,56 +152,17 @@ func New(cfg Config) *Server {
 	return s
 }
 
-const (
-	// streamWorkers is the number of long-lived goroutines that handle calls. Reusing them avoids growing a
-	// new stack for each call. Each client stream occupies one of them permanently. If all are occupied,
-	// gRPC starts a new goroutine for each call. More workers aren't worthwhile: with 64 clients, 256
-	// workers made no measurable difference.
-	streamWorkers = 32
-	// writeBuffer is the size of a write buffer in bytes. Each connection that writes borrows twice as much,
-	// and a single change can make thousands of connections write at the same time.
-	writeBuffer = 8 << 10
-	// window is the flow-control window of one call in bytes. The window of a connection is twice as large. The
-	// size is fixed because gRPC would otherwise send pings to estimate it. Those pings made up a third of an idle
-	// client's packets.
-	window = 256 << 10
-	// maxStreams is the maximum number of concurrent calls on one connection. Clients queue further calls.
-	maxStreams = 256
-)
-
-// Serve accepts connections from ln until Shutdown, and then closes ln.
-func (s *Server) Serve(ln net.Listener) error {
-	err := s.grpc.Serve(ln)
-	if errors.Is(err, grpc.ErrServerStopped) || errors.Is(err, net.ErrClosed) && s.stopping.Load() {
-		return nil
-	}
-	return err
-}
-
-// Handle serves an HTTP/2 connection that another listener accepted. It doesn't wait until the connection ends.
-// After Shutdown it closes the connection.
-func (s *Server) Handle(nc net.Conn) { s.forwarded.enqueue(nc) }
-
-// Run monitors connections, sends pushes and serves the connections passed to Handle until Shutdown. It also
-// returns when ctx ends, but leaves the connections open then.
+// Run monitors connections and sends pushes until Shutdown. It also returns when ctx ends, but leaves the
+// connections open then.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	defer context.AfterFunc(s.closed, stop)()
 	var all sync.WaitGroup
 	for range pushWorkers() {
 		all.Go(func() { s.pushes.work(ctx) })
 	}
-	all.Go(func() { s.monitor(ctx) })
-	ended := make(chan error, 1)
-	all.Go(func() { ended <- s.Serve(s.forwarded) })
-	select {
-	case <-ctx.Done():
-		_ = s.forwarded.Close()
-	case err := <-ended:
-		stop()
-		all.Wait()
-		return err
-	}
+	s.monitor(ctx)
 	all.Wait()
 	return nil
 }
@@ -228,9 +173,8 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	if s.stopping.Swap(true) {
 		return nil
 	}
-	s.forwarded.closeAll()
 	s.resetAll(ctx)
-	s.grpc.Stop()
+	s.closeAll(ctx)
 	return nil
 }
 
@@ -257,12 +201,8 @@ func (s *Server) addLink(l *link) bool {
 
 func (s *Server) removeLink(l *link) {
 	s.mu.Lock()
-	_, known := s.links[l]
 	delete(s.links, l)
 	s.mu.Unlock()
-	if !known {
-		return
-	}
 	if c := l.registered.Load(); c != nil {
 		c.end()
 	}
@@ -278,10 +218,10 @@ func (s *Server) admit(c *Conn) string {
 	defer s.mu.Unlock()
 	lim := s.cfg.Limits
 	if n := int(s.sdks.Load()); n >= lim.Connections {
-		return "there are " + itoa(n) + " connections, at most " + itoa(lim.Connections) + " may be (setting grpc-max-connections)"
+		return "there are " + strconv.Itoa(n) + " connections, at most " + strconv.Itoa(lim.Connections) + " may be (setting grpc-max-connections)"
 	}
 	if n := s.perIP[c.Client.IP]; lim.PerIP > 0 && n >= lim.PerIP {
-		return "there are " + itoa(n) + " connections from " + c.Client.IP + ", at most " + itoa(lim.PerIP) + " may be (setting grpc-max-connections-per-ip)"
+		return "there are " + strconv.Itoa(n) + " connections from " + c.Client.IP + ", at most " + strconv.Itoa(lim.PerIP) + " may be (setting grpc-max-connections-per-ip)"
 	}
 	s.sdks.Add(1)
 	s.perIP[c.Client.IP]++

@@ -6,9 +6,6 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/config/delivery"
@@ -16,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/rpc/payload"
+	"github.com/nacre-server/nacre/server/rpc/transport"
 )
 
 // setup is a ConnectionSetupRequest.
@@ -58,97 +56,131 @@ const (
 // receives the end of the stream.
 const rejectLinger = 200 * time.Millisecond
 
-// stream serves a client's stream: first the client's setup, then its answers to the server's requests. It
-// returns nil (gRPC status 0) even if the server ends the stream.
-func (s *Server) stream(_ any, stream grpc.ServerStream) error {
-	l, err := linkOf(stream.Context())
+// Receive implements transport.Handler. A stream carries the client's setup, and then its answers to the server's
+// requests. Invalid and unknown messages are ignored, as in Nacos.
+func (l *link) Receive(stream *transport.Stream, message []byte) {
+	m, err := payload.Decode(message)
 	if err != nil {
-		return err
+		return
 	}
-	var c *Conn
-	defer func() {
-		if c != nil {
-			c.end()
-		}
-	}()
-	for {
-		var in incoming
-		if stream.RecvMsg(&in) != nil {
-			return nil
-		}
-		m, err := payload.Decode(in.bytes())
-		if err == nil {
-			if c != nil {
-				l.recordActivity()
-			}
-			switch {
-			case string(m.Type) == "ConnectionSetupRequest":
-				c, err = s.setUpClient(l, c, stream, &m)
-				if errors.Is(err, errSharedConnection) {
-					s.refused.Add(1)
-					s.cfg.Log.Warn("gRPC client rejected: a proxy sends several clients over one connection", "client", l.remote, "fix", sharedConnectionFix)
-					in.free()
-					return status.Error(codes.FailedPrecondition, errSharedConnection.Error()+"; "+sharedConnectionFix)
-				}
-				if err != nil {
-					s.cfg.Log.Warn("gRPC client rejected", "client", l.remote, "why", err)
-					in.free()
-					time.AfterFunc(rejectLinger, l.hangUp)
-					return nil
-				}
-			case c != nil:
-				c.handleAnswer(&m)
-			}
-		}
-		in.free() // invalid and unknown messages are ignored, as in Nacos
+	c := l.clientOf(stream)
+	if c != nil {
+		l.recordActivity()
+	}
+	switch {
+	case string(m.Type) == "ConnectionSetupRequest":
+		l.setUp(c, stream, &m)
+	case c != nil:
+		c.handleAnswer(&m)
 	}
 }
 
-// setUpClient registers the client of a connection. If the client is already registered, it only acknowledges
-// the setup again. It ignores an invalid ConnectionSetupRequest. An error means that the client is rejected.
-func (s *Server) setUpClient(l *link, c *Conn, stream grpc.ServerStream, m *payload.Message) (*Conn, error) {
+// StreamEnded implements transport.Handler.
+func (l *link) StreamEnded(stream *transport.Stream) {
+	if c := l.clientOf(stream); c != nil {
+		c.end()
+	}
+}
+
+// clientOf returns the client that has completed its setup on this stream, or nil.
+func (l *link) clientOf(stream *transport.Stream) *Conn {
+	if c := l.registered.Load(); c != nil && c.stream == stream {
+		return c
+	}
+	return nil
+}
+
+// setUp handles a ConnectionSetupRequest, and ignores an invalid one. If the stream already has the client c, it
+// only acknowledges the setup again.
+func (l *link) setUp(c *Conn, stream *transport.Stream, m *payload.Message) {
+	s := l.srv
 	set, err := readSetup(m.Body)
 	if err != nil {
 		s.cfg.Log.Debug("invalid ConnectionSetupRequest", "client", l.remote, "error", err)
-		return c, nil
+		return
 	}
-	if c == nil {
-		if before := l.registered.Load(); before != nil {
-			if before.responds(takeoverWait) {
-				return nil, errSharedConnection
+	if c != nil {
+		c.acknowledgeSetup(set.abilities)
+		return
+	}
+	c = s.newConn(l, stream, m, &set)
+	connect := func() {
+		if err := c.register(); err != nil {
+			c.reject(err)
+		} else if c.acknowledgeSetup(set.abilities); stream.Ended() {
+			c.end() // the stream ended during a takeover, before it had a client
+		}
+	}
+	switch previous := l.registered.Load(); {
+	case previous == nil:
+		connect()
+	case l.takingOver.Swap(true):
+		c.reject(errSharedConnection)
+	default:
+		previous.detect(takeoverWait, func(responds bool) {
+			defer l.takingOver.Store(false)
+			if responds {
+				c.reject(errSharedConnection)
+				return
 			}
-			before.end() // the previous client no longer responds, so the new stream replaces it
-		}
-		conn := s.newConn(l, stream, m, &set)
-		if conn.sdk {
-			if err := s.acceptsClients(); err != nil {
-				return nil, err
-			}
-		}
-		if reason := s.admit(conn); reason != "" {
-			s.refused.Add(1)
-			return nil, fault.New(fault.Limited, "%s", reason)
-		}
-		conn.Session = s.cfg.Ledger.Open(conn.Client, conn)
-		if conn.Client.Labels["module"] == moduleNaming {
-			conn.naming = s.cfg.Naming.Open(conn.namingClient(), conn)
-		}
-		conn.restrictPushes()
-		if !s.register(l, conn) {
-			conn.end()
-			return nil, fault.New(fault.Unavailable, "connection closed")
-		}
-		c = conn
+			previous.end()
+			previous.stream.End(nil)
+			connect()
+		})
 	}
-	if !set.abilities {
-		return c, nil // the C# SDK stops reading if it receives an unrequested SetupAckRequest
-	}
-	// Include abilities that this server lacks. SDKs treat a missing ability as unknown: they send the
-	// request anyway, and reconnect after each failure.
-	ack := []byte(`{"headers":{},"abilityTable":{"fuzzyWatch":true,"lock":true,"supportPersistentInstanceByGrpc":true,"mcp":false,"agent":false},"module":"internal"}`)
-	c.notify(payload.Encode("SetupAckRequest", "", ack))
-	return c, nil
 }
+
+// reject ends the stream of a client that can't be registered. Unless the connection belongs to another client, the
+// status is 0, as in Nacos, and the connection is closed.
+func (c *Conn) reject(err error) {
+	s := c.srv
+	if errors.Is(err, errSharedConnection) {
+		s.refused.Add(1)
+		s.cfg.Log.Warn("gRPC client rejected: a proxy sends several clients over one connection", "client", c.link.remote, "fix", sharedConnectionFix)
+		c.stream.End(transport.Errorf(transport.FailedPrecondition, "%v; %s", err, sharedConnectionFix))
+		return
+	}
+	s.cfg.Log.Warn("gRPC client rejected", "client", c.link.remote, "why", err)
+	c.stream.End(nil)
+	time.AfterFunc(rejectLinger, c.close)
+}
+
+// register makes c the client of its connection. An error means that the client is rejected.
+func (c *Conn) register() error {
+	s := c.srv
+	if c.sdk {
+		if err := s.acceptsClients(); err != nil {
+			return err
+		}
+	}
+	if reason := s.admit(c); reason != "" {
+		s.refused.Add(1)
+		return fault.New(fault.Limited, "%s", reason)
+	}
+	c.Session = s.cfg.Ledger.Open(c.Client, c)
+	if c.Client.Labels["module"] == moduleNaming {
+		c.naming = s.cfg.Naming.Open(c.namingClient(), c)
+	}
+	c.restrictPushes()
+	if !c.link.registered.CompareAndSwap(nil, c) {
+		c.end()
+		return errSharedConnection
+	}
+	return nil
+}
+
+// acknowledgeSetup sends the server's abilities if the client has sent its own. The C# SDK stops reading if it
+// receives them unrequested.
+func (c *Conn) acknowledgeSetup(requested bool) {
+	if requested {
+		c.notify(setupAck)
+	}
+}
+
+// setupAck includes abilities that this server lacks. SDKs treat a missing ability as unknown: they send the
+// request anyway, and reconnect after each failure.
+var setupAck = payload.Encode("SetupAckRequest", "", []byte(
+	`{"headers":{},"abilityTable":{"fuzzyWatch":true,"lock":true,"supportPersistentInstanceByGrpc":true,"mcp":false,"agent":false},"module":"internal"}`))
 
 // errSharedConnection means that the connection already has another client, which still responds. Calls don't
 // identify their client, so the server couldn't tell the registrations and subscriptions of the two clients
@@ -162,36 +194,18 @@ const (
 	takeoverWait = time.Second
 )
 
-// responds reports whether the client answers a detection request within limit.
-func (c *Conn) responds(limit time.Duration) bool {
-	answer := make(chan bool, 1)
-	id := c.srv.nextID()
-	request := payload.Encode("ClientDetectionRequest", "", append(requestBody(id), `,"module":"internal"}`...))
-	if !c.ask(id, request, limit, func(ok bool) { answer <- ok }) {
-		return false
-	}
-	expired := time.NewTimer(limit)
-	defer expired.Stop()
-	select {
-	case ok := <-answer:
-		return ok
-	case <-expired.C:
-		return false
+// detect asks the client for a sign of life, and calls done once with the result.
+func (c *Conn) detect(timeout time.Duration, done func(responds bool)) {
+	if id := c.srv.nextID(); !c.ask(id, detectionRequest(id), timeout, done) {
+		done(false)
 	}
 }
 
-// register sets the client of a connection. It returns false if the connection is closed.
-func (s *Server) register(l *link, c *Conn) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if _, open := s.links[l]; !open {
-		return false
-	}
-	l.registered.Store(c)
-	return true
+func detectionRequest(id uint64) []byte {
+	return payload.Encode("ClientDetectionRequest", "", append(requestBody(id), `,"module":"internal"}`...))
 }
 
-func (s *Server) newConn(l *link, stream grpc.ServerStream, m *payload.Message, set *setup) *Conn {
+func (s *Server) newConn(l *link, stream pushStream, m *payload.Message, set *setup) *Conn {
 	c := &Conn{link: l, srv: s, stream: stream, Client: delivery.Client{
 		ID: l.id, Transport: delivery.GRPC, IP: string(m.ClientIP), Remote: l.remote,
 		SDK: truncateLabel(set.clientVersion), Tenant: truncateLabel(set.tenant), Labels: set.labels, ConnectedMs: clock.Millis(s.cfg.Clock),

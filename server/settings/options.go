@@ -197,7 +197,7 @@ var options = []option{
 		func(s *Settings) *int { return &s.LongPollMaxWaiting }),
 	size("grpc-max-message", "10MiB", "Maximum size of a message from a gRPC client (Nacos: nacos.remote.server.grpc.sdk.max-inbound-message-size).",
 		func(s *Settings) *int64 { return &s.GRPCMaxMessage }),
-	number("grpc-max-connections", "50000", "Maximum number of gRPC client connections; further ones are rejected.",
+	number("grpc-max-connections", "200000", "Maximum number of gRPC client connections; further ones are rejected.",
 		func(s *Settings) *int { return &s.GRPCMaxConnections }),
 	number("grpc-max-connections-per-ip", "0", "Maximum number of gRPC connections per client IP address, 0 for unlimited.",
 		func(s *Settings) *int { return &s.GRPCMaxConnectionsPerIP }),

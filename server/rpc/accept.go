@@ -1,0 +1,139 @@
+package rpc
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net"
+	"syscall"
+	"time"
+
+	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/tlsconf"
+)
+
+const (
+	handshakeTimeout = 10 * time.Second
+	// acceptRetryDelay is the pause after accepting has failed, for example for lack of file descriptors.
+	acceptRetryDelay = 50 * time.Millisecond
+	// closeWait limits the wait for closed connections. They end within a second, but a request may be stuck.
+	closeWait = 2 * time.Second
+)
+
+// Serve accepts connections from ln until Shutdown, which closes ln.
+func (s *Server) Serve(ln net.Listener) error {
+	defer ln.Close()
+	if !s.unlessClosed(func() { s.listeners = append(s.listeners, ln) }) {
+		return nil
+	}
+	for {
+		nc, err := ln.Accept()
+		var errno syscall.Errno
+		switch {
+		case err == nil:
+			s.Handle(nc)
+		case s.closed.Err() != nil:
+			return nil
+		case errors.As(err, &errno) && errno != syscall.EBADF && errno != syscall.EINVAL:
+			sleep(s.closed, acceptRetryDelay)
+		default:
+			return err
+		}
+	}
+}
+
+// Handle serves an HTTP/2 connection, which may come from another listener. It doesn't wait until the connection
+// ends. After Shutdown it closes the connection.
+func (s *Server) Handle(nc net.Conn) {
+	if !s.unlessClosed(func() { s.accepting.Add(1) }) {
+		_ = nc.Close()
+		return
+	}
+	if s.cfg.TLS == nil {
+		s.accept(nc)
+	} else {
+		go s.accept(nc)
+	}
+}
+
+// unlessClosed calls f with s.mu held. After Shutdown, it returns false instead.
+func (s *Server) unlessClosed(f func()) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed.Err() != nil {
+		return false
+	}
+	f()
+	return true
+}
+
+// accept starts to serve a connection. It waits for the client only if TLS is configured.
+func (s *Server) accept(socket net.Conn) {
+	defer s.accepting.Done()
+	nc, ok := s.negotiateTLS(socket)
+	if !ok {
+		_ = socket.Close()
+		return
+	}
+	l := s.newLink(nc)
+	if !s.addLink(l) {
+		_ = socket.Close()
+		return
+	}
+	var alreadyRead []byte // by the HTTP server, to detect the protocol
+	if u, ok := nc.(interface{ Unread() []byte }); ok {
+		alreadyRead = u.Unread()
+	}
+	l.conn.Start(alreadyRead)
+}
+
+// negotiateTLS performs the TLS handshake if the client starts one, and returns the resulting connection. It
+// returns false if the connection must be closed.
+func (s *Server) negotiateTLS(nc net.Conn) (_ net.Conn, ok bool) {
+	if s.cfg.TLS == nil {
+		return nc, true
+	}
+	if h, ok := nc.(interface{ Secure() bool }); ok { // the HTTP server has already handled TLS
+		if h.Secure() {
+			return nc, true
+		}
+	} else if raw, ok := nc.(syscall.Conn); ok {
+		_ = nc.SetDeadline(clock.Mono().Add(handshakeTimeout))
+		defer context.AfterFunc(s.closed, func() { _ = nc.Close() })()
+		usesTLS, err := tlsconf.Begins(raw)
+		if err != nil {
+			return nil, false
+		}
+		if usesTLS {
+			t := tls.Server(nc, s.cfg.TLS)
+			return t, t.Handshake() == nil
+		}
+	}
+	if s.cfg.TLSOnly {
+		s.refused.Add(1)
+	}
+	return nc, !s.cfg.TLSOnly
+}
+
+// closeAll stops accepting connections and closes the open ones. It waits for them and their requests to end, until
+// closeWait has passed or ctx ends.
+func (s *Server) closeAll(ctx context.Context) {
+	s.unlessClosed(func() {
+		s.markClosed()
+		for _, ln := range s.listeners {
+			_ = ln.Close()
+		}
+	})
+	s.accepting.Wait()
+	for _, l := range s.appendLinks(nil) {
+		l.conn.HangUp()
+	}
+	ended := make(chan struct{})
+	go func() { s.transport.Wait(); close(ended) }()
+	ctx, cancel := context.WithTimeout(ctx, closeWait)
+	defer cancel()
+	select {
+	case <-ended:
+	case <-ctx.Done():
+	}
+}

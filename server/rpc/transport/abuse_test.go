@@ -1,0 +1,176 @@
+package transport
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/http2"
+)
+
+// TestFloodsEndOnlyTheirConnection repeats frames without reading, while another client makes calls.
+func TestFloodsEndOnlyTheirConnection(t *testing.T) {
+	openStream := func(c *client) { c.open(streamPath) }
+	startHeaders := raw(http2.FrameHeaders, 0, 1, "\x82")
+	for _, tt := range []struct {
+		name         string
+		first, again func(*client)
+	}{
+		{"rapid reset", nil, func(c *client) { _ = c.WriteRSTStream(c.open(unaryPath), http2.ErrCodeCancel) }},
+		{"rapid reset of blocking calls", nil, func(c *client) { _ = c.WriteRSTStream(c.call("block until canceled"), http2.ErrCodeCancel) }},
+		{"resets provoked from the server", nil, func(c *client) { _ = c.WriteWindowUpdate(c.call("block until canceled"), 0) }},
+		{"streams above the limit", nil, openStream},
+		{"unknown methods", nil, func(c *client) { c.open("/") }},
+		{"empty CONTINUATION", startHeaders, raw(http2.FrameContinuation, 0, 1, "")},
+		{"large CONTINUATION", startHeaders, raw(http2.FrameContinuation, 0, 1, strings.Repeat("\x82", 1000))},
+		{"PING", nil, func(c *client) { _ = c.WritePing(false, [8]byte{}) }},
+		{"SETTINGS", nil, func(c *client) { _ = c.WriteSettings() }},
+		{"WINDOW_UPDATE", nil, func(c *client) { _ = c.WriteWindowUpdate(0, 1) }},
+		{"PRIORITY", nil, func(c *client) { _ = c.WritePriority(1, http2.PriorityParam{}) }},
+		{"empty DATA", openStream, raw(http2.FrameData, 0, 1, "")},
+		{"only padding", openStream, raw(http2.FrameData, http2.FlagDataPadded, 1, "\x01\x00")},
+		{"unknown frames", nil, raw(0xff, 0, 0, "")},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := startServer(t, false)
+			good, bad := s.dial(), s.dial()
+			out := bufio.NewWriterSize(bad.socket, 64<<10)
+			flood := newClient(t, out, nil)
+			if tt.first != nil {
+				tt.first(flood)
+			}
+			for open := true; open; open = out.Flush() == nil && !bad.server.isClosing() {
+				for range 1000 {
+					tt.again(flood)
+				}
+				good.expectAlive()
+			}
+			bad.socket.Close()
+			err, ok := errors.AsType[*connError](bad.server.waitClosed(t))
+			if !ok || err.code != http2.ErrCodeEnhanceYourCalm {
+				t.Errorf("closed with %v, want ENHANCE_YOUR_CALM", err)
+			}
+			good.expectAlive()
+		})
+	}
+}
+
+func (e *echo) isClosing() bool {
+	e.conn.mu.Lock()
+	defer e.conn.mu.Unlock()
+	return e.conn.phase >= hangingUp
+}
+
+// Many clients follow each response with a ping, window updates or a reset.
+func TestFramesThatFollowResponsesAreNoFlood(t *testing.T) {
+	c := startServer(t, false).dial()
+	for range maxOverhead {
+		c.expectAlive()
+		_ = c.WriteWindowUpdate(0, uint32(len(ping)))
+		_ = c.WriteWindowUpdate(c.next-2, uint32(len(ping)))
+		_ = c.WriteRSTStream(c.next-2, http2.ErrCodeNo)
+		_ = c.WritePing(false, [8]byte{})
+		c.expect("PING ack")
+	}
+}
+
+func TestCanceledCallsCountUntilTheirHandlerReturns(t *testing.T) {
+	c := startServer(t, false).dial()
+	for range maxBlockingCalls {
+		_ = c.WriteRSTStream(c.call("block until released"), http2.ErrCodeCancel)
+	}
+	c.expect(fmt.Sprint(c.call("block"), " reset REFUSED_STREAM"))
+	c.expectAlive()
+	waitFor(t, "blocking calls", c.server.blocking.Load, maxBlockingCalls)
+	close(c.server.release)
+	waitFor(t, "blocking calls", c.server.blocking.Load, 0)
+	c.expectAlive()
+}
+
+func TestStreamsAboveTheLimitAreRefused(t *testing.T) {
+	c := startServer(t, false).dial()
+	for range maxStreams {
+		c.open(unaryPath)
+	}
+	c.expect(fmt.Sprint(c.call("ping"), " reset REFUSED_STREAM"))
+	_ = c.WriteData(1, true, ping)
+	c.expect("1 data pong", "1 status 0")
+	c.expectAlive()
+}
+
+// TestClientThatDoesNotRead fills the socket although the windows are open.
+func TestClientThatDoesNotRead(t *testing.T) {
+	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
+		good, slow := s.dial(), s.dial(streamWindow(maxWindow))
+		_ = slow.WriteWindowUpdate(0, maxWindow-defaultWindow)
+		for range 100 {
+			slow.call("large")
+		}
+		_ = slow.WriteData(slow.open(streamPath), false, ping)
+		waitFor(t, "streams", func() int64 {
+			if slow.server.stream.Load() == nil {
+				return 0
+			}
+			return 1
+		}, 1)
+		if err := slow.server.stream.Load().Send(large); err != nil {
+			t.Error(err)
+		}
+		good.expectAlive()
+		conn := slow.server.conn
+		conn.mu.Lock()
+		if n := conn.out.len(); n > 2*writeBatch || conn.Queued() < 50<<20 {
+			t.Errorf("%d bytes are encoded and %d queued; responses must stay queued", n, conn.Queued())
+		}
+		conn.mu.Unlock()
+		conn.HangUp()
+		if err := slow.server.waitClosed(t); err != nil || conn.Queued() != 0 {
+			t.Errorf("closed with %v and %d queued bytes", err, conn.Queued())
+		}
+	})
+}
+
+func TestIncompleteMessagesAreCounted(t *testing.T) {
+	s := startServer(t, false)
+	c := s.dial()
+	const part = 100 << 10
+	for _, path := range []string{unaryPath, unaryPath, streamPath} {
+		stream := c.open(path)
+		for chunk := range slices.Chunk(framed(0, large)[:part], maxFrameSize) {
+			_ = c.WriteData(stream, false, chunk)
+		}
+	}
+	waitFor(t, "buffered bytes", s.Buffered, 3*part)
+	if c.server.conn.StalledFor() <= 0 {
+		t.Error("large incomplete messages don't count as stalled")
+	}
+	_ = c.WriteRSTStream(1, http2.ErrCodeCancel)
+	waitFor(t, "buffered bytes", s.Buffered, 2*part)
+	_ = c.WriteData(3, true, nil)
+	waitFor(t, "buffered bytes", s.Buffered, part)
+	_ = c.WriteRSTStream(5, http2.ErrCodeCancel)
+	waitFor(t, "buffered bytes", s.Buffered, 0)
+	waitFor(t, "ended streams", c.server.ended.Load, 1)
+	if d := c.server.conn.StalledFor(); d != 0 {
+		t.Errorf("stalled for %v without incomplete messages", d)
+	}
+}
+
+// TestSlowWriter sends a call byte by byte, so that every frame and prefix is incomplete at some point.
+func TestSlowWriter(t *testing.T) {
+	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
+		good, slow := s.dial(), s.dial()
+		var wire bytes.Buffer
+		recorder := newClient(t, &wire, nil)
+		_ = recorder.WriteData(recorder.open(unaryPath), true, ping)
+		for _, b := range wire.Bytes() {
+			_, _ = slow.socket.Write([]byte{b})
+			good.expectAlive()
+		}
+		slow.expect("1 data pong", "1 status 0")
+	})
+}

@@ -1,0 +1,117 @@
+package transport
+
+import (
+	"sync"
+	"syscall"
+	"time"
+)
+
+// writeBatch is the number of encoded bytes above which further messages stay queued. Queued messages are shared
+// with other connections, whereas encoding copies them.
+const writeBatch = 64 << 10
+
+// buffer holds encoded frames. Connections borrow one only until it is written.
+type buffer struct {
+	data    []byte
+	written int
+	err     error
+	write   func(fd uintptr) bool // tryWrite, allocated once
+}
+
+var writeBuffers = sync.Pool{New: func() any {
+	b := &buffer{}
+	b.write = b.tryWrite
+	return b
+}}
+
+func (b *buffer) len() int {
+	if b == nil {
+		return 0
+	}
+	return len(b.data)
+}
+
+// tryWrite writes as much as the socket accepts without waiting.
+func (b *buffer) tryWrite(fd uintptr) bool {
+	if b.written, b.err = transfer(sysWrite, fd, b.data); b.err == syscall.EAGAIN {
+		b.err = nil
+	}
+	return true
+}
+
+// flush sends what the client has room for. It never waits: if the socket is full, or if there is much to write,
+// another goroutine continues. c.mu must be held, and is released during writes.
+func (c *Conn) flush() {
+	if c.flushing || c.phase == closed || c.out == nil && c.queued.Load() == 0 {
+		return
+	}
+	c.flushing = true
+	var b *buffer
+	for i := 0; i < 4 && c.raw != nil && c.phase < hangingUp; i++ {
+		if b = c.takeFrames(); b == nil {
+			c.flushing = false
+			return
+		}
+		c.mu.Unlock()
+		if err := c.raw.Write(b.write); err != nil {
+			b.err = err
+		}
+		c.mu.Lock()
+		if b.err == nil && b.written < len(b.data) && c.phase != closed {
+			break
+		}
+		c.finishWrite(b)
+		b = nil
+	}
+	if c.phase != closed {
+		c.goFlush(b)
+	}
+}
+
+// goFlush continues a flush with blocking writes, starting with the rest of b if it isn't nil.
+func (c *Conn) goFlush(b *buffer) {
+	c.goTask(func(c *Conn) {
+		c.mu.Lock()
+		if b == nil {
+			b = c.takeFrames()
+		}
+		for ; b != nil; b = c.takeFrames() {
+			c.mu.Unlock()
+			_, b.err = c.socket.Write(b.data[b.written:])
+			c.mu.Lock()
+			c.finishWrite(b)
+		}
+		c.flushing = false
+		last := c.phase == hangingUp
+		if last {
+			c.phase = closed
+		}
+		c.mu.Unlock()
+		if socket, ok := c.socket.(interface{ CloseWrite() error }); ok && last {
+			_ = socket.CloseWrite()
+		}
+	})
+}
+
+// takeFrames returns the frames to write next, or nil. c.mu must be held.
+func (c *Conn) takeFrames() *buffer {
+	if c.phase == closed {
+		return nil
+	}
+	c.encodeQueued()
+	b := c.out
+	c.out = nil
+	return b
+}
+
+// finishWrite releases b, and ends the connection if writing it failed. c.mu must be held.
+func (c *Conn) finishWrite(b *buffer) {
+	if b.err != nil {
+		c.phase = closed
+		_ = c.socket.SetReadDeadline(time.Unix(1, 0)) // wakes the connection's goroutine
+	}
+	if cap(b.data) <= 2*writeBatch {
+		b.data, b.written, b.err = b.data[:0], 0, nil
+		writeBuffers.Put(b)
+	}
+}
