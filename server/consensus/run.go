@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +14,11 @@ import (
 )
 
 const (
-	// singleNodeTimeout is how long the only voter of a single-node group waits before it elects itself.
-	singleNodeTimeout = 30 * time.Millisecond
+	// singleNodeTimeout is raft's timeout in a single-node group. It is long, because raft wakes the process once
+	// per timeout. The node doesn't wait for it, but starts its elections itself.
+	singleNodeTimeout = 5 * time.Second
+	// diskCheckInterval is how often the leader of a single-node group checks whether its disk hangs.
+	diskCheckInterval = time.Second
 	// maxAppend is the maximum number of log entries that raft keeps in memory for one follower or for the
 	// applier.
 	maxAppend = 16
@@ -39,7 +43,10 @@ func (n *Node) Run(ctx context.Context) error {
 	if n.cfg.Cluster != nil {
 		return n.runClustered(ctx, cancel)
 	}
-	r, err := n.start()
+	// A single-node group has no peers, so it opens no port.
+	address, transport := raft.NewInmemTransport(raft.ServerAddress(cmp.Or(n.cfg.Address, n.id)))
+	transport.Connect(address, transport)
+	r, err := n.start(transport)
 	if err != nil {
 		return fmt.Errorf("start Raft: %w", err)
 	}
@@ -52,21 +59,15 @@ func (n *Node) Run(ctx context.Context) error {
 	}()
 	// Set up the shutdown timeout before calling trackReadiness, which may block on a full disk.
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(stopSnapshotTimeout, cancel) })()
-	n.trackReadiness(ctx, r)
+	n.trackReadiness(ctx, r, transport)
 	n.notReady("the server is stopping")
 	<-trimmed
 	return r.Shutdown().Error()
 }
 
 // start starts raft. The first start bootstraps a single-node group.
-func (n *Node) start() (*raft.Raft, error) {
-	id := raft.ServerID(n.id)
-	address := raft.ServerAddress(n.cfg.Address)
-	if address == "" {
-		address = raft.ServerAddress(n.id)
-	}
-	// A single-node group has no peers, so it opens no port.
-	_, transport := raft.NewInmemTransport(address)
+func (n *Node) start(transport raft.Transport) (*raft.Raft, error) {
+	id, address := raft.ServerID(n.id), transport.LocalAddr()
 	c := n.raftConfig()
 	if err := n.undoInterruptedBootstrap(); err != nil {
 		return nil, err
@@ -121,19 +122,30 @@ func (n *Node) raftConfig() *raft.Config {
 	return c
 }
 
-// trackReadiness updates the result of Ready until ctx ends.
-func (n *Node) trackReadiness(ctx context.Context, r *raft.Raft) {
+// electSelf starts an election if the only voter is a follower: at the start, and after a full disk made it step down.
+func (n *Node) electSelf(r *raft.Raft, transport raft.Transport) {
+	if r.State() == raft.Follower {
+		request := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+		_ = transport.TimeoutNow(raft.ServerID(n.id), transport.LocalAddr(), &request, &raft.TimeoutNowResponse{}) // the caller retries
+	}
+}
+
+// trackReadiness keeps a single node the leader and updates the result of Ready, until ctx ends.
+func (n *Node) trackReadiness(ctx context.Context, r *raft.Raft, transport raft.Transport) {
 	begin, first, leads := n.cfg.Clock.Now(), true, false
 	ticker := time.NewTicker(watchInterval)
 	defer ticker.Stop()
+	n.electSelf(r, transport)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
+			n.electSelf(r, transport)
 			n.checkDisk(leads)
 			continue
 		case leads = <-r.LeaderCh():
+			ticker.Reset(watchInterval)
 			if !leads {
 				n.notReady("leadership lost, no new leader known")
 				continue
@@ -146,6 +158,7 @@ func (n *Node) trackReadiness(ctx context.Context, r *raft.Raft) {
 			continue // LeaderCh reports the next leadership change
 		}
 		n.notReadyReason.Store(nil)
+		ticker.Reset(diskCheckInterval)
 		if first {
 			first = false
 			close(n.ready)
