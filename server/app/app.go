@@ -155,6 +155,11 @@ func Run(ctx context.Context, s settings.Settings, o Options) error {
 	if err != nil {
 		return err
 	}
+	var release sync.WaitGroup
+	defer release.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	release.Go(func() { memory.Release(ctx) })
 	return srv.Run(ctx)
 }
 

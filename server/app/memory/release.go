@@ -1,0 +1,69 @@
+package memory
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"syscall"
+	"time"
+)
+
+const (
+	// loadInterval is the time over which the CPU time of the process is measured.
+	loadInterval = time.Second
+	// minLoad is the CPU time per interval from which the process counts as loaded.
+	minLoad = 30 * time.Millisecond
+	// A load has ended after quietIntervals in a row with less than its peak divided by quietShare. The limit is
+	// relative, because heartbeats keep a large server busy all the time.
+	quietIntervals, quietShare = 3, 4
+	// workPerRelease limits the cost of releases, which grows with the heap: between two of them, the process
+	// must have used this multiple of the first one's CPU time.
+	workPerRelease = 3
+)
+
+// Release returns unused memory to the operating system whenever a load has ended, until ctx ends. Go alone would
+// keep the garbage for two minutes, and room for further garbage forever.
+func Release(ctx context.Context) {
+	tick := time.NewTicker(loadInterval)
+	defer tick.Stop()
+	var l load
+	for last := time.Duration(0); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		now := cpuTime()
+		ended := l.add(now - last)
+		if last = now; ended {
+			runtime.GC() // pools are emptied by the second collection
+			debug.FreeOSMemory()
+			last = cpuTime()
+			l = load{lastRelease: last - now}
+		}
+	}
+}
+
+// load describes the CPU time that the process has used since the last release.
+type load struct {
+	total, peak time.Duration
+	quiet       int           // intervals since the last one near the peak
+	lastRelease time.Duration // CPU time of that release
+}
+
+// add records the CPU time of an interval, and reports whether memory should be released now.
+func (l *load) add(used time.Duration) (ended bool) {
+	l.total += used
+	l.peak = max(l.peak, used)
+	if l.quiet++; used >= l.peak/quietShare {
+		l.quiet = 0
+	}
+	return l.quiet >= quietIntervals && l.peak >= minLoad && l.total >= workPerRelease*l.lastRelease
+}
+
+// cpuTime returns the user and system time of the process.
+func cpuTime() time.Duration {
+	var u syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for invalid arguments
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}

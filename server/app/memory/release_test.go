@@ -1,0 +1,30 @@
+package memory
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestLoadEnds(t *testing.T) {
+	for _, tt := range []struct {
+		name          string
+		lastReleaseMs int
+		usedMs        []int
+		want          int // index of the first interval that causes a release, -1 for none
+	}{
+		{"idle server", 0, []int{1, 5, 1, 1, 1, 1, 1}, -1},
+		{"burst", 0, []int{1, 900, 1, 1, 1, 1}, 4},
+		{"steady load", 0, []int{900, 700, 900, 400, 300, 600}, -1},
+		{"burst above heartbeats", 0, []int{1500, 200, 200, 200}, 3},
+		{"short pauses", 0, []int{900, 1, 1, 900, 1, 1, 900}, -1},
+		{"burst that is cheaper than the release", 400, []int{500, 1, 1, 1, 1}, -1},
+		{"several such bursts", 400, []int{700, 1, 1, 1, 700, 1, 1, 1}, 7},
+	} {
+		l := load{lastRelease: time.Duration(tt.lastReleaseMs) * time.Millisecond}
+		got := slices.IndexFunc(tt.usedMs, func(ms int) bool { return l.add(time.Duration(ms) * time.Millisecond) })
+		if got != tt.want {
+			t.Errorf("%s: released after interval %d, want %d", tt.name, got, tt.want)
+		}
+	}
+}
