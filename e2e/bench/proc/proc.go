@@ -11,23 +11,42 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Usage is the resource usage of a process.
+// Memory is resident memory, in bytes.
+type Memory struct {
+	Anon uint64 // heap, stacks and shared memory
+	File uint64 // pages of mapped files, which the system can reclaim
+}
+
+// RSS returns all resident memory.
+func (m Memory) RSS() uint64 { return m.Anon + m.File }
+
+// Usage is the resource usage of processes.
 type Usage struct {
-	RSS uint64        // resident bytes
+	Memory
 	CPU time.Duration // user + system, all threads
 }
 
-// Read returns the current usage of a process.
-func Read(pid int) (Usage, error) {
-	cpu, err := CPU(pid)
-	if err != nil {
-		return Usage{}, err
+// Read returns the sum of the current usage of the processes. File pages count once for each process that maps them.
+func Read(pids ...int) (Usage, error) {
+	var sum Usage
+	for _, pid := range pids {
+		cpu, err := CPU(pid)
+		if err != nil {
+			return Usage{}, err
+		}
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+		if err != nil {
+			return Usage{}, err
+		}
+		memory, ok := parseStatus(string(status))
+		if !ok {
+			return Usage{}, fmt.Errorf("process %d has no RssAnon, it has exited", pid)
+		}
+		sum.Anon += memory.Anon
+		sum.File += memory.File
+		sum.CPU += cpu
 	}
-	rss, err := readRSS(pid)
-	if err != nil {
-		return Usage{}, err
-	}
-	return Usage{RSS: rss, CPU: cpu}, nil
+	return sum, nil
 }
 
 // LoadAverage returns the load average of the last minute.
@@ -51,16 +70,18 @@ func CPU(pid int) (time.Duration, error) {
 	return time.Duration(t.Nano()), nil
 }
 
-func readRSS(pid int) (uint64, error) {
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0, err
-	}
-	for _, line := range strings.Split(string(raw), "\n") {
-		if value, found := strings.CutPrefix(line, "VmRSS:"); found {
-			kib, err := strconv.ParseUint(strings.TrimSpace(strings.TrimSuffix(value, "kB")), 10, 64)
-			return kib << 10, err
+// parseStatus returns the memory in the text of /proc/PID/status, and false if it has none.
+func parseStatus(status string) (m Memory, ok bool) {
+	for line := range strings.Lines(status) {
+		name, value, _ := strings.Cut(line, ":")
+		kib, err := strconv.ParseUint(strings.Trim(value, " \t\nkB"), 10, 64)
+		switch {
+		case err != nil:
+		case name == "RssAnon" || name == "RssShmem":
+			m.Anon, ok = m.Anon+kib<<10, true
+		case name == "RssFile":
+			m.File = kib << 10
 		}
 	}
-	return 0, fmt.Errorf("process %d has no VmRSS, it has exited", pid)
+	return m, ok
 }

@@ -2,45 +2,56 @@ package proc
 
 import (
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
 const sampleEvery = 100 * time.Millisecond
 
-// Watch samples the memory of a process and records the maximum.
+// Peak is the maximum of all resident memory and of its anonymous part, in bytes.
+type Peak struct{ RSS, Anon uint64 }
+
+// Watch samples the total memory of processes and records the maximum.
 type Watch struct {
-	pid  int
-	peak atomic.Uint64
+	pids []int
 	stop chan struct{}
 	once sync.Once
+
+	mu   sync.Mutex
+	peak Peak
 }
 
 // NewWatch starts sampling. The caller must call Stop.
-func NewWatch(pid int) (*Watch, error) {
-	usage, err := Read(pid)
-	if err != nil {
+func NewWatch(pids ...int) (*Watch, error) {
+	w := &Watch{pids: pids, stop: make(chan struct{})}
+	if _, err := w.Now(); err != nil {
 		return nil, err
 	}
-	w := &Watch{pid: pid, stop: make(chan struct{})}
-	w.peak.Store(usage.RSS)
 	go w.sample()
 	return w, nil
 }
 
 // Now returns the current usage.
 func (w *Watch) Now() (Usage, error) {
-	usage, err := Read(w.pid)
-	for held := w.peak.Load(); usage.RSS > held && !w.peak.CompareAndSwap(held, usage.RSS); held = w.peak.Load() {
-	}
+	usage, err := Read(w.pids...)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.peak = Peak{RSS: max(w.peak.RSS, usage.RSS()), Anon: max(w.peak.Anon, usage.Anon)}
 	return usage, err
 }
 
 // ResetPeak resets the maximum.
-func (w *Watch) ResetPeak() { w.peak.Store(0) }
+func (w *Watch) ResetPeak() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.peak = Peak{}
+}
 
-// PeakRSS returns the maximum resident memory since NewWatch or ResetPeak, in bytes.
-func (w *Watch) PeakRSS() uint64 { return w.peak.Load() }
+// Peak returns the maximum since NewWatch or ResetPeak.
+func (w *Watch) Peak() Peak {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.peak
+}
 
 // Stop stops sampling.
 func (w *Watch) Stop() { w.once.Do(func() { close(w.stop) }) }

@@ -32,6 +32,8 @@ type Env struct {
 	grpc   *wire.Client
 	watch  *proc.Watch // nil if the process ID is unknown
 	runID  string      // part of all names, so that runs do not conflict
+
+	restResult *report.Result // the result that still lacks the figures of rest
 }
 
 // Run runs a scenario on a server. Errors are part of the result.
@@ -49,6 +51,7 @@ func Run(ctx context.Context, spec Spec, target Target) report.Result {
 	if err == nil {
 		defer env.close()
 		err = spec.Scenario.run(env, &res)
+		env.rest()
 		res.API = env.http.Used()
 	}
 	switch {
@@ -141,8 +144,10 @@ func (e *Env) each(n int, do func(i int) error) error {
 	return nil
 }
 
-// cleanup calls `do` concurrently for each i below n, and ignores errors. It does nothing if Options.Keep is set.
+// cleanup calls `do` concurrently for each i below n, and ignores errors, unless Options.Keep is set. It first
+// measures the memory at rest, so listeners must have disconnected.
 func (e *Env) cleanup(n int, do func(i int) error) {
+	e.rest()
 	if !e.opts.Keep {
 		load.Batch(n, setupWorkers, func(_, i int) error { return do(i) })
 	}

@@ -73,7 +73,9 @@ func grpcClients(e *Env, res *report.Result) error {
 	c.serviceChange.summarize(res, "service")
 	c.configChange.summarize(res, "config")
 	if e.watch != nil {
-		res.Add("rss_changes_peak_mib", float64(e.watch.PeakRSS())/mib, report.Lower)
+		peak := e.watch.Peak()
+		res.Add("rss_changes_peak_mib", mib(peak.RSS), report.Lower)
+		res.Add("anon_changes_peak_mib", mib(peak.Anon), report.Lower)
 	}
 	reportLost(res, c.conns)
 	return nil

@@ -23,9 +23,9 @@ func (e *Env) hold(res *report.Result, before usage, connecting time.Duration) {
 	if e.watch == nil {
 		return
 	}
-	res.Add("bytes_per_conn", (float64(after.RSS)-float64(before.RSS))/float64(e.opts.Concurrency), report.Lower)
+	res.Add("bytes_per_conn", growthPer(before.Anon, after.Anon, e.opts.Concurrency), report.Lower)
 	res.Add("idle_cpu_percent", 100*(after.CPU-connected.CPU).Seconds()/held.Seconds(), report.Lower)
 	res.Add("connect_cpu_s", (connected.CPU - before.CPU).Seconds(), report.Lower)
-	res.Add("rss_after_mib", after.rssMiB(), report.Lower)
+	res.Add("rss_after_mib", mib(after.RSS()), report.Lower)
 	e.addMemory(res, before)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
-const mib = 1 << 20
+func mib(bytes uint64) float64 { return float64(bytes) / (1 << 20) }
 
 // closedLoop runs the workers, and adds rate, latency, CPU and memory to the result.
 func (e *Env) closedLoop(res *report.Result, newWorker func(id int) load.Worker) {
@@ -84,7 +84,7 @@ const (
 	steadyChange  = 0.005 // maximum relative change of the memory between two samples
 )
 
-// steadyUsage returns the usage when the memory of the server no longer changes.
+// steadyUsage returns the usage when the anonymous memory of the server no longer changes.
 func (e *Env) steadyUsage(res *report.Result) usage {
 	last := e.usage(res)
 	if e.watch == nil {
@@ -93,9 +93,9 @@ func (e *Env) steadyUsage(res *report.Result) usage {
 	for range steadySamples {
 		time.Sleep(e.opts.Settle)
 		now := e.usage(res)
-		change := math.Abs(float64(now.RSS) - float64(last.RSS))
+		change := math.Abs(float64(now.Anon) - float64(last.Anon))
 		last = now
-		if change <= steadyChange*float64(now.RSS) {
+		if change <= steadyChange*float64(now.Anon) {
 			break
 		}
 	}
@@ -103,7 +103,10 @@ func (e *Env) steadyUsage(res *report.Result) usage {
 	return last
 }
 
-func (u usage) rssMiB() float64 { return float64(u.RSS) / mib }
+// growthPer returns the growth from one number of bytes to another, divided by n. It can be negative.
+func growthPer(before, after uint64, n int) float64 {
+	return (float64(after) - float64(before)) / float64(n)
+}
 
 // addCPU adds the CPU times per operation. unit is the name of the operation.
 func (e *Env) addCPU(res *report.Result, unit string, cpu cpuTimes, ops int64) {
@@ -114,10 +117,36 @@ func (e *Env) addCPU(res *report.Result, unit string, cpu cpuTimes, ops int64) {
 	res.Add("load_cpu_us_per_"+unit, cpu.load.Seconds()*1e6/float64(ops), report.Neutral)
 }
 
+// addMemory adds the server's memory before the load, at its peak and now, at its end.
 func (e *Env) addMemory(res *report.Result, before usage) {
 	if e.watch == nil {
 		return
 	}
-	res.Add("rss_before_mib", before.rssMiB(), report.Lower)
-	res.Add("rss_peak_mib", float64(e.watch.PeakRSS())/mib, report.Lower)
+	end, peak := e.usage(res), e.watch.Peak()
+	res.Add("rss_before_mib", mib(before.RSS()), report.Lower)
+	res.Add("rss_peak_mib", mib(peak.RSS), report.Lower)
+	res.Add("anon_before_mib", mib(before.Anon), report.Lower)
+	res.Add("anon_peak_mib", mib(peak.Anon), report.Lower)
+	res.Add("anon_end_mib", mib(end.Anon), report.Lower)
+	res.Add("file_before_mib", mib(before.File), report.Neutral)
+	res.Add("file_end_mib", mib(end.File), report.Neutral)
+	e.restResult = res
+}
+
+// rest leaves the server without load for Options.Rest, and adds its memory to the result of addMemory. It does so only
+// once: before the scenario deletes its data, or else when the scenario has ended.
+func (e *Env) rest() {
+	res := e.restResult
+	if res == nil || e.opts.Rest <= 0 {
+		return
+	}
+	e.restResult = nil
+	select {
+	case <-e.ctx.Done():
+		return
+	case <-time.After(e.opts.Rest):
+	}
+	now := e.usage(res)
+	res.Add("anon_rest_mib", mib(now.Anon), report.Lower)
+	res.Add("file_rest_mib", mib(now.File), report.Neutral)
 }

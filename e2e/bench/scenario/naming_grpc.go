@@ -61,6 +61,7 @@ func registerGRPC(e *Env, res *report.Result) error {
 	if old.Load() {
 		res.Note(errOldMetadata.Error())
 	}
+	e.rest() // closing the connections deregisters the instances
 	return nil
 }
 

@@ -23,6 +23,7 @@ type Options struct {
 	StartAt     int64
 	Step        time.Duration
 	Settle      time.Duration
+	Rest        time.Duration
 	Heartbeat   time.Duration
 	Timeout     time.Duration
 	Visible     time.Duration
@@ -72,6 +73,8 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 		"Unix time in seconds at which grpc-clients starts to measure, to synchronize several processes")
 	fs.DurationVar(&o.Step, "step", o.Step, "with -start-at, time for each of the three steps of a round")
 	fs.DurationVar(&o.Settle, "settle", o.Settle, "pause before a measurement")
+	fs.DurationVar(&o.Rest, "rest", o.Rest,
+		"also measure the memory after this time without load, with the data but without listeners; 0 skips it")
 	fs.DurationVar(&o.Heartbeat, "heartbeat", o.Heartbeat,
 		"heartbeat interval of a connection in grpc-idle and grpc-clients; 0 for none")
 	fs.DurationVar(&o.Timeout, "timeout", o.Timeout, "timeout for notifying a listener")

@@ -65,6 +65,7 @@ func (e *Env) addGrowth(res *report.Result, before usage, configs int) {
 	}
 	time.Sleep(e.opts.Settle)
 	after := e.usage(res)
-	res.Add("rss_bytes_per_config", (float64(after.RSS)-float64(before.RSS))/float64(configs), report.Lower)
+	res.Add("bytes_per_config", growthPer(before.Anon, after.Anon, configs), report.Lower)
+	res.Add("rss_bytes_per_config", growthPer(before.RSS(), after.RSS(), configs), report.Lower)
 	e.addMemory(res, before)
 }

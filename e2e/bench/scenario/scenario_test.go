@@ -50,17 +50,40 @@ func TestAllScenariosRunWithoutErrors(t *testing.T) {
 	for _, s := range Scenarios() {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			res := runSpec(t, server, s.Name)
+			res := runSpec(t, server, s.Name+"?rest=1ms")
 			if res.Errors > 0 || res.Skipped != "" {
 				t.Fatalf("%d errors %v, skipped %q", res.Errors, res.ErrorSamples, res.Skipped)
 			}
 			if res.Ops == 0 || len(res.Figures) < 5 {
 				t.Errorf("%d operations and figures %v", res.Ops, res.Figures)
 			}
-			if _, ok := res.Figures.Get("rss_peak_mib"); !ok {
-				t.Error("no memory figure")
+			for _, name := range []string{"rss_peak_mib", "anon_before_mib", "anon_peak_mib", "anon_end_mib", "anon_rest_mib", "file_end_mib"} {
+				if value, _ := res.Figures.Get(name); value <= 0 {
+					t.Errorf("%s is %v", name, value)
+				}
 			}
 		})
+	}
+}
+
+func TestRestIsMeasuredOnceBeforeCleanup(t *testing.T) {
+	server := Target{PID: os.Getpid()}
+	e, err := newEnv(t.Context(), Spec{Options: Options{Rest: time.Millisecond}}, server, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.close()
+	var res report.Result
+	e.addMemory(&res, usage{})
+	e.cleanup(1, func(int) error {
+		if _, ok := res.Figures.Get("anon_rest_mib"); !ok {
+			t.Error("data is deleted before the memory at rest is measured")
+		}
+		return nil
+	})
+	figures := len(res.Figures)
+	if e.rest(); len(res.Figures) != figures {
+		t.Errorf("measured twice: %v", res.Figures)
 	}
 }
 
