@@ -1,4 +1,4 @@
-// Package h2 is a gRPC client over unencrypted HTTP/2. It uses little CPU and memory, because the load generator
+// Package h2 is a gRPC client over HTTP/2. It uses little CPU and memory, because the load generator
 // shares its cores with the server. Messages are raw bytes.
 //
 // Each connection has a single goroutine, for reading. Callers write from their own goroutines, and concurrent
@@ -7,6 +7,7 @@ package h2
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"net"
@@ -40,6 +41,8 @@ const (
 type Config struct {
 	Authority string
 	UserAgent string
+	// Scheme is "https" for connections with TLS. The default is "http".
+	Scheme string
 	// CallPath is the method of all unary calls.
 	CallPath string
 	// Timeout is the deadline of a unary call, below 100 s.
@@ -224,7 +227,7 @@ func (c *Conn) addLocked(s *Stream, r Receiver, deadline time.Time) error {
 func (c *Conn) encodeHeadersLocked(path string, unary bool) {
 	fields := []hpack.HeaderField{
 		{Name: ":method", Value: "POST"},
-		{Name: ":scheme", Value: "http"},
+		{Name: ":scheme", Value: cmp.Or(c.cfg.Scheme, "http")},
 		{Name: ":path", Value: path},
 		{Name: ":authority", Value: c.cfg.Authority},
 		{Name: "content-type", Value: "application/grpc"},

@@ -3,11 +3,13 @@ package peer
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -19,15 +21,22 @@ import (
 // RNacos is the server name that makes Start run r-nacos. Any other name runs Nacre.
 const RNacos = "r-nacos"
 
+// Options select how a server is started.
+type Options struct {
+	TLS bool // accept TLS, with a new self-signed certificate
+}
+
 // Server is a running server.
 type Server struct {
 	Addr string // host:port of the HTTP API
 	PID  int
-	Stop func() // kills the server and deletes its data
+	TLS  *tls.Config // trusts the certificate of the server; nil without Options.TLS
+	Stop func()      // kills the server and deletes its data
 }
 
-// Start starts the program at the path binary and waits until the server is ready.
-func Start(ctx context.Context, name, binary string) (*Server, error) {
+// Start starts the program at the path binary and waits until the server is ready. If the server can't run with
+// these options, Start starts nothing and returns an error that wraps openapi.ErrUnsupported.
+func Start(ctx context.Context, name, binary string, opts Options) (*Server, error) {
 	dir, err := os.MkdirTemp("", "nacre-bench")
 	if err != nil {
 		return nil, err
@@ -36,7 +45,7 @@ func Start(ctx context.Context, name, binary string) (*Server, error) {
 	if name == RNacos {
 		start = startRNacos
 	}
-	s, err := start(ctx, binary, dir)
+	s, err := start(ctx, binary, dir, opts)
 	if err != nil {
 		_ = os.RemoveAll(dir)
 		return nil, err
@@ -49,13 +58,22 @@ func Start(ctx context.Context, name, binary string) (*Server, error) {
 	return s, nil
 }
 
-func startNacre(_ context.Context, binary, dir string) (*Server, error) {
-	unlimited := []string{"--grpc-max-connections", "10000000"}
-	p, err := process.Try(process.Config{Binary: binary, Dir: dir, Args: unlimited})
+func startNacre(_ context.Context, binary, dir string, opts Options) (s *Server, err error) {
+	s = &Server{}
+	config := process.Config{Binary: binary, Dir: filepath.Join(dir, "data"), Args: []string{"--grpc-max-connections", "10000000"}}
+	if opts.TLS {
+		file := filepath.Join(dir, "tls.pem")
+		if s.TLS, err = writeCertificate(file); err != nil {
+			return nil, fmt.Errorf("create certificate: %w", err)
+		}
+		config.Args = append(config.Args, "--tls-cert-file", file, "--tls-key-file", file)
+	}
+	p, err := process.Try(config)
 	if err != nil {
 		return nil, err
 	}
-	return &Server{Addr: strings.TrimPrefix(p.URL, "http://"), PID: p.PID(), Stop: p.Kill}, nil
+	s.Addr, s.PID, s.Stop = strings.TrimPrefix(p.URL, "http://"), p.PID(), p.Kill
+	return s, nil
 }
 
 const (
@@ -65,7 +83,10 @@ const (
 	startTimeout   = 15 * time.Second
 )
 
-func startRNacos(ctx context.Context, binary, dir string) (*Server, error) {
+func startRNacos(ctx context.Context, binary, dir string, opts Options) (*Server, error) {
+	if opts.TLS {
+		return nil, fmt.Errorf("TLS: %w", openapi.ErrUnsupported)
+	}
 	var err error
 	for range rnacosAttempts {
 		var s *Server

@@ -2,6 +2,7 @@ package peer
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -10,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/e2e/bench/openapi"
 )
 
 // startsFile is the environment variable with the path of a file. The fake r-nacos appends a byte to it at each start.
@@ -57,7 +60,7 @@ func TestStartRetriesFailedFirstStart(t *testing.T) {
 	t.Setenv(startsFile, starts)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	s, err := Start(ctx, RNacos, os.Args[0])
+	s, err := Start(ctx, RNacos, os.Args[0], Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,5 +71,19 @@ func TestStartRetriesFailedFirstStart(t *testing.T) {
 	if conn, err := net.Dial("tcp", s.Addr); err == nil {
 		conn.Close()
 		t.Error("the server is still running after Stop")
+	}
+}
+
+func TestUnsupportedOptionsStartNothing(t *testing.T) {
+	for _, test := range []struct {
+		name string
+		opts Options
+	}{
+		{RNacos, Options{TLS: true}},
+	} {
+		missing := filepath.Join(t.TempDir(), "missing")
+		if _, err := Start(t.Context(), test.name, missing, test.opts); !errors.Is(err, openapi.ErrUnsupported) {
+			t.Errorf("%+v: %v", test, err)
+		}
 	}
 }

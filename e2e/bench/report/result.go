@@ -65,6 +65,7 @@ type Result struct {
 	Server       string    `json:"server"`
 	Addr         string    `json:"addr"`
 	API          string    `json:"api,omitempty"`
+	TLS          bool      `json:"tls,omitempty"`
 	Round        int       `json:"round,omitempty"`
 	Started      time.Time `json:"started"`
 	Concurrency  int       `json:"concurrency"`

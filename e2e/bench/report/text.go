@@ -18,6 +18,9 @@ func WriteText(w io.Writer, res Result) {
 	if res.Round > 0 {
 		fmt.Fprintf(w, "   round %d", res.Round)
 	}
+	if res.TLS {
+		fmt.Fprint(w, "   TLS")
+	}
 	if res.API != "" {
 		fmt.Fprintf(w, "   API %s", res.API)
 	}

@@ -38,16 +38,8 @@ type Env struct {
 
 // Run runs a scenario on a server. Errors are part of the result.
 func Run(ctx context.Context, spec Spec, target Target) report.Result {
-	started := time.Now()
-	res := report.Result{
-		Scenario:    spec.Label,
-		Server:      target.Name,
-		Addr:        target.Addr,
-		Started:     started,
-		Concurrency: spec.Options.Concurrency,
-		LoadAverage: proc.LoadAverage(),
-	}
-	env, err := newEnv(ctx, spec, target, started)
+	res := newResult(spec, target)
+	env, err := newEnv(ctx, spec, target, res.Started)
 	if err == nil {
 		defer env.close()
 		err = spec.Scenario.run(env, &res)
@@ -63,8 +55,28 @@ func Run(ctx context.Context, spec Spec, target Target) report.Result {
 	return res
 }
 
+func newResult(spec Spec, target Target) report.Result {
+	return report.Result{
+		Scenario:    spec.Label,
+		Server:      target.Name,
+		Addr:        target.Addr,
+		TLS:         spec.Options.TLS,
+		Started:     time.Now(),
+		Concurrency: spec.Options.Concurrency,
+		LoadAverage: proc.LoadAverage(),
+	}
+}
+
 func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*Env, error) {
 	opts := spec.Options
+	switch {
+	case !opts.TLS:
+		target.TLS = nil
+	case spec.Scenario.kind == overHTTP:
+		return nil, fmt.Errorf("-tls is for gRPC scenarios: %w", openapi.ErrUnsupported)
+	case target.TLS == nil:
+		return nil, fmt.Errorf("-tls needs -start: %w", openapi.ErrUnsupported)
+	}
 	if err := netx.CheckFileLimit(spec.Scenario.sockets*opts.Concurrency + spareConns); err != nil {
 		return nil, err
 	}
@@ -81,7 +93,7 @@ func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*
 		}
 	}
 	env.grpc = wire.NewClient(wire.Options{
-		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial,
+		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial, TLS: target.TLS,
 		Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
 	})
 	if target.PID != 0 {

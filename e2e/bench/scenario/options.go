@@ -28,6 +28,7 @@ type Options struct {
 	Timeout     time.Duration
 	Visible     time.Duration
 	Keep        bool
+	TLS         bool
 	Ping        bool
 	VaryTimeout bool
 }
@@ -79,6 +80,7 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 		"heartbeat interval of a connection in grpc-idle and grpc-clients; 0 for none")
 	fs.DurationVar(&o.Timeout, "timeout", o.Timeout, "timeout for notifying a listener")
 	fs.DurationVar(&o.Visible, "visible", o.Visible, "timeout for reads to return a write")
+	fs.BoolVar(&o.TLS, "tls", o.TLS, "use TLS for gRPC, with a self-signed certificate; needs -start, and skips HTTP scenarios")
 	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-go does")
 	fs.BoolVar(&o.VaryTimeout, "vary-timeout", o.VaryTimeout, "vary the header grpc-timeout, as the Go SDK does")
 	fs.BoolVar(&o.Keep, "keep", o.Keep, "keep the data on the server")

@@ -7,10 +7,19 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
+// kind is what a scenario needs from a server.
+type kind int
+
+const (
+	overHTTP kind = iota
+	overGRPC
+)
+
 // Scenario is a kind of load.
 type Scenario struct {
 	Name    string
 	Summary string
+	kind    kind
 	sockets int // maximum number of connections per worker
 	run     func(*Env, *report.Result) error
 }
@@ -18,23 +27,23 @@ type Scenario struct {
 // Scenarios returns all scenarios.
 func Scenarios() []Scenario {
 	return []Scenario{
-		{"config-publish-http", "publish configurations over HTTP, with new content each time", 1, publishHTTP},
-		{"config-publish-grpc", "the same over gRPC", 1, publishGRPC},
-		{"config-get-http", "read configurations over HTTP", 1, getHTTP},
-		{"config-get-http-v3", "the same with the v3 API", 1, getHTTPv3},
-		{"config-query-grpc", "the same over gRPC", 1, queryGRPC},
-		{"instance-register-http", "register ephemeral instances over HTTP, with new metadata each time", 1, registerHTTP},
-		{"instance-beat-http", "send heartbeats of registered instances", 1, beatHTTP},
-		{"instance-list-http", "list the instances of a service (-instances)", 1, listHTTP},
-		{"instance-register-grpc", "register ephemeral instances over gRPC", 1, registerGRPC},
-		{"mixed", "80% reads, 10% publishes, 10% reconnecting listeners", 2, mixed},
-		{"longpoll-idle", "idle long polls: memory and CPU", 2, longPollIdle},
-		{"longpoll-fanout", "notify all long polls of a change", 2, longPollFanout},
-		{"grpc-idle", "idle gRPC connections with listeners: memory and CPU", 1, grpcIdle},
-		{"grpc-fanout", "notify all gRPC listeners of a change", 1, grpcFanout},
-		{"naming-fanout-grpc", "notify all gRPC subscribers of a new instance", 1, namingFanout},
-		{"grpc-clients", "gRPC clients with instances and heartbeats: memory, CPU, notifications", 1, grpcClients},
-		{"scale-load", "publish -total configurations: rate, memory per configuration, search", 1, scaleLoad},
+		{"config-publish-http", "publish configurations over HTTP, with new content each time", overHTTP, 1, publishHTTP},
+		{"config-publish-grpc", "the same over gRPC", overGRPC, 1, publishGRPC},
+		{"config-get-http", "read configurations over HTTP", overHTTP, 1, getHTTP},
+		{"config-get-http-v3", "the same with the v3 API", overHTTP, 1, getHTTPv3},
+		{"config-query-grpc", "the same over gRPC", overGRPC, 1, queryGRPC},
+		{"instance-register-http", "register ephemeral instances over HTTP, with new metadata each time", overHTTP, 1, registerHTTP},
+		{"instance-beat-http", "send heartbeats of registered instances", overHTTP, 1, beatHTTP},
+		{"instance-list-http", "list the instances of a service (-instances)", overHTTP, 1, listHTTP},
+		{"instance-register-grpc", "register ephemeral instances over gRPC", overGRPC, 1, registerGRPC},
+		{"mixed", "80% reads, 10% publishes, 10% reconnecting listeners", overHTTP, 2, mixed},
+		{"longpoll-idle", "idle long polls: memory and CPU", overHTTP, 2, longPollIdle},
+		{"longpoll-fanout", "notify all long polls of a change", overHTTP, 2, longPollFanout},
+		{"grpc-idle", "idle gRPC connections with listeners: memory and CPU", overGRPC, 1, grpcIdle},
+		{"grpc-fanout", "notify all gRPC listeners of a change", overGRPC, 1, grpcFanout},
+		{"naming-fanout-grpc", "notify all gRPC subscribers of a new instance", overGRPC, 1, namingFanout},
+		{"grpc-clients", "gRPC clients with instances and heartbeats: memory, CPU, notifications", overGRPC, 1, grpcClients},
+		{"scale-load", "publish -total configurations: rate, memory per configuration, search", overHTTP, 1, scaleLoad},
 	}
 }
 

@@ -14,10 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
 // testOptions make runs short. The timeouts are those of real runs, so that a busy machine does not cause errors.
@@ -194,6 +196,41 @@ func TestLogin(t *testing.T) {
 	}
 }
 
+func TestTLS(t *testing.T) {
+	pair := securetest.Files(t, time.Hour)
+	server := target(servertest.Start(t, servertest.With(func(s *settings.Settings) {
+		s.TLSCertFile, s.TLSKeyFile, s.TLSOnly = pair.Cert, pair.Key, true
+	})))
+	if res := runSpec(t, server, "grpc-fanout?tls=true"); res.Skipped == "" {
+		t.Errorf("measured without a certificate: %+v", res)
+	}
+	server.TLS = pair.Client(t)
+	if res := runSpec(t, server, "grpc-fanout?tls=true"); res.Errors > 0 || res.Ops == 0 || !res.TLS {
+		t.Errorf("with the server's certificate: %+v", res)
+	}
+	if res := runSpec(t, server, "config-get-http?tls=true"); res.Skipped == "" {
+		t.Errorf("HTTP is measured without TLS: %+v", res)
+	}
+	server.TLS = securetest.Files(t, time.Hour).Client(t)
+	if res := runSpec(t, server, "grpc-fanout?tls=true"); !strings.Contains(strings.Join(res.ErrorSamples, " "), "certificate") {
+		t.Errorf("with another certificate: %+v", res)
+	}
+}
+
+func TestUnsupportedServerIsSkipped(t *testing.T) {
+	session := Session{
+		Specs: []Spec{{}},
+		Start: func(context.Context, Spec, Target) (Target, func(), error) {
+			return Target{}, nil, openapi.ErrUnsupported
+		},
+		OnResult: func(report.Result) error { return nil },
+	}
+	comparisons, err := session.Run(t.Context(), []Target{{Name: "a"}}, 1)
+	if err != nil || comparisons[0].Skipped[0] == "" {
+		t.Errorf("comparisons %+v, %v", comparisons, err)
+	}
+}
+
 func TestComparisonAlternatesBetweenServers(t *testing.T) {
 	server := target(servertest.Start(t))
 	specs, err := ParseSpecs("config-get-http,config-publish-grpc", testOptions())
@@ -204,7 +241,7 @@ func TestComparisonAlternatesBetweenServers(t *testing.T) {
 	running := 0
 	session := Session{
 		Specs: specs,
-		Start: func(_ context.Context, want Target) (Target, func(), error) {
+		Start: func(_ context.Context, _ Spec, want Target) (Target, func(), error) {
 			running++
 			started := server
 			started.Name = want.Name

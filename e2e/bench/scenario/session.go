@@ -2,9 +2,11 @@ package scenario
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
@@ -13,8 +15,9 @@ type Session struct {
 	Specs []Spec
 	Pause time.Duration // between runs
 	// Start starts the server of a target before each run. It returns the target with its address, and a function that
-	// stops the server. If it is nil, the servers must be running already.
-	Start    func(ctx context.Context, target Target) (started Target, stop func(), err error)
+	// stops the server. If it is nil, the servers must be running already. An error that wraps
+	// openapi.ErrUnsupported skips the run.
+	Start    func(ctx context.Context, spec Spec, target Target) (started Target, stop func(), err error)
 	OnResult func(report.Result) error
 }
 
@@ -40,7 +43,9 @@ func (s Session) Run(ctx context.Context, targets []Target, rounds int) ([]repor
 					return comparisons, err
 				}
 				results = append(results, res)
-				time.Sleep(s.Pause)
+				if res.Skipped == "" {
+					time.Sleep(s.Pause)
+				}
 			}
 		}
 		comparisons = append(comparisons, report.Compare(spec.Label, names, results))
@@ -50,7 +55,12 @@ func (s Session) Run(ctx context.Context, targets []Target, rounds int) ([]repor
 
 func (s Session) runOnce(ctx context.Context, spec Spec, target Target) (report.Result, error) {
 	if s.Start != nil {
-		started, stop, err := s.Start(ctx, target)
+		started, stop, err := s.Start(ctx, spec, target)
+		if errors.Is(err, openapi.ErrUnsupported) {
+			res := newResult(spec, target)
+			res.Skipped = err.Error()
+			return res, ctx.Err()
+		}
 		if err != nil {
 			return report.Result{}, fmt.Errorf("start %s: %w", target.Name, err)
 		}

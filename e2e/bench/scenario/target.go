@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"crypto/tls"
 	"fmt"
 	"net"
 	"strconv"
@@ -15,6 +16,7 @@ type Target struct {
 	PID      int // process ID of the server, 0 if unknown
 	User     string
 	Password string
+	TLS      *tls.Config // trusts the certificate of the server; nil if it has none
 }
 
 // grpcOffset is the offset of the gRPC port from the HTTP port.

@@ -3,6 +3,7 @@ package wire
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -19,6 +20,7 @@ import (
 const (
 	callTimeout  = 20 * time.Second
 	setupTimeout = 30 * time.Second
+	alpn         = "h2"
 )
 
 // Options configure the connections to a server.
@@ -26,6 +28,7 @@ type Options struct {
 	Addr  string
 	Token string // access token, "" without a login
 	Dial  func(ctx context.Context, addr string) (net.Conn, error)
+	TLS   *tls.Config // nil for unencrypted connections
 
 	Ping, VaryTimeout bool // see h2.Config
 }
@@ -45,6 +48,11 @@ func NewClient(opts Options) *Client {
 		Authority: opts.Addr, UserAgent: "grpc-nacre-bench/1.0", CallPath: "/Request/request",
 		Timeout: callTimeout, Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
 	}}
+	if opts.TLS != nil {
+		c.transport.Scheme = "https"
+		c.opts.TLS = opts.TLS.Clone()
+		c.opts.TLS.NextProtos = []string{alpn}
+	}
 	c.calls.New = func() any { return &call{client: c, ended: make(chan struct{}, 1)} }
 	return c
 }
@@ -64,7 +72,7 @@ type Conn struct {
 // Dial connects to the server and waits until it has registered the client. module is "config" or "naming",
 // and onPush can be nil. The connection is closed when ctx ends.
 func (c *Client) Dial(ctx context.Context, module string, onPush PushHandler) (*Conn, error) {
-	nc, err := c.opts.Dial(ctx, c.opts.Addr)
+	nc, err := c.connect(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("gRPC connect %s: %w", c.opts.Addr, err)
 	}
@@ -76,6 +84,25 @@ func (c *Client) Dial(ctx context.Context, module string, onPush PushHandler) (*
 		return nil, fmt.Errorf("gRPC connect %s: %w", c.opts.Addr, err)
 	}
 	return conn, nil
+}
+
+// connect opens a TCP connection, and performs the TLS handshake if TLS is configured.
+func (c *Client) connect(ctx context.Context) (net.Conn, error) {
+	nc, err := c.opts.Dial(ctx, c.opts.Addr)
+	if err != nil || c.opts.TLS == nil {
+		return nc, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
+	defer cancel()
+	secure := tls.Client(nc, c.opts.TLS)
+	if err = secure.HandshakeContext(ctx); err == nil && secure.ConnectionState().NegotiatedProtocol != alpn {
+		err = errors.New("the server did not select HTTP/2")
+	}
+	if err != nil {
+		_ = nc.Close()
+		return nil, fmt.Errorf("TLS handshake: %w", err)
+	}
+	return secure, nil
 }
 
 func (c *Conn) setUp(module string) error {
