@@ -40,26 +40,43 @@ func (k *Cluster) SetBinary(i int, path string) {
 // its own data folder in c.Dir.
 func StartCluster(t *testing.T, n int, c Config) *Cluster {
 	t.Helper()
-	k := &Cluster{t: t, config: c}
-	if err := os.WriteFile(k.key(), []byte("the key that the nodes of this test share\n"), 0o600); err != nil {
+	k, err := TryCluster(n, c)
+	if err != nil {
 		t.Fatal(err)
 	}
-	for range n {
-		k.Add()
+	k.t = t
+	t.Cleanup(k.Kill)
+	return k
+}
+
+// TryCluster is like StartCluster, outside of tests. The caller must call Kill, and must not call Add, Start or Leader,
+// which need a test to fail.
+func TryCluster(n int, c Config) (*Cluster, error) {
+	k := &Cluster{config: c}
+	if err := os.WriteFile(k.key(), []byte("the key that the nodes of this test share\n"), 0o600); err != nil {
+		return nil, err
 	}
 	all := make([]int, n)
 	for i := range all {
 		all[i] = i
-	}
-	k.Start(all...)
-	t.Cleanup(func() {
-		for _, p := range k.nodes {
-			if p != nil {
-				p.Kill()
-			}
+		if err := k.add(); err != nil {
+			return nil, err
 		}
-	})
-	return k
+	}
+	if err := k.start(all); err != nil {
+		k.Kill()
+		return nil, err
+	}
+	return k, nil
+}
+
+// Kill kills all nodes.
+func (k *Cluster) Kill() {
+	for _, p := range k.nodes {
+		if p != nil {
+			p.Kill()
+		}
+	}
 }
 
 func (k *Cluster) key() string { return filepath.Join(k.config.Dir, "cluster.key") }
@@ -67,17 +84,24 @@ func (k *Cluster) key() string { return filepath.Join(k.config.Dir, "cluster.key
 // Add reserves ports for another node, without starting it, and returns its number.
 func (k *Cluster) Add() int {
 	k.t.Helper()
-	port, err := freePort(1000, 1001, -1000, -999)
-	if err != nil {
+	if err := k.add(); err != nil {
 		k.t.Fatal(err)
 	}
-	k.ports, k.nodes = append(k.ports, port), append(k.nodes, nil)
 	return len(k.ports) - 1
 }
 
-// freePort returns a port P such that P and P+n are free for each offset n in `others`. All of them are outside the
+func (k *Cluster) add() error {
+	port, err := FreePort(1000, 1001, -1000, -999)
+	if err != nil {
+		return err
+	}
+	k.ports, k.nodes = append(k.ports, port), append(k.nodes, nil)
+	return nil
+}
+
+// FreePort returns a port P such that P and P+n are free for each offset n in `others`. All of them are outside the
 // ephemeral port range, so outgoing connections can't take them.
-func freePort(others ...int) (int, error) {
+func FreePort(others ...int) (int, error) {
 	for range 1000 {
 		port := 12000 + rand.IntN(18000)
 		if free(port) && !slices.ContainsFunc(others, func(away int) bool { return !free(port + away) }) {
@@ -101,6 +125,12 @@ func loopback(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
 // Start starts nodes that aren't running, all in parallel, and returns when they are ready.
 func (k *Cluster) Start(nodes ...int) {
 	k.t.Helper()
+	if err := k.start(nodes); err != nil {
+		k.t.Fatal(err)
+	}
+}
+
+func (k *Cluster) start(nodes []int) error {
 	var members []string
 	for i := range k.ports {
 		members = append(members, k.address(i))
@@ -118,9 +148,7 @@ func (k *Cluster) Start(nodes ...int) {
 		})
 	}
 	wg.Wait()
-	if err := errors.Join(failed...); err != nil {
-		k.t.Fatal(err)
-	}
+	return errors.Join(failed...)
 }
 
 func (k *Cluster) address(i int) string { return loopback(k.ports[i]) }
@@ -141,6 +169,15 @@ func (k *Cluster) Len() int { return len(k.ports) }
 // `without`.
 func (k *Cluster) Leader(ctx context.Context, without ...int) int {
 	k.t.Helper()
+	leader, err := k.TryLeader(ctx, without...)
+	if err != nil {
+		k.t.Fatal(err)
+	}
+	return leader
+}
+
+// TryLeader is like Leader, but returns an error instead of failing the test.
+func (k *Cluster) TryLeader(ctx context.Context, without ...int) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	for {
@@ -158,14 +195,14 @@ func (k *Cluster) Leader(ctx context.Context, without ...int) int {
 			for _, m := range s.Members {
 				for at := range k.ports {
 					if m.ID == s.Leader && m.Address == k.address(at) && !slices.Contains(without, at) {
-						return at
+						return at, nil
 					}
 				}
 			}
 		}
 		select {
 		case <-ctx.Done():
-			k.t.Fatal(fmt.Errorf("no node names a leader: %w", ctx.Err()))
+			return 0, fmt.Errorf("no node names a leader: %w", ctx.Err())
 		case <-time.After(10 * time.Millisecond):
 		}
 	}

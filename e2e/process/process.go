@@ -91,7 +91,7 @@ func Try(c Config) (*Process, error) {
 		return try(c)
 	}
 	for again := 2; ; again-- {
-		port, err := freePort(1000)
+		port, err := FreePort(1000)
 		if err != nil {
 			return nil, err
 		}
