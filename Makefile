@@ -94,8 +94,8 @@ bench: ## run the Go benchmarks
 	scripts/setup.sh run
 	go test -run '^$$' -bench . -benchmem ./...
 
-bench-peers: build ## compare bin/nacre with r-nacos, whose binary RNACOS names; ARGS='-scenario mixed -rounds 1' for less
-	go run ./e2e/bench -start nacre=bin/nacre $(if $(RNACOS),-start r-nacos=$(RNACOS)) -json /dev/null $(ARGS)
+bench-peers: build ## compare bin/nacre with r-nacos and etcd, whose binaries RNACOS and ETCD name; ARGS='-scenario mixed -rounds 1' for less
+	go run ./e2e/bench -start nacre=bin/nacre $(if $(RNACOS),-start r-nacos=$(RNACOS)) $(if $(ETCD),-start etcd=$(ETCD)) -json /dev/null $(ARGS)
 
 bench-console: build ## measure the console in a browser, with 100,000 configurations and 20,000 instances
 	scripts/setup.sh e2e

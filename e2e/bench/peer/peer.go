@@ -18,20 +18,36 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 )
 
-// RNacos is the server name that makes Start run r-nacos. Any other name runs Nacre.
-const RNacos = "r-nacos"
+// Server names that make Start run r-nacos or etcd. Any other name runs Nacre.
+const (
+	RNacos = "r-nacos"
+	Etcd   = "etcd"
+)
+
+const (
+	clusterSize    = 3
+	clusterTimeout = time.Minute // for the start of all nodes
+)
 
 // Options select how a server is started.
 type Options struct {
-	TLS bool // accept TLS, with a new self-signed certificate
+	TLS     bool // accept TLS, with a new self-signed certificate
+	Cluster bool // start three nodes
 }
 
-// Server is a running server.
+// Node is a member of a cluster.
+type Node struct {
+	GRPCAddr string
+	PID      int
+}
+
+// Server is a running server or cluster. Addr and PID of a cluster are those of its leader.
 type Server struct {
-	Addr string // host:port of the HTTP API
-	PID  int
-	TLS  *tls.Config // trusts the certificate of the server; nil without Options.TLS
-	Stop func()      // kills the server and deletes its data
+	Addr  string // host:port of the HTTP API
+	PID   int
+	TLS   *tls.Config // trusts the certificate of the server; nil without Options.TLS
+	Nodes []Node      // the leader first; nil without Options.Cluster
+	Stop  func()      // kills the server and deletes its data
 }
 
 // Start starts the program at the path binary and waits until the server is ready. If the server can't run with
@@ -42,8 +58,11 @@ func Start(ctx context.Context, name, binary string, opts Options) (*Server, err
 		return nil, err
 	}
 	start := startNacre
-	if name == RNacos {
+	switch name {
+	case RNacos:
 		start = startRNacos
+	case Etcd:
+		start = startEtcd
 	}
 	s, err := start(ctx, binary, dir, opts)
 	if err != nil {
@@ -58,9 +77,9 @@ func Start(ctx context.Context, name, binary string, opts Options) (*Server, err
 	return s, nil
 }
 
-func startNacre(_ context.Context, binary, dir string, opts Options) (s *Server, err error) {
+func startNacre(ctx context.Context, binary, dir string, opts Options) (s *Server, err error) {
 	s = &Server{}
-	config := process.Config{Binary: binary, Dir: filepath.Join(dir, "data"), Args: []string{"--grpc-max-connections", "10000000"}}
+	config := process.Config{Binary: binary, Dir: dir, Args: []string{"--grpc-max-connections", "10000000"}}
 	if opts.TLS {
 		file := filepath.Join(dir, "tls.pem")
 		if s.TLS, err = writeCertificate(file); err != nil {
@@ -68,12 +87,36 @@ func startNacre(_ context.Context, binary, dir string, opts Options) (s *Server,
 		}
 		config.Args = append(config.Args, "--tls-cert-file", file, "--tls-key-file", file)
 	}
+	if opts.Cluster {
+		return s, startNacreCluster(ctx, config, s)
+	}
+	config.Dir = filepath.Join(dir, "data")
 	p, err := process.Try(config)
 	if err != nil {
 		return nil, err
 	}
 	s.Addr, s.PID, s.Stop = strings.TrimPrefix(p.URL, "http://"), p.PID(), p.Kill
 	return s, nil
+}
+
+// startNacreCluster starts the nodes and adds them to s.
+func startNacreCluster(ctx context.Context, config process.Config, s *Server) error {
+	config.Args = append(config.Args, "--rebalance-skew", "0") // the scenario chooses the node of each client
+	cluster, err := process.TryCluster(clusterSize, config)
+	if err != nil {
+		return err
+	}
+	leader, err := cluster.TryLeader(ctx)
+	if err != nil {
+		cluster.Kill()
+		return err
+	}
+	for i := range clusterSize {
+		p := cluster.Node((leader + i) % clusterSize)
+		s.Nodes = append(s.Nodes, Node{GRPCAddr: p.GRPC, PID: p.PID()})
+	}
+	s.Addr, s.PID, s.Stop = strings.TrimPrefix(cluster.URL(leader), "http://"), s.Nodes[0].PID, cluster.Kill
+	return nil
 }
 
 const (
@@ -84,8 +127,12 @@ const (
 )
 
 func startRNacos(ctx context.Context, binary, dir string, opts Options) (*Server, error) {
-	if opts.TLS {
+	switch {
+	case opts.TLS:
 		return nil, fmt.Errorf("TLS: %w", openapi.ErrUnsupported)
+	case opts.Cluster:
+		// It acknowledges writes before a quorum has synced them, so its figures would not be comparable.
+		return nil, fmt.Errorf("cluster scenarios: %w", openapi.ErrUnsupported)
 	}
 	var err error
 	for range rnacosAttempts {

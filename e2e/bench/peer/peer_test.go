@@ -80,6 +80,9 @@ func TestUnsupportedOptionsStartNothing(t *testing.T) {
 		opts Options
 	}{
 		{RNacos, Options{TLS: true}},
+		{RNacos, Options{Cluster: true}},
+		{Etcd, Options{}},
+		{Etcd, Options{Cluster: true, TLS: true}},
 	} {
 		missing := filepath.Join(t.TempDir(), "missing")
 		if _, err := Start(t.Context(), test.name, missing, test.opts); !errors.Is(err, openapi.ErrUnsupported) {

@@ -30,8 +30,9 @@ type Env struct {
 	opts   Options
 	http   *openapi.Client
 	grpc   *wire.Client
-	watch  *proc.Watch // nil if the process ID is unknown
-	runID  string      // part of all names, so that runs do not conflict
+	nodes  []*wire.Client // one for each of Target.Nodes
+	watch  *proc.Watch    // nil if the process ID is unknown
+	runID  string         // part of all names, so that runs do not conflict
 
 	restResult *report.Result // the result that still lacks the figures of rest
 }
@@ -70,6 +71,8 @@ func newResult(spec Spec, target Target) report.Result {
 func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*Env, error) {
 	opts := spec.Options
 	switch {
+	case spec.Scenario.kind == onCluster && target.Nodes == nil:
+		return nil, fmt.Errorf("cluster scenarios need -start: %w", openapi.ErrUnsupported)
 	case !opts.TLS:
 		target.TLS = nil
 	case spec.Scenario.kind == overHTTP:
@@ -92,13 +95,19 @@ func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*
 			return nil, err
 		}
 	}
-	env.grpc = wire.NewClient(wire.Options{
-		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial, TLS: target.TLS,
-		Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
-	})
+	newClient := func(addr string) *wire.Client {
+		return wire.NewClient(wire.Options{
+			Addr: addr, Token: env.http.Token(), Dial: env.http.Dialer().Dial, TLS: target.TLS,
+			Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
+		})
+	}
+	env.grpc = newClient(target.GRPCAddr)
+	for _, node := range target.Nodes {
+		env.nodes = append(env.nodes, newClient(node.GRPCAddr))
+	}
 	if target.PID != 0 {
 		var err error
-		if env.watch, err = proc.NewWatch(target.PID); err != nil {
+		if env.watch, err = proc.NewWatch(target.pids()...); err != nil {
 			return nil, fmt.Errorf("server process: %w", err)
 		}
 	}

@@ -28,6 +28,7 @@ type Options struct {
 	Timeout     time.Duration
 	Visible     time.Duration
 	Keep        bool
+	Leader      bool
 	TLS         bool
 	Ping        bool
 	VaryTimeout bool
@@ -67,7 +68,7 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.IntVar(&o.Listens, "listens", o.Listens, "number of listeners per connection in grpc-idle")
 	fs.IntVar(&o.Services, "services", o.Services, "number of services in instance-register-*")
 	fs.IntVar(&o.Instances, "instances", o.Instances, "number of instances per service in instance-list-http")
-	fs.IntVar(&o.Connections, "connections", o.Connections, "number of gRPC connections that the workers share")
+	fs.IntVar(&o.Connections, "connections", o.Connections, "number of gRPC connections that the workers share; cluster-* rounds it up to a multiple of three")
 	fs.IntVar(&o.Repeats, "repeats", o.Repeats, "number of changes in fan-out scenarios")
 	fs.IntVar(&o.Subscribers, "subscribers", o.Subscribers, "number of subscribers in grpc-clients")
 	fs.Int64Var(&o.StartAt, "start-at", o.StartAt,
@@ -80,6 +81,7 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 		"heartbeat interval of a connection in grpc-idle and grpc-clients; 0 for none")
 	fs.DurationVar(&o.Timeout, "timeout", o.Timeout, "timeout for notifying a listener")
 	fs.DurationVar(&o.Visible, "visible", o.Visible, "timeout for reads to return a write")
+	fs.BoolVar(&o.Leader, "leader", o.Leader, "connect only to the leader in cluster-*, instead of evenly to all nodes")
 	fs.BoolVar(&o.TLS, "tls", o.TLS, "use TLS for gRPC, with a self-signed certificate; needs -start, and skips HTTP scenarios")
 	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-go does")
 	fs.BoolVar(&o.VaryTimeout, "vary-timeout", o.VaryTimeout, "vary the header grpc-timeout, as the Go SDK does")

@@ -13,6 +13,7 @@ type kind int
 const (
 	overHTTP kind = iota
 	overGRPC
+	onCluster // gRPC to three nodes
 )
 
 // Scenario is a kind of load.
@@ -44,6 +45,8 @@ func Scenarios() []Scenario {
 		{"naming-fanout-grpc", "notify all gRPC subscribers of a new instance", overGRPC, 1, namingFanout},
 		{"grpc-clients", "gRPC clients with instances and heartbeats: memory, CPU, notifications", overGRPC, 1, grpcClients},
 		{"scale-load", "publish -total configurations: rate, memory per configuration, search", overHTTP, 1, scaleLoad},
+		{"cluster-publish", "write to three nodes of Nacre or etcd over gRPC", onCluster, 1, clusterPublish},
+		{"cluster-fanout", "deliver a new content to all listeners on three nodes of Nacre or etcd", onCluster, 1, clusterFanout},
 	}
 }
 

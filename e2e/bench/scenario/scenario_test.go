@@ -50,6 +50,9 @@ func runSpec(t *testing.T, target Target, text string) report.Result {
 func TestAllScenariosRunWithoutErrors(t *testing.T) {
 	server := target(servertest.Start(t))
 	for _, s := range Scenarios() {
+		if s.kind == onCluster {
+			continue // see cluster_test.go
+		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			res := runSpec(t, server, s.Name+"?rest=1ms")

@@ -39,6 +39,9 @@ var baseline = []string{
 	"grpc-idle?concurrency=5000",
 	"grpc-clients?concurrency=5000",
 	"scale-load?total=10000",
+	"cluster-publish?concurrency=32",
+	"cluster-publish?concurrency=256",
+	"cluster-fanout?concurrency=1000",
 }
 
 // ParseSpecs parses a comma-separated list of "scenario?option=value&option=value". "all" and "baseline" stand for

@@ -1,11 +1,14 @@
 package scenario
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
 	"net"
 	"strconv"
 	"strings"
+
+	"github.com/nacre-server/nacre/e2e/bench/peer"
 )
 
 // Target is a server to measure.
@@ -17,6 +20,7 @@ type Target struct {
 	User     string
 	Password string
 	TLS      *tls.Config // trusts the certificate of the server; nil if it has none
+	Nodes    []peer.Node // members of a cluster, the leader first; nil for a single server
 }
 
 // grpcOffset is the offset of the gRPC port from the HTTP port.
@@ -41,6 +45,33 @@ func NewTarget(name, addr string, pid int, auth string) (Target, error) {
 		User:     user,
 		Password: password,
 	}, nil
+}
+
+// StartTarget starts the server or cluster that a scenario needs; see peer.Start. The function that it returns stops it.
+func StartTarget(ctx context.Context, spec Spec, name, binary string) (Target, func(), error) {
+	server, err := peer.Start(ctx, name, binary, peer.Options{TLS: spec.Options.TLS, Cluster: spec.Scenario.kind == onCluster})
+	if err != nil {
+		return Target{}, nil, err
+	}
+	target, err := NewTarget(name, server.Addr, server.PID, "")
+	if err != nil {
+		server.Stop()
+		return Target{}, nil, err
+	}
+	target.TLS, target.Nodes = server.TLS, server.Nodes
+	return target, server.Stop, nil
+}
+
+// pids returns the process IDs of all nodes.
+func (t Target) pids() []int {
+	if t.Nodes == nil {
+		return []int{t.PID}
+	}
+	var pids []int
+	for _, node := range t.Nodes {
+		pids = append(pids, node.PID)
+	}
+	return pids
 }
 
 // ParseTargets parses a comma-separated list of name=addr=pid[=user:password].
