@@ -30,25 +30,21 @@ type Env struct {
 	opts   Options
 	http   *openapi.Client
 	grpc   *wire.Client
-	watch  *proc.Watch // nil if the process ID is unknown
-	runID  string      // part of all names, so that runs do not conflict
+	nodes  []*wire.Client // one for each of Target.Nodes
+	watch  *proc.Watch    // nil if the process ID is unknown
+	runID  string         // part of all names, so that runs do not conflict
+
+	restResult *report.Result // the result that still lacks the figures of rest
 }
 
 // Run runs a scenario on a server. Errors are part of the result.
 func Run(ctx context.Context, spec Spec, target Target) report.Result {
-	started := time.Now()
-	res := report.Result{
-		Scenario:    spec.Label,
-		Server:      target.Name,
-		Addr:        target.Addr,
-		Started:     started,
-		Concurrency: spec.Options.Concurrency,
-		LoadAverage: proc.LoadAverage(),
-	}
-	env, err := newEnv(ctx, spec, target, started)
+	res := newResult(spec, target)
+	env, err := newEnv(ctx, spec, target, res.Started)
 	if err == nil {
 		defer env.close()
 		err = spec.Scenario.run(env, &res)
+		env.rest()
 		res.API = env.http.Used()
 	}
 	switch {
@@ -60,8 +56,30 @@ func Run(ctx context.Context, spec Spec, target Target) report.Result {
 	return res
 }
 
+func newResult(spec Spec, target Target) report.Result {
+	return report.Result{
+		Scenario:    spec.Label,
+		Server:      target.Name,
+		Addr:        target.Addr,
+		TLS:         spec.Options.TLS,
+		Started:     time.Now(),
+		Concurrency: spec.Options.Concurrency,
+		LoadAverage: proc.LoadAverage(),
+	}
+}
+
 func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*Env, error) {
 	opts := spec.Options
+	switch {
+	case spec.Scenario.kind == onCluster && target.Nodes == nil:
+		return nil, fmt.Errorf("cluster scenarios need -start: %w", openapi.ErrUnsupported)
+	case !opts.TLS:
+		target.TLS = nil
+	case spec.Scenario.kind == overHTTP:
+		return nil, fmt.Errorf("-tls is for gRPC scenarios: %w", openapi.ErrUnsupported)
+	case target.TLS == nil:
+		return nil, fmt.Errorf("-tls needs -start: %w", openapi.ErrUnsupported)
+	}
 	if err := netx.CheckFileLimit(spec.Scenario.sockets*opts.Concurrency + spareConns); err != nil {
 		return nil, err
 	}
@@ -77,13 +95,19 @@ func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*
 			return nil, err
 		}
 	}
-	env.grpc = wire.NewClient(wire.Options{
-		Addr: target.GRPCAddr, Token: env.http.Token(), Dial: env.http.Dialer().Dial,
-		Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
-	})
+	newClient := func(addr string) *wire.Client {
+		return wire.NewClient(wire.Options{
+			Addr: addr, Token: env.http.Token(), Dial: env.http.Dialer().Dial, TLS: target.TLS,
+			Ping: opts.Ping, VaryTimeout: opts.VaryTimeout,
+		})
+	}
+	env.grpc = newClient(target.GRPCAddr)
+	for _, node := range target.Nodes {
+		env.nodes = append(env.nodes, newClient(node.GRPCAddr))
+	}
 	if target.PID != 0 {
 		var err error
-		if env.watch, err = proc.NewWatch(target.PID); err != nil {
+		if env.watch, err = proc.NewWatch(target.pids()...); err != nil {
 			return nil, fmt.Errorf("server process: %w", err)
 		}
 	}
@@ -141,8 +165,10 @@ func (e *Env) each(n int, do func(i int) error) error {
 	return nil
 }
 
-// cleanup calls `do` concurrently for each i below n, and ignores errors. It does nothing if Options.Keep is set.
+// cleanup calls `do` concurrently for each i below n, and ignores errors, unless Options.Keep is set. It first
+// measures the memory at rest, so listeners must have disconnected.
 func (e *Env) cleanup(n int, do func(i int) error) {
+	e.rest()
 	if !e.opts.Keep {
 		load.Batch(n, setupWorkers, func(_, i int) error { return do(i) })
 	}

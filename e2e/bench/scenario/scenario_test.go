@@ -14,10 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
 // testOptions make runs short. The timeouts are those of real runs, so that a busy machine does not cause errors.
@@ -48,19 +50,45 @@ func runSpec(t *testing.T, target Target, text string) report.Result {
 func TestAllScenariosRunWithoutErrors(t *testing.T) {
 	server := target(servertest.Start(t))
 	for _, s := range Scenarios() {
+		if s.kind == onCluster {
+			continue // see cluster_test.go
+		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			res := runSpec(t, server, s.Name)
+			res := runSpec(t, server, s.Name+"?rest=1ms")
 			if res.Errors > 0 || res.Skipped != "" {
 				t.Fatalf("%d errors %v, skipped %q", res.Errors, res.ErrorSamples, res.Skipped)
 			}
 			if res.Ops == 0 || len(res.Figures) < 5 {
 				t.Errorf("%d operations and figures %v", res.Ops, res.Figures)
 			}
-			if _, ok := res.Figures.Get("rss_peak_mib"); !ok {
-				t.Error("no memory figure")
+			for _, name := range []string{"rss_peak_mib", "anon_before_mib", "anon_peak_mib", "anon_end_mib", "anon_rest_mib", "file_end_mib"} {
+				if value, _ := res.Figures.Get(name); value <= 0 {
+					t.Errorf("%s is %v", name, value)
+				}
 			}
 		})
+	}
+}
+
+func TestRestIsMeasuredOnceBeforeCleanup(t *testing.T) {
+	server := Target{PID: os.Getpid()}
+	e, err := newEnv(t.Context(), Spec{Options: Options{Rest: time.Millisecond}}, server, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.close()
+	var res report.Result
+	e.addMemory(&res, usage{})
+	e.cleanup(1, func(int) error {
+		if _, ok := res.Figures.Get("anon_rest_mib"); !ok {
+			t.Error("data is deleted before the memory at rest is measured")
+		}
+		return nil
+	})
+	figures := len(res.Figures)
+	if e.rest(); len(res.Figures) != figures {
+		t.Errorf("measured twice: %v", res.Figures)
 	}
 }
 
@@ -171,6 +199,41 @@ func TestLogin(t *testing.T) {
 	}
 }
 
+func TestTLS(t *testing.T) {
+	pair := securetest.Files(t, time.Hour)
+	server := target(servertest.Start(t, servertest.With(func(s *settings.Settings) {
+		s.TLSCertFile, s.TLSKeyFile, s.TLSOnly = pair.Cert, pair.Key, true
+	})))
+	if res := runSpec(t, server, "grpc-fanout?tls=true"); res.Skipped == "" {
+		t.Errorf("measured without a certificate: %+v", res)
+	}
+	server.TLS = pair.Client(t)
+	if res := runSpec(t, server, "grpc-fanout?tls=true"); res.Errors > 0 || res.Ops == 0 || !res.TLS {
+		t.Errorf("with the server's certificate: %+v", res)
+	}
+	if res := runSpec(t, server, "config-get-http?tls=true"); res.Skipped == "" {
+		t.Errorf("HTTP is measured without TLS: %+v", res)
+	}
+	server.TLS = securetest.Files(t, time.Hour).Client(t)
+	if res := runSpec(t, server, "grpc-fanout?tls=true"); !strings.Contains(strings.Join(res.ErrorSamples, " "), "certificate") {
+		t.Errorf("with another certificate: %+v", res)
+	}
+}
+
+func TestUnsupportedServerIsSkipped(t *testing.T) {
+	session := Session{
+		Specs: []Spec{{}},
+		Start: func(context.Context, Spec, Target) (Target, func(), error) {
+			return Target{}, nil, openapi.ErrUnsupported
+		},
+		OnResult: func(report.Result) error { return nil },
+	}
+	comparisons, err := session.Run(t.Context(), []Target{{Name: "a"}}, 1)
+	if err != nil || comparisons[0].Skipped[0] == "" {
+		t.Errorf("comparisons %+v, %v", comparisons, err)
+	}
+}
+
 func TestComparisonAlternatesBetweenServers(t *testing.T) {
 	server := target(servertest.Start(t))
 	specs, err := ParseSpecs("config-get-http,config-publish-grpc", testOptions())
@@ -181,7 +244,7 @@ func TestComparisonAlternatesBetweenServers(t *testing.T) {
 	running := 0
 	session := Session{
 		Specs: specs,
-		Start: func(_ context.Context, want Target) (Target, func(), error) {
+		Start: func(_ context.Context, _ Spec, want Target) (Target, func(), error) {
 			running++
 			started := server
 			started.Name = want.Name
