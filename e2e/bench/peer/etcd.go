@@ -70,7 +70,7 @@ func startEtcd(ctx context.Context, binary, dir string, opts Options) (*Server, 
 		}
 		exited := make(chan struct{})
 		go func() {
-			_ = cmd.Wait()
+			fmt.Fprint(&logs[i], cmd.Wait())
 			cancel() // stops waiting for the leader
 			close(exited)
 		}()
