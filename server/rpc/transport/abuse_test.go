@@ -174,3 +174,16 @@ func TestSlowWriter(t *testing.T) {
 		slow.expect("1 data pong", "1 status 0")
 	})
 }
+
+// Each window update releases one byte, so a DATA frame must not always excuse further frames.
+func TestTinyWindowUpdatesAreAFlood(t *testing.T) {
+	inMemory(t, func(t *testing.T, c *memoryClient) {
+		c.handshake(streamWindow(0))
+		stream := c.call("large")
+		for range maxOverhead + 1 {
+			_ = c.WriteWindowUpdate(stream, 1)
+			c.receive()
+		}
+		c.expectClosed("ENHANCE_YOUR_CALM: too many frames without data")
+	})
+}

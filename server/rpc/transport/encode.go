@@ -131,8 +131,9 @@ func (s *Stream) writeData() bool {
 	c.window -= int64(n)
 	s.credit -= int64(n)
 	c.queued.Add(int64(-n))
-	c.guard.countSent()
-	if s.offset = to; to == prefixSize+len(message) {
+	endsMessage := to == prefixSize+len(message)
+	c.guard.countSent(n, endsMessage)
+	if s.offset = to; endsMessage {
 		s.queue, s.offset = slices.Delete(s.queue, 0, 1), 0
 	}
 	if len(s.queue) == 0 && s.finishing {

@@ -39,7 +39,9 @@ func (g *floodGuard) countPing() *connError {
 }
 
 // countSent counts a DATA frame that the server sends.
-func (g *floodGuard) countSent() {
+func (g *floodGuard) countSent(size int, endsMessage bool) {
 	g.sentData = true
-	g.overhead = max(g.overhead-overheadPerFrame, -maxOverhead)
+	if endsMessage || size >= minUsefulData {
+		g.overhead = max(g.overhead-overheadPerFrame, -maxOverhead)
+	}
 }

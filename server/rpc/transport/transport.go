@@ -27,9 +27,11 @@ const (
 	// up to writeBatch, so only the answers to a flood reach this limit.
 	maxUnsentFrames = 2 * writeBatch
 	// maxOverhead is the maximum number of frames per second that don't advance a call. Each DATA frame that
-	// the server sends allows overheadPerFrame more, for window updates, pings and cancellations.
+	// the server sends allows overheadPerFrame more, for window updates, pings and cancellations, if it ends a
+	// message or has at least minUsefulData bytes.
 	maxOverhead      = 5000
 	overheadPerFrame = 4
+	minUsefulData    = 256
 	// A client may ping maxEarlyPings times within minPingInterval of its previous ping, unless it received
 	// data in between. SDKs ping every minute.
 	minPingInterval = 5 * time.Second
