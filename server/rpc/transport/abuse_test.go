@@ -187,3 +187,14 @@ func TestTinyWindowUpdatesAreAFlood(t *testing.T) {
 		c.expectClosed("ENHANCE_YOUR_CALM: too many frames without data")
 	})
 }
+
+// gRPC allows a ping after each HEADERS frame, too. A failed call has no DATA frame.
+func TestPingAfterFailedCallIsNotEarly(t *testing.T) {
+	c := startServer(t, false).dial()
+	for range 2 * maxEarlyPings {
+		c.expect(fmt.Sprint(c.call("fail"), " status 14"))
+		_ = c.WritePing(false, [8]byte{})
+		c.expect("PING ack")
+	}
+	c.expectAlive()
+}

@@ -104,7 +104,7 @@ func (s *Stream) writeHeaders(flags http2.Flags, trailers []byte) {
 	default:
 		fields = grpcHeaders
 	}
-	s.headersSent = true
+	s.headersSent, c.guard.sentData = true, true
 	c.writeFrame(http2.FrameHeaders, flags|http2.FlagHeadersEndHeaders, s.id, tableSize, fields, trailers)
 }
 

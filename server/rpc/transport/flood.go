@@ -8,7 +8,7 @@ type floodGuard struct {
 	lastPing   time.Duration
 	overhead   int32
 	earlyPings uint8
-	sentData   bool // since the last ping
+	sentData   bool // DATA or HEADERS since the last ping
 }
 
 // countOverhead counts a frame that doesn't advance a call.

@@ -33,7 +33,7 @@ const (
 	overheadPerFrame = 4
 	minUsefulData    = 256
 	// A client may ping maxEarlyPings times within minPingInterval of its previous ping, unless it received
-	// data in between. SDKs ping every minute.
+	// data or headers in between. SDKs ping every minute.
 	minPingInterval = 5 * time.Second
 	maxEarlyPings   = 2
 
