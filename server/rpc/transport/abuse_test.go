@@ -198,3 +198,19 @@ func TestPingAfterFailedCallIsNotEarly(t *testing.T) {
 	}
 	c.expectAlive()
 }
+
+// Package rpc stops sending to a client that doesn't acknowledge. A client can acknowledge without reading, though,
+// because request IDs are predictable.
+func TestUnreadStreamMessagesAreLimited(t *testing.T) {
+	inMemory(t, func(t *testing.T, c *memoryClient) {
+		c.handshake(streamWindow(0))
+		_ = c.WriteData(c.open(streamPath), false, ping)
+		message := large[:1000]
+		for c.server.stream.Load().Send(message) == nil {
+			if n := c.conn.Queued(); n > 2<<20 {
+				t.Fatalf("%d bytes are queued", n)
+			}
+		}
+		c.expectClosed("ENHANCE_YOUR_CALM: too many unread messages")
+	})
+}

@@ -44,7 +44,7 @@ type Stream struct {
 }
 
 // Send queues a message, which must not change afterwards. The caller must limit the amount of data that the
-// client hasn't read.
+// client hasn't read: if more than maxUnsentMessages bytes are already queued, Send ends the connection.
 func (s *Stream) Send(message []byte) error {
 	c := s.conn
 	c.mu.Lock()
@@ -52,8 +52,12 @@ func (s *Stream) Send(message []byte) error {
 	if s.ended() {
 		return ErrStreamEnded
 	}
+	defer c.flush()
+	if s.unsent() > maxUnsentMessages {
+		c.fail(calmDown("too many unread messages"))
+		return ErrStreamEnded
+	}
 	s.enqueue(message)
-	c.flush()
 	return nil
 }
 
@@ -106,6 +110,15 @@ func (c *Conn) find(id uint32) *Stream {
 func (s *Stream) enqueue(message []byte) {
 	s.queue = append(s.queue, message)
 	s.conn.queued.Add(int64(prefixSize + len(message)))
+}
+
+// unsent returns the bytes of queued messages that are not encoded yet.
+func (s *Stream) unsent() int {
+	n := -s.offset
+	for _, m := range s.queue {
+		n += prefixSize + len(m)
+	}
+	return n
 }
 
 // respond ends a unary call with the result of its handler.
@@ -165,11 +178,7 @@ func (s *Stream) close() {
 	c := s.conn
 	s.closed = true
 	s.dropPartial()
-	unsent := -s.offset
-	for _, m := range s.queue {
-		unsent += prefixSize + len(m)
-	}
-	c.queued.Add(int64(-unsent))
+	c.queued.Add(int64(-s.unsent()))
 	s.queue, s.offset = slices.Delete(s.queue, 0, len(s.queue)), 0
 	i := slices.Index(c.streams, s)
 	c.streams = slices.Delete(c.streams, i, i+1)

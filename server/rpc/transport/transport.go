@@ -26,6 +26,8 @@ const (
 	// maxUnsentFrames limits the bytes of encoded frames that wait for the socket. Messages are only encoded
 	// up to writeBatch, so only the answers to a flood reach this limit.
 	maxUnsentFrames = 2 * writeBatch
+	// maxUnsentMessages limits the bytes that may already wait on a stream when another message is sent.
+	maxUnsentMessages = 1 << 20
 	// maxOverhead is the maximum number of frames per second that don't advance a call. Each DATA frame that
 	// the server sends allows overheadPerFrame more, for window updates, pings and cancellations, if it ends a
 	// message or has at least minUsefulData bytes.
