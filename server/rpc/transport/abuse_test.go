@@ -214,3 +214,17 @@ func TestUnreadStreamMessagesAreLimited(t *testing.T) {
 		c.expectClosed("ENHANCE_YOUR_CALM: too many unread messages")
 	})
 }
+
+// Many connections that each stay below maxBufferedPerConn must not add up without a limit.
+func TestConnectionsGetLessWhenFarTooMuchIsBuffered(t *testing.T) {
+	s := startServer(t, false)
+	s.buffered.Add(2 * MaxBuffered)
+	defer s.buffered.Add(-2 * MaxBuffered)
+	c := s.dial()
+	withBody(unaryPath, ping)(c)
+	c.expect("1 data pong", "1 status 0")
+	c.call("block until canceled")
+	c.expect(fmt.Sprint(c.call("block"), " reset REFUSED_STREAM"))
+	withBody(unaryPath, framed(0, large[:LargeMessage]))(c)
+	c.expect("GOAWAY ENHANCE_YOUR_CALM")
+}

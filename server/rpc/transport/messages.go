@@ -87,7 +87,7 @@ func (s *Stream) callBlocking(request []byte) *connError {
 	if s.ended() {
 		return nil
 	}
-	if c.blocking >= maxBlockingCalls {
+	if c.blocking >= maxBlockingCalls || c.blocking > 0 && c.srv.Buffered() > criticalBuffered {
 		return s.reset(http2.ErrCodeRefusedStream)
 	}
 	var ctx context.Context
@@ -201,7 +201,8 @@ func (s *Stream) collect(data []byte) (rest []byte, err *connError) {
 		s.partial, data = append(s.partial, data[:n]...), data[n:]
 	}
 	c := s.conn
-	if c.addIncomplete(len(s.partial)-before) > MaxBuffered && c.incomplete > maxBufferedPerConn {
+	total := c.addIncomplete(len(s.partial) - before)
+	if total > MaxBuffered && c.incomplete > maxBufferedPerConn || total > criticalBuffered && c.incomplete > LargeMessage {
 		return nil, ErrTooMuchBuffered
 	}
 	return data, nil

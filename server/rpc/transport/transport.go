@@ -50,6 +50,9 @@ const (
 	// incomplete messages exceed maxBufferedPerConn.
 	MaxBuffered        = 256 << 20
 	maxBufferedPerConn = 1 << 20
+	// Above criticalBuffered, a connection may have only LargeMessage bytes of incomplete messages and one
+	// blocking call.
+	criticalBuffered = 2 * MaxBuffered
 	// LargeMessage is the size in bytes from which incomplete messages make a connection count as stalled.
 	LargeMessage = 64 << 10
 )
