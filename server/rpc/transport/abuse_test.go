@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -227,4 +228,21 @@ func TestConnectionsGetLessWhenFarTooMuchIsBuffered(t *testing.T) {
 	c.expect(fmt.Sprint(c.call("block"), " reset REFUSED_STREAM"))
 	withBody(unaryPath, framed(0, large[:LargeMessage]))(c)
 	c.expect("GOAWAY ENHANCE_YOUR_CALM")
+}
+
+// A new gzip reader takes 40 KB, and a frame has room for hundreds of compressed messages.
+func TestSmallCompressedMessagesAllocateLittle(t *testing.T) {
+	s, compressed := newTestServer(), gzipped([]byte("ping"))[prefixSize:]
+	const n = 1000
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range n {
+		if message, err := s.inflate(compressed); err != nil || string(message) != "ping" {
+			t.Fatalf("%q, %v", message, err)
+		}
+	}
+	runtime.ReadMemStats(&after)
+	if each := (after.TotalAlloc - before.TotalAlloc) / n; each > 4<<10 && !raceDetector {
+		t.Errorf("a message allocates %d bytes", each)
+	}
 }

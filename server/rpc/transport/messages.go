@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"runtime"
+	"sync"
 
 	"golang.org/x/net/http2"
 )
@@ -237,11 +238,14 @@ func (s *Stream) unpack(message []byte) ([]byte, error) {
 	return nil, Errorf(Internal, "compressed message without grpc-encoding")
 }
 
+var gzipReaders = sync.Pool{New: func() any { return new(gzip.Reader) }}
+
 func (s *Server) inflate(compressed []byte) (message []byte, err error) {
 	s.inflating <- struct{}{}
 	defer func() { <-s.inflating }()
-	r, err := gzip.NewReader(bytes.NewReader(compressed))
-	if err == nil {
+	r := gzipReaders.Get().(*gzip.Reader)
+	defer gzipReaders.Put(r)
+	if err = r.Reset(bytes.NewReader(compressed)); err == nil {
 		message, err = io.ReadAll(io.LimitReader(r, int64(s.cfg.MaxMessage)+1))
 	}
 	switch {
