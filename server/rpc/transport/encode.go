@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -53,6 +54,7 @@ func encodeTrailers(err error) []byte {
 			message = append(message, b)
 		}
 	}
+	message = bytes.TrimSpace(message) // a field value must not start or end with a space
 	return encodeFields("grpc-status", strconv.Itoa(int(status.Code)), "grpc-message", string(message), "grpc-accept-encoding", "gzip")
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 )
 
 func gzipped(message []byte) []byte {
@@ -219,5 +220,13 @@ func TestClientWithTimeoutsIsAskedForSmallTable(t *testing.T) {
 	for i := range 50 {
 		stream := c.call("ping", "grpc-timeout", fmt.Sprint(2999000+i, "u"))
 		c.expect(fmt.Sprint(stream, " data pong"), fmt.Sprint(stream, " status 0"))
+	}
+}
+
+// RFC 9113 forbids a field value that starts or ends with a space, and a status message can repeat the request.
+func TestStatusMessageHasNoSurroundingSpaces(t *testing.T) {
+	fields, err := hpack.NewDecoder(0, nil).DecodeFull(encodeTrailers(Errorf(Internal, " a b ")))
+	if err != nil || fields[1].Value != "a b" {
+		t.Errorf("got %v, %v", fields, err)
 	}
 }
