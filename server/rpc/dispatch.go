@@ -44,14 +44,15 @@ func (l *link) Call(request []byte) ([]byte, error) {
 		s.failed.Add(1)
 		return nil, transport.Errorf(transport.Internal, "invalid protobuf: %v", err)
 	}
-	if !l.mayBlock(m) {
-		return l.respond(s.callContext, m)
-	}
-	if n := int64(len(request)); n >= transport.LargeMessage && s.transport.Buffered()+n > transport.MaxBuffered {
+	// The response repeats the type, so an unknown one, which may be huge, is left to handleRequest.
+	if len(request) >= transport.LargeMessage && s.transport.Buffered() > transport.MaxBuffered && s.handlers[string(m.Type)] != nil {
 		s.requests.Add(1)
 		return s.fail(typedFailure(string(m.Type), codeRateLimited, "too many large requests at once, try again")).b, nil
 	}
-	return nil, transport.ErrWouldBlock
+	if l.mayBlock(m) {
+		return nil, transport.ErrWouldBlock
+	}
+	return l.respond(s.callContext, m)
 }
 
 // CallBlocking implements transport.Handler.

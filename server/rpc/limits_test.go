@@ -91,6 +91,20 @@ func TestIncompleteMessagesAreBoundedAcrossConnections(t *testing.T) {
 		t.Errorf("%d bytes are unfinished, %d connections were closed", n, closed)
 	}
 	t.Logf("%d connections were closed; %d MB more are held", closed, (memoryInUse()-before)>>20)
+	for s.transport.Buffered() <= transport.MaxBuffered {
+		if err := dialRaw(t, addr, 65535).unfinished(1, 1<<20, 1<<19); err != nil {
+			t.Fatal(err)
+		}
+	}
+	padding := strings.Repeat("x", transport.LargeMessage)
+	for _, typ := range []string{"ConfigPublishRequest", "ConfigQueryRequest"} {
+		if m := good.call(typ, `{"dataId":"a","group":"g","content":"`+padding+`"}`); m.Int("errorCode") != codeRateLimited {
+			t.Errorf("a large %s was not refused: %.100s", typ, m)
+		}
+	}
+	if m := good.call(padding+"Request", `{}`); m.Type != "ErrorResponse" {
+		t.Errorf("the response repeats an unknown type: %.100s", m)
+	}
 	monitorAfterActivity(s, time.Second)
 	if n := s.transport.Buffered(); n < transport.MaxBuffered/2 {
 		t.Errorf("given up before its time: %d bytes", n)

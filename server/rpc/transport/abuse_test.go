@@ -246,3 +246,10 @@ func TestSmallCompressedMessagesAllocateLittle(t *testing.T) {
 		t.Errorf("a message allocates %d bytes", each)
 	}
 }
+
+func TestLargeRequestIsCountedWhileItIsHandled(t *testing.T) {
+	c := startServer(t, false).dial()
+	request := append([]byte("buffered"), large[:LargeMessage]...)
+	withBody(unaryPath, gzipped(request), "grpc-encoding", "gzip")(c)
+	c.expect(fmt.Sprint("1 data ", len(request)), "1 status 0")
+}

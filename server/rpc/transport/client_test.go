@@ -56,6 +56,8 @@ func (e *echo) Call(request []byte) ([]byte, error) {
 		panic("on purpose")
 	case string(request) == "fail":
 		return nil, Errorf(Unavailable, "100%% nicht möglich\n%s", large)
+	case bytes.HasPrefix(request, []byte("buffered")):
+		return fmt.Append(nil, e.conn.srv.Buffered()), nil
 	case bytes.HasPrefix(request, []byte("block")):
 		return nil, ErrWouldBlock
 	}

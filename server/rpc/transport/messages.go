@@ -76,9 +76,14 @@ func (s *Stream) receiveRequest(data []byte, end bool) *connError {
 func (s *Stream) call(message []byte) (request, response []byte, err error) {
 	s.conn.mu.Unlock()
 	defer s.conn.mu.Lock()
-	if request, err = s.unpack(message); err == nil {
-		response, err = s.conn.handler.Call(request)
+	if request, err = s.unpack(message); err != nil {
+		return nil, nil, err
 	}
+	if n := int64(len(request)); n >= LargeMessage {
+		s.conn.srv.buffered.Add(n)
+		defer s.conn.srv.buffered.Add(-n)
+	}
+	response, err = s.conn.handler.Call(request)
 	return request, response, err
 }
 

@@ -100,7 +100,8 @@ func NewServer(cfg Config) *Server {
 	return &Server{cfg: cfg, stacks: newStackPool(), inflating: make(chan struct{}, runtime.GOMAXPROCS(0))}
 }
 
-// Buffered returns the bytes of incomplete messages and of requests in Handler.CallBlocking.
+// Buffered returns the bytes of incomplete messages, of requests in Handler.CallBlocking, and of requests of at least
+// LargeMessage bytes in Handler.Call.
 func (s *Server) Buffered() int64 { return s.buffered.Load() }
 
 // Wait waits until all connections and calls have ended. No connection may be started after it is called.
