@@ -55,7 +55,7 @@ func (e *echo) Call(request []byte) ([]byte, error) {
 	case string(request) == "panic":
 		panic("on purpose")
 	case string(request) == "fail":
-		return nil, Errorf(Unavailable, "100%% nicht möglich\n%s", large)
+		return nil, Errorf(Unavailable, "100%% nicht möglich\n%s", large[:2*maxStatusMessage])
 	case bytes.HasPrefix(request, []byte("buffered")):
 		return fmt.Append(nil, e.conn.srv.Buffered()), nil
 	case bytes.HasPrefix(request, []byte("block")):

@@ -1,3 +1,6 @@
+// Fuzzing leaves this file out, because instrumenting grpc-go slows down the build and each input.
+//go:build !fuzzing
+
 package transport
 
 import (

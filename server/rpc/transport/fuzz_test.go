@@ -2,10 +2,8 @@ package transport
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"io"
-	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -15,52 +13,52 @@ import (
 	"golang.org/x/net/http2/hpack"
 )
 
-// replay is a socket that records the output.
-type replay struct {
-	net.Conn
-	output bytes.Buffer
+// checkCounters compares the counters of an idle server with its streams.
+func (c *memoryClient) checkCounters() {
+	c.conn.mu.Lock()
+	defer c.conn.mu.Unlock()
+	var unsent, incomplete int
+	for _, s := range c.conn.streams {
+		if s.closed || s == c.conn.spare {
+			c.t.Fatalf("stream %d is both open and closed", s.id)
+		}
+		unsent, incomplete = unsent+s.unsent(), incomplete+len(s.partial)
+	}
+	if c.conn.Queued() != int64(unsent) || c.conn.incomplete != incomplete {
+		c.t.Fatalf("counted %d queued and %d incomplete bytes, want %d and %d", c.conn.Queued(), c.conn.incomplete, unsent, incomplete)
+	}
+	if n := c.srv.Buffered(); n < int64(incomplete) || n > int64(incomplete) && c.conn.blocking == 0 {
+		c.t.Fatalf("counted %d buffered bytes, but %d are incomplete", n, incomplete)
+	}
 }
 
-func (r *replay) Write(p []byte) (int, error) { return r.output.Write(p) }
-func (*replay) Close() error                  { return nil }
-func (*replay) SetDeadline(time.Time) error   { return nil }
+// responseOrder checks the order of the server's frames. It holds the state of each stream that has any.
+type responseOrder map[uint32]struct{ started, ended bool }
 
-// replayFrames passes input to a connection in pieces, checks that it releases everything, and returns its output.
-func replayFrames(t *testing.T, input []byte, piece int) []byte {
-	s, socket := newTestServer(), &replay{}
-	h := &nonBlocking{echo{closed: make(chan struct{})}}
-	c := s.NewConn(socket, h)
-	input = append([]byte(http2.ClientPreface+"\x00\x00\x00\x04\x00\x00\x00\x00\x00"), input...)
-	for data := range slices.Chunk(input, piece) {
-		c.input = data
-		c.processInput()
-		s.goroutines.Wait()
+func (o responseOrder) check(t testing.TB, f http2.Frame) {
+	h := f.Header()
+	state := o[h.StreamID]
+	switch h.Type {
+	case http2.FrameRSTStream:
+		state.ended = true
+	case http2.FrameHeaders, http2.FrameData:
+		end := h.Flags.Has(http2.FlagDataEndStream)
+		if state.ended || h.StreamID%2 == 0 || h.Type == http2.FrameData && !state.started || h.Type == http2.FrameHeaders && state.started && !end {
+			t.Fatalf("unexpected %v in state %+v", h, state)
+		}
+		state.started, state.ended = true, end
 	}
-	c.close()
-	s.Wait()
-	if errors.Is(h.violation, ErrPanic) && !strings.HasPrefix(h.violation.Error(), "panic: on purpose") {
-		t.Fatal(h.violation)
-	}
-	if s.Buffered() != 0 || c.Queued() != 0 || c.incomplete != 0 {
-		t.Fatalf("%d bytes are buffered and %d queued after the end", s.Buffered(), c.Queued())
-	}
-	return socket.output.Bytes()
+	o[h.StreamID] = state
 }
 
-// nonBlocking is an echo whose blocking calls return at once.
-type nonBlocking struct{ echo }
-
-func (*nonBlocking) CallBlocking(_ context.Context, request []byte) ([]byte, error) {
-	return request, nil
-}
-
-// FuzzFrames checks that any input, in any pieces, gives valid frames and leaves nothing behind.
+// FuzzFrames checks that any input, in any pieces, gives valid frames and leaves nothing behind. The client reads
+// only after piece number readFrom. The server hangs up after piece number hangUpAt, unless that is 0.
 func FuzzFrames(f *testing.F) {
 	seed := func(send func(*client)) {
 		var wire bytes.Buffer
 		if send(newClient(f, &wire, nil)); wire.Len() < 1000 {
-			f.Add(wire.Bytes(), uint8(0))
-			f.Add(wire.Bytes(), uint8(200))
+			f.Add(wire.Bytes(), uint8(0), uint8(0), uint8(0))
+			f.Add(wire.Bytes(), uint8(200), uint8(9), uint8(0))
 		}
 	}
 	for _, tt := range connectionErrors {
@@ -70,15 +68,47 @@ func FuzzFrames(f *testing.F) {
 		seed(tt.send)
 	}
 	seed(func(c *client) { _ = c.WriteWindowUpdate(c.call("large"), 100); _ = c.WriteSettings(streamWindow(1)) })
-	f.Fuzz(func(t *testing.T, input []byte, piece uint8) {
-		c := newClient(t, nil, bytes.NewReader(replayFrames(t, input, int(piece)+1)))
-		for {
-			if _, err := c.ReadFrame(); err == io.EOF {
-				return
-			} else if err != nil {
-				t.Fatalf("invalid output: %v: %v", err, c.ErrorDetail())
+	seed(func(c *client) {
+		_ = c.WriteRSTStream(c.call("block until released"), http2.ErrCodeCancel)
+		c.call("fail")
+	})
+	seed(withBody(streamPath, bytes.Repeat(gzipped(pong), 2), "grpc-encoding", "gzip"))
+	f.Fuzz(func(t *testing.T, input []byte, piece, readFrom, hangUpAt uint8) {
+		inMemory(t, func(t *testing.T, c *memoryClient) {
+			c.handshake()
+			const maxPieces = 32 // each takes several goroutine switches
+			var n uint8
+			for data := range slices.Chunk(input, max(int(piece), len(input)/maxPieces)+1) {
+				_, _ = c.Write(data)
+				c.checkCounters()
+				if n++; n == hangUpAt {
+					c.conn.HangUp()
+				}
+				if n > readFrom {
+					c.receive()
+				}
 			}
-		}
+			time.Sleep(hangUpTimeout / 2) // simulated; short deadlines of calls expire
+			c.receive()
+			c.conn.HangUp()
+			c.receive()
+			err := c.server.waitClosed(t)
+			if errors.Is(err, ErrPanic) && !strings.HasPrefix(err.Error(), "panic: on purpose") {
+				t.Fatal(err)
+			}
+			goAways, order := 0, responseOrder{}
+			for {
+				frame, err := c.ReadFrame()
+				if err == io.EOF && goAways == 1 {
+					return
+				} else if err != nil {
+					t.Fatalf("invalid output with %d GOAWAY frames: %v: %v", goAways, err, c.ErrorDetail())
+				}
+				if order.check(t, frame); frame.Header().Type == http2.FrameGoAway {
+					goAways++
+				}
+			}
+		})
 	})
 }
 
