@@ -2,7 +2,7 @@
 # The same flags in all targets, so that they share the build cache.
 export GOFLAGS := -trimpath $(GOFLAGS)
 
-.PHONY: help quick generate build install uninstall dist test-packages test-chart run test test-mysql race lint e2e sdk torture bench bench-peers bench-console clean
+.PHONY: help quick generate build install uninstall dist test-packages test-chart run test test-mysql test-http2 race lint e2e sdk torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -68,6 +68,10 @@ test-mysql: ## test protocols and storage on MariaDB (or the server named by NAC
 	@rm -f .cache/mysql-skipped.txt; if mysqld=$$(scripts/mysqld.sh); then \
 		NACRE_TEST_MYSQLD=$$mysqld scripts/gotest.sh -count=1 -timeout 10m -short -skip '$(ONLY_MARIADB)' ./server/storage/storetest; \
 	else echo "SKIPPED the store was not tested on MySQL: scripts/setup.sh found no mysqld and no micromamba" | tee .cache/mysql-skipped.txt; fi
+
+test-http2: ## test the HTTP/2 server with h2spec and fuzz it; FUZZTIME=10m fuzzes each target for that long
+	scripts/setup.sh test-http2
+	scripts/http2.sh $(FUZZTIME)
 
 race: ## run all Go tests with the race detector
 	scripts/setup.sh test

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|dist|test-packages|test-chart|generate|e2e|sdk|torture ...
+# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-http2|dist|test-packages|test-chart|generate|e2e|sdk|torture ...
 #
 # As root, or where sudo asks for no password, packages are installed by apt-get. Elsewhere, and
 # where apt-get fails, the script names what is missing. Only what nothing works without ends it
@@ -130,6 +130,12 @@ for target in "$@"; do
 		want "tests that trace system calls will be skipped" strace strace
 		want "the test with the configuration files of real jars will be skipped" mvn maven
 		;;
+	test-http2)
+		if ! go build -C e2e/h2spec -o "$PWD/.cache/bin/" tool; then
+			echo "setup: *** FAILED to build h2spec, which comes from the Go module proxy" >&2
+			exit 1
+		fi
+		;;
 	dist)
 		case $(go env GOHOSTARCH) in
 		amd64) need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross ;;
@@ -177,7 +183,7 @@ for target in "$@"; do
 		python3 -c 'import ensurepip' 2>/dev/null || { can_install && as_root apt-get -qq install -y python3-venv >/dev/null; }
 		;;
 	*)
-		echo "setup: nothing is called $target; there are run, test, dist, test-packages, test-chart, torture, generate, e2e and sdk" >&2
+		echo "setup: nothing is called $target; there are run, test, test-http2, dist, test-packages, test-chart, torture, generate, e2e and sdk" >&2
 		exit 2
 		;;
 	esac

@@ -1,6 +1,3 @@
-// Fuzzing leaves this file out, because instrumenting grpc-go slows down the build and each input.
-//go:build !fuzzing
-
 package transport
 
 import (
