@@ -24,6 +24,15 @@ func TestFloodsEndOnlyTheirConnection(t *testing.T) {
 		{"rapid reset", nil, func(c *client) { _ = c.WriteRSTStream(c.open(unaryPath), http2.ErrCodeCancel) }},
 		{"rapid reset of blocking calls", nil, func(c *client) { _ = c.WriteRSTStream(c.call("block until canceled"), http2.ErrCodeCancel) }},
 		{"resets provoked from the server", nil, func(c *client) { _ = c.WriteWindowUpdate(c.call("block until canceled"), 0) }},
+		{"resets provoked by DATA", nil, func(c *client) { _ = c.WriteData(c.call("block until canceled"), false, ping) }},
+		{"resets provoked by HEADERS", nil, func(c *client) { c.headers(c.call("block until canceled"), true, "a", "b") }},
+		{"invalid requests", nil, func(c *client) { c.open(unaryPath, "Name", "x") }},
+		{"empty HEADERS", nil, func(c *client) { raw(http2.FrameHeaders, http2.FlagHeadersEndHeaders, c.next, "")(c); c.next += 2 }},
+		{"initial window changes", func(c *client) {
+			for range maxStreams {
+				openStream(c)
+			}
+		}, func(c *client) { _ = c.WriteSettings(streamWindow(1), streamWindow(2)) }},
 		{"streams above the limit", nil, openStream},
 		{"unknown methods", nil, func(c *client) { c.open("/") }},
 		{"empty CONTINUATION", startHeaders, raw(http2.FrameContinuation, 0, 1, "")},

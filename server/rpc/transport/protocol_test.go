@@ -75,6 +75,7 @@ var connectionErrors = []struct {
 	{"SETTINGS ack with payload", raw(http2.FrameSettings, http2.FlagSettingsAck, 0, "123456"), http2.ErrCodeFrameSize},
 	{"SETTINGS on a stream", raw(http2.FrameSettings, 0, 1, ""), http2.ErrCodeProtocol},
 	{"invalid frame size setting", withSetting(http2.SettingMaxFrameSize, 1), http2.ErrCodeProtocol},
+	{"frame size setting of 0", withSetting(http2.SettingMaxFrameSize, 0), http2.ErrCodeProtocol},
 	{"initial window too large", withSetting(http2.SettingInitialWindowSize, 1<<31), http2.ErrCodeFlowControl},
 	{"SETTINGS overflow a window", onStream(func(c *client) { _ = c.WriteWindowUpdate(1, 1); _ = c.WriteSettings(streamWindow(maxWindow)) }), http2.ErrCodeFlowControl},
 	{"short PING", raw(http2.FramePing, 0, 0, "1234"), http2.ErrCodeFrameSize},
@@ -121,6 +122,11 @@ var exchanges = []struct {
 		_ = c.WriteData(1, true, ping)
 	}, []string{"1 data pong", "1 status 0"}},
 	{"unknown frame", raw(0xff, 0xff, 7, "x"), nil},
+	{"frame types 10 to 16", func(c *client) {
+		for kind := http2.FrameType(10); kind <= 16; kind++ {
+			raw(kind, 0, 0, "")(c)
+		}
+	}, nil},
 	{"GOAWAY", func(c *client) { _ = c.WriteGoAway(0, http2.ErrCodeNo, nil) }, nil},
 	{"gzip", withBody(unaryPath, gzipped([]byte("ping")), "grpc-encoding", "gzip"), []string{"1 data pong", "1 status 0"}},
 	{"gzip announced but unused", withBody(unaryPath, ping, "grpc-encoding", "gzip"), []string{"1 data pong", "1 status 0"}},
@@ -129,6 +135,11 @@ var exchanges = []struct {
 	{"gzip too large", withBody(unaryPath, gzipped(make([]byte, testMaxMessage+1)), "grpc-encoding", "gzip"), []string{"1 status 8"}},
 	{"unknown compression", withBody(unaryPath, ping, "grpc-encoding", "zstd"), []string{"1 status 12", "1 reset NO_ERROR"}},
 	{"unknown method", withBody("/Test/other", ping), []string{"1 status 12", "1 reset NO_ERROR"}},
+	{"path without a slash", withBody(unaryPath[1:], ping), []string{"1 status 12", "1 reset NO_ERROR"}},
+	{"no authority", func(c *client) {
+		c.headers(1, false, ":method", "POST", ":scheme", "http", ":path", unaryPath, "content-type", "application/grpc")
+		_ = c.WriteData(1, true, ping)
+	}, []string{"1 data pong", "1 status 0"}},
 	{"no message", withBody(unaryPath, nil), []string{"1 status 13"}},
 	{"half a message", withBody(unaryPath, ping[:7]), []string{"1 status 13"}},
 	{"two messages", withBody(unaryPath, bytes.Repeat(ping, 2)), []string{"1 status 13", "1 reset NO_ERROR"}},
@@ -146,6 +157,7 @@ var exchanges = []struct {
 	{"missing path", withFields(":method", "POST", ":scheme", "http"), []string{protocolReset}},
 	{"late pseudo-header", withFields(request(unaryPath, ":authority", "x")...), []string{protocolReset}},
 	{"repeated pseudo-header", withFields(append([]string{":path", "/"}, request(unaryPath)...)...), []string{protocolReset}},
+	{"empty name", withFields(request(unaryPath, "", "")...), []string{protocolReset}},
 	{"upper-case name", withFields(request(unaryPath, "Name", "x")...), []string{protocolReset}},
 	{"line break in a value", withFields(request(unaryPath, "name", "a\nb")...), []string{protocolReset}},
 	{"connection header", withFields(request(unaryPath, "connection", "close")...), []string{protocolReset}},
