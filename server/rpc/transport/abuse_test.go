@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/http2"
 )
@@ -48,6 +49,7 @@ func TestFloodsEndOnlyTheirConnection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := startServer(t, false)
 			good, bad := s.dial(), s.dial()
+			bad.server.stopFloodClock()
 			out := bufio.NewWriterSize(bad.socket, 64<<10)
 			flood := newClient(t, out, nil)
 			if tt.first != nil {
@@ -69,6 +71,20 @@ func TestFloodsEndOnlyTheirConnection(t *testing.T) {
 	}
 }
 
+// stopFloodClock makes all further frames count for the same second, however slow the machine is.
+func (e *echo) stopFloodClock() {
+	e.conn.mu.Lock()
+	defer e.conn.mu.Unlock()
+	e.conn.guard.second = now() + time.Hour
+}
+
+func TestOverheadIsForgottenAfterASecond(t *testing.T) {
+	g := floodGuard{second: now() - time.Second, overhead: maxOverhead}
+	if err := g.countOverhead(); err != nil || g.overhead != 1 {
+		t.Errorf("got %v with a count of %d", err, g.overhead)
+	}
+}
+
 func (e *echo) isClosing() bool {
 	e.conn.mu.Lock()
 	defer e.conn.mu.Unlock()
@@ -78,6 +94,7 @@ func (e *echo) isClosing() bool {
 // Many clients follow each response with a ping, window updates or a reset.
 func TestFramesThatFollowResponsesAreNoFlood(t *testing.T) {
 	c := startServer(t, false).dial()
+	c.server.stopFloodClock()
 	for range maxOverhead {
 		c.expectAlive()
 		_ = c.WriteWindowUpdate(0, uint32(len(ping)))
