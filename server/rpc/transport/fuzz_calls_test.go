@@ -68,6 +68,8 @@ func FuzzCalls(f *testing.F) {
 		}
 		f.Add(all)
 	}
+	// A canceled call returns from its handler while the next call is open.
+	f.Add([]byte{stepUnary, 6, stepSendRest, 0, stepCancel, 0, stepUnary, 2, stepRelease, 0})
 	f.Fuzz(func(t *testing.T, script []byte) {
 		inMemory(t, func(t *testing.T, c *memoryClient) {
 			c.handshake()
