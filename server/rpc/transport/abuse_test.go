@@ -5,9 +5,11 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/http2"
 )
@@ -23,6 +25,15 @@ func TestFloodsEndOnlyTheirConnection(t *testing.T) {
 		{"rapid reset", nil, func(c *client) { _ = c.WriteRSTStream(c.open(unaryPath), http2.ErrCodeCancel) }},
 		{"rapid reset of blocking calls", nil, func(c *client) { _ = c.WriteRSTStream(c.call("block until canceled"), http2.ErrCodeCancel) }},
 		{"resets provoked from the server", nil, func(c *client) { _ = c.WriteWindowUpdate(c.call("block until canceled"), 0) }},
+		{"resets provoked by DATA", nil, func(c *client) { _ = c.WriteData(c.call("block until canceled"), false, ping) }},
+		{"resets provoked by HEADERS", nil, func(c *client) { c.headers(c.call("block until canceled"), true, "a", "b") }},
+		{"invalid requests", nil, func(c *client) { c.open(unaryPath, "Name", "x") }},
+		{"empty HEADERS", nil, func(c *client) { raw(http2.FrameHeaders, http2.FlagHeadersEndHeaders, c.next, "")(c); c.next += 2 }},
+		{"initial window changes", func(c *client) {
+			for range maxStreams {
+				openStream(c)
+			}
+		}, func(c *client) { _ = c.WriteSettings(streamWindow(1), streamWindow(2)) }},
 		{"streams above the limit", nil, openStream},
 		{"unknown methods", nil, func(c *client) { c.open("/") }},
 		{"empty CONTINUATION", startHeaders, raw(http2.FrameContinuation, 0, 1, "")},
@@ -38,6 +49,7 @@ func TestFloodsEndOnlyTheirConnection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := startServer(t, false)
 			good, bad := s.dial(), s.dial()
+			bad.server.stopFloodClock()
 			out := bufio.NewWriterSize(bad.socket, 64<<10)
 			flood := newClient(t, out, nil)
 			if tt.first != nil {
@@ -59,6 +71,20 @@ func TestFloodsEndOnlyTheirConnection(t *testing.T) {
 	}
 }
 
+// stopFloodClock makes all further frames count for the same second, however slow the machine is.
+func (e *echo) stopFloodClock() {
+	e.conn.mu.Lock()
+	defer e.conn.mu.Unlock()
+	e.conn.guard.second = now() + time.Hour
+}
+
+func TestOverheadIsForgottenAfterASecond(t *testing.T) {
+	g := floodGuard{second: now() - time.Second, overhead: maxOverhead}
+	if err := g.countOverhead(); err != nil || g.overhead != 1 {
+		t.Errorf("got %v with a count of %d", err, g.overhead)
+	}
+}
+
 func (e *echo) isClosing() bool {
 	e.conn.mu.Lock()
 	defer e.conn.mu.Unlock()
@@ -68,6 +94,7 @@ func (e *echo) isClosing() bool {
 // Many clients follow each response with a ping, window updates or a reset.
 func TestFramesThatFollowResponsesAreNoFlood(t *testing.T) {
 	c := startServer(t, false).dial()
+	c.server.stopFloodClock()
 	for range maxOverhead {
 		c.expectAlive()
 		_ = c.WriteWindowUpdate(0, uint32(len(ping)))
@@ -173,4 +200,82 @@ func TestSlowWriter(t *testing.T) {
 		}
 		slow.expect("1 data pong", "1 status 0")
 	})
+}
+
+// Each window update releases one byte, so a DATA frame must not always excuse further frames.
+func TestTinyWindowUpdatesAreAFlood(t *testing.T) {
+	inMemory(t, func(t *testing.T, c *memoryClient) {
+		c.handshake(streamWindow(0))
+		stream := c.call("large")
+		for range maxOverhead + 1 {
+			_ = c.WriteWindowUpdate(stream, 1)
+			c.receive()
+		}
+		c.expectClosed("ENHANCE_YOUR_CALM: too many frames without data")
+	})
+}
+
+// gRPC allows a ping after each HEADERS frame, too. A failed call has no DATA frame.
+func TestPingAfterFailedCallIsNotEarly(t *testing.T) {
+	c := startServer(t, false).dial()
+	for range 2 * maxEarlyPings {
+		c.expect(fmt.Sprint(c.call("fail"), " status 14"))
+		_ = c.WritePing(false, [8]byte{})
+		c.expect("PING ack")
+	}
+	c.expectAlive()
+}
+
+// Package rpc stops sending to a client that doesn't acknowledge. A client can acknowledge without reading, though,
+// because request IDs are predictable.
+func TestUnreadStreamMessagesAreLimited(t *testing.T) {
+	inMemory(t, func(t *testing.T, c *memoryClient) {
+		c.handshake(streamWindow(0))
+		_ = c.WriteData(c.open(streamPath), false, ping)
+		message := large[:1000]
+		for c.server.stream.Load().Send(message) == nil {
+			if n := c.conn.Queued(); n > 2<<20 {
+				t.Fatalf("%d bytes are queued", n)
+			}
+		}
+		c.expectClosed("ENHANCE_YOUR_CALM: too many unread messages")
+	})
+}
+
+// Many connections that each stay below maxBufferedPerConn must not add up without a limit.
+func TestConnectionsGetLessWhenFarTooMuchIsBuffered(t *testing.T) {
+	s := startServer(t, false)
+	s.buffered.Add(2 * MaxBuffered)
+	defer s.buffered.Add(-2 * MaxBuffered)
+	c := s.dial()
+	withBody(unaryPath, ping)(c)
+	c.expect("1 data pong", "1 status 0")
+	c.call("block until canceled")
+	c.expect(fmt.Sprint(c.call("block"), " reset REFUSED_STREAM"))
+	withBody(unaryPath, framed(0, large[:LargeMessage]))(c)
+	c.expect("GOAWAY ENHANCE_YOUR_CALM")
+}
+
+// A new gzip reader takes 40 KB, and a frame has room for hundreds of compressed messages.
+func TestSmallCompressedMessagesAllocateLittle(t *testing.T) {
+	s, compressed := newTestServer(), gzipped([]byte("ping"))[prefixSize:]
+	const n = 1000
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range n {
+		if message, err := s.inflate(compressed); err != nil || string(message) != "ping" {
+			t.Fatalf("%q, %v", message, err)
+		}
+	}
+	runtime.ReadMemStats(&after)
+	if each := (after.TotalAlloc - before.TotalAlloc) / n; each > 4<<10 && !raceDetector {
+		t.Errorf("a message allocates %d bytes", each)
+	}
+}
+
+func TestLargeRequestIsCountedWhileItIsHandled(t *testing.T) {
+	c := startServer(t, false).dial()
+	request := append([]byte("buffered"), large[:LargeMessage]...)
+	withBody(unaryPath, gzipped(request), "grpc-encoding", "gzip")(c)
+	c.expect(fmt.Sprint("1 data ", len(request)), "1 status 0")
 }

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -53,6 +54,7 @@ func encodeTrailers(err error) []byte {
 			message = append(message, b)
 		}
 	}
+	message = bytes.TrimSpace(message) // a field value must not start or end with a space
 	return encodeFields("grpc-status", strconv.Itoa(int(status.Code)), "grpc-message", string(message), "grpc-accept-encoding", "gzip")
 }
 
@@ -104,7 +106,7 @@ func (s *Stream) writeHeaders(flags http2.Flags, trailers []byte) {
 	default:
 		fields = grpcHeaders
 	}
-	s.headersSent = true
+	s.headersSent, c.guard.sentData = true, true
 	c.writeFrame(http2.FrameHeaders, flags|http2.FlagHeadersEndHeaders, s.id, tableSize, fields, trailers)
 }
 
@@ -131,8 +133,9 @@ func (s *Stream) writeData() bool {
 	c.window -= int64(n)
 	s.credit -= int64(n)
 	c.queued.Add(int64(-n))
-	c.guard.countSent()
-	if s.offset = to; to == prefixSize+len(message) {
+	endsMessage := to == prefixSize+len(message)
+	c.guard.countSent(n, endsMessage)
+	if s.offset = to; endsMessage {
 		s.queue, s.offset = slices.Delete(s.queue, 0, 1), 0
 	}
 	if len(s.queue) == 0 && s.finishing {

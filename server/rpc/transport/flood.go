@@ -8,7 +8,7 @@ type floodGuard struct {
 	lastPing   time.Duration
 	overhead   int32
 	earlyPings uint8
-	sentData   bool // since the last ping
+	sentData   bool // DATA or HEADERS since the last ping
 }
 
 // countOverhead counts a frame that doesn't advance a call.
@@ -39,7 +39,9 @@ func (g *floodGuard) countPing() *connError {
 }
 
 // countSent counts a DATA frame that the server sends.
-func (g *floodGuard) countSent() {
+func (g *floodGuard) countSent(size int, endsMessage bool) {
 	g.sentData = true
-	g.overhead = max(g.overhead-overheadPerFrame, -maxOverhead)
+	if endsMessage || size >= minUsefulData {
+		g.overhead = max(g.overhead-overheadPerFrame, -maxOverhead)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"runtime"
+	"sync"
 
 	"golang.org/x/net/http2"
 )
@@ -75,9 +76,14 @@ func (s *Stream) receiveRequest(data []byte, end bool) *connError {
 func (s *Stream) call(message []byte) (request, response []byte, err error) {
 	s.conn.mu.Unlock()
 	defer s.conn.mu.Lock()
-	if request, err = s.unpack(message); err == nil {
-		response, err = s.conn.handler.Call(request)
+	if request, err = s.unpack(message); err != nil {
+		return nil, nil, err
 	}
+	if n := int64(len(request)); n >= LargeMessage {
+		s.conn.srv.buffered.Add(n)
+		defer s.conn.srv.buffered.Add(-n)
+	}
+	response, err = s.conn.handler.Call(request)
 	return request, response, err
 }
 
@@ -87,7 +93,7 @@ func (s *Stream) callBlocking(request []byte) *connError {
 	if s.ended() {
 		return nil
 	}
-	if c.blocking >= maxBlockingCalls {
+	if c.blocking >= maxBlockingCalls || c.blocking > 0 && c.srv.Buffered() > criticalBuffered {
 		return s.reset(http2.ErrCodeRefusedStream)
 	}
 	var ctx context.Context
@@ -201,7 +207,8 @@ func (s *Stream) collect(data []byte) (rest []byte, err *connError) {
 		s.partial, data = append(s.partial, data[:n]...), data[n:]
 	}
 	c := s.conn
-	if c.addIncomplete(len(s.partial)-before) > MaxBuffered && c.incomplete > maxBufferedPerConn {
+	total := c.addIncomplete(len(s.partial) - before)
+	if total > MaxBuffered && c.incomplete > maxBufferedPerConn || total > criticalBuffered && c.incomplete > LargeMessage {
 		return nil, ErrTooMuchBuffered
 	}
 	return data, nil
@@ -236,11 +243,14 @@ func (s *Stream) unpack(message []byte) ([]byte, error) {
 	return nil, Errorf(Internal, "compressed message without grpc-encoding")
 }
 
+var gzipReaders = sync.Pool{New: func() any { return new(gzip.Reader) }}
+
 func (s *Server) inflate(compressed []byte) (message []byte, err error) {
 	s.inflating <- struct{}{}
 	defer func() { <-s.inflating }()
-	r, err := gzip.NewReader(bytes.NewReader(compressed))
-	if err == nil {
+	r := gzipReaders.Get().(*gzip.Reader)
+	defer gzipReaders.Put(r)
+	if err = r.Reset(bytes.NewReader(compressed)); err == nil {
 		message, err = io.ReadAll(io.LimitReader(r, int64(s.cfg.MaxMessage)+1))
 	}
 	switch {

@@ -26,12 +26,16 @@ const (
 	// maxUnsentFrames limits the bytes of encoded frames that wait for the socket. Messages are only encoded
 	// up to writeBatch, so only the answers to a flood reach this limit.
 	maxUnsentFrames = 2 * writeBatch
+	// maxUnsentMessages limits the bytes that may already wait on a stream when another message is sent.
+	maxUnsentMessages = 1 << 20
 	// maxOverhead is the maximum number of frames per second that don't advance a call. Each DATA frame that
-	// the server sends allows overheadPerFrame more, for window updates, pings and cancellations.
+	// the server sends allows overheadPerFrame more, for window updates, pings and cancellations, if it ends a
+	// message or has at least minUsefulData bytes.
 	maxOverhead      = 5000
 	overheadPerFrame = 4
+	minUsefulData    = 256
 	// A client may ping maxEarlyPings times within minPingInterval of its previous ping, unless it received
-	// data in between. SDKs ping every minute.
+	// data or headers in between. SDKs ping every minute.
 	minPingInterval = 5 * time.Second
 	maxEarlyPings   = 2
 
@@ -46,6 +50,9 @@ const (
 	// incomplete messages exceed maxBufferedPerConn.
 	MaxBuffered        = 256 << 20
 	maxBufferedPerConn = 1 << 20
+	// Above criticalBuffered, a connection may have only LargeMessage bytes of incomplete messages and one
+	// blocking call.
+	criticalBuffered = 2 * MaxBuffered
 	// LargeMessage is the size in bytes from which incomplete messages make a connection count as stalled.
 	LargeMessage = 64 << 10
 )
@@ -93,7 +100,8 @@ func NewServer(cfg Config) *Server {
 	return &Server{cfg: cfg, stacks: newStackPool(), inflating: make(chan struct{}, runtime.GOMAXPROCS(0))}
 }
 
-// Buffered returns the bytes of incomplete messages and of requests in Handler.CallBlocking.
+// Buffered returns the bytes of incomplete messages, of requests in Handler.CallBlocking, and of requests of at least
+// LargeMessage bytes in Handler.Call.
 func (s *Server) Buffered() int64 { return s.buffered.Load() }
 
 // Wait waits until all connections and calls have ended. No connection may be started after it is called.
