@@ -68,7 +68,7 @@ type layer struct {
 }
 
 var (
-	small   = []string{"server/resource", "server/fault", "server/clock", "server/event", "server/outbox", "server/keyed", "server/ranked", "server/journal", "server/settings", "server/failpoint", "server/porttest", "server/feed", "server/version", "server/fuzzy", "server/logbuffer", "server/atomicfile", "server/tlsconf", "server/fastjson", "server/suggest", "server/secret", "server/config/format", "server/ldap"}
+	small   = []string{"server/resource", "server/fault", "server/clock", "server/event", "server/outbox", "server/keyed", "server/ranked", "server/rawio", "server/journal", "server/settings", "server/failpoint", "server/porttest", "server/feed", "server/version", "server/fuzzy", "server/logbuffer", "server/atomicfile", "server/tlsconf", "server/fastjson", "server/suggest", "server/secret", "server/config/format", "server/ldap"}
 	domains = with(journalDomains(), []string{"server/audit", "server/cluster"})
 )
 

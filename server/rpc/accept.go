@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/rawio"
 	"github.com/nacre-server/nacre/server/tlsconf"
 )
 
@@ -105,7 +106,7 @@ func (s *Server) negotiateTLS(nc net.Conn) (_ net.Conn, ok bool) {
 			return nil, false
 		}
 		if usesTLS {
-			t := tls.Server(nc, s.cfg.TLS)
+			t := tls.Server(rawio.Wrap(nc), s.cfg.TLS)
 			return t, t.Handshake() == nil
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/nacre-server/nacre/server/rawio"
 )
 
 // Owner controls a connection between Detach and Resume or Abort.
@@ -127,12 +129,8 @@ type Writer struct {
 func NewWriter() *Writer {
 	w := &Writer{}
 	w.write = func(fd uintptr) bool {
-		for {
-			w.n, w.err = syscall.Write(int(fd), w.b)
-			if w.err != syscall.EINTR {
-				return true
-			}
-		}
+		w.n, w.err = rawio.Write(fd, w.b)
+		return true
 	}
 	return w
 }
@@ -154,7 +152,6 @@ func (w *Writer) TryWrite(c *Conn, b []byte) (rest []byte, err error) {
 	}
 	w.b, w.n, w.err = b, 0, nil
 	err = raw.Write(w.write)
-	n := max(w.n, 0)
 	w.b = nil
 	switch {
 	case err != nil:
@@ -164,7 +161,7 @@ func (w *Writer) TryWrite(c *Conn, b []byte) (rest []byte, err error) {
 	case w.err != nil:
 		return nil, w.err
 	}
-	return b[n:], nil
+	return b[w.n:], nil
 }
 
 // maxSealedBuffer is the maximum size of the encryption buffer that a Writer keeps.

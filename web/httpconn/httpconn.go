@@ -12,6 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/rawio"
 )
 
 // Phases of a connection, which determine who controls it.
@@ -45,7 +46,7 @@ const decided = uint8(len(h2) + 1)
 // The `phase` field determines who controls the connection. Unless noted otherwise, only the current controller may
 // use the fields after `phase`.
 type Conn struct {
-	tcp   *net.TCPConn
+	tcp   rawio.Conn
 	srv   *Server
 	fd    int32
 	gen   int32

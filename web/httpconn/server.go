@@ -32,6 +32,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/rawio"
 )
 
 // Config configures a Server. Handler and ErrorHandler are required.
@@ -274,7 +275,7 @@ func (s *Server) accept(ln net.Listener) error {
 			return fmt.Errorf("%T is not a TCP connection", nc)
 		}
 		s.accepted.Add(1)
-		c := &Conn{tcp: tcp, srv: s, idle: true, fd: -1}
+		c := &Conn{tcp: rawio.NewConn(tcp), srv: s, idle: true, fd: -1}
 		c.phase.Store(waiting)
 		s.mu.Lock()
 		s.conns[c] = struct{}{}

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/net/http2/hpack"
 
 	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/rawio"
 )
 
 // Defaults of HTTP/2.
@@ -143,7 +144,7 @@ func (c *Conn) readSocket() {
 	// A short read doesn't prove that the socket is drained: the end of the stream causes no second event if
 	// it arrives with the data.
 	for range 4 {
-		n, err := transfer(sysRead, c.fd, buf[:])
+		n, err := rawio.Read(c.fd, buf[:])
 		if n <= 0 {
 			c.drained = err == syscall.EAGAIN
 			c.eof = !c.drained

@@ -4,6 +4,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/nacre-server/nacre/server/rawio"
 )
 
 // writeBatch is the number of encoded bytes above which further messages stay queued. Queued messages are shared
@@ -33,7 +35,7 @@ func (b *buffer) len() int {
 
 // tryWrite writes as much as the socket accepts without waiting.
 func (b *buffer) tryWrite(fd uintptr) bool {
-	if b.written, b.err = transfer(sysWrite, fd, b.data); b.err == syscall.EAGAIN {
+	if b.written, b.err = rawio.Write(fd, b.data); b.err == syscall.EAGAIN {
 		b.err = nil
 	}
 	return true

@@ -1,6 +1,6 @@
 //go:build !race
 
-package transport
+package rawio
 
 import (
 	"syscall"
@@ -9,8 +9,6 @@ import (
 
 const sysRead, sysWrite = syscall.SYS_READ, syscall.SYS_WRITE
 
-// transfer reads or writes a non-blocking socket without notifying the scheduler. On an idle server, the
-// notification wakes the runtime's monitor thread, which costs more than the rest of a heartbeat.
 func transfer(call, fd uintptr, p []byte) (int, error) {
 	for {
 		n, _, errno := syscall.RawSyscall(call, fd, uintptr(unsafe.Pointer(unsafe.SliceData(p))), uintptr(len(p)))

@@ -1,12 +1,12 @@
 //go:build !linux || race
 
-package transport
+package rawio
 
 import "syscall"
 
 var sysRead, sysWrite = syscall.Read, syscall.Write
 
-// transfer reads or writes a non-blocking socket. Unlike a raw system call, it is visible to the race detector.
+// transfer makes an ordinary system call, which the race detector can see.
 func transfer(call func(int, []byte) (int, error), fd uintptr, p []byte) (int, error) {
 	for {
 		if n, err := call(int(fd), p); err != syscall.EINTR {
