@@ -4,7 +4,9 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/nacre-server/nacre/server/clock"
 	"github.com/nacre-server/nacre/server/fault"
 )
 
@@ -50,11 +52,12 @@ type Group struct {
 	to  Committer
 	cfg GroupConfig
 
-	mu      sync.Mutex // guards the fields below; only held briefly
-	waiting []*wait
-	bytes   int
-	closed  bool
-	wake    chan struct{}
+	mu       sync.Mutex // guards the fields below; only held briefly
+	waiting  []*wait
+	bytes    int
+	closed   bool
+	expected int // length of `waiting` that ends the wait for the next group
+	wake     chan struct{}
 
 	groups, commands atomic.Uint64
 }
@@ -111,7 +114,7 @@ func (g *Group) enqueue(w *wait) error {
 	}
 	g.waiting = append(g.waiting, w)
 	g.bytes += len(w.cmd.Body)
-	if len(g.waiting) == 1 {
+	if len(g.waiting) == 1 || len(g.waiting) == g.expected {
 		select {
 		case g.wake <- struct{}{}:
 		default:
@@ -154,6 +157,7 @@ func (g *Group) commitNext(ctx context.Context) bool {
 	for i, w := range batch {
 		group[i] = w.cmd
 	}
+	begin := clock.Mono()
 	results, err := g.to.Commit(context.WithoutCancel(ctx), group)
 	if err == nil && len(results) != len(batch) {
 		err = fault.New(fault.Internal, "%d results for %d commands", len(results), len(batch))
@@ -165,13 +169,41 @@ func (g *Group) commitNext(ctx context.Context) bool {
 			g.cfg.OnGroup(len(batch))
 		}
 	}
+	expected := g.expect(len(batch))
 	for i, w := range batch {
 		if w.err = err; err == nil {
 			w.result = results[i]
 		}
 		close(w.done)
 	}
+	g.linger(expected, Linger(clock.Mono().Sub(begin)))
 	return true
+}
+
+// Linger returns how long to wait at most for the writers of a commit that took the given time. Busy writers submit
+// again at once. If the next commit started without them, they would split into groups that take turns, and need
+// twice the disk syncs. A single writer never waits.
+func Linger(commit time.Duration) time.Duration { return min(commit, 5*time.Millisecond) }
+
+// expect returns the size of the next group if n more commands arrive, and makes the last of them wake Run.
+func (g *Group) expect(n int) int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.expected = min(len(g.waiting)+n, g.cfg.MaxCommands)
+	return g.expected
+}
+
+// linger waits until the expected number of commands is queued, but not longer than limit.
+func (g *Group) linger(expected int, limit time.Duration) {
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
+	for g.Waiting() < expected {
+		select {
+		case <-g.wake:
+		case <-timer.C:
+			return
+		}
+	}
 }
 
 func (g *Group) take() []*wait {
