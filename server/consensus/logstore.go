@@ -204,7 +204,7 @@ func createLog(path string) (err error) {
 
 // writeZeros fills f with zeros in the range [from, size) and syncs it.
 func writeZeros(f *os.File, from, size int64) error {
-	zeros := make([]byte, 1<<20)
+	zeros := make([]byte, 64<<10) // Linux caches larger writes in huge units, which slows down later small ones
 	for from < size {
 		n, err := f.WriteAt(zeros[:min(size-from, int64(len(zeros)))], from)
 		if err != nil {
