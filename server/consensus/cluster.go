@@ -80,6 +80,7 @@ type clusterState struct {
 	stuck      atomic.Bool               // not applying entries, although the leader has more
 	removed    atomic.Bool               // this node is no longer a member
 
+	proposals chan proposal // for runRounds
 	forwarded chan struct{} // semaphore for groups forwarded by other nodes
 	started   chan struct{} // closed when raft is running
 
@@ -92,6 +93,7 @@ func (n *Node) openCluster() error {
 	n.pendingGroups = newPendingGroups(n.id, binary.LittleEndian.Uint64(run[:]))
 	n.fsm.pendingGroups = n.pendingGroups
 	n.log.recent.limit = recentBytes
+	n.proposals = make(chan proposal)
 	n.forwarded = make(chan struct{}, maxForwarded)
 	n.started = make(chan struct{})
 	n.reads.requested = make(chan struct{}, 1)

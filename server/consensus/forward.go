@@ -40,7 +40,7 @@ func (n *Node) commit(ctx context.Context, r *raft.Raft, group []journal.Command
 		leaderChange, pause := n.leaderChanged.wait(), time.Duration(0)
 		term := r.CurrentTerm() // read the term first, so a later leader refuses the group
 		if leader := n.leaderOf(r); leader != "" {
-			results, err := n.tryCommit(ctx, r, leader, term, group)
+			results, err := n.tryCommit(ctx, leader, term, group)
 			var no *notWrittenError
 			if !errors.As(err, &no) {
 				return results, err
@@ -112,7 +112,7 @@ func (n *Node) noLeader() string {
 
 // tryCommit sends a group to the leader once. The group takes effect only if it is logged in the given term.
 // tryCommit returns a *notWrittenError if the group is not in the log and can no longer be added to it.
-func (n *Node) tryCommit(ctx context.Context, r *raft.Raft, leader string, term uint64, group []journal.Command) ([]journal.Result, error) {
+func (n *Node) tryCommit(ctx context.Context, leader string, term uint64, group []journal.Command) ([]journal.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	g := n.pendingGroups.add(term)
@@ -120,7 +120,7 @@ func (n *Node) tryCommit(ctx context.Context, r *raft.Raft, leader string, term 
 	entry := journal.EncodeEntry(g.origin, group)
 	sent := make(chan error, 1)
 	if leader == n.id {
-		go func() { _, err := n.propose(r, entry); sent <- err }() // returns when raft answers or stops
+		go func() { _, err := n.propose(entry); sent <- err }() // returns when raft answers or stops
 	} else {
 		go func() { sent <- n.forward(ctx, leader, entry) }() // returns when ctx ends
 	}
@@ -160,21 +160,6 @@ func (n *Node) tryCommit(ctx context.Context, r *raft.Raft, leader string, term 
 			return nil, unknown(errors.Join(lastErr, raft.ErrRaftShutdown))
 		}
 	}
-}
-
-// propose appends an entry to the log as leader, waits until it is applied, and returns its index. After an error
-// other than a *notWrittenError, the outcome is unknown.
-func (n *Node) propose(r *raft.Raft, entry []byte) (index uint64, err error) {
-	future := r.Apply(entry, proposeTimeout)
-	if err = future.Error(); err == nil {
-		err, _ = future.Response().(error)
-		return future.Index(), err
-	}
-	if errors.Is(err, errNoRoom) || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) ||
-		errors.Is(err, raft.ErrEnqueueTimeout) {
-		return 0, &notWrittenError{err}
-	}
-	return 0, err
 }
 
 // accepted is the response to a forwarded group, and to requests for the read index or the term.
@@ -225,7 +210,7 @@ func (n *Node) serveApply(ctx context.Context, from string, body []byte) ([]byte
 	go func() { // returns when raft answers or stops
 		defer func() { <-n.forwarded }()
 		var err error
-		index, err = n.propose(r, body)
+		index, err = n.propose(body)
 		answer <- err
 	}()
 	select {

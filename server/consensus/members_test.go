@@ -451,7 +451,7 @@ func TestForwardedEntryWithWrongOriginIsRejected(t *testing.T) {
 	if err := errors.Join(err, json.Unmarshal(b, &a)); err != nil || a.Refused == "" {
 		t.Errorf("it says %s, %v", b, err)
 	}
-	if _, err := n.propose(n.raft.Load(), stale); err != nil {
+	if _, err := n.propose(stale); err != nil {
 		t.Fatal(err)
 	}
 	n.publish(t, 5, 6, 10)

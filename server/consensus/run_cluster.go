@@ -44,6 +44,9 @@ func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 	life, end := context.WithCancel(context.WithoutCancel(ctx)) // for goroutines that must outlive the leadership transfer
 	defer end()
 	parts.Go(n.net.run)
+	parts.Go(func() {
+		runRounds(life, n.proposals, func(entry []byte) raft.ApplyFuture { return r.Apply(entry, proposeTimeout) })
+	})
 	parts.Go(func() { n.reads.run(life, r) })
 	parts.Go(func() { n.members.run(life, r) })
 	trimmed := make(chan struct{})
@@ -78,6 +81,7 @@ func (n *Node) startClustered(ctx context.Context) (*raft.Raft, error) {
 	c.CommitTimeout = commitTimeout
 	c.MaxAppendEntries = clusterAppend
 	c.TrailingLogs = max(c.TrailingLogs, minTrailing)
+	c.BatchApplyCh = true // lets runRounds queue a whole round before raft takes it
 	c.ShutdownOnRemove = false
 	// An interrupted bootstrap always leaves the term at 1. A higher term may come from a vote, which a node can
 	// cast before it knows any members.
@@ -148,7 +152,7 @@ func (n *Node) commitTermMarker(ctx context.Context, r *raft.Raft) {
 	entry := journal.EncodeEntry(journal.Origin{Node: n.id, Run: n.pendingGroups.run, Term: term}, nil)
 	for n.fsm.term.Load() != term && r.State() == raft.Leader && r.CurrentTerm() == term {
 		answer := make(chan error, 1)
-		go func() { _, err := n.propose(r, entry); answer <- err }() // returns when raft answers
+		go func() { _, err := n.propose(entry); answer <- err }() // returns when raft answers
 		select {
 		case err := <-answer:
 			if err == nil {
