@@ -299,23 +299,32 @@ func (i *DB) refuseJobs() {
 	}
 }
 
-// gather waits for more groups to join the transaction. It returns when the oldest has waited for
-// Config.Gather, when a caller waits for the changes, or when the queue is large.
+// maxGathers limits the wait for more groups, as a multiple of Config.Gather. Under load, large transactions write
+// each page of an index once instead of many times.
+const maxGathers = 10
+
+// gather waits for more groups to join the transaction. It returns when none has arrived for Config.Gather, when the
+// oldest has waited too long, when a caller waits for the changes, or when the queue is large.
 func (i *DB) gather() {
+	for left := i.gatherLeft(); left > 0; left = i.gatherLeft() {
+		select {
+		case <-time.After(left):
+		case <-i.hurry:
+			return
+		case <-i.stop:
+			return
+		}
+	}
+}
+
+func (i *DB) gatherLeft() time.Duration {
 	i.mu.Lock()
-	oldest := i.oldest
-	i.mu.Unlock()
-	left := i.cfg.Gather - clock.Since(clock.System{}, oldest)
-	if left <= 0 || oldest.IsZero() {
-		return
+	defer i.mu.Unlock()
+	if len(i.came) == 0 {
+		return 0
 	}
-	t := time.NewTimer(left)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-i.hurry:
-	case <-i.stop:
-	}
+	now := clock.System{}.Now()
+	return min(i.came[len(i.came)-1].Add(i.cfg.Gather).Sub(now), i.came[0].Add(maxGathers*i.cfg.Gather).Sub(now))
 }
 
 // writeNext writes all queued groups in one transaction and reports whether it wrote anything.

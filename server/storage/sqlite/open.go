@@ -27,15 +27,15 @@ type Config struct {
 	// VFS is the name of the SQLite VFS that opens the file, "" for the default. Tests use it to inject
 	// faults.
 	VFS string
-	// Gather is how long changes are collected before they are written, unless a caller waits for them.
-	// Default 25 ms.
+	// Gather is the pause in the changes after which they are written, unless a caller waits for them. Without
+	// such a pause, they are written after maxGathers times as long. Default 25 ms.
 	Gather time.Duration
-	// MaxBehind is the age of the oldest unwritten change at which Write starts to block. Default 50 ms.
+	// MaxBehind is the age of the oldest unwritten change at which Write starts to block. Default 1 s.
 	MaxBehind time.Duration
 	// MaxBehindBytes is the size of unwritten changes at which Write starts to block. Default 4 MiB.
 	MaxBehindBytes int
-	// CheckpointPages is the number of pages in the write-ahead log that triggers a checkpoint. Default 8192
-	// (32 MiB).
+	// CheckpointPages is the number of pages in the write-ahead log that triggers a checkpoint. Default 2048
+	// (8 MiB): a checkpoint keeps the disk busy, which delays the syncs of the raft log.
 	CheckpointPages int64
 	// Readers is how many queries can read at the same time; others wait. At most half of them may search
 	// contents. Default 4.
@@ -53,13 +53,13 @@ func (c Config) withDefaults() Config {
 		c.Gather = 25 * time.Millisecond
 	}
 	if c.MaxBehind <= 0 {
-		c.MaxBehind = 50 * time.Millisecond
+		c.MaxBehind = time.Second
 	}
 	if c.MaxBehindBytes <= 0 {
 		c.MaxBehindBytes = 4 << 20
 	}
 	if c.CheckpointPages <= 0 {
-		c.CheckpointPages = 8192
+		c.CheckpointPages = 2048
 	}
 	if c.Readers <= 0 {
 		c.Readers = 4
