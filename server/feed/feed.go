@@ -143,12 +143,6 @@ type Event struct {
 // IsReplicated reports whether the event came from another node.
 func (e *Event) IsReplicated() bool { return e.replicated }
 
-// size returns the approximate memory of an event, in bytes.
-func (e *Event) size() int {
-	return 320 + len(e.Namespace) + len(e.Group) + len(e.DataID) + len(e.Gray) + len(e.User) + len(e.IP) + len(e.ClientID) +
-		len(e.ClientIP) + len(e.App) + len(e.SDK) + len(e.Service) + len(e.Instance) + len(e.Cluster) + len(e.Node) + len(e.Text) + len(e.Lock) + len(e.Author) + len(e.Owner)
-}
-
 // Filter selects events. Zero values select all.
 type Filter struct {
 	// Namespace selects the events of one namespace, and ServerState events.
@@ -271,10 +265,10 @@ type Feed struct {
 
 	size int
 
-	// Readers must hold mu only long enough to copy pointers. Append needs mu while journal entries are
+	// Readers must hold mu only long enough to copy records. Append needs mu while journal entries are
 	// applied, so a slow reader would delay all changes.
 	mu        sync.RWMutex
-	ring      []*Event // grows up to size; event n is at index n % len
+	ring      []record // grows up to size; event n is at index n % len
 	first     uint64   // the number of the oldest event in the ring
 	next      uint64   // the number of the next event
 	start     uint64   // the number of the first event of this process
@@ -326,13 +320,13 @@ func (f *Feed) add(e Event) {
 	if !f.open.Load() {
 		return
 	}
+	r := pack(&e)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	e.Seq = f.next
 	f.growOrDrop()
-	*f.slot(e.Seq) = &e
+	*f.slot(f.next) = r
 	f.next++
-	for f.bytes += e.size(); f.bytes > maxBytes && f.next-f.first > 1; {
+	for f.bytes += r.size(); f.bytes > maxBytes && f.next-f.first > 1; {
 		f.dropOldest()
 	}
 	if !f.noWaiters {
@@ -341,7 +335,7 @@ func (f *Feed) add(e Event) {
 	}
 }
 
-func (f *Feed) slot(seq uint64) **Event { return &f.ring[seq%uint64(len(f.ring))] }
+func (f *Feed) slot(seq uint64) *record { return &f.ring[seq%uint64(len(f.ring))] }
 
 // growOrDrop makes room for one more event. It extends the ring, or drops the oldest event.
 func (f *Feed) growOrDrop() {
@@ -352,7 +346,7 @@ func (f *Feed) growOrDrop() {
 		f.dropOldest()
 	default:
 		old := f.ring
-		f.ring = make([]*Event, min(max(2*len(old), 256), f.size))
+		f.ring = make([]record, min(max(2*len(old), 256), f.size))
 		for seq := f.first; seq < f.next; seq++ {
 			*f.slot(seq) = old[seq%uint64(len(old))]
 		}
@@ -361,8 +355,8 @@ func (f *Feed) growOrDrop() {
 
 func (f *Feed) dropOldest() {
 	oldest := f.slot(f.first)
-	f.bytes -= (*oldest).size()
-	*oldest = nil
+	f.bytes -= oldest.size()
+	*oldest = record{}
 	f.first++
 }
 
@@ -384,22 +378,22 @@ const maxScanned = 2048
 // returned. Each call examines at most maxScanned events, so the result may be empty although later events match.
 // All events have been examined when Next equals Last.
 func (f *Feed) Since(after uint64, fl *Filter, most int) Batch {
-	b, events := f.scanBatch(after)
-	for _, e := range events {
+	b, records := f.scanBatch(after)
+	var e Event
+	for _, r := range records {
 		if len(b.Events) >= most {
 			break
 		}
-		if one := *e; fl.Selects(e) && fl.isVisible(&one) {
-			b.Events = append(b.Events, one)
+		b.Next++
+		if r.unpack(b.Next, &e); fl.Selects(&e) && fl.isVisible(&e) {
+			b.Events = append(b.Events, e)
 		}
-		b.Next = e.Seq
 	}
 	return b
 }
 
-// scanBatch returns the next events to examine, and a Batch with Next and Missed set. The events are not
-// changed after this call.
-func (f *Feed) scanBatch(after uint64) (Batch, []*Event) {
+// scanBatch returns the next events to examine, which follow Next, and a Batch with Next and Missed set.
+func (f *Feed) scanBatch(after uint64) (Batch, []record) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	b := Batch{Next: after}
@@ -409,11 +403,11 @@ func (f *Feed) scanBatch(after uint64) (Batch, []*Event) {
 	case after < f.first-1:
 		b.Missed, b.Next = f.first-1-after, f.first-1
 	}
-	events := make([]*Event, min(f.next-1-b.Next, maxScanned))
-	for i := range events {
-		events[i] = *f.slot(b.Next + 1 + uint64(i))
+	records := make([]record, min(f.next-1-b.Next, maxScanned))
+	for i := range records {
+		records[i] = *f.slot(b.Next + 1 + uint64(i))
 	}
-	return b, events
+	return b, records
 }
 
 // Before returns a sequence number to pass to Since. The events after that number include all local events from the
@@ -424,7 +418,7 @@ func (f *Feed) Before(ms int64) uint64 {
 	from := clock.Millis(f.clock) - ms
 	at := f.next - 1
 	for ; at >= f.first; at-- {
-		if e := *f.slot(at); !e.replicated && e.AtMs < from {
+		if r := f.slot(at); !r.replicated && r.atMs < from {
 			break
 		}
 	}
@@ -494,10 +488,11 @@ func (f *Feed) Latest(fl *Filter, most int) Batch {
 	b := Batch{Next: next - 1}
 	for end := next; end > first && len(b.Events) < most; {
 		from := max(end-min(end, maxScanned), first)
-		_, events := f.scanBatch(from - 1)
-		for i := len(events) - 1; i >= 0 && len(b.Events) < most; i-- {
-			if one := *events[i]; one.Seq < end && fl.Selects(events[i]) && fl.isVisible(&one) {
-				b.Events = append(b.Events, one)
+		scanned, records := f.scanBatch(from - 1)
+		var e Event
+		for i := len(records) - 1; i >= 0 && len(b.Events) < most; i-- {
+			if records[i].unpack(scanned.Next+1+uint64(i), &e); e.Seq < end && fl.Selects(&e) && fl.isVisible(&e) {
+				b.Events = append(b.Events, e)
 			}
 		}
 		end = from
