@@ -15,10 +15,10 @@ import (
 
 const (
 	// gcHeadroom is how much the heap may grow beyond its live objects before a collection.
-	gcHeadroom = 32 << 20
+	gcHeadroom = 20 << 20
 	// minGCPercent and maxGCPercent limit the resulting GC percentage: a large heap may always grow by a fifth
-	// before a collection, and a small heap at most to five times its size.
-	minGCPercent, maxGCPercent = 20, 400
+	// before a collection, and a small heap at most to 3.5 times its size.
+	minGCPercent, maxGCPercent = 20, 250
 	gcTuneInterval             = time.Second
 )
 

@@ -1,7 +1,12 @@
 package memory
 
 import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 )
@@ -27,4 +32,31 @@ func TestLoadEnds(t *testing.T) {
 			t.Errorf("%s: released after interval %d, want %d", tt.name, got, tt.want)
 		}
 	}
+}
+
+// retained returns the bytes of the heap that were not returned to the operating system.
+func retained() uint64 {
+	s := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(s)
+	return s[0].Value.Uint64() - s[1].Value.Uint64()
+}
+
+func TestReleaseReturnsGarbageAndPools(t *testing.T) {
+	const size = 64 << 20
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // so that nothing else frees the memory
+	ctx, stop := context.WithCancel(t.Context())
+	var release sync.WaitGroup
+	defer release.Wait()
+	defer stop()
+	release.Go(func() { Release(ctx) })
+	var pool sync.Pool
+	pool.Put(new([size]byte))
+	for begin := cpuTime(); cpuTime()-begin < 4*minLoad; {
+	}
+	for deadline := time.Now().Add(time.Minute); retained() >= size; time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("%d bytes are still retained", retained())
+		}
+	}
+	runtime.KeepAlive(&pool)
 }
