@@ -17,6 +17,8 @@ const (
 	handshakeTimeout = 10 * time.Second
 	// acceptRetryDelay is the pause after accepting has failed, for example for lack of file descriptors.
 	acceptRetryDelay = 50 * time.Millisecond
+	// acceptLogInterval is the minimum time between two log lines about such failures.
+	acceptLogInterval = 10 * time.Second
 	// closeWait limits the wait for closed connections. They end within a second, but a request may be stuck.
 	closeWait = 2 * time.Second
 )
@@ -27,6 +29,7 @@ func (s *Server) Serve(ln net.Listener) error {
 	if !s.unlessClosed(func() { s.listeners = append(s.listeners, ln) }) {
 		return nil
 	}
+	var logged time.Time
 	for {
 		nc, err := ln.Accept()
 		var errno syscall.Errno
@@ -36,6 +39,10 @@ func (s *Server) Serve(ln net.Listener) error {
 		case s.closed.Err() != nil:
 			return nil
 		case errors.As(err, &errno) && errno != syscall.EBADF && errno != syscall.EINVAL:
+			if now := clock.Mono(); now.Sub(logged) > acceptLogInterval {
+				logged = now
+				s.cfg.Log.Error("accept gRPC connection failed", "error", err)
+			}
 			sleep(s.closed, acceptRetryDelay)
 		default:
 			return err
@@ -44,9 +51,9 @@ func (s *Server) Serve(ln net.Listener) error {
 }
 
 // Handle serves an HTTP/2 connection, which may come from another listener. It doesn't wait until the connection
-// ends. After Shutdown it closes the connection.
+// ends. After Shutdown, or if there are too many connections, it closes the connection.
 func (s *Server) Handle(nc net.Conn) {
-	if !s.unlessClosed(func() { s.accepting.Add(1) }) {
+	if !s.addSocket() {
 		_ = nc.Close()
 		return
 	}
@@ -55,6 +62,24 @@ func (s *Server) Handle(nc net.Conn) {
 	} else {
 		go s.accept(nc)
 	}
+}
+
+// maxSockets is slightly above the limit of clients, so that Server.admit can reject excess clients with a message.
+func (s *Server) maxSockets() int {
+	return s.cfg.Limits.Connections + s.cfg.Limits.Connections/10 + 100
+}
+
+// addSocket counts a new connection, and reports whether it may be served.
+func (s *Server) addSocket() (ok bool) {
+	s.unlessClosed(func() {
+		if ok = s.sockets < s.maxSockets(); ok {
+			s.sockets++
+			s.accepting.Add(1)
+		} else {
+			s.refused.Add(1)
+		}
+	})
+	return ok
 }
 
 // unlessClosed calls f with s.mu held. After Shutdown, it returns false instead.
@@ -74,13 +99,13 @@ func (s *Server) accept(socket net.Conn) {
 	nc, ok := s.negotiateTLS(socket)
 	if !ok {
 		_ = socket.Close()
+		s.mu.Lock()
+		s.sockets--
+		s.mu.Unlock()
 		return
 	}
 	l := s.newLink(nc)
-	if !s.addLink(l) {
-		_ = socket.Close()
-		return
-	}
+	s.addLink(l)
 	var alreadyRead []byte // by the HTTP server, to detect the protocol
 	if u, ok := nc.(interface{ Unread() []byte }); ok {
 		alreadyRead = u.Unread()

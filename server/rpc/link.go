@@ -51,9 +51,9 @@ func (l *link) Closed(violation error) {
 	case violation == nil:
 	case errors.Is(violation, transport.ErrPanic):
 		s.cfg.Log.Error("gRPC connection panicked", "client", l.remote, "error", violation)
-	case errors.Is(violation, transport.ErrTooMuchBuffered):
+	case transport.IsLimit(violation):
 		s.refused.Add(1)
-		s.cfg.Log.Warn("gRPC connection closed, too many bytes of incomplete messages", "client", l.remote)
+		s.cfg.Log.Warn("gRPC connection closed for exceeding a limit", "client", l.remote, "why", violation)
 	default:
 		s.cfg.Log.Debug("gRPC connection closed after a protocol error", "client", l.remote, "error", violation)
 	}

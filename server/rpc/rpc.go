@@ -109,6 +109,7 @@ type Server struct {
 	mu        sync.Mutex
 	listeners []net.Listener
 	links     map[*link]struct{}
+	sockets   int // links, and connections in the TLS handshake
 	perIP     map[string]int
 	splits    splits
 
@@ -183,25 +184,17 @@ func (s *Server) mono() int64 { return int64(clock.Mono().Sub(s.epoch)) }
 // nextID returns the id of a request to a client. All clients share one counter, as in Nacos.
 func (s *Server) nextID() uint64 { return s.ids.Add(1) }
 
-// addLink adds a new connection. It returns false if there are too many connections.
-func (s *Server) addLink(l *link) bool {
+func (s *Server) addLink(l *link) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	lim := s.cfg.Limits
-	// Accept a few more connections than the client limit, so that Server.admit can reject the excess clients with
-	// a proper message.
-	if len(s.links) >= lim.Connections+lim.Connections/10+100 {
-		s.refused.Add(1)
-		return false
-	}
 	s.links[l] = struct{}{}
 	s.accepted.Add(1)
-	return true
 }
 
 func (s *Server) removeLink(l *link) {
 	s.mu.Lock()
 	delete(s.links, l)
+	s.sockets--
 	s.mu.Unlock()
 	if c := l.registered.Load(); c != nil {
 		c.end()

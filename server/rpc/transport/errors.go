@@ -14,8 +14,6 @@ var (
 	ErrStreamEnded = errors.New("the stream has ended")
 	// ErrPanic is passed to Handler.Closed, with the stack, if a panic ended the connection.
 	ErrPanic = errors.New("panic")
-	// ErrTooMuchBuffered is passed to Handler.Closed if the connection exceeded MaxBuffered.
-	ErrTooMuchBuffered = calmDown("too many bytes of incomplete messages")
 )
 
 // Code is a gRPC status code.
@@ -59,3 +57,10 @@ func (e *connError) Error() string { return e.code.String() + ": " + e.reason }
 func protocolError(reason string) *connError { return &connError{http2.ErrCodeProtocol, reason} }
 
 func calmDown(reason string) *connError { return &connError{http2.ErrCodeEnhanceYourCalm, reason} }
+
+// IsLimit reports whether the violation passed to Handler.Closed is a flood or too much memory, as opposed to invalid
+// HTTP/2.
+func IsLimit(violation error) bool {
+	e, ok := errors.AsType[*connError](violation)
+	return ok && e.code == http2.ErrCodeEnhanceYourCalm
+}

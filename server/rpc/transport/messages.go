@@ -209,7 +209,7 @@ func (s *Stream) collect(data []byte) (rest []byte, err *connError) {
 	c := s.conn
 	total := c.addIncomplete(len(s.partial) - before)
 	if total > MaxBuffered && c.incomplete > maxBufferedPerConn || total > criticalBuffered && c.incomplete > LargeMessage {
-		return nil, ErrTooMuchBuffered
+		return nil, calmDown("too many bytes of incomplete messages")
 	}
 	return data, nil
 }
