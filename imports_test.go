@@ -186,6 +186,7 @@ var owners = []struct {
 	{"github.com/mattn/go-sqlite3", []string{"server/storage"}},
 	{"github.com/pressly/goose", []string{"server/storage"}},
 	{"github.com/hashicorp/raft", []string{"server/consensus"}},
+	{"go.etcd.io/etcd/", []string{"e2e/bench"}},
 	{"go.etcd.io/bbolt", []string{"server/consensus"}},
 	{"github.com/hashicorp/memberlist", []string{"server/cluster"}},
 	{"github.com/fsnotify/fsnotify", []string{"server/cluster"}},
