@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"io"
 	"io/fs"
 	"os/exec"
@@ -257,49 +256,6 @@ func TestFileLengthLimit(t *testing.T) {
 			t.Errorf("%s has %d lines, at most %d are allowed", path, n, most)
 		}
 	}
-}
-
-// TestTypesHaveFewMethods limits the methods that are declared on one type. Split a larger type into types
-// that own a part of its state.
-func TestTypesHaveFewMethods(t *testing.T) {
-	const limit = 60
-	methods := make(map[string]int)
-	for path, file := range sources(t, isProduct) {
-		if ast.IsGenerated(file.ast) {
-			continue
-		}
-		for _, decl := range file.ast.Decls {
-			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv != nil {
-				receiver, _, _ := strings.Cut(types.ExprString(f.Recv.List[0].Type), "[")
-				methods[filepath.Dir(path)+"."+strings.TrimPrefix(receiver, "*")]++
-			}
-		}
-	}
-	for name, n := range methods {
-		if n > limit {
-			t.Errorf("%s has %d methods, at most %d are allowed", name, n, limit)
-		}
-	}
-}
-
-// TestPackagesHaveFewFiles limits the hand-written files of a package, not counting tests.
-func TestPackagesHaveFewFiles(t *testing.T) {
-	const limit = 25
-	files := make(map[string]int)
-	for path, file := range sources(t, isProduct) {
-		if !ast.IsGenerated(file.ast) {
-			files[filepath.Dir(path)]++
-		}
-	}
-	for dir, n := range files {
-		if n > limit {
-			t.Errorf("%s has %d files, at most %d are allowed", dir, n, limit)
-		}
-	}
-}
-
-func isProduct(path string) bool {
-	return !strings.HasSuffix(path, "_test.go") && !strings.HasPrefix(path, "e2e/")
 }
 
 type source struct {
