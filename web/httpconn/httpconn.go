@@ -50,6 +50,9 @@ type Conn struct {
 	srv   *Server
 	fd    int32
 	gen   int32
+
+	writeLimit atomic.Int64 // set by LimitWriteTime, in ns since the server's epoch; 0 for none
+
 	phase atomic.Uint32
 	since uint32 // start of the waiting time, in s since the server's epoch; guarded by the waiter
 	owner Owner  // notified when the client disconnects; guarded by the waiter
@@ -327,10 +330,12 @@ func (c *Conn) SetWriteDeadline(t time.Time) error {
 	return c.tcp.SetWriteDeadline(t)
 }
 
-// LimitWriteTime limits the remaining time of a write in progress to d. The server uses it during a shutdown to end
-// responses that would otherwise never end. Unlike the other methods, it may be called by any goroutine.
+// LimitWriteTime makes the write in progress and all later ones fail after d. The server uses it during a shutdown to
+// end responses that would otherwise never end. Unlike the other methods, it may be called by any goroutine.
 func (c *Conn) LimitWriteTime(d time.Duration) {
-	_ = c.tcp.SetWriteDeadline(c.srv.at(c.srv.now() + int64(d)))
+	limit := c.srv.now() + int64(d)
+	c.writeLimit.Store(limit)
+	_ = c.tcp.SetWriteDeadline(c.srv.at(limit))
 }
 
 // CloseRead ends a read in progress and all later ones. Like LimitWriteTime, it may be called by any goroutine.

@@ -74,8 +74,7 @@ func (c *Conn) write(p []byte) (done int, err error) {
 	last := now + int64(stall) + int64(size)*int64(time.Second)/minReadRate
 	for now <= last {
 		if c.writeArmed-now < int64(stall) {
-			c.writeArmed = now + int64(armedAhead)
-			if err = c.tcp.SetWriteDeadline(c.srv.at(c.writeArmed)); err != nil {
+			if err = c.armWrite(now + int64(armedAhead)); err != nil {
 				break
 			}
 		}
@@ -91,6 +90,16 @@ func (c *Conn) write(p []byte) (done int, err error) {
 		c.held = nil
 	}
 	return done, err
+}
+
+// armWrite sets the write deadline, unless LimitWriteTime has set one.
+func (c *Conn) armWrite(deadline int64) error {
+	c.writeArmed = deadline
+	err := c.tcp.SetWriteDeadline(c.srv.at(deadline))
+	if limit := c.writeLimit.Load(); limit != 0 { // checked afterwards, because it may be set at any moment
+		err = c.tcp.SetWriteDeadline(c.srv.at(limit))
+	}
+	return err
 }
 
 // send writes the held data and p until the write deadline. It returns the number of bytes written from p.

@@ -167,3 +167,18 @@ func TestStalledClientDoesNotBlockOthers(t *testing.T) {
 		return nil
 	})
 }
+
+func TestWriteTimeLimitAppliesToLaterWrites(t *testing.T) {
+	s := start(t, func(c *Config) {
+		c.Handler = func(ctx *fasthttp.RequestCtx) {
+			conn, _ := Of(ctx)
+			conn.LimitWriteTime(-time.Second)
+			sizedHandler(ctx)
+		}
+	})
+	c, r := dial(t, s.addr)
+	_, _ = io.WriteString(c, "GET /10 HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n")
+	if got, err := io.ReadAll(r); err != nil || len(got) > 0 {
+		t.Errorf("after the limit, the server sent %q and the connection ended with %v", got, err)
+	}
+}
