@@ -46,10 +46,10 @@ const decided = uint8(len(h2) + 1)
 // The `phase` field determines who controls the connection. Unless noted otherwise, only the current controller may
 // use the fields after `phase`.
 type Conn struct {
-	tcp   rawio.Conn
-	srv   *Server
-	fd    int32
-	gen   int32
+	tcp rawio.Conn
+	srv *Server
+	fd  int32
+	gen int32
 
 	writeLimit atomic.Int64 // set by LimitWriteTime, in ns since the server's epoch; 0 for none
 
