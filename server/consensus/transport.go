@@ -71,6 +71,9 @@ func (n *Node) newTransport(log *logger) *transport {
 	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: make(chan struct{}), unreachable: map[raft.ServerID]bool{}, declined: map[raft.ServerID]declinedOffer{}}
 	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: n, Logger: log, Stream: s, MaxPool: pooledConns, Timeout: ioTimeout,
+		// No pipelining: after a rejected or late response, raft's pipeline can block forever. That would stop the
+		// replication to the node, and the shutdown.
+		MaxRPCsInFlight: 1,
 	})
 	return t
 }
@@ -162,30 +165,6 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args 
 		t.reconnected.notify()
 	}
 	return err
-}
-
-// AppendEntriesPipeline implements raft.Transport.
-func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
-	p, err := t.NetworkTransport.AppendEntriesPipeline(id, to)
-	if err != nil {
-		return nil, err
-	}
-	return pipeline{p, t.node}, nil
-}
-
-// pipeline sends entries without waiting for responses. Every few ms it also sends the commit index, without
-// entries.
-type pipeline struct {
-	raft.AppendPipeline
-	node *Node
-}
-
-// AppendEntries implements raft.AppendPipeline.
-func (p pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	if p.node.diskHangs() {
-		return nil, errDiskHangs
-	}
-	return p.AppendPipeline.AppendEntries(args, resp)
 }
 
 func (t *transport) isUnreachable(id raft.ServerID) bool {
