@@ -25,9 +25,9 @@ import (
 const (
 	logFile = "raft.db"
 	// growthStep is how much the file grows at a time. New space is filled with zeros, because an fsync takes
-	// ten times as long if the file system must also allocate the space.
-	growthStep  = 16 << 20
-	initialSize = 4 << 20
+	// ten times as long if the file system must also allocate the space. Writes wait meanwhile, so it is small.
+	growthStep, initialSize = 1 << 20, 4 << 20
+	overwriteRoom           = 16 << 20 // space for the entries of a new leader, allocated before old ones are deleted
 	// minFreeForEntries is the free space that the file needs before entries are stored, in bytes. Votes and
 	// trims need only minFreeForOthers, so they still succeed when the disk is too full for new entries.
 	minFreeForEntries = 1 << 20
@@ -510,7 +510,7 @@ func (s *logStore) DeleteRange(low, high uint64) error {
 	// When a new leader overwrites entries, raft deletes the old ones and then stores the new ones. It can't handle
 	// a full disk in between, so allocate the space first.
 	s.mu.Lock()
-	err := s.makeRoom(growthStep)
+	err := s.makeRoom(overwriteRoom)
 	s.mu.Unlock()
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.path, err)
