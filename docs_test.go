@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // TestEverySettingIsDocumented compares docs/configuration.md with the list of settings. The failure message

@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"github.com/nacre-server/nacre/server/app"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // hangUp handles SIGHUP. A server reloads what it can, or shuts down gracefully if its terminal has closed. Any

@@ -67,7 +67,7 @@ type layer struct {
 }
 
 var (
-	small   = []string{"server/resource", "server/fault", "server/clock", "server/event", "server/outbox", "server/keyed", "server/ranked", "server/rawio", "server/journal", "server/settings", "server/failpoint", "server/porttest", "server/feed", "server/version", "server/fuzzy", "server/logbuffer", "server/atomicfile", "server/tlsconf", "server/fastjson", "server/suggest", "server/secret", "server/config/format", "server/ldap"}
+	small   = []string{"server/base/resource", "server/base/fault", "server/base/clock", "server/base/event", "server/base/outbox", "server/base/keyed", "server/base/ranked", "server/base/rawio", "server/base/journal", "server/base/settings", "server/base/failpoint", "server/base/porttest", "server/feed", "server/base/version", "server/base/fuzzy", "server/logbuffer", "server/base/atomicfile", "server/base/tlsconf", "server/base/fastjson", "server/base/suggest", "server/base/secret", "server/base/format", "server/base/ldap"}
 	domains = with(journalDomains(), []string{"server/audit", "server/cluster"})
 )
 
@@ -75,7 +75,7 @@ var (
 func journalDomains() (all []string) {
 	files, _ := filepath.Glob("server/*/domain.go") // the pattern is valid
 	for _, f := range files {
-		if dir := filepath.ToSlash(filepath.Dir(f)); dir != "server/journal" {
+		if dir := filepath.ToSlash(filepath.Dir(f)); dir != "server/base/journal" {
 			all = append(all, dir)
 		}
 	}
@@ -115,7 +115,7 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"migrations import nothing", []string{"migrations"}, []string{"migrations"}},
 	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/metrics", "server/backup", "server/approval"})},
 	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/clusterquery", "web", "views", "static", "docs", "server/metrics", "server/backup", "server/approval"})},
-	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/config/format", "server/backup", "server/audit"})},
+	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/base/format", "server/backup", "server/audit"})},
 	{"end-to-end tests", []string{"e2e"}, []string{""}},
 })
 
@@ -191,7 +191,7 @@ var owners = []struct {
 	{"github.com/fsnotify/fsnotify", []string{"server/cluster"}},
 	{"github.com/coreos/go-oidc", []string{"web/sso"}},
 	{"golang.org/x/oauth2", []string{"web/sso"}},
-	{"github.com/go-ldap/", []string{"server/ldap"}},
+	{"github.com/go-ldap/", []string{"server/base/ldap"}},
 	{"github.com/miekg/dns", []string{"server/dns"}},
 	{"github.com/wneessen/go-mail", []string{"server/notify/send"}},
 	{"golang.org/x/crypto", []string{"server/auth"}},
@@ -202,8 +202,8 @@ var owners = []struct {
 	{"github.com/a-h/templ", []string{"views", "web/console"}},
 	{"github.com/yuin/goldmark", []string{"web/console/page/manual"}},
 	{"github.com/alecthomas/kong", []string{"cli"}},
-	{"go.yaml.in/yaml", []string{"server/config/format", "server/config/importexport", "server/settings", "cli"}},
-	{"github.com/pelletier/go-toml", []string{"server/config/format"}},
+	{"go.yaml.in/yaml", []string{"server/base/format", "server/config/importexport", "server/base/settings", "cli"}},
+	{"github.com/pelletier/go-toml", []string{"server/base/format"}},
 	{"github.com/santhosh-tekuri/jsonschema", []string{"server/schema"}},
 }
 
@@ -226,7 +226,7 @@ func TestEveryLibraryHasOneOwner(t *testing.T) {
 // package clock. Tests may use them.
 func TestTimeComesFromTheClock(t *testing.T) {
 	for path, file := range sources(t, func(path string) bool {
-		return !strings.HasSuffix(path, "_test.go") && !strings.HasPrefix(path, "server/clock/") &&
+		return !strings.HasSuffix(path, "_test.go") && !strings.HasPrefix(path, "server/base/clock/") &&
 			!strings.HasPrefix(path, "server/servertest/") && !strings.HasPrefix(path, "e2e/")
 	}) {
 		name := importName(file.ast, "time")

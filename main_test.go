@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
 
 // asNacre is the environment variable that makes the test binary run as nacre with the given arguments.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/nacre-server/nacre/server/suggest"
+	"github.com/nacre-server/nacre/server/base/suggest"
 )
 
 // aliases maps the command names of other tools to those of nacre. The help doesn't list them.

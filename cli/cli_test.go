@@ -6,7 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 func TestVersionAndHelp(t *testing.T) {

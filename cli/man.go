@@ -11,7 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/nacre-server/nacre/server/version"
+	"github.com/nacre-server/nacre/server/base/version"
 )
 
 // ManCmd writes the man pages, for packages of Nacre.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/version"
+	"github.com/nacre-server/nacre/server/base/version"
 )
 
 func TestManPages(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/audit"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 func TestAuditVerifyReportsFirstModifiedLine(t *testing.T) {

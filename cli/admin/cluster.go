@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // ClusterCmd holds the commands for clusters.

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/secret"
+	"github.com/nacre-server/nacre/server/base/secret"
 )
 
 // SecretsCmd holds the commands for the encryption of stored contents.

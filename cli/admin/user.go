@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // UserCmd holds the commands for users.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/ldap"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/ldap"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // LDAPTestCmd checks the settings of the LDAP directory.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
 )
 
 func TestLDAPTestShowsEachLoginStep(t *testing.T) {

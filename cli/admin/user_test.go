@@ -12,7 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 func TestResetPasswordUsesServerStorageSettings(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/porttest"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 func TestBackupAndRestoreRejectInvalidArguments(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 // write writes files into dir. Empty content removes the file.

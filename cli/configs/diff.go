@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/diff"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // DiffCmd compares configurations.

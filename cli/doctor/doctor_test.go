@@ -16,9 +16,9 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/porttest"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/porttest"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // fakeServer simulates a server with configurable problems.

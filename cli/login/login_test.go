@@ -9,8 +9,8 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 const password = "correct horse battery"

@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/backup"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // extraCopier copies the data that the follower skips: history, canary releases, users, permissions, and persistent

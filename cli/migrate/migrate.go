@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // Cmd holds the commands for moving from Nacos.

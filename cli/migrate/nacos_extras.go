@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // nacosPages returns the rows of all pages of a list.

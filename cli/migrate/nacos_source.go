@@ -17,8 +17,8 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/source"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // nacosSource reads configurations from a running Nacos server. It uses the v3 API if the server has one, because

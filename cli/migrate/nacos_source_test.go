@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // nacosMock starts a server that answers like Nacos. The responses were recorded from real servers, for cases in which

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/version"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
 )
 
 // Cmd runs a server.

@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/watch"
+	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/feed"
-	"github.com/nacre-server/nacre/server/porttest"
 )
 
 func TestWatchExitsOnPermanentErrors(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func TestInvalidNamesAreRejectedWithoutWrites(t *testing.T) {

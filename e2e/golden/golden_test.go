@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func now() time.Time                      { return clock.System{}.Now() }

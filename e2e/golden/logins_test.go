@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 // longerPasswords replaces the recorded passwords, which are too short for Nacre.

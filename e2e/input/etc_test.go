@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

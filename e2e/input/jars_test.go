@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

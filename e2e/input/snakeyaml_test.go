@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // javaYAML is a Java program that parses YAML as Spring Boot does: with SnakeYAML's safe constructor and

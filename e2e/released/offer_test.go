@@ -16,8 +16,8 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 // update replaces the list of released interfaces with those of this version. Use it only for a release, never to make

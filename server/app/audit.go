@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/audit"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // openAudit opens the audit log if it is enabled.

@@ -3,11 +3,11 @@ package app
 import (
 	"context"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/metrics"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/storage"

@@ -9,13 +9,13 @@ import (
 	"path/filepath"
 
 	"github.com/nacre-server/nacre/server/backup"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/consensus"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/settings"
 	"github.com/nacre-server/nacre/server/storage/sqlite"
-	"github.com/nacre-server/nacre/server/version"
 )
 
 // backups creates the backup and restore service.

@@ -16,21 +16,21 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/event"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/cluster/link"
 	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/distro"
-	"github.com/nacre-server/nacre/server/event"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/probe"
 	"github.com/nacre-server/nacre/server/rpc/peer"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/version"
 	"github.com/nacre-server/nacre/web"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/web/api/nacre"
 	"github.com/nacre-server/nacre/web/console/page"
 )

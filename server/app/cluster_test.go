@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/cluster/link"
 )
 

@@ -3,9 +3,9 @@ package app
 import (
 	"context"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/ldap"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/ldap"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // newDirectory returns the configured LDAP directory, or nil if there is none.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/dns"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // dnsInterval is how often the server checks whether it can answer.

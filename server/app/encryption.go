@@ -12,13 +12,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/rootkey"
 	"github.com/nacre-server/nacre/server/rootkey/rootkeypb"
-	"github.com/nacre-server/nacre/server/secret"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 // encryption manages this node's keys for encrypting stored contents. It also encrypts contents that are still

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/rootkey"
 	"github.com/nacre-server/nacre/server/rootkey/rootkeypb"
-	"github.com/nacre-server/nacre/server/secret"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
 

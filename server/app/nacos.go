@@ -8,13 +8,13 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/rpc"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/version"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

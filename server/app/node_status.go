@@ -5,12 +5,12 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/clusterquery"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/metrics"
 	"github.com/nacre-server/nacre/server/metrics/series"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/version"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
 

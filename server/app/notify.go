@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app/feedevents"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/config"
@@ -22,7 +23,6 @@ import (
 	"github.com/nacre-server/nacre/server/notify/send"
 	"github.com/nacre-server/nacre/server/notify/watch"
 	"github.com/nacre-server/nacre/server/probe"
-	"github.com/nacre-server/nacre/server/version"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/app/feedevents"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/notify"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app/adminsetup"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // readiness decides whether a node accepts requests and whether it can serve clients.

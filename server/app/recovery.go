@@ -8,10 +8,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/app/adminsetup"
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/consensus"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/settings"
 	"github.com/nacre-server/nacre/server/storage/mysql/follow"
 )
 

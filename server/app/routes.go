@@ -7,10 +7,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/app/redirect"
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/rpc"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/version"
 	"github.com/nacre-server/nacre/web"
 	"github.com/nacre-server/nacre/web/api/access"
 	"github.com/nacre-server/nacre/web/api/nacos"

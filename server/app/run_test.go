@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 func newTestServer(t *testing.T) *Server {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

@@ -7,8 +7,8 @@ import (
 	"runtime/pprof"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/clusterquery"
-	"github.com/nacre-server/nacre/server/version"
 	"github.com/nacre-server/nacre/web/console/signin"
 )
 

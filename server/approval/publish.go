@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/review"
 )
 

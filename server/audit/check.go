@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 const (

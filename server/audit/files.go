@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
 )
 
 // Folder is the name of the audit log's folder in a data folder.

@@ -3,7 +3,7 @@ package audit
 import (
 	"context"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // Around returns a journal that logs every command submitted to j with its result. If the log is nil, it

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Access checks what one user may do. It always uses the current permissions, so it can be kept for the

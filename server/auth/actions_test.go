@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 func TestActionsAreASetOfLetters(t *testing.T) {

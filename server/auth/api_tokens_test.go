@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 func TestAPITokenIsLimitedByScopeAndOwner(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // AuditRecords implements journal.Domain. The audit log doesn't record that sessions are extended or expire.

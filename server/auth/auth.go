@@ -17,8 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/auth/lockout"
 	"github.com/nacre-server/nacre/server/auth/passwords"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // RoleAdmin is the role of administrators, who may do everything. Nacos uses the same name.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth/passwords"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // BenchmarkUseSession measures the session lookup of each console request, with the maximum number of sessions.

@@ -2,7 +2,7 @@ package auth
 
 import (
 	"github.com/nacre-server/nacre/server/auth/authpb"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // Dependencies describes the data that must be in memory to decide a command.

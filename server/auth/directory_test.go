@@ -6,10 +6,10 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/ldap"
-	"github.com/nacre-server/nacre/server/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/ldap"
+	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
 )
 
 // TestLDAPLoginRequiresSecondFactor covers an LDAP user that Nacos created. The user later got a local password and

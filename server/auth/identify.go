@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Credentials are an application's access token, its user name and password, or both.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // ImportUsers imports users from another server unchanged, with their password hashes. It overwrites existing users

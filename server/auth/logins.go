@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/auth/authpb"
 	"github.com/nacre-server/nacre/server/auth/lockout"
 	"github.com/nacre-server/nacre/server/auth/passwords"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // maxHashing is the maximum number of console passwords that are hashed concurrently. maxHashWaiting is the

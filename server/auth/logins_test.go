@@ -6,7 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
 	"github.com/nacre-server/nacre/server/auth/lockout"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func openOf(n *authpb.Session, u *User) *authpb.Open {

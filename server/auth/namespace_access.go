@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // NamespaceRole is a role whose only permission covers a whole namespace.

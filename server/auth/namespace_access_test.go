@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func TestNamespaceAccess(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Actions of a permission. A permission contains a set of them, as letters in the order of allActions. Nacos and

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func TestRejectionLogIsRateLimited(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/auth/lockout"
 	"github.com/nacre-server/nacre/server/auth/passwords"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // memoryJournal is an in-memory journal that applies commands synchronously.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth/authpb"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 const (

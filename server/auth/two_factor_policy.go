@@ -6,8 +6,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/auth/twofactor"
 	"github.com/nacre-server/nacre/server/auth/twofactor/twofactorpb"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // The two-factor policies, from the weakest to the strictest. A policy says which users must use two-factor login

@@ -8,8 +8,8 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func TestValidCodeResetsFailedLogins(t *testing.T) {

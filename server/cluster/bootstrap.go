@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Group is the raft group of a node.

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/event"
 	"github.com/nacre-server/nacre/server/cluster/link"
-	"github.com/nacre-server/nacre/server/event"
 )
 
 // Peers calls methods of other nodes.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/event"
+	"github.com/nacre-server/nacre/server/base/event"
 )
 
 func TestListedNodesDiscoverEachOtherAndDetectFailures(t *testing.T) {

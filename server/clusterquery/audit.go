@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/audit"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // auditRequest is a request for audit log entries, see audit.Find.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/audit"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // auditClock is shared by the audit logs of all nodes.

@@ -14,10 +14,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/audit"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/naming"
 )

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Peers sends requests to other nodes. Call returns an Unavailable fault if the node can't be reached.

@@ -6,13 +6,13 @@ import (
 
 	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/metrics/series"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/secret"
 )
 
 // Config provides the data of this node.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/nacre-server/nacre/server/secret"
+	"github.com/nacre-server/nacre/server/base/secret"
 )
 
 // File is a part of a node's support report.

@@ -3,7 +3,7 @@ package clusterquery
 import (
 	"context"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/config"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // The submitting node may have stale attributes. A publish that keeps attributes must keep the current ones.

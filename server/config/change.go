@@ -3,8 +3,8 @@ package config
 import (
 	"reflect"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // The changes that State.Decide returns and package storage writes to the database. Before is nil for a new

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config/configpb"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // CodeSet is the fault code for a change that was not applied because another change in the same set was refused.

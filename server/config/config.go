@@ -6,10 +6,10 @@
 package config
 
 import (
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Key identifies a configuration.

@@ -3,13 +3,13 @@ package config
 import (
 	"strings"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/config/configpb"
-	"github.com/nacre-server/nacre/server/failpoint"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 const firstKind journal.Kind = 100

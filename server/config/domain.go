@@ -1,8 +1,8 @@
 package config
 
 import (
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 var _ journal.Domain = (*State)(nil)

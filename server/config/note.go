@@ -6,8 +6,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config/configpb"
-	"github.com/nacre-server/nacre/server/fault"
 	"google.golang.org/protobuf/proto"
 )
 

@@ -3,9 +3,9 @@ package config
 import (
 	"context"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config/configpb"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // PromoteGray makes the content of the canary grayName the formal content and removes the canary, as one

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/resource"
-	"github.com/nacre-server/nacre/server/secret"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/secret"
 )
 
 // Page is one page of a list. Page numbers start at 1.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // request returns the request that publishes b with all its attributes. grayName is the name of the canary to

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/secret"
+	"github.com/nacre-server/nacre/server/base/secret"
 )
 
 // BenchmarkLoadedMemory measures the memory per configuration of 1 KiB, with and without encryption at rest.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config/mask"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // Secrets masks the secrets in contents that are shown to users, and restores them in contents that users publish.

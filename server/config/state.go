@@ -8,10 +8,10 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/failpoint"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/secret"
 )
 
 const shardCount = 256

@@ -3,7 +3,7 @@ package config
 import (
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // TypeText is the type of configurations that were published without a known type.

@@ -7,9 +7,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/config/format"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // ExternalRevision is the revision of content that another program wrote to the database. The content keeps it

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 const childDir, childFirst = "NACRE_REPLICA_CHILD", "NACRE_REPLICA_FIRST"

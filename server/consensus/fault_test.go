@@ -14,8 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // childFault is the environment variable that makes the child's nth log write fail like a failed fsync.

@@ -17,9 +17,9 @@ import (
 	"go.etcd.io/bbolt"
 	"golang.org/x/sys/unix"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/failpoint"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/failpoint"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // network connects the test nodes: raft uses real sockets, other calls are function calls. A link can be cut

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 func TestNodeKeepsWritesAndIDAcrossRestart(t *testing.T) {

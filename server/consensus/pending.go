@@ -3,7 +3,7 @@ package consensus
 import (
 	"sync"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // broadcaster notifies all waiting goroutines when notify is called. The zero value is ready to use.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // delayedFuture succeeds after a fixed time.

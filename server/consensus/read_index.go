@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/nacre-server/nacre/server/failpoint"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Strong returns when this node has applied everything that was acknowledged on any node before the call.

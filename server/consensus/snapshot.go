@@ -17,8 +17,8 @@ import (
 	"github.com/hashicorp/raft"
 	"golang.org/x/sys/unix"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // This package's keys in the stable store, next to raft's.

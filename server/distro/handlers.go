@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/distro/distropb"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 )

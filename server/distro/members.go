@@ -1,8 +1,8 @@
 package distro
 
 import (
+	"github.com/nacre-server/nacre/server/base/event"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/event"
 )
 
 // members implements Members for a cluster.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/distro/distropb"
 	"github.com/nacre-server/nacre/server/naming"
 )

@@ -9,7 +9,7 @@ import (
 
 	lib "github.com/miekg/dns"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/naming"
 )
 

@@ -15,11 +15,11 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/draft/draftpb"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/resource"
-	"github.com/nacre-server/nacre/server/secret"
 )
 
 // Draft is the unpublished content of a configuration, with its attributes.

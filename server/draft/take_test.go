@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/draft/draftpb"
-	"github.com/nacre-server/nacre/server/journal"
 )
 
 func anyCommand(t *rapid.T) journal.Command {

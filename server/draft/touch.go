@@ -1,9 +1,9 @@
 package draft
 
 import (
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/draft/draftpb"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Touched describes the data that must be in memory to decide a command.

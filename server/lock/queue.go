@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // queue holds the requests on this node that wait for a lock. When a lock is released, only the oldest

@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/common/expfmt"
 
-	"github.com/nacre-server/nacre/server/version"
+	"github.com/nacre-server/nacre/server/base/version"
 )
 
 // Registry contains all metrics of a node. It is safe for concurrent use.

@@ -3,7 +3,7 @@ package namespace
 import (
 	"context"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/namespace/namespacepb"
 )
 

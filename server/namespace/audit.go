@@ -1,7 +1,7 @@
 package namespace
 
 import (
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/namespace/namespacepb"
 )
 

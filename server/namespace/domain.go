@@ -3,8 +3,8 @@ package namespace
 import (
 	"cmp"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 var _ journal.Domain = (*State)(nil)

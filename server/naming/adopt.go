@@ -5,11 +5,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 	"github.com/nacre-server/nacre/server/naming/switches"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Adopt imports rows from another server, and keeps their timestamps and authors. Each row is passed as a change

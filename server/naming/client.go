@@ -7,12 +7,12 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/nacre-server/nacre/server/event"
-	"github.com/nacre-server/nacre/server/failpoint"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/keyed"
-	"github.com/nacre-server/nacre/server/outbox"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/event"
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/keyed"
+	"github.com/nacre-server/nacre/server/base/outbox"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // ClientKind says how a client is connected. This determines how long its instances live.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/ranked"
+	"github.com/nacre-server/nacre/server/base/ranked"
 )
 
 // ClientState is a client with its registered instances and its subscriptions.

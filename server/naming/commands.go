@@ -7,11 +7,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/naming/namingpb"
 	"github.com/nacre-server/nacre/server/naming/switches"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // maxClusters is the largest number of configured clusters of a service.

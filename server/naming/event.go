@@ -3,7 +3,7 @@ package naming
 import (
 	"sync"
 
-	"github.com/nacre-server/nacre/server/fuzzy"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
 )
 
 // EventKind is the kind of an Event.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // TestLargeServicesAndClients checks the limits with a service of 100,000 instances, a client in 10,000

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/naming/namingpb"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Override has the settings that an operator or an application has set for an instance. They take precedence over

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/naming/switches"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Queries lists and describes services, instances and clients for operators.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fuzzy"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
 )
 
 func TestServicesAreListedByGroup(t *testing.T) {

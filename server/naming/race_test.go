@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // asyncClient handles pushes on its own goroutine, like a gRPC connection.

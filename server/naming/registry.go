@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/event"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/fuzzy"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/event"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/outbox"
 	"github.com/nacre-server/nacre/server/naming/switches"
-	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Config configures a Registry. Zero values mean the defaults.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/nacre-server/nacre/server/failpoint"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/outbox"
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/outbox"
 )
 
 // Notifier is called when pushes of a session are due. Notify must not block, and must make sure that

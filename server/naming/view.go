@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Query selects instances of a service. The zero value selects all enabled ones.

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // hosts returns one instance per letter, with ports 1, 2, …: h is healthy, u unhealthy, and d healthy but

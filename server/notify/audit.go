@@ -3,7 +3,7 @@ package notify
 import (
 	"strings"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/notify/notifypb"
 )
 

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // The types of checkers, as Nacos spells them. GRPC exists only in Nacre.

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/rootkey/rootkeypb"
-	"github.com/nacre-server/nacre/server/secret"
 )
 
 const firstKind journal.Kind = 1000

@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/rawio"
-	"github.com/nacre-server/nacre/server/tlsconf"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/rawio"
+	"github.com/nacre-server/nacre/server/base/tlsconf"
 )
 
 const (

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fastjson"
-	"github.com/nacre-server/nacre/server/fuzzy"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

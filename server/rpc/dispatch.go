@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fastjson"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 	"github.com/nacre-server/nacre/server/rpc/transport"
 )

@@ -3,7 +3,7 @@ package rpc
 import (
 	"strconv"
 
-	"github.com/nacre-server/nacre/server/fastjson"
+	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

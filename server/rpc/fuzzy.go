@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/fastjson"
-	"github.com/nacre-server/nacre/server/fuzzy"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

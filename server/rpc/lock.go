@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/fastjson"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 

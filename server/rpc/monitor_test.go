@@ -16,10 +16,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"

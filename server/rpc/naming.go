@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/fastjson"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/fastjson"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )

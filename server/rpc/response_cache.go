@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"sync"
 
+	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/fastjson"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

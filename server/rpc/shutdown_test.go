@@ -3,7 +3,7 @@ package rpc
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 func TestDoctorReportsProblems(t *testing.T) {

@@ -19,11 +19,11 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/aescipher"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

@@ -16,11 +16,11 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 const ldapPassword = ldaptest.Password

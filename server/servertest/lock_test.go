@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 var holder = lock.Actor{User: "alice", IP: "10.0.0.1"}

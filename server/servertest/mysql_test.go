@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/notify/format"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
 // hook is a webhook receiver on loopback.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // TestCommandsPrintJSON checks the documented fields that scripts read.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func TestWipedNodeReplacesItsOldMember(t *testing.T) {

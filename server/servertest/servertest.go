@@ -16,14 +16,14 @@ import (
 	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/draft"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
-	"github.com/nacre-server/nacre/server/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

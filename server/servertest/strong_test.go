@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // httpDo sends a request and returns status and body.

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
 // withTLS starts a server with a certificate. It returns the server, its HTTPS URL, a client that trusts it,

@@ -9,8 +9,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/apitoken"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 // TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, over HTTP, gRPC and the feed, and revokes it on

@@ -4,9 +4,9 @@ import (
 	"crypto/sha256"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Column is a function that is called for each column of a row with a pointer to its value. It reads or sets

@@ -5,11 +5,11 @@ import (
 
 	"gorm.io/gorm"
 
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/resource"
-	"github.com/nacre-server/nacre/server/secret"
 )
 
 func keyColumns(k *resource.ConfigKey, column Column) {

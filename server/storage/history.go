@@ -9,8 +9,8 @@ import (
 
 	"gorm.io/gorm"
 
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/secret"
 )
 
 // sizedRow is a row of history without content, and the length of the stored content in bytes.

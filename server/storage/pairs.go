@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // SizeOf estimates the size of c in bytes. It is used to limit the write queue and the amount that is read at

@@ -8,8 +8,8 @@ import (
 	"gorm.io/gorm"
 	"gorm.io/gorm/clause"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // The structs below are rows of Nacos' tables, with the same names and meaning in both databases. Columns

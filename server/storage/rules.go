@@ -3,7 +3,7 @@ package storage
 import (
 	"encoding/json"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/schema"
 )
 

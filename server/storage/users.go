@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // UserTable describes users as stored in SQLite. In MySQL, users and roles are in Nacos' own tables.

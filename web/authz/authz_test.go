@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 const password = "correct horse battery staple"

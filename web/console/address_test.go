@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 // absolutePathAttr matches attributes whose value is an absolute path.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func TestAuditPageListsChanges(t *testing.T) {

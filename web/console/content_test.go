@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 var shownContent = regexp.MustCompile(`(?s)<pre class="code lines"[^>]*>(.*?)</pre>`)

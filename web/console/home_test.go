@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func TestEmptyServerShowsFirstSteps(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // codeOf returns the text of the code snippet with this ID on a page.

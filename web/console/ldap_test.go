@@ -3,9 +3,9 @@ package console_test
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func TestDirectoryUsersSignIn(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
 // settingsFromCommand returns the server settings that result from a command shown on a page.

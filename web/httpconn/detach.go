@@ -8,7 +8,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/nacre-server/nacre/server/rawio"
+	"github.com/nacre-server/nacre/server/base/rawio"
 )
 
 // Owner controls a connection between Detach and Resume or Abort.

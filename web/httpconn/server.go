@@ -31,8 +31,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/rawio"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/rawio"
 )
 
 // Config configures a Server. Handler and ErrorHandler are required.

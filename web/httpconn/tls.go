@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/tlsconf"
+	"github.com/nacre-server/nacre/server/base/tlsconf"
 )
 
 // secured is the TLS state of a connection. It must not buffer data while the waiter controls the connection,

@@ -10,8 +10,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/nacre-server/nacre/server/tlsconf"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
+	"github.com/nacre-server/nacre/server/base/tlsconf"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
 
 // overTLS makes start and dial use TLS if it is not nil.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/tlsconf"
+	"github.com/nacre-server/nacre/server/base/tlsconf"
 )
 
 const softLimit = 256

@@ -51,9 +51,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/nacre-server/nacre/server/clock"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/web/httpconn"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/servertest"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // TestServerPushesChangesOverUDP is an end-to-end test: list over HTTP, register an instance, receive the

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
-	"github.com/nacre-server/nacre/server/suggest"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/suggest"
 )
 
 // KeyQuery returns the API's parameters for a key.

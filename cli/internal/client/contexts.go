@@ -14,7 +14,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/atomicfile"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
 )
 
 // Context is a server that the user logged in to. Commands use it by name.

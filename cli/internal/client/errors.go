@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // apiError is an error response of the API.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // ServerFlags select the server that a command connects to.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // VersionRow is a change of a configuration.

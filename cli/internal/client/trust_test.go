@@ -14,7 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
 
 func TestClientCommandsTrustCACert(t *testing.T) {

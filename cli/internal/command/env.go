@@ -11,7 +11,7 @@ import (
 	"syscall"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // Env holds what commands need besides their arguments.

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // Exit codes of the process.

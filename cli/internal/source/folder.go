@@ -15,9 +15,9 @@ import (
 	"syscall"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 type folderSource struct {

@@ -17,9 +17,9 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
 )
 
 // testOptions make runs short. The timeouts are those of real runs, so that a busy machine does not cause errors.

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/nacre-server/nacre/e2e/bench/h2"
-	"github.com/nacre-server/nacre/server/fastjson"
+	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

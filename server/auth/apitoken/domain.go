@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth/apitoken/apitokenpb"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 const firstKind journal.Kind = 700

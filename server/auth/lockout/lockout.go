@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // CodeLocked is the code of the Limited fault for a locked key.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func TestHasherLimitsRunningAndWaitingCalls(t *testing.T) {

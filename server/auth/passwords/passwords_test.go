@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func TestCheckRejectsShortAndGuessablePasswords(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"github.com/nacre-server/nacre/server/auth/twofactor/twofactorpb"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 const firstKind journal.Kind = 750

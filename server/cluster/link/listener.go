@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // Listener accepts connections from nodes after a successful handshake. Handshakes run concurrently, so a

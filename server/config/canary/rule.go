@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Canary rule types, names and priorities, as in Nacos 2.5 and 3.x. RulePercent is Nacre's own.

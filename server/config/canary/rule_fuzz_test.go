@@ -3,7 +3,7 @@ package canary
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // FuzzGrayRule parses rules that other servers may have written to the database. Each must be rejected

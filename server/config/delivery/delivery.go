@@ -20,13 +20,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/event"
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/outbox"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/event"
-	"github.com/nacre-server/nacre/server/failpoint"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Client transports.

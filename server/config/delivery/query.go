@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/ranked"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/ranked"
 )
 
 // State tells whether a listener is in sync.

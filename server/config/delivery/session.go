@@ -5,12 +5,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/event"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/keyed"
+	"github.com/nacre-server/nacre/server/base/outbox"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/event"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/keyed"
-	"github.com/nacre-server/nacre/server/outbox"
 )
 
 // Watch is one key in a listen request, with the MD5 of the content that the client has.

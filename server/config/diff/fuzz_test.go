@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // FuzzDiffAndMerge looks for inputs that don't survive a diff or merge intact.

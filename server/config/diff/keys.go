@@ -3,7 +3,7 @@ package diff
 import (
 	"slices"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // KeyChange is the change of one key. Before is empty for an added key. After is empty for a removed key.

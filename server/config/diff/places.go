@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // Place is a section of a comparison: either lines that both texts share, or a difference that can be applied on

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 func TestTakeAllYieldsSecondText(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // Pick selects a configuration to clone by its row ID, and names the copy. If the group or dataId is empty,

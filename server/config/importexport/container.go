@@ -10,7 +10,7 @@ import (
 	"io"
 	"path"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 type packedFile struct {

@@ -12,8 +12,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // Configs are the methods of *config.Service that this package uses.

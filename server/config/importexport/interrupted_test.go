@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 func numbered(n int) []file {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // appleDouble is the header of the ._ files that macOS adds to archives.

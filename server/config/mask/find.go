@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // span is a secret in a content.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/nacre-server/nacre/server/config/format"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // Placeholder replaces a hidden value in a content. If several values have the same key, as in a list, the

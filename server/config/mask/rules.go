@@ -9,8 +9,8 @@ package mask
 import (
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // Rules decide which keys have secret values. They are immutable.

@@ -12,8 +12,8 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/format"
 )
 
 // benchCount returns the number of configurations to search: NACRE_BENCH_CONFIGS if it is set, otherwise 100,000.

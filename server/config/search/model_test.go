@@ -12,8 +12,8 @@ import (
 	yamlv4 "go.yaml.in/yaml/v4"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/format"
 )
 
 // foldCase replaces each letter with its smallest case variant of the same UTF-8 length.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/nacre-server/nacre/server/config/format"
-	"github.com/nacre-server/nacre/server/fastjson"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // syntax is the notation of a content, which determines how its keys are found.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fastjson"
+	"github.com/nacre-server/nacre/server/base/fastjson"
 )
 
 // json visits each key and list element. Objects and lists are visited without a value, followed by their members.

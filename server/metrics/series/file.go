@@ -12,8 +12,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // fileVersion is the version of the file format. A server ignores files with a different version, so only increase

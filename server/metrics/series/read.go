@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // Rate returns a Source.Read function that returns how much a counter has grown per second since the previous

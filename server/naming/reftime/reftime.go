@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/atomicfile"
+	"github.com/nacre-server/nacre/server/base/atomicfile"
 	"github.com/nacre-server/nacre/server/naming"
 )
 

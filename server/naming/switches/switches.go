@@ -10,7 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Values are the registry settings that can be changed at runtime. A value of this type is immutable.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/notify"
 )
 

@@ -22,8 +22,8 @@ import (
 	grpcpeer "google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster/link"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // NotSent is the code of an Unavailable fault for a call that definitely didn't reach the other node.

@@ -14,8 +14,8 @@ import (
 	"go.uber.org/goleak"
 	"google.golang.org/grpc/connectivity"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster/link"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

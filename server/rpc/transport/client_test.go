@@ -17,8 +17,8 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
-	"github.com/nacre-server/nacre/server/tlsconf"
-	"github.com/nacre-server/nacre/server/tlsconf/securetest"
+	"github.com/nacre-server/nacre/server/base/tlsconf"
+	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

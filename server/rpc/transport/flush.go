@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/nacre-server/nacre/server/rawio"
+	"github.com/nacre-server/nacre/server/base/rawio"
 )
 
 // writeBatch is the number of encoded bytes above which further messages stay queued. Queued messages are shared

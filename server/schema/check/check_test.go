@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 //go:embed testdata/spring.json

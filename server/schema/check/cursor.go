@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/config/format"
-	"github.com/nacre-server/nacre/server/fastjson"
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // cursor is what a user is typing: a key or a value.

@@ -9,7 +9,7 @@ import (
 	driversql "github.com/go-sql-driver/mysql"
 	"gorm.io/gorm"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/storage"
 )

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

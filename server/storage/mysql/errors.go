@@ -15,7 +15,7 @@ import (
 
 	driversql "github.com/go-sql-driver/mysql"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

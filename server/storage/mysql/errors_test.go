@@ -9,7 +9,7 @@ import (
 
 	driversql "github.com/go-sql-driver/mysql"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 func TestConnectionErrorsSuggestFix(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 
 	"gorm.io/gorm"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

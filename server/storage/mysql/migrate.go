@@ -15,8 +15,8 @@ import (
 	"github.com/pressly/goose/v3"
 
 	"github.com/nacre-server/nacre/migrations"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

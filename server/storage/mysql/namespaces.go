@@ -3,7 +3,7 @@ package mysql
 import (
 	"gorm.io/gorm"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/storage"
 )

@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/secret"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/journal"
 )
 
 func kib(n int) string {

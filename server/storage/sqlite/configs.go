@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/journal"
-	"github.com/nacre-server/nacre/server/secret"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Copy implements consensus.Database: it writes a consistent copy of the database to path, durably, and returns

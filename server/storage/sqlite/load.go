@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/nacre-server/nacre/migrations"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/authpb"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/draft"
 	"github.com/nacre-server/nacre/server/draft/draftpb"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/journal"
 )
 
 // exported returns the rows that a full export contains for a configuration: its content and its history.

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/auth/apitoken/apitokenpb"
 	"github.com/nacre-server/nacre/server/auth/twofactor"
 	"github.com/nacre-server/nacre/server/auth/twofactor/twofactorpb"
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 	"github.com/nacre-server/nacre/server/storage/sqlite"

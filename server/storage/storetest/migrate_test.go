@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/migrations"
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )

@@ -14,11 +14,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/config/configpb"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/namespace/namespacepb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"

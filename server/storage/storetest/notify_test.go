@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/notify/notifypb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"

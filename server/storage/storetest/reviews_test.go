@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/review/reviewpb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/journal"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/schema"
 	"github.com/nacre-server/nacre/server/schema/schemapb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"

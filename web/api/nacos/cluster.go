@@ -12,8 +12,8 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/clusterquery"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // Cluster gives access to the cluster members and the operations on them.

@@ -3,12 +3,12 @@ package nacos
 import (
 	"errors"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Code is an error code from Nacos' table, as sent in a Result.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )

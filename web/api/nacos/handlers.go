@@ -6,10 +6,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/resource"
 )
 
 // Handler handles a request. The API version that registers it converts returned errors to responses.

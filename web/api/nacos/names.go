@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // LegacyNamespace returns the namespace ID for a v1 or v2 parameter. Blank, "public" and "null" (case-insensitive)

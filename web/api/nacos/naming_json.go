@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/fastjson"
+	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/naming/viewjson"
 )

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 func TestFeedReportsNamespaceChangesAndComments(t *testing.T) {

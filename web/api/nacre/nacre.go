@@ -16,8 +16,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/backup"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config/search"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/notify"

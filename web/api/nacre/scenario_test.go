@@ -17,11 +17,11 @@ import (
 	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/apitoken"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/servertest"
-	"github.com/nacre-server/nacre/server/settings"
 	"github.com/nacre-server/nacre/web/api/apitest"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )

@@ -3,7 +3,7 @@ package nacre
 import (
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/metrics/series"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )

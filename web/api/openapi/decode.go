@@ -15,7 +15,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // field is a part of a request, defined by the tags of an input struct:

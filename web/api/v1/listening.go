@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

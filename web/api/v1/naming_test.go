@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/settings"
 )
 
 const (

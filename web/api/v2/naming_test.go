@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/settings"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 const (

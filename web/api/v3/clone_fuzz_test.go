@@ -3,7 +3,7 @@ package v3
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

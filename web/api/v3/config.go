@@ -6,8 +6,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

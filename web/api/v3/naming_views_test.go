@@ -8,7 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/web/api/nacos"

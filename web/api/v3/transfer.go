@@ -6,10 +6,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/fault"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

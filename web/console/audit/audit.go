@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/audit"
-	"github.com/nacre-server/nacre/server/clock"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/journal"
 	"github.com/nacre-server/nacre/server/naming"
 	views "github.com/nacre-server/nacre/views/audit"
 	"github.com/nacre-server/nacre/views/clients"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/clusterquery"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/web/console/page"
 )

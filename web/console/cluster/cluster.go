@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/clusterquery"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/settings"
 	clusterviews "github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -11,8 +11,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/format"
 	"github.com/nacre-server/nacre/server/draft"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config/format"
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"

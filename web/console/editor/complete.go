@@ -8,9 +8,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/format"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/server/schema/check"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )

@@ -11,9 +11,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/format"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"

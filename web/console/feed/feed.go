@@ -10,7 +10,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/fault"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/feed"

@@ -9,10 +9,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/fault"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/views/users"

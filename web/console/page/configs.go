@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/search"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/views/layout"
 )
 

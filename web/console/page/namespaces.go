@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/resource"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/feed"
 	"github.com/nacre-server/nacre/views/layout"

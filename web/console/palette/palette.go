@@ -9,10 +9,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/resource"
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"

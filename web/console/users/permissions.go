@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/resource"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/users"

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/fault"
 )
 
 // Peers calls the Handlers of other nodes on the same database.

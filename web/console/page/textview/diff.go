@@ -9,8 +9,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config/diff"
-	"github.com/nacre-server/nacre/server/config/format"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/diff"
-	"github.com/nacre-server/nacre/server/config/format"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/web/console/page"
 )

@@ -2,8 +2,8 @@ package textview
 
 import (
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/format"
 	"github.com/nacre-server/nacre/server/schema"
 	"github.com/nacre-server/nacre/web/console/page"
 )

@@ -1,0 +1,271 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/nacre-server/nacre/server/base/suggest"
+)
+
+// Source is the source of a value: "default", "flag --x", "environment NACRE_X" or "file PATH".
+type Source string
+
+// FromDefault is the source of values that were not set.
+const FromDefault Source = "default"
+
+// EnvPrefix is the prefix of all environment variables of Nacre.
+const EnvPrefix = "NACRE_"
+
+// Error describes an invalid setting.
+type Error struct {
+	// Setting is the name of the setting. Value is the invalid value; secrets are masked.
+	Setting, Value string
+	// Want describes the expected value, or why the value is rejected.
+	Want string
+	// From is the source of the value.
+	From Source
+}
+
+// Error returns one sentence with the setting, its value, the source and the expected value.
+func (e *Error) Error() string {
+	if e.From == "" || e.From == FromDefault {
+		return fmt.Sprintf("%s %q: %s", e.Setting, e.Value, e.Want)
+	}
+	return fmt.Sprintf("%s %q (%s): %s", e.Setting, e.Value, e.From, e.Want)
+}
+
+func wrong(setting, value, want string, args ...any) *Error {
+	return &Error{Setting: setting, Value: value, Want: fmt.Sprintf(want, args...)}
+}
+
+// Env returns the environment variable of a setting.
+func Env(name string) string {
+	return EnvPrefix + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
+}
+
+// Input holds the sources that Load reads settings from.
+type Input struct {
+	// Flags holds the values of the flags that were set, by name.
+	Flags map[string]string
+	// Environ is the environment in the format of os.Environ.
+	Environ []string
+}
+
+// Load reads the settings from flags, environment and configuration file, and validates them. The error joins
+// one *Error for each invalid setting. Warnings are sentences about ignored settings.
+func Load(in Input) (s Settings, warnings []string, err error) {
+	s = Default()
+	s.from = make(map[string]Source, len(options))
+	env := environ(in.Environ)
+	// The path of the file is a setting, too, so determine it first.
+	path, from := env[Env("config")], Source("environment "+Env("config"))
+	if p, ok := in.Flags["config"]; ok {
+		path, from = p, "flag --config"
+	}
+	var file map[string]string
+	if path != "" {
+		if file, err = readFile(path); err != nil {
+			e := wrong("config", path, "%s", err)
+			e.From = from
+			return s, nil, e
+		}
+	}
+	for _, r := range removed {
+		_, flag := in.Flags[r.name]
+		_, variable := env[Env(r.name)]
+		if _, inFile := file[r.name]; flag || variable || inFile {
+			warnings = append(warnings, fmt.Sprintf("setting %s is no longer supported and was ignored: %s", r.name, r.why))
+		}
+	}
+	var errs []error
+	own := func(name string) string { return cmp.Or(in.Flags[name], env[Env(name)], file[name]) }
+	nacos := &nacosEnv{}
+	if on := own("nacos-env"); on != "" && find("nacos-env").set(&s, on) == nil && s.NacosEnv {
+		nacos = readNacosEnv(in.Environ, own)
+		errs, warnings = nacos.errs, append(warnings, nacos.notes...)
+	}
+	for _, o := range options {
+		value, src, ok := "", Source(""), false
+		if value, ok = in.Flags[o.name]; ok {
+			src = Source("flag --" + o.name)
+		} else if value, ok = env[Env(o.name)]; ok {
+			src = Source("environment " + Env(o.name))
+		} else if value, ok = file[o.name]; ok {
+			src = Source("file " + path)
+		} else if value, ok = nacos.values[o.name]; ok {
+			src = Source("environment " + nacos.from[o.name])
+		} else {
+			continue
+		}
+		s.from[o.name] = src
+		if err := o.set(&s, value); err != nil {
+			errs = append(errs, s.sourced(err))
+		}
+	}
+	s.MasterKey = env[masterKeyEnv]
+	s.ClusterKey = cmp.Or(env[keyEnv], nacos.values["cluster-key"])
+	s.ConsoleShared = nacos.values["console-addr"] != "" && own("console-addr") == ""
+	if _, said := s.from["auth"]; !said && !s.Insecure && s.reachable() {
+		s.Auth, s.from["auth"] = true, "default for non-loopback addresses"
+	}
+	if len(errs) > 0 {
+		return s, nil, errors.Join(errs...)
+	}
+	return s, slices.Concat(warnings, s.directoryWarnings(), unknownEnv(env)), s.Validate()
+}
+
+func environ(list []string) map[string]string {
+	env := make(map[string]string)
+	for _, pair := range list {
+		// An empty variable counts as not set, as usual in compose files and shells.
+		if name, value, _ := strings.Cut(pair, "="); strings.HasPrefix(name, EnvPrefix) && value != "" {
+			env[name] = value
+		}
+	}
+	return env
+}
+
+// removed lists settings of earlier versions. They are accepted but ignored, so that upgraded servers still
+// start.
+var removed = []struct{ name, why string }{
+	{"cache-budget", "configuration contents are kept in memory"},
+}
+
+// Removed returns the names of settings that are accepted but ignored.
+func Removed() []string {
+	names := make([]string, len(removed))
+	for i, r := range removed {
+		names[i] = r.name
+	}
+	return names
+}
+
+// notSettings are prefixes of environment variables that are not settings. Kubernetes sets some of them for a
+// service called nacre.
+var notSettings = []string{"NACRE_TEST_", "NACRE_PROFILE_", "NACRE_ADMIN_PASSWORD", "NACRE_PASSWORD", "NACRE_TOKEN", "NACRE_SETUP_TOKEN", "NACRE_CLUSTER_KEY", masterKeyEnv, "NACRE_SERVER", "NACRE_SERVICE_", "NACRE_PORT"}
+
+func unknownEnv(env map[string]string) []string {
+	var warnings []string
+	for name := range env {
+		known := slices.ContainsFunc(options, func(o option) bool { return Env(o.name) == name }) ||
+			slices.ContainsFunc(Removed(), func(r string) bool { return Env(r) == name }) ||
+			slices.ContainsFunc(notSettings, func(p string) bool { return strings.HasPrefix(name, p) })
+		if !known {
+			setting := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, EnvPrefix), "_", "-"))
+			warnings = append(warnings, fmt.Sprintf("unknown environment variable %s ignored%s", name, nearest(setting, Env)))
+		}
+	}
+	slices.Sort(warnings)
+	return warnings
+}
+
+func readFile(path string) (map[string]string, error) {
+	b, err := os.ReadFile(path)
+	if err != nil {
+		var pe *os.PathError
+		if errors.As(err, &pe) {
+			err = pe.Err
+		}
+		return nil, fmt.Errorf("must be a readable YAML file: %w", err)
+	}
+	var doc yaml.Node
+	if err := yaml.Unmarshal(b, &doc); err != nil {
+		return nil, fmt.Errorf("must be YAML: %w", err)
+	}
+	values := make(map[string]string)
+	if len(doc.Content) == 0 {
+		return values, nil // an empty file sets nothing
+	}
+	top := doc.Content[0]
+	if top.Kind != yaml.MappingNode {
+		return nil, fmt.Errorf("line %d: must be a list of settings in the form `name: value`, one per line", top.Line)
+	}
+	for i := 0; i+1 < len(top.Content); i += 2 {
+		key, val := top.Content[i], top.Content[i+1]
+		name := key.Value
+		o := find(name)
+		switch {
+		case o == nil && !slices.Contains(Removed(), name):
+			return nil, fmt.Errorf("line %d: unknown setting %q%s", key.Line, name, nearest(name, nil))
+		case name == "config":
+			return nil, fmt.Errorf("line %d: a settings file cannot include another one", key.Line)
+		}
+		if _, twice := values[name]; twice {
+			return nil, fmt.Errorf("line %d: duplicate setting %q", key.Line, name)
+		}
+		text, ok := scalar(val)
+		if !ok {
+			return nil, fmt.Errorf("line %d: %q must be a single value or a list of values", val.Line, name)
+		}
+		values[name] = text
+	}
+	return values, nil
+}
+
+func scalar(n *yaml.Node) (string, bool) {
+	switch n.Kind {
+	case yaml.ScalarNode:
+		if n.Tag == "!!null" {
+			return "", true
+		}
+		return n.Value, true
+	case yaml.SequenceNode:
+		items := make([]string, len(n.Content))
+		for i, c := range n.Content {
+			if c.Kind != yaml.ScalarNode {
+				return "", false
+			}
+			items[i] = c.Value
+		}
+		return strings.Join(items, ","), true
+	}
+	return "", false
+}
+
+func find(name string) *option {
+	for i := range options {
+		if options[i].name == name {
+			return &options[i]
+		}
+	}
+	return nil
+}
+
+// nearest returns "; did you mean x?" for the most similar setting, or "" if none is similar.
+func nearest(name string, as func(string) string) string {
+	best := suggest.Nearest(name, func(yield func(string) bool) {
+		for _, o := range options {
+			if !yield(o.name) {
+				return
+			}
+		}
+	})
+	if best == "" {
+		return ""
+	}
+	if as != nil {
+		best = as(best)
+	}
+	return "; did you mean " + best + "?"
+}
+
+func (s *Settings) sourced(err error) error {
+	var e *Error
+	if !errors.As(err, &e) {
+		return err
+	}
+	c := *e
+	if from, ok := s.from[c.Setting]; ok {
+		c.From = from
+	}
+	if o := find(c.Setting); o != nil && o.secret && c.Value != "" {
+		c.Value = masked
+	}
+	return &c
+}
