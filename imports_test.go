@@ -67,8 +67,8 @@ type layer struct {
 }
 
 var (
-	small   = []string{"server/base/resource", "server/base/fault", "server/base/clock", "server/base/event", "server/base/outbox", "server/base/keyed", "server/base/ranked", "server/base/rawio", "server/base/journal", "server/base/settings", "server/base/failpoint", "server/base/porttest", "server/feed", "server/base/version", "server/base/fuzzy", "server/logbuffer", "server/base/atomicfile", "server/base/tlsconf", "server/base/fastjson", "server/base/suggest", "server/base/secret", "server/base/format", "server/base/ldap"}
-	domains = with(journalDomains(), []string{"server/audit", "server/cluster"})
+	small   = []string{"server/base/resource", "server/base/fault", "server/base/clock", "server/base/event", "server/base/outbox", "server/base/keyed", "server/base/ranked", "server/base/rawio", "server/base/journal", "server/base/settings", "server/base/failpoint", "server/base/porttest", "server/telemetry/feed", "server/base/version", "server/base/fuzzy", "server/telemetry/logbuffer", "server/base/atomicfile", "server/base/tlsconf", "server/base/fastjson", "server/base/suggest", "server/base/secret", "server/base/format", "server/base/ldap"}
+	domains = with(journalDomains(), []string{"server/telemetry/audit", "server/cluster"})
 )
 
 // journalDomains are the packages that implement journal.Domain. Each does so in its domain.go.
@@ -101,21 +101,21 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"distro", []string{"server/distro"}, with(small, domains, []string{"server/distro"})},
 	{"storage and consensus meet only in the journal", []string{"server/storage"}, with(small, domains, []string{"server/storage", "migrations"})},
 	{"consensus and storage meet only in the journal", []string{"server/consensus"}, with(small, domains, []string{"server/consensus"})},
-	{"metrics know no domain", []string{"server/metrics"}, with(small, []string{"server/metrics"})},
-	{"views of a cluster know the domains", []string{"server/clusterquery"}, with(small, domains, []string{"server/clusterquery", "server/metrics"})},
+	{"metrics know no domain", []string{"server/telemetry/metrics"}, with(small, []string{"server/telemetry/metrics"})},
+	{"views of a cluster know the domains", []string{"server/clusterquery"}, with(small, domains, []string{"server/clusterquery", "server/telemetry/metrics"})},
 	{"rate limits", []string{"server/ratelimit"}, with(small, []string{"server/ratelimit"})},
 	{"probes know naming alone", []string{"server/probe"}, with(small, []string{"server/naming", "server/probe"})},
 	{"DNS knows naming alone", []string{"server/dns"}, with(small, []string{"server/naming", "server/dns"})},
-	{"rpc does not know web", []string{"server/rpc"}, with(small, domains, []string{"server/rpc", "server/metrics"})},
+	{"rpc does not know web", []string{"server/rpc"}, with(small, domains, []string{"server/rpc", "server/telemetry/metrics"})},
 	{"parts of the app know the domains", []string{"server/app"}, with(small, domains, []string{"server/app"})},
 	{"servers for tests", []string{"server/servertest"}, []string{""}},
 	{"pages import nothing of the server", []string{"views"}, []string{"views"}},
 	{"assets import nothing", []string{"static"}, []string{"static"}},
 	{"the manual imports nothing", []string{"docs"}, []string{"docs"}},
 	{"migrations import nothing", []string{"migrations"}, []string{"migrations"}},
-	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/metrics", "server/backup", "server/approval"})},
-	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/clusterquery", "web", "views", "static", "docs", "server/metrics", "server/backup", "server/approval"})},
-	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/base/format", "server/backup", "server/audit"})},
+	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/telemetry/metrics", "server/backup", "server/approval"})},
+	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/clusterquery", "web", "views", "static", "docs", "server/telemetry/metrics", "server/backup", "server/approval"})},
+	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/base/format", "server/backup", "server/telemetry/audit"})},
 	{"end-to-end tests", []string{"e2e"}, []string{""}},
 })
 
@@ -198,7 +198,7 @@ var owners = []struct {
 	{"github.com/pquerna/otp", []string{"server/auth"}},
 	{"github.com/boombuler/barcode", []string{"web/console"}},
 	{"google.golang.org/grpc", []string{"server/rpc/peer", "server/rpc/rpctest", "server/probe"}},
-	{"github.com/prometheus/", []string{"server/metrics"}},
+	{"github.com/prometheus/", []string{"server/telemetry/metrics"}},
 	{"github.com/a-h/templ", []string{"views", "web/console"}},
 	{"github.com/yuin/goldmark", []string{"web/console/page/manual"}},
 	{"github.com/alecthomas/kong", []string{"cli"}},

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/audit"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // AuditCmd holds the commands for the audit log.

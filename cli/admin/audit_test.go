@@ -10,9 +10,9 @@ import (
 
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 func TestAuditVerifyReportsFirstModifiedLine(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/watch"
 	"github.com/nacre-server/nacre/server/base/porttest"
-	"github.com/nacre-server/nacre/server/feed"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 func TestWatchExitsOnPermanentErrors(t *testing.T) {

@@ -155,7 +155,7 @@ func TestHelmChartUsesExistingSettingsAndProbes(t *testing.T) {
 }
 
 func TestRulesAndDashboardUseExistingMetrics(t *testing.T) {
-	sources, err := filepath.Glob("../../server/metrics/*.go")
+	sources, err := filepath.Glob("../../server/telemetry/metrics/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

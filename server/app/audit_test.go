@@ -15,7 +15,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/auth/apitoken/apitokenpb"
@@ -31,6 +30,7 @@ import (
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/rootkey"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 	views "github.com/nacre-server/nacre/views/audit"
 	"github.com/nacre-server/nacre/views/i18n"
 )

@@ -8,9 +8,9 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/metrics"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/storage"
+	"github.com/nacre-server/nacre/server/telemetry/metrics"
 )
 
 // backend makes commands durable and keeps memory up to date. It is either embedded storage or a MySQL

@@ -23,9 +23,7 @@ import (
 	"github.com/nacre-server/nacre/server/config/mask"
 	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/metrics/machine"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/naming/reftime"
@@ -35,6 +33,8 @@ import (
 	"github.com/nacre-server/nacre/server/rootkey"
 	"github.com/nacre-server/nacre/server/schema"
 	"github.com/nacre-server/nacre/server/storage"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
 	"github.com/nacre-server/nacre/web/console/signin"
 )
 

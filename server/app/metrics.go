@@ -9,7 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/metrics"
+	"github.com/nacre-server/nacre/server/telemetry/metrics"
 )
 
 func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {

@@ -13,10 +13,10 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/consensus"
-	"github.com/nacre-server/nacre/server/metrics"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 	"github.com/nacre-server/nacre/server/storage/mysql/follow"
+	"github.com/nacre-server/nacre/server/telemetry/metrics"
 )
 
 // mysqlBackend stores everything in a MySQL database, which can be shared with other nodes and programs.

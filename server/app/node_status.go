@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/clusterquery"
-	"github.com/nacre-server/nacre/server/metrics"
-	"github.com/nacre-server/nacre/server/metrics/series"
+	"github.com/nacre-server/nacre/server/telemetry/metrics"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
 

@@ -17,12 +17,12 @@ import (
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/notify/send"
 	"github.com/nacre-server/nacre/server/notify/watch"
 	"github.com/nacre-server/nacre/server/probe"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/nacre-server/nacre/server/app/feedevents"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 func TestEventsBecomeNotificationsWithLinks(t *testing.T) {

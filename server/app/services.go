@@ -2,7 +2,6 @@ package app
 
 import (
 	"github.com/nacre-server/nacre/server/approval"
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
@@ -10,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // Delivery returns the delivery ledger, for tests.

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/nacre-server/nacre/server/metrics"
-	"github.com/nacre-server/nacre/server/metrics/series"
+	"github.com/nacre-server/nacre/server/telemetry/metrics"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // auditRequest is a request for audit log entries, see audit.Find.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // auditClock is shared by the audit logs of all nodes.

@@ -13,13 +13,13 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

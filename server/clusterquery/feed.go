@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/feed"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // localEventKinds are the kinds of events that nodes exchange: events about a node's own clients and its own state.

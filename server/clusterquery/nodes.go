@@ -4,15 +4,15 @@ import (
 	"context"
 	"log/slog"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/feed"
-	"github.com/nacre-server/nacre/server/metrics/series"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 // Config provides the data of this node.

@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/app"
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 const newPassword = "another horse battery"

@@ -14,7 +14,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/app"
 	"github.com/nacre-server/nacre/server/approval"
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -25,6 +24,7 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // Option configures a test server.

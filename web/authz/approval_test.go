@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // TestProtectedNamespaceRequiresApprovalByAnotherUser tries each way to change a configuration in a namespace that requires an

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 // linesSince returns the audit entries after line number `last`, newest first, and the number of the latest line.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // readFeed returns the events that a user receives, from the start of the feed to the event for the

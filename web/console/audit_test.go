@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 func TestAuditPageListsChanges(t *testing.T) {

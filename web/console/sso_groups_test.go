@@ -6,8 +6,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/nacre-server/nacre/server/audit"
 	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 func TestNameAndGroupsComeFromUserInfo(t *testing.T) {

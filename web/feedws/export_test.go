@@ -1,6 +1,6 @@
 package feedws
 
-import "github.com/nacre-server/nacre/server/feed"
+import "github.com/nacre-server/nacre/server/telemetry/feed"
 
 // CheckMessage returns an error if a client's message is invalid and would close its connection.
 func CheckMessage(b []byte) error {

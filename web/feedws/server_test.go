@@ -13,8 +13,8 @@ import (
 	"github.com/fasthttp/websocket"
 
 	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
 )
 

@@ -12,11 +12,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // Publisher adds changes to the feed. Its methods for committed changes run on the

@@ -17,8 +17,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // Config has the sources of events and conditions.

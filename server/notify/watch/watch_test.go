@@ -13,10 +13,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/notify/notifytest"
 	"github.com/nacre-server/nacre/server/notify/watch"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

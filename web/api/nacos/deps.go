@@ -15,9 +15,9 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/metrics/machine"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
 )
 
 // Services implements the operations on services and instances that the API versions share.

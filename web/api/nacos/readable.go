@@ -13,9 +13,9 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
 	"github.com/nacre-server/nacre/server/config/importexport"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // The functions below restrict lists to what the user may read. Users who may read everything in a list skip

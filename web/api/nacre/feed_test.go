@@ -17,8 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 

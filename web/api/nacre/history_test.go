@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 func TestFeedReportsNamespaceChangesAndComments(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/metrics/series"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/config/search"
-	"github.com/nacre-server/nacre/server/metrics/series"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/nacre/services"
 	"github.com/nacre-server/nacre/web/api/openapi"

@@ -26,12 +26,12 @@ import (
 	"github.com/nacre-server/nacre/server/config/importexport"
 	"github.com/nacre-server/nacre/server/config/search"
 	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/feed"
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/namespace"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/web/sso"
 )

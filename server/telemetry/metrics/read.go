@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/nacre-server/nacre/server/metrics/series"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 // BucketsOf returns the current buckets of a Registry's histogram. It takes a few microseconds.
