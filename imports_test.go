@@ -96,13 +96,13 @@ func with(lists ...[]string) []string { return slices.Concat(lists...) }
 // layer fails the test, so each new package must be assigned one.
 var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"small packages import nothing of ours but small ones", small, small},
-	{"approvals know the domains", []string{"server/approval"}, with(small, domains, []string{"server/approval"})},
-	{"archives know the domains", []string{"server/backup"}, with(small, domains, []string{"server/backup"})},
+	{"approvals know the domains", []string{"server/ops/approval"}, with(small, domains, []string{"server/ops/approval"})},
+	{"archives know the domains", []string{"server/ops/backup"}, with(small, domains, []string{"server/ops/backup"})},
 	{"distro", []string{"server/distro"}, with(small, domains, []string{"server/distro"})},
 	{"storage and consensus meet only in the journal", []string{"server/storage"}, with(small, domains, []string{"server/storage", "migrations"})},
 	{"consensus and storage meet only in the journal", []string{"server/consensus"}, with(small, domains, []string{"server/consensus"})},
 	{"metrics know no domain", []string{"server/telemetry/metrics"}, with(small, []string{"server/telemetry/metrics"})},
-	{"views of a cluster know the domains", []string{"server/clusterquery"}, with(small, domains, []string{"server/clusterquery", "server/telemetry/metrics"})},
+	{"views of a cluster know the domains", []string{"server/ops/clusterquery"}, with(small, domains, []string{"server/ops/clusterquery", "server/telemetry/metrics"})},
 	{"rate limits", []string{"server/ratelimit"}, with(small, []string{"server/ratelimit"})},
 	{"probes know naming alone", []string{"server/probe"}, with(small, []string{"server/naming", "server/probe"})},
 	{"DNS knows naming alone", []string{"server/dns"}, with(small, []string{"server/naming", "server/dns"})},
@@ -113,9 +113,9 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"assets import nothing", []string{"static"}, []string{"static"}},
 	{"the manual imports nothing", []string{"docs"}, []string{"docs"}},
 	{"migrations import nothing", []string{"migrations"}, []string{"migrations"}},
-	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/telemetry/metrics", "server/backup", "server/approval"})},
-	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/clusterquery", "web", "views", "static", "docs", "server/telemetry/metrics", "server/backup", "server/approval"})},
-	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/base/format", "server/backup", "server/telemetry/audit"})},
+	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/ops/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/telemetry/metrics", "server/ops/backup", "server/ops/approval"})},
+	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/ops/clusterquery", "web", "views", "static", "docs", "server/telemetry/metrics", "server/ops/backup", "server/ops/approval"})},
+	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/base/format", "server/ops/backup", "server/telemetry/audit"})},
 	{"end-to-end tests", []string{"e2e"}, []string{""}},
 })
 

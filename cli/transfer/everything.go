@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/archive"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/backup"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
 // everythingFlags are the flags of commands that can export or import all data.

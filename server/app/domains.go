@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app/adminsetup"
-	"github.com/nacre-server/nacre/server/app/feedevents"
-	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/auth/twofactor"
@@ -28,6 +26,8 @@ import (
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/naming/reftime"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/probe"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/rootkey"

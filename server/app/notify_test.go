@@ -4,10 +4,10 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/app/feedevents"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/delivery"
@@ -9,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 

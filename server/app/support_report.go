@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/version"
-	"github.com/nacre-server/nacre/server/clusterquery"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/web/console/signin"
 )
 

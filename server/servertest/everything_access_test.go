@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/review"
 )
 

@@ -20,11 +20,11 @@ import (
 
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/backup"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )

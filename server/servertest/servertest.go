@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app"
-	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -23,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/server/lock"
 	"github.com/nacre-server/nacre/server/naming"
 	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )

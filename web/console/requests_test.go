@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/approval"
 	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/review"
 )
 

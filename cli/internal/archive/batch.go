@@ -1,7 +1,7 @@
 package archive
 
 import (
-	"github.com/nacre-server/nacre/server/backup"
+	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
 // Maximum number of rows and bytes in a request.

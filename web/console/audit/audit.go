@@ -11,9 +11,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/clusterquery"
 	"github.com/nacre-server/nacre/server/config"
 	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 	views "github.com/nacre-server/nacre/views/audit"
 	"github.com/nacre-server/nacre/views/clients"

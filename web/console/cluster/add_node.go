@@ -10,7 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/clusterquery"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	views "github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/config"

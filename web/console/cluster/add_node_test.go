@@ -3,7 +3,7 @@ package cluster
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/clusterquery"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
 func TestProposedAddressIsNotGuessedFromID(t *testing.T) {

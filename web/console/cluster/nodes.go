@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nacre-server/nacre/server/clusterquery"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/home"

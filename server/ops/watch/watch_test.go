@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/notify"
 	"github.com/nacre-server/nacre/server/notify/notifytest"
-	"github.com/nacre-server/nacre/server/notify/watch"
+	"github.com/nacre-server/nacre/server/ops/watch"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
