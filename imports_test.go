@@ -104,8 +104,8 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"metrics know no domain", []string{"server/telemetry/metrics"}, with(small, []string{"server/telemetry/metrics"})},
 	{"views of a cluster know the domains", []string{"server/ops/clusterquery"}, with(small, domains, []string{"server/ops/clusterquery", "server/telemetry/metrics"})},
 	{"rate limits", []string{"server/ratelimit"}, with(small, []string{"server/ratelimit"})},
-	{"probes know naming alone", []string{"server/probe"}, with(small, []string{"server/naming", "server/probe"})},
-	{"DNS knows naming alone", []string{"server/dns"}, with(small, []string{"server/naming", "server/dns"})},
+	{"probes know naming alone", []string{"server/domain/probe"}, with(small, []string{"server/domain/naming", "server/domain/probe"})},
+	{"DNS knows naming alone", []string{"server/dns"}, with(small, []string{"server/domain/naming", "server/dns"})},
 	{"rpc does not know web", []string{"server/rpc"}, with(small, domains, []string{"server/rpc", "server/telemetry/metrics"})},
 	{"parts of the app know the domains", []string{"server/app"}, with(small, domains, []string{"server/app"})},
 	{"servers for tests", []string{"server/servertest"}, []string{""}},
@@ -115,7 +115,7 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"migrations import nothing", []string{"migrations"}, []string{"migrations"}},
 	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/ops/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/telemetry/metrics", "server/ops/backup", "server/ops/approval"})},
 	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/ops/clusterquery", "web", "views", "static", "docs", "server/telemetry/metrics", "server/ops/backup", "server/ops/approval"})},
-	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/config/importexport", "server/config/diff", "server/base/format", "server/ops/backup", "server/telemetry/audit"})},
+	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/domain/config/importexport", "server/domain/config/diff", "server/base/format", "server/ops/backup", "server/telemetry/audit"})},
 	{"end-to-end tests", []string{"e2e"}, []string{""}},
 })
 
@@ -181,7 +181,7 @@ var owners = []struct {
 	{"github.com/gofiber/", []string{"web"}},
 	{"github.com/valyala/fasthttp", []string{"web", "e2e/bench"}}, // the load generator shares the server's CPU and must be cheap
 	{"gorm.io/", []string{"server/storage"}},
-	{"github.com/go-sql-driver/mysql", []string{"server/storage", "server/probe"}},
+	{"github.com/go-sql-driver/mysql", []string{"server/storage", "server/domain/probe"}},
 	{"github.com/mattn/go-sqlite3", []string{"server/storage"}},
 	{"github.com/pressly/goose", []string{"server/storage"}},
 	{"github.com/hashicorp/raft", []string{"server/consensus"}},
@@ -193,18 +193,18 @@ var owners = []struct {
 	{"golang.org/x/oauth2", []string{"web/sso"}},
 	{"github.com/go-ldap/", []string{"server/base/ldap"}},
 	{"github.com/miekg/dns", []string{"server/dns"}},
-	{"github.com/wneessen/go-mail", []string{"server/notify/send"}},
-	{"golang.org/x/crypto", []string{"server/auth"}},
-	{"github.com/pquerna/otp", []string{"server/auth"}},
+	{"github.com/wneessen/go-mail", []string{"server/domain/notify/send"}},
+	{"golang.org/x/crypto", []string{"server/domain/auth"}},
+	{"github.com/pquerna/otp", []string{"server/domain/auth"}},
 	{"github.com/boombuler/barcode", []string{"web/console"}},
-	{"google.golang.org/grpc", []string{"server/rpc/peer", "server/rpc/rpctest", "server/probe"}},
+	{"google.golang.org/grpc", []string{"server/rpc/peer", "server/rpc/rpctest", "server/domain/probe"}},
 	{"github.com/prometheus/", []string{"server/telemetry/metrics"}},
 	{"github.com/a-h/templ", []string{"views", "web/console"}},
 	{"github.com/yuin/goldmark", []string{"web/console/page/manual"}},
 	{"github.com/alecthomas/kong", []string{"cli"}},
-	{"go.yaml.in/yaml", []string{"server/base/format", "server/config/importexport", "server/base/settings", "cli"}},
+	{"go.yaml.in/yaml", []string{"server/base/format", "server/domain/config/importexport", "server/base/settings", "cli"}},
 	{"github.com/pelletier/go-toml", []string{"server/base/format"}},
-	{"github.com/santhosh-tekuri/jsonschema", []string{"server/schema"}},
+	{"github.com/santhosh-tekuri/jsonschema", []string{"server/domain/schema"}},
 }
 
 func TestEveryLibraryHasOneOwner(t *testing.T) {

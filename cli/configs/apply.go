@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // ApplyCmd makes a namespace match a folder.

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/diff"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // EditCmd edits a configuration in the user's editor.

@@ -17,8 +17,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/diff"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // changeFlags are the flags of commands that change configurations.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

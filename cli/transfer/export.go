@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // ExportCmd exports the configurations of a namespace to a ZIP file or a folder.

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 func TestSkippedFilesDetermineExitCode(t *testing.T) {

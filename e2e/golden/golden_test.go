@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

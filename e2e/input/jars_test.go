@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

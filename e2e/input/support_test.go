@@ -21,7 +21,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/cli"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

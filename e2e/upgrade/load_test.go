@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 

@@ -27,9 +27,9 @@ import (
 	"github.com/nacre-server/nacre/server/cluster/link"
 	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/distro"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/probe"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
-	"github.com/nacre-server/nacre/server/probe"
 	"github.com/nacre-server/nacre/server/rpc/peer"
 	"github.com/nacre-server/nacre/web"
 )

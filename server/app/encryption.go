@@ -17,8 +17,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/rootkey"
-	"github.com/nacre-server/nacre/server/rootkey/rootkeypb"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
+	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 )
 
 // encryption manages this node's keys for encrypting stored contents. It also encrypts contents that are still

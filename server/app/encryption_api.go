@@ -9,9 +9,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/rootkey"
-	"github.com/nacre-server/nacre/server/rootkey/rootkeypb"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
+	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
 

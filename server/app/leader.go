@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // whileLeading runs f whenever this node is the leader, until ctx ends. Use it for tasks that only one node

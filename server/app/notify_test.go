@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/feedevents"
-	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 

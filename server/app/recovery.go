@@ -7,11 +7,11 @@ import (
 	"log/slog"
 
 	"github.com/nacre-server/nacre/server/app/adminsetup"
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/consensus"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/storage/mysql/follow"
 )
 

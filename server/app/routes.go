@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/app/redirect"
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/rpc"
 	"github.com/nacre-server/nacre/web"
 	"github.com/nacre-server/nacre/web/api/access"

@@ -1,13 +1,13 @@
 package app
 
 import (
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )

@@ -3,8 +3,8 @@ package app
 import (
 	"strings"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/schema"
 )
 
 // contentOf returns the content of a publish for the validation rules.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/distro/distropb"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // buckets is the number of groups into which client IDs are hashed. Comparisons exchange one checksum per

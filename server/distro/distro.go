@@ -18,8 +18,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/namingpb"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
 // Peers calls other nodes.

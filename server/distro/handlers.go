@@ -10,8 +10,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/distro/distropb"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/namingpb"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
 func invalidMessage(err error) error {

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // Reachability is the result of connecting to an instance.

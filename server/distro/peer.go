@@ -9,7 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/distro/distropb"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // maxPending is the maximum number of clients that wait to be sent to one node. If there are more, the list

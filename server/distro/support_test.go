@@ -16,7 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

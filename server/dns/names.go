@@ -10,7 +10,7 @@ import (
 	lib "github.com/miekg/dns"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // labelsOf returns the labels of a name, with escapes replaced.

@@ -8,7 +8,7 @@ import (
 
 	lib "github.com/miekg/dns"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 func header(name string, rrtype uint16) lib.RR_Header {

@@ -3,10 +3,10 @@ package rpc
 import (
 	"strings"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

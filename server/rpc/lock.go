@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

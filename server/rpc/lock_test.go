@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/servertest"
 )

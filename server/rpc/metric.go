@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 func TestInstancesOfMovedClientAreKeptTemporarily(t *testing.T) {

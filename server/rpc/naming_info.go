@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/viewjson"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/viewjson"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

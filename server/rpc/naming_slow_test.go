@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/servertest"
 )

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/rpc/payload"
 )
 

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
 
 func TestBackupRestoresEverything(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 var orders = naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}

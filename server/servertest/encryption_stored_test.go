@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/app"
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/sqlite"

@@ -20,10 +20,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/app"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/aescipher"
-	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/draft"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/aescipher"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

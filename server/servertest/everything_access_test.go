@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/approval"
-	"github.com/nacre-server/nacre/server/review"
 )
 
 // access contains the credentials that seedAccess created.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli"
-	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // withUsers returns the address of a proxy that lists users as Nacos does: with password hashes, which Nacre hides.

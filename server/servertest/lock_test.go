@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/lock"
 )
 
 var holder = lock.Actor{User: "alice", IP: "10.0.0.1"}

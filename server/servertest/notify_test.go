@@ -12,11 +12,11 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/notify"
-	"github.com/nacre-server/nacre/server/notify/format"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/notify/format"
 )
 
 // hook is a webhook receiver on loopback.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/app"
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )

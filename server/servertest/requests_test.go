@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/approval"
-	"github.com/nacre-server/nacre/server/review"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

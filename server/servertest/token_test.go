@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/apitoken"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 )
 

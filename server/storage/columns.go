@@ -6,7 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // Column is a function that is called for each column of a row with a pointer to its value. It reads or sets

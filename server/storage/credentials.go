@@ -3,9 +3,9 @@ package storage
 import (
 	"encoding/json"
 
-	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/auth/twofactor"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 )
 
 // TokenTable has the API tokens.

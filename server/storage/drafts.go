@@ -3,7 +3,7 @@ package storage
 import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/draft"
+	"github.com/nacre-server/nacre/server/domain/draft"
 )
 
 // DraftRow is a draft. Memory holds only Info, which includes a digest of the content and the attributes.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/lock"
 )
 
 // LockTable has the locks.

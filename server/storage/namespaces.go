@@ -2,7 +2,7 @@ package storage
 
 import (
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 )
 
 // NamespaceTable has the namespaces.

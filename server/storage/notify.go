@@ -2,7 +2,7 @@ package storage
 
 import (
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/notify"
 )
 
 // NotifyTable stores notification targets, their deliveries, and what each target has been notified of.

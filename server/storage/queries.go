@@ -9,7 +9,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Queries implements config.Queries for both databases.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // The kinds of rows of the registry.

@@ -7,7 +7,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // The age of the history is a clock.Age. Each of its fields is stored as a row in nacre_meta (SQLite) or

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // ReviewRow is a row of the approval request table. The Stored field is not kept in memory.

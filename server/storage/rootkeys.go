@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/rootkey"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
 )
 
 // RootKeyTable has the root keys, which are encrypted with the master key.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/server/domain/schema"
 )
 
 // RuleTable has the validation rules.

@@ -6,7 +6,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // clearAtOnce and clearBytes limit the number of rows and the content size that one call of HistoryInClear returns.

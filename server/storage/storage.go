@@ -8,7 +8,7 @@ package storage
 import (
 	"fmt"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Loaded describes the state that Load has read.

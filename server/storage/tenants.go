@@ -4,7 +4,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // The default namespace has two tenant_ids in Nacos' tables. Nacos 1 and 2 write an empty one. Nacos 3 writes

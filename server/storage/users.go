@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // UserTable describes users as stored in SQLite. In MySQL, users and roles are in Nacos' own tables.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Query parameters select the handler of /nacos/v1/cs/configs. A parameter that doesn't select a handler must

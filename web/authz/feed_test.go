@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )

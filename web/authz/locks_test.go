@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 func TestLocksBelongToTheUserThatAcquiredThem(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // TestRulesFollowPermissions checks that a user with write access to the "dev" namespace can manage validation

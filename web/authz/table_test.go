@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

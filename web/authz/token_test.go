@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // TestTokensAreLimitedToTheirScope sends the requests for the namespace dev with an administrator's API tokens.

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

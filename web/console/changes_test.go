@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 var nextPage = regexp.MustCompile(`rel="next" href="([^"]+)"`)

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // listener is a connected client. It reads and acknowledges changes only when the test calls its methods.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
 func TestConnectPageShowsServerAddresses(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/i18n"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/fasthttp/websocket"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	feedviews "github.com/nacre-server/nacre/views/feed"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
 
 // keyOf returns the query or form parameters that identify a configuration.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
 // markupPayloads are payloads that inject markup into a page that doesn't escape them.

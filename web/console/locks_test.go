@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/lock"
 )
 
 func TestLocksAreListedAndReleased(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 func TestConcurrentEditsAreMerged(t *testing.T) {

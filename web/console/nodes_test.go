@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )

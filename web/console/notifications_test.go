@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/notify"
 )
 
 func TestNotificationTargetsAreManaged(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/approval"
-	"github.com/nacre-server/nacre/server/review"
 )
 
 // TestChangeIsApprovedByAnotherUser follows a change in a protected namespace through editing, comments, approval

@@ -6,7 +6,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 

@@ -20,7 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // fields builds a form from name-value pairs.

@@ -9,8 +9,8 @@ import (
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/viewjson"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/viewjson"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/servertest"
 
 	"github.com/nacre-server/nacre/server/base/settings"

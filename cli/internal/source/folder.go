@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 type folderSource struct {

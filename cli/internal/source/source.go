@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // maxFileSize is the size in bytes above which a file is skipped without reading it. No server accepts larger

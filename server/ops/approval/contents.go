@@ -7,9 +7,9 @@ import (
 	"fmt"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // maxContents limits the total size of the contents in a request, which is stored by one command. A request for a

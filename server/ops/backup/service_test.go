@@ -4,12 +4,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/auth/twofactor"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 )
 
 func TestTicketOfSetupLinkExpiresWhileInUse(t *testing.T) {

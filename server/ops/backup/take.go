@@ -4,15 +4,15 @@ import (
 	"context"
 	"math"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/rootkey"
-	"github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
+	"github.com/nacre-server/nacre/server/domain/schema"
 )
 
 // The possible results of importing a row. In a dry run, they are the expected results.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // compareInterval is how often the checksums of all configurations are compared.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // Subscriber is a subscriber of a service and the node that it is connected to.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
 // Node is the state of a node as reported by itself.

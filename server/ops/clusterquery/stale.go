@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // MaxStale is the maximum number of subscriptions that each node returns for Stale.

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
 func TestWaitSyncCoversClientsOfAllNodes(t *testing.T) {

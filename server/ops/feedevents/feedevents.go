@@ -10,12 +10,12 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 

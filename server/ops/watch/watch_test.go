@@ -13,8 +13,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/notify"
-	"github.com/nacre-server/nacre/server/notify/notifytest"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/notify/notifytest"
 	"github.com/nacre-server/nacre/server/ops/watch"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )

@@ -8,7 +8,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/draft"
+	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/nacre-server/nacre/migrations"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

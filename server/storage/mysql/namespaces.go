@@ -4,7 +4,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

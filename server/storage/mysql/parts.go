@@ -5,14 +5,14 @@ import (
 
 	"gorm.io/gorm"
 
-	"github.com/nacre-server/nacre/server/auth/apitoken"
-	"github.com/nacre-server/nacre/server/auth/twofactor"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/notify"
-	"github.com/nacre-server/nacre/server/review"
-	"github.com/nacre-server/nacre/server/rootkey"
-	"github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
+	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
+	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

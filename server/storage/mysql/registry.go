@@ -6,7 +6,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

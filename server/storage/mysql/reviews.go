@@ -3,7 +3,7 @@ package mysql
 import (
 	"context"
 
-	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

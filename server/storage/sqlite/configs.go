@@ -9,7 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/lock/lockpb"
+	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/domain/lock/lockpb"
 )
 
 func TestLocksRoundTrip(t *testing.T) {

@@ -14,16 +14,16 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/authpb"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/config/configpb"
-	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/draft/draftpb"
-	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/namespace/namespacepb"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/configpb"
+	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/domain/draft/draftpb"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/namespace/namespacepb"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

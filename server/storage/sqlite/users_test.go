@@ -10,12 +10,12 @@ import (
 	"github.com/pressly/goose/v3"
 
 	"github.com/nacre-server/nacre/migrations"
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/authpb"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/draft/draftpb"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/domain/draft/draftpb"
 	"github.com/nacre-server/nacre/server/storage"
 )
 

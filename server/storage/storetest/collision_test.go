@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // exported returns the rows that a full export contains for a configuration: its content and its history.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/lock"
-	"github.com/nacre-server/nacre/server/lock/lockpb"
+	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/domain/lock/lockpb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )

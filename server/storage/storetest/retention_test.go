@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // trimLater advances the node's uptime by the given duration, and trims the history before and after.

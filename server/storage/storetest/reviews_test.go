@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/review"
-	"github.com/nacre-server/nacre/server/review/reviewpb"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
-	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 )
 
 // rows holds all rows of a database. History is sorted by age, and all other rows by key.

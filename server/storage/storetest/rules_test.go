@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/schema"
-	"github.com/nacre-server/nacre/server/schema/schemapb"
+	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/domain/schema/schemapb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Only * is a wildcard. Characters that are special in LIKE or GLOB must match literally.

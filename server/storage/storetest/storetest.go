@@ -13,13 +13,13 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/authpb"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/draft"
-	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
 

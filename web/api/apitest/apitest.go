@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Scenario is a request with its expected results. The scenarios of a table run in order, so later ones see

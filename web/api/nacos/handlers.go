@@ -8,8 +8,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 )
 
 // Handler handles a request. The API version that registers it converts returned errors to responses.

@@ -3,7 +3,7 @@ package nacos
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 func TestExtInfoOmitsInternalField(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/switches"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/switches"
 )
 
 // CheckFailure is an error of Nacos' parameter check, which runs before the handlers.

@@ -7,7 +7,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // The functions below parse the forms of the naming API, which are the same in v2 and v3. Their errors are

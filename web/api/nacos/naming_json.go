@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/viewjson"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/viewjson"
 )
 
 // firstValue returns the JSON value at the start of text. Anything after it is ignored, as in Nacos.

@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/naming"
-	"github.com/nacre-server/nacre/server/naming/viewjson"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/naming/viewjson"
 )
 
 // InstanceForm is the description of an instance in a request.

@@ -6,9 +6,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/aescipher"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/aescipher"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
 
 var (

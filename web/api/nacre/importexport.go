@@ -5,10 +5,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

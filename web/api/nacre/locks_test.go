@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/lock"
+	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )

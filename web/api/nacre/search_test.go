@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )

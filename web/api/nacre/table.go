@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/config/search"
+	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/nacre/services"

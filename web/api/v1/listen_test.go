@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/rpc/rpctest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

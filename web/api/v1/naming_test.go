@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // publishPaths are the publish endpoints of all Nacos API versions.

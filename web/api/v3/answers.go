@@ -3,7 +3,7 @@ package v3
 import (
 	"sync/atomic"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Limits of the response cache: number of slots, size of a response in bytes, and total size in bytes.

@@ -3,7 +3,7 @@ package v3
 import (
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

@@ -5,8 +5,8 @@ package configdetail
 import (
 	"net/url"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"

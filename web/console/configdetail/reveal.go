@@ -3,7 +3,7 @@ package configdetail
 import (
 	"net/url"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/history"

@@ -10,10 +10,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/draft"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"

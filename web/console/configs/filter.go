@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/config/search"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/edit"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"

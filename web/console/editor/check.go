@@ -9,8 +9,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/mask"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page/configview"

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page/rollout"

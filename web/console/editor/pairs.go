@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Values of the query parameter "match", which selects how configurations are paired for comparison. By default,

@@ -1,8 +1,8 @@
 package editor
 
 import (
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/web/console/page"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	views "github.com/nacre-server/nacre/views/feed"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -13,9 +13,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/search"
-	"github.com/nacre-server/nacre/server/namespace"
-	"github.com/nacre-server/nacre/server/review"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/namespaces"

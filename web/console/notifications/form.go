@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/notify"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/notifications"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/notify"
-	"github.com/nacre-server/nacre/server/notify/format"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/notify/format"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"

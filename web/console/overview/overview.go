@@ -4,9 +4,9 @@ package overview
 import (
 	"fmt"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/home"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/namespace"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/feed"
 	"github.com/nacre-server/nacre/views/layout"

@@ -10,9 +10,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/config/delivery"
-	"github.com/nacre-server/nacre/server/config/search"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -11,12 +11,12 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/schema"
-	"github.com/nacre-server/nacre/server/schema/check"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/domain/schema/check"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"

@@ -8,9 +8,9 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/auth"
-	"github.com/nacre-server/nacre/server/auth/lockout"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/lockout"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/web/console/page"

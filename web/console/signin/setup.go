@@ -3,8 +3,8 @@ package signin
 import (
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/web/console/page"

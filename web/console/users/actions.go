@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/auth"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/users"
 	"github.com/nacre-server/nacre/web/console/page"

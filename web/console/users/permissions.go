@@ -4,8 +4,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/users"

@@ -24,7 +24,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )

@@ -12,7 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/naming"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/draft"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/views/components"
 	configviews "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"

@@ -2,7 +2,7 @@
 package eventview
 
 import (
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	feedviews "github.com/nacre-server/nacre/views/feed"
 	"github.com/nacre-server/nacre/web/console/page"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/config"
+	"github.com/nacre-server/nacre/server/domain/config"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/config/diff"
+	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"

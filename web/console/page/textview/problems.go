@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/config/diff"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/web/console/page"
 )

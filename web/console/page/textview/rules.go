@@ -1,10 +1,10 @@
 package textview
 
 import (
-	"github.com/nacre-server/nacre/server/auth"
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/config"
-	"github.com/nacre-server/nacre/server/schema"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 

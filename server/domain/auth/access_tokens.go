@@ -1,0 +1,145 @@
+package auth
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+)
+
+const (
+	// TokenLife is the lifetime of an access token, as in Nacos. SDKs request a new token after nine tenths
+	// of it.
+	TokenLife = 5 * time.Hour
+	// tokenGrace is how long an expired token is still accepted, because some SDKs renew late when a server
+	// didn't respond.
+	tokenGrace = 10 * time.Minute
+	// maxClockSkew is the tolerated clock difference between two nodes.
+	maxClockSkew = time.Minute
+	// maxTokens is the maximum number of cached tokens.
+	maxTokens = 50_000
+)
+
+// AccessTokens issues and verifies the signed tokens that applications receive when they log in.
+type AccessTokens struct {
+	*store
+	apiTokens *APITokens
+	keys      func() [][]byte // see Options.TokenKeys
+	nacosKey  []byte
+
+	mu     sync.RWMutex
+	claims map[string]claim // of verified tokens, because clients send their token with each request
+}
+
+type claim struct {
+	user    string
+	expires time.Time
+	// created is the user's CreatedMs, which distinguishes the user from others with the same name. It is nil in
+	// tokens issued by earlier versions of Nacre.
+	created *int64
+	// byNacos reports whether a former Nacos server issued the token.
+	byNacos bool
+}
+
+// issuedTo reports whether the token was issued to u, and not to an earlier user with the same name. `replaced`
+// means that such an earlier user is known to have existed.
+func (c claim) issuedTo(u *User, replaced bool) bool {
+	if c.created != nil {
+		return *c.created == u.CreatedMs
+	}
+	if c.byNacos && !replaced { // the user may have been imported from Nacos after the token was issued
+		return true
+	}
+	return c.expires.Add(maxClockSkew-TokenLife).UnixMilli() >= u.CreatedMs
+}
+
+// errNoKey means that the signing key hasn't been loaded yet, because the database was unreachable at
+// startup.
+var errNoKey = fault.New(fault.Unavailable, "logins are unavailable: the server is waiting for its database")
+
+// Issue returns an access token for u that is valid for TokenLife. It has the format of Nacos' tokens. It
+// returns an Unavailable fault while the signing key isn't loaded.
+func (at *AccessTokens) Issue(u *User) (string, error) {
+	keys := at.keys()
+	if len(keys) == 0 {
+		return "", errNoKey
+	}
+	t := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": u.Name, "exp": at.clock.Now().Add(TokenLife).Unix(), "created": u.CreatedMs})
+	delete(t.Header, "typ")
+	return t.SignedString(keys[0])
+}
+
+// Verify returns the user of an access token or an API token. It returns a Denied fault if the token wasn't
+// issued by this server (CodeForged), or if it has expired or its user was deleted (CodeExpired). It returns
+// an Unavailable fault while the signing key isn't loaded.
+func (at *AccessTokens) Verify(token string) (*User, error) {
+	if strings.HasPrefix(token, apitoken.Prefix) {
+		return at.apiTokens.verify(token)
+	}
+	at.mu.RLock()
+	c, ok := at.claims[token]
+	at.mu.RUnlock()
+	if !ok {
+		keys := at.keys()
+		if len(keys) == 0 {
+			return nil, errNoKey
+		}
+		var err error
+		if c, err = parseToken(token, keys); err != nil {
+			return nil, fault.Wrap(fault.Denied, err, "invalid access token; log in again").WithCode(CodeForged)
+		}
+		if c.created == nil && at.nacosKey != nil {
+			_, err := parseToken(token, [][]byte{at.nacosKey})
+			c.byNacos = err == nil
+		}
+		at.remember(token, c)
+	}
+	if at.clock.Now().After(c.expires.Add(tokenGrace)) {
+		return nil, fault.New(fault.Denied, "the access token has expired; log in again").WithCode(CodeExpired)
+	}
+	u := at.state.User(c.user)
+	if u == nil || !c.issuedTo(u, at.state.wasRemoved(c.user)) {
+		return nil, fault.New(fault.Denied, "the user of the access token no longer exists").WithCode(CodeExpired)
+	}
+	if u.Disabled() {
+		return nil, fault.New(fault.Denied, "the user of the access token is disabled in the LDAP directory").WithCode(CodeExpired)
+	}
+	return u, nil
+}
+
+// signingMethods are the accepted signing methods. Nacos chooses one of them by the size of its key. New
+// tokens are signed with the first.
+var signingMethods = []string{jwt.SigningMethodHS256.Name, jwt.SigningMethodHS384.Name, jwt.SigningMethodHS512.Name}
+
+func parseToken(token string, keys [][]byte) (claim, error) {
+	var claims struct {
+		jwt.RegisteredClaims
+		Created *int64 `json:"created"`
+	}
+	set := jwt.VerificationKeySet{}
+	for _, key := range keys {
+		set.Keys = append(set.Keys, key)
+	}
+	p := jwt.NewParser(jwt.WithValidMethods(signingMethods), jwt.WithoutClaimsValidation())
+	if _, err := p.ParseWithClaims(token, &claims, func(*jwt.Token) (any, error) { return set, nil }); err != nil {
+		return claim{}, err
+	}
+	if claims.Subject == "" || claims.ExpiresAt == nil {
+		return claim{}, errors.New("missing user or expiry time")
+	}
+	return claim{user: claims.Subject, expires: claims.ExpiresAt.Time, created: claims.Created}, nil
+}
+
+func (at *AccessTokens) remember(token string, c claim) {
+	at.mu.Lock()
+	defer at.mu.Unlock()
+	if at.claims == nil || len(at.claims) >= maxTokens {
+		at.claims = make(map[string]claim)
+	}
+	at.claims[strings.Clone(token)] = c // clone it, because the token is part of a larger buffer
+}

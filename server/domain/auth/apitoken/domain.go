@@ -1,0 +1,148 @@
+package apitoken
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken/apitokenpb"
+)
+
+const firstKind journal.Kind = 700
+
+// Command kinds of this package. Numbers must not be reused.
+const (
+	KindCreate    = firstKind + 0
+	KindRevoke    = firstKind + 1
+	KindRecordUse = firstKind + 2
+)
+
+var _ journal.Domain = (*State)(nil)
+
+// Owns implements journal.Domain.
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindCreate && kind <= KindRecordUse }
+
+// Refused implements journal.Domain.
+func (*State) Refused(f *fault.Error) journal.Outcome { return Outcome{Fault: f} }
+
+// Empty implements journal.Domain.
+func (*State) Empty() journal.Domain { return NewState() }
+
+// Load implements journal.Domain.
+func (s *State) Load(c journal.Change) {
+	if c, ok := c.(Change); ok {
+		s.put(c.After.ID, c.After)
+	}
+}
+
+// Replace implements journal.Domain. It preserves the times of last use.
+func (s *State) Replace(loaded journal.Domain) {
+	from := loaded.(*State)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id, t := range from.tokens {
+		if before, ok := s.tokens[id]; ok {
+			t.usedMs.Store(before.usedMs.Load())
+		}
+	}
+	s.tokens = from.tokens
+}
+
+// ApplyExternal implements journal.Domain.
+func (s *State) ApplyExternal(changes ...journal.Change) {
+	for _, c := range changes {
+		if c, ok := c.(Change); ok {
+			if c.After != nil {
+				s.put(c.After.ID, c.After)
+			} else {
+				s.put(c.Before.ID, nil)
+			}
+		}
+	}
+}
+
+var messages = journal.Messages{
+	KindCreate:    &apitokenpb.Create{},
+	KindRevoke:    &apitokenpb.Revoke{},
+	KindRecordUse: &apitokenpb.RecordUse{},
+}
+
+// Touches returns the ids of the tokens needed to decide cmd. It is for storage backends that load data on demand.
+func Touches(cmd journal.Command) (ids []string, _ error) {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return nil, err
+	}
+	switch m := m.(type) {
+	case *apitokenpb.Create:
+		ids = []string{m.Id}
+	case *apitokenpb.Revoke:
+		for _, t := range m.Tokens {
+			ids = append(ids, t.Id)
+		}
+	case *apitokenpb.RecordUse:
+		for _, u := range m.Uses {
+			ids = append(ids, u.Id)
+		}
+	}
+	return ids, nil
+}
+
+// Execute implements journal.Domain.
+func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return Outcome{}, nil, err
+	}
+	var changes []journal.Change
+	switch m := m.(type) {
+	case *apitokenpb.Create:
+		if s.Get(m.Id) != nil {
+			return Outcome{Fault: fault.New(fault.Conflict, "token %s already exists", m.Id)}, nil, nil
+		}
+		changes = append(changes, s.put(m.Id, &Token{
+			ID: m.Id, Hash: m.Hash, Owner: m.Owner, OwnerMs: m.OwnerCreatedMs, Name: m.Name, Access: m.Access, Namespaces: slices.Clone(m.Namespaces),
+			CreatedBy: m.Actor.GetUser(), CreatedMs: m.AtMs, ExpiresMs: m.ExpiresMs,
+		}))
+	case *apitokenpb.Revoke:
+		for _, t := range m.Tokens {
+			if s.Get(t.Id) != nil {
+				changes = append(changes, s.put(t.Id, nil))
+			}
+		}
+	case *apitokenpb.RecordUse:
+		for _, u := range m.Uses {
+			if t := s.Get(u.Id); t != nil && t.UsedMs < u.AtMs {
+				after := *t
+				after.UsedMs = u.AtMs
+				changes = append(changes, s.put(u.Id, &after))
+			}
+		}
+	}
+	return Outcome{Changed: len(changes)}, changes, nil
+}
+
+// AuditRecords implements journal.Domain. Token use and the cleanup of tokens that are no longer valid are not
+// audited.
+func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) (all []journal.AuditRecord) {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return nil // Execute returns the same error, which stops the node
+	}
+	switch m := m.(type) {
+	case *apitokenpb.Create:
+		scope := m.Access
+		if m.Access != AccessAdmin {
+			scope += " in " + strings.Join(m.Namespaces, ", ")
+		}
+		all = []journal.AuditRecord{{Action: "token.create", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Name: m.Owner, Part: m.Name + ": " + scope}}
+	case *apitokenpb.Revoke:
+		for _, t := range m.Tokens {
+			if !m.Sweep {
+				all = append(all, journal.AuditRecord{Action: "token.revoke", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Name: t.Owner, Part: t.Name})
+			}
+		}
+	}
+	return all
+}

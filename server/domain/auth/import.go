@@ -1,0 +1,92 @@
+package auth
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+)
+
+// ImportUsers imports users from another server unchanged, with their password hashes. It overwrites existing users
+// only if `replace` is true, and doesn't end their sessions. Call CheckUserRow for each user first. The results are
+// in input order.
+func (a *Accounts) ImportUsers(ctx context.Context, by Actor, users []*User, replace bool) ([]journal.Adopted, error) {
+	m := &authpb.Adopt{Replace: replace, Actor: actorPB(by)}
+	for _, u := range users {
+		if err := a.dropLeftovers(ctx, u.Name); err != nil {
+			return nil, err
+		}
+		m.Users = append(m.Users, &authpb.Adopt_User{Name: u.Name, Hash: u.Hash, Roles: u.Roles, CreatedMs: u.CreatedMs, ModifiedMs: u.ModifiedMs})
+	}
+	out, err := a.submit(ctx, KindAdopt, m)
+	return out.Adopted, err
+}
+
+// CheckUserRow returns a fault if a user of another server can't be imported.
+func (a *Accounts) CheckUserRow(u *User) error {
+	switch {
+	case u.Name == "" || u.Hash == "":
+		return fault.New(fault.Invalid, "a user needs a name and a password hash")
+	case len(u.Name) > 256 || len(u.Hash) > 512 || len(u.Roles) > 1000:
+		return fault.New(fault.Invalid, "the name, password hash or role list of the user is too long")
+	// Stored roles are separated by commas.
+	case slices.ContainsFunc(u.Roles, func(r string) bool { return strings.Contains(r, ",") }):
+		return fault.New(fault.Invalid, "role names must not contain a comma")
+	}
+	return nil
+}
+
+// ImportPermissions imports permissions from another server unchanged, even for roles without users. Call
+// CheckPermissionRow for each permission first. The results are in input order.
+func (a *Accounts) ImportPermissions(ctx context.Context, by Actor, permissions []Permission) ([]journal.Adopted, error) {
+	m := &authpb.AdoptPermissions{Actor: actorPB(by)}
+	for _, p := range permissions {
+		m.Permissions = append(m.Permissions, p.pb())
+	}
+	out, err := a.submit(ctx, KindAdoptPermissions, m)
+	return out.Adopted, err
+}
+
+// CheckPermissionRow returns a fault if a permission of another server can't be imported.
+func (a *Accounts) CheckPermissionRow(p Permission) error {
+	switch {
+	case p.Role == "" || p.Resource == "" || p.Action == "":
+		return fault.New(fault.Invalid, "a permission needs a role, a resource and an action")
+	case len(p.Role) > 256 || len(p.Resource) > 1024 || len(p.Action) > 32 || strings.Contains(p.Role+p.Resource+p.Action, "\x00"):
+		return fault.New(fault.Invalid, "the role, resource or action of the permission is too long or contains a zero byte")
+	}
+	return nil
+}
+
+func (s *State) importUsers(m *authpb.Adopt) (out Outcome, changes []journal.Change) {
+	for _, a := range m.Users {
+		u := &User{Name: a.Name, Hash: a.Hash, Roles: a.Roles, CreatedMs: a.CreatedMs, ModifiedMs: a.ModifiedMs}
+		before := s.users[u.Name]
+		result := journal.DecideAdoption(before != nil, before != nil && before.sameCredentials(u), m.Replace)
+		out.Adopted = append(out.Adopted, result)
+		if result == journal.AdoptedNew || result == journal.AdoptedReplaced {
+			s.users[u.Name] = u
+			changes = append(changes, UserChange{Before: before, After: u})
+		}
+	}
+	return out, changes
+}
+
+func (s *State) importPermissions(m *authpb.AdoptPermissions) (out Outcome, changes []journal.Change) {
+	for _, p := range permissionsOf(m.Permissions) {
+		fresh := s.grant(p, false)
+		out.Adopted = append(out.Adopted, journal.DecideAdoption(!fresh, true, false))
+		if fresh {
+			changes = append(changes, PermissionChange{Permission: p})
+		}
+	}
+	return out, changes
+}
+
+// sameCredentials reports whether both users have the same password hash and roles.
+func (u *User) sameCredentials(o *User) bool {
+	return u.Hash == o.Hash && slices.Equal(slices.Sorted(slices.Values(u.Roles)), slices.Sorted(slices.Values(o.Roles)))
+}

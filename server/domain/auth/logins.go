@@ -1,0 +1,253 @@
+package auth
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base32"
+	"encoding/base64"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+	"github.com/nacre-server/nacre/server/domain/auth/lockout"
+	"github.com/nacre-server/nacre/server/domain/auth/passwords"
+)
+
+// maxHashing is the maximum number of console passwords that are hashed concurrently. maxHashWaiting is the
+// maximum number that wait for a free slot.
+const maxHashing, maxHashWaiting = 2, 16
+
+// Logins authenticates people; applications use Clients. It opens sessions and handles the account changes that
+// require the user's password.
+type Logins struct {
+	*store
+	log       *SecurityLog
+	hasher    *passwords.Hasher
+	attempts  *attemptLimiter
+	accounts  *Accounts
+	sessions  *Sessions
+	twoFactor *TwoFactor
+	directory *Directory
+	clients   *Clients
+}
+
+// WithPassword opens a session and returns its token, which is not stored anywhere. For unknown users and
+// wrong passwords it returns the same Denied fault with code CodeLogin, after the same time. Local users take
+// precedence over LDAP users. If the directory is down, WithPassword returns an Unavailable fault with code
+// CodeDirectory.
+//
+// A user name is locked after 5 failures, even if no such user exists, and an address after 20. WithPassword
+// then returns a Limited fault with code CodeLocked; see lockout.RetryAfter. If there are too many concurrent
+// logins, it returns a Limited fault with code CodeBusy.
+//
+// If the password is correct and the user logs in with a second factor, WithPassword returns a Denied fault
+// with code CodeNeedsCode. Call WithCode with its ChallengeOf next.
+func (l *Logins) WithPassword(ctx context.Context, name, password, ip, agent string) (string, error) {
+	u, err := l.verify(ctx, name, password, ip)
+	if err != nil {
+		if fault.CodeOf(err) != CodeNeedsCode {
+			l.log.RecordDenial(ctx, Attempt{Name: name, IP: ip}, err)
+		}
+		return "", err
+	}
+	return l.sessions.open(ctx, u, ip, agent)
+}
+
+// WithCode completes a login that needs a code of the user's authenticator app, or a recovery code. It opens
+// a session and returns its token. It returns a Denied fault with code CodeCode if the code is wrong or was
+// used before, and with CodeChallenge if the login must be started again. Wrong codes count as failed logins;
+// see WithPassword.
+func (l *Logins) WithCode(ctx context.Context, challenge, code, ip, agent string) (string, error) {
+	u, f := l.twoFactor.challenged(challenge)
+	if u == nil {
+		return "", fault.New(fault.Denied, "the login took too long; enter your password again").WithCode(CodeChallenge)
+	}
+	if err := l.twoFactor.checkCode(ctx, f, code, ip); err != nil {
+		l.log.RecordDenial(ctx, Attempt{Name: u.Name, IP: ip, Request: "second factor"}, err)
+		return "", err
+	}
+	return l.sessions.open(ctx, u, ip, agent)
+}
+
+// ExternalIdentity is the identity that a provider has confirmed.
+type ExternalIdentity struct {
+	// Name is the local user name. Account is the permanent identifier of the account at the provider.
+	Name, Account string
+	// Roles are the roles that the provider assigns. Managed are all roles that the provider controls. The
+	// user loses the managed roles that aren't in Roles.
+	Roles, Managed []string
+	// RolesKept, if not empty, is the reason why the provider returned no roles. The user then keeps its
+	// current roles, and Roles and Managed are ignored.
+	RolesKept string
+}
+
+// WithSSO opens a session for a user whom an identity provider has authenticated, and returns its
+// token. It creates the user if necessary. It returns an Invalid fault if the user name is invalid. It
+// returns a Conflict fault with code CodeExists if the name belongs to a user with a local password or to
+// another account at the provider.
+func (l *Logins) WithSSO(ctx context.Context, v ExternalIdentity, ip, agent string) (string, error) {
+	if err := checkName(v.Name); err != nil {
+		return "", err
+	}
+	if err := l.accounts.dropLeftovers(ctx, v.Name); err != nil {
+		return "", err
+	}
+	if v.RolesKept != "" {
+		v.Roles, v.Managed = nil, nil
+		if l.log.logLimit.due("roles kept\x00"+v.Name, l.clock.Now()) {
+			l.log.logger.Warn("single sign-on returned no groups, roles unchanged", "user", v.Name, "reason", v.RolesKept)
+		}
+	}
+	sum := sha256.Sum256([]byte(v.Account))
+	token, n := l.sessions.prepare(v.Name, ip, agent)
+	_, err := l.submit(ctx, KindAdmit, &authpb.Admit{
+		Session: n, Hash: ForeignMark + base64.RawURLEncoding.EncodeToString(sum[:]),
+		Roles: v.Roles, Managed: v.Managed,
+		AtMs:    l.state.creationMs(v.Name, clock.Millis(l.clock)),
+		MaxUser: maxSessionsPerUser, MaxAll: maxSessions, RolesKept: strings.ToValidUTF8(v.RolesKept, ""),
+	})
+	if err != nil {
+		return "", err
+	}
+	return token, nil
+}
+
+// Check verifies a name and password like WithPassword, but returns the user instead of opening a session.
+// Like Clients.Check, it also accepts an API token as the password, which users with a second factor must
+// use.
+func (l *Logins) Check(ctx context.Context, name, password, ip string) (*User, error) {
+	if apitoken.IsSecret(password) {
+		return l.clients.Check(ctx, name, password, ip)
+	}
+	u, err := l.verify(ctx, name, password, ip)
+	if fault.CodeOf(err) == CodeNeedsCode {
+		return nil, applicationNeedsToken(u.Name)
+	}
+	return u, err
+}
+
+// verify checks a name and password and returns the user. If the user also needs a code, it returns both the user
+// and the CodeNeedsCode fault; see WithPassword.
+func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User, err error) {
+	end, err := l.attempts.begin(name, ip, l.clock.Now())
+	if err != nil {
+		return nil, err
+	}
+	defer func() { end(err) }()
+	u := l.state.User(name)
+	hash := passwords.DummyHash
+	if u != nil && !u.Foreign() {
+		hash = u.Hash
+	}
+	same, err := l.hasher.Matches(ctx, hash, password)
+	if err != nil {
+		return nil, err
+	}
+	known := same && u != nil && !u.isTooLong(password)
+	placeholder := known && l.state.hasPlaceholder(u, password)
+	if placeholder {
+		l.log.logPlaceholder(name, ip)
+	}
+	if !known || placeholder {
+		if u, err = l.directory.login(ctx, name, password); err != nil {
+			return nil, err
+		}
+	}
+	l.log.logDefaultPassword(name, password)
+	return u, l.twoFactor.codeRequired(u) // if a code is required, only the code resets the failure count
+}
+
+func invalidCredentials() *fault.Error {
+	return fault.New(fault.Denied, "incorrect user name or password").WithCode(CodeLogin)
+}
+
+// ChangePassword changes a user's password and ends the user's sessions except by.Session. It returns a
+// Denied fault with code CodeLogin if the old password is wrong, and a Limited fault in the same cases as
+// WithPassword. It returns an Invalid fault with code CodePassword if the new password is unacceptable, and a
+// Conflict fault with code CodeChanged if the password was changed concurrently.
+func (l *Logins) ChangePassword(ctx context.Context, by Actor, name, old, new string) error {
+	if by.User != name {
+		return fault.New(fault.Denied, "permission denied: only %q can change this password", name)
+	}
+	u, err := l.verify(ctx, name, old, by.IP)
+	if err == nil && u.Name != name { // the password matched the LDAP user with this name instead
+		err = invalidCredentials()
+	}
+	if err != nil && fault.CodeOf(err) != CodeNeedsCode {
+		l.log.RecordDenial(ctx, Attempt{Name: name, IP: by.IP, Request: "change of the password"}, err)
+		return err
+	}
+	if new == old {
+		return fault.New(fault.Invalid, "the new password must differ from the old one").WithCode(CodePassword)
+	}
+	if err := passwords.Check(name, new); err != nil {
+		return err
+	}
+	return l.accounts.setPassword(ctx, by, u, new)
+}
+
+// EnableTwoFactor enables two-factor login for the actor, who must confirm it with the password and a code
+// for the new secret. It returns recovery codes, which are not stored. It returns the faults of
+// ChangePassword for a wrong password, a Denied fault with code CodeCode for a wrong code, and a Conflict
+// fault if two-factor login is already on.
+func (l *Logins) EnableTwoFactor(ctx context.Context, by Actor, password, secret, code string) ([]string, error) {
+	u := l.state.User(by.User)
+	switch raw, err := base32.StdEncoding.DecodeString(secret); {
+	case u == nil:
+		return nil, unknownUser(by.User)
+	case u.Foreign():
+		return nil, hasNoPassword(by.User)
+	case l.twoFactor.Enabled(by.User):
+		return nil, fault.New(fault.Conflict, "two-factor login is already on for %q", by.User).WithCode(CodeExists)
+	case err != nil || len(raw) != factorSecretSize:
+		return nil, fault.New(fault.Invalid, "invalid secret; reload the page")
+	}
+	found, err := l.verify(ctx, by.User, password, by.IP)
+	// The password may have matched the LDAP user with this name instead.
+	if err == nil && found.Name != by.User {
+		err = invalidCredentials()
+	}
+	if err != nil {
+		l.log.RecordDenial(ctx, Attempt{Name: by.User, IP: by.IP, Request: "two-factor login"}, err)
+		return nil, err
+	}
+	return l.twoFactor.enable(ctx, by, secret, code)
+}
+
+// attemptLimiter locks user names and addresses after too many wrong passwords or codes.
+type attemptLimiter struct{ byName, byIP *lockout.Guard }
+
+func newAttemptLimiter() *attemptLimiter {
+	return &attemptLimiter{byName: lockout.New(5), byIP: lockout.New(20)}
+}
+
+// begin starts a login attempt, or returns a fault if the name or the address is locked. The caller must call the
+// returned function with the attempt's error.
+func (l *attemptLimiter) begin(name, ip string, now time.Time) (end func(error), err error) {
+	// Check the address first, so that a locked address can't evict user names from the other guard.
+	endIP, err := l.byIP.Begin(lockout.Network(ip), now)
+	if err != nil {
+		return nil, err
+	}
+	endName, err := l.byName.Begin(foldName(name), now)
+	if err != nil {
+		endIP(lockout.Unchecked)
+		return nil, err
+	}
+	return func(err error) {
+		switch code := fault.CodeOf(err); {
+		case err == nil:
+			endName(lockout.Passed)
+			endIP(lockout.Unchecked) // a successful login must not reset failures for other accounts
+		case code == CodeLogin, code == CodeCode:
+			endName(lockout.Failed)
+			endIP(lockout.Failed)
+		default:
+			endName(lockout.Unchecked)
+			endIP(lockout.Unchecked)
+		}
+	}, nil
+}

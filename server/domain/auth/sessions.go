@@ -1,0 +1,161 @@
+package auth
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+)
+
+const (
+	// maxSessionLifetime is the maximum lifetime of a session, even if it is in use.
+	maxSessionLifetime = 7 * 24 * time.Hour
+	// maxSessionsPerUser and maxSessions are the maximum numbers of sessions per user and in total. If a new
+	// session exceeds a limit, the oldest sessions end.
+	maxSessionsPerUser = 50
+	maxSessions        = 10_000
+	// maxAgent is the maximum number of bytes stored of a browser's user agent.
+	maxAgent = 256
+	// extendInterval is the minimum time between two extensions of the same session.
+	extendInterval = 10 * time.Minute
+)
+
+// Sessions manages the login sessions of the console. The Logins type opens them.
+type Sessions struct {
+	*store
+	twoFactor   *TwoFactor
+	idleTimeout time.Duration
+}
+
+// open opens a session for an authenticated user and returns its token.
+func (s *Sessions) open(ctx context.Context, u *User, ip, agent string) (string, error) {
+	token, n := s.prepare(u.Name, ip, agent)
+	_, err := s.submit(ctx, KindOpen, &authpb.Open{Session: n, IfHash: u.Hash, MaxUser: maxSessionsPerUser, MaxAll: maxSessions})
+	if err != nil {
+		return "", err
+	}
+	return token, nil
+}
+
+func (s *Sessions) prepare(user, ip, agent string) (string, *authpb.Session) {
+	token, now := rand.Text(), clock.Millis(s.clock)
+	agent = strings.ToValidUTF8(agent[:min(len(agent), maxAgent)], "")
+	return token, &authpb.Session{Id: SessionID(token), User: user, Ip: ip, Agent: agent, CreatedMs: s.twoFactor.sessionStartMs(), ExpiresMs: now + s.idleTimeout.Milliseconds()}
+}
+
+// SessionID returns the id of the session that belongs to a token.
+func SessionID(token string) string {
+	sum := sha256.Sum256([]byte(token))
+	return hex.EncodeToString(sum[:])
+}
+
+// Use returns the user and session of a token. It returns false if the session has ended. It also
+// records that the session was used, which delays its expiry. It reads memory only.
+func (s *Sessions) Use(token string) (*User, *Session, bool) { return s.find(token, true) }
+
+// Find is like Use, but doesn't count as use of the session. It is meant for automatic requests
+// of an open console page, so that the session can expire while the user is away.
+func (s *Sessions) Find(token string) (*User, *Session, bool) {
+	return s.find(token, false)
+}
+
+func (s *Sessions) find(token string, used bool) (*User, *Session, bool) {
+	sum := sha256.Sum256([]byte(token))
+	var id [2 * sha256.Size]byte
+	hex.Encode(id[:], sum[:])
+	return s.state.useSession(id[:], clock.Millis(s.clock), used)
+}
+
+// Logout ends the session of a token. An unknown token is not an error.
+func (s *Sessions) Logout(ctx context.Context, token string) error {
+	user, n, ok := s.Use(token)
+	if !ok {
+		return nil
+	}
+	_, err := s.end(ctx, Actor{User: user.Name, IP: n.IP}, n.ID)
+	return err
+}
+
+// End ends a session. Administrators can end any session, other users only their own. It returns false
+// if the session is unknown or the actor may not end it.
+func (s *Sessions) End(ctx context.Context, by Actor, id string) (bool, error) {
+	if user := s.state.userOf(id); user == "" || user != by.User && !s.isAdmin(by) {
+		return false, nil
+	}
+	return s.end(ctx, by, id)
+}
+
+func (s *Sessions) end(ctx context.Context, by Actor, id string) (bool, error) {
+	out, err := s.submit(ctx, KindEnd, &authpb.End{Id: id, Actor: actorPB(by)})
+	return out.Ended > 0, err
+}
+
+// EndAll ends all sessions of a user except keepID, and returns their number. It returns a Denied fault if
+// the actor is neither this user nor an administrator.
+func (s *Sessions) EndAll(ctx context.Context, by Actor, user, keepID string) (int, error) {
+	if by.User != user && !s.isAdmin(by) {
+		return 0, fault.New(fault.Denied, "permission denied: only administrators can end the sessions of other users")
+	}
+	if s.state.User(user) == nil {
+		return 0, nil
+	}
+	out, err := s.submit(ctx, KindEndAll, &authpb.EndAll{User: user, Except: strings.ToValidUTF8(keepID, ""), Actor: actorPB(by)})
+	return out.Ended, err
+}
+
+// List returns the active sessions of a user, the newest first.
+func (s *Sessions) List(user string) []Session {
+	if user == "" {
+		return nil
+	}
+	var found []Session
+	now := clock.Millis(s.clock)
+	for _, n := range slices.Backward(s.state.Sessions(user)) {
+		if n.ExpiresMs > now {
+			found = append(found, *n)
+		}
+	}
+	return found
+}
+
+// LastSeen returns when a session was last used, in Unix milliseconds. If it hasn't been used since this
+// process started, it returns the creation time. It returns 0 for an unknown session.
+func (s *Sessions) LastSeen(id string) int64 { return s.state.lastSeen(id) }
+
+func (s *Sessions) extendInterval() time.Duration { return min(extendInterval, s.idleTimeout/10) }
+
+// maintain submits commands that extend the sessions in use and delete expired ones.
+func (s *Sessions) maintain(ctx context.Context) error {
+	now := clock.Millis(s.clock)
+	var extend authpb.Extend
+	ended := false
+	for _, n := range s.state.Sessions("") {
+		if n.ExpiresMs <= now {
+			ended = true
+			continue
+		}
+		until := min(s.state.lastSeen(n.ID)+s.idleTimeout.Milliseconds(), n.CreatedMs+maxSessionLifetime.Milliseconds())
+		later := until - n.ExpiresMs
+		if len(extend.Sessions) < maxBatch && later >= s.extendInterval().Milliseconds() {
+			extend.Sessions = append(extend.Sessions, &authpb.Session{Id: n.ID, ExpiresMs: until})
+		}
+	}
+	var errs []error
+	if len(extend.Sessions) > 0 {
+		_, err := s.submit(ctx, KindExtend, &extend)
+		errs = append(errs, err)
+	}
+	if ended {
+		_, err := s.submit(ctx, KindSweep, &authpb.Sweep{AtMs: now, Limit: maxBatch})
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}

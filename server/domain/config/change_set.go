@@ -1,0 +1,296 @@
+package config
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config/configpb"
+)
+
+// CodeSet is the fault code for a change that was not applied because another change in the same set was refused.
+const CodeSet fault.Code = "set"
+
+// SetItem is one change in a change set. It is a publish or, if Publish is nil, a removal. A removal deletes the
+// formal content and all canaries of the key in Remove.
+type SetItem struct {
+	Publish *PublishRequest
+	// IfAbsent refuses the publish if the configuration exists.
+	IfAbsent bool
+
+	Remove Key
+	// IfRevision refuses the removal unless the current content has this revision; 0 allows any.
+	IfRevision uint64
+	// Note is the reason for the removal.
+	Note Note
+}
+
+// Key returns the key of the configuration that changes.
+func (i *SetItem) Key() Key {
+	if i.Publish != nil {
+		return i.Publish.Key
+	}
+	return i.Remove
+}
+
+// ChangeSet changes the formal contents of several configurations atomically. It returns one outcome per item. If
+// any item is refused, it returns the first fault, and every outcome contains a fault. Items with CodeSet would
+// have been accepted on their own. Keys must be distinct.
+//
+// All changes get a common ID, which is in their notes and in Outcome.Set. Pass it to Versions.OfSet to find them.
+func (s *Service) ChangeSet(ctx context.Context, by Actor, items []SetItem) ([]Outcome, error) {
+	m := &configpb.ChangeSet{Items: make([]*configpb.ChangeSet_Item, 0, len(items))}
+	seen := make(map[Key]bool, len(items))
+	id, at := newSetID(clock.Millis(s.clock))
+	for i := range items {
+		item, err := s.setItem(ctx, by, &items[i], id, at)
+		if k := items[i].Key(); err == nil && seen[k] {
+			err = fault.New(fault.Invalid, "%s occurs twice in the list of changes", k)
+		}
+		if err != nil {
+			s.refused.Add(1)
+			return nil, err
+		}
+		seen[items[i].Key()] = true
+		m.Items = append(m.Items, item)
+	}
+	out, err := s.submit(ctx, KindChangeSet, m)
+	if err != nil {
+		return out.Items, err
+	}
+	for i, o := range out.Items {
+		out.Items[i].Set = id
+		switch {
+		case items[i].Publish != nil:
+			s.published.Add(1)
+		case o.Revision > 0:
+			s.removed.Add(1)
+		}
+	}
+	return out.Items, nil
+}
+
+// setItem returns the command of one item. All items have the same ID and time.
+func (s *Service) setItem(ctx context.Context, by Actor, i *SetItem, id string, atMs int64) (*configpb.ChangeSet_Item, error) {
+	if i.Publish == nil {
+		if err := checkKey(i.Remove); err != nil {
+			return nil, err
+		}
+		note := i.Note
+		note.Set = id
+		return &configpb.ChangeSet_Item{
+			Remove:     &configpb.Remove{Key: keyPB(i.Remove), Actor: by.pb(), AtMs: atMs, Note: note.pb()},
+			IfRevision: i.IfRevision,
+		}, i.Note.check()
+	}
+	if i.Publish.Gray != nil {
+		return nil, fault.New(fault.Invalid, "%s: a canary can't be published together with other changes", i.Publish.Key)
+	}
+	request := *i.Publish
+	request.Note.Set = id
+	p, err := s.publishCommand(ctx, by, &request, s.sealer())
+	if err != nil {
+		return nil, err
+	}
+	p.AtMs = atMs
+	return &configpb.ChangeSet_Item{Publish: p, IfAbsent: i.IfAbsent}, nil
+}
+
+// changeSet applies all items or none. Their keys are distinct, so each item can be checked independently. The
+// exception is quotas, which limit the total number of configurations.
+func (d *decision) changeSet(m *configpb.ChangeSet) Outcome {
+	out := Outcome{Items: make([]Outcome, len(m.Items))}
+	room := setRoom{decision: d, added: make(map[capacityKey]int64)}
+	for i, item := range m.Items {
+		f, existed := d.checkSetItem(item)
+		out.Items[i] = Outcome{Fault: f, Existed: existed}
+		if item.Publish == nil && existed {
+			room.add(keyOf(item.Remove.GetKey()), -1)
+		}
+	}
+	for i, item := range m.Items {
+		of := &out.Items[i]
+		if p := item.Publish; of.Fault == nil && p != nil && !of.Existed {
+			of.Fault = room.insert(keyOf(p.Key), p.Quota)
+		}
+		if out.Fault == nil {
+			out.Fault = of.Fault
+		}
+	}
+	if out.Fault != nil {
+		for i := range out.Items {
+			if out.Items[i].Fault == nil {
+				out.Items[i].Fault = fault.New(fault.Conflict, "not changed, because another change of the set was refused").WithCode(CodeSet)
+			}
+		}
+		return out
+	}
+	for i, item := range m.Items {
+		if item.Publish != nil {
+			item.Publish.Quota = nil // checked above for the whole set
+			out.Items[i] = d.publish(item.Publish)
+		} else {
+			out.Items[i] = d.remove(item.Remove)
+		}
+	}
+	return out
+}
+
+// checkSetItem returns why an item can't be applied, or nil, and whether its configuration exists.
+func (d *decision) checkSetItem(item *configpb.ChangeSet_Item) (f *fault.Error, existed bool) {
+	p := item.Publish
+	if p == nil {
+		current := d.Get(keyOf(item.Remove.GetKey()))
+		existed = current.hasFormal()
+		if item.IfRevision != 0 && (!existed || current.Formal.Revision != item.IfRevision) {
+			return fault.New(fault.Conflict, "%s no longer has revision %d", keyOf(item.Remove.GetKey()), item.IfRevision).WithCode(CodeCAS), existed
+		}
+		return nil, existed
+	}
+	k := keyOf(p.Key)
+	var before *Entry
+	if current := d.Get(k); current.hasFormal() {
+		before = current.Formal
+	}
+	if before != nil && item.IfAbsent {
+		return fault.New(fault.Conflict, "configuration %s already exists", k).WithCode(CodeCAS), true
+	}
+	if f := d.checkQuota(k, p.Quota, contentSize(p.Attributes.GetEncryptedDataKey(), p.Content), false); f != nil {
+		return f, before != nil
+	}
+	return checkCAS(p, before != nil, before.md5(), before.revision()), before != nil
+}
+
+// setRoom tracks the net number of configurations that a change set adds. The counts are negative if it removes
+// more than it adds.
+type setRoom struct {
+	*decision
+	added map[capacityKey]int64
+	total int64
+}
+
+func (r *setRoom) add(k Key, n int64) {
+	r.added[capacityOf(k)] += n
+	r.total += n
+}
+
+// insert counts a new configuration, or returns a fault if it exceeds a quota.
+func (r *setRoom) insert(k Key, q *configpb.Quota) *fault.Error {
+	if q.GetCheck() {
+		ck := capacityOf(k)
+		if f := r.checkOwnQuota(ck, q, r.added[ck]+1); f != nil {
+			return f
+		}
+		if f := r.checkClusterQuota(q, r.total+1); f != nil {
+			return f
+		}
+	}
+	r.add(k, 1)
+	return nil
+}
+
+// newSetID returns a new ID for a change set and the time of its changes. The ID starts with this time, so that the
+// changes can be found in the history of all configurations.
+func newSetID(nowMs int64) (id string, atMs int64) {
+	var b [6]byte
+	_, _ = rand.Read(b[:]) // never fails
+	return strconv.FormatInt(nowMs, 36) + "-" + hex.EncodeToString(b[:]), nowMs
+}
+
+// setTimeRounding is how much the database may round the time of a change. Nacos' MySQL tables store full seconds.
+const setTimeRounding = 1000
+
+// OfSet returns the changes of a change set in their order, without contents. The result is empty if the ID is
+// unknown or the history has expired. If the database can't be read, OfSet returns an Unavailable fault.
+func (vs *Versions) OfSet(ctx context.Context, id string) ([]Version, error) {
+	rows, err := vs.setRows(ctx, id)
+	list := make([]Version, len(rows))
+	for i, h := range rows {
+		list[i] = h.version()
+	}
+	return list, err
+}
+
+func (vs *Versions) setRows(ctx context.Context, id string) (rows []*History, err error) {
+	text, _, _ := strings.Cut(id, "-")
+	atMs, err := strconv.ParseInt(text, 36, 64)
+	if err != nil || atMs <= 0 {
+		return nil, nil
+	}
+	err = vs.queries.HistoryBetween(ctx, atMs-setTimeRounding, atMs+setTimeRounding, func(h *History) {
+		if strings.Contains(h.ExtInfo, id) && h.Note().Set == id {
+			rows = append(rows, h)
+		}
+	})
+	slices.SortFunc(rows, func(a, b *History) int { return int(a.NID - b.NID) })
+	return rows, err
+}
+
+// RevertSet undoes all changes of a change set as a new set: it restores what they replaced and deletes what they
+// created. Canaries that ended with a deleted configuration are not restored. If any of the configurations has changed
+// since, nothing changes, and RevertSet returns a Conflict fault (CodeCAS) that names it. It returns a NotFound fault if
+// the set is unknown, and the errors of ChangeSet.
+func (s *Service) RevertSet(ctx context.Context, by Actor, id, comment string) ([]Outcome, error) {
+	items, err := s.RevertItems(ctx, id, comment)
+	if err != nil {
+		return nil, err
+	}
+	return s.ChangeSet(ctx, by, items)
+}
+
+// RevertItems returns the items of the change set that RevertSet would publish, or the fault that it would return.
+func (s *Service) RevertItems(ctx context.Context, id, comment string) ([]SetItem, error) {
+	rows, err := s.Versions.setRows(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	var items []SetItem
+	var changed []string
+	for _, row := range rows {
+		if row.GrayName != "" {
+			continue
+		}
+		if !s.isLatest(row) {
+			changed = append(changed, row.Key.String())
+			continue
+		}
+		note := Note{Comment: comment, Kind: NoteUndo, From: row.Was()}
+		if row.Op == OpInsert {
+			items = append(items, SetItem{Remove: row.Key, IfRevision: row.Revision, Note: note})
+			continue
+		}
+		full, err := s.Queries.HistoryRow(ctx, row.NID)
+		if err != nil {
+			return nil, err
+		}
+		if full == nil {
+			return nil, revisionNotFound(row.Key, row.Revision)
+		}
+		request := s.Versions.bodyOf(full).request(row.Key, "", note)
+		if row.Op == OpUpdate {
+			request.IfRevision = row.Revision
+		}
+		items = append(items, SetItem{Publish: &request, IfAbsent: row.Op == OpDelete})
+	}
+	switch {
+	case len(changed) > 0:
+		return nil, fault.New(fault.Conflict, "changed since: %s", strings.Join(changed, ", ")).WithCode(CodeCAS)
+	case len(items) == 0:
+		return nil, fault.New(fault.NotFound, "change set %.40s is unknown, or its history has expired", id)
+	}
+	return items, nil
+}
+
+// isLatest reports whether row records the latest change of the formal content.
+func (s *Service) isLatest(row *History) bool {
+	now := s.state.Get(row.Key)
+	if row.Op == OpDelete {
+		return !now.hasFormal()
+	}
+	return now.revisionOf("") == row.Revision
+}

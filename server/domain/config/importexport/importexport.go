@@ -1,0 +1,220 @@
+// Package importexport imports, exports and clones configurations in bulk. It reads and writes the ZIP format
+// of Nacos in both metadata versions, and maps the files of a folder to configurations.
+//
+// Archives are untrusted: their size and content are checked completely before the first configuration is
+// written, and they are never unpacked into memory as a whole. Entries that aren't valid configurations are
+// reported by name and reason.
+package importexport
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+// Configs are the methods of *config.Service that this package uses.
+type Configs interface {
+	Item(config.Key) *config.Item
+	Check(config.PublishRequest) error
+	CheckRoom([]config.Key) error
+	MaxContent() int
+	PublishEach(context.Context, config.Actor, []config.PublishRequest, config.IfPresent) ([]config.Outcome, error)
+	List(context.Context, config.Filter) (config.Page[*config.Entry], error)
+}
+
+var _ Configs = (*config.Service)(nil)
+
+// Fault codes that have their own error code in the import and clone responses of Nacos.
+const (
+	CodeNamespaceAbsent fault.Code = "transferNamespaceAbsent" // 100001, v3 22001: namespace does not exist
+	CodeMetadata        fault.Code = "transferMetadata"        // 100002: invalid metadata entry
+	CodeNoValidData     fault.Code = "transferNoValidData"     // 100003: no entry is a valid configuration
+	CodeBroken          fault.Code = "transferBroken"          // 100004: the ZIP is damaged
+	CodeEmpty           fault.Code = "transferEmpty"           // 100005: no file, not an archive, or no entry group/dataId
+	CodeNothingSelected fault.Code = "transferNothingSelected" // 100006: a clone without IDs
+	CodeTooMuch         fault.Code = "transferTooMuch"         // more entries or bytes than the limits allow
+	CodeSameName        fault.Code = "transferSameName"        // two copies would have the same name
+	CodeMissingKey      fault.Code = "transferMissingKey"      // no data key for an encrypted configuration
+)
+
+// Limits are the size limits for archives. Zero values mean the defaults.
+type Limits struct {
+	// MaxEntries is the maximum number of entries. Default 100,000.
+	MaxEntries int
+	// MaxZIP is the maximum size in bytes of an archive for Import; 0 means no limit.
+	MaxZIP int64
+	// MaxUnpacked is the maximum unpacked size of an archive in bytes. Default 512 MiB.
+	MaxUnpacked int64
+	// MaxContent is the maximum size of one configuration in bytes. Default 10 MiB.
+	MaxContent int
+}
+
+func (l Limits) withDefaults() Limits {
+	if l.MaxEntries <= 0 {
+		l.MaxEntries = 100_000
+	}
+	if l.MaxUnpacked <= 0 {
+		l.MaxUnpacked = 512 << 20
+	}
+	if l.MaxContent <= 0 {
+		l.MaxContent = 10 << 20
+	}
+	return l
+}
+
+// Service imports, clones and exports. It is safe for concurrent use.
+type Service struct {
+	configs Configs
+	exists  func(namespace string) bool
+	limits  Limits
+}
+
+// New returns a service that works on configs. The callback `exists` reports whether a namespace exists and can
+// therefore be the target of an import or clone. limits.MaxContent is always taken from configs.
+func New(configs Configs, exists func(namespace string) bool, limits Limits) *Service {
+	limits.MaxContent = configs.MaxContent()
+	return &Service{configs: configs, exists: exists, limits: limits.withDefaults()}
+}
+
+// Limits returns the effective limits, including defaults.
+func (s *Service) Limits() Limits { return s.limits }
+
+// ParsePolicy parses the policy names of Nacos: ABORT, SKIP or OVERWRITE; "" means ABORT. It returns an
+// Invalid fault for any other word.
+func ParsePolicy(word string) (config.IfPresent, error) {
+	switch word {
+	case "", "ABORT":
+		return config.Abort, nil
+	case "SKIP":
+		return config.Skip, nil
+	case "OVERWRITE":
+		return config.Overwrite, nil
+	}
+	return config.Abort, fault.New(fault.Invalid, "unknown policy %q, must be ABORT, SKIP or OVERWRITE", word)
+}
+
+// Name identifies a configuration within the namespace of the import, export or clone.
+type Name struct {
+	Group  string
+	DataID string
+}
+
+// String returns group/dataId.
+func (n Name) String() string { return n.Group + "/" + n.DataID }
+
+// Failure is a configuration that was not written.
+type Failure struct {
+	Name
+	// Fault is the reason. Nil means that the configuration exists and the policy was ABORT.
+	Fault *fault.Error
+}
+
+// Reason says why part of an archive was not imported.
+type Reason uint8
+
+// The reasons.
+const (
+	// NotTwoParts: the path of an entry is not group/dataId.
+	NotTwoParts Reason = iota
+	// NotInMetadata: the metadata doesn't list the entry.
+	NotInMetadata
+	// NotInFile: the metadata lists a configuration that the archive doesn't contain.
+	NotInFile
+	// Duplicate: a later entry with the same name replaces the entry.
+	Duplicate
+	// Illegal: the entry is not a valid configuration; Text has the reason.
+	Illegal
+	// Outside: the entry is outside the folder of the metadata.
+	Outside
+	// OtherMetadata: the entry is a metadata file, but another one is used.
+	OtherMetadata
+)
+
+// String returns the reason as a sentence for the report.
+func (r Reason) String() string {
+	switch r {
+	case NotTwoParts:
+		return "the path is not group/dataId: configurations must be in a folder named after their group"
+	case NotInMetadata:
+		return "missing from the metadata"
+	case NotInFile:
+		return "listed in the metadata, but missing from the archive"
+	case Duplicate:
+		return "overridden by a later entry with the same name"
+	case Outside:
+		return "outside the folder of the metadata"
+	case OtherMetadata:
+		return "ignored metadata: another metadata file is used"
+	}
+	return "not a valid configuration"
+}
+
+// Unrecognized is a part of an archive that was not imported.
+type Unrecognized struct {
+	// Item is the printable path of the entry, or group/dataId of a metadata item.
+	Item   string
+	Reason Reason
+	// Text explains an Illegal entry; it is "" for other reasons.
+	Text string
+}
+
+// Sentence returns the reason why u was not imported.
+func (u Unrecognized) Sentence() string { return cmp.Or(u.Text, u.Reason.String()) }
+
+// Report is the result of an import or clone.
+type Report struct {
+	// Succeeded is the number of configurations written.
+	Succeeded int
+	// Skipped lists configurations that already exist or were excluded by Choose. With the policy ABORT, the
+	// import stops at the first existing configuration, and Skipped also lists all configurations after it.
+	Skipped []Name
+	// Failed lists configurations that were rejected. With the policy ABORT, it includes the existing
+	// configuration at which the import stopped.
+	Failed       []Failure
+	Unrecognized []Unrecognized
+	// WithoutKey lists imported configurations that look encrypted but have no data key, so that applications
+	// can't decrypt them. Succeeded includes them.
+	WithoutKey []Name
+}
+
+// TypeOf returns the type that Nacos derives from the extension of a dataId, "text" for an unknown one.
+func TypeOf(dataID string) string {
+	i := strings.LastIndexByte(dataID, '.')
+	if i < 0 {
+		return config.TypeText
+	}
+	switch ext := strings.ToLower(dataID[i+1:]); ext {
+	case "yml", "yaml":
+		return "yaml"
+	case "htm", "html":
+		return "html"
+	case "json", "xml", "properties", "toml":
+		return ext
+	}
+	return config.TypeText
+}
+
+// shown shortens an untrusted name to 300 bytes and makes it valid UTF-8, for JSON and logs.
+func shown(name string) string {
+	const most = 300
+	if len(name) > most {
+		name = name[:most] + "…"
+	}
+	return strings.ToValidUTF8(name, "\uFFFD")
+}
+
+func emptyFault(format string, args ...any) error {
+	return fault.New(fault.Invalid, format, args...).WithCode(CodeEmpty)
+}
+
+func tooMuch(format string, args ...any) error {
+	return fault.New(fault.Limited, format, args...).WithCode(CodeTooMuch)
+}
+
+func metadataFault(format string, args ...any) error {
+	return fault.New(fault.Invalid, "invalid metadata: %s", fmt.Sprintf(format, args...)).WithCode(CodeMetadata)
+}

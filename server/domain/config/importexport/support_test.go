@@ -1,0 +1,197 @@
+package importexport
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+// domain is the real config service on an in-memory journal.
+type domain struct {
+	*config.Service
+	state    *config.State
+	commands int // number of commands decided
+	largest  int // size of the largest command in bytes
+	calls    []int
+	notes    []config.Note // notes of the history entries
+	// failAt is the 1-based number of the command that fails with "no leader", or 0 for none.
+	failAt int
+}
+
+func newDomain() *domain { return newDomainWith(config.Quota{}) }
+
+func newDomainWith(q config.Quota) *domain {
+	d := &domain{}
+	d.Service, d.state = config.New(clock.NewFixed(time.UnixMilli(1_700_000_000_000)), config.Options{MaxContent: 1 << 20, Quota: q})
+	d.Use(d, listQueries{domain: d})
+	return d
+}
+
+// listQueries is a config.Queries that supports only List.
+type listQueries struct {
+	config.Queries
+	domain *domain
+}
+
+// List implements config.Queries.
+func (q listQueries) List(ctx context.Context, f config.Filter) (config.Page[*config.Entry], error) {
+	return q.domain.List(ctx, f)
+}
+
+// Submit implements journal.Journal.
+func (d *domain) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+	if d.failAt == d.commands+1 {
+		return journal.Result{}, fault.New(fault.Unavailable, "there is no leader")
+	}
+	out, changes, err := d.state.Decide(cmd)
+	for _, c := range changes {
+		if h, ok := c.(config.HistoryAdded); ok {
+			d.notes = append(d.notes, h.Row.Note())
+		}
+	}
+	d.commands++
+	d.largest = max(d.largest, len(cmd.Body))
+	d.calls = append(d.calls, len(out.Items))
+	return journal.Result{Index: uint64(d.commands), Outcome: out}, err
+}
+
+// List implements the part of config.Queries that exports and clones use.
+func (d *domain) List(_ context.Context, f config.Filter) (config.Page[*config.Entry], error) {
+	var page config.Page[*config.Entry]
+	d.state.Each(func(k config.Key, it *config.Item) bool {
+		e := it.Formal
+		ok := e != nil
+		if len(f.IDs) > 0 {
+			ok = ok && slices.Contains(f.IDs, e.ID)
+		} else {
+			ok = ok && k.Namespace == f.Namespace && like(f.DataID, k.DataID) && like(f.Group, k.Group) && (f.AppName == "" || f.AppName == e.AppName)
+		}
+		if ok {
+			row := *e
+			row.Content = nil
+			page.Items = append(page.Items, &row)
+		}
+		return true
+	})
+	slices.SortFunc(page.Items, func(a, b *config.Entry) int { return int(a.ID - b.ID) })
+	page.Total = len(page.Items)
+	return page, nil
+}
+
+// like approximates SQL's LIKE, where '_' matches one character.
+func like(pattern, s string) bool {
+	ok, _ := path.Match(strings.ReplaceAll(pattern, "_", "?"), s)
+	return pattern == "" || ok
+}
+
+func (*domain) History(context.Context, config.Key, string, int, int) (config.Page[*config.History], error) {
+	return config.Page[*config.History]{}, nil
+}
+func (*domain) HistoryRow(context.Context, int64) (*config.History, error)      { return nil, nil }
+func (*domain) HistoryPrevious(context.Context, int64) (*config.History, error) { return nil, nil }
+func (*domain) HistoryNext(context.Context, *config.History) (*config.History, error) {
+	return nil, nil
+}
+func (*domain) Changes(context.Context, config.ChangeFilter, int) (config.Changes, error) {
+	return config.Changes{}, nil
+}
+func (*domain) HistoryBetween(context.Context, int64, int64, func(*config.History)) error { return nil }
+
+func (*domain) HistoryHas(context.Context, config.Key, uint64) (bool, error) { return false, nil }
+
+func (*domain) HistoryLinks(context.Context, config.Key, string) ([]config.HistoryLink, error) {
+	return nil, nil
+}
+
+func (*domain) HistoryAge(context.Context) (*clock.Age, int64, error) { return nil, 0, nil }
+
+func (*domain) HistoryUntil(context.Context, int64) (nid, modifiedMs int64, err error) {
+	return 0, 0, nil
+}
+
+func (*domain) HistoryExpired(context.Context, int64, int64) (config.ExpiredHistory, error) {
+	return config.ExpiredHistory{}, nil
+}
+
+func (d *domain) transfers() *Service {
+	return New(d, func(ns string) bool { return strings.HasPrefix(ns, "ns") }, Limits{})
+}
+
+// publish publishes a configuration with attributes. If the data ID marks it as encrypted, its data key is "k=".
+func (d *domain) publish(t testing.TB, ns, group, dataID, content string) *config.Entry {
+	t.Helper()
+	app, desc, key := "app1", "dd", ""
+	if IsEncrypted(dataID) {
+		key = "k="
+	}
+	_, err := d.Publish(t.Context(), config.Actor{User: "u", IP: "1.1.1.1"}, config.PublishRequest{
+		Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml", AppName: app, Desc: &desc, Tags: []string{"x", "y"}, EncryptedDataKey: key},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d.entry(ns, group, dataID)
+}
+
+func (d *domain) entry(ns, group, dataID string) *config.Entry {
+	if it := d.Item(config.Key{Namespace: ns, Group: group, DataID: dataID}); it != nil {
+		return it.Formal
+	}
+	return nil
+}
+
+// file is an entry of an archive.
+type file struct{ name, content string }
+
+func zipOf(t testing.TB, files ...file) *bytes.Reader {
+	t.Helper()
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, f := range files {
+		w, err := z.Create(f.name)
+		if err == nil {
+			_, err = w.Write([]byte(f.content))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return bytes.NewReader(b.Bytes())
+}
+
+func unzip(t testing.TB, b []byte) []file {
+	t.Helper()
+	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out []file
+	for _, f := range z.File {
+		in, err := f.Open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var c bytes.Buffer
+		if _, err := c.ReadFrom(in); err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, file{f.Name, c.String()})
+	}
+	return out
+}
+
+const publicNS = resource.DefaultNamespace

@@ -1,0 +1,249 @@
+package config
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config/configpb"
+)
+
+// Publish creates or replaces the formal content of d.Key, or the canary d.Gray. It blocks until the change
+// is durable and readable on this node. It returns an Invalid fault if d is invalid, a Limited fault if the
+// content is too large (CodeTooLarge) or a quota is exceeded, a Conflict fault (CodeCAS) if the current
+// content doesn't have the expected MD5 or revision, and an Unavailable fault if the change can't be
+// confirmed.
+func (s *Service) Publish(ctx context.Context, by Actor, d PublishRequest) (Outcome, error) {
+	p, err := s.publishCommand(ctx, by, &d, s.sealer())
+	if err != nil {
+		s.refused.Add(1)
+		return Outcome{}, err
+	}
+	out, err := s.submit(ctx, KindPublish, p)
+	if err == nil {
+		s.published.Add(1)
+	}
+	return out, err
+}
+
+// PublishMany publishes several requests in order as one command, so that no other change can come in
+// between. With the policy Abort, the first configuration that exists stops the batch. It returns one outcome
+// per request; if a request is refused, its outcome has the Fault. Keep the contents of one call within about
+// 1 MiB.
+func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent) ([]Outcome, error) {
+	var existing []int
+	for i := range drafts {
+		if policy != Overwrite && s.state.Get(drafts[i].Key).hasFormal() {
+			existing = append(existing, i)
+		}
+	}
+	outs, err := s.publishBatch(ctx, by, drafts, policy, existing)
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range existing {
+		if outs[i].Fault == nil {
+			continue
+		}
+		// The configuration was deleted, but this node didn't know that yet. Publish it again, this time with its
+		// content.
+		again, err := s.publishBatch(ctx, by, drafts[i:i+1], policy, nil)
+		var refused *fault.Error
+		switch {
+		case err == nil:
+			outs[i] = again[0]
+		case errors.As(err, &refused):
+			outs[i] = Outcome{Fault: refused}
+		default:
+			return nil, err
+		}
+	}
+	return outs, nil
+}
+
+// publishBatch publishes several requests as one command; see PublishMany. `existing` lists the indexes of the
+// requests that will be skipped. These are sent without their content.
+func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent, existing []int) ([]Outcome, error) {
+	m := &configpb.PublishMany{IfPresent: policy, Items: make([]*configpb.Publish, 0, len(drafts))}
+	seal := s.sealer()
+	for i := range drafts {
+		if it := s.state.Get(drafts[i].Key); it.hasFormal() && slices.Contains(existing, i) {
+			m.Items = append(m.Items, skipped(by, it.Formal))
+			continue
+		}
+		p, err := s.publishCommand(ctx, by, &drafts[i], seal)
+		if err != nil {
+			s.refused.Add(1)
+			return nil, err
+		}
+		m.Items = append(m.Items, p)
+	}
+	out, err := s.submit(ctx, KindPublishMany, m)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range out.Items {
+		if o.Revision > 0 {
+			s.published.Add(1)
+		}
+	}
+	return out.Items, nil
+}
+
+// skipped returns the batch item for a configuration that exists and is therefore left unchanged. The item has no
+// content, because content would need validation and an approval. If the configuration was deleted in the meantime,
+// the item is rejected, and PublishMany retries it with its content.
+func skipped(by Actor, e *Entry) *configpb.Publish {
+	return &configpb.Publish{Key: keyPB(e.Key), Actor: by.pb(), IfRevision: e.Revision}
+}
+
+// Check validates d like Publish, but skips checks that depend on the current state, such as quotas.
+func (s *Service) Check(d PublishRequest) error { return s.check(&d) }
+
+// Prepare replaces placeholders for secrets in d, and validates it like Publish. It skips the checks that are made when the
+// change is applied, such as quotas.
+func (s *Service) Prepare(ctx context.Context, d *PublishRequest) error {
+	if err := s.Secrets.PutBack(d); err != nil {
+		return err
+	}
+	if err := s.check(d); err != nil {
+		return err
+	}
+	if err := s.Secrets.CheckReader(ctx, d); err != nil {
+		return err
+	}
+	return s.validate(ctx, d)
+}
+
+func (s *Service) publishCommand(ctx context.Context, by Actor, d *PublishRequest, seal *sealer) (*configpb.Publish, error) {
+	if err := s.Prepare(ctx, d); err != nil {
+		return nil, err
+	}
+	current := s.state.Get(d.Key)
+	clientKey, content := d.forPlugin(current)
+	p := &configpb.Publish{
+		Key: keyPB(d.Key), Content: content, Md5: MD5(content), Actor: by.pb(), AtMs: clock.Millis(s.clock), CasMd5: d.CASMD5, IfRevision: d.IfRevision, Quota: s.quota, Note: d.Note.pb(),
+		Attributes: d.log(current),
+	}
+	p.Attributes.EncryptedDataKey = clientKey
+	if current.hasFormal() && d.Gray == nil && d.CASMD5 == current.Formal.Digest() {
+		p.CasMd5 = current.Formal.MD5 // the caller passed the MD5 of the unencrypted content
+	}
+	if g := d.Gray; g != nil {
+		p.Gray = &configpb.Gray{Name: g.Name, Type: g.Rule.Type, Version: g.Rule.Version, Expr: g.Rule.Expr, Priority: g.Rule.Priority, MaxPerConfig: maxGrays}
+		if was := current.Gray(g.Name); was != nil && d.CASMD5 == was.Digest() {
+			p.CasMd5 = was.MD5
+		}
+	}
+	return p, seal.publish(ctx, p)
+}
+
+func (s *Service) check(d *PublishRequest) error {
+	if err := checkKey(d.Key); err != nil {
+		return err
+	}
+	switch {
+	case len(d.Content) > s.opts.MaxContent:
+		return fault.New(fault.Limited, "the content of %s has %d bytes, at most %d are allowed (setting max-config-size)",
+			d.Key.DataID, len(d.Content), s.opts.MaxContent).WithCode(CodeTooLarge)
+	case isBlank(d.Content):
+		return fault.New(fault.Invalid, "content is blank : %s", "").WithCode(CodeBlank)
+	case !utf8.Valid(d.Content):
+		return fault.New(fault.Invalid, "the content must be UTF-8: invalid byte %d", invalidUTF8Offset(d.Content)).WithCode(CodeEncoding)
+	}
+	if err := d.checkAttributes(); err != nil {
+		return err
+	}
+	if err := d.Note.check(); err != nil {
+		return err
+	}
+	return d.checkGray()
+}
+
+func checkKey(k Key) error {
+	if err := resource.CheckKey(k); err != nil {
+		return fault.Wrap(fault.Invalid, err, "%s", err.Error()).WithCode(CodeName)
+	}
+	return nil
+}
+
+func isBlank(b []byte) bool {
+	for _, c := range b {
+		if c > ' ' {
+			return false
+		}
+	}
+	return true
+}
+
+func invalidUTF8Offset(b []byte) int {
+	for i := 0; i < len(b); {
+		r, n := utf8.DecodeRune(b[i:])
+		if r == utf8.RuneError && n == 1 {
+			return i
+		}
+		i += n
+	}
+	return len(b)
+}
+
+func (d *PublishRequest) checkGray() error {
+	g := d.Gray
+	if g == nil {
+		return nil
+	}
+	if strings.TrimSpace(g.Name) == "" || len(g.Name) > maxGrayName {
+		return fault.New(fault.Invalid, "the canary name has %d characters, must have 1 to %d", len(g.Name), maxGrayName)
+	}
+	if d.Note.isCopy() {
+		return nil // this server already stored the rule, possibly imported from another server
+	}
+	return g.Rule.Check()
+}
+
+// PublishEach is like PublishMany, but the requests are independent: if one of them is refused, its outcome
+// has the Fault, and the others are still published, in several commands. After any other error, PublishEach
+// returns the outcomes so far and the error.
+func (s *Service) PublishEach(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent) ([]Outcome, error) {
+	outs, err := s.PublishMany(ctx, by, drafts, policy)
+	var refused *fault.Error
+	if !errors.As(err, &refused) || refused.Kind != fault.Invalid && refused.Kind != fault.Conflict {
+		return outs, err
+	}
+	if len(drafts) == 1 {
+		return []Outcome{{Fault: refused}}, nil
+	}
+	half := len(drafts) / 2
+	if outs, err = s.PublishEach(ctx, by, drafts[:half], policy); err != nil {
+		return outs, err
+	}
+	if policy == Abort && slices.ContainsFunc(outs, func(o Outcome) bool { return o.Skipped }) {
+		for range drafts[half:] {
+			outs = append(outs, Outcome{Skipped: true})
+		}
+		return outs, nil
+	}
+	rest, err := s.PublishEach(ctx, by, drafts[half:], policy)
+	return append(outs, rest...), err
+}
+
+// validate calls Options.Validate with the attributes that the configuration will have.
+func (s *Service) validate(ctx context.Context, d *PublishRequest) error {
+	if s.opts.Validate == nil || s.opts.HasRules != nil && !s.opts.HasRules(d.Key) {
+		return nil
+	}
+	r := *d
+	if current := s.state.Get(d.Key); current.hasFormal() {
+		keep := d.Keep
+		if d.Gray != nil { // a canary inherits the configuration's other attributes
+			keep = AllFields
+		}
+		r.Attributes.Copy(keep&AllFields, &current.Formal.Attributes)
+	}
+	return s.opts.Validate(ctx, &r)
+}

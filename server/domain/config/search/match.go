@@ -1,0 +1,371 @@
+package search
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
+)
+
+// matcher is a prepared query.
+type matcher struct {
+	q          Query
+	all        bool // only namespaces and groups restrict the search
+	attributes bool // attributes, authors or times restrict the search
+	words, not []word
+	groups     parts
+	by         parts
+	texts      []attributeParts
+	pair       *pair
+}
+
+// attributeParts are conditions on one attribute.
+type attributeParts struct {
+	field config.Fields
+	parts
+}
+
+// parts are conditions on a text. The text must contain a needle from the list "any", unless that list is
+// empty. It must not contain a needle from the list "none".
+type parts struct{ any, none []*needle }
+
+func newParts(any, none []string) parts { return parts{needles(any), needles(none)} }
+
+func needles(texts []string) []*needle {
+	var out []*needle
+	for _, t := range texts {
+		out = append(out, newNeedle(t))
+	}
+	return out
+}
+
+func (p parts) fit(s string) bool {
+	within := func(n *needle) bool { return n.in(s) }
+	return (len(p.any) == 0 || slices.ContainsFunc(p.any, within)) && !slices.ContainsFunc(p.none, within)
+}
+
+// word is a search word, which may also be the path of a key.
+type word struct {
+	*needle
+	path []*needle // the parts of the path, nil if the word can't be a path
+}
+
+// pair is a key and a value to search for. One of them may be nil.
+type pair struct {
+	key, value *needle
+	has        []*needle // texts that a content must contain to match
+}
+
+func newMatcher(q Query) *matcher {
+	m := &matcher{q: q, words: newWords(q.Terms.Words), not: newWords(q.Not.Words)}
+	m.groups = newParts(q.Terms.Groups, q.Not.Groups)
+	for _, f := range config.AttributeFields {
+		if any, none := q.Terms.Attributes[f.ID], q.Not.Attributes[f.ID]; len(any)+len(none) > 0 {
+			m.texts = append(m.texts, attributeParts{f.ID, newParts(any, none)})
+		}
+	}
+	m.by = newParts(q.Terms.By, q.Not.By)
+	if q.Key != "" || q.Value != "" {
+		m.pair = newPair(q.Key, q.Value)
+	}
+	for _, t := range []Terms{q.Terms, q.Not} {
+		if len(t.Types)+len(t.Tags)+len(t.Attributes)+len(t.By) > 0 {
+			m.attributes = true
+		}
+	}
+	m.attributes = m.attributes || q.ChangedAfterMs != 0 || q.ChangedBeforeMs != 0
+	m.all = !m.attributes && len(m.words)+len(m.not) == 0 && m.pair == nil && q.Listener == ""
+	return m
+}
+
+func newWords(texts []string) []word {
+	var out []word
+	for _, t := range texts {
+		w := word{needle: newNeedle(t)}
+		if strings.ContainsAny(t, ".[") {
+			w.path = segments(t)
+		}
+		out = append(out, w)
+	}
+	return out
+}
+
+// segments returns the names in a path, without the list indexes. Every content with this path contains all
+// of them.
+func segments(path string) []*needle {
+	var out []*needle
+	for s := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '.' || r == '[' || r == ']' }) {
+		if strings.Trim(s, "0123456789") != "" {
+			out = append(out, newNeedle(s))
+		}
+	}
+	return out
+}
+
+func newPair(key, value string) *pair {
+	p := &pair{}
+	if key != "" {
+		p.key, p.has = newNeedle(key), segments(key)
+	}
+	if value != "" {
+		p.value = newNeedle(value)
+		p.has = append(p.has, p.value)
+	}
+	return p
+}
+
+// scratch belongs to one goroutine.
+type scratch struct {
+	names []byte // buffer for searching a configuration's names all at once
+	shown int    // the number of calls of Query.Shown
+}
+
+// fitsByName reports whether the names alone satisfy the query. This avoids looking up the configuration, which
+// causes CPU cache misses that cost more than searching short content.
+func (m *matcher) fitsByName(names []byte) bool {
+	if m.attributes || len(m.not) > 0 || m.pair != nil {
+		return false
+	}
+	for i := range m.words {
+		if m.words[i].index(names) < 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// fits reports whether the configuration k, which existed when the search began, matches the query.
+func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
+	if !m.groups.fit(k.Group) || !m.fitListeners(k) {
+		return false
+	}
+	names := append(append(append(s.names[:0], k.DataID...), 0), k.Group...)
+	s.names = names
+	if m.fitsByName(names) {
+		return true
+	}
+	it := source.Get(k)
+	if it == nil || m.attributes && !m.fitAttributes(it) {
+		return false
+	}
+	if len(m.words)+len(m.not) == 0 && m.pair == nil {
+		return true
+	}
+	if it.Formal != nil && it.Formal.Desc != nil {
+		names = append(append(names, 0), *it.Formal.Desc...)
+		s.names = names
+	}
+	// Hiding secrets is slow, so search the unmasked content first.
+	check := m.q.Shown != nil && m.pair != nil
+	for i := range m.words {
+		if w := &m.words[i]; w.index(names) < 0 {
+			if !w.inContents(k, it) {
+				return false
+			}
+			check = check || m.q.Shown != nil
+		}
+	}
+	for i := range m.not {
+		w := &m.not[i]
+		if w.index(names) >= 0 {
+			return false
+		}
+		if m.q.Shown != nil {
+			check = check || w.mayBeShown(it)
+		} else if w.inContents(k, it) {
+			return false
+		}
+	}
+	if m.pair != nil && !m.pair.inContents(k, it) {
+		return false
+	}
+	return !check || m.fitsShown(k, s.show(m, k, it), names)
+}
+
+// show returns the configuration as the user may see it, without the placeholders of secrets.
+func (s *scratch) show(m *matcher, k config.Key, it *config.Item) *config.Item {
+	s.shown++
+	seen := m.q.Shown(k, it)
+	if seen == it {
+		return it
+	}
+	return withoutPlaceholders(seen)
+}
+
+// withoutPlaceholders returns a copy of an item in which searches can't match placeholders. Otherwise, searching
+// for a substring of "hidden" would reveal whether a secret contains that substring, because a result must match
+// both the masked and the original content.
+func withoutPlaceholders(it *config.Item) *config.Item {
+	out := &config.Item{Grays: make([]*config.Gray, len(it.Grays))}
+	if it.Formal != nil {
+		own := *it.Formal
+		own.Content = mask.Blank(own.Content)
+		out.Formal = &own
+	}
+	for i, g := range it.Grays {
+		own := *g
+		own.Content = mask.Blank(own.Content)
+		out.Grays[i] = &own
+	}
+	return out
+}
+
+// fitsShown reports whether the configuration as the user may see it matches the words and the pair.
+func (m *matcher) fitsShown(k config.Key, it *config.Item, names []byte) bool {
+	for i := range m.words {
+		if w := &m.words[i]; w.index(names) < 0 && !w.inContents(k, it) {
+			return false
+		}
+	}
+	for i := range m.not {
+		if m.not[i].inContents(k, it) {
+			return false
+		}
+	}
+	return m.pair == nil || m.pair.inContents(k, it)
+}
+
+// mayBeShown reports whether the word can occur in the contents after their secrets were hidden.
+func (w *word) mayBeShown(it *config.Item) bool {
+	in := func(content []byte) bool {
+		return w.index(content) >= 0 || len(w.path) > 0 && allIn(w.path, content)
+	}
+	return it.Formal != nil && in(it.Formal.Content) || slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return in(g.Content) })
+}
+
+func (m *matcher) fitListeners(k config.Key) bool {
+	return m.q.Listener == "" || m.q.HasListener(k) == (m.q.Listener != ListenerNone)
+}
+
+func (m *matcher) fitAttributes(it *config.Item) bool {
+	none := config.Entry{}
+	e := it.Formal
+	if e == nil {
+		e = &none
+	}
+	anyTag := func(list []string) bool {
+		return slices.ContainsFunc(e.Tags, func(t string) bool { return same(list, t) })
+	}
+	t, not := &m.q.Terms, &m.q.Not
+	at := changedMs(it)
+	return oneOf(t.Types, e.Type) && !same(not.Types, e.Type) &&
+		(len(t.Tags) == 0 || anyTag(t.Tags)) && !anyTag(not.Tags) &&
+		!slices.ContainsFunc(m.texts, func(p attributeParts) bool { return !p.fit(e.Get(p.field)) }) && m.by.fit(changedBy(it)) &&
+		(m.q.ChangedAfterMs == 0 || at >= m.q.ChangedAfterMs) &&
+		(m.q.ChangedBeforeMs == 0 || at < m.q.ChangedBeforeMs)
+}
+
+// changedMs returns the time of the last change of the item, including its canaries.
+func changedMs(it *config.Item) (ms int64) {
+	if it.Formal != nil {
+		ms = it.Formal.ModifiedMs
+	}
+	for _, g := range it.Grays {
+		ms = max(ms, g.ModifiedMs)
+	}
+	return ms
+}
+
+// changedBy returns the author of the last change of the item, including its canaries.
+func changedBy(it *config.Item) string {
+	var user string
+	var ms int64 = -1
+	if it.Formal != nil {
+		user, ms = it.Formal.SrcUser, it.Formal.ModifiedMs
+	}
+	for _, g := range it.Grays {
+		if g.ModifiedMs > ms {
+			user, ms = g.SrcUser, g.ModifiedMs
+		}
+	}
+	return user
+}
+
+// contents calls f for the formal content and for the content of each canary, until f returns true. It reports
+// whether f returned true.
+func contents(k config.Key, it *config.Item, f func(gray string, t syntax, content []byte) bool) bool {
+	t := plain
+	if it.Formal != nil {
+		t = syntaxOf(it.Formal.Type, k.DataID)
+		if f("", t, it.Formal.Content) {
+			return true
+		}
+	} else {
+		t = syntaxOf("", k.DataID)
+	}
+	for _, g := range it.Grays {
+		if f(g.Name, t, g.Content) {
+			return true
+		}
+	}
+	return false
+}
+
+func (w *word) inContents(k config.Key, it *config.Item) bool {
+	if it.Formal != nil && w.index(it.Formal.Content) >= 0 {
+		return true
+	}
+	for _, g := range it.Grays {
+		if w.index(g.Content) >= 0 {
+			return true
+		}
+	}
+	return len(w.path) > 0 && contents(k, it, func(_ string, t syntax, content []byte) bool {
+		_, ok := w.findPath(t, content)
+		return ok
+	})
+}
+
+// place is the position of a match in a content.
+type place struct {
+	offset int
+	exact  bool // `offset` is the match itself, not just its line or key
+}
+
+// find returns the position of the word in a content, either as text or as the path of a key.
+func (w *word) find(t syntax, content []byte) (place, bool) {
+	if i := w.index(content); i >= 0 {
+		return place{i, true}, true
+	}
+	return w.findPath(t, content)
+}
+
+// findPath returns the position of the first key whose path contains the word.
+func (w *word) findPath(t syntax, content []byte) (place, bool) {
+	if len(w.path) == 0 || t == plain || t == properties || !allIn(w.path, content) {
+		return place{}, false
+	}
+	return findPair(t, content, w.needle, nil)
+}
+
+func allIn(list []*needle, content []byte) bool {
+	return !slices.ContainsFunc(list, func(n *needle) bool { return n.index(content) < 0 })
+}
+
+func (p *pair) inContents(k config.Key, it *config.Item) bool {
+	return contents(k, it, func(_ string, t syntax, content []byte) bool {
+		_, ok := p.find(t, content)
+		return ok
+	})
+}
+
+func (p *pair) find(t syntax, content []byte) (place, bool) {
+	if t == plain || !allIn(p.has, content) {
+		return place{}, false
+	}
+	return findPair(t, content, p.key, p.value)
+}
+
+// findPair returns the position of the first entry whose path contains `key` and whose value contains `value`. A
+// nil needle matches everything.
+func findPair(t syntax, content []byte, key, value *needle) (at place, ok bool) {
+	walk(t, content, func(path, v []byte, start int) bool {
+		if key != nil && key.index(path) < 0 || value != nil && value.index(v) < 0 {
+			return true
+		}
+		at, ok = place{start, false}, true
+		return false
+	})
+	return at, ok
+}

@@ -1,0 +1,369 @@
+package config
+
+import (
+	"bytes"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
+)
+
+// Secrets masks the secrets in contents that are shown to users, and restores them in contents that users publish.
+type Secrets struct {
+	service *Service
+	hidden  hiddenContents
+}
+
+// TagSecret marks a configuration whose whole content is secret.
+const TagSecret = "secret"
+
+// IsSecret reports whether the whole content is secret.
+func (a *Attributes) IsSecret() bool {
+	return slices.ContainsFunc(a.Tags, func(t string) bool { return strings.EqualFold(t, TagSecret) })
+}
+
+// IsSecret reports whether the whole content of k is secret, in all its versions.
+func (s *Secrets) IsSecret(k Key) bool {
+	it := s.service.state.Get(k)
+	return it.hasFormal() && it.Formal.IsSecret()
+}
+
+// HidesVersions reports whether all old versions of k must be hidden completely. For a deleted configuration, this
+// depends on its last version, because canaries and versions that predate TagSecret don't carry the tag themselves.
+func (s *Secrets) HidesVersions(ctx context.Context, k Key) (bool, error) {
+	if s.service.state.Get(k).hasFormal() {
+		return s.IsSecret(k), nil
+	}
+	ends, err := s.service.Queries.HistoryEnds(ctx, k)
+	return slices.ContainsFunc(ends, func(e HistoryEnds) bool { return e.Newest.GrayName == "" && e.Newest.body().IsSecret() }), err
+}
+
+// Hide returns a content of k with its secrets replaced by placeholders. typ is the type of the configuration.
+func (s *Secrets) Hide(k Key, typ string, content []byte) []byte {
+	if s.IsSecret(k) {
+		return []byte(mask.Placeholder)
+	}
+	return s.service.opts.Secrets.Hide(formatOf(k, typ, content), content)
+}
+
+// HideBody is like Hide for a version with its attributes.
+func (s *Secrets) HideBody(k Key, b *Body) []byte {
+	if b.IsSecret() {
+		return []byte(mask.Placeholder)
+	}
+	return s.Hide(k, b.Type, b.Content)
+}
+
+// IsSecret reports whether the whole content is secret. b may be nil.
+func (b *Body) IsSecret() bool { return b != nil && b.Attributes.IsSecret() }
+
+// HideVersion is like HideBody for an old version, whose configuration may have been deleted.
+func (s *Secrets) HideVersion(ctx context.Context, k Key, b *Body) ([]byte, error) {
+	if hides, err := s.HidesVersions(ctx, k); err != nil || hides {
+		return []byte(mask.Placeholder), err
+	}
+	return s.HideBody(k, b), nil
+}
+
+// HideHistory is like HideVersion for a row of the history.
+func (s *Secrets) HideHistory(ctx context.Context, h *History) ([]byte, error) {
+	return s.HideVersion(ctx, h.Key, s.service.Versions.bodyOf(h))
+}
+
+// HidePair is like Hide for two versions that are compared. Secrets that differ have different placeholders. typ is ""
+// if the type is unknown. visibleKey names a secret that stays readable, "" for none.
+func (s *Secrets) HidePair(typ string, before, after []byte, visibleKey string) (a, b []byte) {
+	t := formatOf(Key{}, typ, after)
+	if len(after) == 0 {
+		t = formatOf(Key{}, typ, before)
+	}
+	return s.service.opts.Secrets.HidePair(t, before, after, visibleKey)
+}
+
+// HideUnchanged hides the secrets in `edited` that are the same as in `stored`, the published content. Set `canary`
+// if the content belongs to a canary.
+func (s *Secrets) HideUnchanged(k Key, canary bool, typ string, edited, stored []byte) []byte {
+	if s.IsSecret(k) {
+		if bytes.Equal(edited, stored) {
+			return []byte(mask.Placeholder)
+		}
+		return edited
+	}
+	t := formatOf(k, typ, edited)
+	if canary {
+		t = mask.Either(t)
+	}
+	return s.service.opts.Secrets.HideUnchanged(t, edited, stored)
+}
+
+// HasHidden reports whether a content has placeholders for secrets.
+func HasHidden(content []byte) bool { return mask.Has(content) }
+
+// formatOf returns the format to use when scanning a content for secrets. Many contents have the type "text" only
+// because their client doesn't send a type.
+func formatOf(k Key, typ string, content []byte) format.Type {
+	if t := format.Type(typ); t.Valid() && t != format.Text {
+		return t
+	}
+	return format.Detect(k.DataID, content)
+}
+
+// HideItem returns a configuration and its canaries with their secrets hidden. It caches the result.
+func (s *Secrets) HideItem(it *Item) *Item {
+	shown, same := &Item{Grays: make([]*Gray, len(it.Grays))}, true
+	if it.Formal != nil {
+		shown.Formal = s.HideEntry(it.Formal)
+		same = shown.Formal == it.Formal
+	}
+	for i, g := range it.Grays {
+		content := s.HideGray(it, g)
+		if shown.Grays[i] = g; len(content) != len(g.Content) || mask.Has(content) {
+			own := *g
+			own.Content, shown.Grays[i], same = content, &own, false
+		}
+	}
+	if same {
+		return it
+	}
+	return shown
+}
+
+// HideGray returns the content of the canary g with its secrets hidden. It also works if the configuration's type
+// has changed since the canary was published.
+func (s *Secrets) HideGray(it *Item, g *Gray) []byte {
+	if it.hasFormal() && it.Formal.IsSecret() {
+		return []byte(mask.Placeholder)
+	}
+	return s.hidden.get(s.service.opts.Secrets, mask.Either(formatOf(g.Key, it.formalType(), g.Content)), g.MD5, g.Content)
+}
+
+// HideEntry returns a configuration with its secrets hidden, or e itself if it has no secrets.
+func (s *Secrets) HideEntry(e *Entry) *Entry {
+	content := []byte(mask.Placeholder)
+	if !e.IsSecret() {
+		content = s.hidden.get(s.service.opts.Secrets, formatOf(e.Key, e.Type, e.Content), e.MD5, e.Content)
+	}
+	if len(content) == len(e.Content) && !mask.Has(content) {
+		return e
+	}
+	own := *e
+	own.Content = content
+	return &own
+}
+
+// SecretKey returns the key for the secret at a path. Comparisons identify secrets by this key, so HidePair reveals
+// all secrets that share it.
+func SecretKey(path string) string { return mask.KeyOf(path) }
+
+// Secret describes one secret in a masked content.
+type Secret = mask.Secret
+
+// HideExcept is like HideEntry, but returns only the content and leaves one secret visible. `shown` is the name of
+// that secret; pass "" to hide all. It also returns the list of secrets, which is empty if the whole content is
+// secret.
+func (s *Service) HideExcept(e *Entry, shown string) ([]byte, []Secret) {
+	if e.IsSecret() {
+		return []byte(mask.Placeholder), nil
+	}
+	return s.opts.Secrets.HideExcept(formatOf(e.Key, e.Type, e.Content), e.Content, shown)
+}
+
+// hiddenContents caches contents with hidden secrets for searches and lists.
+type hiddenContents struct {
+	mu    sync.Mutex
+	known map[hiddenKey][]byte // nil for contents without secrets
+	size  int
+}
+
+type hiddenKey struct {
+	md5 string
+	t   format.Type
+}
+
+const (
+	maxHidden      = 100_000
+	maxHiddenBytes = 64 << 20
+)
+
+func (h *hiddenContents) get(rules *mask.Rules, t format.Type, md5 string, content []byte) []byte {
+	key := hiddenKey{md5, t}
+	h.mu.Lock()
+	known, ok := h.known[key]
+	h.mu.Unlock()
+	if ok && md5 != "" {
+		if known == nil {
+			return content
+		}
+		return known
+	}
+	shown := rules.Hide(t, content)
+	if known = shown; !mask.Has(shown) {
+		known = nil
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.size += len(known); h.known == nil || len(h.known) >= maxHidden || h.size > maxHiddenBytes {
+		h.known, h.size = make(map[hiddenKey][]byte), len(known)
+	}
+	h.known[key] = known
+	return shown
+}
+
+// PutBack replaces the placeholders in a request's content with the published secrets that have the same keys. If
+// the request has no precondition, PutBack adds one, so that the publish fails if the published version changes
+// first. It returns an Invalid fault with the code mask.CodeHidden if a placeholder can't be replaced. All methods
+// that publish call it.
+func (s *Secrets) PutBack(d *PublishRequest) error {
+	if !mask.Has(d.Content) {
+		return nil
+	}
+	it := s.service.state.Get(d.Key)
+	var stored []byte
+	var revision uint64
+	typ := d.Type
+	if it.hasFormal() {
+		stored = it.Formal.Content
+		if d.Gray != nil || d.Keep&FieldType != 0 {
+			typ = it.Formal.Type
+		}
+		if d.Gray == nil {
+			revision = it.Formal.Revision
+		}
+	}
+	t := formatOf(d.Key, typ, d.Content)
+	if d.Gray != nil {
+		if g := it.Gray(d.Gray.Name); g != nil {
+			stored, revision, t = g.Content, g.Revision, mask.Either(t)
+		}
+	}
+	content, err := stored, error(nil)
+	if !s.IsSecret(d.Key) {
+		content, err = s.service.opts.Secrets.Restore(t, d.Content, stored)
+	} else if string(bytes.TrimSpace(d.Content)) != mask.Placeholder {
+		err = fault.New(fault.Invalid, "%s stands for the whole content, which is secret; enter a new content, or leave it as it is", mask.Placeholder)
+	}
+	if err != nil {
+		return fault.New(fault.Invalid, "%s, %s", d.Key.DataID, fault.TextOf(err)).WithCode(mask.CodeHidden)
+	}
+	if d.Content = content; d.IfRevision == 0 && d.CASMD5 == "" {
+		d.IfRevision = revision
+	}
+	return nil
+}
+
+// CheckReader returns an Invalid fault if d would reveal secrets to an author who may not read them. Two changes
+// can do that: removing TagSecret, which makes old versions readable, and changing the schema attribute, whose
+// validation results can reveal hidden values. A deleted configuration is checked like an existing one. Approval
+// requests are checked when they are opened, not when they are published.
+func (s *Secrets) CheckReader(ctx context.Context, d *PublishRequest) error {
+	if d.Gray != nil || d.Note.Request != 0 || s.service.opts.ReadsSecrets == nil || s.service.opts.ReadsSecrets(ctx, d.Key) {
+		return nil
+	}
+	var before Attributes
+	if it := s.service.state.Get(d.Key); it.hasFormal() {
+		before = it.Formal.Attributes
+	} else {
+		ends, err := s.service.Queries.HistoryEnds(ctx, d.Key)
+		if err != nil || len(ends) == 0 {
+			return err
+		}
+		for _, e := range ends {
+			if e.Newest.GrayName == "" {
+				before = e.Newest.body().Attributes
+			}
+		}
+		if before.IsSecret() && d.Keep&FieldTags != 0 {
+			d.Give(FieldTags, TagSecret) // the author sent no tags
+		}
+	}
+	problem := ""
+	switch own := d.Get(FieldSchema); {
+	case d.Keep&FieldTags == 0 && before.IsSecret() && !d.IsSecret():
+		problem = "the tag " + TagSecret + " can only be removed with the permission to read the content"
+	case d.Keep&FieldSchema == 0 && own != "" && own != before.Get(FieldSchema) && s.service.opts.OwnSchema != nil && s.service.opts.OwnSchema(d.Key):
+		problem = "the attribute schema is a validation rule, which can only be changed with the permission to read the content"
+	default:
+		return nil
+	}
+	return fault.New(fault.Invalid, "%s: %s", d.Key.DataID, problem).WithCode(mask.CodeHidden)
+}
+
+// checkLoneCanary is like CheckReader, for restoring or promoting a canary whose configuration doesn't exist. Old
+// versions may be entirely secret, and a promotion would create a configuration without the tag that hides them.
+func (s *Secrets) checkLoneCanary(ctx context.Context, k Key) error {
+	if s.service.state.Get(k).hasFormal() {
+		return nil
+	}
+	return s.CheckReader(ctx, &PublishRequest{Key: k})
+}
+
+// checkPromotion returns an Invalid fault if promoting the canary g would reveal its secrets to an author who may
+// not read them. This happens if the configuration's type has changed to one in which the secrets aren't detected.
+func (s *Secrets) checkPromotion(ctx context.Context, it *Item, g *Gray) error {
+	if s.service.opts.ReadsSecrets == nil || s.service.opts.ReadsSecrets(ctx, g.Key) || bytes.Equal(s.HideGray(it, g), s.Hide(g.Key, it.formalType(), g.Content)) {
+		return nil
+	}
+	return fault.New(fault.Invalid, "%s: the type %s doesn't hide all secrets of the canary %s; change the type, or let a user promote it who may read the content",
+		g.Key.DataID, it.formalType(), g.Name).WithCode(mask.CodeHidden)
+}
+
+// Complete returns content with its placeholders replaced as by PutBack, for checks that need the real values. If
+// that fails, it returns content unchanged.
+func (s *Secrets) Complete(k Key, typ string, content []byte) []byte {
+	d := PublishRequest{Key: k, Content: content, Attributes: Attributes{Type: typ}}
+	if s.PutBack(&d) != nil {
+		return content
+	}
+	return d.Content
+}
+
+// ShownMD5 returns an MD5 of the configuration k in the form that the user of ctx may see. Users for whom secrets
+// are hidden get a keyed checksum instead, because the real MD5 would let them brute-force a short secret. Equal
+// contents have equal checksums.
+func (s *Secrets) ShownMD5(ctx context.Context, k Key, md5 string) string {
+	if md5 == "" || s.service.opts.SeesMD5s == nil || s.service.opts.SeesMD5s(ctx, k) {
+		return md5
+	}
+	return s.BlindMD5(md5)
+}
+
+// BlindMD5 returns the checksum that users get instead of an MD5 if they may not read secrets.
+func (s *Secrets) BlindMD5(md5 string) string {
+	if md5 == "" {
+		return ""
+	}
+	var key []byte
+	if s.service.opts.ChecksumKey != nil {
+		key = s.service.opts.ChecksumKey()
+	}
+	if len(key) == 0 {
+		return ""
+	}
+	mac := hmac.New(sha256.New, key)
+	mac.Write([]byte("checksum " + md5))
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}
+
+// ExpectedMD5 is the reverse of ShownMD5: it converts the checksum that the user of ctx sent to the MD5 for a
+// compare-and-set publish.
+func (s *Secrets) ExpectedMD5(ctx context.Context, k Key, shown string) string {
+	it := s.service.state.Get(k)
+	if shown == "" || !it.hasFormal() {
+		return shown
+	}
+	switch now := s.ShownMD5(ctx, k, it.Formal.MD5); now {
+	case it.Formal.MD5:
+		return shown
+	case shown:
+		return it.Formal.MD5
+	default:
+		return "another" // no match, even if the user guessed the real MD5
+	}
+}

@@ -1,0 +1,391 @@
+package config
+
+import (
+	"context"
+	"crypto/md5"
+	"encoding/hex"
+	"sync/atomic"
+	"time"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/failpoint"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/configpb"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
+)
+
+// Actor is the author of a change. History and the audit log record it, so every function that changes
+// something takes an Actor.
+type Actor struct {
+	User string
+	IP   string
+}
+
+// GrayTarget makes a PublishRequest publish a canary with this name and rule instead of the formal content.
+type GrayTarget struct {
+	Name string
+	Rule canary.Rule
+}
+
+// PublishRequest is the new content of a configuration or canary.
+type PublishRequest struct {
+	Key     Key
+	Content []byte
+	Attributes
+	// Keep are the attributes that stay unchanged. Their values in Attributes are ignored.
+	Keep Fields
+	// CASMD5, if not empty, is the MD5 that the current content must have.
+	CASMD5 string
+	// IfRevision, if not 0, is the revision that the current content must have. Unlike with CASMD5, a missing
+	// configuration also causes a Conflict fault.
+	IfRevision uint64
+	Gray       *GrayTarget
+	// Note is the reason for the change. History stores it.
+	Note Note
+}
+
+// IfPresent is the policy of a batch publish for configurations that already exist.
+type IfPresent = configpb.IfPresent
+
+// The three policies of the Nacos import.
+const (
+	Overwrite = configpb.IfPresent_UPDATE
+	Skip      = configpb.IfPresent_SKIP
+	Abort     = configpb.IfPresent_ABORT
+)
+
+// Limits on the length of attributes in characters and on the number of tags, as in Nacos.
+const (
+	MaxTags      = 5
+	MaxTagLength = 64
+	MaxDesc      = 128
+	MaxAppName   = 128
+
+	maxGrayDataKey = 256
+	maxGrays       = 10
+	maxGrayName    = 128
+)
+
+// Options are the settings of a Service; zero values mean the defaults.
+type Options struct {
+	// MaxContent is the maximum content size in bytes. Default 10 MiB.
+	MaxContent int
+	// SubmitTimeout is the timeout of a write. Default 10 s.
+	SubmitTimeout time.Duration
+	// Retention is how long history is kept. Default 30 days.
+	Retention time.Duration
+	// Quota has the default quotas and enables their enforcement.
+	Quota Quota
+	// Validate, if not nil, is called for each content that is published, with its complete attributes, before the
+	// command is submitted. It returns a fault that refuses the content.
+	Validate func(context.Context, *PublishRequest) error
+	// HasRules, if not nil, reports whether Validate must be called for a configuration.
+	HasRules func(Key) bool
+	// Keyring encrypts stored contents. Nil stores them unencrypted.
+	Keyring *secret.Keyring
+	// Secrets has the rules that decide which values are masked. Default: mask.Default.
+	Secrets *mask.Rules
+	// ReadsSecrets reports whether the user who sent a request may read the secrets of a configuration. Nil means always.
+	ReadsSecrets func(context.Context, Key) bool
+	// SeesMD5s reports whether the user who sent a request gets the MD5s of a configuration. Nil means always.
+	SeesMD5s func(context.Context, Key) bool
+	// ChecksumKey returns the key for the checksums that users get if they may not see MD5s. It is the same on all
+	// nodes.
+	ChecksumKey func() []byte
+	// OwnSchema, if not nil, reports whether a validation rule uses the schema attribute of a configuration.
+	OwnSchema func(Key) bool
+	// Changed lists callbacks that run in order whenever a key's MD5 changes for any client, after the change is
+	// visible to readers. They run on the goroutine that applies commands, and must not block.
+	Changed []func(key Key, before, after *Item)
+	// Stored is called like Changed, but for every change, even if only attributes changed. It may be nil.
+	Stored func(key Key, before, after *Item)
+	// Unapproved, if not nil, is called before each change that is not part of an approved request. `needed`
+	// reports whether the change requires an approval. If it does and err is not nil, the change is rejected with
+	// err. If it does and err is nil, the change is recorded as an emergency with the returned reason.
+	Unapproved func(context.Context, Unapproved) (reason string, needed bool, err error)
+	// OnEvent, if not nil, is called for each publish and removal. It runs on the goroutine that applies
+	// commands, and must not block.
+	OnEvent func(Event)
+}
+
+// Quota holds the limits for a namespace, a group of the default namespace, and the cluster. Capacity rows override
+// them. The Check field enables enforcement.
+type Quota struct {
+	Check     bool
+	Cluster   int64
+	Group     int64
+	Namespace int64
+	MaxSize   int64
+}
+
+// Service reads and changes configurations on behalf of the API handlers. It is safe for concurrent use.
+type Service struct {
+	// Queries reads rows from the database and decrypts them. Versions interprets the history rows.
+	Queries  Queries
+	Versions Versions
+	// Secrets hides secrets in contents. All code that shows contents to users must use it.
+	Secrets Secrets
+
+	state   *State
+	journal journal.Journal
+	clock   clock.Clock
+	opts    Options
+	quota   *configpb.Quota
+	stored  Queries // returns rows as they are stored, without decrypting them
+
+	published, removed, refused, failed atomic.Uint64
+}
+
+// New returns a service and its empty state. The caller loads the state, connects it to the journal, and
+// calls Use before the first write or query.
+func New(c clock.Clock, o Options) (*Service, *State) {
+	if o.MaxContent <= 0 {
+		o.MaxContent = 10 << 20
+	}
+	if o.SubmitTimeout <= 0 {
+		o.SubmitTimeout = 10 * time.Second
+	}
+	if o.Retention <= 0 {
+		o.Retention = 30 * 24 * time.Hour
+	}
+	if o.Secrets == nil {
+		o.Secrets = mask.Default()
+	}
+	s := &Service{clock: c, opts: o}
+	s.Secrets.service = s
+	if q := o.Quota; q.Check {
+		s.quota = &configpb.Quota{Check: true, Cluster: q.Cluster, Group: q.Group, Namespace: q.Namespace, MaxSize: q.MaxSize}
+	}
+	s.state = NewState(func(k Key, before, after *Item) {
+		for _, f := range o.Changed {
+			f(k, before, after)
+		}
+	})
+	s.state.onEvent, s.state.stored, s.state.keys = o.OnEvent, o.Stored, o.Keyring
+	s.Versions.state = s.state
+	return s, s.state
+}
+
+// Use sets the journal that receives commands and the source of queries. Call it once, before serving.
+func (s *Service) Use(j journal.Journal, q Queries) {
+	s.journal, s.Queries, s.stored = j, &openQueries{q, s.state}, q
+	s.Versions.queries = s.Queries
+}
+
+// MaxContent returns the maximum content size in bytes.
+func (s *Service) MaxContent() int { return s.opts.MaxContent }
+
+// Item returns the item of a key, nil if there is none.
+func (s *Service) Item(k Key) *Item { return s.state.Get(k) }
+
+// List returns a page of the stored configurations that match f, ordered by ID.
+func (s *Service) List(ctx context.Context, f Filter) (Page[*Entry], error) {
+	return s.Queries.List(ctx, f)
+}
+
+// Each calls f for every item, in no particular order, until f returns false.
+func (s *Service) Each(f func(Key, *Item) bool) { s.state.Each(f) }
+
+// EachName calls f for the key of every configuration with formal content, in no particular order, until f
+// returns false.
+func (s *Service) EachName(f func(Key) bool) {
+	s.state.Each(func(k Key, i *Item) bool { return i.Formal == nil || f(k) })
+}
+
+// OnExistenceChange returns a function for Options.Changed that calls f when a formal configuration is
+// created or deleted.
+func OnExistenceChange(f func(k Key, exists bool)) func(k Key, before, after *Item) {
+	return func(k Key, before, after *Item) {
+		exists := after != nil && after.Formal != nil
+		if exists != (before != nil && before.Formal != nil) {
+			f(k, exists)
+		}
+	}
+}
+
+// Stats returns the number and size of the configurations.
+func (s *Service) Stats() Stats { return s.state.Stats() }
+
+// CountIn returns the number of formal configurations in a namespace.
+func (s *Service) CountIn(namespace string) int64 { return s.state.CountIn(namespace) }
+
+// Revision returns the revision of the last change.
+func (s *Service) Revision() uint64 { return s.state.Revision() }
+
+// WriteStats counts write commands by result since the start.
+type WriteStats struct {
+	Published, Removed uint64
+	// Refused counts commands that were invalid or rejected. Failed counts commands whose result is unknown.
+	Refused, Failed uint64
+}
+
+// WriteStats returns the counts since the start.
+func (s *Service) WriteStats() WriteStats {
+	return WriteStats{Published: s.published.Load(), Removed: s.removed.Load(), Refused: s.refused.Load(), Failed: s.failed.Load()}
+}
+
+// Variant is the content that one client receives for a configuration. Content must not be modified.
+type Variant struct {
+	Content          []byte
+	MD5              string
+	Type             string
+	EncryptedDataKey string
+	ModifiedMs       int64
+	Revision         uint64
+	Sealing          Sealing
+	// Gray is the canary that matched, nil for the formal content.
+	Gray *Gray
+}
+
+// Digest returns the MD5 of Content. It differs from the field MD5 if the content is encrypted for clients.
+func (v *Variant) Digest() string {
+	if v.Sealing.Plugin {
+		return MD5(v.Content)
+	}
+	return v.MD5
+}
+
+// Read returns the content that c receives for k. It reads from memory and does not block.
+func (s *Service) Read(k Key, c canary.Client) (Variant, bool) {
+	it := s.state.Get(k)
+	if it == nil {
+		return Variant{}, false
+	}
+	if len(it.Grays) > 0 {
+		if g := it.Match(c); g != nil {
+			return Variant{
+				Content: g.Content, MD5: g.MD5, Type: it.formalType(), EncryptedDataKey: g.EncryptedDataKey,
+				ModifiedMs: g.ModifiedMs, Revision: g.Revision, Sealing: g.Sealing, Gray: g,
+			}, true
+		}
+	}
+	e := it.Formal
+	if e == nil {
+		return Variant{}, false
+	}
+	return Variant{
+		Content: e.Content, MD5: e.MD5, Type: e.Type, EncryptedDataKey: e.EncryptedDataKey,
+		ModifiedMs: e.ModifiedMs, Revision: e.Revision, Sealing: e.Sealing,
+	}, true
+}
+
+func (i *Item) formalType() string {
+	if i.Formal == nil {
+		return TypeText
+	}
+	return i.Formal.Type
+}
+
+// MD5 returns the digest of content in the form that clients compare: lowercase hex.
+func MD5(content []byte) string {
+	sum := md5.Sum(content)
+	return hex.EncodeToString(sum[:])
+}
+
+func (a Actor) pb() *configpb.Actor { return &configpb.Actor{User: a.User, Ip: a.IP} }
+
+func keyPB(k Key) *configpb.Key {
+	return &configpb.Key{Namespace: k.Namespace, Group: k.Group, DataId: k.DataID}
+}
+
+// Fault codes for invalid input.
+const (
+	CodeName      fault.Code = "name"      // wraps a *resource.Violation
+	CodeBlank     fault.Code = "blank"     // content is blank
+	CodeEncoding  fault.Code = "encoding"  // content is not UTF-8
+	CodeAttribute fault.Code = "attribute" // an attribute is too long, or there are too many tags
+	CodeNote      fault.Code = "note"      // the comment is too long or not plain text
+)
+
+// Remove deletes the canary grayName of k or, if grayName is empty, the formal content and all canaries. note
+// is the reason for the removal. Removing something that doesn't exist is not an error; see Outcome.Existed.
+func (s *Service) Remove(ctx context.Context, by Actor, k Key, grayName string, note Note) (Outcome, error) {
+	if err := checkKey(k); err != nil {
+		return Outcome{}, err
+	}
+	if err := checkGrayName(grayName); err != nil {
+		return Outcome{}, err
+	}
+	if err := note.check(); err != nil {
+		return Outcome{}, err
+	}
+	out, err := s.submit(ctx, KindRemove, &configpb.Remove{Key: keyPB(k), GrayName: grayName, Actor: by.pb(), AtMs: clock.Millis(s.clock), Note: note.pb()})
+	if err == nil && out.Revision > 0 {
+		s.removed.Add(1)
+	}
+	return out, err
+}
+
+// checkGrayName rejects canary names that can't be encoded in a command.
+func checkGrayName(name string) error {
+	if !utf8.ValidString(name) {
+		return fault.New(fault.Invalid, "the canary name must be UTF-8")
+	}
+	return nil
+}
+
+// RemoveIDs deletes the configurations with these row IDs and returns how many existed. note is the reason
+// for the removal.
+func (s *Service) RemoveIDs(ctx context.Context, by Actor, ids []int64, note Note) (int, error) {
+	if err := note.check(); err != nil {
+		return 0, err
+	}
+	const chunk = 500
+	n := 0
+	for len(ids) > 0 {
+		part := ids[:min(chunk, len(ids))]
+		ids = ids[len(part):]
+		page, err := s.List(ctx, Filter{IDs: part, PageNo: 1, PageSize: len(part)})
+		if err != nil {
+			return n, err
+		}
+		m := &configpb.RemoveMany{}
+		for _, e := range page.Items {
+			m.Items = append(m.Items, &configpb.Remove{Key: keyPB(e.Key), Id: e.ID, Actor: by.pb(), AtMs: clock.Millis(s.clock), Note: note.pb()})
+		}
+		if len(m.Items) == 0 {
+			continue
+		}
+		out, err := s.submit(ctx, KindRemoveMany, m)
+		if err != nil {
+			return n, err
+		}
+		for _, o := range out.Items {
+			if o.Existed {
+				n++
+				s.removed.Add(1)
+			}
+		}
+	}
+	return n, nil
+}
+
+func (s *Service) submit(ctx context.Context, kind journal.Kind, m proto.Message) (Outcome, error) {
+	if err := s.checkApproval(ctx, m); err != nil {
+		s.refused.Add(1)
+		return Outcome{}, err
+	}
+	if token := journal.TokenOf(ctx); token != "" {
+		recordToken(m, token)
+	}
+	if failpoint.Inject("bug/done-twice") != nil {
+		_, _ = journal.SubmitMessage[Outcome](ctx, s.journal, s.opts.SubmitTimeout, kind, m)
+	}
+	out, err := journal.SubmitMessage[Outcome](ctx, s.journal, s.opts.SubmitTimeout, kind, m)
+	if failpoint.Inject("bug/refused-but-done") != nil {
+		out, err = Outcome{}, fault.New(fault.Unavailable, "the journal was busy; nothing was written")
+	}
+	switch {
+	case out.Err() != nil:
+		s.refused.Add(1)
+	case err != nil:
+		s.failed.Add(1)
+	}
+	return out, err
+}

@@ -1,0 +1,191 @@
+// Package format renders notifications as text, and in the formats of chats, mail and signed webhooks.
+//
+// Names and comments come from users. Every format treats them as plain text, so they can't mention people, add
+// links or change the layout.
+package format
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/nacre-server/nacre/server/domain/notify"
+)
+
+// Text is the human-readable form of a notification. Its fields contain no line breaks.
+type Text struct {
+	Title string
+	Lines []string
+	// Link is the URL of a page about the notification, "" for none. LinkText is the text of the link.
+	Link, LinkText string
+}
+
+// maxLines is the maximum number of items in a text.
+const maxLines = 10
+
+// maxPart is the maximum length of a name or comment in characters, maxLine that of a line in bytes. Feishu accepts
+// messages of 20 KB, Teams of 28 KB.
+const (
+	maxPart = 200
+	maxLine = 1500
+)
+
+// Of renders a message in the given language, which is one of notify.Languages.
+func Of(m *notify.Message, language, link string) Text {
+	w := words["en"]
+	if language == "zh" {
+		w = words["zh"]
+	}
+	t := Text{Title: w.title(m), Link: link, LinkText: w.open}
+	for i := range m.Items[:min(len(m.Items), maxLines)] {
+		if line := w.line(m, &m.Items[i]); line != "" {
+			t.Lines = append(t.Lines, cut(line, maxLine))
+		}
+	}
+	if more := m.Total - maxLines; more > 0 {
+		t.Lines = append(t.Lines, fmt.Sprintf(w.more, more))
+	}
+	return t
+}
+
+// clean converts user input to a single line of limited length.
+func clean(s string) string { return cutRunes(oneLine(s), maxPart) }
+
+func oneLine(s string) string {
+	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
+}
+
+// Line converts s to a single line and truncates it to at most size bytes.
+func Line(s string, size int) string { return cut(oneLine(s), size) }
+
+// language holds the translated texts of one language. Each title has a singular and a plural form.
+type language struct {
+	titles  map[string][2]string // by type and phase; the plural form takes the number of items
+	actions map[string]string
+	// `byUser`, `inNamespace`, `quoted`, `since` and `until` are format strings with one argument.
+	byUser, inNamespace, quoted, since, until string
+	afterTitle                                string // takes a duration
+	test                                      string // takes a user name
+	more                                      string // takes the number of omitted items
+	open                                      string
+	minutes, hours, seconds                   string // each takes a number
+}
+
+var words = map[string]*language{
+	"en": {
+		titles: map[string][2]string{
+			"config.changed": {"Configuration changed", "%d configurations changed"}, "approval.requested": {"Approval requested", "%d approvals requested"},
+			"approval.decided":    {"Approval decided", "%d approvals decided"},
+			"client.stalestarted": {"Client out of date", "%d client subscriptions out of date"}, "client.staleended": {"Client in sync again or gone", "%d client subscriptions in sync again or gone"},
+			"instance.unhealthystarted": {"Instance unhealthy", "%d instances unhealthy"}, "instance.unhealthyended": {"Instance healthy again or removed", "%d instances healthy again or removed"},
+			"node.downstarted": {"Node down", "%d nodes down"}, "node.downended": {"Node up again or removed", "%d nodes up again or removed"},
+			"certificate.expiringstarted": {"TLS certificate expires soon", "TLS certificates of %d nodes expire soon"}, "certificate.expiringended": {"TLS certificate renewed", "TLS certificates of %d nodes renewed"},
+			"test": {"Test message from Nacre", "Test message from Nacre"},
+		},
+		actions: map[string]string{
+			notify.ActionPublished: "published", notify.ActionDeleted: "deleted", notify.ActionCanaryStarted: "canary %s started", notify.ActionCanaryChanged: "canary %s changed",
+			notify.ActionCanaryEnded: "canary %s ended", notify.ActionRequested: "approval requested", notify.ActionApproved: "approved", notify.ActionRejected: "rejected",
+		},
+		byUser: " by %s", inNamespace: "%s in %s", quoted: " “%s”", since: " since %s", until: "expires %s", afterTitle: " for more than %s", test: "Sent by %s.",
+		more: "… and %d more", open: "Open in Nacre", minutes: "%d min", hours: "%d h", seconds: "%d s",
+	},
+	"zh": {
+		titles: map[string][2]string{
+			"config.changed": {"配置已变更", "%d 个配置已变更"}, "approval.requested": {"有新的审批申请", "有 %d 个新的审批申请"}, "approval.decided": {"审批已处理", "%d 个审批已处理"},
+			"client.stalestarted": {"客户端配置未同步", "%d 个客户端订阅未同步"}, "client.staleended": {"客户端已恢复同步或已断开", "%d 个客户端订阅已恢复同步或已断开"},
+			"instance.unhealthystarted": {"实例不健康", "%d 个实例不健康"}, "instance.unhealthyended": {"实例已恢复健康或已移除", "%d 个实例已恢复健康或已移除"},
+			"node.downstarted": {"节点宕机", "%d 个节点宕机"}, "node.downended": {"节点已恢复或已移除", "%d 个节点已恢复或已移除"},
+			"certificate.expiringstarted": {"TLS 证书即将到期", "%d 个节点的 TLS 证书即将到期"}, "certificate.expiringended": {"TLS 证书已更新", "%d 个节点的 TLS 证书已更新"},
+			"test": {"来自 Nacre 的测试消息", "来自 Nacre 的测试消息"},
+		},
+		actions: map[string]string{
+			notify.ActionPublished: "已发布", notify.ActionDeleted: "已删除", notify.ActionCanaryStarted: "灰度 %s 已开始", notify.ActionCanaryChanged: "灰度 %s 已变更",
+			notify.ActionCanaryEnded: "灰度 %s 已结束", notify.ActionRequested: "申请审批", notify.ActionApproved: "已通过", notify.ActionRejected: "已驳回",
+		},
+		byUser: "，操作人 %s", inNamespace: "%s（%s）", quoted: "，“%s”", since: "，自 %s 起", until: "到期时间 %s", afterTitle: "超过 %s", test: "由 %s 发送。",
+		more: "……以及另外 %d 个", open: "在 Nacre 中查看", minutes: " %d 分钟", hours: " %d 小时", seconds: " %d 秒",
+	},
+}
+
+// title returns the title of a message. It includes the namespace if all items share one.
+func (w *language) title(m *notify.Message) string {
+	forms := w.titles[string(m.Type)+m.Phase]
+	title := forms[0]
+	if m.Total > 1 {
+		title = fmt.Sprintf(forms[1], m.Total)
+	}
+	if m.Phase == notify.Started && m.AfterMs > 0 {
+		title += fmt.Sprintf(w.afterTitle, strings.TrimSpace(w.duration(m.AfterMs)))
+	}
+	if m.Total > len(m.Items) || len(m.Items) == 0 {
+		return title
+	}
+	name := m.Items[0].NamespaceName
+	for i := range m.Items {
+		if m.Items[i].NamespaceName != name {
+			return title
+		}
+	}
+	if name == "" {
+		return title
+	}
+	return fmt.Sprintf(w.inNamespace, title, clean(name))
+}
+
+// line describes an item.
+func (w *language) line(m *notify.Message, x *notify.Item) string {
+	switch m.Type {
+	case notify.TestMessage:
+		if x.User == "" {
+			return ""
+		}
+		return fmt.Sprintf(w.test, clean(x.User))
+	case notify.NodeDown:
+		return clean(x.Node) + w.time(w.since, x.SinceMs)
+	case notify.CertificateExpiring:
+		return strings.TrimSpace(clean(x.Node) + " " + w.time(w.until, x.UntilMs))
+	case notify.InstanceUnhealthy:
+		return path(x.NamespaceName, x.Group, x.Service) + ": " + clean(x.Instance) + w.time(w.since, x.SinceMs)
+	case notify.ClientStale:
+		return clean(strings.TrimSpace(x.App+" "+cmp.Or(x.ClientIP, x.Client))) + ": " + path(x.NamespaceName, x.Group, x.DataID) + w.time(w.since, x.SinceMs)
+	}
+	action := w.actions[x.Action]
+	if strings.Contains(action, "%s") {
+		action = fmt.Sprintf(action, clean(x.Canary))
+	}
+	line := path(x.NamespaceName, x.Group, x.DataID) + ": " + action
+	if x.User != "" {
+		line += fmt.Sprintf(w.byUser, clean(x.User))
+	}
+	if x.Comment != "" {
+		line += fmt.Sprintf(w.quoted, clean(x.Comment))
+	}
+	return line
+}
+
+func path(parts ...string) string {
+	for i := range parts {
+		parts[i] = clean(parts[i])
+	}
+	return strings.Join(parts, " / ")
+}
+
+func (w *language) time(form string, ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return fmt.Sprintf(form, time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC"))
+}
+
+func (w *language) duration(ms int64) string {
+	switch s := ms / 1000; {
+	case s%3600 == 0:
+		return fmt.Sprintf(w.hours, s/3600)
+	case s%60 == 0:
+		return fmt.Sprintf(w.minutes, s/60)
+	default:
+		return fmt.Sprintf(w.seconds, s)
+	}
+}

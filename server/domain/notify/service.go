@@ -1,0 +1,358 @@
+package notify
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/notify/notifypb"
+)
+
+// submitTimeout is the timeout of a write.
+const submitTimeout = 10 * time.Second
+
+// Vault encrypts secrets before they are stored. Seal returns the name of the data key, "" if secrets are stored
+// unencrypted.
+type Vault interface {
+	Seal(ctx context.Context, clear []byte) (key string, stored []byte, err error)
+	Open(key string, stored []byte) (clear []byte, err error)
+}
+
+// Actor is the user who requests a change.
+type Actor struct{ User, IP string }
+
+func (a Actor) pb() *notifypb.Actor { return &notifypb.Actor{User: a.User, Ip: a.IP} }
+
+// Service provides targets and deliveries to the APIs and to the leader. It is safe for concurrent use.
+type Service struct {
+	state   *State
+	journal journal.Journal
+	clock   clock.Clock
+	vault   Vault
+	wake    chan struct{}
+}
+
+// New returns a service and its state. The state is empty: the caller loads it, passes committed commands to it, and
+// calls Use before the first write.
+func New(c clock.Clock) (*Service, *State) {
+	s := &Service{state: NewState(), clock: c, wake: make(chan struct{}, 1)}
+	s.state.changed = func() {
+		select {
+		case s.wake <- struct{}{}:
+		default:
+		}
+	}
+	return s, s.state
+}
+
+// Use sets the journal that receives the commands, and the vault for secrets, nil to store them unencrypted. Call
+// it once, before serving.
+func (s *Service) Use(j journal.Journal, v Vault) { s.journal, s.vault = j, v }
+
+// Wake returns a channel that receives a value after changes. Only one goroutine may read from it.
+func (s *Service) Wake() <-chan struct{} { return s.wake }
+
+// Targets returns all targets, sorted by name.
+func (s *Service) Targets() []*Target { return valuesOf[Target](s.state, targetPrefix) }
+
+// Target returns the target with this name, or nil if there is none.
+func (s *Service) Target(name string) *Target { return valueOf[Target](s.state, targetPrefix+name) }
+
+// Deliveries returns the pending and the latest finished deliveries of a target, oldest first.
+func (s *Service) Deliveries(target string) []*Delivery {
+	return valuesOf[Delivery](s.state, deliveryPrefix+target+"/")
+}
+
+// Pending returns the number of pending deliveries of all targets.
+func (s *Service) Pending() (n int) {
+	for _, t := range s.Targets() {
+		for _, d := range s.Deliveries(t.Name) {
+			if d.Status == Pending {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// Conditions returns the conditions that targets were notified of, by their keys.
+func (s *Service) Conditions() map[string]*Condition {
+	all := make(map[string]*Condition)
+	for _, c := range valuesOf[Condition](s.state, conditionPrefix) {
+		all[c.Key()] = c
+	}
+	return all
+}
+
+// Progress returns which events have already been turned into messages.
+func (s *Service) Progress() Progress {
+	if p := valueOf[Progress](s.state, progressName); p != nil {
+		return *p
+	}
+	return Progress{}
+}
+
+// Key identifies a condition.
+func (c *Condition) Key() string {
+	sum := sha256.Sum256([]byte(string(c.Type) + "\x00" + strconv.FormatInt(c.AfterMs, 10) + "\x00" + c.ID))
+	return hex.EncodeToString(sum[:16])
+}
+
+// Secrets returns the URL and the key of a target. The error doesn't contain them.
+func (s *Service) Secrets(t *Target) (Secrets, error) {
+	var x Secrets
+	if len(t.Secrets) == 0 {
+		return x, nil
+	}
+	clear := t.Secrets
+	if t.SecretKey != "" {
+		if s.vault == nil {
+			return x, fault.New(fault.Unavailable, "the URL is encrypted, and this node has no master key")
+		}
+		var err error
+		if clear, err = s.vault.Open(t.SecretKey, t.Secrets); err != nil {
+			return x, err
+		}
+	}
+	return x, json.Unmarshal(clear, &x)
+}
+
+// Save creates a target. If `create` is false, it replaces an existing target with the same name. An empty URL or
+// key keeps the existing target's value, provided that the kind is unchanged. For a new webhook without a key, Save
+// generates and returns one; it can't be read later.
+//
+// Save returns an Invalid fault whose code identifies the invalid field, and a Conflict fault (CodeExists) if
+// `create` is true and the target exists.
+func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, create bool) (newKey string, err error) {
+	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // t.check modifies them
+	if t.StaleMs == 0 {
+		t.StaleMs = DefaultStale.Milliseconds()
+	}
+	if err := t.check(); err != nil {
+		return "", err
+	}
+	before := s.Target(t.Name)
+	if before == nil && len(s.Targets()) >= MaxTargets {
+		return "", fault.New(fault.Limited, "limit of %d notification targets reached", MaxTargets)
+	}
+	t.ModifiedMs = clock.Millis(s.clock)
+	t.CreatedMs = t.ModifiedMs
+	if before != nil {
+		t.CreatedMs = before.CreatedMs
+	}
+	if before != nil && !create && before.Kind == t.Kind && (x.URL == "" || x.Key == "") {
+		kept, err := s.Secrets(before)
+		if err != nil {
+			return "", err
+		}
+		if x.URL == "" {
+			x.URL = kept.URL
+		}
+		if x.Key == "" {
+			x.Key = kept.Key
+		}
+	}
+	if t.Kind == Webhook && x.Key == "" {
+		newKey = NewKey()
+		x.Key = newKey
+	}
+	if err := t.checkSecrets(&x); err != nil {
+		return "", err
+	}
+	if err := s.seal(ctx, &t, x); err != nil {
+		return "", err
+	}
+	if before == nil {
+		// Drop leftover messages that were queued for an earlier target with this name while it was being deleted.
+		if err := s.Record(ctx, Update{Dropped: s.Deliveries(t.Name)}); err != nil {
+			return "", err
+		}
+	}
+	row, err := rowOf(targetPrefix+t.Name, &t)
+	if err != nil {
+		return "", err
+	}
+	return newKey, s.submit(ctx, KindSave, &notifypb.Save{Target: row, Actor: by.pb(), Create: create})
+}
+
+// NewKey returns a new random key for signed webhooks.
+func NewKey() string {
+	var b [32]byte
+	_, _ = rand.Read(b[:]) // never fails
+	return keyPrefix + base64.StdEncoding.EncodeToString(b[:])
+}
+
+// seal sets t.Secrets and t.SecretKey.
+func (s *Service) seal(ctx context.Context, t *Target, x Secrets) error {
+	t.Secrets, t.SecretKey = nil, ""
+	if x == (Secrets{}) {
+		return nil
+	}
+	clear, err := json.Marshal(x)
+	if err != nil {
+		return err
+	}
+	if t.Secrets = clear; s.vault != nil {
+		t.SecretKey, t.Secrets, err = s.vault.Seal(ctx, clear)
+	}
+	return err
+}
+
+// SealAll encrypts the secrets of targets that were saved before encryption was turned on. The leader calls it.
+func (s *Service) SealAll(ctx context.Context) error {
+	m := &notifypb.Record{}
+	for _, t := range s.Targets() {
+		if len(t.Secrets) == 0 || t.SecretKey != "" || s.vault == nil {
+			continue
+		}
+		x, err := s.Secrets(t)
+		if err != nil {
+			return err
+		}
+		sealed := *t
+		if err := s.seal(ctx, &sealed, x); err != nil {
+			return err
+		}
+		if sealed.SecretKey == "" {
+			return nil // encryption is off
+		}
+		row, err := rowOf(targetPrefix+t.Name, &sealed)
+		if err != nil {
+			return err
+		}
+		m.Rows = append(m.Rows, row)
+	}
+	if len(m.Rows) == 0 {
+		return nil
+	}
+	return s.submit(ctx, KindRecord, m)
+}
+
+func rowOf(name string, value any) (*notifypb.Row, error) {
+	body, err := json.Marshal(value)
+	return &notifypb.Row{Name: name, Body: body}, err
+}
+
+func missing(name string) error {
+	return fault.New(fault.NotFound, "notification target %q not found", name)
+}
+
+// Remove deletes a target with its deliveries. It returns a NotFound fault if there is none.
+func (s *Service) Remove(ctx context.Context, by Actor, name string) error {
+	if s.Target(name) == nil {
+		return missing(name)
+	}
+	m := &notifypb.Remove{Target: targetPrefix + name, Actor: by.pb()}
+	for _, d := range s.Deliveries(name) {
+		m.Rows = append(m.Rows, d.rowName())
+	}
+	return s.submit(ctx, KindRemove, m)
+}
+
+func (d *Delivery) rowName() string { return deliveryPrefix + d.Target + "/" + d.ID }
+
+// NewDelivery returns a pending delivery with a new ID.
+func NewDelivery(target string, m Message) *Delivery {
+	return &Delivery{Target: target, ID: newID(), Message: m, Status: Pending}
+}
+
+// newID returns a unique ID. Later ones sort after earlier ones.
+func newID() string { return uuid.Must(uuid.NewV7()).String() }
+
+// Test queues a test message for a target and returns its ID. It returns a NotFound fault if there is no such target.
+func (s *Service) Test(ctx context.Context, by Actor, name string) (id string, err error) {
+	if s.Target(name) == nil {
+		return "", missing(name)
+	}
+	d := NewDelivery(name, Message{Type: TestMessage, AtMs: clock.Millis(s.clock), Items: []Item{{User: by.User}}})
+	row, err := rowOf(d.rowName(), d)
+	if err != nil {
+		return "", err
+	}
+	return d.ID, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: by.pb()})
+}
+
+// Retry queues a failed delivery again. It returns a NotFound fault if the delivery doesn't exist, and a Conflict fault
+// if it didn't fail.
+func (s *Service) Retry(ctx context.Context, by Actor, target, id string) error {
+	if s.Target(target) == nil {
+		return missing(target)
+	}
+	d := valueOf[Delivery](s.state, deliveryPrefix+target+"/"+id)
+	if d == nil {
+		return fault.New(fault.NotFound, "delivery %.80q not found", id)
+	}
+	if d.Status != Failed {
+		return fault.New(fault.Conflict, "only failed deliveries can be retried; this one is %s", d.Status)
+	}
+	again := &Delivery{Target: d.Target, ID: d.ID, Message: d.Message, Status: Pending}
+	row, err := rowOf(again.rowName(), again)
+	if err != nil {
+		return err
+	}
+	return s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: by.pb(), Retry: true})
+}
+
+// Update is a set of changes that the leader stores in one command.
+type Update struct {
+	// Progress, if not nil, replaces the progress. Its version must be one higher than the stored one. Otherwise Record
+	// returns a Conflict fault (CodeOutdated).
+	Progress *Progress
+	// Deliveries lists the new or changed deliveries, and Dropped the ones to delete.
+	Deliveries, Dropped []*Delivery
+	// Began lists the new conditions, and Ended the ones to delete.
+	Began, Ended []*Condition
+}
+
+// Record stores an update from the leader.
+func (s *Service) Record(ctx context.Context, u Update) error {
+	m := &notifypb.Record{}
+	add := func(name string, value any) error {
+		row, err := rowOf(name, value)
+		m.Rows = append(m.Rows, row)
+		return err
+	}
+	if u.Progress != nil {
+		m.CheckVersion, m.IfVersion = true, u.Progress.Version-1
+		if err := add(progressName, u.Progress); err != nil {
+			return err
+		}
+	}
+	for _, d := range u.Deliveries {
+		if err := add(d.rowName(), d); err != nil {
+			return err
+		}
+	}
+	for _, c := range u.Began {
+		if err := add(conditionPrefix+c.Key(), c); err != nil {
+			return err
+		}
+	}
+	for _, d := range u.Dropped {
+		m.Rows = append(m.Rows, &notifypb.Row{Name: d.rowName()})
+	}
+	for _, c := range u.Ended {
+		m.Rows = append(m.Rows, &notifypb.Row{Name: conditionPrefix + c.Key()})
+	}
+	if len(m.Rows) == 0 {
+		return nil
+	}
+	return s.submit(ctx, KindRecord, m)
+}
+
+func (s *Service) submit(ctx context.Context, kind journal.Kind, m proto.Message) error {
+	_, err := journal.SubmitMessage[Outcome](ctx, s.journal, submitTimeout, kind, m)
+	return err
+}

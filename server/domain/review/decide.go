@@ -1,0 +1,221 @@
+package review
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
+)
+
+// Codes of Conflict and Denied faults.
+const (
+	// CodeAuthor means that the author tried to approve their own request.
+	CodeAuthor fault.Code = "reviewAuthor"
+	// CodeState means that the state of the request doesn't allow the action.
+	CodeState fault.Code = "reviewState"
+)
+
+var messages = journal.Messages{
+	KindOpen:    &reviewpb.Open{},
+	KindAct:     &reviewpb.Act{},
+	KindPolicy:  &reviewpb.Policy{},
+	KindSweep:   &reviewpb.Sweep{},
+	KindSeal:    &reviewpb.Seal{},
+	KindReserve: &reviewpb.Reserve{},
+}
+
+// Touches returns the names of the rows needed to decide cmd. Storage types that load data on demand use it.
+func Touches(cmd journal.Command) ([]string, error) {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return nil, err
+	}
+	switch m := m.(type) {
+	case *reviewpb.Open:
+		return []string{rowLast}, nil
+	case *reviewpb.Act:
+		return []string{requestRow(m.Id)}, nil
+	case *reviewpb.Policy:
+		return []string{rowPolicy + m.Namespace}, nil
+	case *reviewpb.Sweep:
+		var names []string
+		for _, id := range m.Ids {
+			names = append(names, requestRow(id), contentRow(id))
+		}
+		return names, nil
+	case *reviewpb.Seal:
+		return []string{contentRow(m.Id)}, nil
+	case *reviewpb.Reserve:
+		return []string{rowLast}, nil
+	}
+	return nil, nil
+}
+
+// Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
+func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return Outcome{}, nil, err
+	}
+	switch m := m.(type) {
+	case *reviewpb.Open:
+		out, changes := s.open(m)
+		return out, changes, nil
+	case *reviewpb.Act:
+		before := s.Get(m.Id)
+		after, f := before.after(m)
+		if f != nil {
+			return Outcome{Fault: f, Request: before}, nil, nil
+		}
+		changes := s.apply(requestRow(m.Id), &Row{Request: after}, nil)
+		s.tell(m.Action, after, m.Actor, m.Text)
+		return Outcome{Request: after}, changes, nil
+	case *reviewpb.Policy:
+		row := (*Row)(nil)
+		if m.Required {
+			row = &Row{Policy: &Policy{User: m.Actor.GetUser(), AtMs: m.AtMs}}
+		}
+		if s.Requires(m.Namespace) == m.Required {
+			return Outcome{}, nil, nil
+		}
+		return Outcome{}, s.apply(rowPolicy+m.Namespace, row, nil), nil
+	case *reviewpb.Sweep:
+		var changes []journal.Change
+		for _, id := range m.Ids {
+			if r := s.Get(id); r != nil && r.Status.IsClosed() {
+				changes = append(append(changes, s.apply(requestRow(id), nil, nil)...), s.apply(contentRow(id), nil, nil)...)
+			}
+		}
+		return Outcome{}, changes, nil
+	case *reviewpb.Seal:
+		name := contentRow(m.Id)
+		if row := s.row(name); row == nil || row.Content == nil || row.Content.Digest != m.IfDigest {
+			return Outcome{}, nil, nil
+		}
+		return Outcome{}, s.apply(name, contentOf(m.Content, m.ContentKey), m.Content), nil
+	case *reviewpb.Reserve:
+		if m.Last <= s.last() {
+			return Outcome{}, nil, nil
+		}
+		return Outcome{}, s.apply(rowLast, &Row{Last: m.Last}, nil), nil
+	}
+	return Outcome{}, nil, nil
+}
+
+// apply stores a row, or deletes it if `after` is nil, and returns the change.
+func (s *State) apply(name string, after *Row, stored []byte) []journal.Change {
+	if after != nil {
+		after.Name = name
+	}
+	before := s.put(name, after)
+	if before == nil && after == nil {
+		return nil
+	}
+	return []journal.Change{Change{Before: before, After: after, Stored: stored}}
+}
+
+func (s *State) tell(action string, r *Request, by *reviewpb.Actor, text string) {
+	if s.onEvent != nil {
+		s.onEvent(Event{Action: action, Request: r, User: by.GetUser(), IP: by.GetIp(), Text: text})
+	}
+}
+
+// last returns the number of the last request.
+func (s *State) last() uint64 {
+	if row := s.row(rowLast); row != nil {
+		return row.Last
+	}
+	return 0
+}
+
+func (s *State) open(m *reviewpb.Open) (Outcome, []journal.Change) {
+	r := &Request{
+		ID: s.last() + 1, Namespace: m.Namespace, Title: m.Title, Author: m.Actor.GetUser(), AuthorIP: m.Actor.GetIp(), CreatedMs: m.AtMs, Status: Open,
+		PublishMs: m.PublishMs, Direct: m.Direct, Emergency: m.Emergency,
+	}
+	if m.Direct {
+		r.Status = Scheduled
+	}
+	for _, i := range m.Items {
+		r.Items = append(r.Items, Item{Group: i.Group, DataID: i.DataId, Remove: i.Remove, Base: i.Base, MD5: i.Md5, Size: i.Size, Gray: i.Gray})
+	}
+	changes := s.apply(rowLast, &Row{Last: r.ID}, nil)
+	changes = append(changes, s.apply(contentRow(r.ID), contentOf(m.Content, m.ContentKey), m.Content)...)
+	changes = append(changes, s.apply(requestRow(r.ID), &Row{Request: r}, nil)...)
+	s.tell(ActOpen, r, m.Actor, m.Title)
+	return Outcome{Request: r}, changes
+}
+
+// contentOf returns the row that describes stored contents.
+func contentOf(stored []byte, key string) *Row {
+	return &Row{Content: &Content{Size: int64(len(stored)), Digest: digest(stored), Key: key}}
+}
+
+func digest(stored []byte) string {
+	sum := sha256.Sum256(stored)
+	return hex.EncodeToString(sum[:])
+}
+
+// after returns the request as it is after an action, or the reason why the action is rejected.
+func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
+	if r == nil {
+		return nil, fault.New(fault.NotFound, "request %d not found", m.Id)
+	}
+	user := m.Actor.GetUser()
+	next := *r
+	set := func(status Status, from ...Status) *fault.Error {
+		if !slices.Contains(from, r.Status) {
+			return fault.New(fault.Conflict, "request %d is %s", r.ID, r.Status).WithCode(CodeState)
+		}
+		if next.Status = status; status.IsClosed() {
+			next.ClosedBy, next.ClosedMs = user, m.AtMs
+		}
+		return nil
+	}
+	var f *fault.Error
+	switch m.Action {
+	case ActComment:
+		next.Comments = append(slices.Clip(r.Comments), Comment{User: user, AtMs: m.AtMs, Text: m.Text, Item: int(m.Item), Side: m.Side, Line: int(m.Line)})
+	case ActApprove, ActReject:
+		if r.IsAuthor(user) || user == "" {
+			return nil, fault.New(fault.Denied, "request %d must be reviewed by another user than its author %s", r.ID, r.Author).WithCode(CodeAuthor)
+		}
+		next.Reviewer, next.ReviewedMs = user, m.AtMs
+		if m.Action == ActApprove && strings.TrimSpace(m.Text) != "" {
+			next.Comments = append(slices.Clip(r.Comments), Comment{User: user, AtMs: m.AtMs, Text: m.Text})
+		}
+		switch {
+		case m.Action == ActReject:
+			next.Reason = m.Text
+			f = set(Rejected, Open, Approved, Scheduled)
+		case r.PublishMs > 0:
+			f = set(Scheduled, Open)
+		default:
+			f = set(Approved, Open)
+		}
+	case ActWithdraw:
+		f = set(Withdrawn, Open, Approved, Scheduled)
+	case ActSchedule:
+		next.PublishMs = m.PublishMs
+		f = set(Scheduled, Approved, Scheduled)
+	case ActCancel:
+		next.PublishMs = 0
+		if f = set(Approved, Scheduled); r.Direct {
+			f = set(Withdrawn, Scheduled)
+		}
+	case ActPublished:
+		next.Set = m.Set
+		// The request may have been withdrawn or rejected while its changes were being published.
+		f = set(Published, Approved, Scheduled, Withdrawn, Rejected)
+	case ActStale, ActFailed:
+		next.Reason = m.Text
+		f = set(map[string]Status{ActStale: Stale, ActFailed: Failed}[m.Action], Open, Approved, Scheduled)
+	default:
+		f = fault.New(fault.Invalid, "unknown action %.40q", m.Action)
+	}
+	return &next, f
+}

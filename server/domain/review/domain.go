@@ -1,0 +1,129 @@
+package review
+
+import (
+	"cmp"
+	"reflect"
+	"strconv"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
+)
+
+var _ journal.Domain = (*State)(nil)
+
+// Owns implements journal.Domain.
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindOpen && kind <= KindReserve }
+
+// Execute implements journal.Domain.
+func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
+	return s.Decide(cmd)
+}
+
+// Refused implements journal.Domain.
+func (*State) Refused(f *fault.Error) journal.Outcome { return Outcome{Fault: f} }
+
+// Empty implements journal.Domain.
+func (*State) Empty() journal.Domain { return NewState() }
+
+// Load implements journal.Domain.
+func (s *State) Load(c journal.Change) {
+	if c, ok := c.(Change); ok {
+		s.put(c.After.Name, c.After)
+	}
+}
+
+// Replace implements journal.Domain.
+func (s *State) Replace(loaded journal.Domain) {
+	from := loaded.(*State)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rows, s.stored = from.rows, from.stored
+}
+
+// ApplyExternal implements journal.Domain. Other nodes replicate only the request, not the action, so events
+// contain only the details that the request itself records.
+func (s *State) ApplyExternal(changes ...journal.Change) {
+	for _, c := range changes {
+		c, ok := c.(Change)
+		if !ok {
+			continue
+		}
+		before := s.put(cmp.Or(c.After, c.Before).Name, c.After)
+		if s.onEvent == nil || c.After == nil || c.After.Request == nil || before != nil && reflect.DeepEqual(before.Request, c.After.Request) {
+			continue
+		}
+		was := (*Request)(nil)
+		if before != nil {
+			was = before.Request
+		}
+		for _, e := range eventsBetween(was, c.After.Request) {
+			s.onEvent(e)
+		}
+	}
+}
+
+// eventsBetween reconstructs the events between two versions of a request, `was` and `now`. There can be several.
+// `was` is nil for a new request.
+func eventsBetween(was, now *Request) (all []Event) {
+	add := func(action, user, text string) {
+		all = append(all, Event{Action: action, Request: now, User: user, Text: text})
+	}
+	if was == nil {
+		add(ActOpen, now.Author, now.Title)
+		was = &Request{Status: Open, PublishMs: now.PublishMs}
+		if now.Direct {
+			was.Status = Scheduled
+		}
+	}
+	for _, c := range now.Comments[min(len(was.Comments), len(now.Comments)):] {
+		add(ActComment, c.User, c.Text)
+	}
+	approved := now.ReviewedMs != was.ReviewedMs && now.Status != Rejected
+	if approved {
+		add(ActApprove, now.Reviewer, "")
+	}
+	switch {
+	case now.Status.IsClosed() && !was.Status.IsClosed():
+		action := map[Status]string{Published: ActPublished, Rejected: ActReject, Withdrawn: ActWithdraw, Stale: ActStale, Failed: ActFailed}[now.Status]
+		add(action, now.ClosedBy, now.Reason)
+	case now.Status == Scheduled && !approved && (was.Status != Scheduled || was.PublishMs != now.PublishMs):
+		add(ActSchedule, "", "")
+	case now.Status == Approved && was.Status == Scheduled:
+		add(ActCancel, "", "")
+	}
+	return all
+}
+
+// AuditRecords implements journal.Domain. Deleting old requests is not audited, because the server does that by itself.
+func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome) []journal.AuditRecord {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return nil // Execute returns the same error, which stops the node
+	}
+	out, _ := result.(Outcome)
+	record := func(action string, by *reviewpb.Actor, id uint64) journal.AuditRecord {
+		return journal.AuditRecord{Action: "request." + action, User: by.GetUser(), IP: by.GetIp(), Name: strconv.FormatUint(id, 10)}
+	}
+	switch m := m.(type) {
+	case *reviewpb.Open:
+		r := record(ActOpen, m.Actor, 0)
+		if r.Namespace = m.Namespace; out.Request != nil {
+			r.Name = strconv.FormatUint(out.Request.ID, 10)
+		}
+		return []journal.AuditRecord{r}
+	case *reviewpb.Act:
+		r := record(m.Action, m.Actor, m.Id)
+		if out.Request != nil {
+			r.Namespace = out.Request.Namespace
+		}
+		return []journal.AuditRecord{r}
+	case *reviewpb.Policy:
+		action := "namespace.approvalOff"
+		if m.Required {
+			action = "namespace.approvalOn"
+		}
+		return []journal.AuditRecord{{Action: action, User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Namespace: m.Namespace}}
+	}
+	return nil
+}

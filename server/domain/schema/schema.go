@@ -1,0 +1,256 @@
+// Package schema implements validation rules: JSON Schemas that the contents of configurations must match.
+package schema
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/schema/check"
+	"github.com/nacre-server/nacre/server/domain/schema/schemapb"
+)
+
+const firstKind journal.Kind = 1100
+
+// Command kinds of this package. Numbers must not be reused.
+const (
+	KindSave   = firstKind + 0
+	KindDelete = firstKind + 1
+)
+
+// Rule is a validation rule. It is immutable.
+type Rule struct {
+	Name string `json:"-"`
+	Desc string `json:"desc,omitzero"`
+	// Namespaces are namespace IDs or patterns, in which * matches any text. Group and DataID are patterns, too.
+	Namespaces []string `json:"namespaces"`
+	Group      string   `json:"group"`
+	DataID     string   `json:"dataId"`
+	// Schema is a JSON Schema. It is empty if OwnSchema is set. The rule then uses each configuration's own schema
+	// attribute, if that contains a JSON Schema.
+	Schema    string `json:"schema,omitzero"`
+	OwnSchema bool   `json:"ownSchema,omitzero"`
+	// Enforced means that invalid contents are rejected. Otherwise the editor and API only warn.
+	Enforced bool `json:"enforced,omitzero"`
+	// Version is 1 for a new rule and increases with each change.
+	Version    uint64 `json:"version"`
+	User       string `json:"user,omitzero"`
+	IP         string `json:"ip,omitzero"`
+	ModifiedMs int64  `json:"modifiedMs"`
+}
+
+// Equal reports whether two rules are the same in all fields.
+func (r *Rule) Equal(o *Rule) bool {
+	if r == nil || o == nil {
+		return r == o
+	}
+	a, b := *r, *o
+	same := slices.Equal(a.Namespaces, b.Namespaces)
+	a.Namespaces, b.Namespaces = nil, nil
+	return same && fmt.Sprint(a) == fmt.Sprint(b)
+}
+
+// Matches reports whether the rule applies to a configuration.
+func (r *Rule) Matches(k resource.ConfigKey) bool {
+	return matches(r.DataID, k.DataID) && matches(r.Group, k.Group) &&
+		slices.ContainsFunc(r.Namespaces, func(p string) bool { return matches(p, k.Namespace) })
+}
+
+// matches reports whether a pattern matches the whole text. The wildcard * matches any text.
+func matches(pattern, text string) bool {
+	first, rest, wild := strings.Cut(pattern, "*")
+	if !wild {
+		return pattern == text
+	}
+	text, ok := strings.CutPrefix(text, first)
+	if !ok {
+		return false
+	}
+	for {
+		part, more, wild := strings.Cut(rest, "*")
+		if !wild {
+			return strings.HasSuffix(text, part)
+		}
+		i := strings.Index(text, part)
+		if i < 0 {
+			return false
+		}
+		text, rest = text[i+len(part):], more
+	}
+}
+
+// Change is a change of a rule. Before is nil for a new rule. After is nil for a deleted rule.
+type Change struct{ Before, After *Rule }
+
+// Size implements journal.Change.
+func (Change) Size() int { return 0 }
+
+// Outcome is the result of a command. It implements journal.Outcome.
+type Outcome struct {
+	// Fault is the reason why the command was rejected, nil if it wasn't.
+	Fault *fault.Error
+	// Rule is the saved or deleted rule, nil if there was none to delete.
+	Rule *Rule
+}
+
+// Err implements journal.Outcome.
+func (o Outcome) Err() error {
+	if o.Fault == nil {
+		return nil
+	}
+	return o.Fault
+}
+
+// active is a rule with its schema, which is compiled on first use.
+type active struct {
+	*Rule
+	schema func() *check.Schema
+}
+
+// State holds all rules in memory and executes commands on them. Only one goroutine may write; reads are safe at any
+// time.
+type State struct {
+	mu    sync.RWMutex
+	rules map[string]active
+	list  []active // all rules sorted by name; nil after a change
+}
+
+// NewState returns an empty state.
+func NewState() *State { return &State{rules: make(map[string]active)} }
+
+// put stores the rule `after` under a name, or deletes the rule if `after` is nil.
+func (s *State) put(name string, after *Rule) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.list = nil
+	if after == nil {
+		delete(s.rules, name)
+		return
+	}
+	s.rules[name] = active{after, sync.OnceValue(func() *check.Schema {
+		if after.OwnSchema {
+			return nil
+		}
+		compiled, _ := check.Compile(after.Schema) // Save accepts only valid schemas
+		return compiled
+	})}
+}
+
+// Get returns the rule with this name, or nil if there is none.
+func (s *State) Get(name string) *Rule {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.rules[name].Rule
+}
+
+// All returns all rules, sorted by name.
+func (s *State) All() []*Rule {
+	list := s.sorted()
+	all := make([]*Rule, len(list))
+	for i, r := range list {
+		all[i] = r.Rule
+	}
+	return all
+}
+
+// Len returns the number of rules.
+func (s *State) Len() int {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.rules)
+}
+
+// sorted returns all rules, sorted by name. The result must not be modified.
+func (s *State) sorted() []active {
+	s.mu.RLock()
+	list := s.list
+	s.mu.RUnlock()
+	if list != nil {
+		return list
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.list == nil {
+		s.list = make([]active, 0, len(s.rules))
+		for _, r := range s.rules {
+			s.list = append(s.list, r)
+		}
+		slices.SortFunc(s.list, func(a, b active) int { return strings.Compare(a.Name, b.Name) })
+	}
+	return s.list
+}
+
+// matching returns the rules that apply to a configuration, sorted by name.
+func (s *State) matching(k resource.ConfigKey) (found []active) {
+	for _, r := range s.sorted() {
+		if r.Matches(k) {
+			found = append(found, r)
+		}
+	}
+	return found
+}
+
+var messages = journal.Messages{
+	KindSave:   &schemapb.Save{},
+	KindDelete: &schemapb.Delete{},
+}
+
+// Touches returns the names of the rules that cmd reads or changes. Storage types that load data on demand use it.
+func Touches(cmd journal.Command) ([]string, error) {
+	m, err := messages.Decode(cmd)
+	switch m := m.(type) {
+	case *schemapb.Save:
+		return []string{m.Rule.GetName()}, err
+	case *schemapb.Delete:
+		return []string{m.Name}, err
+	}
+	return nil, err
+}
+
+// CodeChanged means that another user has changed the rule.
+const CodeChanged fault.Code = "ruleChanged"
+
+// Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
+func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
+	m, err := messages.Decode(cmd)
+	if err != nil {
+		return Outcome{}, nil, err
+	}
+	switch m := m.(type) {
+	case *schemapb.Save:
+		r, before := m.Rule, s.Get(m.Rule.GetName())
+		version := uint64(0)
+		if before != nil {
+			version = before.Version
+		}
+		if m.IfVersion != nil && *m.IfVersion != version {
+			text := "validation rule %s already exists"
+			if *m.IfVersion != 0 {
+				text = "validation rule %s was changed or deleted by another user"
+			}
+			return Outcome{Fault: fault.New(fault.Conflict, text, r.GetName()).WithCode(CodeChanged)}, nil, nil
+		}
+		after := &Rule{
+			Name: r.GetName(), Desc: r.GetDesc(), Namespaces: r.GetNamespaces(), Group: r.GetGroup(), DataID: r.GetDataId(), Schema: r.GetSchema(),
+			OwnSchema: r.GetOwnSchema(), Enforced: r.GetEnforced(), Version: version + 1, User: m.Actor.GetUser(), IP: m.Actor.GetIp(), ModifiedMs: m.AtMs,
+		}
+		s.put(after.Name, after)
+		return Outcome{Rule: after}, []journal.Change{Change{before, after}}, nil
+	case *schemapb.Delete:
+		before := s.Get(m.Name)
+		if before == nil {
+			return Outcome{}, nil, nil
+		}
+		s.put(m.Name, nil)
+		return Outcome{Rule: before}, []journal.Change{Change{Before: before}}, nil
+	}
+	return Outcome{}, nil, nil
+}
+
+// nameOf returns the name of the changed rule.
+func (c Change) nameOf() string { return cmp.Or(c.After, c.Before).Name }
