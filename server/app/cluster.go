@@ -24,13 +24,13 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/cluster/distro"
 	"github.com/nacre-server/nacre/server/cluster/link"
+	"github.com/nacre-server/nacre/server/cluster/peer"
 	"github.com/nacre-server/nacre/server/consensus"
-	"github.com/nacre-server/nacre/server/distro"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/probe"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
-	"github.com/nacre-server/nacre/server/rpc/peer"
 	"github.com/nacre-server/nacre/web"
 )
 

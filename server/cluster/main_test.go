@@ -19,7 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/cluster/link"
-	"github.com/nacre-server/nacre/server/rpc/peer"
+	"github.com/nacre-server/nacre/server/cluster/peer"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/distro/distropb"
+	"github.com/nacre-server/nacre/server/cluster/distro/distropb"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/distro/distropb"
+	"github.com/nacre-server/nacre/server/cluster/distro/distropb"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )

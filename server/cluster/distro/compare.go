@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/distro/distropb"
+	"github.com/nacre-server/nacre/server/cluster/distro/distropb"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
