@@ -46,9 +46,9 @@ run: ## start a server on http://127.0.0.1:8848 with its data in ./data
 	go run . serve
 
 # Packages with concurrency, which are also tested with the race detector and failpoints. The slowest come first, so that none runs alone at the end.
-RACY := ./server/rpc/... ./server/consensus ./server/storage/sqlite ./server/domain/naming ./server/domain/auth/... ./web/httpconn ./server/app ./server/telemetry/audit ./server/domain/draft ./server/domain/lock ./server/domain/probe ./server/base/failpoint \
+RACY := ./server/rpc/... ./server/storage/consensus ./server/storage/sqlite ./server/domain/naming ./server/domain/auth/... ./web/httpconn ./server/app ./server/telemetry/audit ./server/domain/draft ./server/domain/lock ./server/domain/probe ./server/base/failpoint \
 	./server/base/event ./server/telemetry/feed ./server/base/journal ./server/domain/config/... ./server/domain/namespace ./server/cluster/distro ./server/base/fuzzy ./web ./web/feedws ./web/longpoll ./web/api/v1
-LONG := ./server/servertest ./server/storage/... ./e2e/crash ./server/consensus ./web/console ./e2e/fleet ./server/rpc
+LONG := ./server/servertest ./server/storage/... ./e2e/crash ./server/storage/consensus ./web/console ./e2e/fleet ./server/rpc
 
 test: ## run all Go tests, those of concurrent packages also with the race detector
 	scripts/setup.sh test

@@ -10,7 +10,7 @@ if [ -n "$unformatted" ]; then
 	failed=1
 fi
 go vet ./... || failed=1
-go vet -tags failpoint ./server/base/failpoint ./server/consensus || failed=1 # no other has files of its own for it
+go vet -tags failpoint ./server/base/failpoint ./server/storage/consensus || failed=1 # no other has files of its own for it
 go test -count=1 . || failed=1
 if [ -x node_modules/.bin/tsc ]; then
 	node_modules/.bin/tsc --noEmit -p static/tsconfig.json || failed=1

@@ -5,11 +5,11 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/storage"
+	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/ops/backup"
+	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 

@@ -27,10 +27,10 @@ import (
 	"github.com/nacre-server/nacre/server/cluster/distro"
 	"github.com/nacre-server/nacre/server/cluster/link"
 	"github.com/nacre-server/nacre/server/cluster/peer"
-	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/probe"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/web"
 )
 

@@ -14,10 +14,10 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/cluster/link"
-	"github.com/nacre-server/nacre/server/consensus"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/storage"
+	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 		runChild(dir)
 	}
 	// raft never answers a proposal that was committed but not yet applied when it shut down.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/nacre-server/nacre/server/consensus.(*Node).propose"))
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/nacre-server/nacre/server/storage/consensus.(*Node).propose"))
 }
 
 const kindTest journal.Kind = 999
