@@ -5,7 +5,7 @@ set -u
 cd "$(dirname "$0")/.." || exit 1
 cache=$PWD/.cache
 tests=$cache/bin/transport.test
-cd server/rpc/transport || exit 1
+cd server/edge/rpc/transport || exit 1
 
 # go test -fuzz would instrument all dependencies, which takes minutes to build and slows down each input.
 go test -c -o "$tests" -tags h2spec -gcflags=-d=libfuzzer -gcflags=golang.org/x/net/http2/hpack=-d=libfuzzer || exit 1

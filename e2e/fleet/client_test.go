@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 const group = "DEFAULT_GROUP"

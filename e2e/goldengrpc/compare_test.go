@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // exactMessages lists the messages that must match exactly, because SDKs compare them or users search for them.

@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/rpc"
+	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // Timeouts, and the delay after which a repeated push is expected. Unlike the SDKs, the replaying client

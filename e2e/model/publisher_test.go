@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // publisher changes its own keys sequentially.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/dns"
+	"github.com/nacre-server/nacre/server/edge/dns"
 )
 
 // dnsInterval is how often the server checks whether it can answer.

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/rpc"
+	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 

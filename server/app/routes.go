@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/rpc"
+	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/web"
 	"github.com/nacre-server/nacre/web/api/access"
 	"github.com/nacre-server/nacre/web/api/nacos"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // grpcClients connects one client for configurations and one for services.

@@ -20,7 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 const ldapPassword = ldaptest.Password

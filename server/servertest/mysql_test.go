@@ -13,7 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/app"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

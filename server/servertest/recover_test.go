@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/app"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 func TestWipedNodeReplacesItsOldMember(t *testing.T) {

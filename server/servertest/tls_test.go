@@ -14,7 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // withTLS starts a server with a certificate. It returns the server, its HTTPS URL, a client that trusts it,

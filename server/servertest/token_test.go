@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, over HTTP, gRPC and the feed, and revokes it on

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 

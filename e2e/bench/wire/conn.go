@@ -14,7 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/bench/h2"
 	"github.com/nacre-server/nacre/e2e/bench/jsoncache"
-	"github.com/nacre-server/nacre/server/rpc/payload"
+	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 )
 
 const (

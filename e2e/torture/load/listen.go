@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // dial connects to the i-th node in the client's order of preference. SDKs also try a cluster's addresses one after

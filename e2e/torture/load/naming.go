@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 var namingSetup = map[string]any{

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 // CheckReads returns nil if a node answers HTTP reads from memory and serves gRPC clients. A node may reject gRPC

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )

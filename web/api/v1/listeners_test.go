@@ -9,7 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 

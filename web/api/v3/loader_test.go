@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/servertest"
 )
 

@@ -1,0 +1,214 @@
+package rpc
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+	"strconv"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/edge/rpc/transport"
+)
+
+// clusterTypes are requests between cluster nodes. Clients may not send them.
+var clusterTypes = map[string]bool{
+	"ConfigChangeClusterSyncRequest": true, "DistroDataRequest": true, "MemberReportRequest": true,
+	"ServerLoaderInfoRequest": true, "ServerReloadRequest": true,
+}
+
+// rateLimitDelay is how long the response to a request above the rate limit is delayed, as in Nacos. It slows down
+// clients that retry immediately.
+const rateLimitDelay = time.Second
+
+// blockingTypes are the requests that wait for the disk or for other nodes, or that may scan all names. All others
+// are handled on the connection's goroutine.
+var blockingTypes = map[string]bool{
+	"ConfigPublishRequest": true, "ConfigRemoveRequest": true, "PersistentInstanceRequest": true,
+	"LockOperationRequest": true, "ConfigFuzzyWatchRequest": true, "NamingFuzzyWatchRequest": true,
+}
+
+// maxUnreadResponses limits the bytes of responses that wait because one client hasn't read them.
+const maxUnreadResponses = 64 << 20
+
+// Call implements transport.Handler.
+func (l *link) Call(request []byte) ([]byte, error) {
+	s, m := l.srv, &l.request
+	defer func() { *m = payload.Message{} }()
+	var err error
+	if *m, err = payload.Decode(request); err != nil {
+		s.requests.Add(1)
+		s.failed.Add(1)
+		return nil, transport.Errorf(transport.Internal, "invalid protobuf: %v", err)
+	}
+	// The response repeats the type, so an unknown one, which may be huge, is left to handleRequest.
+	if len(request) >= transport.LargeMessage && s.transport.Buffered() > transport.MaxBuffered && s.handlers[string(m.Type)] != nil {
+		s.requests.Add(1)
+		return s.fail(typedFailure(string(m.Type), codeRateLimited, "too many large requests at once, try again")).b, nil
+	}
+	if l.mayBlock(m) {
+		return nil, transport.ErrWouldBlock
+	}
+	return l.respond(s.callContext, m)
+}
+
+// CallBlocking implements transport.Handler.
+func (l *link) CallBlocking(ctx context.Context, request []byte) ([]byte, error) {
+	m, err := payload.Decode(request)
+	if err != nil {
+		return nil, err
+	}
+	return l.respond(journal.WithSource(ctx, journal.ByGRPC), &m)
+}
+
+// mayBlock reports whether handling a request may have to wait: because of its type, to check a password, or to
+// delay the response to a request above the rate limit.
+func (l *link) mayBlock(m *payload.Message) bool {
+	c := l.registered.Load()
+	return blockingTypes[string(m.Type)] || l.srv.cfg.Users != nil && m.Header("password") != "" ||
+		c != nil && c.limit != nil && c.limit.Tokens() < 1
+}
+
+// respond handles one request. Business errors are responses with gRPC status 0.
+func (l *link) respond(ctx context.Context, m *payload.Message) ([]byte, error) {
+	s := l.srv
+	s.requests.Add(1)
+	r := s.handleRequest(ctx, l, m)
+	if c := l.registered.Load(); c != nil && c.ignoresReset && s.stopping.Load() {
+		// Return a gRPC error instead of an error response. After an error response, nacos-sdk-python
+		// reconnects twice: once because of the error, and once because the connection ended. The first new
+		// connection is then closed, which can stop the client's listeners for good.
+		return nil, transport.Errorf(transport.Unavailable, "the server is stopping")
+	}
+	if size := len(r.b); size >= transport.LargeMessage {
+		if typ := string(m.Type); !s.fitsClients(size, typ, l.remote) {
+			r = s.tooLarge(typ, size)
+		} else if l.conn.Queued() > maxUnreadResponses { // concurrent requests have filled the queue
+			r = s.fail(tooManyUnread(typ))
+		}
+	}
+	return r.b, nil
+}
+
+// tooManyUnread returns the failure response for a client that sends requests but doesn't read the responses.
+func tooManyUnread(typ string) reply {
+	return typedFailure(typ, codeRateLimited, "too many unread responses on this connection, retry later")
+}
+
+// handlePanic recovers from a panic in a request handler. It logs the panic and sets r to an error
+// response.
+func (s *Server) handlePanic(l *link, m *payload.Message, r *reply) {
+	p := recover()
+	if p == nil {
+		return
+	}
+	s.failed.Add(1)
+	s.cfg.Log.Error("gRPC request panicked", "type", string(m.Type), "client", l.remote, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+	*r = handlerFailure(codeFail, "internal error")
+}
+
+// handleRequest runs the same checks in the same order as Nacos and then calls the handler.
+func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message) (r reply) {
+	defer s.handlePanic(l, m, &r)
+	if clusterTypes[string(m.Type)] {
+		return s.refuse(codeBadGateway, "the type "+string(m.Type)+" is taken from other servers only, not on this port")
+	}
+	if s.stopping.Load() && string(m.Type) == "HealthCheckRequest" {
+		// Don't return code 300, which tells SDKs that the server becomes healthy soon. The Go SDK sends a
+		// health check before it follows a reset. After code 300, the Go SDK would keep this connection,
+		// repeat its registrations on it and deadlock when the connection ends.
+		return s.refuse(codeFail, "the server is stopping")
+	}
+	if string(m.Type) == "ServerCheckRequest" && l.registered.Load() == nil {
+		if s.acceptsClients() != nil {
+			return s.refuse(codeStarting, "Server is starting,please try later.")
+		}
+		return serverCheck(l)
+	}
+	if err := s.checkReady(); err != nil {
+		return s.refuse(codeStarting, "Server is starting,please try later.")
+	}
+	if string(m.Type) == "ServerCheckRequest" {
+		return serverCheck(l)
+	}
+	h := s.handlers[string(m.Type)]
+	if h == nil {
+		return s.refuse(codeNoHandler, "RequestHandler Not Found")
+	}
+	c := l.registered.Load()
+	if c == nil {
+		return s.unregistered(l)
+	}
+	l.recordActivity()
+	if c.limit != nil && !c.limit.Allow() {
+		s.failed.Add(1)
+		if ctx != s.callContext { // a blocking call may have taken the last token since mayBlock
+			sleep(ctx, rateLimitDelay)
+		}
+		return typedFailure(string(m.Type), codeRateLimited, "more than "+strconv.Itoa(s.cfg.Limits.Rate)+" requests a second on one connection (setting grpc-max-rate)")
+	}
+	if l.conn.Queued() > maxUnreadResponses {
+		return s.fail(tooManyUnread(string(m.Type)))
+	}
+	ctx, refusal, ok := s.authorize(ctx, c, m)
+	if !ok {
+		return refusal
+	}
+	return h(ctx, c, m)
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-ctx.Done():
+	}
+}
+
+func (s *Server) refuse(code int, message string) reply {
+	s.failed.Add(1)
+	return errorResponse(code, message)
+}
+
+// checkReady returns nil when requests can be handled.
+func (s *Server) checkReady() error { return s.open(s.cfg.Ready) }
+
+// acceptsClients returns nil when new clients are accepted.
+func (s *Server) acceptsClients() error {
+	if s.cfg.AcceptsClients == nil {
+		return s.checkReady()
+	}
+	return s.open(s.cfg.AcceptsClients)
+}
+
+func (s *Server) open(ready func() error) error {
+	if s.stopping.Load() {
+		return fault.New(fault.Unavailable, "the server is stopping")
+	}
+	return ready()
+}
+
+func serverCheck(l *link) reply {
+	b := append(make([]byte, 0, 160), `{"resultCode":200,"errorCode":0,"connectionId":`...)
+	b = fastjson.AppendString(b, l.id)
+	return reply{payload.Encode("ServerCheckResponse", "", append(b, `,"supportAbilityNegotiation":true,"success":true}`...))}
+}
+
+// okBody is a success response without further fields.
+const okBody = `{"resultCode":200,"errorCode":0,"success":true}`
+
+var healthy = reply{payload.Encode("HealthCheckResponse", "", []byte(okBody))}
+
+func healthCheck(context.Context, *Conn, *payload.Message) reply { return healthy }
+
+// requestBody returns the start of the body of a request to a client. The caller must append the closing
+// brace.
+func requestBody(id uint64) []byte {
+	b := append(make([]byte, 0, 256), `{"headers":{},"requestId":"`...)
+	b = strconv.AppendUint(b, id, 10)
+	return append(b, '"')
+}
