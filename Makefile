@@ -46,9 +46,9 @@ run: ## start a server on http://127.0.0.1:8848 with its data in ./data
 	go run . serve
 
 # Packages with concurrency, which are also tested with the race detector and failpoints. The slowest come first, so that none runs alone at the end.
-RACY := ./server/edge/rpc/... ./server/storage/consensus ./server/storage/sqlite ./server/domain/naming ./server/domain/auth/... ./web/httpconn ./server/app ./server/telemetry/audit ./server/domain/draft ./server/domain/lock ./server/domain/probe ./server/base/failpoint \
+RACY := ./server/edge/rpc/... ./server/storage/consensus ./server/storage/sqlite ./server/domain/naming ./server/domain/auth/... ./web/httpconn ./app ./server/telemetry/audit ./server/domain/draft ./server/domain/lock ./server/domain/probe ./server/base/failpoint \
 	./server/base/event ./server/telemetry/feed ./server/base/journal ./server/domain/config/... ./server/domain/namespace ./server/cluster/distro ./server/base/fuzzy ./web ./web/feedws ./web/longpoll ./web/api/v1
-LONG := ./server/servertest ./server/storage/... ./e2e/crash ./server/storage/consensus ./web/console ./e2e/fleet ./server/edge/rpc
+LONG := ./app/servertest ./server/storage/... ./e2e/crash ./server/storage/consensus ./web/console ./e2e/fleet ./server/edge/rpc
 
 test: ## run all Go tests, those of concurrent packages also with the race detector
 	scripts/setup.sh test
@@ -64,7 +64,7 @@ ONLY_MARIADB := Killed|Paused|Large|Packet|ReadOnly|StatementCount|FewBytes|Lock
 test-mysql: ## test protocols and storage on MariaDB (or the server named by NACRE_TEST_MYSQLD), and storage on MySQL
 	scripts/setup.sh test
 	NACRE_TEST_STORAGE=mysql scripts/gotest.sh -count=1 -timeout 10m ./web/api/... ./server/edge/rpc ./e2e/golden ./e2e/goldengrpc
-	NACRE_TEST_STORAGE=mysql scripts/gotest.sh -count=1 -timeout 10m -run '$(ALONE)' ./server/servertest
+	NACRE_TEST_STORAGE=mysql scripts/gotest.sh -count=1 -timeout 10m -run '$(ALONE)' ./app/servertest
 	@rm -f .cache/mysql-skipped.txt; if mysqld=$$(scripts/mysqld.sh); then \
 		NACRE_TEST_MYSQLD=$$mysqld scripts/gotest.sh -count=1 -timeout 10m -short -skip '$(ONLY_MARIADB)' ./server/storage/storetest; \
 	else echo "SKIPPED the store was not tested on MySQL: scripts/setup.sh found no mysqld and no micromamba" | tee .cache/mysql-skipped.txt; fi

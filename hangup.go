@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 

@@ -107,8 +107,8 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 	{"probes know naming alone", []string{"server/domain/probe"}, with(small, []string{"server/domain/naming", "server/domain/probe"})},
 	{"DNS knows naming alone", []string{"server/edge/dns"}, with(small, []string{"server/domain/naming", "server/edge/dns"})},
 	{"rpc does not know web", []string{"server/edge/rpc"}, with(small, domains, []string{"server/edge/rpc", "server/telemetry/metrics"})},
-	{"parts of the app know the domains", []string{"server/app"}, with(small, domains, []string{"server/app"})},
-	{"servers for tests", []string{"server/servertest"}, []string{""}},
+	{"parts of the app know the domains", []string{"app"}, with(small, domains, []string{"app"})},
+	{"servers for tests", []string{"app/servertest"}, []string{""}},
 	{"pages import nothing of the server", []string{"views"}, []string{"views"}},
 	{"assets import nothing", []string{"static"}, []string{"static"}},
 	{"the manual imports nothing", []string{"docs"}, []string{"docs"}},
@@ -121,7 +121,7 @@ var layers = slices.Concat(isolatedLayers(domains), []layer{
 
 func TestLayersImportOnlyLowerLayers(t *testing.T) {
 	for _, p := range packages(t) {
-		if p.ImportPath == module || p.ImportPath == module+"/server/app" {
+		if p.ImportPath == module || p.ImportPath == module+"/app" {
 			continue // they wire all layers together
 		}
 		i := slices.IndexFunc(layers, func(l layer) bool { return in(p.ImportPath, l.dirs...) })
@@ -167,7 +167,7 @@ func TestConsoleSectionsAreIndependent(t *testing.T) {
 
 func TestOnlyMainAndTestsImportTheApp(t *testing.T) {
 	for _, p := range packages(t) {
-		if p.ImportPath != module && !in(p.ImportPath, "server/servertest", "e2e") && slices.Contains(p.Imports, module+"/server/app") {
+		if p.ImportPath != module && !in(p.ImportPath, "app/servertest", "e2e") && slices.Contains(p.Imports, module+"/app") {
 			t.Errorf("%s imports package app", p.ImportPath)
 		}
 	}
@@ -227,7 +227,7 @@ func TestEveryLibraryHasOneOwner(t *testing.T) {
 func TestTimeComesFromTheClock(t *testing.T) {
 	for path, file := range sources(t, func(path string) bool {
 		return !strings.HasSuffix(path, "_test.go") && !strings.HasPrefix(path, "server/base/clock/") &&
-			!strings.HasPrefix(path, "server/servertest/") && !strings.HasPrefix(path, "e2e/")
+			!strings.HasPrefix(path, "app/servertest/") && !strings.HasPrefix(path, "e2e/")
 	}) {
 		name := importName(file.ast, "time")
 		if name == "" {

@@ -7,8 +7,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/cli"
-	"github.com/nacre-server/nacre/server/app"
 )
 
 func main() {

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestCommandAliases(t *testing.T) {

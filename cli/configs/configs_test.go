@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestGetAndPutKeepEveryByte(t *testing.T) {

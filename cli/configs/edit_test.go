@@ -12,9 +12,9 @@ import (
 
 	"github.com/creack/pty"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // editor returns environment variables that make a shell script the user's editor. The script gets the file as $1.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestInvalidNamesAreRejectedWithoutWrites(t *testing.T) {

@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 )
 
 // waitTimeout is the timeout for every wait in these tests.

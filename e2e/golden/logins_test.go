@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // longerPasswords replaces the recorded passwords, which are too short for Nacre.

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // unimplementedPaths lists the path prefixes that Nacre doesn't implement, with the reason.

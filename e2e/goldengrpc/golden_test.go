@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/edge/rpc"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestRecordedTranscripts(t *testing.T) {

@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // wantedFiles is the number of input files. If /etc has fewer, files of installed packages fill the gap.

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // artifacts are Spring libraries that the test fetches from Maven Central. The repository contains only their

@@ -20,9 +20,9 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // nacre runs a CLI command against the server.

@@ -17,9 +17,9 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 const folder = "../../packaging/"

@@ -15,9 +15,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // update replaces the list of released interfaces with those of this version. Use it only for a release, never to make

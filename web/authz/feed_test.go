@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/lock"
-	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 

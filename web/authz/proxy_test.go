@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // TestCredentialsWorkAlongsideProxyAuth sends the requests of browsers and SDKs behind a proxy that requires its

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 )
 
 // withTeams starts a server with configurations in the namespaces dev and prod, and signs the administrator in. It

@@ -14,9 +14,9 @@ import (
 
 	"github.com/fasthttp/websocket"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/web/feedws"
 )
 

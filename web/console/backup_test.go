@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/views/components"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 var shownContent = regexp.MustCompile(`(?s)<pre class="code lines"[^>]*>(.*?)</pre>`)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 )
 
 var setUpLink = regexp.MustCompile(`url=http://[^/]+(/console/setup/\S+)`)

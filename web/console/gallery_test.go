@@ -4,8 +4,8 @@ import (
 	"net/url"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/views/gallery"
 )
 

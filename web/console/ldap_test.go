@@ -3,9 +3,9 @@ package console_test
 import (
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestDirectoryUsersSignIn(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 

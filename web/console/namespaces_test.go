@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestCreateUpdateAndDeleteNamespace(t *testing.T) {

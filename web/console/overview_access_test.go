@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestOverviewShowsOnlyReadableResources(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // members returns a site with the namespaces "dev" and "secret", and three users. `reader` may read everything in

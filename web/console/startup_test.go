@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // settingsFromCommand returns the server settings that result from a command shown on a page.

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // zipOf returns a ZIP file. Each entry consists of a file name and its content.

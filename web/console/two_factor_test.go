@@ -7,9 +7,9 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // TestTwoFactorLoginCanBeRequired checks that users without a second factor can do nothing but set one up, and

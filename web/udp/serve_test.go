@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/servertest"
 
 	"github.com/nacre-server/nacre/server/base/settings"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/e2e/bench/peer"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // runClusterScenarios runs the cluster scenarios on one cluster.

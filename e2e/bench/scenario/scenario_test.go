@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // testOptions make runs short. The timeouts are those of real runs, so that a busy machine does not cause errors.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/miekg/dns"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestServerServesDNSOnlyIfConfigured(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // keys returns the names of a body's fields, sorted.

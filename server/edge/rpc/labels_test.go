@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 func TestLabelCanaryReachesMatchingClients(t *testing.T) {

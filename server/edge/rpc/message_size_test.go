@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // A message above the SDKs' receive limit would end their call or stream, and they would reconnect and retry

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // serviceWatcher returns a naming client and its pushes. Each value sent on the `lose` channel drops one push

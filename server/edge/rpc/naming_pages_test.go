@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // To list all services, clients request page 0 or 1 with a page size of 2³¹−1.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // info is the serviceInfo that a client receives.

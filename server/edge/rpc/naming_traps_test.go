@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // register sends a registration request for one instance.

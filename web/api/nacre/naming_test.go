@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/servertest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // countServiceNames requests path and returns the number of names in the response and the total that it reports.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // do returns the status and body of a request without a body.

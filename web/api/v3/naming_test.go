@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/servertest"
 )
 
 // SDKs ignore an instance list unless its lastRefTime is later than that of the previous list.

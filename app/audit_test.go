@@ -100,7 +100,7 @@ func TestActionsOutsideCommandsHaveTexts(t *testing.T) {
 	} {
 		found["request."+act] = true
 	}
-	for _, dir := range []string{"../../server", "../../web"} {
+	for _, dir := range []string{"../server", "../web"} {
 		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err

@@ -17,10 +17,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/nacre-server/nacre/server/app/adminsetup"
-	"github.com/nacre-server/nacre/server/app/memory"
-	"github.com/nacre-server/nacre/server/app/redirect"
-	"github.com/nacre-server/nacre/server/app/systemd"
+	"github.com/nacre-server/nacre/app/adminsetup"
+	"github.com/nacre-server/nacre/app/memory"
+	"github.com/nacre-server/nacre/app/redirect"
+	"github.com/nacre-server/nacre/app/systemd"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/fuzzy"

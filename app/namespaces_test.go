@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 )
 
 // Clients can use a namespace without creating it. It must be listed, and users can rename and delete it.

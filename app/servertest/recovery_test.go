@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"

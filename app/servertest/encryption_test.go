@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/aescipher"

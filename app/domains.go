@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/nacre-server/nacre/server/app/adminsetup"
+	"github.com/nacre-server/nacre/app/adminsetup"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/app"
+	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
