@@ -13,23 +13,25 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 )
 
 // pkg is a package in the output of `go list -json`.
 type pkg struct {
 	ImportPath                         string
-	Dir                                string
-	GoFiles, TestGoFiles, XTestGoFiles []string
-	Imports                            []string
+	Imports, TestImports, XTestImports []string
 }
 
 const module = "github.com/nacre-server/nacre"
 
+var listed = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "list", "-e", "-json=ImportPath,Imports,TestImports,XTestImports", "./...").Output()
+})
+
 func packages(t *testing.T) []pkg {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-e", "-json=ImportPath,Dir,GoFiles,TestGoFiles,XTestGoFiles,Imports", "./...")
-	out, err := cmd.Output()
+	out, err := listed()
 	if err != nil {
 		var exit *exec.ExitError
 		if errors.As(err, &exit) {
@@ -59,79 +61,91 @@ func in(path string, dirs ...string) bool {
 	return false
 }
 
-// layer is a set of packages, with the list of this module's packages that they may import.
-type layer struct {
-	name string // the rule, worded to complete "x imports y, but …"
-	// `dirs` lists the layer's packages, and `may` lists the allowed imports. Both include subpackages.
-	dirs, may []string
+// layers lists the folders of the server from top to bottom. A package imports only from its own folder and from
+// the rows below it.
+var layers = [][]string{
+	{"app"},
+	{"web", "server/edge"},
+	{"server/ops"},
+	{"server/storage"},
+	{"server/cluster"},
+	{"server/domain"},
+	{"server/telemetry"},
+	{"server/base", "views", "static", "docs", "migrations"},
 }
 
-var (
-	small   = []string{"server/base/resource", "server/base/fault", "server/base/clock", "server/base/event", "server/base/outbox", "server/base/keyed", "server/base/ranked", "server/base/rawio", "server/base/journal", "server/base/settings", "server/base/failpoint", "server/base/porttest", "server/telemetry/feed", "server/base/version", "server/base/fuzzy", "server/telemetry/logbuffer", "server/base/atomicfile", "server/base/tlsconf", "server/base/fastjson", "server/base/suggest", "server/base/secret", "server/base/format", "server/base/ldap"}
-	domains = with(journalDomains(), []string{"server/telemetry/audit", "server/cluster"})
-)
-
-// journalDomains are the packages that implement journal.Domain. Each does so in its domain.go.
-func journalDomains() (all []string) {
-	files, _ := filepath.Glob("server/*/domain.go") // the pattern is valid
-	for _, f := range files {
-		if dir := filepath.ToSlash(filepath.Dir(f)); dir != "server/base/journal" {
-			all = append(all, dir)
+// place returns the row and the folder of layers that contain a package, or -1.
+func place(path string) (row int, folder string) {
+	for row, folders := range layers {
+		for _, folder := range folders {
+			if in(path, folder) {
+				return row, folder
+			}
 		}
 	}
-	return all
+	return -1, ""
 }
-
-// isolatedLayers returns one layer per package, so that none may import another.
-func isolatedLayers(dirs []string) (all []layer) {
-	for _, dir := range dirs {
-		all = append(all, layer{"domains know no other domain", []string{dir}, with(small, []string{dir})})
-	}
-	return all
-}
-
-func with(lists ...[]string) []string { return slices.Concat(lists...) }
-
-// layers defines the allowed imports. A package belongs to the first layer that matches. A package without a
-// layer fails the test, so each new package must be assigned one.
-var layers = slices.Concat(isolatedLayers(domains), []layer{
-	{"small packages import nothing of ours but small ones", small, small},
-	{"approvals know the domains", []string{"server/ops/approval"}, with(small, domains, []string{"server/ops/approval"})},
-	{"archives know the domains", []string{"server/ops/backup"}, with(small, domains, []string{"server/ops/backup"})},
-	{"distro", []string{"server/cluster/distro"}, with(small, domains, []string{"server/cluster/distro"})},
-	{"storage and consensus meet only in the journal", []string{"server/storage"}, with(small, domains, []string{"server/storage", "migrations"})},
-	{"consensus and storage meet only in the journal", []string{"server/storage/consensus"}, with(small, domains, []string{"server/storage/consensus"})},
-	{"metrics know no domain", []string{"server/telemetry/metrics"}, with(small, []string{"server/telemetry/metrics"})},
-	{"views of a cluster know the domains", []string{"server/ops/clusterquery"}, with(small, domains, []string{"server/ops/clusterquery", "server/telemetry/metrics"})},
-	{"rate limits", []string{"server/ratelimit"}, with(small, []string{"server/ratelimit"})},
-	{"probes know naming alone", []string{"server/domain/probe"}, with(small, []string{"server/domain/naming", "server/domain/probe"})},
-	{"DNS knows naming alone", []string{"server/edge/dns"}, with(small, []string{"server/domain/naming", "server/edge/dns"})},
-	{"rpc does not know web", []string{"server/edge/rpc"}, with(small, domains, []string{"server/edge/rpc", "server/telemetry/metrics"})},
-	{"parts of the app know the domains", []string{"app"}, with(small, domains, []string{"app"})},
-	{"servers for tests", []string{"app/servertest"}, []string{""}},
-	{"pages import nothing of the server", []string{"views"}, []string{"views"}},
-	{"assets import nothing", []string{"static"}, []string{"static"}},
-	{"the manual imports nothing", []string{"docs"}, []string{"docs"}},
-	{"migrations import nothing", []string{"migrations"}, []string{"migrations"}},
-	{"the API does not know pages", []string{"web/api"}, with(small, domains, []string{"server/ops/clusterquery", "web/api", "web/longpoll", "web/httpconn", "web/clientip", "web/origin", "server/telemetry/metrics", "server/ops/backup", "server/ops/approval"})},
-	{"web does not know rpc, store and replica", []string{"web"}, with(small, domains, []string{"server/ops/clusterquery", "web", "views", "static", "docs", "server/telemetry/metrics", "server/ops/backup", "server/ops/approval"})},
-	{"commands talk to a server over HTTP", []string{"cli"}, with(small, []string{"cli", "server/domain/config/importexport", "server/domain/config/diff", "server/base/format", "server/ops/backup", "server/telemetry/audit"})},
-	{"end-to-end tests", []string{"e2e"}, []string{""}},
-})
 
 func TestLayersImportOnlyLowerLayers(t *testing.T) {
 	for _, p := range packages(t) {
-		if p.ImportPath == module || p.ImportPath == module+"/app" {
-			continue // they wire all layers together
-		}
-		i := slices.IndexFunc(layers, func(l layer) bool { return in(p.ImportPath, l.dirs...) })
-		if i < 0 {
-			t.Errorf("%s belongs to no layer: add it to the list in imports_test.go", p.ImportPath)
+		row, folder := place(p.ImportPath)
+		if row < 0 {
+			if p.ImportPath != module && !in(p.ImportPath, "cli", "e2e") {
+				t.Errorf("%s is in none of the folders %v", p.ImportPath, layers)
+			}
 			continue
 		}
 		for _, imported := range p.Imports {
-			if (imported == module || strings.HasPrefix(imported, module+"/")) && !in(imported, layers[i].may...) {
-				t.Errorf("%s imports %s, but %s", p.ImportPath, imported, layers[i].name)
+			if below, _ := place(imported); in(imported, "") && !in(imported, folder) && below <= row {
+				t.Errorf("%s imports %s, which is not below %s", p.ImportPath, imported, folder)
+			}
+		}
+	}
+}
+
+// boundaries are the rules that don't follow from the order of layers. Packages in `from` must not import those in
+// `to`, apart from those in `except`.
+var boundaries = []struct {
+	rule             string
+	from, to, except []string
+}{
+	{"only app chooses the storage", []string{"web", "server/edge", "server/ops", "cli"}, []string{"server/storage"}, nil},
+	{"commands talk to a server over HTTP", []string{"cli"}, []string{"app", "web", "server/edge", "server/cluster", "server/ops", "server/domain", "e2e"},
+		[]string{"server/ops/backup", "server/domain/config/importexport", "server/domain/config/diff"}}, // they read and write files
+	{"the APIs don't know pages", []string{"web/api"}, []string{"web/console", "views", "static"}, nil},
+	{"databases and the raft log meet only in the journal", []string{"server/storage/sqlite", "server/storage/mysql"}, []string{"server/storage/consensus"}, nil},
+	{"databases and the raft log meet only in the journal", []string{"server/storage/consensus"}, []string{"server/storage"}, nil},
+}
+
+func TestBoundaries(t *testing.T) {
+	for _, p := range packages(t) {
+		for _, b := range boundaries {
+			for _, imported := range p.Imports {
+				if in(p.ImportPath, b.from...) && in(imported, b.to...) && !in(imported, b.from...) && !in(imported, b.except...) {
+					t.Errorf("%s imports %s, but %s", p.ImportPath, imported, b.rule)
+				}
+			}
+		}
+	}
+}
+
+func TestDomainsAreIndependent(t *testing.T) {
+	domain := func(path string) string {
+		below, ok := strings.CutPrefix(path, module+"/server/domain/")
+		if !ok {
+			return ""
+		}
+		name, _, _ := strings.Cut(below, "/")
+		return name
+	}
+	for _, p := range packages(t) {
+		for _, imported := range p.Imports {
+			own, other := domain(p.ImportPath), domain(imported)
+			if own == "probe" && other == "naming" {
+				continue // probes have no state: they report to the registry
+			}
+			if own != "" && other != "" && own != other {
+				t.Errorf("domain %s imports domain %s; what needs both belongs in server/ops", own, other)
 			}
 		}
 	}
@@ -161,14 +175,6 @@ func TestConsoleSectionsAreIndependent(t *testing.T) {
 			if isSection && ok && imported != shared && !strings.HasPrefix(imported, shared+"/") {
 				t.Errorf("section %s imports section %s; move what both need below web/console/page", own, other)
 			}
-		}
-	}
-}
-
-func TestOnlyMainAndTestsImportTheApp(t *testing.T) {
-	for _, p := range packages(t) {
-		if p.ImportPath != module && !in(p.ImportPath, "app/servertest", "e2e") && slices.Contains(p.Imports, module+"/app") {
-			t.Errorf("%s imports package app", p.ImportPath)
 		}
 	}
 }
