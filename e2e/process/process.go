@@ -16,9 +16,16 @@ import (
 	"time"
 )
 
-// Main builds the binary with failpoints, sets *binary to its path, and runs the tests of the package. It
-// returns the exit code for TestMain.
+// BinaryEnv is an environment variable with the absolute path of a binary with failpoints. The Makefile sets it,
+// so that all packages share one build.
+const BinaryEnv = "NACRE_TEST_BINARY"
+
+// Main sets *binary to the path of a binary with failpoints, and runs the tests of the package. Without BinaryEnv,
+// it builds one. It returns the exit code for TestMain.
 func Main(m *testing.M, binary *string) int {
+	if *binary = os.Getenv(BinaryEnv); *binary != "" {
+		return m.Run()
+	}
 	dir, err := os.MkdirTemp("", "nacre-e2e")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
