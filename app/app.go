@@ -81,6 +81,8 @@ type Options struct {
 	// Trimmed, if not nil, is called after each attempt to trim the history. The first attempt happens right after
 	// startup.
 	Trimmed func()
+	// PasswordCost is the bcrypt cost of new password hashes. Only tests lower it.
+	PasswordCost int
 }
 
 // Server is one node. Its parts are connected and loaded, but not running until Run is called.

@@ -157,7 +157,7 @@ func (s *Server) buildDomains() *domainStates {
 		Refused:    func(code fault.Code) { s.metrics.Refused(string(code)).Inc() },
 		Denied:     s.recordAction,
 		DropDrafts: func(ctx context.Context, user string) error { return s.drafts.DropAll(ctx, user) },
-		Tokens:     tokens, Factors: factors, Keyring: s.encryption.ring(),
+		Tokens:     tokens, Factors: factors, Keyring: s.encryption.ring(), PasswordCost: s.opts.PasswordCost,
 		SetUpKey: adminsetup.LinkKey(set, func() string {
 			if s.backend == nil {
 				return ""

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/draft"
@@ -145,6 +146,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	o := options{settings: settings.Default()}
 	o.settings.HTTPAddr = "127.0.0.1:0"
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
+	o.server.PasswordCost = passwords.MinCost
 	o.server.Level = new(slog.LevelVar)
 	o.server.Level.Set(slog.LevelWarn)
 	o.server.Log = slog.New(slog.NewTextHandler(logTarget(), &slog.HandlerOptions{Level: o.server.Level}))

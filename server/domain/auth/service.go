@@ -60,6 +60,8 @@ type Options struct {
 	Factors *twofactor.State
 	// Keyring encrypts the secrets of authenticator apps. Default: they are stored unencrypted.
 	Keyring *secret.Keyring
+	// PasswordCost is the bcrypt cost of new hashes. Only tests lower it. Default: the same as in Nacos.
+	PasswordCost int
 }
 
 // Service authenticates requests and checks permissions. Its fields manage accounts and credentials. All of
@@ -87,6 +89,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	st := &store{state: NewState(), clock: c, submitTimeout: o.SubmitTimeout}
 	log := &SecurityLog{clock: c, logger: o.Log, audit: o.Denied}
 	hasher, attempts := passwords.NewHasher(maxHashing, maxHashWaiting), newAttemptLimiter()
+	hasher.Cost = cmp.Or(o.PasswordCost, hasher.Cost)
 
 	s := &Service{store: st, Log: log, onRejected: o.Refused}
 	s.APITokens = &APITokens{store: st, log: log, tokens: o.Tokens, expired: make(clock.Durations[string])}

@@ -12,6 +12,8 @@ import (
 const (
 	// MaxBytes is the number of bytes that bcrypt uses. New passwords must not be longer.
 	MaxBytes = 72
+	// MinCost is the cheapest bcrypt cost, for tests.
+	MinCost = bcrypt.MinCost
 	// DummyHash matches no password. For unknown users, the password is compared with it, so that the
 	// response takes as long as for known users.
 	DummyHash = "$2a$10$Mx6Hn4rlCej2fKoDDh45XebLwVA7mNcdpEmTpiK2CDWnW95EgIWve"
