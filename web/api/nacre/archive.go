@@ -8,7 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/ops/backup"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // ticketIn contains the credentials for a full export or import.
@@ -130,8 +129,8 @@ type closeArchiveIn struct {
 	Ticket string `header:"Nacre-Ticket" required:"true" doc:"ticket returned by openArchive"`
 }
 
-func (a *api) closeArchive(_ *fiber.Ctx, in *closeArchiveIn) (*endpoint.ExistedAnswer, error) {
+func (a *api) closeArchive(_ *fiber.Ctx, in *closeArchiveIn) (*existedAnswer, error) {
 	_, err := a.Archives.Holder(in.Ticket)
 	a.Archives.Revoke(in.Ticket)
-	return &endpoint.ExistedAnswer{Existed: err == nil}, nil
+	return &existedAnswer{Existed: err == nil}, nil
 }

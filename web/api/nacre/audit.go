@@ -20,7 +20,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -91,8 +90,8 @@ func (a *api) audit(c *fiber.Ctx, in *auditIn) error {
 	return c.JSON(out)
 }
 
-func auditOperations(a *api) []endpoint.Endpoint {
-	o := endpoint.Raw(openapi.Operation{
+func auditOperations(a *api) []endpoint {
+	o := rawEndpoint(openapi.Operation{
 		ID: "getAudit", Method: http.MethodGet, Path: "/audit", Summary: "List audit log entries. Requires an administrator.",
 		Text:   "Every node has its own log; the entries of all nodes are merged by time. See `nacre audit verify` for the hash chain.",
 		Faults: []int{http.StatusUnauthorized, http.StatusForbidden},
@@ -105,7 +104,7 @@ func auditOperations(a *api) []endpoint.Endpoint {
 		},
 	}, a.audit)
 	o.Out = reflect.TypeFor[*auditPage]()
-	return []endpoint.Endpoint{o}
+	return []endpoint{o}
 }
 
 // auditSheet contains the column names of a CSV export.

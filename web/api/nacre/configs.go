@@ -8,7 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // keyIn are the parameters that identify a configuration.
@@ -30,7 +29,7 @@ type listIn struct {
 	AppName   string   `query:"appName" doc:"application name"`
 	Tags      []string `query:"tag" max:"5" doc:"match any of these tags"`
 	Types     []string `query:"type" max:"8" doc:"match any of these types" example:"yaml,json"`
-	endpoint.PageIn
+	pageIn
 	readIn
 }
 
@@ -82,7 +81,7 @@ func (a *api) list(c *fiber.Ctx, in *listIn) (*configPage, error) {
 func configRowOf(e *config.Entry) configRow {
 	return configRow{
 		Namespace: e.Key.Namespace, Group: e.Key.Group, DataID: e.Key.DataID, ID: e.ID, MD5: e.MD5, Type: e.Type, AppName: e.AppName,
-		Tags: endpoint.NotNil(e.Tags), Desc: text(e.Desc), Revision: e.Revision, ModifiedMs: e.ModifiedMs, ModifiedBy: e.SrcUser,
+		Tags: notNil(e.Tags), Desc: text(e.Desc), Revision: e.Revision, ModifiedMs: e.ModifiedMs, ModifiedBy: e.SrcUser,
 	}
 }
 
@@ -183,7 +182,7 @@ type attributes struct {
 
 func attributesOf(a *config.Attributes) attributes {
 	return attributes{
-		Type: a.Type, AppName: a.AppName, Tags: endpoint.NotNil(a.Tags), Desc: text(a.Desc), Use: text(a.Use), Effect: text(a.Effect),
+		Type: a.Type, AppName: a.AppName, Tags: notNil(a.Tags), Desc: text(a.Desc), Use: text(a.Use), Effect: text(a.Effect),
 		Schema: text(a.Schema), EncryptedDataKey: a.EncryptedDataKey, Owner: text(a.Owner),
 	}
 }

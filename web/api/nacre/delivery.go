@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // clientBody is a client that is subscribed to configurations.
@@ -64,7 +63,7 @@ type standing struct {
 type deliveryIn struct {
 	keyIn
 	State string `query:"state" enum:"inSync,behind,looping,neverAcked" doc:"only clients in this state"`
-	endpoint.PageIn
+	pageIn
 }
 
 type deliveryPage struct {
@@ -101,7 +100,7 @@ func (a *api) delivery(c *fiber.Ctx, in *deliveryIn) (*deliveryPage, error) {
 	rows, total := x.Rows, x.Total
 	out := &deliveryPage{
 		Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, standing: standing(x.All), Unreached: unreached(x.Missing),
-		Total: total, Page: in.Page, Pages: in.PageCount(total), Rows: make([]deliveryRow, len(rows)),
+		Total: total, Page: in.Page, Pages: in.pageCount(total), Rows: make([]deliveryRow, len(rows)),
 	}
 	if it := a.Configs.Item(k); it != nil && it.Formal != nil {
 		out.MD5, out.Revision = it.Formal.MD5, it.Formal.Revision
@@ -140,7 +139,7 @@ type clientsIn struct {
 	Text      string `query:"text" doc:"part of the ID, address, application, SDK or namespace, ignoring case" example:"shop"`
 	Transport string `query:"transport" enum:"grpc,http" doc:"only clients with this transport"`
 	Behind    bool   `query:"behind" doc:"only clients that are not in sync"`
-	endpoint.PageIn
+	pageIn
 }
 
 // clientRow is a client with the number of its subscriptions.
@@ -161,7 +160,7 @@ type clientPage struct {
 
 func (a *api) clients(c *fiber.Ctx, in *clientsIn) (*clientPage, error) {
 	list, total, gone := a.Nodes.For(a.AccessOf(c)).Clients(nacos.Context(c), delivery.ClientFilter{Text: in.Text, Transport: in.Transport, Behind: in.Behind}, in.Page, in.Size)
-	out := &clientPage{Total: total, Page: in.Page, Pages: in.PageCount(total), Clients: make([]clientRow, len(list)), Unreached: unreached(gone)}
+	out := &clientPage{Total: total, Page: in.Page, Pages: in.pageCount(total), Clients: make([]clientRow, len(list)), Unreached: unreached(gone)}
 	for i := range list {
 		out.Clients[i] = clientRowOf(&list[i].ClientState, list[i].Node.ID)
 	}
@@ -175,7 +174,7 @@ func clientRowOf(c *delivery.ClientState, node string) clientRow {
 type clientIn struct {
 	ID   string `path:"id" doc:"client ID" example:"1720000000000_10.0.0.7_51234"`
 	Node string `query:"node" doc:"ID of the node to which the client is connected; IDs of long-polling clients are unique per node only"`
-	endpoint.PageIn
+	pageIn
 }
 
 type clientDetail struct {
@@ -192,7 +191,7 @@ func (a *api) client(ctx *fiber.Ctx, in *clientIn) (*clientDetail, error) {
 	}
 	list := c.Keys
 	rows := nacos.PageOfList(list, in.Page, in.Size)
-	out := &clientDetail{clientRow: clientRowOf(&c.ClientState, c.Node.ID), Page: in.Page, Pages: in.PageCount(len(list)), Rows: make([]listeningBody, len(rows))}
+	out := &clientDetail{clientRow: clientRowOf(&c.ClientState, c.Node.ID), Page: in.Page, Pages: in.pageCount(len(list)), Rows: make([]listeningBody, len(rows))}
 	now := a.Clock.Now().UnixMilli()
 	for i := range rows {
 		out.Rows[i] = listeningOf(&rows[i], now)

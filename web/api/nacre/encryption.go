@@ -8,7 +8,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -28,21 +27,21 @@ func (a *api) encryption(_ *fiber.Ctx, _ *encryptionIn) (*secret.Status, error) 
 	return &s, nil
 }
 
-type rotateIn struct{ endpoint.OperatorIn }
+type rotateIn struct{ operatorIn }
 
 func (a *api) rotateMasterKey(c *fiber.Ctx, in *rotateIn) (*secret.Status, error) {
 	s, err := a.Encryption.Rotate(c.UserContext(), a.actor(c, in.Operator))
 	return &s, err
 }
 
-func encryptionOperations(a *api) []endpoint.Endpoint {
+func encryptionOperations(a *api) []endpoint {
 	example := secret.Status{Enabled: true, MasterKey: "5f2a90c1", Encrypted: 120, Total: 120, History: true}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "getEncryption", Method: http.MethodGet, Path: "/secrets/keys", Summary: "Get the state of the encryption of stored contents.",
 			Example: example,
 		}, a.encryption),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "rotateMasterKey", Method: http.MethodPost, Path: "/secrets/keys/rotate", Summary: "Read the master key again on all nodes and use it from now on.",
 			Text:   "Contents are not encrypted again, so this takes only a moment. Fails without changes if a node doesn't have the new key.",
 			Faults: []int{http.StatusConflict, http.StatusServiceUnavailable}, Example: example,

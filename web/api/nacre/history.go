@@ -7,12 +7,11 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 type historyIn struct {
 	keyIn
-	endpoint.PageIn
+	pageIn
 	readIn
 }
 
@@ -195,7 +194,7 @@ func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
 type deletedIn struct {
 	Namespace string `query:"namespace" doc:"namespace ID (default: public); * for all" example:"dev"`
 	Text      string `query:"text" doc:"part of the group or data ID, ignoring case" example:"shop"`
-	endpoint.PageIn
+	pageIn
 	readIn
 }
 

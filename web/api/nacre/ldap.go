@@ -5,7 +5,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -31,9 +30,9 @@ func (a *api) checkLDAP(c *fiber.Ctx, _ *ldapIn) (*ldapAnswer, error) {
 	return out, nil
 }
 
-func ldapOperations(a *api) []endpoint.Endpoint {
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+func ldapOperations(a *api) []endpoint {
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "checkLDAP", Method: http.MethodGet, Path: "/ldap", Summary: "Check the connection of this node to the LDAP directory.",
 			Example: ldapAnswer{Configured: true, Checks: []ldapStep{{"connection", true, "ldaps://ldap.example.com, encrypted"}, {"base", true, "dc=example,dc=com"}}},
 		}, a.checkLDAP),

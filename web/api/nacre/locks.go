@@ -12,7 +12,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // locksAPI are the operations on locks.
@@ -52,7 +51,7 @@ func visibleLock(access auth.Access, l lock.HeldLock) lockBody {
 
 type locksIn struct {
 	Text string `query:"text" doc:"part of the key or holder, ignoring case" example:"orders"`
-	endpoint.PageIn
+	pageIn
 }
 
 type lockPage struct {
@@ -67,7 +66,7 @@ func (a locksAPI) locks(c *fiber.Ctx, in *locksIn) (*lockPage, error) {
 	found := slices.DeleteFunc(a.Locks.Find(strings.TrimSpace(in.Text)), func(l lock.HeldLock) bool {
 		return !access.SeesLock(l.Key, l.User)
 	})
-	out := &lockPage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Locks: []lockBody{}}
+	out := &lockPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Locks: []lockBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Locks = append(out.Locks, visibleLock(access, one))
 	}
@@ -100,7 +99,7 @@ func (a locksAPI) held(c *fiber.Ctx, key string, token uint64) (*lock.Lock, erro
 }
 
 type acquireIn struct {
-	endpoint.OperatorIn
+	operatorIn
 	Body acquireBody `body:"true"`
 }
 
@@ -172,7 +171,7 @@ type releaseIn struct {
 	lockIn
 	Token uint64 `query:"token" doc:"token returned when the lock was acquired; required without force" example:"1720000000000"`
 	Force bool   `query:"force" doc:"release the lock regardless of its token; locks of other users require write permission"`
-	endpoint.OperatorIn
+	operatorIn
 }
 
 type releaseAnswer struct {

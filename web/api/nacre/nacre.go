@@ -23,7 +23,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -74,7 +73,7 @@ func Register(r fiber.Router, d Deps) {
 	ops := operations(a)
 	for i := range ops {
 		o := &ops[i]
-		r.Add(o.Method, Prefix+o.FiberPath(), func(c *fiber.Ctx) error {
+		r.Add(o.Method, Prefix+o.fiberPath(), func(c *fiber.Ctx) error {
 			if err := a.serve(c, o); err != nil {
 				return a.fail(c, err)
 			}
@@ -99,10 +98,10 @@ func Register(r fiber.Router, d Deps) {
 	})
 }
 
-func methodsByPath(ops []endpoint.Endpoint) map[string][]string {
+func methodsByPath(ops []endpoint) map[string][]string {
 	m := make(map[string][]string)
 	for i := range ops {
-		p := Prefix + ops[i].FiberPath()
+		p := Prefix + ops[i].fiberPath()
 		m[p] = append(m[p], ops[i].Method)
 	}
 	return m
@@ -130,7 +129,7 @@ func Document(version string) []byte {
 }
 
 // serve parses a request, ensures the consistency that it asks for, and calls the handler.
-func (a *api) serve(c *fiber.Ctx, o *endpoint.Endpoint) error {
+func (a *api) serve(c *fiber.Ctx, o *endpoint) error {
 	in := reflect.New(o.In).Interface()
 	if err := openapi.Decode(c, in); err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // namespacesAPI are the operations on namespaces.
@@ -25,7 +24,7 @@ type namespaceBody struct {
 }
 
 type namespacesIn struct {
-	endpoint.PageIn
+	pageIn
 }
 
 type namespacePage struct {
@@ -42,7 +41,7 @@ func (a namespacesAPI) namespaces(c *fiber.Ctx, in *namespacesIn) (*namespacePag
 		first = 1
 	}
 	total := len(all) + first
-	out := &namespacePage{Total: total, Page: in.Page, Pages: in.PageCount(total), Namespaces: []namespaceBody{}}
+	out := &namespacePage{Total: total, Page: in.Page, Pages: in.pageCount(total), Namespaces: []namespaceBody{}}
 	for i := (in.Page - 1) * in.Size; i < min(total, in.Page*in.Size); i++ {
 		if i < first {
 			out.Namespaces = append(out.Namespaces, a.defaultNamespace())
@@ -84,7 +83,7 @@ func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*namespaceBody,
 }
 
 type createNamespaceIn struct {
-	endpoint.OperatorIn
+	operatorIn
 	Body createNamespaceBody `body:"true"`
 }
 
@@ -107,7 +106,7 @@ func (a namespacesAPI) createNamespace(c *fiber.Ctx, in *createNamespaceIn) (*na
 
 type updateNamespaceIn struct {
 	namespaceIn
-	endpoint.OperatorIn
+	operatorIn
 	Body updateNamespaceBody `body:"true"`
 }
 
@@ -132,14 +131,14 @@ func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*na
 
 type removeNamespaceIn struct {
 	namespaceIn
-	endpoint.OperatorIn
+	operatorIn
 }
 
 // removeNamespace removes a namespace, but not its configurations.
-func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*endpoint.ExistedAnswer, error) {
+func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*existedAnswer, error) {
 	if nacos.Namespace(in.ID) == resource.DefaultNamespace {
 		return nil, fault.New(fault.Invalid, "the default namespace cannot be deleted")
 	}
 	existed, err := a.RemoveNamespace(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), in.ID)
-	return &endpoint.ExistedAnswer{Existed: existed}, err
+	return &existedAnswer{Existed: existed}, err
 }

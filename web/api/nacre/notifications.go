@@ -7,7 +7,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/notify"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -84,7 +83,7 @@ func (a notifyAPI) notifyTarget(_ *fiber.Ctx, in *notifyTargetIn) (*notifyTarget
 
 type saveNotifyTargetIn struct {
 	notifyTargetIn
-	endpoint.OperatorIn
+	operatorIn
 	Body saveNotifyTargetBody `body:"true"`
 }
 
@@ -132,15 +131,15 @@ func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*save
 
 type removeNotifyTargetIn struct {
 	notifyTargetIn
-	endpoint.OperatorIn
+	operatorIn
 }
 
-func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*endpoint.ExistedAnswer, error) {
+func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*existedAnswer, error) {
 	err := a.Notify.Remove(c.UserContext(), notify.Actor(a.actor(c, in.Operator)), in.Name)
 	if fault.KindOf(err) == fault.NotFound {
-		return &endpoint.ExistedAnswer{Existed: false}, nil
+		return &existedAnswer{Existed: false}, nil
 	}
-	return &endpoint.ExistedAnswer{Existed: true}, err
+	return &existedAnswer{Existed: true}, err
 }
 
 // notifyDeliveryBody is a delivery in the log of a target.
@@ -181,7 +180,7 @@ func (a notifyAPI) notifyDeliveries(_ *fiber.Ctx, in *notifyTargetIn) (*notifyDe
 
 type testNotifyTargetIn struct {
 	notifyTargetIn
-	endpoint.OperatorIn
+	operatorIn
 }
 
 type notifyQueued struct {
@@ -199,7 +198,7 @@ func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn) (*noti
 type retryNotifyDeliveryIn struct {
 	notifyTargetIn
 	ID string `query:"id" required:"true" doc:"ID of a failed delivery" example:"0197d2b8-5c7e-7d34-9a4e-1f2a3b4c5d6e"`
-	endpoint.OperatorIn
+	operatorIn
 }
 
 func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn) (*notifyQueued, error) {
@@ -216,37 +215,37 @@ var exampleNotifyTarget = notifyTargetBody{
 
 const exampleDeliveryID = "0197d2b8-5c7e-7d34-9a4e-1f2a3b4c5d6e"
 
-func (a notifyAPI) operations() []endpoint.Endpoint {
+func (a notifyAPI) operations() []endpoint {
 	writes := []int{http.StatusForbidden, http.StatusTooManyRequests, http.StatusServiceUnavailable}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listNotifyTargets", Method: http.MethodGet, Path: "/notifications", Summary: "List the targets of notifications. Requires an administrator.",
 			Example: notifyTargetList{Targets: []notifyTargetBody{exampleNotifyTarget}},
 		}, a.notifyTargets),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getNotifyTarget", Method: http.MethodGet, Path: "/notifications/{name}", Summary: "Get a target of notifications.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNotifyTarget,
 		}, a.notifyTarget),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "putNotifyTarget", Method: http.MethodPut, Path: "/notifications/{name}", Summary: "Create or replace a target of notifications.",
 			Faults: writes, Example: savedNotifyTarget{Target: exampleNotifyTarget},
 		}, a.saveNotifyTarget),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "deleteNotifyTarget", Method: http.MethodDelete, Path: "/notifications/{name}", Summary: "Delete a target of notifications with its deliveries.",
-			Faults: writes, Example: endpoint.ExistedAnswer{Existed: true},
+			Faults: writes, Example: existedAnswer{Existed: true},
 		}, a.removeNotifyTarget),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listNotifyDeliveries", Method: http.MethodGet, Path: "/notifications/{name}/deliveries", Summary: "List the deliveries to a target, newest first.",
 			Faults: []int{http.StatusNotFound},
 			Example: notifyDeliveryList{Deliveries: []notifyDeliveryBody{{
 				ID: exampleDeliveryID, Type: "config.changed", AtMs: exampleMs, Total: 1, Status: "delivered", Attempts: 1, LastMs: exampleMs + 9, TookMs: 120, Code: 200,
 			}}},
 		}, a.notifyDeliveries),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "testNotifyTarget", Method: http.MethodPost, Path: "/notifications/{name}/test", Summary: "Send a test message to a target.",
 			Faults: append(writes, http.StatusNotFound), Example: notifyQueued{exampleDeliveryID},
 		}, a.testNotifyTarget),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed delivery.",
 			Faults: append(writes, http.StatusNotFound, http.StatusConflict), Example: notifyQueued{exampleDeliveryID},
 		}, a.retryNotifyDelivery),

@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // publishBody is the body of a publish request. Missing attributes keep their values, except for
@@ -36,7 +35,7 @@ type grayDraft struct {
 
 // noteIn is the user who makes a change, and the reason.
 type noteIn struct {
-	endpoint.OperatorIn
+	operatorIn
 	Comment string `query:"comment" doc:"reason to record in the history; plain text, up to 512 characters" example:"more workers"`
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -74,7 +73,7 @@ func approvalBodyOf(r *review.Request) *approvalBody {
 type requestsIn struct {
 	Namespace string `query:"namespace" doc:"namespace ID (default: all)" example:"dev"`
 	Open      bool   `query:"open" doc:"only requests that are open, approved or scheduled"`
-	endpoint.PageIn
+	pageIn
 	readIn
 }
 
@@ -93,7 +92,7 @@ func (a requestsAPI) requests(c *fiber.Ctx, in *requestsIn) (*requestPage, error
 			found = append(found, r)
 		}
 	}
-	out := &requestPage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Requests: []*approvalBody{}}
+	out := &requestPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Requests: []*approvalBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Requests = append(out.Requests, approvalBodyOf(one))
 	}
@@ -245,36 +244,36 @@ func (a requestsAPI) setApproval(c *fiber.Ctx, in *setApprovalIn) (*approvalsAns
 	return a.approvals(c, nil)
 }
 
-func (a requestsAPI) operations() []endpoint.Endpoint {
+func (a requestsAPI) operations() []endpoint {
 	example := approvalBody{
 		ID: 12, Namespace: "prod", Comment: "more workers", Author: "alice", CreatedMs: exampleMs, Status: "approved", Reviewer: "bob", ReviewedMs: exampleMs + 60_000,
 		Changes:  []requestChange{{Group: "DEFAULT_GROUP", DataID: "app.yaml", Revision: 42, MD5: exampleMD5, Size: 11}},
 		Comments: []requestComment{{User: "bob", AtMs: exampleMs + 30_000, Text: "enough memory?", Change: 1, Side: "new", Line: 3}},
 	}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listRequests", Method: http.MethodGet, Path: "/requests", Summary: "List requests for approval.",
 			Example: requestPage{Total: 1, Page: 1, Pages: 1, Requests: []*approvalBody{&example}},
 		}, a.requests),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "openRequest", Method: http.MethodPost, Path: "/requests", Summary: "Request an approval of changes, or schedule them.",
 			Text:   "The changes are the same as those of changeConfigs. They are published together once another user has approved them. The server must know the author, so this needs a login.",
 			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable}, Example: example,
 		}, a.openRequest),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getRequest", Method: http.MethodGet, Path: "/requests/{id}", Summary: "Get a request for approval, without contents.",
 			Faults: []int{http.StatusNotFound}, Example: example,
 		}, a.getRequest),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "actOnRequest", Method: http.MethodPost, Path: "/requests/{id}", Summary: "Approve, reject, publish, schedule, withdraw or comment on a request.",
 			Text:   "409 means that the state of the request doesn't allow the action, or that a configuration has changed since. Authors can't approve their own requests.",
 			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable}, Example: example,
 		}, a.act),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listApprovals", Method: http.MethodGet, Path: "/approvals", Summary: "List the namespaces in which changes require an approval.",
 			Example: approvalsAnswer{Namespaces: []string{"prod"}},
 		}, a.approvals),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "setApproval", Method: http.MethodPut, Path: "/approvals", Summary: "Set whether changes in a namespace require an approval.",
 			Text:   "Needs an administrator, even if the API doesn't require a login.",
 			Faults: []int{http.StatusForbidden, http.StatusServiceUnavailable}, Example: approvalsAnswer{Namespaces: []string{"prod"}},

@@ -17,7 +17,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	rules "github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -76,7 +75,7 @@ func (a rulesAPI) allowRule(c *fiber.Ctx, r *rules.Rule) error {
 }
 
 type rulesIn struct {
-	endpoint.PageIn
+	pageIn
 }
 
 type rulePage struct {
@@ -89,7 +88,7 @@ type rulePage struct {
 func (a rulesAPI) rules(c *fiber.Ctx, in *rulesIn) (*rulePage, error) {
 	access := a.AccessOf(c)
 	found := slices.DeleteFunc(a.Rules.All(), func(r *rules.Rule) bool { return !seesRule(access, r) })
-	out := &rulePage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Rules: []validationRule{}}
+	out := &rulePage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Rules: []validationRule{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Rules = append(out.Rules, validationRuleOf(one))
 	}
@@ -112,7 +111,7 @@ func (a rulesAPI) rule(c *fiber.Ctx, in *ruleIn) (*validationRule, error) {
 type putRuleIn struct {
 	ruleIn
 	IfVersion string `query:"ifVersion" doc:"save only if the rule has this version; 0: only if it does not exist" example:"3"`
-	endpoint.OperatorIn
+	operatorIn
 	Body ruleFields `body:"true"`
 }
 
@@ -160,19 +159,19 @@ func optionalVersion(text string) (*uint64, error) {
 
 type deleteRuleIn struct {
 	ruleIn
-	endpoint.OperatorIn
+	operatorIn
 }
 
-func (a rulesAPI) deleteRule(c *fiber.Ctx, in *deleteRuleIn) (*endpoint.ExistedAnswer, error) {
+func (a rulesAPI) deleteRule(c *fiber.Ctx, in *deleteRuleIn) (*existedAnswer, error) {
 	r := a.Rules.Get(in.Name)
 	if r == nil {
-		return &endpoint.ExistedAnswer{}, nil
+		return &existedAnswer{}, nil
 	}
 	if err := a.allowRule(c, r); err != nil {
 		return nil, err
 	}
 	existed, err := a.Rules.Delete(c.UserContext(), rules.Actor(a.actor(c, in.Operator)), in.Name)
-	return &endpoint.ExistedAnswer{Existed: existed}, err
+	return &existedAnswer{Existed: existed}, err
 }
 
 type tryRuleIn struct {
@@ -251,29 +250,29 @@ var exampleReport = reportBody{Matching: 12, Checked: 12, Broken: 1, First: []br
 }}}
 
 // operations returns the operations on validation rules.
-func (a rulesAPI) operations() []endpoint.Endpoint {
+func (a rulesAPI) operations() []endpoint {
 	faults := []int{http.StatusForbidden, http.StatusServiceUnavailable}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listSchemas", Method: http.MethodGet, Path: "/schemas", Summary: "List validation rules.",
 			Text: "Returns the rules for configurations that you can read.", Example: rulePage{Total: 1, Page: 1, Pages: 1, Rules: []validationRule{exampleRule}},
 		}, a.rules),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "checkSchema", Method: http.MethodPost, Path: "/schemas", Summary: "List the configurations that would break a validation rule.",
 			Text: "Nothing is stored.", Faults: faults, Example: exampleReport,
 		}, a.tryRule),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getSchema", Method: http.MethodGet, Path: "/schemas/{name}", Summary: "Get a validation rule.",
 			Faults: []int{http.StatusNotFound}, Example: exampleRule,
 		}, a.rule),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "putSchema", Method: http.MethodPut, Path: "/schemas/{name}", Summary: "Create or replace a validation rule.",
 			Text:   "Requires permission to read and write all configurations that the rule applies to. Existing configurations that break it stay as they are.",
 			Faults: append(faults, http.StatusConflict), Example: savedRule{exampleRule, exampleReport},
 		}, a.putRule),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "deleteSchema", Method: http.MethodDelete, Path: "/schemas/{name}", Summary: "Delete a validation rule.",
-			Faults: faults, Example: endpoint.ExistedAnswer{Existed: true},
+			Faults: faults, Example: existedAnswer{Existed: true},
 		}, a.deleteRule),
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 const (
@@ -26,7 +25,7 @@ const (
 type searchIn struct {
 	Q         string `query:"q" doc:"search terms (default: all configurations)" example:"ns:dev type:yaml spring.redis.host"`
 	Namespace string `query:"namespace" doc:"namespace ID (default: all)" example:"dev"`
-	endpoint.PageIn
+	pageIn
 	readIn
 }
 

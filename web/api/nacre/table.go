@@ -6,8 +6,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
-	"github.com/nacre-server/nacre/web/api/nacre/services"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -57,18 +55,18 @@ var exampleSearch = searchPage{Revision: 42, Total: 1, Page: 1, Pages: 1, Config
 }}}
 
 // operations returns all operations of the API, with the handlers of a.
-func operations(a *api) []endpoint.Endpoint {
+func operations(a *api) []endpoint {
 	return slices.Concat(
-		notifyAPI{a}.operations(), configOperations(a), services.Endpoints(&a.Deps.Deps), locksAPI{a}.operations(),
+		notifyAPI{a}.operations(), configOperations(a), servicesAPI{a}.operations(), locksAPI{a}.operations(),
 		rulesAPI{a}.operations(), clusterOperations(a), archiveOperations(a), auditOperations(a),
 		tokensAPI{a}.operations(), encryptionOperations(a), ldapOperations(a), requestsAPI{a}.operations(),
 	)
 }
 
 // configOperations returns the operations on configurations, namespaces, clients and the server status.
-func configOperations(a *api) []endpoint.Endpoint {
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+func configOperations(a *api) []endpoint {
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listConfigs", Method: http.MethodGet, Path: "/configs", Summary: "List configurations by ID.",
 			Text: "All filters must match. Contents are not included.",
 			Example: configPage{Revision: 42, Total: 1, Page: 1, Pages: 1, Configs: []configRow{{
@@ -76,14 +74,14 @@ func configOperations(a *api) []endpoint.Endpoint {
 				Tags: []string{"web"}, Desc: "", Revision: 42, ModifiedMs: exampleMs, ModifiedBy: "alice",
 			}}},
 		}, a.list),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "searchConfigs", Method: http.MethodGet, Path: "/search", Summary: "Search configurations, sorted by namespace, group and data ID.",
 			Text: "Searches names, descriptions, contents (including canaries) and key paths such as spring.redis.host, ignoring case. " +
 				"Operators: group: ns: type: tag: app: owner: by: key: value: changed:<7d and listener:none, any or behind. A minus excludes a term, quotation marks group words. " +
 				"Published changes are found immediately.",
 			Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable}, Example: exampleSearch,
 		}, a.search),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getConfig", Method: http.MethodGet, Path: "/config", Summary: "Get a configuration with its content and canaries.",
 			Text: "The header ETag contains the quoted MD5.", Faults: []int{http.StatusNotFound, http.StatusServiceUnavailable},
 			Example: configBody{
@@ -94,49 +92,49 @@ func configOperations(a *api) []endpoint.Endpoint {
 				}},
 			},
 		}, a.get),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "putConfig", Method: http.MethodPut, Path: "/config", Summary: "Publish a configuration or a canary.",
 			Text: "Replaces the content. Omitted attributes keep their values, but encryptedDataKey is cleared. " +
 				"The change is durable when the request returns. If a condition fails, nothing changes.",
 			Faults:  []int{http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge},
 			Example: publishAnswer{ID: 3, MD5: exampleMD5, Revision: 42, Created: true},
 		}, a.publish),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "deleteConfig", Method: http.MethodDelete, Path: "/config", Summary: "Delete a configuration with all its canaries, or a single canary.",
 			Example: removeAnswer{Existed: true, Revision: 43},
 		}, a.remove),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "changeConfigs", Method: http.MethodPost, Path: "/changes", Summary: "Publish and delete several configurations together, or none of them.",
 			Text:    "If a change is refused, for example because its condition fails, nothing changes.",
 			Faults:  []int{http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable},
 			Example: exampleChanges,
 		}, a.change),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getChanges", Method: http.MethodGet, Path: "/changes", Summary: "List configurations that were changed together.",
 			Faults:  []int{http.StatusNotFound, http.StatusServiceUnavailable},
 			Example: setAnswer{Changes: []setChange{{Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "app.yaml", versionBody: exampleVersion}}},
 		}, a.changesOf),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "revertChanges", Method: http.MethodPost, Path: "/changes/revert", Summary: "Revert configurations that were changed together.",
 			Text:    "Restores the contents before the changes and deletes new configurations. If any of them has changed since, nothing changes. Ended canaries stay ended.",
 			Faults:  []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable},
 			Example: exampleChanges,
 		}, a.revertChanges),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "validate", Method: http.MethodPost, Path: "/validate", Summary: "Validate content without publishing it.",
 			Text: "Nothing is stored.",
 			Example: validateAnswer{Type: "yaml", Detected: "yaml", Problems: []problemBody{{
 				Line: 3, Column: 2, EndColumn: 6, Severity: "error", Code: "yamlIndent", Text: "indentation does not match any block above",
 			}}},
 		}, a.validate),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "planImport", Method: http.MethodPost, Path: "/imports/plan", Summary: "Preview an import by comparing MD5s.",
 			Example: planAnswer{Revision: 42, New: 1, Conflict: 1, Configs: []planRow{
 				{Group: "DEFAULT_GROUP", DataID: "new.yaml", State: planNew},
 				{Group: "DEFAULT_GROUP", DataID: "app.yaml", State: planConflict, MD5: exampleMD5, Revision: 42},
 			}},
 		}, a.plan),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "importConfigs", Method: http.MethodPost, Path: "/imports", Summary: "Publish several configurations.",
 			Text: "Unchanged configurations are skipped. A refused configuration does not stop the others.",
 			Example: importAnswer{Revision: 44, Created: 1, Configs: []importRow{
@@ -144,92 +142,92 @@ func configOperations(a *api) []endpoint.Endpoint {
 			}},
 			Faults: []int{http.StatusRequestEntityTooLarge},
 		}, a.importMany),
-		endpoint.Raw(openapi.Operation{
+		rawEndpoint(openapi.Operation{
 			ID: "exportConfigs", Method: http.MethodGet, Path: "/export", Summary: "Export configurations as a ZIP file compatible with Nacos.",
 			Text:  "Entries are named group/dataId; .metadata.yml contains the attributes.",
 			Media: mediaZIP,
 		}, a.export),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listHistory", Method: http.MethodGet, Path: "/history", Summary: "List the history of a configuration, newest first, without contents.",
 			Example: historyPage{Total: 1, Page: 1, Pages: 1, Rows: []historyRow{exampleHistoryRow}},
 		}, a.history),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getHistoryRow", Method: http.MethodGet, Path: "/history/{nid}", Summary: "Get a history row with its content.",
 			Faults:  []int{http.StatusNotFound},
 			Example: historyDetail{historyRow: exampleHistoryRow, Content: "hello world", ExtInfo: `{"type":"yaml"}`},
 		}, a.historyRow),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listVersions", Method: http.MethodGet, Path: "/versions", Summary: "List the versions of a configuration and its canaries, newest first, without contents.",
 			Example: versionPage{Versions: []versionBody{exampleVersion}},
 		}, a.versions),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getVersion", Method: http.MethodGet, Path: "/version", Summary: "Get a version of a configuration or canary.",
 			Faults:  []int{http.StatusNotFound},
 			Example: versionDetail{versionBody: exampleVersion, Content: "hello world", attributes: attributes{Type: "yaml", Tags: []string{"web"}}},
 		}, a.version),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listDeleted", Method: http.MethodGet, Path: "/deleted", Summary: "List deleted configurations, newest first.",
 			Example: historyPage{Total: 1, Page: 1, Pages: 1, Rows: []historyRow{exampleHistoryRow}},
 		}, a.deleted),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "restoreConfig", Method: http.MethodPost, Path: "/restore", Summary: "Restore a version or a deleted configuration.",
 			Faults:  []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge},
 			Example: publishAnswer{ID: 3, MD5: exampleMD5, Revision: 43},
 		}, a.restore),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "promoteGray", Method: http.MethodPost, Path: "/promote", Summary: "Promote a canary to all clients.",
 			Faults:  []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge},
 			Example: publishAnswer{ID: 3, MD5: exampleMD5, Revision: 43},
 		}, a.promote),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listNamespaces", Method: http.MethodGet, Path: "/namespaces", Summary: "List namespaces, the default one first.",
 			Example: namespacePage{Total: 2, Page: 1, Pages: 1, Namespaces: []namespaceBody{{ID: "public", Name: "public", Desc: "Default Namespace", Default: true, Configs: 3}, exampleNamespace}},
 		}, namespacesAPI{a}.namespaces),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "createNamespace", Method: http.MethodPost, Path: "/namespaces", Summary: "Create a namespace.",
 			Faults: []int{http.StatusConflict, http.StatusTooManyRequests}, Example: exampleNamespace,
 		}, namespacesAPI{a}.createNamespace),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getNamespace", Method: http.MethodGet, Path: "/namespaces/{id}", Summary: "Get a namespace.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNamespace,
 		}, namespacesAPI{a}.namespace),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "putNamespace", Method: http.MethodPut, Path: "/namespaces/{id}", Summary: "Update the name and description of a namespace.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNamespace,
 		}, namespacesAPI{a}.updateNamespace),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "deleteNamespace", Method: http.MethodDelete, Path: "/namespaces/{id}", Summary: "Delete a namespace. Its contents are kept.",
-			Example: endpoint.ExistedAnswer{Existed: true},
+			Example: existedAnswer{Existed: true},
 		}, namespacesAPI{a}.removeNamespace),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getDelivery", Method: http.MethodGet, Path: "/delivery", Summary: "List the clients subscribed to a configuration, with their sync state.",
 			Text:    "Clients that are out of date come first. The configuration need not exist.",
 			Example: exampleDelivery,
 		}, a.delivery),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listClients", Method: http.MethodGet, Path: "/delivery/clients", Summary: "List connected and long-polling clients.",
 			Example: clientPage{Total: 1, Page: 1, Pages: 1, Clients: []clientRow{exampleClientRow}, Unreached: []unreachedNode{}},
 		}, a.clients),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getClient", Method: http.MethodGet, Path: "/delivery/clients/{id}", Summary: "Get a client and its subscribed configurations.",
 			Faults: []int{http.StatusNotFound}, Example: clientDetail{clientRow: exampleClientRow, Page: 1, Pages: 1, Rows: []listeningBody{exampleListening}},
 		}, a.client),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getDeliverySummary", Method: http.MethodGet, Path: "/delivery/summary", Summary: "Get the number of subscribed clients and their sync state.",
 			Example: deliverySummary{Node: "node-1", GRPCClients: 14, Listenings: 140, InSync: 139, Behind: 1, Pushes: 500, Acks: 499, Resent: 1, Unreached: []unreachedNode{}},
 		}, a.deliverySummary),
-		endpoint.Raw(openapi.Operation{
+		rawEndpoint(openapi.Operation{
 			ID: "readFeed", Method: http.MethodGet, Path: "/feed", Summary: "Stream events as server-sent events.",
 			Text: "Event IDs are consecutive. To receive each event once, reconnect with the last ID (since, or Last-Event-ID). " +
 				"An event named gap reports the number of missed events that are no longer available.",
 			Media: mediaEvents, Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable},
 		}, a.feed),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "readSeries", Method: http.MethodGet, Path: "/series", Summary: "Get metrics of a node over time, for charts.",
 			Text:    "Sampled every 5 s and kept for an hour; for a day, the mean and maximum of each minute are kept. Reset when the process restarts.",
 			Example: seriesAnswer{Range: "15m", StartMs: exampleMs, StepMs: 5000, Series: []seriesLine{{Name: "publish_p99", Unit: "ms", Values: []series.Value{2.5, 3.25}, Max: []series.Value{}}}, Restarts: []int64{}},
 		}, a.series),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getStatus", Method: http.MethodGet, Path: "/status", Summary: "Get the status and key figures of this node.",
 			Example: statusAnswer{
 				Version: "1.0.0", Ready: true, NowMs: exampleMs, Revision: 42,
@@ -241,23 +239,23 @@ func configOperations(a *api) []endpoint.Endpoint {
 	}
 }
 
-func archiveOperations(a *api) []endpoint.Endpoint {
+func archiveOperations(a *api) []endpoint {
 	faults := []int{http.StatusForbidden, http.StatusTooManyRequests, http.StatusServiceUnavailable}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "openArchive", Method: http.MethodPost, Path: "/archive/tickets", Summary: "Open an archive session for a full export or import. Requires an administrator.",
 			Faults: faults, Example: ticketAnswer{"VQ3RJ5X2KDLJXQ2SRPW4M7FMUA", "5eb63bbbe01eeed093cb22bb8f5acdc3"},
 		}, a.openArchive),
-		endpoint.JSON(openapi.Operation{
-			ID: "closeArchive", Method: http.MethodDelete, Path: "/archive/tickets", Summary: "Close an archive session.", Example: endpoint.ExistedAnswer{Existed: true},
+		jsonEndpoint(openapi.Operation{
+			ID: "closeArchive", Method: http.MethodDelete, Path: "/archive/tickets", Summary: "Close an archive session.", Example: existedAnswer{Existed: true},
 		}, a.closeArchive),
-		endpoint.Raw(openapi.Operation{
+		rawEndpoint(openapi.Operation{
 			ID: "exportEverything", Method: http.MethodGet, Path: "/archive", Summary: "Export all data at a single revision.",
 			Text: "Includes configurations with canaries and history, quotas, namespaces, users with password hashes, permissions, and persistent service data. " +
 				"Excludes sessions, drafts, locks, audit logs, and instances that depend on connections or heartbeats. The response is gzipped JSON lines; the last line contains the counts and the SHA-256 of all previous lines.",
 			Media: mediaGzip, Faults: faults,
 		}, a.archive),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "importRows", Method: http.MethodPost, Path: "/archive/rows", Summary: "Import rows of an archive, or preview the result.",
 			Text:   "Existing identical rows are skipped, so requests can be repeated. Subscribed clients are notified of changes.",
 			Faults: faults, Example: takeAnswer{Rows: []takenRow{{State: "new"}}, Held: []heldCount{{"config", 1, "5eb63bbbe01eeed093cb22bb8f5acdc3"}}},
@@ -273,19 +271,19 @@ var exampleCluster = ClusterState{
 	}},
 }
 
-func clusterOperations(a *api) []endpoint.Endpoint {
+func clusterOperations(a *api) []endpoint {
 	faults := []int{http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "getCluster", Method: http.MethodGet, Path: "/cluster", Summary: "List the cluster members with their state, and the leader.",
 			Faults: []int{http.StatusConflict}, Example: exampleCluster,
 		}, a.cluster),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "removeMember", Method: http.MethodPost, Path: "/cluster/remove", Summary: "Remove a member from the cluster.",
 			Text:   "Fails if the remaining members would have no quorum, unless force is true. To reuse the removed node, start it with an empty data folder.",
 			Faults: faults, Example: memberAnswer{true},
 		}, a.removeMember),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "transferLeader", Method: http.MethodPost, Path: "/cluster/transfer", Summary: "Transfer leadership to another member.",
 			Faults: faults, Example: memberAnswer{true},
 		}, a.transferLeader),
@@ -296,29 +294,29 @@ var exampleLock = lockBody{
 	Key: "orders-nightly", Token: exampleMs, Owner: "worker-3/41", User: "alice", From: "10.0.0.7", SinceMs: exampleMs, LeaseMs: 30_000, LeftMs: 21_500, Renewals: 2,
 }
 
-func (a locksAPI) operations() []endpoint.Endpoint {
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+func (a locksAPI) operations() []endpoint {
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listLocks", Method: http.MethodGet, Path: "/locks", Summary: "List locks.",
 			Text:    "If the server requires a login, returns only your own locks and those you can read.",
 			Example: lockPage{Total: 1, Page: 1, Pages: 1, Locks: []lockBody{exampleLock}},
 		}, a.locks),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "acquireLock", Method: http.MethodPost, Path: "/locks", Summary: "Acquire a lock.",
 			Text: "The lock is held until it is released or its lease expires, on all nodes and across restarts. Locks are not reentrant: 409 is also returned if the same owner already holds the lock. " +
 				"After a lost response or 503, get the lock to see its holder; the holder also gets the token.",
 			Faults: []int{http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable}, Example: exampleLock,
 		}, a.acquireLock),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getLock", Method: http.MethodGet, Path: "/locks/{key}", Summary: "Get a lock.",
 			Faults: []int{http.StatusNotFound}, Example: exampleLock,
 		}, a.lock),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "renewLock", Method: http.MethodPut, Path: "/locks/{key}", Summary: "Renew the lease of a lock.",
 			Text:   "409 means that the lock is lost: stop using the protected resource immediately.",
 			Faults: []int{http.StatusForbidden, http.StatusConflict, http.StatusServiceUnavailable}, Example: exampleLock,
 		}, a.renewLock),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "releaseLock", Method: http.MethodDelete, Path: "/locks/{key}", Summary: "Release a lock.",
 			Faults: []int{http.StatusForbidden, http.StatusServiceUnavailable}, Example: releaseAnswer{true},
 		}, a.releaseLock),

@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -46,7 +45,7 @@ func (a tokensAPI) body(c *fiber.Ctx, t *apitoken.Token) tokenBody {
 
 type tokensIn struct {
 	User string `query:"user" doc:"only tokens of this user" example:"alice"`
-	endpoint.PageIn
+	pageIn
 }
 
 type tokenPage struct {
@@ -64,7 +63,7 @@ func (a tokensAPI) tokens(c *fiber.Ctx, in *tokensIn) (*tokenPage, error) {
 		}
 		return t.Owner != by.Name && !by.HasRole(auth.RoleAdmin)
 	})
-	out := &tokenPage{Total: len(found), Page: in.Page, Pages: in.PageCount(len(found)), Tokens: []tokenBody{}}
+	out := &tokenPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Tokens: []tokenBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Tokens = append(out.Tokens, a.body(c, one))
 	}
@@ -134,24 +133,24 @@ func (a tokensAPI) tokenActor(c *fiber.Ctx) auth.Actor {
 	return auth.Actor{User: nacos.UserOf(c).Name, IP: a.ClientIP(c)}
 }
 
-func (a tokensAPI) operations() []endpoint.Endpoint {
+func (a tokensAPI) operations() []endpoint {
 	example := tokenBody{
 		ID: "k3v9q2xw7a", Name: "ci-deploy", Owner: "alice", Access: apitoken.AccessWrite, Namespaces: []string{"dev"}, CreatedBy: "alice",
 		CreatedMs: exampleMs, ExpiresMs: exampleMs + DefaultTokenLife.Milliseconds(), UsedMs: exampleMs + 60_000,
 	}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listTokens", Method: http.MethodGet, Path: "/tokens", Summary: "List API tokens.",
 			Text:   "Returns your own tokens, for administrators all. A request with an API token that doesn't permit administration gets only that token.",
 			Faults: []int{http.StatusUnauthorized}, Example: tokenPage{Total: 1, Page: 1, Pages: 1, Tokens: []tokenBody{example}},
 		}, a.tokens),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "createToken", Method: http.MethodPost, Path: "/tokens", Summary: "Create an API token.",
 			Text:    "The token is only in this response. Requires a login, or an API token that permits administration.",
 			Faults:  []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable},
 			Example: createdToken{example, "nacre_k3v9q2xw7a5tq7bzmxw4h2nd6rjy3kfpvea20o8tc1v"},
 		}, a.createToken),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "revokeToken", Method: http.MethodDelete, Path: "/tokens/{id}", Summary: "Revoke an API token on all nodes.",
 			Faults: []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusServiceUnavailable}, Example: revokedToken{true},
 		}, a.revokeToken),

@@ -1,4 +1,4 @@
-package services
+package nacre
 
 import (
 	"net/http"
@@ -6,12 +6,8 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
-
-const exampleMs = 1720000000000
 
 var (
 	exampleWeight  = 50.0
@@ -39,16 +35,15 @@ var (
 	}}}
 )
 
-// Endpoints returns the operations on services, instances and their clients.
-func Endpoints(d *nacos.Deps) []endpoint.Endpoint {
-	a := api{d}
+// operations returns the operations on services, instances and their clients.
+func (a servicesAPI) operations() []endpoint {
 	limits := []int{http.StatusNotFound, http.StatusTooManyRequests}
-	return []endpoint.Endpoint{
-		endpoint.JSON(openapi.Operation{
+	return []endpoint{
+		jsonEndpoint(openapi.Operation{
 			ID: "listServices", Method: http.MethodGet, Path: "/naming/services", Summary: "List the services of a namespace by group and name.",
 			Example: servicePage{Total: 1, Page: 1, Pages: 1, Services: []serviceRow{exampleService}},
 		}, a.services),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getService", Method: http.MethodGet, Path: "/naming/service", Summary: "Get a service with its settings.",
 			Faults: []int{http.StatusNotFound},
 			Example: serviceDetail{
@@ -56,7 +51,7 @@ func Endpoints(d *nacos.Deps) []endpoint.Endpoint {
 				ClusterList: []clusterBody{{Name: "DEFAULT", Check: "TCP", CheckPort: 80, Metadata: map[string]string{}}},
 			},
 		}, a.service),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listInstances", Method: http.MethodGet, Path: "/naming/instances", Summary: "List the instances of a service.",
 			Text:   "Without filters, returns all instances as operators see them. With healthy and enabled, returns the instances to call.",
 			Faults: []int{http.StatusNotFound},
@@ -64,7 +59,7 @@ func Endpoints(d *nacos.Deps) []endpoint.Endpoint {
 				Namespace: "dev", Group: "DEFAULT_GROUP", Service: "orders", Total: 1, Page: 1, Pages: 1, Instances: []instanceBody{exampleInstance},
 			},
 		}, a.instances),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getInstanceEvents", Method: http.MethodGet, Path: "/naming/instances/events", Summary: "Get the events of an instance.",
 			Text:   "The last 16 events are kept, and for ten minutes after the instance was removed.",
 			Faults: []int{http.StatusNotFound},
@@ -73,37 +68,37 @@ func Endpoints(d *nacos.Deps) []endpoint.Endpoint {
 				Events: []noteBody{{AtMs: exampleMs, What: "registered", By: "1720000000000_10.0.0.7_51234"}},
 			},
 		}, a.events),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listOverrides", Method: http.MethodGet, Path: "/naming/overrides", Summary: "List the overrides of a service, including those of unregistered instances.",
 			Example: overrideList{Overrides: []overrideRow{exampleOverrideRow}},
 		}, a.overrides),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "setOverride", Method: http.MethodPatch, Path: "/naming/override", Summary: "Override the registered values of an instance.",
 			Text:   "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered.",
 			Faults: limits, Example: exampleOverrideRow,
 		}, a.setOverride),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "clearOverride", Method: http.MethodDelete, Path: "/naming/override", Summary: "Remove all overrides of an instance, and stop draining it.",
-			Faults: limits, Example: endpoint.ExistedAnswer{Existed: true},
+			Faults: limits, Example: existedAnswer{Existed: true},
 		}, a.clearOverride),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "drainInstance", Method: http.MethodPost, Path: "/naming/drain", Summary: "Drain an instance: reduce its weight to 0, then take it offline.",
 			Text:   "Continues across re-registrations and server restarts, until it is stopped.",
 			Faults: limits, Example: exampleDrainRow,
 		}, a.drain),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getDrain", Method: http.MethodGet, Path: "/naming/drain", Summary: "Get the drain status of an instance.",
 			Faults: []int{http.StatusNotFound}, Example: exampleDrainRow,
 		}, a.drainState),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "stopDrain", Method: http.MethodDelete, Path: "/naming/drain", Summary: "Stop draining an instance, restore its weight and bring it online.",
-			Faults: limits, Example: endpoint.ExistedAnswer{Existed: true},
+			Faults: limits, Example: existedAnswer{Existed: true},
 		}, a.stopDrain),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "listNamingClients", Method: http.MethodGet, Path: "/naming/clients", Summary: "List clients that register instances or subscribe to services.",
 			Example: namingClientPage{Total: 1, Page: 1, Pages: 1, Clients: []namingClient{exampleNamingClient}},
 		}, a.namingClients),
-		endpoint.JSON(openapi.Operation{
+		jsonEndpoint(openapi.Operation{
 			ID: "getNamingClient", Method: http.MethodGet, Path: "/naming/clients/{id}", Summary: "Get a client with its instances and subscriptions.",
 			Faults: []int{http.StatusNotFound},
 			Example: namingClientDetail{
@@ -112,7 +107,7 @@ func Endpoints(d *nacos.Deps) []endpoint.Endpoint {
 				Subscribes:   []subscribedRow{{Namespace: "dev", Group: "DEFAULT_GROUP", Service: "stock", SinceMs: exampleMs, PushedMs: exampleMs, AckedMs: exampleMs + 3, InSync: true}},
 			},
 		}, a.namingClient),
-		endpoint.Raw(openapi.Operation{
+		rawEndpoint(openapi.Operation{
 			ID: "listTargets", Method: http.MethodGet, Path: "/sd/prometheus", Summary: "List healthy, enabled instances for the HTTP service discovery of Prometheus.",
 			Text: "Send the ETag as If-None-Match to receive 304 while nothing has changed.",
 			Out:  reflect.TypeFor[*[]targetGroup](), Media: fiber.MIMEApplicationJSON, Example: exampleTargets,

@@ -1,6 +1,4 @@
-// Package services has the operations of Nacre's own API on the service registry: services, instances,
-// overrides, their clients, and service discovery for Prometheus.
-package services
+package nacre
 
 import (
 	"strings"
@@ -11,11 +9,10 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
-// api contains the handlers.
-type api struct{ *nacos.Deps }
+// servicesAPI are the operations on services, instances, overrides and their clients.
+type servicesAPI struct{ *api }
 
 // serviceIn are the parameters that identify a service.
 type serviceIn struct {
@@ -54,7 +51,7 @@ type servicesIn struct {
 	Address      string `query:"address" doc:"only services with an instance at this address or address:port" example:"10.0.0.7"`
 	HasInstances bool   `query:"hasInstances" doc:"only services with instances"`
 	Unhealthy    bool   `query:"unhealthy" doc:"only services with unhealthy instances"`
-	endpoint.PageIn
+	pageIn
 }
 
 // serviceRow is a service in a list.
@@ -81,12 +78,12 @@ type servicePage struct {
 	Services []serviceRow `json:"services"`
 }
 
-func (a api) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error) {
+func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error) {
 	found, total := a.Naming.Queries.Catalog(naming.Filter{
 		Namespace: nacos.Namespace(in.Namespace), Group: in.Group, Name: in.Name, Owner: in.Owner, Address: in.Address, HasInstances: in.HasInstances, Unhealthy: in.Unhealthy,
 		Keep: a.ReadableServices(c, nacos.Namespace(in.Namespace)),
 	}, in.Page, in.Size)
-	out := &servicePage{Total: total, Page: in.Page, Pages: in.PageCount(total), Services: make([]serviceRow, len(found))}
+	out := &servicePage{Total: total, Page: in.Page, Pages: in.pageCount(total), Services: make([]serviceRow, len(found))}
 	all := make([]*naming.Summary, len(found))
 	for i := range found {
 		all[i] = &found[i]
@@ -125,7 +122,7 @@ type serviceDetail struct {
 	ClusterList      []clusterBody     `json:"clusterList"`
 }
 
-func (a api) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error) {
+func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error) {
 	k := in.serviceKey()
 	s, ok := a.Naming.Queries.Summary(k)
 	if !ok {
@@ -159,7 +156,7 @@ type instanceBody struct {
 	Override  *overrideBody     `json:"override,omitempty" doc:"override by an operator, already applied to the other fields"`
 }
 
-func (a api) instanceOf(i *naming.Instance, o *naming.Override) instanceBody {
+func (a servicesAPI) instanceOf(i *naming.Instance, o *naming.Override) instanceBody {
 	b := instanceBody{
 		IP: i.IP, Port: i.Port, Cluster: i.Cluster, Weight: i.Weight, Healthy: i.Healthy, Enabled: i.Enabled, Ephemeral: i.Ephemeral, Metadata: i.Metadata.Map(),
 	}
@@ -175,7 +172,7 @@ type instancesIn struct {
 	Clusters []string `query:"clusters" max:"100" doc:"only instances of these clusters" example:"DEFAULT"`
 	Healthy  bool     `query:"healthy" doc:"only healthy instances"`
 	Enabled  bool     `query:"enabled" doc:"only enabled instances, with the protection threshold applied as for applications"`
-	endpoint.PageIn
+	pageIn
 }
 
 type instancePage struct {
@@ -189,7 +186,7 @@ type instancePage struct {
 	Instances []instanceBody `json:"instances" doc:"by address, port and cluster"`
 }
 
-func (a api) instances(_ *fiber.Ctx, in *instancesIn) (*instancePage, error) {
+func (a servicesAPI) instances(_ *fiber.Ctx, in *instancesIn) (*instancePage, error) {
 	k := in.serviceKey()
 	for _, c := range in.Clusters {
 		if err := resource.CheckCluster(c); err != nil {
@@ -203,7 +200,7 @@ func (a api) instances(_ *fiber.Ctx, in *instancesIn) (*instancePage, error) {
 	total := len(v.Hosts)
 	out := &instancePage{
 		Namespace: k.Namespace, Group: k.Group, Service: k.Name, Protected: v.Protected,
-		Total: total, Page: in.Page, Pages: in.PageCount(total), Instances: []instanceBody{},
+		Total: total, Page: in.Page, Pages: in.pageCount(total), Instances: []instanceBody{},
 	}
 	for _, i := range nacos.PageOfList(v.Hosts, in.Page, in.Size) {
 		out.Instances = append(out.Instances, a.instanceOf(i, a.Naming.State().Override(k, i.Of())))
@@ -234,14 +231,14 @@ type whyBody struct {
 
 type eventsIn struct{ instanceIn }
 
-func (a api) events(c *fiber.Ctx, in *eventsIn) (*whyBody, error) {
+func (a servicesAPI) events(c *fiber.Ctx, in *eventsIn) (*whyBody, error) {
 	k, id := in.serviceKey(), in.instanceID()
 	w := a.Nodes.DiagnoseInstances(nacos.Context(c), k, id)[0]
 	if w.Shown == nil && w.Override == nil && len(w.Notes) == 0 {
 		return nil, noInstance(k, id)
 	}
 	out := &whyBody{
-		ClientID: w.ClientID, SinceMs: w.SinceMs, LastBeatMs: w.LastBeatMs, GoneMs: w.GoneMs, Others: endpoint.NotNil(w.Others), Events: make([]noteBody, len(w.Notes)),
+		ClientID: w.ClientID, SinceMs: w.SinceMs, LastBeatMs: w.LastBeatMs, GoneMs: w.GoneMs, Others: notNil(w.Others), Events: make([]noteBody, len(w.Notes)),
 	}
 	if w.Shown != nil {
 		shown, own := a.instanceOf(w.Shown, nil), a.instanceOf(w.Registered, nil)
@@ -259,7 +256,7 @@ func (a api) events(c *fiber.Ctx, in *eventsIn) (*whyBody, error) {
 
 type namingClientsIn struct {
 	Text string `query:"text" doc:"part of the ID, address, application or SDK, ignoring case" example:"shop"`
-	endpoint.PageIn
+	pageIn
 }
 
 // namingClient is a client of the registry.
@@ -285,9 +282,9 @@ type namingClientPage struct {
 	Clients []namingClient `json:"clients" doc:"by ID"`
 }
 
-func (a api) namingClients(c *fiber.Ctx, in *namingClientsIn) (*namingClientPage, error) {
+func (a servicesAPI) namingClients(c *fiber.Ctx, in *namingClientsIn) (*namingClientPage, error) {
 	found, total := a.NamingClients(c, in.Text, in.Page, in.Size)
-	out := &namingClientPage{Total: total, Page: in.Page, Pages: in.PageCount(total), Clients: make([]namingClient, len(found))}
+	out := &namingClientPage{Total: total, Page: in.Page, Pages: in.pageCount(total), Clients: make([]namingClient, len(found))}
 	for i := range found {
 		s := &found[i]
 		out.Clients[i] = namingClientOf(&s.Client)
@@ -332,7 +329,7 @@ type namingClientIn struct {
 	ID string `path:"id" doc:"client ID, with # written as %23" example:"10.0.0.7:8080%23true"`
 }
 
-func (a api) namingClient(c *fiber.Ctx, in *namingClientIn) (*namingClientDetail, error) {
+func (a servicesAPI) namingClient(c *fiber.Ctx, in *namingClientIn) (*namingClientDetail, error) {
 	s, ok := a.ServicesOfClient(c, in.ID)
 	if !ok {
 		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)

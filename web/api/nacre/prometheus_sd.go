@@ -1,4 +1,4 @@
-package services
+package nacre
 
 import (
 	"encoding/binary"
@@ -33,7 +33,7 @@ type targetGroup struct {
 }
 
 // targets responds with the healthy, enabled instances.
-func (a api) targets(c *fiber.Ctx, in *targetsIn) error {
+func (a servicesAPI) targets(c *fiber.Ctx, in *targetsIn) error {
 	filters, err := pairsOf(in.Metadata)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package services
+package nacre
 
 import (
 	"time"
@@ -8,7 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/nacre/endpoint"
 )
 
 // overrideBody is an operator's override of an instance. It applies to whichever client registers the
@@ -31,7 +30,7 @@ type drainBody struct {
 	OfflineMs int64  `json:"offlineMs" doc:"time when the instance goes offline"`
 }
 
-func (a api) overrideOf(o *naming.Override) overrideBody {
+func (a servicesAPI) overrideOf(o *naming.Override) overrideBody {
 	b := overrideBody{Enabled: o.Enabled, Weight: o.Weight, Metadata: o.Metadata.Map(), User: o.User, From: o.IP, AtMs: o.AtMs}
 	if d := o.Drain; d != (naming.Drain{}) {
 		b.Drain = &drainBody{State: "sinking", FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
@@ -54,7 +53,7 @@ type overrideRow struct {
 	Shown *instanceBody `json:"shown" doc:"values that applications receive, null if not registered"`
 }
 
-func (a api) overrideRowOf(k naming.Key, o *naming.Override) overrideRow {
+func (a servicesAPI) overrideRowOf(k naming.Key, o *naming.Override) overrideRow {
 	row := overrideRow{IP: o.Of.IP, Port: o.Of.Port, Cluster: o.Of.Cluster, overrideBody: a.overrideOf(o)}
 	if i := a.Naming.Instance(k, o.Of); i != nil {
 		shown := a.instanceOf(i, nil)
@@ -69,7 +68,7 @@ type overrideList struct {
 	Overrides []overrideRow `json:"overrides" doc:"by address, port and cluster"`
 }
 
-func (a api) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, error) {
+func (a servicesAPI) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, error) {
 	k := in.serviceKey()
 	out := &overrideList{Overrides: []overrideRow{}}
 	for _, o := range a.Naming.State().Overrides(k) {
@@ -80,7 +79,7 @@ func (a api) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, error) {
 
 type setOverrideIn struct {
 	instanceIn
-	endpoint.OperatorIn
+	operatorIn
 	Body setOverrideBody `body:"true"`
 }
 
@@ -92,7 +91,7 @@ type setOverrideBody struct {
 	DropKeys        []string          `json:"dropKeys" optional:"true" doc:"keys to remove from the metadata override"`
 }
 
-func (a api) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) {
+func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) {
 	k, id, b := in.serviceKey(), in.instanceID(), &in.Body
 	err := a.Naming.Overrides.Set(c.UserContext(), a.namingActor(c, in.Operator), k, id, naming.Patch{
 		Enabled: b.Enabled, Weight: b.Weight, Metadata: naming.MetadataOf(b.Metadata), ReplaceMetadata: b.ReplaceMetadata, DropKeys: b.DropKeys,
@@ -104,7 +103,7 @@ func (a api) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) 
 }
 
 // currentOverride returns the override of an instance after a change.
-func (a api) currentOverride(k naming.Key, id naming.InstanceID) *overrideRow {
+func (a servicesAPI) currentOverride(k naming.Key, id naming.InstanceID) *overrideRow {
 	o := a.Naming.State().Override(k, id)
 	if o == nil { // the change cleared the override, or another request removed it
 		o = &naming.Override{Key: k, Of: id}
@@ -113,29 +112,29 @@ func (a api) currentOverride(k naming.Key, id naming.InstanceID) *overrideRow {
 	return &row
 }
 
-func (a api) namingActor(c *fiber.Ctx, operator string) naming.Actor {
+func (a servicesAPI) namingActor(c *fiber.Ctx, operator string) naming.Actor {
 	return naming.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
 }
 
 type clearOverrideIn struct {
 	instanceIn
-	endpoint.OperatorIn
+	operatorIn
 }
 
-func (a api) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*endpoint.ExistedAnswer, error) {
+func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedAnswer, error) {
 	existed, err := a.Naming.Overrides.Clear(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
-	return &endpoint.ExistedAnswer{Existed: existed}, err
+	return &existedAnswer{Existed: existed}, err
 }
 
 type drainIn struct {
 	instanceIn
 	Over string `query:"over" default:"60s" doc:"duration of the ramp-down to weight 0, up to 168h" example:"60s"`
 	Wait string `query:"wait" default:"10s" doc:"grace period between weight 0 and offline, up to 168h" example:"10s"`
-	endpoint.OperatorIn
+	operatorIn
 }
 
 // drain starts to drain a registered instance.
-func (a api) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
+func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	k, id := in.serviceKey(), in.instanceID()
 	over, err := durationOf("over", in.Over)
 	if err != nil {
@@ -164,7 +163,7 @@ func durationOf(name, text string) (time.Duration, error) {
 
 type drainStateIn struct{ instanceIn }
 
-func (a api) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
+func (a servicesAPI) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
 	k, id := in.serviceKey(), in.instanceID()
 	o := a.Naming.State().Override(k, id)
 	if o == nil || o.Drain == (naming.Drain{}) {
@@ -176,10 +175,10 @@ func (a api) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
 
 type stopDrainIn struct {
 	instanceIn
-	endpoint.OperatorIn
+	operatorIn
 }
 
-func (a api) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*endpoint.ExistedAnswer, error) {
+func (a servicesAPI) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*existedAnswer, error) {
 	existed, err := a.Naming.Overrides.StopDrain(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
-	return &endpoint.ExistedAnswer{Existed: existed}, err
+	return &existedAnswer{Existed: existed}, err
 }

@@ -1,4 +1,4 @@
-package services
+package nacre
 
 import (
 	"encoding/json"
