@@ -26,9 +26,9 @@ for script in e2e/*.sh; do
 		;;
 	esac
 done
-chromium=${CHROMIUM:-/usr/bin/chromium}
+chromium=${CHROMIUM:-/usr/bin/chromium-headless-shell}
 if [ ! -x "$chromium" ]; then
-	skip "browser tests" "$chromium is not there (apt-get install chromium)"
+	skip "browser tests" "$chromium is not there (apt-get install chromium-headless-shell)"
 elif [ ! -x node_modules/.bin/playwright ]; then
 	skip "browser tests" "node modules are not installed (npm ci)"
 else

@@ -1,9 +1,9 @@
 // Checks every page for axe violations in both themes and languages, for layout at every width, and for missing
 // translations. With SHOTS=1, it saves screenshots of all pages to e2e/console/shots.
 import type { Browser, Page } from "@playwright/test";
-import { accessible, axeFor, configPath, expect, hard, looked, Server, shoot, testOn, type Watch, within } from "./fixture.ts";
+import { violations } from "./axe.ts";
+import { accessible, configPath, expect, hard, Server, shoot, testOn, type Watch, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
-import type { Session } from "./server.ts";
 
 const server = new Server({ "console-gallery": "on" });
 const test = testOn(server);
@@ -243,13 +243,33 @@ const names = /^(?:[\d\s.,:%+−–·/()-]*|Nacre.*|MD5|ID|SDK|Slack|Microsoft T
 /** The axe rules that depend on texts, such as button names. */
 const rulesOfTexts = ["aria-command-name", "aria-dialog-name", "aria-input-field-name", "aria-toggle-field-name", "aria-tooltip-name", "button-name", "document-title", "empty-heading", "frame-title", "html-has-lang", "html-lang-valid", "image-alt", "input-button-name", "label", "link-name", "select-name", "summary-name", "valid-lang"];
 
+const tabs = new Map<string, Page>();
+test.afterAll(() => Promise.all([...tabs.values()].map((tab) => tab.context().close())));
+
+/**
+ * Calls `use` with a tab that has no state from earlier visits. There is one tab per language, because a new one
+ * needs a new process, which costs more than most visits.
+ */
+async function inTab(browser: Browser, watch: Watch, locale: string, signedIn: boolean, use: (page: Page) => Promise<void>): Promise<void> {
+  const page = tabs.get(locale) ?? (await (await browser.newContext({ baseURL: server.url, storageState: undefined, locale, reducedMotion: "reduce" })).newPage());
+  tabs.set(locale, page);
+  await page.context().clearCookies();
+  if (signedIn) await page.context().addCookies((await server.session()).cookies);
+  await page.emulateMedia({ colorScheme: "light" });
+  await page.setViewportSize({ width: 1280, height: 900 });
+  watch.of(page);
+  await use(page);
+  await page.goto("/healthz"); // the page's scripts end, but its storage stays within reach
+  await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
+  await page.removeAllListeners(undefined, { behavior: "wait" });
+}
+
 /** Checks a page at every width, in both themes and both languages. */
 async function holds(visit: Visit, browser: Browser, watch: Watch): Promise<void> {
   watch.allow(/40[034]/, /409/, /410/);
   const english: string[] = [];
-  const session: { storageState: Session } | undefined = visit.out ? { storageState: { cookies: [], origins: [] } } : undefined;
   for (const locale of ["en-US", "zh-CN"]) {
-    await within(browser, watch, server, { locale, colorScheme: "light", reducedMotion: "reduce", viewport: { width: 1280, height: 900 }, ...session }, async (page) => {
+    await inTab(browser, watch, locale, !visit.out, async (page) => {
       await visit.open(page);
       await expect(page.locator("html")).toHaveAttribute("lang", locale === "en-US" ? "en" : "zh-CN");
       await expect(page.locator("h1")).not.toHaveCount(0);
@@ -258,11 +278,9 @@ async function holds(visit: Visit, browser: Browser, watch: Watch): Promise<void
         await shoot(page, visit.name, "light");
         await page.emulateMedia({ colorScheme: "dark" });
         await shoot(page, visit.name, "dark");
-        const { violations } = await looked(axeFor(page).withRules(["color-contrast"])); // only this rule depends on the theme
-        expect(violations.flatMap((v) => v.nodes.slice(0, 5).map((n) => `dark: ${n.target} ${n.html.slice(0, 120)} ${n.any[0]?.message}`))).toEqual([]);
+        expect(await violations(page, { type: "rule", values: ["color-contrast"] }), "dark").toEqual([]); // only this rule depends on the theme
       } else {
-        const { violations } = await looked(axeFor(page).withRules(rulesOfTexts)); // only these rules depend on the language
-        expect(violations.map((v) => `${v.id}: ${v.nodes.map((n) => n.html.slice(0, 120)).join(" ")}`)).toEqual([]);
+        expect(await violations(page, { type: "rule", values: rulesOfTexts })).toEqual([]); // only these rules depend on the language
       }
       for (const width of [320, 640, 768, 1280, 1920]) {
         await page.setViewportSize({ width, height: 900 });

@@ -12,7 +12,6 @@ let sdks: SDK[] = [];
 let missing: string | undefined;
 
 test.beforeAll(() => {
-  test.setTimeout(180_000);
   missing = SDK.unavailable();
   if (!missing) return;
   const said = `SKIPPED browser tests with Nacos' SDK: ${missing}`;
@@ -57,7 +56,7 @@ test("fifty that listen turn green after a publish, without a reload; who is sto
   const from = Date.now();
   const revision = await server.publish(key, "a: 2\n", { type: "yaml" });
   await page.goto(configPath(key, "clients", { published: String(revision) }));
-  await expect(page.locator(".sync-count")).toContainText("48 of 50 in sync", { timeout: 30_000 });
+  await expect(page.locator(".sync-count")).toContainText("48 of 50 in sync");
   measured("from the publish to 48 of 50 in sync on screen", Date.now() - from, 1_000);
   const behind = page.locator(rows).filter({ hasText: "pay-svc" }).first();
   await expect(behind).toContainText(/Pending for \d+ s/);
@@ -102,7 +101,7 @@ test("fourteen clients of the SDK reach 14 of 14 as one watches", async ({ page 
   await page.getByRole("button", { name: "Review and publish" }).click();
   const from = Date.now();
   await page.getByRole("button", { name: "Publish", exact: true }).click();
-  await expect(page.locator(".sync-count")).toContainText("All 14 in sync after", { timeout: 30_000 });
+  await expect(page.locator(".sync-count")).toContainText("All 14 in sync after");
   measured("from the click on Publish to 14 of 14 in sync on screen", Date.now() - from, 1_000);
 });
 

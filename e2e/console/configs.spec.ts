@@ -9,7 +9,6 @@ const total = 100_000;
 const filler = "# retries, timeouts and addresses of the service, as its team has agreed on them\n".repeat(3);
 
 test.beforeAll(async () => {
-  test.setTimeout(180_000);
   const from = Date.now();
   await server.seed("public", total, (i) => ({
     group: `team-${i % 50}`,

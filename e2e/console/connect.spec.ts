@@ -32,7 +32,7 @@ test("the commands that check a connection work, and who connects appears", asyn
   await page.goto("/console/connect");
   const commands = await page.locator("#checks").locator("xpath=ancestor::section").locator("pre").allTextContents();
   expect(commands.length).toBeGreaterThanOrEqual(3);
-  const answers = commands.map((c) => execFileSync("sh", ["-c", c], { stdio: ["ignore", "pipe", "ignore"], timeout: 20_000 }).toString().trim());
+  const answers = commands.map((c) => execFileSync("sh", ["-c", c], { stdio: ["ignore", "pipe", "ignore"], timeout: 60_000 }).toString().trim());
   expect(answers[1]).toContain("2");
   await expect(page.locator("#connected")).toContainText("No connected clients");
   const polls = new Polls(server, { dataId: "application.yaml" }, 2);
@@ -46,5 +46,5 @@ test("the curl of a configuration's snippets reads it", async ({ page }) => {
   await accessible(page);
   const code = (await page.locator("#curl-code, pre").filter({ hasText: "curl" }).first().textContent())!;
   const first = code.split("\n").filter((line) => !line.startsWith("#")).join("\n").split(/\n\n/)[0]!;
-  expect(execFileSync("sh", ["-c", first], { stdio: ["ignore", "pipe", "ignore"], timeout: 20_000 }).toString()).toContain("read by curl");
+  expect(execFileSync("sh", ["-c", first], { stdio: ["ignore", "pipe", "ignore"], timeout: 60_000 }).toString()).toContain("read by curl");
 });

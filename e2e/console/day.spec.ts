@@ -30,7 +30,6 @@ async function as(browser: Browser, watch: Watch, name: string, work: (page: Pag
 }
 
 test("a change goes from test to production", async ({ browser, watch }) => {
-  test.setTimeout(180_000);
   const messages: string[] = [];
   const chat = createServer((request, response) => {
     let body = "";

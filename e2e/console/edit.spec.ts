@@ -140,7 +140,7 @@ test("leaving right after the last key loses nothing", async ({ page }) => {
   await expect(async () => {
     await page.goto(configPath("hasty.yaml", "edit"));
     await expect(text(page)).toContainText("typed in haste", { timeout: 5_000 });
-  }).toPass({ timeout: 30_000 });
+  }).toPass();
 });
 
 test("what is typed stays as it is while the page asks what others do", async ({ page }) => {
@@ -253,8 +253,8 @@ test("ten megabytes are pasted, kept responsive, and arrive whole", async ({ pag
   measured(`long tasks while 10 MB are edited and saved, mean of ${tasks.length}`, tasks.length ? tasks.reduce((a, b) => a + b) / tasks.length : 0, 200);
   expect(tasks.length).toBeLessThan(100);
   await review(page).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click({ timeout: 30_000 });
-  await expect(page).toHaveURL(/published=/, { timeout: 30_000 });
+  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await expect(page).toHaveURL(/published=/);
   const held = (await server.content("ten-megabytes.txt"))!;
   expect(held.length).toBe(content.length + 20 * "typed ".length);
 });

@@ -16,6 +16,13 @@ async function publish(count: number, ns = "public", group = "g"): Promise<void>
   await server.seed(ns, count, (i) => ({ group, dataId: `c-${from + i}`, content: "x" }));
 }
 
+/** Waits until the page shows everything that has happened so far. */
+async function caughtUp(page: Page): Promise<void> {
+  const id = `marker-${made++}`;
+  await server.addNamespace(id); // unlike a publish, it isn't counted together with earlier ones
+  await expect(page.locator("[data-rows]")).toContainText(id);
+}
+
 /** Returns the sequence numbers of the rows, newest first. */
 const numbers = (page: Page) => rows(page).evaluateAll((list) => list.map((row) => Number((row as HTMLElement).dataset.seq)));
 /** Returns the heap size in bytes after garbage collection. */
@@ -82,7 +89,7 @@ test("after being away exactly what was missed is there, none twice", async ({ p
   await cut.off();
   await expect(page.locator("[data-state]")).toContainText("Connection lost");
   await publish(900);
-  await pause(2_500); // so that no event still counts as "just now"
+  await pause(2_500); // not a wait: events must be too old to count as "just now"
   cut.on();
   await live(page);
   await expect.poll(async () => (await numbers(page))[0]).toBeGreaterThanOrEqual(before + 900);
@@ -151,7 +158,6 @@ test("what happens too fast is counted in one row, and the page keeps 1,000 at m
   await page.getByRole("button", { name: "Clear" }).click();
   await publish(2_000);
   await expect(page.locator("[data-rows]")).toContainText(/[\d,]+ × published/);
-  await pause(1_500);
   const seen = () => rows(page).evaluateAll((list) => list.reduce((sum, row) => sum + Number((row as HTMLElement).dataset.count ?? 1), 0));
   await expect.poll(seen).toBe(2_000);
   expect(await rows(page).count()).toBeLessThan(200);
@@ -165,8 +171,8 @@ test("a page that nobody sees keeps nothing growing", async ({ page }) => {
       Object.defineProperty(document, "hidden", { value: is, configurable: true });
       document.dispatchEvent(new Event("visibilitychange"));
     }, hidden);
+  await caughtUp(page);
   await hide(true);
-  await pause(300);
   const [count, used] = [await rows(page).count(), await heap(page)];
   for (let i = 0; i < 5; i++) await publish(1_000);
   expect(await rows(page).count()).toBe(count);
@@ -186,10 +192,10 @@ test("20 events per second don't make the page grow", async ({ page }) => {
   await page.goto("/console/feed");
   await live(page);
   await publish(1_000); // fills the page to its row limit
-  await pause(1_500);
+  await caughtUp(page);
   const used = await heap(page);
   for (let i = 0; i < seconds; i++) {
-    const next = pause(1_000);
+    const next = pause(1_000); // not a wait: sets the rate
     await publish(20);
     await next;
   }

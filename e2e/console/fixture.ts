@@ -1,12 +1,11 @@
 // Shared fixtures for the console tests: a page that is monitored for errors, the administrator's session, test
 // names and helpers.
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import AxeBuilder from "@axe-core/playwright";
-import { test as base, type Browser, type BrowserContext, type BrowserContextOptions, expect, type Page } from "@playwright/test";
+import { test as base, type Browser, type BrowserContext, type BrowserContextOptions, expect, type Locator, type Page } from "@playwright/test";
 import { type Key, Server } from "./server.ts";
 
 export { expect } from "@playwright/test";
+export { accessible } from "./axe.ts";
 export { Cluster, Server } from "./server.ts";
 
 /**
@@ -97,40 +96,19 @@ export async function within(
 }
 
 /**
- * Returns an axe builder for the page. It checks only the first 20 rows of a list, because further rows have the
- * same markup and take seconds to check.
+ * Waits until the live region around an element has had a turn to refresh itself, whether or not it took it. Regions
+ * ask once a second.
  */
-export const axeFor = (page: Page): AxeBuilder =>
-  // Without legacy mode, each check loads axe into a second page, which is only needed for cross-origin frames.
-  new AxeBuilder({ page, axeSource }).setLegacyMode().exclude("tbody tr:nth-child(n+21), .feed-rows > :nth-child(n+21)");
-
-const axeSource = readFileSync(join(import.meta.dirname, "../../node_modules/axe-core/axe.min.js"), "utf8");
-
-type Looked = Awaited<ReturnType<AxeBuilder["analyze"]>>;
-
-/**
- * Runs axe on the page. Axe fails on detached elements, so this retries up to twice if part of the page was
- * replaced during the run.
- */
-export async function looked(axe: AxeBuilder, again = 2): Promise<Looked> {
-  try {
-    return await axe.analyze();
-  } catch (e) {
-    if (again === 0 || !String(e).includes("reading 'nthChild'")) throw e;
-    return looked(axe, again - 1);
-  }
-}
-
-/**
- * Checks that axe finds no serious violations, skipping the rules in `without`. Returns the number of rules
- * checked.
- */
-export async function accessible(page: Page, ...without: string[]): Promise<number> {
-  const { violations, passes } = await looked(axeFor(page).withTags(["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]).disableRules(without));
-  const grave = violations.filter((v) => v.impact === "serious" || v.impact === "critical");
-  const said = grave.map((v) => `${v.id} (${v.nodes.length}): ${v.nodes.slice(0, 4).map((n) => `${n.target.join(" ")} ${n.html.slice(0, 120)} ${n.any[0]?.message ?? ""}`).join("\n  ")}`);
-  expect(said, await page.title()).toEqual([]);
-  return violations.length + passes.length;
+export function refreshWasDue(inside: Locator): Promise<void> {
+  return inside.evaluate((element) => {
+    const region = element.closest<HTMLElement>("[data-pace]")!;
+    let left = Math.ceil(Number(region.dataset.pace) / 1_000) + 1;
+    return new Promise<void>((done) =>
+      document.addEventListener("htmx:before:request", (event) => {
+        if ((event.target as Element).id === region.id && --left === 0) done();
+      }),
+    );
+  });
 }
 
 /** Checks that the page is not wider than the window. On failure, it lists the overflowing elements. */

@@ -3,7 +3,7 @@
 import type { Page } from "@playwright/test";
 import { configPath, expect, keysBound, measured, Server, testOn, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
-import { password, pause, user } from "./server.ts";
+import { password, user } from "./server.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -272,7 +272,7 @@ test("the server is restarted while one types: a banner, then all goes on, and t
     await expect(page.locator("[data-draft-state]")).toContainText("Could not save the draft");
   });
   await expect(page.locator("#connection")).toContainText("Reconnected");
-  await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved", { timeout: 40_000 });
+  await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved");
   await page.reload();
   await expect(text(page)).toContainText("typed: while away"); // the user is still signed in
 });
@@ -305,7 +305,7 @@ test("a slow line: pages come, a form is sent once, and says that it is busy", a
   await page.goto("/console/configs", { waitUntil: "domcontentloaded" });
   measured("list at 400 ms and 50 KB/s, without anything kept", Date.now() - from, 5_000);
   await page.goto(configPath("slow.yaml", "edit"), { waitUntil: "domcontentloaded" });
-  await expect(text(page)).toBeVisible({ timeout: 30_000 });
+  await expect(text(page)).toBeVisible();
   await text(page).click();
   await page.keyboard.press("Control+End");
   await page.keyboard.type("b: 2\n");
@@ -318,7 +318,7 @@ test("a slow line: pages come, a form is sent once, and says that it is busy", a
   const busy = await button.evaluate((b: HTMLButtonElement) => {
     b.click();
     b.click();
-    return new Promise((done) => setTimeout(() => done(b.getAttribute("aria-busy")), 50));
+    return b.getAttribute("aria-busy");
   });
   expect(busy).toBe("true");
   await expect(page).toHaveURL(/published=/);
@@ -371,8 +371,10 @@ test("leaving a page and coming back finds filters, place and selection as they 
   await server.seed("public", 300, (i) => ({ group: "back", dataId: `back-${String(i).padStart(3, "0")}`, content: "x" }));
   await page.goto("/console/configs?q=group:back&page=2");
   await expect(page.locator("table.configs tbody tr")).toHaveCount(100);
-  await page.evaluate(() => scrollTo(0, 900));
-  await pause(100);
+  await page.evaluate(() => {
+    scrollTo(0, 900);
+    return new Promise((done) => addEventListener("scroll", () => done(null), { once: true }));
+  });
   await page.locator("input[name=row]").nth(20).check();
   const scrolled = await page.evaluate(() => scrollY);
   await page.locator("table.configs tbody tr").nth(22).getByRole("rowheader").getByRole("link").first().click();

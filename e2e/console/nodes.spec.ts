@@ -1,6 +1,6 @@
 // Tests the home page and the cluster page of a three-node cluster while nodes fail, recover and are replaced.
 import type { Locator, Page } from "@playwright/test";
-import { accessible, Cluster, expect, measured, Server, testOn, withoutSidewaysScroll } from "./fixture.ts";
+import { accessible, Cluster, expect, measured, refreshWasDue, Server, testOn, withoutSidewaysScroll } from "./fixture.ts";
 
 const cluster = new Cluster();
 const test = testOn(cluster);
@@ -34,7 +34,7 @@ test("another node is made the leader, from the page of any", async ({ page }) =
   await expect(page.locator("#notices [role=status]").first()).toContainText("3 of 3 members up, fault tolerance 1");
   const make = page.locator("summary", { hasText: "Make leader" });
   const follower = await unfolded(page, (await page.locator("#nodes .node", { has: make }).first().locator("th code").textContent()) ?? "");
-  await page.waitForTimeout(3_000); // the table is refreshed meanwhile
+  await refreshWasDue(follower);
   await follower.locator(make).click();
   await follower.getByRole("button", { name: "Make leader" }).click();
   await said("another node leads", expect(follower.getByText("Leader", { exact: true })).toBeVisible());
@@ -115,7 +115,7 @@ test("a node without a majority says that it is read-only, and still shows what 
   await left.locator("summary", { hasText: "Remove node" }).click();
   await expect(left.locator(".sure-panel:visible")).toContainText("only 1 of them are up, 2 required");
   await left.getByRole("textbox").fill("half a na");
-  await page.waitForTimeout(3_000); // the node list refreshes in the meantime
+  await refreshWasDue(left);
   await expect(left.getByRole("textbox")).toHaveValue("half a na");
 
   await cluster.others[1].kill();

@@ -5,18 +5,18 @@ import { defineConfig } from "@playwright/test";
 export default defineConfig({
   testDir: ".",
   outputDir: "../../.cache/playwright",
-  // Long enough for a machine that stalls for a while. Timings are reported by measured() and don't fail tests.
-  timeout: 120_000,
-  expect: { timeout: 20_000 },
+  // These limits only detect hangs. Timings are reported by measured() and don't fail tests.
+  timeout: 300_000,
+  expect: { timeout: 60_000 },
   workers: 2,
   fullyParallel: false,
   forbidOnly: true,
   reporter: [["list"]],
   use: {
-    actionTimeout: 30_000, // names the missing element long before the test's own timeout
+    actionTimeout: 60_000, // names the missing element long before the test's own timeout
     screenshot: "only-on-failure",
     launchOptions: {
-      executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+      executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium-headless-shell",
       args: [
         "--no-sandbox",
         "--disable-gpu",

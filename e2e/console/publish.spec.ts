@@ -142,7 +142,7 @@ test("publishing works once, however often one presses", async ({ page }) => {
   await server.publish("once.txt", "zero");
   await change(page, "once.txt", "one");
   await page.route("**/config/publish", async (route) => {
-    await new Promise((done) => setTimeout(done, 400));
+    await new Promise((done) => setTimeout(done, 400)); // not a wait: a slow server
     await route.continue();
   });
   await publish(page).dblclick();

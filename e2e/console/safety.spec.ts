@@ -11,7 +11,6 @@ const test = testOn(server);
 const ns = "xss";
 
 test("sixty payloads in every field are text on every page", async ({ page, watch }) => {
-  test.setTimeout(180_000);
   watch.allow(/40[04]/, /409/);
   expect(payloads.length).toBeGreaterThanOrEqual(60);
   await page.addInitScript(() => {
@@ -108,8 +107,7 @@ test("the raw content of a page full of script does nothing", async ({ page, wat
   await server.publish("page.html", `<script>document.title = "ran"; alert(1)</script><img src=x onerror="document.title='ran'">`, { type: "html" });
   await page.goto(configPath("page.html"));
   const raw = await page.getByRole("link", { name: "Raw" }).getAttribute("href");
-  await page.goto(raw!);
-  await page.waitForTimeout(200);
+  await page.goto(raw!); // scripts and handlers of failed images run before the page has loaded
   expect(await page.title()).not.toBe("ran");
 });
 

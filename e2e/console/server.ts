@@ -103,7 +103,7 @@ export class Server {
   async signIn(username = user, secret = password): Promise<Session> {
     const context = await request.newContext({ baseURL: this.url, storageState: { cookies: [], origins: [] }, userAgent: browserName });
     let form = await (await context.get("/console/login")).text();
-    for (const end = Date.now() + 10_000; form.includes("no administrator yet") && Date.now() < end; await pause(50)) {
+    for (const end = Date.now() + 60_000; form.includes("no administrator yet") && Date.now() < end; await pause(50)) {
       form = await (await context.get("/console/login")).text(); // a cluster creates its admin after it starts serving
     }
     const entry = /name="entry" value="([^"]+)"/.exec(form)?.[1] ?? "";
@@ -181,7 +181,7 @@ export class Server {
     this.child = child;
     this.log = "";
     child.stderr.on("data", (chunk) => (this.log += chunk));
-    for (const end = Date.now() + 30_000; ; await pause(25)) {
+    for (const end = Date.now() + 60_000; ; await pause(25)) {
       if (this.log.includes("msg=serving") && (await fetch(`${this.url}/readyz`).then((answer) => answer.ok, () => false))) return;
       if (Date.now() > end || child.exitCode !== null) {
         child.kill("SIGKILL");

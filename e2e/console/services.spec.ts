@@ -1,5 +1,5 @@
 // Tests services and their instances. Instances are registered through the v1 API.
-import { accessible, expect, measured, Server, testOn, within } from "./fixture.ts";
+import { accessible, expect, measured, refreshWasDue, Server, testOn, within } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -51,7 +51,7 @@ test("rows that are chosen stay so while the page is kept up to date, and are dr
   await p.getByRole("checkbox", { name: "Select 10.0.0.1:8080" }).check();
   await p.getByRole("checkbox", { name: "Select 10.0.0.2:8080" }).check();
   await register("drained", "10.0.0.3");
-  await p.waitForTimeout(1_500);
+  await refreshWasDue(p.getByRole("checkbox", { name: "Select 10.0.0.1:8080" }));
   await expect(p.locator(".bulk")).toContainText("2 selected");
   await p.getByLabel("Ramp down over (seconds)").fill("1");
   await p.locator(".bulk").getByRole("button", { name: "Drain" }).click();
