@@ -2,7 +2,7 @@
 # The same flags in all targets, so that they share the build cache.
 export GOFLAGS := -trimpath $(GOFLAGS)
 
-.PHONY: help quick generate build install uninstall dist test-packages test-chart run test test-mysql test-http2 race lint e2e sdk torture bench bench-peers bench-console clean
+.PHONY: help quick generate build install uninstall dist test-packages test-chart run test test-system soak test-http2 lint e2e sdk torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -45,39 +45,23 @@ run: ## start a server on http://127.0.0.1:8848 with its data in ./data
 	scripts/setup.sh run
 	go run . serve
 
-# Packages with concurrency, which are also tested with the race detector and failpoints. The slowest come first, so that none runs alone at the end.
-RACY := ./server/edge/rpc/... ./server/storage/consensus ./server/storage/sqlite ./server/domain/naming ./server/domain/auth/... ./web/httpconn ./app ./server/telemetry/audit ./server/domain/draft ./server/domain/lock ./server/domain/probe ./server/base/failpoint \
-	./server/base/event ./server/telemetry/feed ./server/base/journal ./server/domain/config/... ./server/domain/namespace ./server/cluster/distro ./server/base/fuzzy ./web ./web/feedws ./web/longpoll ./web/api/v1
-LONG := ./app/servertest ./server/storage/... ./e2e/crash ./server/storage/consensus ./web/console ./e2e/fleet ./server/edge/rpc
-
-test: ## run all Go tests, those of concurrent packages also with the race detector
+test: ## run the Go tests of all packages; RACE=1 adds the race detector
 	scripts/setup.sh test
-	scripts/gotest.sh -race -short -tags failpoint -timeout 20m $(RACY)
-	scripts/gotest.sh -timeout 20m $(LONG) ./...
+	scripts/test.sh $(if $(RACE),race,plain) $(ARGS)
 
-# ALONE are the tests of package servertest with standalone servers. Tests with clusters select their storage themselves.
-ALONE := Everything|Import|TenThousand|LocksSurvive
+test-system: ## run the Go tests with real processes, MariaDB, MySQL and earlier releases
+	scripts/setup.sh test test-system
+	scripts/test.sh system $(ARGS)
 
-# ONLY_MARIADB are slow storage tests that hardly depend on the database, so they run on MariaDB only.
-ONLY_MARIADB := Killed|Paused|Large|Packet|ReadOnly|StatementCount|FewBytes|LockedByIndex|EveryVersion|SQLiteMatches|MemoryMatches
-
-test-mysql: ## test protocols and storage on MariaDB (or the server named by NACRE_TEST_MYSQLD), and storage on MySQL
+soak: ## repeat make test 20 times, shuffled, with random seeds and busy processors; ARGS=-count=3 for less
 	scripts/setup.sh test
-	NACRE_TEST_STORAGE=mysql scripts/gotest.sh -count=1 -timeout 10m ./web/api/... ./server/edge/rpc ./e2e/golden ./e2e/goldengrpc
-	NACRE_TEST_STORAGE=mysql scripts/gotest.sh -count=1 -timeout 10m -run '$(ALONE)' ./app/servertest
-	@rm -f .cache/mysql-skipped.txt; if mysqld=$$(scripts/mysqld.sh); then \
-		NACRE_TEST_MYSQLD=$$mysqld scripts/gotest.sh -count=1 -timeout 10m -short -skip '$(ONLY_MARIADB)' ./server/storage/storetest; \
-	else echo "SKIPPED the store was not tested on MySQL: scripts/setup.sh found no mysqld and no micromamba" | tee .cache/mysql-skipped.txt; fi
+	scripts/test.sh soak $(ARGS)
 
 test-http2: ## test the HTTP/2 server with h2spec and fuzz it; FUZZTIME=10m fuzzes each target for that long
 	scripts/setup.sh test-http2
 	scripts/http2.sh $(FUZZTIME)
 
-race: ## run all Go tests with the race detector
-	scripts/setup.sh test
-	scripts/gotest.sh -race -timeout 40m ./...
-
-lint: ## check format, types and imports, and lint new lines
+lint: ## check format and types, and lint new lines
 	scripts/setup.sh run
 	scripts/lint.sh
 
@@ -92,7 +76,8 @@ sdk: build ## test bin/nacre with the SDKs of Java, Go, Python and Node, and wit
 torture: ## test clusters under load and faults; ARGS=--help lists the options
 	scripts/setup.sh torture
 	go build -o bin/torture ./e2e/torture
-	bin/torture $(ARGS)
+	go build -tags failpoint -o .cache/bin/nacre-failpoint .
+	bin/torture --binary .cache/bin/nacre-failpoint $(ARGS)
 
 bench: ## run the Go benchmarks
 	scripts/setup.sh run

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks format, vet, the rules of imports_test.go, the types of TypeScript, and lints new lines.
+# Checks format, vet, the types of TypeScript, and lints new lines.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 failed=0
@@ -9,9 +9,9 @@ if [ -n "$unformatted" ]; then
 	echo "$unformatted" >&2
 	failed=1
 fi
-go vet ./... || failed=1
-go vet -tags failpoint ./server/base/failpoint ./server/storage/consensus || failed=1 # no other has files of its own for it
-go test -count=1 . || failed=1
+# With the tag that the tests use, so that both share the build cache.
+go vet -tags failpoint ./... || failed=1
+go vet ./server/base/failpoint || failed=1 # its files without the tag
 if [ -x node_modules/.bin/tsc ]; then
 	node_modules/.bin/tsc --noEmit -p static/tsconfig.json || failed=1
 else

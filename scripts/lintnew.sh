@@ -10,14 +10,14 @@ if ! git cat-file -e "$since^{commit}" 2>/dev/null; then
 fi
 mkdir -p .cache
 # One line "path:number" for each line that was added or changed since then.
-git diff -U0 -M --no-color "$since" -- '*.go' '*.ts' | awk '
+git diff -U0 -M -l0 --no-color "$since" -- '*.go' '*.ts' | awk '
 	/^\+\+\+ / { file = substr($2, 3); next }
 	/^@@ / {
 		split(substr($3, 2), at, ",")
 		n = at[2] == "" ? 1 : at[2]
 		for (i = 0; i < n; i++) print file ":" at[1] + i
 	}' >.cache/newlines
-go tool staticcheck ./... >.cache/staticcheck.txt
+go tool staticcheck -tags failpoint ./... >.cache/staticcheck.txt
 [ $? -le 1 ] || { cat .cache/staticcheck.txt; exit 1; } # 1 means that it found something
 if [ -x node_modules/.bin/oxlint ]; then
 	node_modules/.bin/oxlint --format=unix static/src e2e/console >.cache/oxlint.txt

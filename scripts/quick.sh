@@ -10,7 +10,7 @@ if [ -n "$files" ]; then
 	unformatted=$(gofmt -l $files)
 	[ -z "$unformatted" ] || { echo "not formatted by gofmt:"; echo "$unformatted"; failed=1; }
 fi
-# Tests of whole servers take minutes; run those by hand that concern the change, and make test before it is merged.
+# Tests of whole servers take longer; run those by hand that concern the change, and make test before it is merged.
 slow='/e2e/|/servertest|/storetest'
 packages=$(
 	go list -f '{{.ImportPath}} {{.Dir}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}' ./... |
@@ -26,10 +26,11 @@ packages=$(
 				}
 			}' | grep -vE "$slow"
 )
+export GOFLAGS="${GOFLAGS:-} -tags=failpoint" RAPID_SEED=${RAPID_SEED:-1}
 go test -count=1 . || failed=1 # imports_test.go: who may import whom
 packages=$(grep -vx "$(go list .)" <<<"$packages")
 if [ -n "$packages" ]; then
 	go vet $packages || failed=1
-	go test -short $packages | grep -v 'no test files' || failed=1
+	go test -short -parallel 4 -skip 'OnMySQL$' $packages | grep -v 'no test files' || failed=1
 fi
 exit $failed

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-http2|dist|test-packages|test-chart|generate|e2e|sdk|torture ...
+# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-system|test-http2|dist|test-packages|test-chart|generate|e2e|sdk|torture ...
 #
 # As root, or where sudo asks for no password, packages are installed by apt-get. Elsewhere, and
 # where apt-get fails, the script names what is missing. Only what nothing works without ends it
@@ -122,13 +122,15 @@ for target in "$@"; do
 	case $target in
 	run) ;;
 	test)
-		want "the commands in the documentation will not be tested" curl curl ca-certificates
 		want "tests of the MySQL store will be skipped" mariadbd mariadb-server-core mariadb-client-core
-		mysql
 		ldap
-		prometheus
 		want "tests that trace system calls will be skipped" strace strace
 		want "the test with the configuration files of real jars will be skipped" mvn maven
+		;;
+	test-system)
+		want "the commands in the documentation will not be tested" curl curl ca-certificates
+		mysql
+		prometheus
 		;;
 	test-http2)
 		if ! go build -C e2e/h2spec -o "$PWD/.cache/bin/" tool; then
@@ -166,7 +168,7 @@ for target in "$@"; do
 	e2e)
 		need curl curl ca-certificates
 		want "the console can't be tested over TLS" openssl openssl
-		want "browser tests will be skipped" chromium chromium fonts-wqy-zenhei
+		want "browser tests will be skipped" chromium-headless-shell chromium-headless-shell fonts-wqy-zenhei
 		ldap
 		if install node nodejs && install npm npm; then
 			modules || echo "setup: *** node modules could not be installed: browser tests will be skipped" >&2
@@ -183,7 +185,7 @@ for target in "$@"; do
 		python3 -c 'import ensurepip' 2>/dev/null || { can_install && as_root apt-get -qq install -y python3-venv >/dev/null; }
 		;;
 	*)
-		echo "setup: nothing is called $target; there are run, test, test-http2, dist, test-packages, test-chart, torture, generate, e2e and sdk" >&2
+		echo "setup: nothing is called $target; there are run, test, test-system, test-http2, dist, test-packages, test-chart, torture, generate, e2e and sdk" >&2
 		exit 2
 		;;
 	esac

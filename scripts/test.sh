@@ -1,0 +1,84 @@
+#!/bin/bash
+# Runs a tier of the Go tests. CONTRIBUTING.md describes the tiers.
+# Usage: test.sh plain|race|system|soak [flags of go test], or test.sh list to print the tier of each package.
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit 1
+tier=$1
+shift
+
+# These packages start processes or database servers. In all others, only tests named ...OnMySQL are system tests.
+system='^./(e2e/(abuse|bench|crash|fleet|input|manual|model|packaging|torture|upgrade)|server/storage/storetest)(/|$)'
+# These packages run without the race detector. It makes them slow, and they have little concurrency of their own.
+exempt='^.$|^./(app/servertest|cli|e2e|server/base/format|server/domain/config/diff|static|views|web/api/(nacre|v2|v3)|web/authz)(/|$)'
+# These packages start first, so that none of them runs alone at the end.
+slow='^./(app/servertest|e2e/(crash|upgrade)|server/edge/rpc|server/storage/(consensus|storetest)|web/console)$'
+
+all=$(go list -tags failpoint -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | sed "s|^$(go list -m)|.|") || exit 1
+all=$(grep -E "$slow" <<<"$all" && grep -vE "$slow" <<<"$all")
+systems=$(grep -E "$system" <<<"$all")
+others=$(grep -vE "$system" <<<"$all")
+
+failed=0
+run() { scripts/gotest.sh "$@" || failed=1; }
+
+race() {
+	local reduced
+	reduced=$(mktemp)
+	GORACE=atexit_sleep_ms=0 REDUCED=$reduced run -race -skip 'OnMySQL$' "$@" $(grep -vE "$exempt" <<<"$others")
+	run -skip 'OnMySQL$' "$@" $(grep -E "$exempt" <<<"$others")
+	if [ -s "$reduced" ]; then
+		echo "again without the race detector: $(wc -l <"$reduced") tests that it had reduced"
+		run -run "^($(cut -d ' ' -f 2 "$reduced" | sort -u | paste -sd '|'))\$" "$@" $(cut -d ' ' -f 1 "$reduced" | sort -u)
+	fi
+	rm "$reduced"
+}
+
+system() {
+	export NACRE_TEST_BINARY=$PWD/.cache/bin/nacre-failpoint
+	go build -tags failpoint -o "$NACRE_TEST_BINARY" . || exit 1
+	run "$@" $systems
+	run -run 'OnMySQL$' "$@" $(for dir in $others; do grep -qs '^func Test.*OnMySQL(' "$dir"/*_test.go && echo "$dir"; done)
+
+	echo "again on MariaDB: the protocols, and standalone servers"
+	NACRE_TEST_STORAGE=mysql run -skip 'OnMySQL$' "$@" ./server/edge/rpc ./web/api/{nacos,nacre,v1,v2,v3} ./e2e/golden ./e2e/goldengrpc
+	NACRE_TEST_STORAGE=mysql run -run 'Everything|Import|TenThousand|LocksSurvive' -skip 'OnMySQL$' "$@" ./app/servertest
+
+	local mysqld
+	if mysqld=$(scripts/mysqld.sh); then
+		echo "again on MySQL: the storage, without slow tests that hardly depend on the database"
+		NACRE_TEST_MYSQLD=$mysqld run -short "$@" \
+			-skip 'Killed|Paused|Large|Packet|ReadOnly|StatementCount|FewBytes|LockedByIndex|EveryVersion|SQLiteMatches|MemoryMatches' \
+			./server/storage/storetest
+	else
+		echo "SKIPPED the storage was not tested on MySQL: scripts/setup.sh found no mysqld and no micromamba" | tee -a "$SKIPPED"
+	fi
+}
+
+soak() {
+	for _ in $(seq "$(getconf _NPROCESSORS_ONLN)"); do
+		while :; do :; done &
+	done
+	trap 'kill $(jobs -p)' EXIT
+	run -skip 'OnMySQL$' -count=20 -shuffle=on -timeout 0 "$@" $others
+}
+
+if [ "$tier" = list ]; then
+	sed 's/^/system /' <<<"$systems"
+	grep -E "$exempt" <<<"$others" | sed 's/^/plain /'
+	grep -vE "$exempt" <<<"$others" | sed 's/^/race /'
+	exit
+fi
+
+# Property tests use the same inputs in every run. For 0, rapid draws seeds, and prints that of a failure.
+[ "$tier" = soak ] && seed=0 || seed=1
+export RAPID_SEED=${RAPID_SEED:-$seed} SKIPPED=.cache/$tier-skipped.txt
+echo "RAPID_SEED=$RAPID_SEED"
+mkdir -p .cache
+: >"$SKIPPED"
+case $tier in
+plain) run -skip 'OnMySQL$' "$@" $others ;;
+race | system | soak) $tier "$@" ;;
+*) echo "there is no tier $tier, only plain, race, system and soak" >&2 && exit 2 ;;
+esac
+[ $failed = 0 ] && echo "passed in $SECONDS s" || echo "FAILED after $SECONDS s"
+exit $failed
