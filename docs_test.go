@@ -41,11 +41,7 @@ var (
 
 // TestDocLinksResolve checks that the relative links of all Markdown files lead to files and headings that exist.
 func TestDocLinksResolve(t *testing.T) {
-	list, err := exec.CommandContext(t.Context(), "git", "ls-files", "*.md").Output()
-	if err != nil {
-		t.Skipf("list Markdown files: %v", err)
-	}
-	for _, page := range strings.Fields(string(list)) {
+	for _, page := range markdownFiles(t) {
 		for _, m := range markdownLink.FindAllStringSubmatch(readMarkdown(t, page), -1) {
 			link := m[1]
 			if strings.Contains(link, "://") {
@@ -63,6 +59,32 @@ func TestDocLinksResolve(t *testing.T) {
 			}
 		}
 	}
+}
+
+var sourcePath = regexp.MustCompile("`((?:app|cli|e2e|scripts|server|views|web)/[\\w./-]*)`")
+
+// TestDocsNameExistingSources checks the paths of files and packages in all Markdown files.
+func TestDocsNameExistingSources(t *testing.T) {
+	for _, page := range markdownFiles(t) {
+		for _, m := range sourcePath.FindAllStringSubmatch(readMarkdown(t, page), -1) {
+			path := m[1]
+			if strings.Contains(path, "NAME") || path == "e2e/console/shots" { // a placeholder, and generated pictures
+				continue
+			}
+			if _, err := os.Stat(path); err != nil {
+				t.Errorf("%s: %v", page, err)
+			}
+		}
+	}
+}
+
+func markdownFiles(t *testing.T) []string {
+	t.Helper()
+	list, err := exec.CommandContext(t.Context(), "git", "ls-files", "*.md").Output()
+	if err != nil {
+		t.Skipf("list Markdown files: %v", err)
+	}
+	return strings.Fields(string(list))
 }
 
 // readMarkdown returns a page without its code blocks.
