@@ -8,7 +8,7 @@ import { post } from "./page.ts";
  * draft to keep.
  */
 export interface DraftEvent {
-  state: "saving" | "saved" | "failed" | "conflict";
+  state: "changed" | "saving" | "saved" | "failed" | "conflict";
   /** The version of the draft on the server, as far as it is known. */
   version: number;
   /** The HTTP status of a failed request, or 0 if there was no response. */
@@ -75,14 +75,17 @@ export class Drafts {
 
   changed(): void {
     this.#leaving = false;
-    if (!this.#failures) this.#plan(this.view.state.doc.length > 1 << 20 ? bigPause : pause);
+    if (this.#failures) return;
+    if (!this.#stopped && !this.#saving) this.#tell("changed");
+    this.#plan(this.view.state.doc.length > 1 << 20 ? bigPause : pause);
   }
 
   /** Saves unsaved changes. It never throws; the event nacre:draft reports the result. */
   async save(): Promise<void> {
     while (this.#saving) await this.#saving;
     const url = this.box.dataset.draft;
-    if (!url || this.#stopped || !this.unsaved) return;
+    // A form that is on its way saves the draft itself, so this request would conflict with it.
+    if (!url || this.#stopped || this.#leaving || !this.unsaved) return;
     clearTimeout(this.#timer);
     this.#saving = this.#send(url).finally(() => (this.#saving = undefined));
     await this.#saving;
@@ -135,7 +138,10 @@ export class Drafts {
       this.#saved = sent;
       this.#failures = 0;
       this.#tell("saved");
-      if (this.unsaved) this.changed();
+      if (this.unsaved) {
+        this.#tell("changed");
+        this.changed();
+      }
     } else {
       this.#failures++;
       this.#tell("failed", answer?.status);
