@@ -24,15 +24,23 @@ import (
 
 	// The driver for readiness checks and for creating databases.
 	_ "github.com/go-sql-driver/mysql"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 const (
 	user     = "nacre"
 	password = "nacre"
 
-	startTime = 60 * time.Second
-	stopTime  = 30 * time.Second
+	stopTime = 30 * time.Second
+
+	// logSize is the same at installation and start, because a server that starts with another size rewrites its log.
+	logSize = "--loose-innodb-log-file-size=64M"
 )
+
+// cheap are the options of servers for tests, which create and drop thousands of tables. Commits still survive a
+// killed database process.
+var cheap = []string{"--loose-debug-no-sync", "--loose-innodb-flush-method=nosync", "--loose-innodb-file-per-table=OFF", "--max-connections=1000"}
 
 // Server is one running MariaDB or MySQL.
 type Server struct {
@@ -64,7 +72,7 @@ func Main(m *testing.M) int {
 	shared.Lock()
 	defer shared.Unlock()
 	if s := shared.server; s != nil {
-		if err := errors.Join(s.stop(syscall.SIGTERM), os.RemoveAll(s.dir)); err != nil {
+		if err := errors.Join(s.stop(syscall.SIGKILL), os.RemoveAll(s.dir)); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return max(code, 1)
 		}
@@ -86,7 +94,8 @@ func Shared(t testing.TB) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := install(dir)
+	// This server is never restarted, so it needs no protection from torn pages.
+	s, err := install(dir, append(slices.Clone(cheap), "--loose-innodb-doublewrite=OFF")...)
 	if err == nil {
 		err = s.Start()
 	}
@@ -103,7 +112,7 @@ func Shared(t testing.TB) *Server {
 func New(t testing.TB, options ...string) *Server {
 	t.Helper()
 	need(t)
-	s, err := install(t.TempDir(), options...)
+	s, err := install(t.TempDir(), slices.Concat(cheap, options)...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,17 +177,8 @@ func install(dir string, options ...string) (*Server, error) {
 		return nil, fmt.Errorf("%s --version: %w", daemon, err)
 	}
 	s := &Server{dir: dir, daemon: daemon, mysql: !bytes.Contains(version, []byte("MariaDB")), options: options, listen: "127.0.0.1", host: "127.0.0.1", command: exec.Command}
-	installer, args := daemon, append([]string{"--no-defaults", "--datadir=" + s.path("data"), "--initialize-insecure"}, options...)
-	if !s.mysql {
-		if installer, err = find("mariadb-install-db", "mysql_install_db"); err != nil {
-			return nil, err
-		}
-		args = []string{"--no-defaults", "--datadir=" + s.path("data"), "--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"}
-	}
-	// A starting server deletes all temporary tables in its tmpdir, including those of other servers.
-	args = append(args, "--tmpdir="+dir)
-	if out, err := exec.Command(installer, append(args, runAs()...)...).CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("%s: %w\n%s", installer, err, out)
+	if err := s.initialize(); err != nil {
+		return nil, err
 	}
 	init := fmt.Sprintf("CREATE USER IF NOT EXISTS '%s'@'%%' IDENTIFIED BY '%s';\nGRANT ALL ON *.* TO '%[1]s'@'%%' WITH GRANT OPTION;\n", user, password)
 	return s, os.WriteFile(s.path("init.sql"), []byte(init), 0o644)
@@ -241,7 +241,7 @@ func (s *Server) run() error {
 	args := slices.Concat([]string{
 		"--no-defaults", "--datadir=" + s.path("data"), "--socket=" + s.socket(), "--pid-file=" + s.path("pid"),
 		fmt.Sprintf("--port=%d", s.port), "--bind-address=" + s.listen, "--skip-name-resolve", "--init-file=" + s.path("init.sql"),
-		"--innodb-buffer-pool-size=128M", "--loose-innodb-log-file-size=64M", "--performance-schema=OFF", "--skip-log-bin", "--loose-mysqlx=OFF",
+		"--innodb-buffer-pool-size=128M", logSize, "--performance-schema=OFF", "--skip-log-bin", "--loose-mysqlx=OFF",
 		// Commits survive a killed database process, but not a crash of the machine.
 		"--innodb-flush-log-at-trx-commit=2",
 		"--log-error=" + s.path("error.log"), "--tmpdir=" + s.path("data"),
@@ -286,7 +286,7 @@ func (s *Server) wait(exited chan struct{}) error {
 		return err
 	}
 	defer db.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), startTime)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -341,7 +341,7 @@ func (s *Server) exec(t testing.TB, query string) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), stopTime)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	if _, err := db.ExecContext(ctx, query); err != nil {
 		t.Errorf("%s: %v", query, err)

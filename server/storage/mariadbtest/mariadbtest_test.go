@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"os"
+	"strings"
 	"testing"
 	"time"
 )
@@ -11,6 +12,7 @@ import (
 func TestMain(m *testing.M) { os.Exit(Main(m)) }
 
 func TestServerKillRestartPauseResume(t *testing.T) {
+	t.Parallel()
 	s := New(t)
 	dsn := s.Database(t)
 	db, err := sql.Open("mysql", dsn)
@@ -43,7 +45,23 @@ func TestServerKillRestartPauseResume(t *testing.T) {
 	}
 }
 
+func TestServersShareNoData(t *testing.T) {
+	t.Parallel()
+	if err := Shared(t).Make(t.Context(), "only_shared"); err != nil {
+		t.Fatal(err)
+	}
+	db, err := sql.Open("mysql", New(t).dsn("only_shared"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	if err := db.Ping(); err == nil || !strings.Contains(err.Error(), "Unknown database") {
+		t.Errorf("using a database of another server: %v", err)
+	}
+}
+
 func TestSharedServerStartsOnce(t *testing.T) {
+	t.Parallel()
 	a, b := Shared(t), Shared(t)
 	if a != b {
 		t.Error("two servers")
