@@ -80,8 +80,10 @@ func readCatalog(ctx context.Context, db querier) (*catalog, error) {
 		query string
 		add   func(a, b string)
 	}{
-		{"SELECT t.table_name, COALESCE(c.character_set_name, '') FROM information_schema.tables t LEFT JOIN information_schema.columns c " +
-			"ON c.table_schema = t.table_schema AND c.table_name = t.table_name AND c.column_name = 'content' WHERE t.table_schema = DATABASE()",
+		// Not a join: MariaDB would open the tables of all databases to answer it.
+		{"SELECT table_name, '' FROM information_schema.tables WHERE table_schema = DATABASE()",
+			func(a, b string) { c.tables[a] = b }},
+		{"SELECT table_name, COALESCE(character_set_name, '') FROM information_schema.columns WHERE table_schema = DATABASE() AND column_name = 'content'",
 			func(a, b string) { c.tables[a] = b }},
 		{"SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = DATABASE()",
 			func(a, b string) { c.columns[[2]string{a, b}] = true }},
