@@ -111,6 +111,7 @@ func linesIn(t *testing.T, file io.Reader) (lines []backup.Line, counts backup.C
 // TestMySQLImportExportRoundTrip imports an archive twice, exports the result and compares it with
 // the original.
 func TestMySQLImportExportRoundTrip(t *testing.T) {
+	t.Parallel()
 	configs, cs := config.New(clock.System{}, config.Options{})
 	spaces, ns := namespace.New(clock.System{}, namespace.Options{})
 	users, us := auth.New(clock.System{}, auth.Options{})
@@ -181,6 +182,7 @@ func configsOn(t *testing.T, dsn string) (*config.Service, *mysql.DB) {
 }
 
 func TestReplacedQuotaKeepsImportedCreationTime(t *testing.T) {
+	t.Parallel()
 	configs, m := configsOn(t, mariadbtest.Shared(t).Database(t))
 	for _, created := range []int64{1_600_000_000_000, 1_700_000_000_000} {
 		for _, c := range []config.Capacity{{Namespace: "dev", Quota: 7}, {Group: "g", Quota: 7}} {

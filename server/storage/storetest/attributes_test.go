@@ -19,6 +19,7 @@ func attributesOf(s *config.Service, k config.Key) string {
 }
 
 func TestPublishKeepsOmittedAttributes(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 		main, empty := "main", ""
@@ -46,6 +47,7 @@ func TestPublishKeepsOmittedAttributes(t *testing.T) {
 
 // Older versions of Nacre accepted commas in tags. The history stores such a tag as several tags.
 func TestRestoreSplitsTagsWithCommas(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "t.yaml"}
 		tags := []string{"eu,prod", "a,b", "c,d"}
@@ -71,6 +73,7 @@ func TestRestoreSplitsTagsWithCommas(t *testing.T) {
 }
 
 func TestNacosDatabaseStoresOwners(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"1.4", "2.1", "2.5"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)

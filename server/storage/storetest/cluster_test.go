@@ -13,6 +13,7 @@ import (
 
 // A Galera node can return stale data unless the session sets wsrep_sync_wait.
 func TestSessionsSetGaleraSyncWait(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	want := int64(1)
 	if err := openSQL(t, dsn).QueryRow("SHOW VARIABLES LIKE 'wsrep_sync_wait'").Scan(new(string), new(int)); errors.Is(err, sql.ErrNoRows) {

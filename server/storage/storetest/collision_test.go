@@ -32,6 +32,7 @@ func exported(t *testing.T, n *node, k config.Key) (content, past []journal.Chan
 // Two servers use the same revision numbers. After an import, each version must still show and restore its
 // own content.
 func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name    string
 		replace bool
@@ -115,6 +116,7 @@ func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
 
 // The current version may have no history row, and its revision may be higher than that of any row.
 func TestVersionPaginationTerminates(t *testing.T) {
+	t.Parallel()
 	for _, revision := range []uint64{1, 2, 5000} {
 		n := newSQLiteNode(t)
 		k := public("a")

@@ -15,7 +15,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor/twofactorpb"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
-	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
 // drawCredential generates a random API token or two-factor command. It uses few IDs so that commands
@@ -68,22 +67,13 @@ func (c credentials) rows() []any {
 // TestStoredCredentialsMatchMemory executes the same commands in memory and on MariaDB, follows the changes,
 // writes them to SQLite, and compares all of them.
 func TestStoredCredentialsMatchMemory(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	open(t, dsn, mysql.Options{})
+	m := open(t, dsn, mysql.Options{})
 	rapid.Check(t, func(rt *rapid.T) {
-		if _, err := db.Exec("DELETE FROM nacre_token; DELETE FROM nacre_two_factor; DELETE FROM nacre_change; UPDATE nacre_revision SET revision = 0"); err != nil {
-			rt.Fatal(err)
-		}
-		m, err := mysql.Open(t.Context(), dsn, mysql.Options{})
-		if err != nil {
-			rt.Fatal(err)
-		}
-		defer m.Close()
-		embedded, err := sqlite.Open(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "nacre.db")})
-		if err != nil {
-			rt.Fatal(err)
-		}
+		start := reset(rt, m, db, "DELETE FROM nacre_token; DELETE FROM nacre_two_factor")
+		embedded := openSQLite(rt, filepath.Join(t.TempDir(), "nacre.db"))
 		defer embedded.Close()
 		memory, followed, fromMySQL, fromSQLite := newCredentials(), newCredentials(), newCredentials(), newCredentials()
 		groups := rapid.IntRange(1, 6).Draw(rt, "groups")
@@ -111,7 +101,7 @@ func TestStoredCredentialsMatchMemory(t *testing.T) {
 				rt.Fatal(err)
 			}
 		}
-		for at := (mysql.Place{}); ; {
+		for at := start; ; {
 			part, err := m.Tail(t.Context(), at, 3)
 			if err != nil {
 				rt.Fatal(err)

@@ -31,6 +31,7 @@ func (a unbatched) Submit(ctx context.Context, cmd journal.Command) (journal.Res
 
 // TestReconcileEncryptedRowsFindsOnlyExternalChanges compares plaintext in memory with encrypted rows.
 func TestReconcileEncryptedRowsFindsOnlyExternalChanges(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db, m := openSQL(t, dsn), open(t, dsn, mysql.Options{})
 	masters, err := secret.ParseMasters(strings.Repeat("k", 40))
@@ -77,6 +78,7 @@ func TestReconcileEncryptedRowsFindsOnlyExternalChanges(t *testing.T) {
 
 // TestFollowersGetKeysBeforeEncryptedRows reads a change log that starts before encryption was enabled.
 func TestFollowersGetKeysBeforeEncryptedRows(t *testing.T) {
+	t.Parallel()
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	masters, err := secret.ParseMasters(strings.Repeat("k", 40))
 	if err != nil {

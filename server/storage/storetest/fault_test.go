@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -20,6 +21,7 @@ import (
 // The database is killed and restarted repeatedly under load. Acknowledged writes must exist, and writes that
 // were reported as not written must not.
 func TestAcknowledgedWritesSurviveKilledDatabase(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.New(t)
 	m := open(t, server.Database(t), mysql.Options{WriteTimeout: 2 * time.Second})
 	group := journal.NewGroup(m, journal.GroupConfig{})
@@ -61,7 +63,7 @@ func TestAcknowledgedWritesSurviveKilledDatabase(t *testing.T) {
 	acknowledged := func() int { mu.Lock(); defer mu.Unlock(); return count }
 	for range kills {
 		before := acknowledged()
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if acknowledged() < before+200 {
 				return errors.New("the writers make no progress")
 			}
@@ -99,28 +101,36 @@ func TestAcknowledgedWritesSurviveKilledDatabase(t *testing.T) {
 }
 
 func TestPausedDatabaseTimesOut(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.New(t)
-	m := open(t, server.Database(t), mysql.Options{WriteTimeout: 3 * time.Second, ReadTimeout: 3 * time.Second})
-	mustCommit(t, m, publish(t, public("a"), "1", ""))
+	dsn := server.Database(t)
+	other := open(t, dsn, mysql.Options{})
+	var m *mysql.DB
+	await.Until(t, func() (err error) {
+		// The driver's own timeouts never expire, so only those of the options can end a call.
+		m, err = mysql.Open(t.Context(), dsn+"?timeout=1h&readTimeout=1h&writeTimeout=1h", mysql.Options{WriteTimeout: time.Second, ReadTimeout: time.Second})
+		return err
+	})
+	defer m.Close()
+	awaitCommit(t, m, publish(t, public("a"), "1", ""))
 	server.Pause(t)
 	for range 2 { // first on an open connection, then on a new one
-		start := time.Now()
-		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "2", "")})
-		if took := time.Since(start); fault.KindOf(err) != fault.Unavailable || took > 8*time.Second {
-			t.Errorf("a write ended after %v with %v", took, err)
-		}
-		start = time.Now()
-		_, err = m.Queries().List(t.Context(), config.Filter{PageNo: 1, PageSize: 1})
-		if took := time.Since(start); fault.KindOf(err) != fault.Unavailable || took > 8*time.Second {
-			t.Errorf("a query ended after %v with %v", took, err)
+		write, ended := publish(t, public("a"), "2", ""), make(chan error, 2)
+		go func() {
+			_, err := m.Commit(t.Context(), []journal.Command{write})
+			ended <- err
+			_, err = m.Queries().List(t.Context(), config.Filter{PageNo: 1, PageSize: 1})
+			ended <- err
+		}()
+		for _, call := range []string{"the write", "the query"} {
+			if err := await.Receive(t, "the end of "+call, ended); fault.KindOf(err) != fault.Unavailable {
+				t.Errorf("%s ended with %v", call, err)
+			}
 		}
 	}
 	server.Resume(t)
-	eventually(t, func() error {
-		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "3", "")})
-		return err
-	})
-	if configs, _ := load(t, m); string(configs.Get(public("a")).Formal.Content) != "3" {
+	awaitCommit(t, m, publish(t, public("a"), "3", ""))
+	if configs, _ := load(t, other); string(configs.Get(public("a")).Formal.Content) != "3" {
 		t.Error("after the pause the write is not there")
 	}
 }
@@ -128,19 +138,21 @@ func TestPausedDatabaseTimesOut(t *testing.T) {
 // Connections are killed at random points of a transaction. An acknowledged write must exist exactly once,
 // and one that was reported as not written must not exist.
 func TestKilledConnectionsWriteOnceOrNotAtAll(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	var told []uint64
-	m := open(t, dsn, mysql.Options{WriteTimeout: 10 * time.Second, Committed: func(before, after mysql.Place, _ []journal.Change) {
+	m := open(t, dsn, mysql.Options{Committed: func(before, after mysql.Place, _ []journal.Change) {
 		told = append(told, before.Revision+1, after.Revision)
 	}})
 	db := openSQL(t, strings.Replace(dsn, name, "information_schema", 1))
-	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	const kills = 60
 	killed := make(chan struct{})
 	go func() {
 		defer close(killed)
+		r := rand.New(rand.NewPCG(1, 2))
 		for n := 0; n < kills && ctx.Err() == nil; {
 			var id int64
 			// Pick a connection that is running a statement.
@@ -149,7 +161,7 @@ func TestKilledConnectionsWriteOnceOrNotAtAll(t *testing.T) {
 			}
 			if _, err := db.Exec(fmt.Sprintf("KILL CONNECTION %d", id)); err == nil {
 				n++
-				time.Sleep(rand.N(20 * time.Millisecond)) // let some transactions make progress
+				time.Sleep(time.Duration(r.IntN(20_000)) * time.Microsecond) // not a wait: time between failures
 			}
 		}
 	}()

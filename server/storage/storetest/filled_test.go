@@ -16,7 +16,8 @@ import (
 )
 
 // The database was created by Nacos and has 1,000 configurations, canaries, history and users. Nacre must
-// serve it immediately, detect no external changes, and write rows that Nacos can read.
+// serve it immediately, detect no external changes, and write rows that Nacos can read. The test is not parallel,
+// because ensureMD5 changes the server.
 func TestPopulatedNacosDatabaseStaysCompatible(t *testing.T) {
 	for _, version := range []string{"2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -43,6 +42,7 @@ func grayInsert(dataID, tenant, name, content string) string {
 }
 
 func TestReconcileDetectsExternalChanges(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -156,6 +156,7 @@ func changesAfter(t *testing.T, m *mysql.DB, after uint64) (all []string) {
 // Reconcile must ignore writes by other Nacre nodes that memory hasn't applied yet, and duplicate rows that
 // are shadowed by a newer one.
 func TestReconcileIgnoresNacreWritesAndShadowedRows(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, nacosSchema("3.1")...)
@@ -177,9 +178,11 @@ func TestReconcileIgnoresNacreWritesAndShadowedRows(t *testing.T) {
 
 // A scan transfers only a few bytes per thousand rows if nothing or little has changed.
 func TestReconcileTransfersFewBytes(t *testing.T) {
-	dsn := mariadbtest.New(t).Database(t) // own server, because status counters are global
+	t.Parallel()
+	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	m := open(t, dsn, mysql.Options{WriteTimeout: 30 * time.Second})
+	proxy, through := newDBProxy(t, dsn)
+	m := open(t, through, mysql.Options{})
 	var all []journal.Command
 	for i := range 5000 {
 		all = append(all, publish(t, public(fmt.Sprint("id", i)), strings.Repeat("0123456789abcdef", 64), ""))
@@ -188,7 +191,7 @@ func TestReconcileTransfersFewBytes(t *testing.T) {
 		mustCommit(t, m, group...)
 	}
 	have := loadState(t, m)
-	sent := func() int { return statusSum(t, db, "Bytes_sent") }
+	sent := proxy.sent.Load
 	before := sent()
 	reconcile(t, m, have, 0)
 	if n := sent() - before; n > 10_000 {

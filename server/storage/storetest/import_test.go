@@ -19,6 +19,7 @@ import (
 // TestImportRejectsOnlyUnstorableConfigs uses tables with three-byte utf8, as created by the Nacos 2
 // scripts.
 func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), nacosSchema("2.1")...)
 	configs, _ := configsOn(t, dsn)
@@ -103,6 +104,7 @@ func remoteHistory(k config.Key, first uint64, numbered bool) (rows []journal.Ch
 // TestOverwritingImportIsDistinctFromImportedHistory inserts another server's history rows between an overwriting
 // import and the next local change.
 func TestOverwritingImportIsDistinctFromImportedHistory(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		for name, numbered := range map[string]bool{"nacre": true, "nacos": false} {
 			k := config.Key{Namespace: "public", Group: "g", DataID: name}
@@ -160,6 +162,7 @@ func TestOverwritingImportIsDistinctFromImportedHistory(t *testing.T) {
 }
 
 func TestSkippedImportKeepsLocalVersion(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		for name, numbered := range map[string]bool{"nacre": true, "nacos": false} {
 			k := config.Key{Namespace: "public", Group: "g", DataID: name}
@@ -179,6 +182,7 @@ func TestSkippedImportKeepsLocalVersion(t *testing.T) {
 // TestSecondImportKeepsVersionOfFirst imports history whose revisions collide with the local revisions that the
 // imports create.
 func TestSecondImportKeepsVersionOfFirst(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "k"}
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("0")})

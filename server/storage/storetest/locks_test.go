@@ -41,19 +41,13 @@ func drawLock(rt *rapid.T) journal.Command {
 }
 
 func TestLocksOnMariaDBMatchMemory(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	open(t, dsn, mysql.Options{})
+	m := open(t, dsn, mysql.Options{})
 	rapid.Check(t, func(rt *rapid.T) {
-		if _, err := db.Exec("DELETE FROM nacre_lock; DELETE FROM nacre_change; UPDATE nacre_revision SET revision = 0"); err != nil {
-			rt.Fatal(err)
-		}
-		m, err := mysql.Open(t.Context(), dsn, mysql.Options{})
-		if err != nil {
-			rt.Fatal(err)
-		}
-		defer m.Close()
-		memory, tail, followed := lock.NewState(), mysql.Place{}, lock.NewState()
+		start := reset(rt, m, db, "DELETE FROM nacre_lock")
+		memory, tail, followed := lock.NewState(), start, lock.NewState()
 		follow := func() {
 			for {
 				part, err := m.Tail(t.Context(), tail, 3)

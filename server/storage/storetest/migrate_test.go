@@ -1,6 +1,8 @@
 package storetest
 
 import (
+	"database/sql"
+	"errors"
 	"fmt"
 	"io/fs"
 	"regexp"
@@ -60,6 +62,7 @@ var deniedByClusters = regexp.MustCompile(`GET_LOCK|LOCK TABLE|CREATE TABLE [^(]
 
 // MySQL commits every DDL statement separately, so an interrupted start leaves a migration partly applied.
 func TestInterruptedMigrationCompletesOnNextStart(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.Shared(t)
 	whole, dsn := server.Database(t), server.Database(t)
 	seedNacosCanaries(t, whole)
@@ -72,7 +75,7 @@ func TestInterruptedMigrationCompletesOnNextStart(t *testing.T) {
 	starts := 0
 	for ; ; starts++ {
 		o.next()
-		m, err := mysql.Open(t.Context(), through, mysql.Options{})
+		m, err := mysql.Open(t.Context(), through, patient(mysql.Options{}))
 		if err == nil {
 			m.Close()
 			break
@@ -99,13 +102,30 @@ func TestInterruptedMigrationCompletesOnNextStart(t *testing.T) {
 	}
 }
 
+// MariaDB opens every table and view of the server for a query of information_schema that doesn't name the database.
+// The test is not parallel, because it reads a global counter.
+func TestOpenReadsNoOtherDatabases(t *testing.T) {
+	server := mariadbtest.Shared(t)
+	other := openSQL(t, server.Database(t))
+	mustExec(t, other, "CREATE VIEW v AS SELECT 1 AS content")
+	if err := other.QueryRow("SHOW GLOBAL STATUS LIKE 'Opened_views'").Scan(new(string), new(int)); errors.Is(err, sql.ErrNoRows) {
+		t.Skip("only MariaDB counts opened views")
+	}
+	before := statusSum(t, other, "Opened_views")
+	open(t, server.Database(t), mysql.Options{})
+	if n := statusSum(t, other, "Opened_views") - before; n != 0 {
+		t.Errorf("Open made the server open %d views of other databases", n)
+	}
+}
+
 func TestConcurrentMigrationsSucceed(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	seedNacosCanaries(t, dsn)
 	errs := make(chan error, 4)
 	for range cap(errs) {
 		go func() {
-			m, err := mysql.Open(t.Context(), dsn, mysql.Options{})
+			m, err := mysql.Open(t.Context(), dsn, patient(mysql.Options{}))
 			if err == nil {
 				err = m.Close()
 			}
@@ -129,6 +149,7 @@ func TestConcurrentMigrationsSucceed(t *testing.T) {
 }
 
 func TestMissingPrivilegeIsReportedBeforeMigration(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)

@@ -1,10 +1,11 @@
 package storetest
 
 import (
-	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -38,12 +40,13 @@ func (o *commitRecorder) committed(before, after mysql.Place, _ []journal.Change
 }
 
 func TestCompareAndSetAcrossNodesLosesNoUpdate(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	const keys, rounds, contenders = 3, 25, 2
 	var nodes [2]*mysql.DB
 	var heard [2]commitRecorder
 	for i := range nodes {
-		nodes[i] = open(t, dsn, mysql.Options{WriteTimeout: 20 * time.Second, Committed: heard[i].committed})
+		nodes[i] = open(t, dsn, mysql.Options{Committed: heard[i].committed})
 	}
 	key := func(n int) config.Key { return public(fmt.Sprintf("counter%d", n)) }
 	for n := range keys {
@@ -110,6 +113,7 @@ func TestCompareAndSetAcrossNodesLosesNoUpdate(t *testing.T) {
 }
 
 func TestUnstorableValueFailsOnlyItsCommand(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), nacosSchema("2.5")...) // utf8: no character beyond the BMP
 	m := open(t, dsn, mysql.Options{})
@@ -152,6 +156,7 @@ func TestUnstorableValueFailsOnlyItsCommand(t *testing.T) {
 
 // The Nacos script creates the canary table with a case-insensitive collation.
 func TestCanaryNameCaseCollisionFailsOnlyItsCommand(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), nacosSchema("2.5")...)
 	m := open(t, dsn, mysql.Options{})
@@ -182,7 +187,8 @@ func TestCanaryNameCaseCollisionFailsOnlyItsCommand(t *testing.T) {
 }
 
 func TestLargeContentsAreSplitAcrossStatements(t *testing.T) {
-	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{WriteTimeout: time.Minute})
+	t.Parallel()
+	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	large := strings.Repeat("0123456789abcde\n", 10<<20/16)
 	var group []journal.Command
 	for i := range 4 {
@@ -197,6 +203,7 @@ func TestLargeContentsAreSplitAcrossStatements(t *testing.T) {
 }
 
 func TestContentAboveMaxPacketFailsOnlyItsCommand(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.New(t)
 	dsn := server.Database(t)
 	mustExec(t, openSQL(t, dsn), "SET GLOBAL max_allowed_packet = 1048576")
@@ -245,9 +252,10 @@ func countWaitingForTable(db *sql.DB) (n int, err error) {
 }
 
 func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
+	t.Parallel()
 	const maxConns, queryConns, queries = 16, 10, 40
 	dsn := mariadbtest.Shared(t).Database(t)
-	m := open(t, dsn, mysql.Options{MaxConns: maxConns, ReadTimeout: time.Minute})
+	m := open(t, dsn, mysql.Options{MaxConns: maxConns})
 	other := openSQL(t, dsn)
 	other.SetMaxOpenConns(1) // table locks belong to a connection
 	mustExec(t, other, "LOCK TABLES nacre_draft WRITE")
@@ -259,7 +267,7 @@ func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
 			returned.Add(1)
 		})
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		blocked, err := countWaitingForTable(other)
 		if err == nil && blocked < queryConns {
 			err = fmt.Errorf("%d queries wait for the lock, want %d", blocked, queryConns)
@@ -280,9 +288,10 @@ func TestSlowQueriesDoNotBlockWrites(t *testing.T) {
 }
 
 func TestCommitTimesOutOnExternalRowLock(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
+	mustCommit(t, open(t, dsn, mysql.Options{}), publish(t, public("a"), "1", ""))
 	m := open(t, dsn, mysql.Options{WriteTimeout: 3 * time.Second})
-	mustCommit(t, m, publish(t, public("a"), "1", ""))
 	other, err := openSQL(t, dsn).Begin()
 	if err != nil {
 		t.Fatal(err)
@@ -290,22 +299,24 @@ func TestCommitTimesOutOnExternalRowLock(t *testing.T) {
 	if _, err := other.Exec("UPDATE config_info SET content = 'theirs' WHERE data_id = 'a'"); err != nil {
 		t.Fatal(err)
 	}
-	start := time.Now()
-	_, err = m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "2", "")})
-	if took := time.Since(start); fault.KindOf(err) != fault.Unavailable || !strings.Contains(fault.TextOf(err), "nothing was written") || took > 15*time.Second {
-		t.Errorf("after %v: %v", took, err)
-	}
+	write, ended := publish(t, public("a"), "2", ""), make(chan error, 1)
+	go func() {
+		_, err := m.Commit(t.Context(), []journal.Command{write})
+		ended <- err
+	}()
+	checkFault(t, await.Receive(t, "the end of the write", ended), fault.Unavailable, "nothing was written")
 	if err := other.Rollback(); err != nil {
 		t.Fatal(err)
 	}
-	if out := mustCommit(t, m, publish(t, public("a"), "2", digest("1"))); out[0].Revision != 2 {
+	if out := awaitCommit(t, m, publish(t, public("a"), "2", digest("1"))); out.Fault != nil || out.Revision != 2 {
 		t.Errorf("after the lock was gone: %+v", out)
 	}
 }
 
 func TestCompareAndSetSeesConcurrentExternalInsert(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
-	m := open(t, dsn, mysql.Options{WriteTimeout: 10 * time.Second})
+	m := open(t, dsn, mysql.Options{})
 	db := openSQL(t, dsn)
 	other, err := db.Begin()
 	if err != nil {
@@ -326,15 +337,15 @@ func TestCompareAndSetSeesConcurrentExternalInsert(t *testing.T) {
 		}
 		got <- results[0].Outcome.(config.Outcome)
 	}()
-	eventually(t, func() error {
-		var waiting int
-		if err := db.QueryRow("SELECT COUNT(*) FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT'").Scan(&waiting); err != nil {
-			return err
+	// Unlike the status, information_schema.innodb_trx is not refreshed while it is polled.
+	waiting := regexp.MustCompile("TRX HAS BEEN WAITING.*\n.* of table `" + databaseOf.FindStringSubmatch(dsn)[1] + "`")
+	await.Until(t, func() error {
+		var status string
+		err := db.QueryRow("SHOW ENGINE INNODB STATUS").Scan(new(string), new(string), &status)
+		if err == nil && !waiting.MatchString(status) {
+			err = errors.New("no transaction waits for a lock")
 		}
-		if waiting == 0 {
-			return fmt.Errorf("nobody waits for a lock")
-		}
-		return nil
+		return err
 	})
 	if err := other.Commit(); err != nil {
 		t.Fatal(err)
@@ -344,27 +355,8 @@ func TestCompareAndSetSeesConcurrentExternalInsert(t *testing.T) {
 	}
 }
 
-// eventually polls f until it returns nil.
-func eventually(t *testing.T, f func() error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-	defer cancel()
-	tick := time.NewTicker(120 * time.Millisecond) // InnoDB caches innodb_trx for 100 ms
-	defer tick.Stop()
-	for {
-		err := f()
-		if err == nil {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			t.Fatal(err)
-		case <-tick.C:
-		}
-	}
-}
-
 func TestTimesUseSessionTimeZone(t *testing.T) {
+	t.Parallel()
 	for _, zone := range []string{"+00:00", "+08:00", "-03:30"} {
 		dsn := mariadbtest.Shared(t).Database(t) + "?time_zone=" + url.QueryEscape("'"+zone+"'")
 		m := open(t, dsn, mysql.Options{})
@@ -381,7 +373,7 @@ func TestTimesUseSessionTimeZone(t *testing.T) {
 }
 
 // A commit must find its rows by index, in Nacos tables as well as in Nacre's. A table scan would lock every
-// row.
+// row. The test is not parallel, because it reads the server's global counters.
 func TestRowsAreLockedByIndex(t *testing.T) {
 	for _, version := range []string{"", "2.5"} {
 		dsn := mariadbtest.Shared(t).Database(t)
@@ -389,7 +381,7 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 		if version != "" {
 			mustExec(t, db, nacosSchema(version)...)
 		}
-		m := open(t, dsn, mysql.Options{WriteTimeout: 30 * time.Second})
+		m := open(t, dsn, mysql.Options{})
 		var all []journal.Command
 		for i := range 9000 {
 			all = append(all, publish(t, config.Key{Namespace: []string{"public", "dev"}[i%2], Group: fmt.Sprint("g", i%7), DataID: fmt.Sprint("id", i)}, "x", ""))
@@ -403,7 +395,7 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 		mustCommit(t, m, all[:500]...)
 		// The status query itself reads a few hundred rows.
 		if n := read() - before; n > 5000 {
-			t.Errorf("%q: a group of 500 of 3000 read %d rows in a row", version, n)
+			t.Errorf("%q: a group of 500 of 9000 read %d rows in a row", version, n)
 		} else {
 			t.Logf("%q: %d rows read in a row", version, n)
 		}
@@ -411,6 +403,7 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 }
 
 func TestQueriesSeeCommittedWrites(t *testing.T) {
+	t.Parallel()
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	tagged, err := proto.Marshal(&configpb.Publish{
 		Key: &configpb.Key{Namespace: "public", Group: "g", DataId: "tagged"}, Content: []byte("with tags"), Md5: digest("with tags"),

@@ -51,19 +51,13 @@ func notifyRows(s *notify.State) (all []string) {
 }
 
 func TestNotificationsOnMariaDBMatchMemory(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	open(t, dsn, mysql.Options{})
+	m := open(t, dsn, mysql.Options{})
 	rapid.Check(t, func(rt *rapid.T) {
-		if _, err := db.Exec("DELETE FROM nacre_notify; DELETE FROM nacre_change; UPDATE nacre_revision SET revision = 0"); err != nil {
-			rt.Fatal(err)
-		}
-		m, err := mysql.Open(t.Context(), dsn, mysql.Options{})
-		if err != nil {
-			rt.Fatal(err)
-		}
-		defer m.Close()
-		memory, followed, tail := notify.NewState(), notify.NewState(), mysql.Place{}
+		start := reset(rt, m, db, "DELETE FROM nacre_notify")
+		memory, followed, tail := notify.NewState(), notify.NewState(), start
 		for range rapid.IntRange(1, 5).Draw(rt, "groups") {
 			var group []journal.Command
 			for range rapid.IntRange(1, 8).Draw(rt, "size") {

@@ -12,6 +12,7 @@ import (
 
 // Nacos stores NULL for the type of configurations that were published without one.
 func TestMissingConfigTypeDefaultsToText(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("old.yaml")
 		row := config.EntryChange{After: &config.Entry{Key: k, Content: []byte("a: 1"), MD5: digest("a: 1"), CreatedMs: 1_600_000_000_000, ModifiedMs: 1_600_000_000_000}}

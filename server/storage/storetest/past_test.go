@@ -16,25 +16,18 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
-	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
 // node is a configuration service with its own, initially empty database.
 type node struct {
 	*config.Service
 	now *clock.Fixed
-}
-
-// journalFunc adapts a function to the Journal interface.
-type journalFunc func(context.Context, journal.Command) (journal.Result, error)
-
-func (d journalFunc) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
-	return d(ctx, cmd)
 }
 
 func newNode() (*node, *config.State) {
@@ -45,14 +38,11 @@ func newNode() (*node, *config.State) {
 
 // openSQLiteNode returns a node on SQLite and a function that closes it.
 func openSQLiteNode(t testing.TB, path string) (*node, func()) {
-	image, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
-	if err != nil {
-		t.Fatal(err)
-	}
+	image := openSQLite(t, path)
 	n, state := newNode()
 	m := &memory{configs: state, namespaces: namespace.NewState()}
 	m.Domains = journal.Domains{m.configs, m.namespaces}
-	n.Use(journalFunc(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	n.Use(journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 		results, err := (&embedded{memory: m, image: image}).Commit(ctx, []journal.Command{cmd})
 		if err != nil {
 			return journal.Result{}, err
@@ -69,7 +59,7 @@ func openSQLiteNode(t testing.TB, path string) (*node, func()) {
 // mysqlNode returns a node on MySQL that reloads its memory after each command.
 func mysqlNode(t testing.TB, m *mysql.DB) *node {
 	n, state := newNode()
-	n.Use(journalFunc(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	n.Use(journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 		results, err := m.Commit(ctx, []journal.Command{cmd})
 		if err != nil {
 			return journal.Result{}, err
@@ -128,6 +118,7 @@ func beta(ips string) *config.GrayTarget {
 func text(s string) *string { return &s }
 
 func TestVersionShowsStateAfterChange(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a.yaml")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("one"), Attributes: config.Attributes{Type: "yaml", AppName: "shop", Tags: []string{"b", "a"}, Desc: text("d")},
@@ -242,7 +233,8 @@ func drawPublishRequest(rt *rapid.T, k config.Key) config.PublishRequest {
 }
 
 // checkRandomHistory makes random changes and compares every version with the recorded result of its change.
-func checkRandomHistory(rt *rapid.T, n *node) {
+// `start` is the database's revision before the changes.
+func checkRandomHistory(rt *rapid.T, n *node, start uint64) {
 	ctx := context.Background()
 	must := func(err error) {
 		if err != nil && fault.KindOf(err) != fault.NotFound && fault.KindOf(err) != fault.Conflict {
@@ -255,7 +247,7 @@ func checkRandomHistory(rt *rapid.T, n *node) {
 	for range rapid.IntRange(1, 25).Draw(rt, "changes") {
 		k := rapid.SampledFrom(keys).Draw(rt, "key")
 		before := n.Item(k)
-		past := uint64(1)
+		past := start + 1
 		if len(revisions) > 0 {
 			past = rapid.SampledFrom(revisions).Draw(rt, "past")
 		}
@@ -286,7 +278,7 @@ func checkRandomHistory(rt *rapid.T, n *node) {
 		must(err)
 		if err == nil && out.Revision > 0 {
 			// Restored canaries get their own revisions within the same command.
-			for rev := uint64(len(revisions)) + 1; rev <= out.Revision; rev++ {
+			for rev := start + uint64(len(revisions)) + 1; rev <= out.Revision; rev++ {
 				revisions = append(revisions, rev)
 				all[k].note(n, k, before, rev)
 			}
@@ -362,30 +354,37 @@ func checkDeleted(rt *rapid.T, n *node, keys []config.Key) {
 }
 
 func TestEveryVersionMatchesItsChange(t *testing.T) {
+	t.Parallel()
 	t.Run("SQLite", func(t *testing.T) {
 		dir, count := t.TempDir(), 0
 		rapid.Check(t, func(rt *rapid.T) {
 			count++
 			n, done := openSQLiteNode(t, filepath.Join(dir, fmt.Sprint(count)))
 			defer done()
-			checkRandomHistory(rt, n)
+			checkRandomHistory(rt, n, 0)
 		})
 	})
 	t.Run("MariaDB", func(t *testing.T) {
 		dsn := mariadbtest.Shared(t).Database(t)
-		m, db := open(t, dsn, mysql.Options{}), openSQL(t, dsn)
+		var state *config.State
+		m := open(t, dsn, mysql.Options{Committed: func(_, after mysql.Place, changes []journal.Change) {
+			state.ApplyExternal(changes...)
+			state.Reach(after.Revision)
+		}})
+		db := openSQL(t, dsn)
 		rapid.Check(t, func(rt *rapid.T) {
-			for q := range strings.SplitSeq(emptyHistory, ";") {
-				if _, err := db.Exec(q); err != nil {
-					rt.Fatal(err)
-				}
-			}
-			checkRandomHistory(rt, mysqlNode(t, m))
+			start := reset(rt, m, db, emptyHistory)
+			var n *node
+			n, state = newNode()
+			state.Reach(start.Revision)
+			n.Use(unbatched{m}, m.Queries())
+			checkRandomHistory(rt, n, start.Revision)
 		})
 	})
 }
 
 func TestDeletedConfigsAreListedAndRestored(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		dev := config.Key{Namespace: "dev", Group: "Shop", DataID: "B.yaml"}
 		n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("a"), Attributes: config.Attributes{Type: "json", Desc: text("what a is for")}})
@@ -483,6 +482,7 @@ func TestDeletedConfigsAreListedAndRestored(t *testing.T) {
 }
 
 func TestCurrentVersionSurvivesHistoryTrim(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("one")})

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -28,7 +29,8 @@ import (
 )
 
 func TestOverlongUserNameFailsOnlyItsCommand(t *testing.T) {
-	m, err := mysql.Open(t.Context(), mariadbtest.Shared(t).Database(t), mysql.Options{})
+	t.Parallel()
+	m, err := mysql.Open(t.Context(), mariadbtest.Shared(t).Database(t), patient(mysql.Options{}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,6 +64,7 @@ func TestOverlongUserNameFailsOnlyItsCommand(t *testing.T) {
 
 // The Nacos script sets no collation for users and roles, and most database defaults are case-insensitive.
 func TestUserNameCaseCollisionIsRejected(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db,
@@ -118,6 +121,7 @@ func commitAuth(t *testing.T, m *mysql.DB, all ...command) (outcomes []auth.Outc
 }
 
 func TestRecreatedUserInheritsNothing(t *testing.T) {
+	t.Parallel()
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	root := &authpb.Actor{User: "root"}
 	commitAuth(t, m, command{auth.KindAddFirst, &authpb.AddFirst{Name: "root", Hash: "h", Roles: []string{auth.RoleAdmin}}},
@@ -140,6 +144,7 @@ func TestRecreatedUserInheritsNothing(t *testing.T) {
 // Tables created by the Nacos script are case-insensitive, so they can't store two permissions that differ
 // only in case.
 func TestPermissionCaseCollisionIsRejected(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, "CREATE TABLE permissions (role varchar(50) NOT NULL, resource varchar(128) NOT NULL, action varchar(8) NOT NULL, UNIQUE INDEX uk_role_permission (role, resource, action)) "+
@@ -167,6 +172,7 @@ func TestPermissionCaseCollisionIsRejected(t *testing.T) {
 // TestReplayRestoresUsersSessionsAndDrafts stops writing to the database at a random point, like a crash. It
 // then loads memory from the database and replays the missing commands.
 func TestReplayRestoresUsersSessionsAndDrafts(t *testing.T) {
+	t.Parallel()
 	dir, n := t.TempDir(), 0
 	rapid.Check(t, func(rt *rapid.T) {
 		n++
@@ -235,15 +241,8 @@ func TestReplayRestoresUsersSessionsAndDrafts(t *testing.T) {
 	})
 }
 
-func openSQLite(rt *rapid.T, path string) *sqlite.DB {
-	image, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
-	if err != nil {
-		rt.Fatal(err)
-	}
-	return image
-}
-
 func TestSessionsAndDraftsSurviveRestart(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	begin := func() (*auth.Service, *draft.Service, func()) {
@@ -260,7 +259,7 @@ func TestSessionsAndDraftsSurviveRestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.index = l.Index
-		j := journalFunc(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+		j := journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 			results, err := (&embedded{m, image, nil}).Commit(ctx, []journal.Command{cmd})
 			if err != nil {
 				return journal.Result{}, err

@@ -25,7 +25,7 @@ var databaseOf = regexp.MustCompile(`/(nacre_\d+)`)
 // mustRefuse checks that Open fails with an error of this kind that contains all the given words.
 func mustRefuse(t *testing.T, dsn string, opts mysql.Options, kind fault.Kind, words ...string) {
 	t.Helper()
-	m, err := mysql.Open(t.Context(), dsn, opts)
+	m, err := mysql.Open(t.Context(), dsn, patient(opts))
 	if err == nil {
 		m.Close()
 	}
@@ -46,6 +46,7 @@ func checkFault(t *testing.T, err error, kind fault.Kind, words ...string) {
 }
 
 func TestOpenExplainsMissingPrivileges(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)
@@ -80,19 +81,21 @@ func TestOpenExplainsMissingPrivileges(t *testing.T) {
 }
 
 func TestOpenRejectsClockSkew(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
-	now := clock.System{}.Now()
+	now := clock.System{}.Now
 	for ahead, words := range map[time.Duration]string{-time.Hour: "ahead of this machine's", 2 * time.Minute: "behind this machine's"} {
-		mustRefuse(t, dsn, mysql.Options{Clock: clock.NewFixed(now.Add(ahead))}, fault.Invalid, "clock", words)
+		mustRefuse(t, dsn, mysql.Options{Clock: clock.NewFixed(now().Add(ahead))}, fault.Invalid, "clock", words)
 	}
-	open(t, dsn, mysql.Options{Clock: clock.NewFixed(now.Add(10 * time.Second))})
+	open(t, dsn, mysql.Options{Clock: clock.NewFixed(now().Add(10 * time.Second))})
 }
 
 func TestReplacedOrRolledBackDatabaseIsRejected(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	db := openSQL(t, dsn)
-	m := open(t, dsn, mysql.Options{Node: "a", WriteTimeout: 3 * time.Second})
+	m := open(t, dsn, mysql.Options{Node: "a"})
 	mustCommit(t, m, publish(t, public("a"), "1", ""), publish(t, public("b"), "1", ""))
 	refused := func(words ...string) {
 		t.Helper()
@@ -138,6 +141,7 @@ func TestReplacedOrRolledBackDatabaseIsRejected(t *testing.T) {
 }
 
 func TestSuggestedStatementRestoresLostRevisionCounter(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{})
@@ -178,13 +182,14 @@ func TestSuggestedStatementRestoresLostRevisionCounter(t *testing.T) {
 }
 
 func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.New(t)
 	dsn := server.Database(t)
 	db := openSQL(t, dsn)
 	name := databaseOf.FindStringSubmatch(dsn)[1]
 	// The default test user is privileged and can write despite read_only.
 	mustExec(t, db, "CREATE USER 'plain'@'127.0.0.1' IDENTIFIED BY 'plain'", "GRANT ALL ON "+name+".* TO 'plain'@'127.0.0.1'")
-	m := open(t, strings.Replace(dsn, "nacre:nacre@", "plain:plain@", 1), mysql.Options{WriteTimeout: 2 * time.Second})
+	m := open(t, strings.Replace(dsn, "nacre:nacre@", "plain:plain@", 1), mysql.Options{})
 	mustCommit(t, m, publish(t, public("a"), "1", ""))
 	mustExec(t, db, "SET GLOBAL read_only = 1")
 	_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "2", "")})

@@ -17,6 +17,7 @@ import (
 
 // After a mistake, users need the previous content, even if it is older than the history retention.
 func TestContentBeforeOldestHistoryRowCanBeRestored(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("stable"), Attributes: config.Attributes{Type: "yaml"}})
@@ -39,6 +40,7 @@ func TestContentBeforeOldestHistoryRowCanBeRestored(t *testing.T) {
 }
 
 func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, nacosSchema("2.5")...)
@@ -107,6 +109,7 @@ func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
 
 // An import can add another server's history without replacing the local content.
 func TestCurrentVersionStaysLiveAfterHistoryImport(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		n.publish(t, config.PublishRequest{Key: k, Content: []byte("1")})
@@ -166,6 +169,7 @@ func everyVersion(t *testing.T, n *node, k config.Key, size int) (texts []string
 // A merge needs the exact version that the edit was based on, so a later one must not be returned in its
 // place.
 func TestTrimmedVersionIsNotFound(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		k := public("a")
 		first := n.publish(t, config.PublishRequest{Key: k, Content: []byte("A")})
@@ -188,6 +192,7 @@ func TestTrimmedVersionIsNotFound(t *testing.T) {
 
 // An overwriting import also replaces the creation time. The database must still pass its checks on load.
 func TestDatabaseLoadsAfterOverwritingImport(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "image.db")
 	n, done := openSQLiteNode(t, path)
 	k := public("a")

@@ -40,6 +40,7 @@ func (n *node) rows(t *testing.T, k config.Key) int {
 
 // The retention period in this test is one hour.
 func TestTrimIgnoresClockChanges(t *testing.T) {
+	t.Parallel()
 	const month = 31 * 24 * time.Hour
 	type step struct {
 		clock   time.Duration // clock adjustment while the server is stopped
@@ -84,6 +85,7 @@ func TestTrimIgnoresClockChanges(t *testing.T) {
 }
 
 func TestTrimReportsKeptAndDeletedRows(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("x")})
 		n.publish(t, config.PublishRequest{Key: public("b"), Content: []byte("x")})
@@ -103,6 +105,7 @@ func TestTrimReportsKeptAndDeletedRows(t *testing.T) {
 
 // Standalone nodes may share a MySQL database, and each of them trims it.
 func TestTrimCountsOverlappingUptimeOnce(t *testing.T) {
+	t.Parallel()
 	n, done := openSQLiteNode(t, filepath.Join(t.TempDir(), "image.db"))
 	defer done()
 	n.publish(t, config.PublishRequest{Key: public("a"), Content: []byte("x")})

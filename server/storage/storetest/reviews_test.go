@@ -49,18 +49,12 @@ func drawReview(rt *rapid.T) journal.Command {
 }
 
 func TestRequestsOnMariaDBMatchMemory(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	open(t, dsn, mysql.Options{})
+	m := open(t, dsn, mysql.Options{})
 	rapid.Check(t, func(rt *rapid.T) {
-		if _, err := db.Exec("DELETE FROM nacre_review; DELETE FROM nacre_change; UPDATE nacre_revision SET revision = 0"); err != nil {
-			rt.Fatal(err)
-		}
-		m, err := mysql.Open(t.Context(), dsn, mysql.Options{})
-		if err != nil {
-			rt.Fatal(err)
-		}
-		defer m.Close()
+		start := reset(rt, m, db, "DELETE FROM nacre_review")
 		memory := review.NewState()
 		for range rapid.IntRange(1, 6).Draw(rt, "groups") {
 			group := rapid.SliceOfN(rapid.Custom(drawReview), 1, 8).Draw(rt, "group")
@@ -79,7 +73,7 @@ func TestRequestsOnMariaDBMatchMemory(t *testing.T) {
 				}
 			}
 		}
-		part, err := m.Tail(t.Context(), mysql.Place{}, 1000)
+		part, err := m.Tail(t.Context(), start, 1000)
 		if err != nil {
 			rt.Fatal(err)
 		}

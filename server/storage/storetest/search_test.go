@@ -9,6 +9,7 @@ import (
 
 // Only * is a wildcard. Characters that are special in LIKE or GLOB must match literally.
 func TestSearchMatchesSpecialCharactersLiterally(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {
 		for id, content := range map[string]string{"pay_db": `50% of a_b`, "pay-db": `500 of a-b`, "slash": `c:\temp|x`, "plain": `c:temp x`, "set": "[ab]?"} {
 			n.publish(t, config.PublishRequest{Key: public(id), Content: []byte(content), Attributes: config.Attributes{Tags: []string{content}}})

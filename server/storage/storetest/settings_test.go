@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
@@ -13,6 +14,7 @@ import (
 
 // Global MySQL settings can change the meaning of SQL, cut queries short or disable autocommit.
 func TestGlobalMySQLSettingsDoNotAffectResults(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.New(t, "--sql-mode=ANSI_QUOTES,NO_BACKSLASH_ESCAPES,ONLY_FULL_GROUP_BY,PIPES_AS_CONCAT,IGNORE_SPACE,NO_ZERO_DATE", "--lower-case-table-names=1",
 		"--character-set-server=utf8mb4", "--collation-server=utf8mb4_general_ci", "--transaction-isolation=SERIALIZABLE", "--completion-type=CHAIN", "--default-time-zone=-03:30",
 		"--loose-sql-require-primary-key=ON", "--loose-innodb-force-primary-key=ON", "--log-bin=binlog", "--server-id=1", "--binlog-format=STATEMENT")
@@ -40,7 +42,7 @@ func TestGlobalMySQLSettingsDoNotAffectResults(t *testing.T) {
 		t.Errorf("history is %+v, %v", h, err)
 	}
 	mustExec(t, db, "SET GLOBAL binlog_format = 'STATEMENT'")
-	eventually(t, func() error { // open sessions keep the old setting
+	await.Until(t, func() error { // open sessions keep the old setting
 		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("c"), "lost", "")})
 		if err == nil || !strings.Contains(fault.TextOf(err), "set binlog_format=ROW") || !strings.Contains(fault.TextOf(err), "nothing was written") {
 			return fmt.Errorf("a write says %v", err)

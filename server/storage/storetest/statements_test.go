@@ -25,10 +25,9 @@ func statusSum(t *testing.T, db *sql.DB, names ...string) (sum int) {
 
 // Round trips dominate the cost of a commit, so their number must not grow with the size of the group.
 func TestCommitStatementCountIsBounded(t *testing.T) {
-	dsn := mariadbtest.New(t).Database(t) // own server, because status counters are global
-	db := openSQL(t, dsn)
+	t.Parallel()
+	proxy, dsn := newDBProxy(t, mariadbtest.Shared(t).Database(t))
 	m := open(t, dsn, mysql.Options{})
-	asked := func() int { return statusSum(t, db, "Questions") }
 	mustCommit(t, m, publish(t, public("warm"), "x", ""))
 	for _, size := range []int{1, 32, 256} {
 		for _, tt := range []struct {
@@ -39,10 +38,10 @@ func TestCommitStatementCountIsBounded(t *testing.T) {
 			for i := range size {
 				group = append(group, publish(t, public(fmt.Sprint("of", size, "-", i)), tt.content, ""))
 			}
-			before := asked()
+			before := proxy.statements.Load()
 			mustCommit(t, m, group...)
-			n := asked() - before - 1
-			if n > tt.most {
+			n := int(proxy.statements.Load() - before)
+			if n == 0 || n > tt.most {
 				t.Errorf("%d %s asked the database %d times, at most %d are needed", size, tt.what, n, tt.most)
 			}
 			t.Logf("%d %s: %d statements", size, tt.what, n)

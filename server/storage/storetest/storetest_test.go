@@ -3,10 +3,12 @@ package storetest
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -32,6 +34,39 @@ func TestMain(m *testing.M) {
 		code = max(code, 1)
 	}
 	os.Exit(code)
+}
+
+// emptySQLite returns the file of a new SQLite database.
+var emptySQLite = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "nacre-test-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, "nacre.db")
+	db, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
+	if err != nil {
+		return nil, err
+	}
+	if err := db.Close(); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+})
+
+// openSQLite opens the database at path. A missing one is copied from emptySQLite, which saves the migrations.
+func openSQLite(t interface{ Fatal(...any) }, path string) *sqlite.DB {
+	if _, err := os.Stat(path); err != nil {
+		file, err := emptySQLite()
+		if err := errors.Join(err, os.WriteFile(path, file, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	db, err := sqlite.Open(context.Background(), sqlite.Config{Path: path})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return db
 }
 
 // memory is a node's in-memory state, plus the history rows that its changes produce.
@@ -241,18 +276,17 @@ func (s *shared) rows(ctx context.Context) (rows, error) {
 }
 
 func TestMemoryMatchesModel(t *testing.T) {
+	t.Parallel()
 	run(t, drawAny, func(*rapid.T) backend { return newMemory() })
 }
 
 func TestSQLiteMatchesModel(t *testing.T) {
+	t.Parallel()
 	dir, n := t.TempDir(), 0
 	run(t, drawAny, func(rt *rapid.T) backend {
 		n++
 		path := filepath.Join(dir, fmt.Sprintf("image%d.db", n))
-		image, err := sqlite.Open(t.Context(), sqlite.Config{Path: path})
-		if err != nil {
-			rt.Fatal(err)
-		}
+		image := openSQLite(rt, path)
 		db, err := sql.Open("sqlite3", "file:"+path+"?mode=ro")
 		if err != nil {
 			rt.Fatal(err)
@@ -270,6 +304,7 @@ func TestSQLiteMatchesModel(t *testing.T) {
 }
 
 func TestMariaDBMatchesModel(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	open(t, dsn, mysql.Options{})
 	db, err := sql.Open("mysql", dsn+"?parseTime=true&multiStatements=true&loc=Local")
@@ -285,7 +320,7 @@ func TestMariaDBMatchesModel(t *testing.T) {
 			rt.Fatal(err)
 		}
 		// Open a new DB: one that has seen a higher revision would treat the reset as a rollback.
-		m, err := mysql.Open(t.Context(), dsn, mysql.Options{Node: "a"})
+		m, err := mysql.Open(t.Context(), dsn, patient(mysql.Options{Node: "a"}))
 		if err != nil {
 			rt.Fatal(err)
 		}
@@ -295,6 +330,7 @@ func TestMariaDBMatchesModel(t *testing.T) {
 }
 
 func TestCommandsAreDeterministic(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		a, b := newMemory(), newMemory()
 		for range rapid.IntRange(1, 60).Draw(rt, "commands") {

@@ -2,13 +2,13 @@ package storetest
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
@@ -30,6 +30,19 @@ import (
 type follower struct {
 	at   mysql.Place
 	rows map[string]string
+}
+
+// reset empties tables for the next run of a property, and returns the position at which its changes start. Keeping
+// the revision saves opening the database again, which costs more than most runs.
+func reset(rt *rapid.T, m *mysql.DB, db *sql.DB, statements string) mysql.Place {
+	if _, err := db.Exec(statements); err != nil {
+		rt.Fatal(err)
+	}
+	at, err := m.Place(rt.Context())
+	if err != nil {
+		rt.Fatal(err)
+	}
+	return at
 }
 
 // follow reads the change log to its end, in small parts.
@@ -181,20 +194,14 @@ func drawNaming(rt *rapid.T) journal.Command {
 }
 
 func TestRegistryOnMariaDBMatchesMemory(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
-	open(t, dsn, mysql.Options{})
+	var told []journal.Change
+	m := open(t, dsn, mysql.Options{Committed: func(_, _ mysql.Place, changes []journal.Change) { told = append(told, changes...) }})
 	rapid.Check(t, func(rt *rapid.T) {
-		if _, err := db.Exec("DELETE FROM nacre_registry; DELETE FROM nacre_change; UPDATE nacre_revision SET revision = 0, instances = 0, services = 0, overrides = 0"); err != nil {
-			rt.Fatal(err)
-		}
-		var told []journal.Change
-		m, err := mysql.Open(t.Context(), dsn, mysql.Options{Committed: func(_, _ mysql.Place, changes []journal.Change) { told = append(told, changes...) }})
-		if err != nil {
-			rt.Fatal(err)
-		}
-		defer m.Close()
-		memory, tail := naming.NewState(), follower{rows: map[string]string{}}
+		start := reset(rt, m, db, "DELETE FROM nacre_registry; UPDATE nacre_revision SET instances = 0, services = 0, overrides = 0")
+		memory, tail := naming.NewState(), follower{at: start, rows: map[string]string{}}
 		for range rapid.IntRange(1, 8).Draw(rt, "groups") {
 			var group []journal.Command
 			for range rapid.IntRange(1, 12).Draw(rt, "size") {
@@ -260,8 +267,9 @@ func (f *follower) compareRegistry(s *naming.State) error {
 }
 
 func TestTailReturnsLargeGroupAtomically(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
-	m := open(t, dsn, mysql.Options{WriteTimeout: 30 * time.Second})
+	m := open(t, dsn, mysql.Options{})
 	var group []journal.Command
 	for i := range 5000 {
 		group = append(group, publish(t, public(fmt.Sprint("id", i)), "x", ""))
@@ -283,7 +291,8 @@ func TestTailReturnsLargeGroupAtomically(t *testing.T) {
 
 // Each part must advance the position, or a reader on a slow link would read the same changes forever.
 func TestTailSplitsLargeContentsIntoParts(t *testing.T) {
-	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{WriteTimeout: 30 * time.Second})
+	t.Parallel()
+	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	const groups, inGroup = 6, 64
 	for i := range groups {
 		var group []journal.Command
@@ -311,6 +320,7 @@ func TestTailSplitsLargeContentsIntoParts(t *testing.T) {
 }
 
 func TestTailReportsTrimmedChangeLog(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	m := open(t, dsn, mysql.Options{})

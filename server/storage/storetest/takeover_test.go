@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/porttest"
@@ -44,9 +45,19 @@ func mustExec(t *testing.T, db *sql.DB, statements ...string) {
 	}
 }
 
+// patient replaces the default timeouts, which a busy machine can exceed.
+func patient(opts mysql.Options) mysql.Options {
+	for _, timeout := range []*time.Duration{&opts.WriteTimeout, &opts.ReadTimeout, &opts.ConnectTimeout} {
+		if *timeout == 0 {
+			*timeout = await.Limit
+		}
+	}
+	return opts
+}
+
 func open(t *testing.T, dsn string, opts mysql.Options) *mysql.DB {
 	t.Helper()
-	m, err := mysql.Open(t.Context(), dsn, opts)
+	m, err := mysql.Open(t.Context(), dsn, patient(opts))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,11 +128,25 @@ func mustCommit(t *testing.T, m *mysql.DB, group ...journal.Command) []config.Ou
 	return all
 }
 
+// awaitCommit is mustCommit for a DB whose timeout is so short that it can also expire on a healthy database.
+func awaitCommit(t *testing.T, m *mysql.DB, cmd journal.Command) (out config.Outcome) {
+	t.Helper()
+	await.Until(t, func() error {
+		results, err := m.Commit(t.Context(), []journal.Command{cmd})
+		if err == nil {
+			out = results[0].Outcome.(config.Outcome)
+		}
+		return err
+	})
+	return out
+}
+
 func public(dataID string) config.Key {
 	return config.Key{Namespace: "public", Group: "g", DataID: dataID}
 }
 
 func TestOpenTakesOverNacosDatabase(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"1.4", "2.1", "2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -150,7 +175,7 @@ func TestOpenTakesOverNacosDatabase(t *testing.T) {
 			}
 			before := describe(t, db)
 
-			plan, err := mysql.Plan(t.Context(), dsn, mysql.Options{})
+			plan, err := mysql.Plan(t.Context(), dsn, patient(mysql.Options{}))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -199,7 +224,7 @@ func TestOpenTakesOverNacosDatabase(t *testing.T) {
 			}
 			// A Nacos server that still uses the database must be able to write without Nacre's columns.
 			mustExec(t, db, insertConfig("foreign", tenant, "x", "2021-01-01 00:00:00", version))
-			if plan, err = mysql.Plan(t.Context(), dsn, mysql.Options{}); err != nil || len(plan) != 0 {
+			if plan, err = mysql.Plan(t.Context(), dsn, patient(mysql.Options{})); err != nil || len(plan) != 0 {
 				t.Errorf("a database that was taken over needs %q, %v", plan, err)
 			}
 		})
@@ -208,6 +233,7 @@ func TestOpenTakesOverNacosDatabase(t *testing.T) {
 
 // Some replicated MySQL servers refuse tables without a primary key (sql_require_primary_key).
 func TestEveryTableHasPrimaryKey(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	open(t, dsn, mysql.Options{})
 	var tables int
@@ -270,6 +296,7 @@ func wallTime(t *testing.T, db *sql.DB, at string) string {
 }
 
 func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, nacosSchema("3.1")...)
@@ -322,6 +349,7 @@ func TestDefaultNamespaceMergesEmptyAndPublicTenant(t *testing.T) {
 // Nacos 3 stores each configuration of the default namespace twice, under the namespace IDs "" and "public". The
 // copy is newer, but has no type, description or tags.
 func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, nacosSchema("3.1")...)
@@ -372,10 +400,11 @@ func TestNacos3NamespaceCopyIsIgnored(t *testing.T) {
 }
 
 func TestOpenRejectsNewerSchema(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	open(t, dsn, mysql.Options{})
 	mustExec(t, openSQL(t, dsn), "INSERT INTO nacre_schema (version_id, is_applied) VALUES (99, TRUE)")
-	_, err := mysql.Open(t.Context(), dsn, mysql.Options{})
+	_, err := mysql.Open(t.Context(), dsn, patient(mysql.Options{}))
 	var newer *storage.NewerError
 	if !errors.As(err, &newer) || newer.Has != 99 || !strings.Contains(err.Error(), "Start the newer version") {
 		t.Errorf("opened with %v", err)
@@ -383,6 +412,7 @@ func TestOpenRejectsNewerSchema(t *testing.T) {
 }
 
 func TestOpenRejectsUnusableDSN(t *testing.T) {
+	t.Parallel()
 	server := "root@tcp(" + porttest.Refusing(t) + ")/"
 	for _, tt := range []struct {
 		name, dsn string
@@ -399,14 +429,16 @@ func TestOpenRejectsUnusableDSN(t *testing.T) {
 }
 
 func TestOpenRejectsLossyCharset(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	mustExec(t, openSQL(t, dsn), strings.ReplaceAll(strings.ReplaceAll(nacosSchema("1.4")[0], "utf8_bin", "latin1_bin"), "utf8", "latin1"))
-	if _, err := mysql.Open(t.Context(), dsn, mysql.Options{}); fault.KindOf(err) != fault.Invalid || !strings.Contains(err.Error(), "latin1") {
+	if _, err := mysql.Open(t.Context(), dsn, patient(mysql.Options{})); fault.KindOf(err) != fault.Invalid || !strings.Contains(err.Error(), "latin1") {
 		t.Errorf("opened with %v", err)
 	}
 }
 
 func TestFailedTakeoverCopiesAllCanariesOnRetry(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, nacosSchema("1.4")...)
@@ -414,7 +446,7 @@ func TestFailedTakeoverCopiesAllCanariesOnRetry(t *testing.T) {
 	mustExec(t, db, insertConfig("a", "", "formal", "2021-01-01 00:00:00", "1.4"),
 		fmt.Sprintf("INSERT INTO config_info_beta (data_id, group_id, tenant_id, content, md5, beta_ips) VALUES ('a', 'g', '', 'gray', '%s', '1.1.1.1')", digest("gray")),
 		fmt.Sprintf("INSERT INTO config_info_tag (data_id, group_id, tenant_id, content, md5, tag_id) VALUES ('a', 'g', '', 'tagged', '%s', '%s')", digest("tagged"), long))
-	if m, err := mysql.Open(t.Context(), dsn, mysql.Options{}); err == nil {
+	if m, err := mysql.Open(t.Context(), dsn, patient(mysql.Options{})); err == nil {
 		m.Close()
 		t.Fatal("a variant was copied whose name does not fit")
 	}
@@ -426,17 +458,39 @@ func TestFailedTakeoverCopiesAllCanariesOnRetry(t *testing.T) {
 }
 
 func TestTakeoverWaitsForLargeTable(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	db := openSQL(t, dsn)
 	mustExec(t, db, nacosSchema("1.4")...)
 	other := openSQL(t, dsn)
 	other.SetMaxOpenConns(1) // only the connection that locked the table can unlock it
 	mustExec(t, other, "LOCK TABLES his_config_info READ")
-	const slow = 4 * time.Second // longer than ReadTimeout, which must not apply to DDL
-	begun := time.Now()
-	time.AfterFunc(slow, func() { _, _ = other.Exec("UNLOCK TABLES") })
-	open(t, dsn, mysql.Options{ReadTimeout: time.Second})
-	if took := time.Since(begun); took < slow {
-		t.Errorf("the tables were changed after %v", took)
+	const readTimeout = time.Second
+	var opened chan error
+	await.Until(t, func() error {
+		if opened == nil || len(opened) > 0 { // on a busy machine, the timeout can expire before the first DDL statement
+			result := make(chan error, 1)
+			go func() {
+				m, err := mysql.Open(t.Context(), dsn, patient(mysql.Options{ReadTimeout: readTimeout}))
+				if err == nil {
+					err = m.Close()
+				}
+				result <- err
+			}()
+			opened = result
+		}
+		blocked, err := countWaitingForTable(db)
+		if err == nil && blocked == 0 {
+			err = errors.New("no statement waits for the table")
+		}
+		return err
+	})
+	time.Sleep(2 * readTimeout) // not a wait: altering a large table, to which ReadTimeout must not apply
+	if len(opened) > 0 {
+		t.Fatalf("Open returned while the table was locked: %v", <-opened)
+	}
+	mustExec(t, other, "UNLOCK TABLES")
+	if err := await.Receive(t, "the result of Open", opened); err != nil {
+		t.Error(err)
 	}
 }

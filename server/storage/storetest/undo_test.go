@@ -13,6 +13,7 @@ import (
 )
 
 func TestUndoDeleteReportsUnrestoredCanaries(t *testing.T) {
+	t.Parallel()
 	k := public("a")
 	gray := func(name string, rule canary.Rule, content string) config.PublishRequest {
 		return config.PublishRequest{Key: k, Content: []byte(content), Gray: &config.GrayTarget{Name: name, Rule: rule}}
@@ -94,6 +95,7 @@ func TestUndoDeleteReportsUnrestoredCanaries(t *testing.T) {
 }
 
 func TestRowsWithImpossibleRevisionsAreRefused(t *testing.T) {
+	t.Parallel()
 	n := newSQLiteNode(t)
 	k, content := public("a"), []byte("x")
 	for _, revision := range []uint64{0, 1, 1 << 40, 1 << 51, 1<<63 - 1, 1 << 63, 1<<64 - 2, 1<<64 - 1} {

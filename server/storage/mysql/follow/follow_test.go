@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -116,18 +118,21 @@ func execute(t *testing.T, dsn string, statements ...string) {
 	}
 }
 
-func eventually(t *testing.T, what func() error) {
+// awaitBlockedRead waits until a query that matches the LIKE pattern waits for a table of db.
+func awaitBlockedRead(t *testing.T, db *sql.DB, pattern string) {
 	t.Helper()
-	var err error
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if err = what(); err == nil {
-			return
+	await.Until(t, func() error {
+		var waiting int
+		err := db.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM information_schema.processlist WHERE db = DATABASE() AND info LIKE ? AND state LIKE 'Waiting%'", pattern).Scan(&waiting)
+		if err == nil && waiting == 0 {
+			err = errors.New("no query waits for the table")
 		}
-	}
-	t.Fatal(err)
+		return err
+	})
 }
 
 func TestNodeReloadsWhenChangeLogIsTrimmed(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, _ := node(t, dsn)
 	b, behind := node(t, dsn)
@@ -144,6 +149,7 @@ func TestNodeReloadsWhenChangeLogIsTrimmed(t *testing.T) {
 }
 
 func TestCommitCatchesUpBeforeReturning(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)
 	b, two := node(t, dsn)
@@ -167,6 +173,7 @@ func TestCommitCatchesUpBeforeReturning(t *testing.T) {
 
 // After a failover to a lagging MySQL replica, the revision of a lost change is reused for another change.
 func TestNodeDropsChangesLostInDatabaseFailover(t *testing.T) {
+	t.Parallel()
 	for _, looks := range []bool{true, false} {
 		t.Run(fmt.Sprintf("it looks before it writes: %t", looks), func(t *testing.T) {
 			dsn := mariadbtest.Shared(t).Database(t)
@@ -197,6 +204,7 @@ func TestNodeDropsChangesLostInDatabaseFailover(t *testing.T) {
 
 // A node that writes continuously must still catch up.
 func TestFollowAppliesChangesDespiteConcurrentCommit(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, _ := node(t, dsn)
 	b, behind := node(t, dsn)
@@ -204,13 +212,7 @@ func TestFollowAppliesChangesDespiteConcurrentCommit(t *testing.T) {
 	db := lockConfigs(t, dsn)
 	read := make(chan error, 1)
 	go func() { read <- b.follow(t.Context(), a.at()) }()
-	eventually(t, func() error {
-		var waiting int
-		if err := db.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT%`config_info`%' AND state LIKE 'Waiting%'").Scan(&waiting); err != nil || waiting == 0 {
-			return fmt.Errorf("nobody reads what changed: %v", err)
-		}
-		return nil
-	})
+	awaitBlockedRead(t, db, "SELECT%`config_info`%")
 	b.committed(mysql.Place{Revision: 90}, mysql.Place{Revision: 100}, nil)
 	execute(t, dsn, "DELETE FROM nacre_change") // a second read would now force a full reload
 	if _, err := db.ExecContext(t.Context(), "UNLOCK TABLES"); err != nil {
@@ -222,6 +224,7 @@ func TestFollowAppliesChangesDespiteConcurrentCommit(t *testing.T) {
 }
 
 func TestManualDatabaseChangesAreDetected(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)
 	b, two := node(t, dsn)
@@ -230,7 +233,7 @@ func TestManualDatabaseChangesAreDetected(t *testing.T) {
 	run(t, b)
 	execute(t, dsn, "UPDATE config_info SET content = 'by hand' WHERE data_id = 'a'")
 	for _, m := range []*configs{one, two} {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			it := m.Get(key)
 			if it == nil || string(it.Formal.Content) != "by hand" || it.Formal.MD5 != config.MD5([]byte("by hand")) {
 				return fmt.Errorf("held is %+v", it)
@@ -240,7 +243,7 @@ func TestManualDatabaseChangesAreDetected(t *testing.T) {
 	}
 	execute(t, dsn, "DELETE FROM config_info WHERE data_id = 'a'")
 	for _, m := range []*configs{one, two} {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if it := m.Get(key); it != nil {
 				return fmt.Errorf("held is %+v", it)
 			}
@@ -251,6 +254,7 @@ func TestManualDatabaseChangesAreDetected(t *testing.T) {
 
 // The scanning node may have loaded a manual change at startup, in which case its scans don't detect that change.
 func TestNodeWithoutDutiesDetectsManualChange(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, one := node(t, dsn)
 	a.cfg.Duties = func() bool { return false }
@@ -262,7 +266,7 @@ func TestNodeWithoutDutiesDetectsManualChange(t *testing.T) {
 	}
 	run(t, a)
 	run(t, b)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if got := one.content(); got != "by hand" {
 			return fmt.Errorf("held is %q", got)
 		}
@@ -280,13 +284,14 @@ func (h recordingPeers) Call(_ context.Context, _, _ string, body []byte) ([]byt
 }
 
 func TestPeersAreNotifiedOfCommitBeforeLocalCatchUp(t *testing.T) {
+	t.Parallel()
 	n, _ := node(t, mariadbtest.Shared(t).Database(t))
 	told := make(recordingPeers, 10)
 	n.UsePeers(told, func() []string { return []string{"other"} })
 	run(t, n)
 	// Other nodes wrote up to revision 90, which this node hasn't read yet.
 	n.committed(mysql.Place{Revision: 90}, mysql.Place{Revision: 100}, nil)
-	if got := <-told; got != 100 {
+	if got := await.Receive(t, "a notification", told); got != 100 {
 		t.Errorf("told was %d", got)
 	}
 }
@@ -304,13 +309,14 @@ func (h partialPeers) Call(_ context.Context, id, _ string, _ []byte) ([]byte, e
 }
 
 func TestNotificationIsRetriedOnlyForUnreachablePeers(t *testing.T) {
+	t.Parallel()
 	n, _ := node(t, mariadbtest.Shared(t).Database(t))
 	peers := partialPeers{heard: make(chan string, 10), missed: make(chan string, 10)}
 	n.UsePeers(peers, func() []string { return []string{"gone", "there"} })
 	run(t, n)
 	n.committed(mysql.Place{Revision: 1}, mysql.Place{Revision: 1}, nil)
 	for range 3 {
-		<-peers.missed
+		await.Receive(t, "a call to the unreachable node", peers.missed)
 	}
 	if told := len(peers.heard); told != 1 {
 		t.Errorf("who was reached was told %d times", told)
@@ -318,12 +324,13 @@ func TestNotificationIsRetriedOnlyForUnreachablePeers(t *testing.T) {
 }
 
 func TestEmptiedDatabaseRejectsWrites(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	n, m := node(t, dsn)
 	mustPublish(t, n, "kept")
 	run(t, n)
 	execute(t, dsn, "DROP TABLE nacre_revision")
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		err := n.Ready()
 		if err == nil {
 			return fmt.Errorf("it is ready")
@@ -339,6 +346,7 @@ func TestEmptiedDatabaseRejectsWrites(t *testing.T) {
 }
 
 func TestDatabaseHangDuringFollowIsDetected(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.New(t)
 	dsn := server.Database(t)
 	n, m := node(t, dsn)
@@ -347,32 +355,21 @@ func TestDatabaseHangDuringFollowIsDetected(t *testing.T) {
 	db := lockConfigs(t, dsn)
 	execute(t, dsn, "UPDATE nacre_revision SET revision = revision + 1")
 	// The node has seen the new revision and is blocked reading the rows.
-	eventually(t, func() error {
-		var waiting int
-		if err := db.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SELECT%FROM config_info%' AND state LIKE 'Waiting%'").Scan(&waiting); err != nil || waiting == 0 {
-			return fmt.Errorf("nobody reads what changed: %v", err)
-		}
-		return nil
-	})
+	awaitBlockedRead(t, db, "SELECT%FROM config_info%")
 	if err := n.Ready(); err != nil {
 		t.Errorf("a database that is slow with a part of it is taken for gone: %v", err)
 	}
 	server.Pause(t)
-	begun := time.Now()
-	eventually(t, func() error {
-		if n.Ready() == nil {
-			return fmt.Errorf("it is ready")
-		}
-		return nil
-	})
-	if took := time.Since(begun); took > 15*time.Second {
-		t.Errorf("a paused database is noticed after %v", took)
+	await.True(t, "the node is not ready", func() bool { return n.Ready() != nil })
+	// The check of the revision must detect it, not the much longer timeout of the blocked read.
+	if why := n.State().Why; !strings.Contains(why, fmt.Sprint("did not respond within ", askTimeout)) {
+		t.Errorf("the node is not ready because: %s", why)
 	}
 	server.Resume(t)
 	if _, err := db.ExecContext(t.Context(), "UNLOCK TABLES"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, n.Ready)
+	await.Until(t, n.Ready)
 	mustPublish(t, n, "after")
 	if got := m.content(); got != "after" {
 		t.Errorf("held is %q", got)
