@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
@@ -31,11 +32,14 @@ type testCluster struct {
 // useProductionTimeouts restores the default enqueue and confirm timeouts.
 func useProductionTimeouts(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = 0, 0 }
 
+// neverTimeOut makes a call that waits for the enqueue or confirm timeout hang.
+func neverTimeOut(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = time.Hour, time.Hour }
+
 func newCluster(t testing.TB, nodes int, adjust func(*Config)) *testCluster {
 	t.Helper()
 	c := &testCluster{t: t, network: newNetwork(), adjust: adjust}
 	for range nodes {
-		c.members = append(c.members, c.start(t.TempDir()))
+		c.members = append(c.members, c.start(fastDir(t)))
 	}
 	if nodes > 0 {
 		var ids []string
@@ -63,7 +67,6 @@ func (c *testCluster) start(dir string) *member {
 	id, stream := c.identify(dir)
 	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: testPeers{c.network, id}}
 	cfg.Logger = cfg.Logger.With("node", id[:6])
-	cfg.EnqueueTimeout, cfg.ConfirmTimeout = 20*time.Second, 20*time.Second // tolerate stalls of the test machine
 	if c.adjust != nil {
 		c.adjust(&cfg)
 	}
@@ -144,7 +147,7 @@ func (c *testCluster) restart(m *member) *member {
 
 func (c *testCluster) ready(members ...*member) {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	for _, m := range members {
 		if err := m.WaitReady(ctx); err != nil {
@@ -157,7 +160,7 @@ func (c *testCluster) ready(members ...*member) {
 func (c *testCluster) leader(among ...*member) *member {
 	c.t.Helper()
 	var found *member
-	eventually(c.t, func() error {
+	await.Until(c.t, func() error {
 		found = nil
 		for _, m := range among {
 			if m.Leader() == m.id && m.fsm.term.Load() == m.raft.Load().CurrentTerm() {
@@ -188,7 +191,7 @@ func (c *testCluster) followers(leader *member) []*member {
 func (c *testCluster) waitEqual(members ...*member) []uint64 {
 	c.t.Helper()
 	var first []uint64
-	eventually(c.t, func() error {
+	await.Until(c.t, func() error {
 		first = members[0].ledger.applied()
 		for _, m := range members {
 			m.ledger.mu.Lock()
@@ -246,21 +249,21 @@ func TestLeaderFailureAppliesWritesExactlyOnce(t *testing.T) {
 	w := c.write(c.members...)
 	for round := range 3 {
 		old := c.leader(c.members...)
-		eventually(t, w.more(100))
+		await.Until(t, w.more(100))
 		rest := c.followers(old)
 		c.network.isolate(old.id, true)
 		begin := time.Now()
-		for {
-			if _, err := rest[0].group.Submit(context.Background(), command(w.next.Add(1), 10)); err == nil {
-				break
-			} else if fault.KindOf(err) != fault.Unavailable {
+		await.Until(t, func() error {
+			_, err := rest[0].group.Submit(context.Background(), command(w.next.Add(1), 10))
+			if err != nil && fault.KindOf(err) != fault.Unavailable {
 				t.Fatal(err)
 			}
-		}
+			return err
+		})
 		t.Logf("round %d: writes went on after %s, %d of the writers' had no answer", round, time.Since(begin), w.failed())
 		c.kill(old)
 		c.leader(rest...)
-		eventually(t, w.more(100))
+		await.Until(t, w.more(100))
 		c.ready(c.restart(old))
 		w.add(c.members...)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
@@ -34,7 +35,8 @@ func runChild(dir string) {
 	if err := l.load(); err != nil {
 		fail(err)
 	}
-	n, err := New(Config{Dir: dir, Database: l, Applier: l, Logger: discardLogger(), Fatal: fail, SnapshotBytes: 300 << 10, TrailingEntries: 2})
+	n, err := New(Config{Dir: dir, Database: l, Applier: l, Logger: discardLogger(), Fatal: fail, SnapshotBytes: 300 << 10, TrailingEntries: 2,
+		EnqueueTimeout: await.Limit, ConfirmTimeout: await.Limit})
 	if err != nil {
 		fail(err)
 	}
@@ -77,7 +79,7 @@ func crash(t *testing.T, dir string, first uint64, kill int, env ...string) (ack
 	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
-	limit := time.AfterFunc(20*time.Second, func() { _ = child.Process.Kill() })
+	limit := time.AfterFunc(await.Limit, func() { _ = child.Process.Kill() })
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		id, err := strconv.ParseUint(lines.Text(), 10, 64)
@@ -122,7 +124,7 @@ func recoverCommands(t *testing.T, dir string, acknowledged map[uint64]bool) (la
 
 func TestAcknowledgedWritesSurviveKill(t *testing.T) {
 	t.Parallel()
-	dir, acknowledged, last, rounds := t.TempDir(), map[uint64]bool{}, uint64(0), repetitions(60)
+	dir, acknowledged, last, rounds := fastDir(t), map[uint64]bool{}, uint64(0), repetitions(t, 60)
 	r := rand.New(rand.NewPCG(3, 4))
 	for range rounds {
 		ids, said := crash(t, dir, last+1, 1+r.IntN(400))

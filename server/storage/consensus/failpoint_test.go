@@ -8,9 +8,11 @@ import (
 )
 
 func TestAcknowledgedWritesSurviveExitAtEachFailpoint(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"before-log-write", "after-log-write", "before-image-write", "mid-snapshot", "before-log-trim"} {
 		t.Run(name, func(t *testing.T) {
-			dir, acknowledged, last := t.TempDir(), map[uint64]bool{}, uint64(0)
+			t.Parallel()
+			dir, acknowledged, last := fastDir(t), map[uint64]bool{}, uint64(0)
 			for _, at := range []int{1, 2, 3, 5} {
 				if name == "before-log-write" || name == "after-log-write" || name == "before-image-write" {
 					at *= at * 4

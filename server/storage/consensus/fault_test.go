@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
@@ -32,7 +33,8 @@ func (n *Node) failWrite(at int64, err error) {
 }
 
 func TestFailedFsyncExitsWithoutDataLoss(t *testing.T) {
-	dir, acknowledged, last := t.TempDir(), map[uint64]bool{}, uint64(0)
+	t.Parallel()
+	dir, acknowledged, last := fastDir(t), map[uint64]bool{}, uint64(0)
 	for _, at := range []int{1, 4, 5, 20, 60} {
 		ids, stderr := crash(t, dir, last+1, -1, fmt.Sprintf("%s=%d", childFault, at))
 		if !strings.Contains(stderr, "input/output error") || !strings.Contains(stderr, logFile) {
@@ -49,50 +51,48 @@ func TestFailedFsyncExitsWithoutDataLoss(t *testing.T) {
 }
 
 func TestWriteIsDurableBeforeApplyAndAcknowledge(t *testing.T) {
-	n := start(t, t.TempDir(), nil)
+	t.Parallel()
+	n := start(t, fastDir(t), nil)
 	n.publish(t, 0, 3, 10)
-	began, goOn := make(chan struct{}), make(chan struct{})
+	var durable atomic.Bool
 	n.log.mu.Lock()
 	n.log.commit = func(tx *bbolt.Tx) error {
-		close(began)
-		<-goOn
-		n.log.commit = (*bbolt.Tx).Commit // guarded by mu, which the writer holds
-		return tx.Commit()
+		time.Sleep(100 * time.Millisecond) // not a wait: a slow disk
+		n.log.commit = (*bbolt.Tx).Commit  // guarded by mu, which the writer holds
+		err := tx.Commit()
+		if applied := n.ledger.applied(); len(applied) != 3 {
+			t.Errorf("%v were applied before the last entry was on disk", applied)
+		}
+		durable.Store(true)
+		return err
 	}
 	n.log.mu.Unlock()
-	answer := make(chan error, 1)
-	go func() {
-		_, err := n.group.Submit(context.Background(), command(3, 10))
-		answer <- err
-	}()
-	<-began
-	select {
-	case err := <-answer:
-		t.Errorf("the answer came before the entry was on disk: %v", err)
-	case <-time.After(100 * time.Millisecond):
-	}
-	checkSequence(t, n.ledger.applied(), 0, 3)
-	close(goOn)
-	if err := <-answer; err != nil {
-		t.Error(err)
+	n.publish(t, 3, 4, 10)
+	if !durable.Load() {
+		t.Error("the answer came before the entry was on disk")
 	}
 	checkSequence(t, n.ledger.applied(), 0, 4)
 }
 
 func TestCommitTimesOutOnSlowDisk(t *testing.T) {
-	n := start(t, t.TempDir(), func(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = 50*time.Millisecond, 100*time.Millisecond })
-	goOn := make(chan struct{})
+	t.Parallel()
+	n := start(t, fastDir(t), func(c *Config) { c.ConfirmTimeout = 100 * time.Millisecond })
+	began, goOn := make(chan struct{}, 2), make(chan struct{})
 	n.log.mu.Lock()
-	n.log.commit = func(tx *bbolt.Tx) error { <-goOn; return tx.Commit() }
+	n.log.commit = func(tx *bbolt.Tx) error { began <- struct{}{}; <-goOn; return tx.Commit() }
 	n.log.mu.Unlock()
-	for i, want := range []string{"whether it took effect is unknown", "nothing was written"} {
-		_, err := n.Commit(context.Background(), []journal.Command{command(uint64(i), 10)})
+	refused := func(id uint64, want string) {
+		_, err := n.Commit(context.Background(), []journal.Command{command(id, 10)})
 		if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), want) {
-			t.Errorf("write %d says %v instead of %q", i, err, want)
+			t.Errorf("write %d says %v instead of %q", id, err, want)
 		}
 	}
+	refused(0, "whether it took effect is unknown")
+	await.Receive(t, "the first write to reach the disk", began)
+	n.cfg.EnqueueTimeout, n.cfg.ConfirmTimeout = 50*time.Millisecond, await.Limit
+	refused(1, "nothing was written")
 	close(goOn)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if got := n.ledger.applied(); len(got) != 1 {
 			return fmt.Errorf("%d were applied", len(got))
 		}
@@ -101,6 +101,7 @@ func TestCommitTimesOutOnSlowDisk(t *testing.T) {
 }
 
 func TestLogFileIsNotSparse(t *testing.T) {
+	t.Parallel()
 	n := start(t, t.TempDir(), nil)
 	n.publish(t, 0, 200, 50_000) // more than the initial allocation
 	var info syscall.Stat_t
@@ -128,7 +129,8 @@ func fillDisk(s *logStore) (full *atomic.Bool) {
 }
 
 func TestFullDiskRejectsWritesUntilSpaceIsFreed(t *testing.T) {
-	n := start(t, t.TempDir(), nil)
+	t.Parallel()
+	n := start(t, fastDir(t), neverTimeOut)
 	full := fillDisk(n.log)
 	next := uint64(0)
 	var err error
@@ -139,36 +141,59 @@ func TestFullDiskRejectsWritesUntilSpaceIsFreed(t *testing.T) {
 		t.Fatalf("write %d says %v", next-1, err)
 	}
 	next--
-	begin := time.Now()
-	if _, err := n.group.Submit(context.Background(), command(next, 100_000)); fault.KindOf(err) != fault.Unavailable {
+	answer := make(chan error, 1)
+	go func() {
+		_, err := n.Commit(t.Context(), []journal.Command{command(next, 100_000)})
+		answer <- err
+	}()
+	if err := await.Receive(t, "a refusal without a timeout", answer); fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("the next write says %v", err)
 	}
-	if took := time.Since(begin); took > 3*time.Second {
-		t.Errorf("the refusal took %s", took)
-	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if n.Ready() == nil {
 			return errors.New("the node says it is ready while its disk is full")
 		}
 		return nil
 	})
 	full.Store(false)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		_, err := n.group.Submit(context.Background(), command(next, 100_000))
 		return err
 	})
 	next++
 	n.publish(t, next, next+100, 100_000)
 	checkSequence(t, n.ledger.applied(), 0, next+100)
-	eventually(t, n.Ready)
+	await.Until(t, n.Ready)
+}
+
+// Raft would start an election only after its heartbeat timeout, and writes would fail until then.
+func TestStandaloneNodeElectsItselfWithoutTimeout(t *testing.T) {
+	t.Parallel()
+	n := start(t, fastDir(t), nil)
+	r := n.raft.Load()
+	c := r.ReloadableConfig()
+	c.HeartbeatTimeout, c.ElectionTimeout = time.Hour, time.Hour
+	if err := r.ReloadConfig(c); err != nil {
+		t.Fatal(err)
+	}
+	term, full := r.CurrentTerm(), fillDisk(n.log)
+	// A leader that can't store an entry steps down.
+	if _, err := n.group.Submit(context.Background(), command(0, initialSize)); !errors.Is(err, errNoRoom) {
+		t.Fatalf("a write to the full disk returned %v", err)
+	}
+	full.Store(false)
+	await.True(t, "the node leads a new term", func() bool { return r.CurrentTerm() > term && r.State() == raft.Leader })
+	n.publish(t, 1, 2, 10)
+	checkSequence(t, n.ledger.applied(), 1, 2)
 }
 
 func TestCommitWithoutLeaderFailsFast(t *testing.T) {
-	n := start(t, t.TempDir(), func(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = time.Hour, time.Hour })
+	t.Parallel()
+	n := start(t, fastDir(t), neverTimeOut)
 	if err := n.raft.Load().Shutdown().Error(); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	_, err := n.Commit(ctx, []journal.Command{command(1, 10)})
 	if fault.KindOf(err) != fault.Unavailable || !errors.Is(err, raft.ErrRaftShutdown) {
@@ -182,20 +207,16 @@ func TestCommitWithoutLeaderFailsFast(t *testing.T) {
 }
 
 func TestFailedSyncStopsNodeBeforeLogTrim(t *testing.T) {
+	t.Parallel()
 	died := make(chan error, 16)
-	n := start(t, t.TempDir(), func(c *Config) {
+	n := start(t, fastDir(t), func(c *Config) {
 		smallLog(c)
 		c.Fatal = func(err error) { died <- err }
 		c.Database.(*ledger).syncErr = syscall.EIO
 	})
 	n.publish(t, 0, 100, 4096)
-	select {
-	case err := <-died:
-		if !errors.Is(err, syscall.EIO) {
-			t.Errorf("it ended with %v", err)
-		}
-	case <-time.After(10 * time.Second):
-		t.Fatal("the node goes on")
+	if err := await.Receive(t, "a fatal error", died); !errors.Is(err, syscall.EIO) {
+		t.Errorf("it ended with %v", err)
 	}
 	if s := n.Stats(); s.FirstIndex != 1 || s.SnapshotIndex != 0 {
 		t.Errorf("the log was trimmed: %+v", s)

@@ -14,8 +14,10 @@ import (
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // onDisk replaces the function that commits the transactions of the node's log.
@@ -59,18 +61,15 @@ func TestNewLeaderBecomesReadyAfterSlowFirstWrite(t *testing.T) {
 		var slept atomic.Bool
 		m.onDisk(func(tx *bbolt.Tx) error {
 			if m.raft.Load().State() == raft.Leader && !slept.Swap(true) {
-				time.Sleep(proposeTimeout + 500*time.Millisecond)
+				time.Sleep(proposeTimeout + 500*time.Millisecond) // not a wait: a slow disk
 			}
 			return tx.Commit()
 		})
 	}
 	c.kill(old)
-	within(t, 8*time.Second, func() error { // must succeed without any further writes
+	await.Until(t, func() error { // must succeed without any further writes
 		for _, m := range rest {
-			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-			err := errors.Join(m.Ready(), m.Strong(ctx))
-			cancel()
-			if err != nil {
+			if err := errors.Join(m.Ready(), m.Strong(t.Context())); err != nil {
 				return err
 			}
 		}
@@ -78,7 +77,10 @@ func TestNewLeaderBecomesReadyAfterSlowFirstWrite(t *testing.T) {
 	})
 }
 
-func TestLeaderWithStalledDiskIsReplaced(t *testing.T) { onEachDisk(t, leaderHangs) }
+func TestLeaderWithStalledDiskIsReplaced(t *testing.T) {
+	t.Parallel()
+	onEachDisk(t, leaderHangs)
+}
 
 func leaderHangs(t *testing.T, image bool) {
 	c := newCluster(t, 3, useProductionTimeouts)
@@ -91,15 +93,13 @@ func leaderHangs(t *testing.T, image bool) {
 	}()
 	rest := c.followers(leader)
 	begin := time.Now()
-	acknowledged := map[uint64]bool{}
-	for id := uint64(100); len(acknowledged) == 0; id++ {
-		if time.Since(begin) > 30*time.Second {
-			t.Fatal("nobody can write")
-		}
-		if _, err := rest[0].group.Submit(context.Background(), command(id, 10)); err == nil {
-			acknowledged[id] = true
-		}
-	}
+	id := uint64(100)
+	await.Until(t, func() error {
+		id++
+		_, err := rest[0].group.Submit(context.Background(), command(id, 10))
+		return err
+	})
+	acknowledged := map[uint64]bool{id: true}
 	t.Logf("writes went on after %s", time.Since(begin))
 	release()
 	if <-stuck == nil {
@@ -109,7 +109,10 @@ func leaderHangs(t *testing.T, image bool) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
-func TestFollowerWithStalledDiskIsNotReady(t *testing.T) { onEachDisk(t, followerHangs) }
+func TestFollowerWithStalledDiskIsNotReady(t *testing.T) {
+	t.Parallel()
+	onEachDisk(t, followerHangs)
+}
 
 func followerHangs(t *testing.T, image bool) {
 	c := newCluster(t, 3, nil)
@@ -117,14 +120,14 @@ func followerHangs(t *testing.T, image bool) {
 	m := c.followers(leader)[0]
 	release := m.blockDisk(t, image)
 	leader.publish(t, 0, 1, 10)
-	within(t, 30*time.Second, func() error {
+	await.Until(t, func() error {
 		if m.Ready() == nil {
 			return errors.New("it is ready")
 		}
 		return nil
 	})
 	release()
-	within(t, 30*time.Second, m.Ready)
+	await.Until(t, m.Ready)
 }
 
 // A full disk doesn't look like a stall: the follower still answers heartbeats, and its writes fail
@@ -136,21 +139,22 @@ func TestFollowerWithFullLogDiskIsNotReady(t *testing.T) {
 	m := c.followers(leader)[0]
 	full := fillDisk(m.log)
 	leader.publish(t, 0, 100, 100_000)
-	within(t, 30*time.Second, func() error {
+	await.Until(t, func() error {
 		if m.Ready() == nil {
 			return fmt.Errorf("it is ready at %d, the leader at %d", m.AppliedIndex(), leader.AppliedIndex())
 		}
 		return nil
 	})
 	full.Store(false)
-	within(t, 30*time.Second, m.Ready)
+	await.Until(t, m.Ready)
 	c.waitEqual(c.members...)
 }
 
 // Shutdown must not wait for disk space: entries that are missing from the database are still in the log.
 func TestNodeStopsWhenDatabaseDiskIsFull(t *testing.T) {
 	t.Parallel()
-	r := start(t, t.TempDir(), nil)
+	// The write that hangs must time out, because stop waits for it.
+	r := start(t, fastDir(t), func(c *Config) { c.ConfirmTimeout = time.Second })
 	r.ledger.mu.Lock()
 	r.ledger.full = make(chan struct{})
 	r.ledger.mu.Unlock()
@@ -159,19 +163,13 @@ func TestNodeStopsWhenDatabaseDiskIsFull(t *testing.T) {
 		_, err := r.group.Submit(context.Background(), command(1, 10))
 		stuck <- err
 	}()
-	within(t, 30*time.Second, func() error {
+	await.Until(t, func() error {
 		if r.Ready() == nil {
 			return errors.New("it is ready")
 		}
 		return nil
 	})
-	ended := make(chan struct{})
-	go func() { defer close(ended); r.stop() }()
-	select {
-	case <-ended:
-	case <-time.After(20 * time.Second):
-		t.Fatal("it does not end")
-	}
+	r.awaitStop(t)
 	<-stuck
 }
 
@@ -185,21 +183,16 @@ func TestNewLeaderStopsWhenDatabaseDiskIsFull(t *testing.T) {
 		m.blockDisk(t, true)
 		leader.publish(t, 0, 1, 10)
 		id := raft.ServerID(m.id)
-		if err := leader.raft.Load().LeadershipTransferToServer(id, raft.ServerAddress(id)).Error(); err != nil {
-			t.Fatal(err)
-		}
-		within(t, 10*time.Second, func() error {
-			if m.raft.Load().State() != raft.Leader {
-				return errors.New("it does not lead")
+		await.Until(t, func() error { // raft gives up a transfer after its election timeout
+			if m.raft.Load().State() == raft.Leader {
+				return nil
 			}
-			return nil
+			err := leader.raft.Load().LeadershipTransferToServer(id, raft.ServerAddress(id)).Error()
+			return errors.Join(err, errors.New("it does not lead"))
 		})
-		ended := make(chan struct{})
-		go func() { defer close(ended); m.stop() }()
-		select {
-		case <-ended:
-		case <-time.After(20 * time.Second):
-			t.Fatal("it does not end")
+		m.awaitStop(t)
+		for _, other := range c.members {
+			c.kill(other)
 		}
 	}
 }
@@ -207,7 +200,7 @@ func TestNewLeaderStopsWhenDatabaseDiskIsFull(t *testing.T) {
 // At startup the node replays its log, which can block on a full disk.
 func TestNodeStopsDuringReplayOnFullDisk(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
+	dir := fastDir(t)
 	r := start(t, dir, nil)
 	r.publish(t, 0, 10, 10)
 	r.stop()
@@ -218,20 +211,15 @@ func TestNodeStopsDuringReplayOnFullDisk(t *testing.T) {
 	defer stop()
 	ended := make(chan error, 1)
 	go func() { ended <- n.Run(ctx) }()
-	within(t, 20*time.Second, func() error {
+	await.Until(t, func() error {
 		if !n.fsm.busy.longerThan(50 * time.Millisecond) {
 			return errors.New("it does not wait for the disk")
 		}
 		return nil
 	})
 	stop()
-	select {
-	case err := <-ended:
-		if err := errors.Join(err, n.Close()); err != nil {
-			t.Error(err)
-		}
-	case <-time.After(20 * time.Second):
-		t.Fatal("it does not end")
+	if err := errors.Join(await.Receive(t, "the node to stop", ended), n.Close()); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -255,32 +243,29 @@ func TestLeaderCanRemoveItself(t *testing.T) {
 	c := newCluster(t, 3, nil)
 	leader := c.leader(c.members...)
 	// Retry, because a leadership transfer times out after 500 ms.
-	eventually(t, func() error { return leader.Remove(context.Background(), leader.id, false) })
+	await.Until(t, func() error { return leader.Remove(context.Background(), leader.id, false) })
 	c.leader(c.followers(leader)...)
 }
 
+// The enqueue timeout counts from the loss of the leader. Otherwise each queued group would add its own.
 func TestWritesWithoutLeaderDoNotQueueTimeouts(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, useProductionTimeouts)
+	c := newCluster(t, 3, neverTimeOut)
 	alone := c.followers(c.leader(c.members...))[0]
-	c.network.isolate(alone.id, true)
-	defer c.network.isolate(alone.id, false)
-	type end struct {
-		took time.Duration
-		err  error
+	for _, m := range c.followers(alone) {
+		c.kill(m)
 	}
-	ends := make(chan end, 20)
-	for id := range cap(ends) {
+	await.True(t, "the node has lost its leader", func() bool { return alone.leaderless.Load() != nil })
+	lostAt := clock.Mono().Add(-alone.cfg.EnqueueTimeout)
+	alone.leaderless.Store(&lostAt)
+	answer := make(chan error, 1)
+	for id := range uint64(3) {
 		go func() {
-			begin := time.Now()
-			_, err := alone.group.Submit(context.Background(), command(uint64(id), 10))
-			ends <- end{time.Since(begin), err}
+			_, err := alone.Commit(t.Context(), []journal.Command{command(id, 10)})
+			answer <- err
 		}()
-		time.Sleep(150 * time.Millisecond) // spread the writes over several groups
-	}
-	for range cap(ends) {
-		if e := <-ends; fault.KindOf(e.err) != fault.Unavailable || e.took > 6*time.Second {
-			t.Errorf("%v after %s", e.err, e.took)
+		if err := await.Receive(t, "a refusal without another timeout", answer); fault.KindOf(err) != fault.Unavailable {
+			t.Errorf("write %d returned %v", id, err)
 		}
 	}
 }
@@ -311,10 +296,13 @@ func TestDownMemberIsKeptWhenPeerTakesItsAddress(t *testing.T) {
 	c.network.mu.Lock()
 	delete(c.network.where, late.id) // its address is unknown
 	c.network.mu.Unlock()
-	for range 6 {
+	at()
+	// Each check of the members starts with a call to both peers.
+	calls := c.network.count(methodState)
+	await.True(t, "the leader has checked its members three times", func() bool {
 		at()
-		time.Sleep(memberCheckInterval / 2)
-	}
+		return c.network.count(methodState) >= calls+4*2 || !leader.IsMember(late.id)
+	})
 	if !leader.IsMember(late.id) {
 		t.Fatal("it was removed, though it is only late")
 	}
@@ -323,7 +311,7 @@ func TestDownMemberIsKeptWhenPeerTakesItsAddress(t *testing.T) {
 	c.network.mu.Lock()
 	delete(c.network.moved, moved.id)
 	c.network.mu.Unlock()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if at(); leader.IsMember(late.id) {
 			return fmt.Errorf("the members are %v", leader.Voters())
 		}

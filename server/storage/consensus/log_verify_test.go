@@ -9,9 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"sync"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -217,32 +215,20 @@ func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 
 func TestCorruptLogIsRejectedOrIntact(t *testing.T) {
 	t.Parallel()
-	each := repetitions(1000)
+	each := repetitions(t, 1000)
 	for _, c := range samples(t) {
 		t.Run(c.name, func(t *testing.T) {
-			var wg sync.WaitGroup
-			var mu sync.Mutex
-			refused, workers := 0, runtime.GOMAXPROCS(0)
-			for w := range workers {
-				dir := fastDir(t)
-				wg.Go(func() {
-					r := rand.New(rand.NewPCG(uint64(w), 1))
-					for range each / workers {
-						b, what := c.mutate(r)
-						no, err := c.check(dir, b)
-						if err != nil {
-							t.Errorf("%s: %v", what, err)
-							return
-						}
-						if no {
-							mu.Lock()
-							refused++
-							mu.Unlock()
-						}
-					}
-				})
+			dir, r, refused := fastDir(t), rand.New(rand.NewPCG(seed(), 1)), 0
+			for range each {
+				b, what := c.mutate(r)
+				no, err := c.check(dir, b)
+				if err != nil {
+					t.Fatalf("%s: %v", what, err)
+				}
+				if no {
+					refused++
+				}
 			}
-			wg.Wait()
 			t.Logf("%d bytes, %d pages of %d live: %d of %d refused, the rest whole", len(c.file), len(c.live), len(c.file)/4096, refused, each)
 		})
 	}
@@ -258,10 +244,10 @@ func TestVerifyCatchesEveryHarmfulBitFlip(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := slices.Clone(c.file)
-	refused := 0
+	refused, bits := 0, repetitions(t, 8)
 	for _, page := range c.live {
 		for n := page; n < page+4096; n++ {
-			for bit := range 8 {
+			for bit := range bits {
 				b[n] ^= 1 << bit
 				got, err := verify("x", bytes.NewReader(b), int64(len(b)), nil)
 				switch {
@@ -274,7 +260,7 @@ func TestVerifyCatchesEveryHarmfulBitFlip(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d of %d flips refused, the others change nothing that is read", refused, len(c.live)*4096*8)
+	t.Logf("%d of %d flips refused, the others change nothing that is read", refused, len(c.live)*4096*bits)
 }
 
 // TestTornWriteIsRolledBack simulates crashes during many transactions. A crash leaves any
@@ -288,7 +274,7 @@ func TestTornWriteIsRolledBack(t *testing.T) {
 	c := sample{first: 1, stable: map[string][]byte{}}
 	before := usedPages(t, s)
 	torn := fastDir(t)
-	for round := range repetitions(120) {
+	for round := range repetitions(t, 120) {
 		was := c
 		was.want, was.stable = slices.Clone(c.want), maps.Clone(c.stable)
 		next := c.first + uint64(len(c.want))
@@ -342,6 +328,7 @@ func TestTornWriteIsRolledBack(t *testing.T) {
 }
 
 func TestCorruptErrorReportsOffsetAndRemedy(t *testing.T) {
+	t.Parallel()
 	c := makeSample(t, "small", 40, func(i uint64) int { return 100 }, 0)
 	zero := int64(0)
 	if byteOrder.Uint64(c.file[64:]) < byteOrder.Uint64(c.file[4096+64:]) {

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -34,10 +35,14 @@ func newLog(t testing.TB, dir string) *logStore {
 	return s
 }
 
-// fastDir returns a temporary folder, in memory if possible. Use it for tests that write files thousands of
-// times and don't test durability.
+// fastDir returns a temporary folder, in memory if there is room. Syncs then cost little and can't stall. Benchmarks
+// get a folder on disk.
 func fastDir(t testing.TB) string {
 	t.Helper()
+	var shm syscall.Statfs_t
+	if _, bench := t.(*testing.B); bench || syscall.Statfs("/dev/shm", &shm) != nil || shm.Bavail*uint64(shm.Bsize) < 1<<30 {
+		return t.TempDir()
+	}
 	dir, err := os.MkdirTemp("/dev/shm", "nacre-test-")
 	if err != nil {
 		return t.TempDir()
@@ -49,10 +54,11 @@ func fastDir(t testing.TB) string {
 // entry returns a log entry with pseudo-random content derived from its index and term.
 func entry(index, term uint64, size, extensions int) *raft.Log {
 	r := rand.New(rand.NewPCG(index, term))
-	b := make([]byte, size+extensions)
-	for i := range b {
-		b[i] = byte(r.Uint32())
+	b := make([]byte, 0, size+extensions+8)
+	for len(b) < size+extensions {
+		b = binary.LittleEndian.AppendUint64(b, r.Uint64())
 	}
+	b = b[:size+extensions]
 	l := &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: b[:size:size], AppendedAt: time.Unix(int64(index), 5)}
 	if extensions > 0 {
 		l.Extensions = b[size:]
@@ -122,6 +128,7 @@ func TestLogRoundTripsEntriesOfAllSizes(t *testing.T) {
 }
 
 func TestLogRequiresConsecutiveIndexes(t *testing.T) {
+	t.Parallel()
 	s := newLog(t, fastDir(t))
 	if err := s.StoreLog(entry(7, 1, 10, 0)); err != nil {
 		t.Fatalf("an empty log refuses to start at 7: %v", err)
@@ -140,6 +147,7 @@ func TestLogRequiresConsecutiveIndexes(t *testing.T) {
 }
 
 func TestTrimStopsAtDurableIndex(t *testing.T) {
+	t.Parallel()
 	s := newLog(t, fastDir(t))
 	var all []*raft.Log
 	for i := range uint64(100) {
@@ -167,11 +175,9 @@ func TestTrimStopsAtDurableIndex(t *testing.T) {
 // them. It also reopens the file at random, which verifies it.
 func TestLogMatchesSliceModel(t *testing.T) {
 	t.Parallel()
+	dir := fastDir(t)
 	rapid.Check(t, func(r *rapid.T) {
-		dir, err := os.MkdirTemp(fastDir(t), "")
-		if err != nil {
-			r.Fatal(err)
-		}
+		defer os.Remove(filepath.Join(dir, logFile))
 		s, err := openLog(dir, testLogOptions(t))
 		if err != nil {
 			r.Fatal(err)
@@ -247,6 +253,7 @@ func TestLogMatchesSliceModel(t *testing.T) {
 }
 
 func TestFailedLogWriteIsFatalAndNotRetried(t *testing.T) {
+	t.Parallel()
 	dir := fastDir(t)
 	o := testLogOptions(t)
 	var causes []error
@@ -283,6 +290,7 @@ func TestFailedLogWriteIsFatalAndNotRetried(t *testing.T) {
 }
 
 func TestBboltPanicIsFatal(t *testing.T) {
+	t.Parallel()
 	o := testLogOptions(t)
 	var cause error
 	o.fail = func(err error) { cause = err }
@@ -298,6 +306,7 @@ func TestBboltPanicIsFatal(t *testing.T) {
 }
 
 func TestFullDiskRejectsEntriesButAllowsVotesAndTrims(t *testing.T) {
+	t.Parallel()
 	s := newLog(t, fastDir(t))
 	full := true
 	s.extend = func(f *os.File, from, size int64) error {
@@ -338,8 +347,9 @@ func TestConcurrentReadWriteAndTrim(t *testing.T) {
 	s := newLog(t, fastDir(t))
 	var wg sync.WaitGroup
 	stop := make(chan struct{})
-	for range 2 {
+	for reader := range uint64(2) {
 		wg.Go(func() {
+			r := rand.New(rand.NewPCG(reader, 1))
 			for {
 				select {
 				case <-stop:
@@ -352,7 +362,7 @@ func TestConcurrentReadWriteAndTrim(t *testing.T) {
 					continue
 				}
 				var l raft.Log
-				index := first + rand.Uint64N(last-first+1)
+				index := first + r.Uint64N(last-first+1)
 				if err := s.GetLog(index, &l); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 					t.Error(err)
 					return
@@ -395,6 +405,7 @@ func TestConcurrentReadWriteAndTrim(t *testing.T) {
 }
 
 func TestPartiallyCreatedLogFileIsRecreated(t *testing.T) {
+	t.Parallel()
 	dir := fastDir(t)
 	if err := os.WriteFile(filepath.Join(dir, logFile+".new"), make([]byte, 5000), 0o600); err != nil {
 		t.Fatal(err)
@@ -405,6 +416,7 @@ func TestPartiallyCreatedLogFileIsRecreated(t *testing.T) {
 }
 
 func TestRecentEntryCacheMatchesLog(t *testing.T) {
+	t.Parallel()
 	s := newLog(t, t.TempDir())
 	s.recent.limit = 1000
 	check := func(want map[uint64]string, held int) {

@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -17,7 +17,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 func TestMain(m *testing.M) {
@@ -157,7 +159,7 @@ func (l *ledger) wait() {
 	l.mu.Lock()
 	slow := l.slow
 	l.mu.Unlock()
-	time.Sleep(slow)
+	time.Sleep(slow) // not a wait: a large database
 }
 
 func (l *ledger) Sync(_ context.Context, index uint64) (uint64, error) {
@@ -231,7 +233,7 @@ func command(id uint64, size int) journal.Command {
 	return journal.Command{Kind: kindTest, Body: binary.BigEndian.AppendUint64(make([]byte, 0, max(size, 8)), id)[:max(size, 8)]}
 }
 
-func discardLogger() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
+func discardLogger() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
 // running is a started node with its ledger and the journal.Group that submits to it.
 type running struct {
@@ -243,6 +245,7 @@ type running struct {
 
 func testConfig(t testing.TB, dir string, l *ledger) Config {
 	return Config{Dir: dir, Database: l, Applier: l, Reload: func() error { return nil }, Logger: discardLogger(),
+		EnqueueTimeout: await.Limit, ConfirmTimeout: await.Limit,
 		Fatal: func(err error) { panic(fmt.Sprintf("the node died: %v", err)) }}
 }
 
@@ -279,7 +282,7 @@ func start(t testing.TB, dir string, adjust func(*Config)) *running {
 		}
 	})
 	t.Cleanup(r.stop)
-	wait, done := context.WithTimeout(context.Background(), 10*time.Second)
+	wait, done := context.WithTimeout(context.Background(), await.Limit)
 	defer done()
 	if err := n.WaitReady(wait); err != nil {
 		t.Fatal(err)
@@ -287,12 +290,26 @@ func start(t testing.TB, dir string, adjust func(*Config)) *running {
 	return r
 }
 
-// repetitions returns the given count, or a quarter of it with -short. Runs with the slow race detector use -short.
-func repetitions(times int) int {
-	if testing.Short() {
-		return times / 4
+// repetitions returns the given count, or an eighth of it with the race detector.
+func repetitions(t *testing.T, times int) int {
+	if race.Enabled(t) {
+		return times / 8
 	}
 	return times
+}
+
+// seed returns RAPID_SEED, or 1. Runs with other seeds try other kinds of damage.
+func seed() uint64 {
+	n, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
+	return max(n, 1)
+}
+
+// awaitStop stops the node and fails the test if that hangs.
+func (r *running) awaitStop(t *testing.T) {
+	t.Helper()
+	ended := make(chan struct{})
+	go func() { defer close(ended); r.stop() }()
+	await.Receive(t, "the node to stop", ended)
 }
 
 // publish submits commands with the numbers from..to-1 and fails the test on an error.

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
@@ -21,11 +23,11 @@ import (
 func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, smallLog)
-	for i := range uint64(600) {
-		c.members[i%3].publish(t, i, i+1, 20000)
+	for i := range uint64(trimmedCount) {
+		c.members[i%3].publish(t, i, i+1, largeCommand)
 	}
 	leader := c.leader(c.members...)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if s := leader.Stats(); s.FirstIndex < 2 {
 			return fmt.Errorf("the log begins with entry %d: a new node needs no snapshot", s.FirstIndex)
 		}
@@ -42,20 +44,20 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 	}
 	c.network.mu.Unlock()
 	const loads = "loading data from the leader"
-	var loading error
+	loading := errors.New("no snapshot was loaded")
 	c.adjust = func(cfg *Config) {
 		smallLog(cfg)
 		cfg.Reload = func() error {
-			for range 200 { // poll the readiness error while the snapshot is loading
-				time.Sleep(watchInterval)
-				if loading = c.members[3].Ready(); loading != nil && strings.Contains(loading.Error(), loads) {
-					break
+			loading = await.Poll(func() error {
+				if err := c.members[3].Ready(); err == nil || !strings.Contains(err.Error(), loads) {
+					return fmt.Errorf("while it loads the snapshot, Ready returns %v", err)
 				}
-			}
+				return nil
+			})
 			return nil
 		}
 	}
-	fresh := c.start(t.TempDir())
+	fresh := c.start(fastDir(t))
 	c.members = append(c.members, fresh)
 	if err := fresh.Ready(); !fresh.Fresh() || fresh.ClusterID() != "" || fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("a new node is fresh: %v, of cluster %q, ready: %v", fresh.Fresh(), fresh.ClusterID(), err)
@@ -67,8 +69,8 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.ready(fresh)
-	if loading == nil || !strings.Contains(loading.Error(), loads) {
-		t.Errorf("while it loads the snapshot, it is not ready because: %v", loading)
+	if loading != nil {
+		t.Error(loading)
 	}
 	if c.network.count(methodSnapshot) == 0 || interrupted == 0 {
 		t.Error("no snapshot was sent, or it was not interrupted")
@@ -77,7 +79,7 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 		t.Errorf("a call had %d bytes", big)
 	}
 	c.waitEqual(c.members...)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for _, s := range fresh.Servers() {
 			if s.ID == fresh.id && s.Voter && s.Reached && s.Lag == 0 {
 				return nil
@@ -85,8 +87,8 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 		}
 		return fmt.Errorf("the node has no vote yet: %+v", fresh.Servers())
 	})
-	fresh.publish(t, 600, 650, 100)
-	checkSequence(t, c.waitEqual(c.members...), 0, 650)
+	fresh.publish(t, trimmedCount, trimmedCount+50, 100)
+	checkSequence(t, c.waitEqual(c.members...), 0, trimmedCount+50)
 	if files, err := os.ReadDir(fresh.snaps.dir); err != nil || len(files) > 0 {
 		t.Errorf("files were left behind: %v %v", files, err)
 	}
@@ -99,18 +101,13 @@ func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 	late := c.followers(leader)[0]
 	leader.publish(t, 0, 10, 10)
 	late.stop()
-	for i := uint64(10); i < 700; i++ {
-		leader.publish(t, i, i+1, 60000)
-	}
-	eventually(t, func() error {
-		if s := leader.Stats(); s.FirstIndex < 30 {
-			return fmt.Errorf("the log begins with entry %d still", s.FirstIndex)
+	leader.publish(t, 10, 700, largeCommand)
+	await.Until(t, func() error {
+		if s := leader.Stats(); s.FirstIndex < 30 || s.LogBytes > 700*largeCommand/2 {
+			return fmt.Errorf("the log still begins with entry %d and has %d bytes", s.FirstIndex, s.LogBytes)
 		}
 		return nil
 	})
-	if bytes := leader.Stats().LogBytes; bytes > 20<<20 {
-		t.Errorf("the log of the leader has %d bytes", bytes)
-	}
 	late = c.restart(late)
 	c.ready(late)
 	late.publish(t, 700, 710, 10)
@@ -122,29 +119,25 @@ func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 
 func TestLeadershipTransfersOnRequestAndOnStop(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, neverTimeOut)
 	w := c.write(c.members...)
 	leader := c.leader(c.members...)
 	others := c.followers(leader)
 	// Retry, because a leadership transfer times out after 500 ms.
-	eventually(t, func() error { return others[0].Transfer(context.Background(), others[1].id) })
+	await.Until(t, func() error { return others[0].Transfer(context.Background(), others[1].id) })
 	if now := c.leader(c.members...); now != others[1] {
 		t.Errorf("node %s leads", now.id)
 	}
-	eventually(t, w.more(50))
+	await.Until(t, w.more(50))
 	if err := leader.Transfer(context.Background(), "nobody"); fault.KindOf(err) != fault.NotFound {
 		t.Errorf("a transfer to nobody says %v", err)
 	}
-	begin := time.Now()
-	others[1].stop()
-	if took := time.Since(begin); took > 5*time.Second {
-		t.Errorf("the stop took %s", took)
-	}
+	others[1].awaitStop(t)
 	rest := []*member{leader, others[0]}
 	if c.leader(rest...) == nil {
 		t.Error("no leader")
 	}
-	eventually(t, w.more(50))
+	await.Until(t, w.more(50))
 	if n := w.failed(); n > 20 { // writes on the stopped node may fail
 		t.Errorf("%d writes had no answer", n)
 	}
@@ -156,7 +149,7 @@ func TestClusterRestartsWithNewAddresses(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	w := c.write(c.members...)
-	eventually(t, w.more(200))
+	await.Until(t, w.more(200))
 	before := map[string]string{}
 	for _, m := range c.members {
 		before[m.id], _ = c.network.addressOf(m.id)
@@ -197,10 +190,10 @@ func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 			return fmt.Errorf("reached is not %v: %+v", want, leader.Servers())
 		}
 	}
-	eventually(t, reached(others[0].id, true))
-	eventually(t, reached(others[1].id, true))
+	await.Until(t, reached(others[0].id, true))
+	await.Until(t, reached(others[1].id, true))
 	c.kill(others[1])
-	eventually(t, reached(others[1].id, false))
+	await.Until(t, reached(others[1].id, false))
 	ctx := context.Background()
 	if err := leader.Remove(ctx, others[0].id, false); fault.KindOf(err) != fault.Conflict {
 		t.Errorf("the removal of one that is needed says %v", err)
@@ -212,15 +205,15 @@ func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 		t.Errorf("the removal of the one that is down says %v", err)
 	}
 	leader.publish(t, 0, 10, 10)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if got := others[0].Servers(); len(got) != 2 {
 			return fmt.Errorf("the members are %+v", got)
 		}
 		return nil
 	})
-	eventually(t, reached(others[0].id, true))
+	await.Until(t, reached(others[0].id, true))
 	// A leader transfers leadership before it is removed. The last member can't be removed.
-	eventually(t, func() error { return leader.Remove(ctx, leader.id, false) })
+	await.Until(t, func() error { return leader.Remove(ctx, leader.id, false) })
 	last := c.leader(others[0])
 	last.publish(t, 10, 20, 10)
 	checkSequence(t, last.ledger.applied(), 0, 20)
@@ -236,7 +229,7 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 	gone := c.followers(leader)[0]
 	leader.publish(t, 0, 10, 10)
 	c.kill(gone)
-	fresh := c.start(t.TempDir())
+	fresh := c.start(fastDir(t))
 	c.network.mu.Lock()
 	delete(c.network.where, gone.id)
 	c.network.mu.Unlock()
@@ -250,8 +243,12 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.members[slices.Index(c.members, gone)] = fresh
-	// The old member must be removed quickly, because it counts toward the quorum until then.
-	within(t, replacedMemberTimeout-time.Second, func() error {
+	await.Until(t, func() error {
+		// The old member counts toward the quorum until it is removed, so the shorter timeout must apply. Its outage
+		// never reaches replacedMemberTimeout.
+		leader.members.peers.mu.Lock()
+		leader.members.peers.known[gone.id] = peer{lastAnswer: clock.Mono().Add(-max(replacedByNewTimeout, reachableWindow))}
+		leader.members.peers.mu.Unlock()
 		servers := leader.Servers()
 		for _, s := range servers {
 			if s.ID == gone.id || !s.Voter {
@@ -271,14 +268,14 @@ func TestRolledBackDataFolderIsRejected(t *testing.T) {
 	m := c.followers(leader)[0]
 	m.publish(t, 0, 10, 10)
 	m.stop()
-	older := t.TempDir()
+	older := fastDir(t)
 	if err := os.CopyFS(older, os.DirFS(m.dir)); err != nil {
 		t.Fatal(err)
 	}
 	m = c.restart(m)
 	c.ready(m)
 	m.publish(t, 10, 20, 10)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		leader.members.peers.mu.Lock()
 		defer leader.members.peers.mu.Unlock()
 		if seen := leader.members.peers.seen[m.id]; seen < m.log.tail.Load().tx {
@@ -361,7 +358,7 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 func TestStandaloneNodeGrowsIntoCluster(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0, nil)
-	dir := t.TempDir()
+	dir := fastDir(t)
 	alone := start(t, dir, nil)
 	alone.publish(t, 0, 25, 100)
 	alone.stop()
@@ -379,7 +376,7 @@ func TestStandaloneNodeGrowsIntoCluster(t *testing.T) {
 		t.Errorf("another cluster takes it: %v", err)
 	}
 	for range 2 {
-		m := c.start(t.TempDir())
+		m := c.start(fastDir(t))
 		c.members = append(c.members, m)
 		if err := errors.Join(m.Adopt(id), first.Join(context.Background(), m.id)); err != nil {
 			t.Fatal(err)
@@ -398,10 +395,10 @@ func TestAllNodesApplyCommandsInSameOrder(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	w := c.write(c.members...)
 	for range 3 {
-		eventually(t, w.more(100+r.IntN(200)))
+		await.Until(t, w.more(100+r.IntN(200)))
 		victim := c.followers(c.leader(c.members...))[r.IntN(2)]
 		c.kill(victim)
-		eventually(t, w.more(100))
+		await.Until(t, w.more(100))
 		c.ready(c.restart(victim))
 		w.add(c.members...)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -23,6 +24,8 @@ type network struct {
 	moved map[string]bool   // nodes whose address has changed
 	up    map[string]map[string]Handler
 	cuts  map[[2]string]bool
+	// rewired notifies when cuts changes.
+	rewired broadcaster
 	// calls counts the started calls by method.
 	calls map[string]int
 	// `on` is an optional hook that runs before and after a call's handler. `answered` is true the second time. An
@@ -41,6 +44,7 @@ func (w *network) cut(from, to string, off bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.cuts[[2]string{from, to}] = off
+	w.rewired.notify()
 }
 
 // isolate cuts or heals all links to and from a node.
@@ -50,6 +54,7 @@ func (w *network) isolate(id string, off bool) {
 	for other := range w.where {
 		w.cuts[[2]string{id, other}], w.cuts[[2]string{other, id}] = off, off
 	}
+	w.rewired.notify()
 }
 
 func (w *network) isCut(from, to string) bool {
@@ -60,11 +65,14 @@ func (w *network) isCut(from, to string) bool {
 
 // hold blocks while the one-way link is cut, or until the callback `stop` returns an error.
 func (w *network) hold(from, to string, stop func() error) error {
-	for w.isCut(from, to) {
+	for rewired := w.rewired.wait(); w.isCut(from, to); rewired = w.rewired.wait() {
 		if err := stop(); err != nil {
 			return err
 		}
-		time.Sleep(2 * time.Millisecond)
+		select {
+		case <-rewired:
+		case <-time.After(20 * time.Millisecond):
+		}
 	}
 	return nil
 }
@@ -159,7 +167,7 @@ func (s *testStream) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		hello := make([]byte, testID)
-		_ = c.SetReadDeadline(time.Now().Add(time.Second))
+		_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 		if _, err := io.ReadFull(c, hello); err != nil {
 			_ = c.Close()
 			continue

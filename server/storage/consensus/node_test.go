@@ -14,7 +14,8 @@ import (
 )
 
 func TestNodeKeepsWritesAndIDAcrossRestart(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	begin := time.Now()
 	n := start(t, dir, nil)
 	t.Logf("ready after %s", time.Since(begin))
@@ -39,7 +40,8 @@ func TestNodeKeepsWritesAndIDAcrossRestart(t *testing.T) {
 }
 
 func TestCommitAndReadyFailBeforeRun(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	l := openLedger(t, filepath.Join(dir, "image.json"))
 	n, err := New(testConfig(t, dir, l))
 	if err != nil {
@@ -55,7 +57,8 @@ func TestCommitAndReadyFailBeforeRun(t *testing.T) {
 }
 
 func TestDataFolderIsLocked(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	start(t, dir, nil)
 	_, err := New(testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
 	if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), dir) {
@@ -64,7 +67,8 @@ func TestDataFolderIsLocked(t *testing.T) {
 }
 
 func TestNodeFilesAreOwnerOnly(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	start(t, dir, nil)
 	for _, name := range []string{nodeFile, logFile, lockFile} {
 		info, err := os.Stat(filepath.Join(dir, name))
@@ -75,7 +79,8 @@ func TestNodeFilesAreOwnerOnly(t *testing.T) {
 }
 
 func TestNodeFileIsRestoredIfLostAndRejectedIfInvalid(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	n := start(t, dir, nil)
 	id := n.ID()
 	n.stop()
@@ -107,7 +112,8 @@ func TestNodeFileIsRestoredIfLostAndRejectedIfInvalid(t *testing.T) {
 }
 
 func TestInterruptedBootstrapCompletesOnNextStart(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	n, err := New(testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +126,8 @@ func TestInterruptedBootstrapCompletesOnNextStart(t *testing.T) {
 }
 
 func TestWaitReadyIgnoresCanceledContextWhenReady(t *testing.T) {
-	n := start(t, t.TempDir(), nil)
+	t.Parallel()
+	n := start(t, fastDir(t), nil)
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	for range 100 { // select chooses randomly between ready cases

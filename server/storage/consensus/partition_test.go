@@ -10,6 +10,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -18,7 +20,7 @@ func TestIsolatedLeaderRejectsWritesAndStrongReads(t *testing.T) {
 	c := newCluster(t, 3, useProductionTimeouts)
 	w := c.write(c.members...)
 	old := c.leader(c.members...)
-	eventually(t, w.more(200))
+	await.Until(t, w.more(200))
 	c.network.isolate(old.id, true)
 	// The contexts have no deadline, so only the node's own timeout can end these calls.
 	if limit := old.cfg.ConfirmTimeout; limit >= 3*time.Second {
@@ -28,7 +30,7 @@ func TestIsolatedLeaderRejectsWritesAndStrongReads(t *testing.T) {
 	if fault.KindOf(err) != fault.Unavailable {
 		t.Errorf("a write on the isolated leader returned %v", err)
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if old.raft.Load().State() == raft.Leader {
 			return errors.New("the isolated node is still the leader")
 		}
@@ -46,10 +48,10 @@ func TestIsolatedLeaderRejectsWritesAndStrongReads(t *testing.T) {
 	}
 	rest := c.followers(old)
 	c.leader(rest...)
-	eventually(t, w.more(50))
+	await.Until(t, w.more(50))
 	c.network.isolate(old.id, false)
 	c.leader(c.members...)
-	eventually(t, old.Ready)
+	await.Until(t, old.Ready)
 	acknowledged := w.end()
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
@@ -59,17 +61,39 @@ func TestOneWayPartitionCausesNoElection(t *testing.T) {
 	c := newCluster(t, 3, nil)
 	w := c.write(c.members...)
 	for _, back := range []bool{false, true} {
-		err := c.cutOneWay(w, back)
-		// Retry, because a stall of the test machine can also cause an election.
-		for retry := 2; err != nil && retry > 0; retry-- {
-			err = c.cutOneWay(w, back)
-		}
-		if err != nil {
-			t.Error(err)
-		}
+		await.Until(t, func() error {
+			stalled := watchStalls()
+			err := c.cutOneWay(w, back)
+			if stalled() {
+				return err // an election was correct, so the attempt proves nothing
+			}
+			if err != nil {
+				t.Error(err)
+			}
+			return nil
+		})
 	}
 	acknowledged := w.end()
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
+}
+
+// watchStalls returns a function that stops watching and reports whether the process stood still long enough to cost a
+// leader its lease.
+func watchStalls() (stalled func() bool) {
+	stop, result := make(chan struct{}), make(chan bool)
+	go func() {
+		for longest := time.Duration(0); ; {
+			begin := clock.Mono()
+			select {
+			case <-stop:
+				result <- longest > leaseTimeout/2
+				return
+			case <-time.After(20 * time.Millisecond):
+				longest = max(longest, elapsed(begin))
+			}
+		}
+	}()
+	return func() bool { close(stop); return <-result }
 }
 
 // cutOneWay temporarily cuts the link from the leader to a follower or, if `back` is true, the reverse link. It
@@ -82,12 +106,11 @@ func (c *testCluster) cutOneWay(w *writers, back bool) error {
 	if back {
 		from, to = to, from
 	}
-	eventually(c.t, w.more(100))
+	await.Until(c.t, w.more(100))
 	term := leader.raft.Load().CurrentTerm()
 	c.network.cut(from.id, to.id, true)
-	for begin := time.Now(); time.Since(begin) < 4*heartbeatTimeout; {
-		eventually(c.t, w.more(10))
-	}
+	time.Sleep(4 * heartbeatTimeout) // not a wait: the duration of the partition
+	await.Until(c.t, w.more(10))
 	now, leads := others[1].raft.Load().CurrentTerm(), leader.Leader()
 	c.network.cut(from.id, to.id, false)
 	c.leader(c.members...)
@@ -184,7 +207,7 @@ func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	c.network.mu.Unlock()
 	read := make(chan error, 2)
 	go func() { read <- old.Strong(context.Background()) }() // starts before the partition
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if c.network.count(methodTerm) < 2 {
 			return fmt.Errorf("the leader has not asked yet")
 		}
@@ -204,7 +227,7 @@ func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	c.network.on = nil
 	c.network.mu.Unlock()
 	c.network.isolate(old.id, false)
-	eventually(t, func() error { return old.Strong(context.Background()) })
+	await.Until(t, func() error { return old.Strong(context.Background()) })
 	checkSequence(t, old.ledger.applied(), 1, 2)
 }
 
@@ -218,7 +241,7 @@ func TestReplicationWaitsForUnreachableNode(t *testing.T) {
 	wait := func() chan struct{} {
 		t.Helper()
 		c.kill(away)
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			leader.net.mu.Lock()
 			defer leader.net.mu.Unlock()
 			if !leader.net.unreachable[raft.ServerID(away.id)] {
@@ -248,12 +271,12 @@ func TestReplicationWaitsForUnreachableNode(t *testing.T) {
 	}
 	done := wait()
 	away = c.restart(away)
-	eventually(t, over(done))
+	await.Until(t, over(done))
 	c.waitEqual(c.members...)
 	done = wait()
 	// Retry until the leader has reached the third node.
-	eventually(t, func() error { return leader.Remove(context.Background(), away.id, false) })
-	eventually(t, over(done))
+	await.Until(t, func() error { return leader.Remove(context.Background(), away.id, false) })
+	await.Until(t, over(done))
 	// Must not block for a past term.
 	leader.net.awaitAnswer(raft.ServerID(away.id), leader.raft.Load().CurrentTerm()-1)
 }

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // logRecorder collects log output and is safe for concurrent use.
@@ -52,8 +54,8 @@ func newTrimmedCluster(t *testing.T) (*testCluster, *logRecorder) {
 		cfg.Logger = slog.New(slog.NewTextHandler(out, nil))
 	})
 	leader := c.members[0]
-	leader.publish(t, 0, 600, 20000)
-	eventually(t, func() error {
+	leader.publish(t, 0, trimmedCount, largeCommand)
+	await.Until(t, func() error {
 		if s := leader.Stats(); s.FirstIndex < 2 {
 			return fmt.Errorf("the log begins with entry %d: a new node needs no snapshot", s.FirstIndex)
 		}
@@ -65,7 +67,7 @@ func newTrimmedCluster(t *testing.T) (*testCluster, *logRecorder) {
 // join starts an empty node and adds it to the cluster.
 func (c *testCluster) join(adjust func(*Node)) *member {
 	c.t.Helper()
-	fresh := c.start(c.t.TempDir())
+	fresh := c.start(fastDir(c.t))
 	adjust(fresh.Node)
 	if err := fresh.Adopt("one"); err != nil {
 		c.t.Fatal(err)
@@ -88,7 +90,7 @@ func TestCorruptSnapshotIsRejectedAndReportedBySender(t *testing.T) {
 	}
 	damage(true)
 	fresh := c.join(func(*Node) {})
-	eventually(t, out.waitFor("the database of this node is damaged"))
+	await.Until(t, out.waitFor("the database of this node is damaged"))
 	if m := fresh.snaps.mark(); m != nil {
 		t.Errorf("the damaged snapshot was kept: %+v", m)
 	}
@@ -96,13 +98,14 @@ func TestCorruptSnapshotIsRejectedAndReportedBySender(t *testing.T) {
 	fresh = c.restart(func() *member { fresh.stop(); return fresh }())
 	damage(false)
 	c.ready(fresh)
-	checkSequence(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, trimmedCount)
 }
 
 func TestStopDuringSnapshotRestoreIsNotFatal(t *testing.T) {
+	t.Parallel()
 	meta, b := snapshotOf(t, 50)
-	l := openLedger(t, filepath.Join(t.TempDir(), "image.json"))
-	cfg := testConfig(t, t.TempDir(), l) // its Fatal panics
+	l := openLedger(t, filepath.Join(fastDir(t), "image.json"))
+	cfg := testConfig(t, fastDir(t), l) // its Fatal panics
 	n := mustNew(t, cfg)
 	storeSnapshot(t, n, meta, meta.Index, b)
 	stopped, stop := context.WithCancel(context.Background())
@@ -128,10 +131,10 @@ func TestSnapshotInstallWaitsForDiskSpace(t *testing.T) {
 	c, out := newTrimmedCluster(t)
 	var free atomic.Uint64
 	fresh := c.join(func(n *Node) { n.snaps.free = func(string) (uint64, error) { return free.Load(), nil } })
-	eventually(t, out.waitFor("not enough disk space"))
+	await.Until(t, out.waitFor("not enough disk space"))
 	free.Store(1 << 40)
 	c.ready(fresh)
-	checkSequence(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, trimmedCount)
 }
 
 // While the node verifies its snapshot, the leader trims its log many times. It must keep the entries that
@@ -142,19 +145,20 @@ func TestNodeJoinsUnderWriteLoad(t *testing.T) {
 	leader := c.members[0]
 	stop, written := make(chan struct{}), make(chan uint64, 1)
 	go func() {
-		for id := uint64(600); ; id++ {
+		for id := uint64(trimmedCount); ; id++ {
 			select {
 			case <-stop:
 				written <- id
 				return
 			default:
-				leader.publish(t, id, id+1, 20000)
+				leader.publish(t, id, id+1, largeCommand)
+				time.Sleep(3 * time.Millisecond) // not a wait: pacing of load
 			}
 		}
 	}()
 	end := sync.OnceValue(func() uint64 { close(stop); return <-written })
 	defer end()
-	fresh := c.start(t.TempDir())
+	fresh := c.start(fastDir(t))
 	for l, slow := range map[*ledger]time.Duration{fresh.ledger: 2 * time.Second, leader.ledger: 700 * time.Millisecond} {
 		l.mu.Lock()
 		l.slow = slow

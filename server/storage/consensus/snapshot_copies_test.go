@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -35,7 +36,7 @@ func TestFailedSnapshotCopyBacksOff(t *testing.T) {
 	l := c.members[0].ledger
 	l.failCopies(syscall.ENOSPC)
 	fresh := c.join(func(*Node) {})
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if n := l.copied(); n < 2 {
 			return fmt.Errorf("%d attempts to copy the database, want 2", n)
 		}
@@ -43,7 +44,7 @@ func TestFailedSnapshotCopyBacksOff(t *testing.T) {
 	})
 	l.failCopies(nil)
 	c.ready(fresh)
-	checkSequence(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, trimmedCount)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	// These are lower bounds, so a slow machine can't break them.
@@ -70,7 +71,7 @@ func TestSnapshotCopyIsReusedAfterRejection(t *testing.T) {
 	}
 	away(true)
 	fresh := c.join(func(*Node) {})
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if n := c.network.count(methodSnapshot); n < 5 {
 			return fmt.Errorf("a snapshot was offered %d times", n)
 		}
@@ -78,11 +79,11 @@ func TestSnapshotCopyIsReusedAfterRejection(t *testing.T) {
 	})
 	away(false)
 	c.ready(fresh)
-	checkSequence(t, c.waitEqual(c.members...), 0, 600)
+	checkSequence(t, c.waitEqual(c.members...), 0, trimmedCount)
 	if n := leader.ledger.copied(); n != 1 {
 		t.Errorf("the image was copied %d times", n)
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if left, err := os.ReadDir(leader.snaps.dir); err != nil || len(left) > 0 {
 			return errors.Join(err, fmt.Errorf("left behind: %v", left))
 		}
@@ -104,7 +105,7 @@ func TestSnapshotIsNotRecopiedForUnreachableNode(t *testing.T) {
 	}
 	c.network.mu.Unlock()
 	fresh := c.join(func(*Node) {})
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if leader.ledger.copied() == 0 {
 			return errors.New("the new node needs no snapshot")
 		}
@@ -116,18 +117,19 @@ func TestSnapshotIsNotRecopiedForUnreachableNode(t *testing.T) {
 	// Reject immediately, so that the test doesn't wait for the next retry.
 	c.network.up[fresh.id] = map[string]Handler{methodSnapshot: refuse}
 	c.network.mu.Unlock()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if !leader.net.isUnreachable(raft.ServerID(fresh.id)) {
 			return errors.New("the leader has not noticed that the node is away")
 		}
 		return nil
 	})
 	before := leader.ledger.copied()
-	next := uint64(600)
+	next := uint64(trimmedCount)
 	// Advance the snapshot mark, so that the copy is stale at every retry.
-	for begin := time.Now(); time.Since(begin) < 6*time.Second; next += 50 {
-		leader.publish(t, next, next+50, 20000)
-		time.Sleep(100 * time.Millisecond)
+	for range 20 {
+		leader.publish(t, next, next+50, largeCommand)
+		next += 50
+		time.Sleep(250 * time.Millisecond) // not a wait: load during an outage that outlasts several retries
 	}
 	if n := leader.ledger.copied() - before; n > 1 {
 		t.Errorf("the image was copied %d times for a node that is away", n)
@@ -147,9 +149,9 @@ func TestSnapshotBackoffDoesNotDelayOtherNodes(t *testing.T) {
 	c, _ := newTrimmedCluster(t)
 	leader := c.members[0]
 	full := c.join(func(n *Node) { n.snaps.free = func(string) (uint64, error) { return 0, nil } })
-	next := uint64(600)
-	eventually(t, func() error {
-		leader.publish(t, next, next+50, 20000)
+	next := uint64(trimmedCount)
+	await.Until(t, func() error {
+		leader.publish(t, next, next+50, largeCommand)
 		next += 50
 		if n := leader.ledger.copied(); n < 3 {
 			return fmt.Errorf("%d copies were made for the node without room", n)
@@ -161,7 +163,7 @@ func TestSnapshotBackoffDoesNotDelayOtherNodes(t *testing.T) {
 	o.pause = maxCopyPause
 	leader.net.declined[raft.ServerID(full.id)] = o
 	leader.net.mu.Unlock()
-	leader.publish(t, next, next+50, 20000)
+	leader.publish(t, next, next+50, largeCommand)
 	next += 50
 	c.ready(c.join(func(*Node) {}))
 }
@@ -169,7 +171,8 @@ func TestSnapshotBackoffDoesNotDelayOtherNodes(t *testing.T) {
 // TestNewLeaderPreemptsUnfinishedSnapshotTransfer covers a leader that dies while sending a
 // snapshot. The next leader may need the receiving node for its quorum.
 func TestNewLeaderPreemptsUnfinishedSnapshotTransfer(t *testing.T) {
-	n := start(t, t.TempDir(), nil)
+	t.Parallel()
+	n := start(t, fastDir(t), nil)
 	chunk := func(from string, what byte, transfer uint64) error {
 		request, err := json.Marshal(raft.InstallSnapshotRequest{RPCHeader: raft.RPCHeader{ID: []byte(from)}, Size: 100})
 		if err != nil {

@@ -11,12 +11,16 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
+
+// With smallLog, a cluster trims its log after trimmedCount commands of largeCommand bytes, although it keeps
+// minTrailing entries. About 32 such commands cause a snapshot.
+const trimmedCount, largeCommand = 2 * minTrailing, 8 << 10
 
 func smallLog(c *Config) {
 	c.SnapshotBytes = 256 << 10
@@ -24,41 +28,16 @@ func smallLog(c *Config) {
 	c.TrailingBytes = 1 << 20
 }
 
-// eventually polls until check returns nil.
-func eventually(t testing.TB, check func() error) {
-	t.Helper()
-	within(t, 10*time.Second, check)
-}
-
-// within polls until check returns nil, and fails the test after limit.
-func within(t testing.TB, limit time.Duration, check func() error) {
-	t.Helper()
-	deadline := time.After(limit)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		err := check()
-		if err == nil {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatal(err)
-		}
-	}
-}
-
 func TestNodeRestartsFromTrimmedLog(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
+	dir := fastDir(t)
 	next := uint64(0)
 	for round := range 3 {
 		n := start(t, dir, smallLog)
 		checkSequence(t, n.ledger.applied(), 0, next)
 		n.publish(t, next, next+400, 4096)
 		next += 400
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if s := n.Stats(); s.SnapshotIndex == 0 || s.FirstIndex <= 1 || s.LogBytes > 800<<10 {
 				return fmt.Errorf("round %d: the log is not trimmed: %+v", round, s)
 			}
@@ -77,7 +56,8 @@ func TestNodeRestartsFromTrimmedLog(t *testing.T) {
 }
 
 func TestReplaySkipsEntriesAlreadyInDatabase(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	n := start(t, dir, nil)
 	n.publish(t, 0, 50, 10)
 	if _, err := n.ledger.Sync(context.Background(), n.AppliedIndex()); err != nil {
@@ -95,11 +75,11 @@ func TestReplaySkipsEntriesAlreadyInDatabase(t *testing.T) {
 func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
 	t.Parallel()
 	build := func(t *testing.T) (dir string, early map[string][]byte) {
-		dir, early = t.TempDir(), map[string][]byte{}
+		dir, early = fastDir(t), map[string][]byte{}
 		for round := range 2 {
 			n := start(t, dir, smallLog)
 			n.publish(t, uint64(round)*200, uint64(round)*200+200, 4096)
-			eventually(t, func() error {
+			await.Until(t, func() error {
 				if s := n.Stats(); s.FirstIndex < uint64(round)*200+100 {
 					return fmt.Errorf("not trimmed: %+v", s)
 				}
@@ -118,6 +98,7 @@ func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
 		}
 		return dir, early
 	}
+	built, early := build(t)
 	for name, spoil := range map[string]func(dir string, early map[string][]byte) error{
 		"an older log is put back": func(d string, e map[string][]byte) error {
 			return os.WriteFile(filepath.Join(d, logFile), e[logFile], 0o600)
@@ -129,8 +110,8 @@ func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
 		"the image is lost": func(d string, _ map[string][]byte) error { return os.Remove(filepath.Join(d, "image.json")) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir, early := build(t)
-			if err := spoil(dir, early); err != nil {
+			dir := fastDir(t)
+			if err := errors.Join(os.CopyFS(dir, os.DirFS(built)), spoil(dir, early)); err != nil {
 				t.Fatal(err)
 			}
 			n, err := New(testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
@@ -146,7 +127,8 @@ func TestMismatchedLogAndDatabaseAreRejected(t *testing.T) {
 }
 
 func TestLostDatabaseIsRebuiltFromUntrimmedLog(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	n := start(t, dir, func(c *Config) { c.Database.(*ledger).lag = 10 })
 	n.publish(t, 0, 100, 10)
 	n.stop()
@@ -187,7 +169,7 @@ func TestCheckConsistent(t *testing.T) {
 // snapshotOf returns a snapshot of a node that holds the commands 0..count-1, as it would be sent.
 func snapshotOf(t *testing.T, count uint64) (*raft.SnapshotMeta, []byte) {
 	t.Helper()
-	n := start(t, t.TempDir(), nil)
+	n := start(t, fastDir(t), nil)
 	n.publish(t, 0, count, 100)
 	future := n.raft.Load().Snapshot()
 	if err := future.Error(); err != nil {
@@ -248,8 +230,9 @@ func storeSnapshot(t *testing.T, n *Node, meta *raft.SnapshotMeta, index uint64,
 }
 
 func TestReceivedSnapshotReplacesDatabaseAndMemory(t *testing.T) {
+	t.Parallel()
 	meta, b := snapshotOf(t, 500)
-	dir := t.TempDir()
+	dir := fastDir(t)
 	reloads := 0
 	n := start(t, dir, func(c *Config) { c.Reload = func() error { reloads++; return nil } })
 	n.publish(t, 9000, 9010, 100)
@@ -258,7 +241,7 @@ func TestReceivedSnapshotReplacesDatabaseAndMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	meta.Size = int64(len(arrival))
-	if err := n.raft.Load().Restore(meta, bytes.NewReader(arrival), 5*time.Second); err != nil {
+	if err := n.raft.Load().Restore(meta, bytes.NewReader(arrival), await.Limit); err != nil {
 		t.Fatal(err)
 	}
 	if reloads != 1 {
@@ -275,8 +258,9 @@ func TestReceivedSnapshotReplacesDatabaseAndMemory(t *testing.T) {
 }
 
 func TestSnapshotReceivedBeforeCrashIsRestoredAtStart(t *testing.T) {
+	t.Parallel()
 	meta, b := snapshotOf(t, 500)
-	dir := t.TempDir()
+	dir := fastDir(t)
 	n := start(t, dir, nil)
 	n.publish(t, 9000, 9010, 100)
 	n.stop()
@@ -307,9 +291,10 @@ func TestSnapshotReceivedBeforeCrashIsRestoredAtStart(t *testing.T) {
 }
 
 func TestRecoversFromCrashBetweenRestoreAndMarkUpdate(t *testing.T) {
+	t.Parallel()
 	meta, b := snapshotOf(t, 50)
-	l := openLedger(t, filepath.Join(t.TempDir(), "image.json"))
-	cfg := testConfig(t, t.TempDir(), l)
+	l := openLedger(t, filepath.Join(fastDir(t), "image.json"))
+	cfg := testConfig(t, fastDir(t), l)
 	n := mustNew(t, cfg)
 	storeSnapshot(t, n, meta, meta.Index, b)
 	err := l.Replace(context.Background(), filepath.Join(n.snaps.dir, n.snaps.mark().ID))
@@ -334,8 +319,9 @@ func mustNew(t *testing.T, cfg Config) *Node {
 }
 
 func TestCorruptSnapshotIsRejected(t *testing.T) {
+	t.Parallel()
 	_, b := snapshotOf(t, 50)
-	dir := t.TempDir()
+	dir := fastDir(t)
 	n := mustNew(t, testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json"))))
 	defer n.Close()
 	for name, spoil := range map[string]func([]byte) []byte{
@@ -362,7 +348,8 @@ func TestCorruptSnapshotIsRejected(t *testing.T) {
 }
 
 func TestUndecodableEntryIsFatal(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	died := make(chan error, 1)
 	l := openLedger(t, filepath.Join(dir, "image.json"))
 	cfg := testConfig(t, dir, l)
@@ -381,14 +368,15 @@ func TestUndecodableEntryIsFatal(t *testing.T) {
 }
 
 func TestLeftoverSnapshotCopyIsRemovedAtStart(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	n := start(t, dir, nil)
 	n.publish(t, 0, 10, 100)
 	n.snapshot(n.raft.Load())
 	if _, _, err := n.snaps.Open(n.snaps.mark().ID); err != nil {
 		t.Fatal(err)
 	}
-	crashed := filepath.Join(t.TempDir(), "crashed")
+	crashed := filepath.Join(fastDir(t), "crashed")
 	if err := os.CopyFS(crashed, os.DirFS(n.snaps.dir)); err != nil {
 		t.Fatal(err)
 	}
@@ -408,8 +396,9 @@ func TestLeftoverSnapshotCopyIsRemovedAtStart(t *testing.T) {
 
 // A leader copies its database when it sends a snapshot, so the copy may be ahead of the snapshot's index.
 func TestRecoverSingleWithDatabaseAheadOfSnapshotIndex(t *testing.T) {
+	t.Parallel()
 	meta, b := snapshotOf(t, 500)
-	dir := t.TempDir()
+	dir := fastDir(t)
 	n := start(t, dir, nil)
 	n.publish(t, 9000, 9010, 100)
 	n.stop()
@@ -428,7 +417,8 @@ func TestRecoverSingleWithDatabaseAheadOfSnapshotIndex(t *testing.T) {
 }
 
 func TestOlderSnapshotMarkIsRejected(t *testing.T) {
-	n := start(t, t.TempDir(), nil)
+	t.Parallel()
+	n := start(t, fastDir(t), nil)
 	n.publish(t, 0, 10, 10)
 	if err := n.snaps.storeMark(mark{ID: "2-8", Index: 8, Term: 2}); err != nil {
 		t.Fatal(err)

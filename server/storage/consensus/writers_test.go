@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -12,7 +13,9 @@ import (
 
 var testClock = clock.System{}
 
-// writers publish continuously on the members and record which commands were acknowledged.
+// writers publish continuously on the members and record which commands were acknowledged. They run at full speed
+// while a test waits for them and a little longer, so that the next fault hits writes in flight. Otherwise they pause
+// between writes.
 type writers struct {
 	c    *testCluster
 	next atomic.Uint64
@@ -22,6 +25,7 @@ type writers struct {
 	mu           sync.Mutex
 	acknowledged map[uint64]bool
 	unknown      int
+	fastUntil    int // number of acknowledged commands
 	on           map[*member]bool
 }
 
@@ -67,7 +71,11 @@ func (w *writers) run(m *member) {
 		default:
 			w.c.t.Errorf("command %d: %v", id, err)
 		}
+		fast := err == nil && len(w.acknowledged) < w.fastUntil
 		w.mu.Unlock()
+		if !fast {
+			time.Sleep(50 * time.Millisecond) // not a wait: pacing of load
+		}
 	}
 }
 
@@ -75,6 +83,7 @@ func (w *writers) run(m *member) {
 func (w *writers) more(count int) func() error {
 	w.mu.Lock()
 	want := len(w.acknowledged) + count
+	w.fastUntil = want + 200
 	w.mu.Unlock()
 	return func() error {
 		w.mu.Lock()
