@@ -10,11 +10,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
-	"sync"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
@@ -210,7 +208,7 @@ func (w *crashedDB) try(path string, file, wal []byte) (refused, failure error) 
 			}
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	i, err := Open(ctx, Config{Path: path, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -240,45 +238,28 @@ func (w *crashedDB) try(path string, file, wal []byte) (refused, failure error) 
 	return nil, nil
 }
 
-// TestCorruptDatabaseIsRejectedOrIntact corrupts the files in 3,000 ways.
+// TestCorruptDatabaseIsRejectedOrIntact applies each mutation at many random places.
 func TestCorruptDatabaseIsRejectedOrIntact(t *testing.T) {
-	w := newCrashedDB(t)
-	if refused, failure := w.try(filepath.Join(fastDir(t), "whole.db"), w.file, w.wal); refused != nil || failure != nil {
+	t.Parallel()
+	w, path := newCrashedDB(t), filepath.Join(fastDir(t), "nacre.db")
+	if refused, failure := w.try(path, w.file, w.wal); refused != nil || failure != nil {
 		t.Fatalf("undamaged: refused %v, failure %v", refused, failure)
 	}
-	times := 3_000
-	if testing.Short() {
-		times = 300
+	times, refusals := repetitions(t, 48)*len(mutations), 0
+	for n := range times {
+		r := rand.New(rand.NewPCG(uint64(n), seed()))
+		what, file, wal := mutations[n%len(mutations)](r, w, bytes.Clone(w.file), bytes.Clone(w.wal))
+		refused, failure := w.try(path, file, wal)
+		var corrupt *CorruptError
+		var newer *storage.NewerError
+		switch {
+		case failure != nil:
+			t.Fatalf("mutation %d, %s: %v", n, what, failure)
+		case refused != nil && !errors.As(refused, &corrupt) && !errors.As(refused, &newer):
+			t.Fatalf("mutation %d, %s: the error does not say that the file is damaged: %v", n, what, refused)
+		case refused != nil:
+			refusals++
+		}
 	}
-	workers := runtime.GOMAXPROCS(0)
-	var mu sync.Mutex
-	refusals, taken := 0, 0
-	var wg sync.WaitGroup
-	for k := range workers {
-		path := filepath.Join(fastDir(t), "nacre.db")
-		wg.Go(func() {
-			for n := k; n < times && !t.Failed(); n += workers {
-				r := rand.New(rand.NewPCG(uint64(n), 1))
-				what, file, wal := mutations[n%len(mutations)](r, w, bytes.Clone(w.file), bytes.Clone(w.wal))
-				refused, failure := w.try(path, file, wal)
-				var corrupt *CorruptError
-				var newer *storage.NewerError
-				switch {
-				case failure != nil:
-					t.Errorf("mutation %d, %s: %v", n, what, failure)
-				case refused != nil && !errors.As(refused, &corrupt) && !errors.As(refused, &newer):
-					t.Errorf("mutation %d, %s: the error does not say that the file is damaged: %v", n, what, refused)
-				}
-				mu.Lock()
-				if refused != nil {
-					refusals++
-				} else {
-					taken++
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	wg.Wait()
-	t.Logf("of %d damaged databases %d were refused, %d whole in what was durable", refusals+taken, refusals, taken)
+	t.Logf("of %d damaged databases %d were refused, the others whole in what was durable", times, refusals)
 }

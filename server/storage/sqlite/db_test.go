@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -81,12 +82,11 @@ func rowsOfHistory(t interface {
 }
 
 func TestDatabaseMatchesMemory(t *testing.T) {
-	dir := t.TempDir()
-	n := 0
+	t.Parallel()
+	dir := fastDir(t)
 	rapid.Check(t, func(t *rapid.T) {
-		n++
 		path := filepath.Join(dir, "image.db")
-		if err := removeDatabase(path); err != nil {
+		if err := createDatabase(path); err != nil {
 			t.Fatal(err)
 		}
 		i, err := Open(context.Background(), Config{Path: path, Gather: time.Millisecond})
@@ -142,13 +142,12 @@ func copyFiles(t interface {
 }
 
 func TestReplayAfterCrashGivesSameDatabase(t *testing.T) {
-	dir := t.TempDir()
+	t.Parallel()
+	dir := fastDir(t)
 	rapid.Check(t, func(t *rapid.T) {
 		paths := []string{filepath.Join(dir, "a.db"), filepath.Join(dir, "b.db")}
-		for _, p := range paths {
-			if err := removeDatabase(p); err != nil {
-				t.Fatal(err)
-			}
+		if err := errors.Join(createDatabase(paths[0]), removeDatabase(paths[1])); err != nil {
+			t.Fatal(err)
 		}
 		a, err := Open(context.Background(), Config{Path: paths[0], Gather: time.Millisecond})
 		if err != nil {
@@ -218,6 +217,7 @@ func TestReplayAfterCrashGivesSameDatabase(t *testing.T) {
 }
 
 func TestCopyCanReplaceDatabase(t *testing.T) {
+	t.Parallel()
 	ctx := testCtx(t)
 	a, m := openDB(t, Config{}), newMachine()
 	fill(t, a, m, 300)
@@ -258,6 +258,7 @@ func TestCopyCanReplaceDatabase(t *testing.T) {
 }
 
 func TestVerifyRejectsCorruptCopy(t *testing.T) {
+	t.Parallel()
 	ctx := testCtx(t)
 	a, m := openDB(t, Config{}), newMachine()
 	fill(t, a, m, 100)
@@ -284,6 +285,7 @@ func TestVerifyRejectsCorruptCopy(t *testing.T) {
 }
 
 func TestOpenRejectsNewerSchema(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, err := Open(testCtx(t), Config{Path: path})
 	if err != nil {
@@ -302,6 +304,7 @@ func TestOpenRejectsNewerSchema(t *testing.T) {
 }
 
 func TestOpenRejectsTruncatedOrMissingFile(t *testing.T) {
+	t.Parallel()
 	for name, damage := range map[string]func(path string) error{
 		"an empty file": func(path string) error { return os.Truncate(path, 0) },
 		"only the log": func(path string) error {
@@ -330,6 +333,7 @@ func TestOpenRejectsTruncatedOrMissingFile(t *testing.T) {
 }
 
 func TestWaitForFlushesQueuedWrites(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{Gather: time.Hour, MaxBehind: time.Hour})
 	if err := i.Write(1, nil); err != nil {
 		t.Fatal(err)
@@ -340,6 +344,7 @@ func TestWaitForFlushesQueuedWrites(t *testing.T) {
 }
 
 func TestWaitForHonorsContextDeadline(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{})
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Millisecond)
 	defer cancel()
@@ -349,6 +354,7 @@ func TestWaitForHonorsContextDeadline(t *testing.T) {
 }
 
 func TestCloseFlushesQueuedWrites(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, err := Open(testCtx(t), Config{Path: path, Gather: time.Hour})
 	if err != nil {
@@ -369,6 +375,7 @@ func TestCloseFlushesQueuedWrites(t *testing.T) {
 }
 
 func TestWriteBlocksWhenQueueIsFull(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{MaxBehindBytes: 1000, Gather: time.Hour, MaxBehind: time.Hour})
 	m := newMachine()
 	for n := range 50 {
@@ -384,6 +391,7 @@ func TestWriteBlocksWhenQueueIsFull(t *testing.T) {
 }
 
 func TestFailedWriteIsFatal(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, err := Open(testCtx(t), Config{Path: path})
 	if err != nil {
@@ -398,7 +406,7 @@ func TestFailedWriteIsFatal(t *testing.T) {
 	if err := i.WaitFor(testCtx(t), 1); err == nil {
 		t.Fatal("a row that is not there was updated")
 	}
-	<-i.Failed()
+	await.Receive(t, "the database to fail", i.Failed())
 	if err := i.Write(2, nil); err == nil || i.Err() == nil {
 		t.Fatal("the image takes writes after one failed")
 	}
@@ -411,15 +419,11 @@ func TestFailedWriteIsFatal(t *testing.T) {
 }
 
 func TestLargeWALTriggersCheckpoint(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{CheckpointPages: 50})
-	fill(t, i, newMachine(), 3000)
-	for i.Stats().Checkpoints == 0 {
-		select {
-		case <-i.Failed():
-			t.Fatal(i.Err())
-		case <-testCtx(t).Done():
-			t.Fatal("no checkpoint")
-		case <-time.After(time.Millisecond):
-		}
+	fill(t, i, newMachine(), 300)
+	await.True(t, "a checkpoint has run", func() bool { return i.Stats().Checkpoints > 0 || i.Err() != nil })
+	if err := i.Err(); err != nil {
+		t.Fatal(err)
 	}
 }

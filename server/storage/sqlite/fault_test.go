@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -24,6 +24,9 @@ func openFaulty(t testing.TB, cfg Config) (*DB, *diskfault.Disk) {
 		t.Fatal(err)
 	}
 	cfg.Path, cfg.VFS = filepath.Join(dir, "nacre.db"), diskfault.VFS
+	if err := createDatabase(cfg.Path); err != nil {
+		t.Fatal(err)
+	}
 	i, err := Open(context.Background(), cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -36,13 +39,14 @@ func openFaulty(t testing.TB, cfg Config) (*DB, *diskfault.Disk) {
 }
 
 func TestFailedSyncIsFatal(t *testing.T) {
+	t.Parallel()
 	i, d := openFaulty(t, Config{})
 	fill(t, i, newMachine(), 100)
 	d.Fail(diskfault.Sync, 0)
 	if index, err := i.Sync(testCtx(t), 1); err == nil {
 		t.Fatalf("index %d was said to be durable after a failed fsync", index)
 	}
-	<-i.Failed()
+	await.Receive(t, "the database to fail", i.Failed())
 	// The kernel may drop dirty pages after a failed fsync, so a retry must not report success.
 	if _, err := i.Sync(testCtx(t), 1); err == nil {
 		t.Fatal("a second Sync went well")
@@ -53,6 +57,7 @@ func TestFailedSyncIsFatal(t *testing.T) {
 }
 
 func TestFailedBackgroundSyncIsFatal(t *testing.T) {
+	t.Parallel()
 	i, d := openFaulty(t, Config{CheckpointPages: 20})
 	d.Fail(diskfault.Sync, 0)
 	m := newMachine()
@@ -62,24 +67,29 @@ func TestFailedBackgroundSyncIsFatal(t *testing.T) {
 			break
 		}
 	}
-	<-i.Failed()
+	await.Receive(t, "the database to fail", i.Failed())
 }
 
 func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
-	for n := range 40 {
+	t.Parallel()
+	// A write can fail after its transaction has reached the file. A second database without faults provides the
+	// expected state for every index.
+	whole := openDB(t, Config{})
+	m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, whole)}
+	var log [][]journal.Change
+	for n := range repetitions(t, 40) {
 		i, d := openFaulty(t, Config{CheckpointPages: 30})
 		d.Fail(diskfault.Write, n*5)
-		// A write can fail after its transaction has reached the file. A second database without faults
-		// provides the expected state for every index.
-		whole := openDB(t, Config{})
-		m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, whole)}
 		var durable uint64
-		for i.Err() == nil {
-			index, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(int(m.index%9)), kib(int(m.index)), 1))})
-			if err := whole.Write(index, changes); err != nil {
-				t.Fatal(err)
+		for index := uint64(1); i.Err() == nil; index++ {
+			if index > m.index {
+				_, changes := m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(int(m.index%9)), kib(int(m.index)), 1))})
+				if err := whole.Write(index, changes); err != nil {
+					t.Fatal(err)
+				}
+				log, states[index] = append(log, changes), dumpHash(t, whole) // waits for the write
 			}
-			states[index] = dumpHash(t, whole) // waits for the write
+			changes := log[index-1]
 			if i.Write(index, changes) != nil || i.WaitFor(context.Background(), index) != nil {
 				break
 			}
@@ -89,7 +99,7 @@ func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 				}
 			}
 		}
-		<-i.Failed()
+		await.Receive(t, "the database to fail", i.Failed())
 		// Reopen a copy of the files, as a restart would.
 		next := filepath.Join(fastDir(t), "nacre.db")
 		copyFiles(t, i.cfg.Path, next)
@@ -106,6 +116,7 @@ func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 // TestWritesResumeAfterFullDisk fills the disk at different writes. No write may fail or be lost once space is
 // freed.
 func TestWritesResumeAfterFullDisk(t *testing.T) {
+	t.Parallel()
 	for n := range 12 {
 		i, d := openFaulty(t, Config{CheckpointPages: 30})
 		whole := openDB(t, Config{})
@@ -122,10 +133,7 @@ func TestWritesResumeAfterFullDisk(t *testing.T) {
 			}
 			handed <- nil
 		}()
-		deadline := testCtx(t)
-		for i.Stats().BehindBytes == 0 && deadline.Err() == nil {
-			time.Sleep(time.Millisecond)
-		}
+		await.True(t, "writes are pending or done", func() bool { return i.Stats().BehindBytes > 0 || len(handed) > 0 })
 		d.Free()
 		if err := <-handed; err != nil {
 			t.Fatalf("full from write %d on: %v", n*7, err)
@@ -140,6 +148,7 @@ func TestWritesResumeAfterFullDisk(t *testing.T) {
 }
 
 func TestCloseDoesNotWaitForDiskSpace(t *testing.T) {
+	t.Parallel()
 	i, d := openFaulty(t, Config{})
 	d.Fill(0)
 	m := newMachine()
@@ -153,6 +162,7 @@ func TestCloseDoesNotWaitForDiskSpace(t *testing.T) {
 }
 
 func TestQueryIsUnavailableOnReadError(t *testing.T) {
+	t.Parallel()
 	i, d := openFaulty(t, Config{})
 	fill(t, i, newMachine(), 3000)
 	if _, err := i.Sync(testCtx(t), 1); err != nil {
@@ -167,9 +177,10 @@ func TestQueryIsUnavailableOnReadError(t *testing.T) {
 // TestSyncedWritesSurvivePowerLoss simulates power loss at random points. Whichever unsynced writes reach
 // the disk, the database must open and contain everything that Sync confirmed.
 func TestSyncedWritesSurvivePowerLoss(t *testing.T) {
+	t.Parallel()
 	lost := filepath.Join(fastDir(t), "lost")
 	older := 0
-	for run := range 12 {
+	for run := range repetitions(t, 12) {
 		r := rand.New(rand.NewPCG(uint64(run), 3))
 		i, d := openFaulty(t, Config{CheckpointPages: int64(5 + r.IntN(60))})
 		m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, i)}

@@ -12,6 +12,7 @@ import (
 )
 
 func TestLocksRoundTrip(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{Path: filepath.Join(t.TempDir(), "nacre.db")})
 	memory, index := lock.NewState(), uint64(0)
 	write := func(group ...journal.Command) {

@@ -13,6 +13,7 @@ import (
 // TestMigrationsInsertTotalsOfNewTables prints the rows of nacre_meta that a migration lacks. Without them, an
 // upgraded database counts as corrupt.
 func TestMigrationsInsertTotalsOfNewTables(t *testing.T) {
+	t.Parallel()
 	files, err := fs.Glob(migrations.SQLite(), "*.sql")
 	if err != nil {
 		t.Fatal(err)

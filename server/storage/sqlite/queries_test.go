@@ -37,6 +37,7 @@ func key(namespace, group, dataID string) config.Key {
 }
 
 func TestListFiltersLikeNacos(t *testing.T) {
+	t.Parallel()
 	i, m := openDB(t, Config{}), newMachine()
 	app := "shop"
 	all := []*configpb.Publish{
@@ -130,6 +131,7 @@ func TestListFiltersLikeNacos(t *testing.T) {
 }
 
 func TestListReturnsContentOnlyOnRequest(t *testing.T) {
+	t.Parallel()
 	i, m := openDB(t, Config{}), newMachine()
 	p := publish(key("public", "G", "a"), "content", 12345)
 	desc := "what it is for"
@@ -151,6 +153,7 @@ func TestListReturnsContentOnlyOnRequest(t *testing.T) {
 }
 
 func TestPagePastEndIsEmptyWithTotal(t *testing.T) {
+	t.Parallel()
 	i, m := openDB(t, Config{}), newMachine()
 	fill(t, i, m, 30)
 	for _, number := range []int{4, 9, math.MaxInt} {
@@ -165,6 +168,7 @@ func TestPagePastEndIsEmptyWithTotal(t *testing.T) {
 }
 
 func TestListCountsTotalBeyondLookAhead(t *testing.T) {
+	t.Parallel()
 	i, m := openDB(t, Config{}), newMachine()
 	fill(t, i, m, 3*storage.LookAhead)
 	for _, number := range []int{1, 2, 100, 290, 300} {
@@ -176,6 +180,7 @@ func TestListCountsTotalBeyondLookAhead(t *testing.T) {
 }
 
 func TestListRejectsOversizedFilter(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{})
 	for _, f := range []config.Filter{{Content: strings.Repeat("x", storage.MaxPattern+1)}, {IDs: make([]int64, storage.MaxIDs+1)}} {
 		if _, err := i.List(testCtx(t), f); fault.KindOf(err) != fault.Invalid {
@@ -185,6 +190,7 @@ func TestListRejectsOversizedFilter(t *testing.T) {
 }
 
 func TestConcurrentQueriesAreLimited(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{MaxQueries: 1})
 	_, done, err := i.session(testCtx(t), false)
 	if err != nil {
@@ -202,6 +208,7 @@ func TestConcurrentQueriesAreLimited(t *testing.T) {
 }
 
 func TestQueryHonorsCanceledContext(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{})
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -211,6 +218,7 @@ func TestQueryHonorsCanceledContext(t *testing.T) {
 }
 
 func TestHistoryQueries(t *testing.T) {
+	t.Parallel()
 	ctx, i, m := testCtx(t), openDB(t, Config{}), newMachine()
 	a, b := key("public", "G", "a"), key("public", "G", "b")
 	gray := publish(a, "gray", 3)
@@ -320,6 +328,7 @@ func TestHistoryQueries(t *testing.T) {
 }
 
 func TestOnlyStarsAreWildcards(t *testing.T) {
+	t.Parallel()
 	word := rapid.StringOf(rapid.SampledFrom([]rune("ab中%_*")))
 	rapid.Check(t, func(t *rapid.T) {
 		pattern, s := word.Draw(t, "pattern"), word.Draw(t, "text")

@@ -41,6 +41,7 @@ func registryIn(t *testing.T, i *DB) *naming.State {
 }
 
 func TestRegistryRoundTrip(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	i := openDB(t, Config{Path: dir + "/nacre.db"})
 	r, state := naming.New(naming.Config{Clock: clock.NewFixed(time.UnixMilli(1_700_000_000_000))})

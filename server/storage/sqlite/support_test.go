@@ -5,16 +5,21 @@ import (
 	"context"
 	"crypto/md5"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
+	"strconv"
+	"sync"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -214,10 +219,47 @@ func anyUserCommand(t *rapid.T, at int64) journal.Command {
 		IfVersion: rapid.SampledFrom([]uint64{0, 1, 2}).Draw(t, "version")})
 }
 
+// repetitions returns the given count, or an eighth of it with the race detector.
+func repetitions(t *testing.T, times int) int {
+	if race.Enabled(t) {
+		return times / 8
+	}
+	return times
+}
+
+// seed returns RAPID_SEED, or 1. Runs with other seeds try other kinds of damage.
+func seed() uint64 {
+	n, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
+	return max(n, 1)
+}
+
+// emptyFile returns the file of a new database.
+var emptyFile = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "nacre-test-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, "nacre.db")
+	if err := ensure(context.Background(), Config{Path: path}); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+})
+
+// createDatabase puts a new database at path without running the migrations again.
+func createDatabase(path string) error {
+	file, err := emptyFile()
+	return errors.Join(err, removeDatabase(path), os.WriteFile(path, file, 0o600))
+}
+
 func openDB(t testing.TB, cfg Config) *DB {
 	t.Helper()
 	if cfg.Path == "" {
 		cfg.Path = filepath.Join(t.TempDir(), "nacre.db")
+		if err := createDatabase(cfg.Path); err != nil {
+			t.Fatal(err)
+		}
 	}
 	i, err := Open(context.Background(), cfg)
 	if err != nil {
@@ -232,7 +274,7 @@ func openDB(t testing.TB, cfg Config) *DB {
 }
 
 func testCtx(t testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	t.Cleanup(cancel)
 	return ctx
 }

@@ -35,6 +35,7 @@ func lockCheckpoints(t *testing.T, path string) (unlock func()) {
 }
 
 func TestSyncFailsWhileCheckpointIsBlocked(t *testing.T) {
+	t.Parallel()
 	cfg := Config{Path: filepath.Join(t.TempDir(), "nacre.db")}
 	i := openDB(t, cfg)
 	index, changes := newMachine().apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(1), "x", 1))})
@@ -57,6 +58,7 @@ func TestSyncFailsWhileCheckpointIsBlocked(t *testing.T) {
 }
 
 func TestSyncFailsAfterClose(t *testing.T) {
+	t.Parallel()
 	i := openDB(t, Config{})
 	if err := i.Close(); err != nil {
 		t.Fatal(err)

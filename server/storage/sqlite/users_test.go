@@ -28,6 +28,7 @@ func draftOf(dataID, content string) journal.Command {
 }
 
 func TestDraftRoundTrip(t *testing.T) {
+	t.Parallel()
 	i, m := openDB(t, Config{}), newMachine()
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	if d, err := i.Draft(testCtx(t), "admin", key); d != nil || err != nil {
@@ -46,6 +47,7 @@ func TestDraftRoundTrip(t *testing.T) {
 }
 
 func TestCorruptDraftIsDetected(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	i, m := openDB(t, Config{Path: path}), newMachine()
 	if err := i.Write(m.apply(t, []journal.Command{draftOf("a", "text")})); err != nil {
@@ -76,6 +78,7 @@ func TestCorruptDraftIsDetected(t *testing.T) {
 }
 
 func TestOpenMigratesFirstSchemaVersion(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "nacre.db")
 	db, err := sql.Open("sqlite3", path)
 	if err != nil {
