@@ -7,10 +7,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // strace attaches strace to the server with the given fault injection and waits until all threads are traced.
@@ -24,14 +27,14 @@ func strace(t *testing.T, p *process.Process, inject string) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { cmd.Process.Kill(); cmd.Wait() })
-	for range 500 {
-		if isTraced(p.PID()) {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
+	var ended atomic.Bool
+	var waiting sync.WaitGroup
+	waiting.Go(func() { cmd.Wait(); ended.Store(true) })
+	t.Cleanup(func() { cmd.Process.Kill(); waiting.Wait() })
+	await.True(t, "strace has attached or failed", func() bool { return ended.Load() || isTraced(p.PID()) })
+	if ended.Load() {
+		t.Skip("SKIPPED: this machine does not let strace attach, so nothing proves here that the fsync comes before the answer")
 	}
-	t.Skip("SKIPPED: this machine does not let strace attach, so nothing proves here that the fsync comes before the answer")
 }
 
 // isTraced reports whether all threads of a process are traced. strace attaches to one after the other.
@@ -44,6 +47,7 @@ func isTraced(pid int) bool {
 }
 
 func TestPublishWaitsForFsync(t *testing.T) {
+	t.Parallel()
 	p := start(t, t.TempDir())
 	c := newClient()
 	if err := publish(t.Context(), c, p.URL, "a", "before"); err != nil {
@@ -61,6 +65,7 @@ func TestPublishWaitsForFsync(t *testing.T) {
 }
 
 func TestFailedFsyncStopsServerWithoutAcknowledging(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, dir)
 	c := newClient()
@@ -71,7 +76,7 @@ func TestFailedFsyncStopsServerWithoutAcknowledging(t *testing.T) {
 	if err := publish(t.Context(), c, p.URL, "a", "never durable"); err == nil {
 		t.Error("a publish was acknowledged though its fsync failed")
 	}
-	if err := p.Wait(t, 10*time.Second); err == nil {
+	if err := p.Wait(t, await.Limit); err == nil {
 		t.Error("the process ended as if all was well")
 	}
 	p = start(t, dir)

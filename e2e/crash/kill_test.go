@@ -13,7 +13,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 )
 
 // rounds returns how many times to kill the server. NACRE_CRASH_ROUNDS overrides the default.
@@ -35,6 +34,7 @@ func rounds(t *testing.T, byDefault int) int {
 type writer struct {
 	id     int
 	client *http.Client
+	random *rand.Rand
 	keys   []string
 	seq    int
 	held   map[string]string   // last known content of each key
@@ -46,12 +46,12 @@ type change struct{ key, content string }
 
 func (w *writer) dataID(i int) string { return fmt.Sprintf("w%d.k%d", w.id, i) }
 
-// work makes changes until one is not acknowledged.
-func (w *writer) work(ctx context.Context, base string, acks *atomic.Int64) {
-	for ctx.Err() == nil {
+// work makes changes until one is not acknowledged, and returns its error. It calls acked after each of the others.
+func (w *writer) work(ctx context.Context, base string, acked func()) error {
+	for {
 		w.seq++
-		c := change{key: w.keys[rand.IntN(len(w.keys))], content: fmt.Sprintf("%d/%d %s", w.id, w.seq, strings.Repeat("x", rand.IntN(2000)))}
-		if w.held[c.key] != "" && rand.IntN(8) == 0 {
+		c := change{key: w.keys[w.random.IntN(len(w.keys))], content: fmt.Sprintf("%d/%d %s", w.id, w.seq, strings.Repeat("x", w.random.IntN(2000)))}
+		if w.held[c.key] != "" && w.random.IntN(8) == 0 {
 			c.content = ""
 		}
 		w.doubt = &c
@@ -62,9 +62,9 @@ func (w *writer) work(ctx context.Context, base string, acks *atomic.Int64) {
 			err = publish(ctx, w.client, base, c.key, c.content)
 		}
 		if err != nil {
-			return
+			return err
 		}
-		acks.Add(1)
+		acked()
 		w.took(c)
 		w.doubt = nil
 	}
@@ -155,31 +155,43 @@ func getJSON(t *testing.T, c *http.Client, target string, to any) {
 }
 
 func TestKillUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
+	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
 	var writers []*writer
 	for id := range 8 {
-		w := &writer{id: id, client: newClient(), held: map[string]string{}, past: map[string][]string{}}
+		w := &writer{id: id, client: newClient(), random: rand.New(rand.NewPCG(seed, uint64(id))), held: map[string]string{}, past: map[string][]string{}}
 		for i := range 4 {
 			w.keys = append(w.keys, w.dataID(i))
 		}
 		writers = append(writers, w)
 	}
 	var acks atomic.Int64
-	n := rounds(t, 60)
+	n, random := rounds(t, 60), rand.New(rand.NewPCG(seed, uint64(len(writers))))
 	for range n {
 		p := start(t, dir)
 		for _, w := range writers {
 			w.check(t, p.URL)
 		}
-		ctx, cancel := context.WithCancel(t.Context())
+		// The server is killed right after an acknowledgement, while the other writers' changes are in flight.
+		last := acks.Load() + 10 + random.Int64N(150)
 		var wg sync.WaitGroup
 		for _, w := range writers {
-			wg.Go(func() { w.work(ctx, p.URL, &acks) })
+			wg.Go(func() {
+				err := w.work(t.Context(), p.URL, func() {
+					if acks.Add(1) == last {
+						p.Kill()
+					}
+				})
+				if acks.Load() < last {
+					t.Errorf("a change failed before the server was killed: %v", err)
+				}
+			})
 		}
-		time.Sleep(time.Duration(20+rand.IntN(180)) * time.Millisecond)
-		p.Kill()
-		cancel()
 		wg.Wait()
+		if t.Failed() {
+			t.Fatal(p.Log())
+		}
 		for _, w := range writers {
 			w.client.CloseIdleConnections()
 		}
@@ -189,9 +201,6 @@ func TestKillUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 	for _, w := range writers {
 		w.check(t, p.URL)
 		rows += w.checkHistory(t, p.URL)
-	}
-	if int64(n) > 20 && acks.Load() < int64(n)*10 {
-		t.Fatalf("only %d changes were acknowledged in %d rounds: the run proves little", acks.Load(), n)
 	}
 	t.Logf("%d kills, %d changes acknowledged, %d rows of history, nothing lost", n, acks.Load(), rows)
 	p.Terminate(t)

@@ -12,9 +12,9 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 var binary string
@@ -27,7 +27,7 @@ func start(t *testing.T, dir string) *process.Process {
 }
 
 func newClient() *http.Client {
-	return &http.Client{Timeout: 15 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 4}}
+	return &http.Client{Timeout: await.Limit, Transport: &http.Transport{MaxIdleConnsPerHost: 4}}
 }
 
 // publish returns nil when the server acknowledged.

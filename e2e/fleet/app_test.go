@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // app simulates an application that keeps one instance registered. Like the SDKs, it reconnects to another
@@ -73,14 +75,14 @@ func (a *app) session(ctx context.Context, addr string, up func()) error {
 func start(t *testing.T, apps []*app) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	var living, starting sync.WaitGroup
+	var living sync.WaitGroup
+	var registered atomic.Int64
 	for _, a := range apps {
-		starting.Add(1)
-		living.Go(func() { a.run(ctx, sync.OnceFunc(starting.Done)) })
+		living.Go(func() { a.run(ctx, sync.OnceFunc(func() { registered.Add(1) })) })
 	}
 	stop = sync.OnceFunc(func() { cancel(); living.Wait() })
 	t.Cleanup(stop)
-	starting.Wait()
+	await.True(t, "all applications are registered", func() bool { return registered.Load() == int64(len(apps)) })
 	return stop
 }
 
@@ -92,22 +94,12 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// until polls condition every 20 ms until it returns nil, and returns how long that took. After limit, the
-// test fails with the last error.
-func until(t *testing.T, limit time.Duration, condition func() error) time.Duration {
+// measure waits until check returns nil, and returns how long that took, for the log.
+func measure(t *testing.T, check func() error) time.Duration {
 	t.Helper()
 	from := time.Now()
-	for {
-		err := condition()
-		took := time.Since(from)
-		if err == nil {
-			return took
-		}
-		if took > limit {
-			t.Fatalf("after %v: %v", took.Round(time.Millisecond), err)
-		}
-		sleep(t.Context(), 20*time.Millisecond)
-	}
+	await.Until(t, check)
+	return time.Since(from)
 }
 
 // instances returns the addresses that a node lists for a service.
@@ -148,7 +140,7 @@ func checkInstances(ctx context.Context, nodes []*process.Process, apps []*app) 
 	return nil
 }
 
-var publisher = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: loadWorkers}}
+var publisher = &http.Client{Timeout: await.Limit, Transport: &http.Transport{MaxIdleConnsPerHost: loadWorkers}}
 
 // publish publishes a configuration and returns nil if the server acknowledged it.
 func publish(ctx context.Context, at, dataID, content string) error {
@@ -174,10 +166,10 @@ func publish(ctx context.Context, at, dataID, content string) error {
 
 var errUnavailable = errors.New("publishing answered that the server is unavailable")
 
-// mustPublish retries publish for up to 20 s while there is no leader, as a stalled machine can trigger elections.
+// mustPublish retries publish while there is no leader, as a stalled machine can trigger elections.
 func mustPublish(ctx context.Context, at, dataID, content string) error {
 	for from := time.Now(); ; sleep(ctx, 100*time.Millisecond) {
-		if err := publish(ctx, at, dataID, content); !errors.Is(err, errUnavailable) || time.Since(from) > 20*time.Second {
+		if err := publish(ctx, at, dataID, content); !errors.Is(err, errUnavailable) || time.Since(from) > await.Limit {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -30,7 +31,7 @@ type client struct {
 }
 
 func dial(ctx context.Context, addr string, number int) (*client, error) {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
 	c := &client{number: number, told: make(map[string]int64)}
 	ready := make(chan struct{}) // push handling needs c.Client to be set
@@ -92,7 +93,7 @@ func versionOf(body []byte) int64 {
 
 // call sends a request and returns an error unless the response has result code 200.
 func (c *client) call(ctx context.Context, typ string, body map[string]any) (rpctest.Message, error) {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
 	m, err := c.Call(ctx, typ, body)
 	if err == nil && !bytes.Contains(m.Body, []byte(`"resultCode":200`)) {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func cluster(t *testing.T) *process.Cluster {
@@ -41,6 +42,7 @@ func checkContent(ctx context.Context, p *process.Process, dataID, content strin
 }
 
 func TestLeaderFailoverLosesNoWrites(t *testing.T) {
+	t.Parallel()
 	k := cluster(t)
 	ctx := t.Context()
 	var took sample
@@ -57,19 +59,20 @@ func TestLeaderFailoverLosesNoWrites(t *testing.T) {
 		k.Node(leader).Kill()
 		from := time.Now()
 		written++
-		until(t, 20*time.Second, func() error { return publish(ctx, k.URL(other), "k"+strconv.Itoa(written), "v") })
+		await.Until(t, func() error { return publish(ctx, k.URL(other), "k"+strconv.Itoa(written), "v") })
 		took.add(time.Since(from))
 		k.Start(leader)
 	}
 	for i := 1; i <= written; i++ {
 		for n := range 3 {
-			until(t, 10*time.Second, func() error { return checkContent(ctx, k.Node(n), "k"+strconv.Itoa(i), "v") })
+			await.Until(t, func() error { return checkContent(ctx, k.Node(n), "k"+strconv.Itoa(i), "v") })
 		}
 	}
 	t.Logf("leader killed to next acknowledged publish: %s; %d acknowledged, 0 lost", &took, written)
 }
 
 func TestPublishReachesOtherNodes(t *testing.T) {
+	t.Parallel()
 	k := cluster(t)
 	ctx := t.Context()
 	var took sample
@@ -80,11 +83,7 @@ func TestPublishReachesOtherNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, n := range []int{(i + 1) % 3, (i + 2) % 3} {
-			for checkContent(ctx, k.Node(n), "seen", content) != nil {
-				if time.Since(from) > 10*time.Second {
-					t.Fatal(checkContent(ctx, k.Node(n), "seen", content))
-				}
-			}
+			await.Until(t, func() error { return checkContent(ctx, k.Node(n), "seen", content) })
 		}
 		took.add(time.Since(from))
 	}
@@ -94,6 +93,7 @@ func TestPublishReachesOtherNodes(t *testing.T) {
 // TestOnlyInstancesOfDeadClientsAreRemoved also measures how long it takes all nodes to remove the
 // instance of a dead client.
 func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
+	t.Parallel()
 	k := cluster(t)
 	ctx := t.Context()
 	var stay []*app
@@ -102,15 +102,15 @@ func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 	}
 	start(t, stay)
 	all := []int{0, 1, 2}
-	until(t, 10*time.Second, func() error { return checkInstances(ctx, running(k, all...), stay) })
+	await.Until(t, func() error { return checkInstances(ctx, running(k, all...), stay) })
 
 	var crash sample
 	for i := range 9 {
 		one := &app{number: 100 + i, cluster: k, service: "life", only: i % 3}
 		stop := start(t, []*app{one})
-		until(t, 10*time.Second, func() error { return checkInstances(ctx, running(k, all...), append([]*app{one}, stay...)) })
+		await.Until(t, func() error { return checkInstances(ctx, running(k, all...), append([]*app{one}, stay...)) })
 		stop()
-		crash.add(until(t, 30*time.Second, func() error { return checkInstances(ctx, running(k, all...), stay) }))
+		crash.add(measure(t, func() error { return checkInstances(ctx, running(k, all...), stay) }))
 	}
 	t.Logf("a client's connection ends to gone on all nodes: %s", &crash)
 
@@ -119,7 +119,7 @@ func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 	dead := 2
 	leaving := start(t, []*app{{number: 200, cluster: k, service: "life", only: dead}})
 	others := []int{0, 1}
-	until(t, 10*time.Second, func() error {
+	await.Until(t, func() error {
 		got, err := instances(ctx, k.Node(0), "life")
 		if err == nil && len(got) != len(stay)+1 {
 			err = fmt.Errorf("%d instances", len(got))
@@ -131,7 +131,7 @@ func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 	from := time.Now()
 	missing := make(map[string]time.Time)
 	var longest time.Duration
-	until(t, 60*time.Second, func() error {
+	await.Until(t, func() error {
 		for _, p := range running(k, others...) {
 			got, err := instances(ctx, p, "life")
 			if err != nil {
@@ -153,10 +153,11 @@ func TestOnlyInstancesOfDeadClientsAreRemoved(t *testing.T) {
 	t.Logf("a node dies with a client: that one's instance is gone on the others after %v; instances of living clients were missing for %v at the longest",
 		time.Since(from).Round(time.Millisecond), longest)
 	k.Start(dead)
-	until(t, 30*time.Second, func() error { return checkInstances(ctx, running(k, all...), stay) })
+	await.Until(t, func() error { return checkInstances(ctx, running(k, all...), stay) })
 }
 
 func TestInstancesReturnAfterAllNodesAreKilled(t *testing.T) {
+	t.Parallel()
 	k := cluster(t)
 	ctx := t.Context()
 	apps := make([]*app, envInt(t, "NACRE_FLEET_APPS", 200))
@@ -164,7 +165,7 @@ func TestInstancesReturnAfterAllNodesAreKilled(t *testing.T) {
 		apps[i] = &app{number: i, cluster: k, service: "app" + strconv.Itoa(i%20), only: -1}
 	}
 	start(t, apps)
-	until(t, 30*time.Second, func() error { return checkInstances(ctx, running(k, 0, 1, 2), apps) })
+	await.Until(t, func() error { return checkInstances(ctx, running(k, 0, 1, 2), apps) })
 	for _, p := range running(k, 0, 1, 2) {
 		_ = p.Signal(syscall.SIGKILL)
 	}
@@ -174,11 +175,12 @@ func TestInstancesReturnAfterAllNodesAreKilled(t *testing.T) {
 	from := time.Now()
 	k.Start(0, 1, 2)
 	ready := time.Since(from)
-	until(t, 60*time.Second, func() error { return checkInstances(ctx, running(k, 0, 1, 2), apps) })
+	await.Until(t, func() error { return checkInstances(ctx, running(k, 0, 1, 2), apps) })
 	t.Logf("all nodes killed and started: ready after %v, all %d instances on each node after %v, none twice", ready.Round(time.Millisecond), len(apps), time.Since(from).Round(time.Millisecond))
 }
 
 func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
+	t.Parallel()
 	k := cluster(t)
 	ctx := t.Context()
 	configs := envInt(t, "NACRE_FLEET_CONFIGS", 2000)
@@ -199,9 +201,11 @@ func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 	})
 
 	writing, stop := context.WithCancel(ctx)
-	defer stop()
 	var took sample
+	var published atomic.Int64
 	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer stop()
 	for w := range 4 {
 		wg.Go(func() {
 			for n := 0; writing.Err() == nil; n++ {
@@ -211,11 +215,12 @@ func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 					return
 				}
 				took.add(time.Since(from))
+				published.Add(1)
 				sleep(writing, 5*time.Millisecond)
 			}
 		})
 	}
-	sleep(ctx, 2*time.Second)
+	await.True(t, "the writers have published 200 times", func() bool { return published.Load() >= 200 })
 	before := took.String()
 	took.clear()
 	from := time.Now()
@@ -225,9 +230,9 @@ func TestEmptyNodeJoinsDuringWrites(t *testing.T) {
 	meanwhile := took.String()
 	stop()
 	wg.Wait()
-	until(t, 30*time.Second, func() error { return checkContent(ctx, k.Node(joined), "join"+strconv.Itoa(configs-1), content) })
+	await.Until(t, func() error { return checkContent(ctx, k.Node(joined), "join"+strconv.Itoa(configs-1), content) })
 	for _, name := range []string{"nacre_configs", "nacre_naming_instances"} {
-		until(t, 10*time.Second, func() error {
+		await.Until(t, func() error {
 			want, err := k.Node(leader).Metric(ctx, name)
 			got, err2 := k.Node(joined).Metric(ctx, name)
 			if err = errors.Join(err, err2); err == nil && got != want {

@@ -1,7 +1,7 @@
 // Package fleet runs many clients against one server, and against a cluster whose nodes are killed, restarted
 // and added. It checks that all clients and nodes converge, and logs resource use and latencies.
 //
-// The default load is small. For meaningful figures, run go test -v with these variables:
+// The default load is small. For meaningful figures, run go test -v -parallel 1 with these variables:
 //
 //	NACRE_FLEET_CLIENTS=10000 NACRE_FLEET_SECONDS=60   100,000 instances in 5,000 services on one server
 //	NACRE_FLEET_KILLS=50                               failover: number of times the leader is killed
@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 var binary string
@@ -40,7 +41,6 @@ const (
 	workers           = 16 // goroutines that connect, register and subscribe
 	loadWorkers       = 64 // goroutines that generate steady load
 	listsPerSecond    = 500
-	convergeTimeout   = 20 * time.Second
 )
 
 func (f *fleet) usage() process.Usage {
@@ -90,6 +90,7 @@ func (f *fleet) service(client, n int) string {
 }
 
 func TestAllSubscribersConvergeUnderLoad(t *testing.T) {
+	t.Parallel()
 	f := &fleet{t: t, lasts: time.Duration(envInt(t, "NACRE_FLEET_SECONDS", 2)) * time.Second}
 	f.clients = make([]*client, envInt(t, "NACRE_FLEET_CLIENTS", 100))
 	f.server = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir()})
@@ -202,6 +203,9 @@ func (f *fleet) steadily(ctx context.Context, perSecond float64, do func(n int) 
 	wg.Wait()
 }
 
+// random returns the random numbers for the nth call of a steady load.
+func random(n int) *rand.Rand { return rand.New(rand.NewPCG(uint64(n), 1)) }
+
 // heartbeats sends a heartbeat for each client every 5 s, as the SDKs do.
 func (f *fleet) heartbeats(ctx context.Context) {
 	f.steadily(ctx, float64(len(f.clients))/heartbeatEvery.Seconds(), func(n int) error { return f.clients[n%len(f.clients)].heartbeat(ctx) })
@@ -227,14 +231,14 @@ func (f *fleet) idle(ctx context.Context) {
 
 // list queries instance lists over HTTP at a constant rate for the given duration, or until ctx ends.
 func (f *fleet) list(ctx context.Context, lasts time.Duration, meanwhile string) {
-	h := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: loadWorkers}}
+	h := &http.Client{Timeout: await.Limit, Transport: &http.Transport{MaxIdleConnsPerHost: loadWorkers}}
 	defer h.CloseIdleConnections()
 	var took sample
 	ctx, cancel := context.WithTimeout(ctx, lasts)
 	defer cancel()
-	f.steadily(ctx, listsPerSecond, func(int) error {
+	f.steadily(ctx, listsPerSecond, func(n int) error {
 		from := time.Now()
-		res, err := h.Get(f.server.URL + "/nacos/v1/ns/instance/list?serviceName=" + f.service(rand.IntN(len(f.clients)), 0))
+		res, err := h.Get(f.server.URL + "/nacos/v1/ns/instance/list?serviceName=" + f.service(random(n).IntN(len(f.clients)), 0))
 		if err != nil {
 			return err
 		}
@@ -264,7 +268,8 @@ func (f *fleet) change(ctx context.Context) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		f.steadily(changing, float64(len(f.clients)*instancesEach)/100, func(n int) error {
-			i, of := rand.IntN(len(f.clients)), rand.IntN(instancesEach)
+			r := random(n)
+			i, of := r.IntN(len(f.clients)), r.IntN(instancesEach)
 			changes.Add(1)
 			return f.clients[i].register(ctx, f.service(i, of), of, 1+float64(n%1000)/1000)
 		})
@@ -317,13 +322,9 @@ func (f *fleet) atRest() {
 		}
 		return nil
 	}
-	var err error
-	for end := time.Now().Add(convergeTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if err = check(); err == nil {
-			return
-		}
+	if err := await.Poll(check); err != nil {
+		f.t.Fatalf("after %v: %v\n%s", await.Limit, err, f.server.Log())
 	}
-	f.t.Fatalf("after %v: %v\n%s", convergeTimeout, err, f.server.Log())
 }
 
 // sample is a set of measured durations.

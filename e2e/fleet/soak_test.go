@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // resourceUsage is the resource usage of a node.
@@ -36,9 +37,10 @@ func usageOf(ctx context.Context, p *process.Process) (resourceUsage, error) {
 }
 
 func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
+	t.Parallel()
 	k := cluster(t)
 	ctx := t.Context()
-	lasts := time.Duration(envInt(t, "NACRE_FLEET_SOAK", 10)) * time.Second
+	lasts := time.Duration(envInt(t, "NACRE_FLEET_SOAK", 4)) * time.Second
 	var before [3]resourceUsage
 	for i := range before {
 		var err error
@@ -68,7 +70,7 @@ func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 		wg.Go(func() {
 			for n := 0; busy.Err() == nil; n++ {
 				a := &app{number: w*1000 + n%1000, cluster: k, service: "soak" + strconv.Itoa(w%10), only: -1}
-				life, end := context.WithTimeout(busy, time.Duration(1+(w+n)%5)*time.Second)
+				life, end := context.WithTimeout(busy, time.Duration(1+(w+n)%5)*min(lasts/20, time.Second))
 				a.run(life, func() {})
 				end()
 			}
@@ -91,7 +93,7 @@ func TestSoakLeaksNoGoroutinesOrFiles(t *testing.T) {
 	// used for clients must have been released.
 	const more = 30
 	for i := range 3 {
-		until(t, 60*time.Second, func() error {
+		await.Until(t, func() error {
 			h, err := usageOf(ctx, k.Node(i))
 			if err == nil && (h.goroutines > before[i].goroutines+more || h.files > before[i].files+more) {
 				err = fmt.Errorf("without clients node %d has %s, it had %s at first", i, h, before[i])

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -12,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -25,7 +25,7 @@ type grpcClient struct {
 func (c *grpcClient) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := c.session(ctx); err != nil && ctx.Err() == nil {
-			pause(ctx, time.Duration(20+rand.IntN(80))*time.Millisecond) // the server may be restarting
+			pause(ctx, time.Duration(20+c.view.w.intN(80))*time.Millisecond) // the server may be restarting
 		}
 	}
 }
@@ -41,7 +41,7 @@ func (c *grpcClient) session(ctx context.Context) error {
 	}
 	var line *faultyConn
 	deaf := 0 // consecutive ignored pushes
-	dialCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	dialCtx, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
 	conn, err := rpctest.Dial(dialCtx, c.view.w.grpc, rpctest.Options{
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
@@ -88,7 +88,7 @@ func (c *grpcClient) session(ctx context.Context) error {
 		case c.faulty(60):
 			return nil // drops the connection
 		case c.faulty(60):
-			line.stall(ctx, time.Duration(rand.IntN(1500))*time.Millisecond)
+			line.stall(ctx, time.Duration(c.view.w.intN(1500))*time.Millisecond)
 		case c.faulty(80):
 			line.half.Store(true) // the server doesn't see the disconnect
 			return nil
@@ -100,10 +100,10 @@ func (c *grpcClient) session(ctx context.Context) error {
 }
 
 // faulty returns true with probability 1/n, until fault injection ends.
-func (c *grpcClient) faulty(n int) bool { return !c.view.w.quiet.Load() && rand.IntN(n) == 0 }
+func (c *grpcClient) faulty(n int) bool { return !c.view.w.quiet.Load() && c.view.w.intN(n) == 0 }
 
 func (c *grpcClient) call(ctx context.Context, conn *rpctest.Client, typ string, body any) (rpctest.Message, error) {
-	ctx, cancel := context.WithTimeout(ctx, 4*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
 	m, err := conn.Call(ctx, typ, body)
 	if err == nil && m.Int("resultCode") != 200 && (m.Int("errorCode") != 300 || m.Type == "ErrorResponse") { // 300: no such configuration, or not ready
@@ -160,7 +160,7 @@ func (c *pollClient) run(ctx context.Context) {
 	h := newHTTP()
 	for ctx.Err() == nil {
 		if err := c.poll(ctx, h); err != nil && ctx.Err() == nil {
-			pause(ctx, time.Duration(20+rand.IntN(80))*time.Millisecond)
+			pause(ctx, time.Duration(20+c.view.w.intN(80))*time.Millisecond)
 		}
 	}
 	h.CloseIdleConnections()
@@ -172,8 +172,8 @@ func (c *pollClient) poll(ctx context.Context, h *http.Client) error {
 		list.WriteString(k.id + "\x02" + group + "\x02" + c.view.md5(i) + "\x01")
 	}
 	limit := longWait + 5*time.Second
-	if !c.view.w.quiet.Load() && rand.IntN(15) == 0 {
-		limit = time.Duration(rand.IntN(1000)) * time.Millisecond // disconnect before the response
+	if !c.view.w.quiet.Load() && c.view.w.intN(15) == 0 {
+		limit = time.Duration(c.view.w.intN(1000)) * time.Millisecond // disconnect before the response
 	}
 	pollCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

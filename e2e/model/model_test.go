@@ -8,6 +8,7 @@ import (
 	"crypto/md5"
 	"encoding/hex"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 var binary string
@@ -24,9 +26,9 @@ var binary string
 func TestMain(m *testing.M) { os.Exit(process.Main(m, &binary)) }
 
 const (
-	group     = "model"
-	longWait  = 20 * time.Second
-	quietWait = 15 * time.Second // time for all clients to converge after the last fault
+	group = "model"
+	// longWait is longer than await.Limit, so that a long poll can't make up for a lost notification by timing out.
+	longWait = 5 * await.Limit
 )
 
 func digest(content string) string {
@@ -91,8 +93,16 @@ type testRun struct {
 	acked      atomic.Int64
 	quiet      atomic.Bool // set when fault injection ends
 
-	mu  sync.Mutex
-	err []error
+	mu     sync.Mutex
+	err    []error
+	random *rand.Rand
+}
+
+// intN returns a random number below n.
+func (w *testRun) intN(n int) int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.random.IntN(n)
 }
 
 func (w *testRun) fail(err error) {
@@ -171,23 +181,24 @@ func (v *view) index(id string) int {
 // many values.
 type runSize struct {
 	grpc, http, keys, perClient int
-	time                        time.Duration
-	deliveries                  int64
-	restarts                    bool
+	// The server is restarted between two phases. A phase lasts until this many changes are acknowledged and this many
+	// values are read.
+	phases, changes, deliveries int64
 	pause                       time.Duration // between two changes of one publisher
 }
 
 func settings(t *testing.T) runSize {
-	s := runSize{grpc: 40, http: 20, keys: 12, perClient: 5, time: 25 * time.Second, restarts: true, pause: 10 * time.Millisecond}
+	s := runSize{grpc: 40, http: 20, keys: 12, perClient: 5, phases: 7, changes: 100, deliveries: 1500, pause: 10 * time.Millisecond}
 	if testing.Short() {
-		s.time = 8 * time.Second
+		s.phases = 3
 	}
 	if v := os.Getenv("NACRE_MODEL_DELIVERIES"); v != "" {
 		n, err := strconv.ParseInt(v, 10, 64)
 		if err != nil {
 			t.Fatalf("NACRE_MODEL_DELIVERIES: %v", err)
 		}
-		s.deliveries, s.time = n, time.Hour
+		s.deliveries = 50_000
+		s.phases = (n + s.deliveries - 1) / s.deliveries
 		s.grpc, s.http, s.keys, s.perClient, s.pause = 400, 100, 40, 10, 20*time.Millisecond
 	}
 	return s
@@ -197,7 +208,8 @@ func TestAllClientsConvergeDespiteFaults(t *testing.T) {
 	s := settings(t)
 	dir := t.TempDir()
 	p := process.Start(t, process.Config{Binary: binary, Dir: dir})
-	w := &testRun{t: t, http: p.URL, grpc: p.GRPC}
+	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
+	w := &testRun{t: t, http: p.URL, grpc: p.GRPC, random: rand.New(rand.NewPCG(seed, 1))}
 	for i := range s.keys {
 		w.keys = append(w.keys, newKey(i))
 	}
@@ -233,26 +245,20 @@ func TestAllClientsConvergeDespiteFaults(t *testing.T) {
 		publishers.Go(func() { (&publisher{w: w, keys: own, grpc: i%2 == 0, pause: s.pause}).run(publishing) })
 	}
 
-	p = w.disturb(ctx, s, p, process.Config{Binary: binary, Dir: dir, HTTP: strings.TrimPrefix(p.URL, "http://"), GRPC: p.GRPC})
+	p = w.disturb(s, p, process.Config{Binary: binary, Dir: dir, HTTP: strings.TrimPrefix(p.URL, "http://"), GRPC: p.GRPC})
 	stopPublishing()
 	publishers.Wait()
 	w.quiet.Store(true)
 	final := w.final()
-	var last error
-	for deadline := time.Now().Add(quietWait); ; {
-		last = nil
+	if err := await.Poll(func() error {
 		for _, v := range views {
-			if last = v.behind(final); last != nil {
-				break
+			if err := v.behind(final); err != nil {
+				return err
 			}
 		}
-		if last == nil || time.Now().After(deadline) {
-			break
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	if last != nil {
-		t.Errorf("%v after the last fault: %v", quietWait, last)
+		return nil
+	}); err != nil {
+		t.Errorf("%v after the last fault: %v", await.Limit, err)
 	}
 	stop()
 	clients.Wait()
@@ -260,9 +266,6 @@ func TestAllClientsConvergeDespiteFaults(t *testing.T) {
 		t.Error(err)
 	}
 	t.Logf("%d changes acknowledged, %d values learned by %d gRPC clients and %d that poll", w.acked.Load(), w.seen.Load(), s.grpc, s.http)
-	if w.acked.Load() < 50 || w.seen.Load() < 500 {
-		t.Errorf("too little happened for a verdict")
-	}
 	p.Terminate(t)
 }
 
@@ -278,29 +281,26 @@ func distinct(keys []*key) []*key {
 	return out
 }
 
-// disturb periodically restarts the server, with SIGKILL or gracefully, until the run is over. It returns the
-// last process.
-func (w *testRun) disturb(ctx context.Context, s runSize, p *process.Process, again process.Config) *process.Process {
-	end := time.Now().Add(s.time)
-	const every = 4 * time.Second
-	for n := 0; time.Now().Before(end) && !w.failed(); n++ {
-		for wait := time.Now().Add(every); time.Now().Before(wait) && time.Now().Before(end); {
-			if s.deliveries > 0 && w.seen.Load() >= s.deliveries {
-				return p
+// disturb restarts the server between the phases of the run, with SIGKILL or gracefully. It returns the last process.
+func (w *testRun) disturb(s runSize, p *process.Process, again process.Config) *process.Process {
+	for phase := int64(1); ; phase++ {
+		acked, seen := w.acked.Load(), w.seen.Load()
+		await.Until(w.t, func() error {
+			if changes, values := w.acked.Load()-acked, w.seen.Load()-seen; !w.failed() && (changes < s.changes || values < s.deliveries) {
+				return fmt.Errorf("in phase %d, only %d changes were acknowledged and %d values read", phase, changes, values)
 			}
-			time.Sleep(50 * time.Millisecond)
+			return nil
+		})
+		if phase >= s.phases || w.failed() {
+			return p
 		}
-		if !s.restarts || ctx.Err() != nil || !time.Now().Before(end) || s.deliveries > 0 && n%5 != 0 {
-			continue
-		}
-		if n%2 == 0 {
+		if phase%2 == 1 {
 			p.Kill()
 		} else {
 			p.Terminate(w.t)
 		}
 		p = process.Start(w.t, again)
 	}
-	return p
 }
 
 // final reads the server's final values and checks that no acknowledged write was lost.

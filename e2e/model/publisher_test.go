@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -36,11 +36,11 @@ func (p *publisher) run(ctx context.Context) {
 		}
 	}()
 	for ctx.Err() == nil {
-		k := p.keys[rand.IntN(len(p.keys))]
+		k := p.keys[p.w.intN(len(p.keys))]
 		p.seq++
 		content := ""
-		if rand.IntN(10) > 0 {
-			content = fmt.Sprintf("%s/%d %s", k.id, p.seq, strings.Repeat("x", rand.IntN(500)))
+		if p.w.intN(10) > 0 {
+			content = fmt.Sprintf("%s/%d %s", k.id, p.seq, strings.Repeat("x", p.w.intN(500)))
 		}
 		place := k.next(content)
 		err := p.change(k, content)
@@ -49,19 +49,19 @@ func (p *publisher) run(ctx context.Context) {
 			if held, err = get(ctx, p.http, p.w.http, k.id); err == nil && held != content {
 				err = p.change(k, content)
 			}
-			time.Sleep(20 * time.Millisecond)
+			pause(ctx, 20*time.Millisecond) // the server may be restarting
 		}
 		if err == nil {
 			k.ack(place)
 			p.w.acked.Add(1)
 		}
-		time.Sleep(p.pause)
+		pause(ctx, p.pause)
 	}
 }
 
 // change uses its own timeout, so that the end of the run can't cancel it and leave its outcome unknown.
 func (p *publisher) change(k *key, content string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	if p.grpc {
 		return p.changeByGRPC(ctx, k, content)
@@ -99,7 +99,7 @@ func (p *publisher) changeByGRPC(ctx context.Context, k *key, content string) (e
 }
 
 func newHTTP() *http.Client {
-	return &http.Client{Timeout: 40 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 2}}
+	return &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2}}
 }
 
 func expectTrue(ctx context.Context, c *http.Client, method, target, form string) error {
@@ -132,7 +132,7 @@ func do(ctx context.Context, c *http.Client, method, target, form string, header
 
 // get returns a configuration's content, or "" if it doesn't exist.
 func get(ctx context.Context, c *http.Client, base, id string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
 	body, status, err := do(ctx, c, http.MethodGet, base+"/nacos/v1/cs/configs?"+url.Values{"dataId": {id}, "group": {group}}.Encode(), "", nil)
 	switch {
