@@ -190,7 +190,8 @@ func (ri *readIndexer) confirm(ctx context.Context, r *raft.Raft) (index, term u
 	defer cancel()
 	answers := make(chan error, len(others))
 	for _, id := range others {
-		go func() { answers <- ri.confirmsTerm(ctx, id, term) }() // returns when ctx ends
+		// The goroutine ends with ctx. It gets a copy of term, which a return may overwrite before it runs.
+		go func(term uint64) { answers <- ri.confirmsTerm(ctx, id, term) }(term)
 	}
 	for range others {
 		if need <= 0 {
