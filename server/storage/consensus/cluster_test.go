@@ -177,6 +177,17 @@ func (c *testCluster) leader(among ...*member) *member {
 	return found
 }
 
+// add joins a node through m. Like a real node, it asks again while the cluster changes its leader.
+func (m *member) add(id string) (err error) {
+	_ = await.Poll(func() error {
+		if err = m.Join(context.Background(), id); fault.KindOf(err) == fault.Unavailable {
+			return err
+		}
+		return nil
+	})
+	return err
+}
+
 func (c *testCluster) followers(leader *member) []*member {
 	var others []*member
 	for _, m := range c.members {

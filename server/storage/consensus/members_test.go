@@ -65,7 +65,7 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 	if err := fresh.Adopt("one"); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.followers(leader)[0].Join(context.Background(), fresh.id); err != nil {
+	if err := c.followers(leader)[0].add(fresh.id); err != nil {
 		t.Fatal(err)
 	}
 	c.ready(fresh)
@@ -239,7 +239,7 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 		m.members.peers.addresses[gone.id], _ = c.network.addressOf(fresh.id)
 		m.members.peers.mu.Unlock()
 	}
-	if err := errors.Join(fresh.Adopt("one"), leader.Join(context.Background(), fresh.id)); err != nil {
+	if err := errors.Join(fresh.Adopt("one"), leader.add(fresh.id)); err != nil {
 		t.Fatal(err)
 	}
 	c.members[slices.Index(c.members, gone)] = fresh
@@ -378,7 +378,7 @@ func TestStandaloneNodeGrowsIntoCluster(t *testing.T) {
 	for range 2 {
 		m := c.start(fastDir(t))
 		c.members = append(c.members, m)
-		if err := errors.Join(m.Adopt(id), first.Join(context.Background(), m.id)); err != nil {
+		if err := errors.Join(m.Adopt(id), first.add(m.id)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -72,7 +72,7 @@ func (c *testCluster) join(adjust func(*Node)) *member {
 	if err := fresh.Adopt("one"); err != nil {
 		c.t.Fatal(err)
 	}
-	if err := c.members[0].Join(context.Background(), fresh.id); err != nil {
+	if err := c.members[0].add(fresh.id); err != nil {
 		c.t.Fatal(err)
 	}
 	c.members = append(c.members, fresh)
@@ -167,7 +167,7 @@ func TestNodeJoinsUnderWriteLoad(t *testing.T) {
 	if err := fresh.Adopt("one"); err != nil {
 		t.Fatal(err)
 	}
-	if err := leader.Join(t.Context(), fresh.id); err != nil {
+	if err := leader.add(fresh.id); err != nil {
 		t.Fatal(err)
 	}
 	c.members = append(c.members, fresh)
