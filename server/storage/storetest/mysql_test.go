@@ -191,13 +191,13 @@ func TestLargeContentsAreSplitAcrossStatements(t *testing.T) {
 	m := open(t, mariadbtest.Shared(t).Database(t), mysql.Options{})
 	large := strings.Repeat("0123456789abcde\n", 10<<20/16)
 	var group []journal.Command
-	for i := range 4 {
+	for i := range 2 { // together more than max_allowed_packet, which is 16 MiB
 		group = append(group, publish(t, public(fmt.Sprint(i)), large, ""))
 	}
 	mustCommit(t, m, group...)
 	mustCommit(t, m, group...)
 	configs, _ := load(t, m)
-	if s := configs.Stats(); s.Configs != 4 || s.Bytes != int64(4*len(large)) {
+	if s := configs.Stats(); s.Configs != 2 || s.Bytes != int64(2*len(large)) {
 		t.Errorf("stored are %+v", s)
 	}
 }
