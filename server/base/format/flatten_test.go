@@ -22,6 +22,8 @@ func TestFlattenReturnsPathsAndLines(t *testing.T) {
 			`3 spring.redis.host="r1" 4 spring.redis.port=6379 6 list[0].name="a" 7 list[1]="b" 8 empty={} 9 none= 10 a.b="x"`},
 		{"documents of YAML", "a: 1\n---\na: 2\n", YAML, `1 a=1 3 ---[1].a=2`},
 		{"aliases and merged keys", "base: &b {x: 1, y: 2}\nc:\n  <<: *b\n  y: 3\nd: *b\n", YAML, `1 base.x=1 1 base.y=2 4 c.y=3 1 c.x=1 1 d.x=1 1 d.y=2`},
+		{"a string that contains a directive", "a: \"x\n%YAML 1.2\"\n", YAML, `1 a="x %YAML 1.2"`},
+		{"YAML 1.2 after a byte order mark", "\ufeff%YAML 1.2\n---\na: 1\n", YAML, `3 a=1`},
 		{"multi-line string", "a: |\n  x\n  y\nb: 1\n", YAML, `1 a="x\ny\n" 4 b=1`},
 		{"JSON", "{\n\"a\": {\"b\": [1, {\"c\": \"\\u0064\"}], \"e\": []},\n\"f\": null, \"\": true}", JSON, `2 a.b[0]=1 2 a.b[1].c="d" 2 a.e=[] 3 f=null 3 =true`},
 		{"one value of JSON", "7", JSON, `1 =7`},

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +18,7 @@ import (
 
 // checkInvariants fails if a problem is out of range, out of order or has no message, or if Check and
 // Flatten disagree. It reports whether the content is valid.
-func checkInvariants(t *testing.T, typ Type, content []byte) (valid bool) {
+func checkInvariants(t testing.TB, typ Type, content []byte) (valid bool) {
 	t.Helper()
 	valid = true
 	problems := Check(typ, content)
@@ -33,7 +34,7 @@ func checkInvariants(t *testing.T, typ Type, content []byte) (valid bool) {
 		if p.Line < last.Line || p.Line == last.Line && p.Column < last.Column {
 			t.Fatalf("%s: %+v comes after %+v", typ, p, last)
 		}
-		if p.Text == "" || strings.Contains(p.Text, "%!") || !utf8.ValidString(p.Text) {
+		if p.Text == "" || hasWrongArguments(p) || !utf8.ValidString(p.Text) {
 			t.Fatalf("%s: %+v has an invalid message", typ, p)
 		}
 		last = p
@@ -54,6 +55,18 @@ func checkInvariants(t *testing.T, typ Type, content []byte) (valid bool) {
 		}
 	}
 	return valid
+}
+
+// hasWrongArguments reports whether the arguments of a problem don't fit its message. fmt marks that with "%!", which
+// an argument can also quote from the content.
+func hasWrongArguments(p Problem) bool {
+	args := slices.Clone(p.Args)
+	for i, a := range args {
+		if text, ok := a.(string); ok {
+			args[i] = strings.NewReplacer("%", "_", "!", "_").Replace(text)
+		}
+	}
+	return strings.Contains(wording(p.Code, args), "%!")
 }
 
 // checkPrettyKeepsPairs fails if Pretty changes the pairs of a content or makes it invalid.
@@ -104,21 +117,31 @@ func FuzzYAML(f *testing.F) {
 	for _, s := range []string{"a: 1\nb:\n- x\n- y: {z: [1]}\n", "a: &a [1]\nb: *a\n", "a: |\n  x\n\ty\n", "---\na: 1\n...\n---\nb\n", "? a\n: b\n", "a: \"\\x41\"\n# c\n", "<<: {a: 1}\na: 2", "a: &a [*a]", "0\n\t0"} {
 		f.Add([]byte(s))
 	}
-	f.Fuzz(func(t *testing.T, content []byte) {
-		valid := checkInvariants(t, YAML, content)
-		d := yaml.NewDecoder(bytes.NewReader(content))
-		for {
-			var n yaml.Node
-			if err := d.Decode(&n); err == io.EOF {
-				return
-			} else if err != nil {
-				if valid {
-					t.Fatalf("%q passes Check, but the decoder returns %v", content, err)
-				}
-				return
+	for _, s := range []string{"\ufeff\ufeff&", "\ufeff\ufeff&a \\ #!", "%YAML 1.2\n---", "\r\n%YAML 1.2\n---  \r\n.%!!  &", "*a%!!"} {
+		f.Add([]byte(s))
+	}
+	f.Fuzz(func(t *testing.T, content []byte) { checkYAML(t, content) })
+}
+
+var versionDirective = regexp.MustCompile(`(%YAML[ \t]+1\.)\d\b`)
+
+// checkYAML fails if the invariants don't hold, or if Check accepts a content that go-yaml's decoder rejects.
+// The decoder knows only version 1.1, whereas Check accepts 1.x, as SnakeYAML does.
+func checkYAML(t testing.TB, content []byte) {
+	t.Helper()
+	valid := checkInvariants(t, YAML, content)
+	d := yaml.NewDecoder(bytes.NewReader(versionDirective.ReplaceAll(content, []byte("${1}1"))))
+	for {
+		var n yaml.Node
+		if err := d.Decode(&n); err == io.EOF {
+			return
+		} else if err != nil {
+			if valid {
+				t.Fatalf("%q passes Check, but the decoder returns %v", content, err)
 			}
+			return
 		}
-	})
+	}
 }
 
 func FuzzTOML(f *testing.F) {

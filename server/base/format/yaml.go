@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"regexp"
 	"unicode/utf8"
@@ -48,7 +49,7 @@ func parseYAML(r *report, s *pairs) {
 	if n := utf8.RuneCount(text); n > javaLimit {
 		r.warn("yamlJava", base, base, n, javaLimit)
 	}
-	docs, err := loadYAML(text)
+	docs, err := loadYAML(r.text)
 	for i, doc := range docs {
 		if !p.walk(doc, 0) || !p.expands(doc) {
 			return
@@ -102,15 +103,22 @@ func workOf(text []byte) int {
 
 // newerYAML matches a %YAML directive with a version that go-yaml rejects, although all parsers treat 1.x
 // as 1.1.
-var newerYAML = regexp.MustCompile(`(?m)^%YAML[ \t]+1\.[02-9]\b`)
+var newerYAML = regexp.MustCompile(`(?m)^\x{feff}?%YAML[ \t]+1\.[02-9]\b`)
 
-// loadYAML returns the documents before the first error, and the error.
+// loadYAML returns the documents before the first error, and the error. text must still have its byte order mark,
+// or go-yaml would take a second one for it.
 func loadYAML(text []byte) ([]*yaml.Node, error) {
-	if bytes.Contains(text, []byte("%YAML")) {
-		text = newerYAML.ReplaceAllFunc(text, func(directive []byte) []byte {
+	docs, err := loadDocuments(text)
+	// Replace only after the error, because a line of a string can look like a directive.
+	if e := (*yaml.LoadError)(nil); errors.As(err, &e) && e.Message == "found incompatible YAML document" {
+		return loadDocuments(newerYAML.ReplaceAllFunc(text, func(directive []byte) []byte {
 			return append(bytes.Clone(directive[:len(directive)-1]), '1')
-		})
+		}))
 	}
+	return docs, err
+}
+
+func loadDocuments(text []byte) ([]*yaml.Node, error) {
 	l, err := yaml.NewLoader(bytes.NewReader(text))
 	if err != nil {
 		return nil, err
