@@ -132,10 +132,7 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 		return u, err
 	}
 	u := cl.state.User(name)
-	hash := passwords.DummyHash
-	if u != nil && !u.Foreign() {
-		hash = u.Hash
-	}
+	hash := hashToCompare(cl.hasher, u)
 	at, now := lockout.Network(ip), cl.clock.Now()
 	key := cl.key(name, hash, password)
 	c := cl.cachedResult(key)

@@ -2,10 +2,10 @@ package auth
 
 import (
 	"testing"
-	"time"
 
 	"github.com/pquerna/otp/totp"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/ldap"
@@ -18,7 +18,7 @@ func TestLDAPLoginRequiresSecondFactor(t *testing.T) {
 	d := ldaptest.Start(t)
 	s, _, now := withAdmin(t)
 	s.Directory.ldap = ldap.New(ldap.Config{
-		URLs: []string{d.URL}, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base, UserFilter: "(uid={name})", Timeout: 5 * time.Second,
+		URLs: []string{d.URL}, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base, UserFilter: "(uid={name})", Timeout: await.Limit,
 	}, clock.System{})
 	if err := s.Accounts.AddUser(t.Context(), Actor{User: "admin"}, "LDAP_anna", other); err != nil {
 		t.Fatal(err)
@@ -66,7 +66,7 @@ userPassword: ` + ldaptest.Password + `
 	s, _, _ := withAdmin(t)
 	s.Directory.ldap = ldap.New(ldap.Config{
 		URLs: []string{d.URL}, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base,
-		UserFilter: "(|(uid={name})(sAMAccountName={name}))", Timeout: 5 * time.Second,
+		UserFilter: "(|(uid={name})(sAMAccountName={name}))", Timeout: await.Limit,
 	}, clock.System{})
 	for _, c := range [][2]string{{"e.berg", "LDAP_eva"}, {"eva", "LDAP_eva"}, {"E.Berg", "LDAP_eva"}, {"finn", "LDAP_finn"}} {
 		token, err := s.Logins.WithPassword(t.Context(), c[0], ldaptest.Password, "10.0.0.1", "")

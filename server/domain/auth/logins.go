@@ -138,10 +138,7 @@ func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User
 	}
 	defer func() { end(err) }()
 	u := l.state.User(name)
-	hash := passwords.DummyHash
-	if u != nil && !u.Foreign() {
-		hash = u.Hash
-	}
+	hash := hashToCompare(l.hasher, u)
 	same, err := l.hasher.Matches(ctx, hash, password)
 	if err != nil {
 		return nil, err
@@ -250,4 +247,12 @@ func (l *attemptLimiter) begin(name, ip string, now time.Time) (end func(error),
 			endIP(lockout.Unchecked)
 		}
 	}, nil
+}
+
+// hashToCompare returns the hash of u's password, or a dummy if u is nil or has no password of its own.
+func hashToCompare(h *passwords.Hasher, u *User) string {
+	if u == nil || u.Foreign() {
+		return h.DummyHash()
+	}
+	return u.Hash
 }

@@ -14,28 +14,17 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/auth/lockout"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 )
 
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct {
-	mu       sync.Mutex
+// recordingJournal is a journal with its state and the commands that it applied.
+type recordingJournal struct {
+	*journaltest.Journal
 	state    *State
-	others   journal.Domains // API tokens and second factors
 	commands []journal.Command
-	err      error
-}
-
-func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.err != nil {
-		return journal.Result{}, d.err
-	}
-	d.commands = append(d.commands, cmd)
-	out, _, err := append(journal.Domains{d.state}, d.others...).Execute(cmd)
-	return journal.Result{Outcome: out}, err
 }
 
 const (
@@ -43,17 +32,17 @@ const (
 	other = "seventeen quiet lighthouses"
 )
 
-func start(t *testing.T) (*Service, *memoryJournal, *clock.Fixed) {
+func start(t *testing.T) (*Service, *recordingJournal, *clock.Fixed) {
 	t.Helper()
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
-	s, state := New(now, Options{})
-	s.Accounts.hasher.Cost = bcrypt.MinCost // the race detector makes bcrypt slow
-	j := &memoryJournal{state: state, others: journal.Domains{s.APITokens.tokens, s.TwoFactor.factors}}
+	s, state := New(now, Options{PasswordCost: passwords.MinCost})
+	j := &recordingJournal{Journal: journaltest.New(state, s.APITokens.tokens, s.TwoFactor.factors), state: state}
+	j.OnApply(func(cmd journal.Command, _ []journal.Change) { j.commands = append(j.commands, cmd) })
 	s.Use(j)
 	return s, j, now
 }
 
-func withAdmin(t *testing.T) (*Service, *memoryJournal, *clock.Fixed) {
+func withAdmin(t *testing.T) (*Service, *recordingJournal, *clock.Fixed) {
 	t.Helper()
 	s, j, now := start(t)
 	if created, err := s.Setup.AddFirst(t.Context(), "admin", right); !created || err != nil {
@@ -168,7 +157,7 @@ func TestPasswordHashFormatMatchesNacos(t *testing.T) {
 	if err != nil || !strings.HasPrefix(hash, "$2a$10$") {
 		t.Fatal(hash, err)
 	}
-	if cost, err := bcrypt.Cost([]byte(passwords.DummyHash)); cost != bcrypt.DefaultCost || err != nil {
+	if cost, err := bcrypt.Cost([]byte(g.DummyHash())); cost != bcrypt.DefaultCost || err != nil {
 		t.Error("what stands for unknown users takes another time:", cost, err)
 	}
 }
@@ -208,7 +197,7 @@ func TestFailedLoginsLookTheSame(t *testing.T) {
 
 func TestPasswordOverBcryptLimitIsRejected(t *testing.T) {
 	s, j, _ := start(t)
-	hash, err := bcrypt.GenerateFromPassword([]byte(strings.Repeat("p", 72)), 10)
+	hash, err := bcrypt.GenerateFromPassword([]byte(strings.Repeat("p", 72)), passwords.MinCost)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -374,7 +363,7 @@ func TestSessionLimitEvictsOldest(t *testing.T) {
 func TestRunSweepsSessionsAndReportsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, state := New(clock.System{}, Options{})
-		j := &memoryJournal{state: state}
+		j := journaltest.New(state)
 		s.Use(j)
 		ctx, cancel := context.WithCancel(t.Context())
 		state.LoadUser(&User{Name: "u"})
@@ -383,14 +372,10 @@ func TestRunSweepsSessionsAndReportsFailures(t *testing.T) {
 		go func() { done <- s.Run(ctx, func(error) { failures++ }) }()
 		time.Sleep(59*time.Minute + time.Second)
 		synctest.Wait()
-		j.mu.Lock()
-		j.err = errors.New("no leader")
-		j.mu.Unlock()
+		j.Fail(errors.New("no leader"))
 		time.Sleep(2 * time.Minute)
 		synctest.Wait()
-		j.mu.Lock()
-		j.err = nil
-		j.mu.Unlock()
+		j.Fail(nil)
 		time.Sleep(time.Minute)
 		cancel()
 		if err := <-done; err != nil || failures != 2 || len(state.Sessions("")) != 0 {
@@ -400,6 +385,9 @@ func TestRunSweepsSessionsAndReportsFailures(t *testing.T) {
 }
 
 func TestUseSessionAllocatesAtMostOnce(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	s, j, _ := start(t)
 	j.state.LoadUser(&User{Name: "u"})
 	j.state.LoadSession(&Session{ID: SessionID("token"), User: "u", ExpiresMs: 1 << 60})

@@ -14,9 +14,8 @@ const (
 	MaxBytes = 72
 	// MinCost is the cheapest bcrypt cost, for tests.
 	MinCost = bcrypt.MinCost
-	// DummyHash matches no password. For unknown users, the password is compared with it, so that the
-	// response takes as long as for known users.
-	DummyHash = "$2a$10$Mx6Hn4rlCej2fKoDDh45XebLwVA7mNcdpEmTpiK2CDWnW95EgIWve"
+	// dummyDigest is the salt and the digest of DummyHash.
+	dummyDigest = "Mx6Hn4rlCej2fKoDDh45XebLwVA7mNcdpEmTpiK2CDWnW95EgIWve"
 )
 
 // Hasher limits concurrent password hashing, which is slow by design.
@@ -69,6 +68,10 @@ func (h *Hasher) Hash(ctx context.Context, password string) (string, error) {
 	}
 	return string(hash), nil
 }
+
+// DummyHash returns a hash that matches no password. For unknown users, the password is compared with it, so that
+// the response takes as long as for known users.
+func (h *Hasher) DummyHash() string { return fmt.Sprintf("$2a$%02d$%s", h.Cost, dummyDigest) }
 
 // Matches is like the function Matches, but first waits for a free slot; see Acquire.
 func (h *Hasher) Matches(ctx context.Context, hash, password string) (bool, error) {

@@ -3,8 +3,8 @@ package passwords
 import (
 	"context"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -24,9 +24,7 @@ func TestHasherLimitsRunningAndWaitingCalls(t *testing.T) {
 			waiting <- err
 		}()
 	}
-	for len(g.waiting) < cap(g.waiting) {
-		time.Sleep(time.Millisecond)
-	}
+	await.True(t, "the queue is full", func() bool { return len(g.waiting) == cap(g.waiting) })
 	if _, err := g.Acquire(t.Context()); fault.CodeOf(err) != CodeBusy || fault.KindOf(err) != fault.Limited {
 		t.Error(err)
 	}
