@@ -2,25 +2,29 @@ package ldap
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 func configOf(s *ldaptest.Server) Config {
 	return Config{
 		URLs: []string{s.URL}, StartTLS: true, CAFile: s.CAFile, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base,
 		UserFilter: "(|(uid={name})(sAMAccountName={name}))", GroupBaseDN: "ou=groups," + ldaptest.Base, GroupFilter: "(|(member={dn})(uniqueMember={dn})(memberUid={name}))",
-		Roles: []string{"staff=reader", "Sales=seller", "admins=ROLE_ADMIN", "unix=shell"}, Timeout: 5 * time.Second,
+		Roles: []string{"staff=reader", "Sales=seller", "admins=ROLE_ADMIN", "unix=shell"}, Timeout: await.Limit,
 	}
 }
 
 func TestDirectory(t *testing.T) {
+	t.Parallel()
 	s := ldaptest.Start(t)
 	d := New(configOf(s), clock.System{})
 	for _, c := range []struct {
@@ -70,11 +74,7 @@ func TestDirectory(t *testing.T) {
 	}
 
 	t.Run("settings", func(t *testing.T) {
-		closed, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		closed.Close()
+		closed := porttest.Refusing(t)
 		for _, c := range []struct {
 			name   string
 			change func(*Config)
@@ -82,7 +82,7 @@ func TestDirectory(t *testing.T) {
 		}{
 			{"ldaps", func(c *Config) { c.URLs, c.StartTLS = []string{s.SecureURL}, false }, ""},
 			{"no encryption", func(c *Config) { c.StartTLS, c.CAFile = false, "" }, ""},
-			{"the first server is down", func(c *Config) { c.URLs = []string{"ldap://" + closed.Addr().String(), s.URL} }, ""},
+			{"the first server is down", func(c *Config) { c.URLs = []string{"ldap://" + closed, s.URL} }, ""},
 			{"groups of Active Directory", func(c *Config) { c.GroupFilter = "(member:1.2.840.113556.1.4.1941:={dn})" }, ""}, // slapd finds none, but memberOf has them
 			{"unknown certificate", func(c *Config) { c.CAFile = "" }, "certificate signed by unknown authority"},
 			{"ldaps to the wrong port", func(c *Config) { c.URLs = []string{"ldaps" + strings.TrimPrefix(s.URL, "ldap")} }, "with TLS"},
@@ -113,20 +113,27 @@ func TestDirectory(t *testing.T) {
 
 // TestUnresponsiveDirectoryTimesOut uses a server that accepts connections but never responds.
 func TestUnresponsiveDirectoryTimesOut(t *testing.T) {
+	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
+	results := make(map[string]chan error)
 	for _, scheme := range []string{"ldap://", "ldaps://"} {
 		for _, startTLS := range []bool{false, true} {
 			d := New(Config{URLs: []string{scheme + l.Addr().String()}, StartTLS: startTLS, UserFilter: "(uid={name})", Timeout: 300 * time.Millisecond}, clock.System{})
-			begin := time.Now()
-			if _, err := d.Authenticate(t.Context(), "anna", "x"); err == nil || errors.Is(err, ErrDenied) || time.Since(begin) > 5*time.Second {
-				t.Errorf("%s with StartTLS %v: %v after %s", scheme, startTLS, err, time.Since(begin))
-			} else {
-				t.Log(err)
-			}
+			result := make(chan error, 1)
+			results[fmt.Sprintf("%s with StartTLS %v", scheme, startTLS)] = result
+			go func() {
+				_, err := d.Authenticate(t.Context(), "anna", "x")
+				result <- err
+			}()
+		}
+	}
+	for name, result := range results {
+		if err := await.Receive(t, "the timeout of "+name, result); err == nil || errors.Is(err, ErrDenied) {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

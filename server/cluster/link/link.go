@@ -57,6 +57,7 @@ type Link struct {
 	cfg            Config
 	run            string // distinguishes this process from others with a copy of the same data
 	client, server *tls.Config
+	helloTimeout   time.Duration
 
 	mu         sync.Mutex
 	lastLogged map[string]time.Time // when each message was last logged
@@ -72,7 +73,7 @@ func New(cfg Config) (*Link, error) {
 	}
 	var raw [8]byte
 	_, _ = rand.Read(raw[:]) // never fails
-	l := &Link{cfg: cfg, run: hex.EncodeToString(raw[:]), lastLogged: make(map[string]time.Time)}
+	l := &Link{cfg: cfg, helloTimeout: helloTimeout, run: hex.EncodeToString(raw[:]), lastLogged: make(map[string]time.Time)}
 	if cfg.Key == nil {
 		return l, nil
 	}
@@ -100,7 +101,7 @@ func (c *Conn) Cluster() string { return c.peer.Cluster }
 // logs the reason. If the node can't be reached, it returns an Unavailable fault. The error wraps ErrSelf if
 // addr belongs to this process.
 func (l *Link) Dial(ctx context.Context, addr string) (*Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
+	ctx, cancel := context.WithTimeout(ctx, l.helloTimeout)
 	defer cancel()
 	nc, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil {
@@ -161,7 +162,7 @@ func (l *Link) handshake(ctx context.Context, nc net.Conn) (*Conn, error) {
 
 // accept runs the handshake on the accepting side.
 func (l *Link) accept(nc net.Conn) (*Conn, error) {
-	_ = nc.SetDeadline(clock.Mono().Add(helloTimeout))
+	_ = nc.SetDeadline(clock.Mono().Add(l.helloTimeout))
 	limitUnsent(nc)
 	me := l.cfg.Self()
 	answer := hello{Version: version, Node: me.Node, Cluster: me.Cluster, Run: l.run}

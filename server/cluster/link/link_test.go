@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -17,6 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -51,6 +53,7 @@ func node(t *testing.T, key, id, cluster string) (*Link, *logRecorder) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	l.helloTimeout = await.Limit
 	return l, said
 }
 
@@ -143,7 +146,7 @@ func TestRejectedConnectionIsLoggedOnBothSides(t *testing.T) {
 					t.Fatalf("the error is %v", err)
 				}
 			}
-			eventually(t, func() string { return there.String() }, c.there)
+			there.expect(t, c.there)
 			if n := strings.Count(here.String(), "\n"); n != 1 || !strings.Contains(here.String(), c.here) {
 				t.Errorf("the dialing side's log has %d lines:\n%s", n, here)
 			}
@@ -154,14 +157,15 @@ func TestRejectedConnectionIsLoggedOnBothSides(t *testing.T) {
 	}
 }
 
-func eventually(t *testing.T, get func() string, want string) {
+// expect waits until the log contains text.
+func (l *logRecorder) expect(t *testing.T, text string) {
 	t.Helper()
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if strings.Contains(get(), want) {
-			return
+	await.Until(t, func() error {
+		if got := l.String(); !strings.Contains(got, text) {
+			return fmt.Errorf("%q does not contain %q", got, text)
 		}
-	}
-	t.Fatalf("%q does not contain %q", get(), want)
+		return nil
+	})
 }
 
 func TestDuplicateNodeIDIsRejected(t *testing.T) {
@@ -214,11 +218,12 @@ func TestListenerRecoversFromTooManyOpenFiles(t *testing.T) {
 	if got, err := io.ReadAll(c); string(got) != "b" || err != nil {
 		t.Errorf("answered with %q, %v", got, err)
 	}
-	eventually(t, said.String, "too many open files")
+	said.expect(t, "too many open files")
 }
 
 func TestSilentConnectionsDoNotBlockHandshakes(t *testing.T) {
 	server, _ := node(t, key, "n1", "c1")
+	server.helloTimeout = time.Hour // the silent connections stay open
 	addr := listen(t, server)
 	for range 2 * maxHandshakes { // more than the listener keeps open
 		silent, err := net.Dial("tcp", addr)
@@ -233,9 +238,9 @@ func TestSilentConnectionsDoNotBlockHandshakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	soon, cancel := context.WithTimeout(t.Context(), helloTimeout/2)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
-	conn, err := client.handshake(soon, raw)
+	conn, err := client.handshake(ctx, raw)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -249,6 +254,7 @@ func TestDialHonorsContextDeadline(t *testing.T) {
 	}
 	defer ln.Close()
 	client, _ := node(t, key, "n2", "c1")
+	client.helloTimeout = time.Hour
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := client.Dial(ctx, ln.Addr().String()); fault.KindOf(err) != fault.Unavailable {

@@ -53,19 +53,19 @@ type Result struct {
 	Forbidden bool
 }
 
-// timeouts are the timeouts of a probe, by type. The TCP timeout is the same as in Nacos.
-var timeouts = map[string]time.Duration{TCP: 500 * time.Millisecond, HTTP: 2 * time.Second, MySQL: 2 * time.Second, GRPC: 2 * time.Second}
-
 // Prober probes instances. It is safe for concurrent use. Close releases its resources.
 type Prober struct {
-	dialer *net.Dialer
-	http   *http.Client
+	dialer   *net.Dialer
+	http     *http.Client
+	timeouts map[string]time.Duration // of a probe, by type
 }
 
 // New returns a prober that connects to permitted networks only.
 func New(networks Networks) *Prober {
 	dialer := networks.dialer()
-	return &Prober{dialer: dialer, http: &http.Client{
+	// The TCP timeout is the same as in Nacos.
+	timeouts := map[string]time.Duration{TCP: 500 * time.Millisecond, HTTP: 2 * time.Second, MySQL: 2 * time.Second, GRPC: 2 * time.Second}
+	return &Prober{dialer: dialer, timeouts: timeouts, http: &http.Client{
 		Transport: &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: 64 << 10},
 		CheckRedirect: func(*http.Request, []*http.Request) error {
 			return http.ErrUseLastResponse // a redirect is not followed, its status is the result
@@ -78,7 +78,7 @@ func (p *Prober) Close() { p.http.CloseIdleConnections() }
 
 // Ask probes the instance at address, host:port, once. It blocks for at most two seconds.
 func (p *Prober) Ask(ctx context.Context, c Checker, address string) Result {
-	limit, ok := timeouts[c.Type]
+	limit, ok := p.timeouts[c.Type]
 	if !ok { // NONE, or an unknown type, which Nacos doesn't check either
 		return Result{OK: true, Text: "not checked"}
 	}

@@ -18,6 +18,8 @@ import (
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
 
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
@@ -43,7 +45,7 @@ func listen(t *testing.T) net.Listener {
 }
 
 // listenOnStablePort listens on a port below the ephemeral range, so that the system doesn't hand it out
-// again after it is closed.
+// again after it is closed. The port is random, so that concurrent test processes use different ones.
 func listenOnStablePort(t *testing.T) net.Listener {
 	t.Helper()
 	for range 1000 {
@@ -56,16 +58,20 @@ func listenOnStablePort(t *testing.T) net.Listener {
 	return nil
 }
 
-// closedAddress returns the address of a closed port.
-func closedAddress(t *testing.T) string {
-	ln := listenOnStablePort(t)
-	ln.Close()
-	return ln.Addr().String()
-}
-
+// prober returns a prober that doesn't time out on a busy machine.
 func prober(t *testing.T) *Prober {
 	p := New(Networks{})
 	t.Cleanup(p.Close)
+	return withTimeout(p, await.Limit)
+}
+
+// impatientProber returns a prober for instances that never respond.
+func impatientProber(t *testing.T) *Prober { return withTimeout(prober(t), 100*time.Millisecond) }
+
+func withTimeout(p *Prober, d time.Duration) *Prober {
+	for typ := range p.timeouts {
+		p.timeouts[typ] = d
+	}
 	return p
 }
 
@@ -74,7 +80,7 @@ func TestTCPProbe(t *testing.T) {
 	if r := p.Ask(t.Context(), Checker{Type: TCP}, listen(t).Addr().String()); !r.OK {
 		t.Errorf("somebody listens: %+v", r)
 	}
-	if r := p.Ask(t.Context(), Checker{Type: TCP}, closedAddress(t)); r.OK || !r.Certain || r.Text != "connection refused" {
+	if r := p.Ask(t.Context(), Checker{Type: TCP}, porttest.Refusing(t)); r.OK || !r.Certain || r.Text != "connection refused" {
 		t.Errorf("nobody listens: %+v", r)
 	}
 	if r := p.Ask(t.Context(), Checker{Type: TCP}, "no port"); r.OK {
@@ -84,22 +90,20 @@ func TestTCPProbe(t *testing.T) {
 
 func TestNoneProbeAlwaysSucceeds(t *testing.T) {
 	for _, typ := range []string{None, "", "SPI"} {
-		if r := prober(t).Ask(t.Context(), Checker{Type: typ}, closedAddress(t)); !r.OK {
+		if r := prober(t).Ask(t.Context(), Checker{Type: typ}, porttest.Refusing(t)); !r.OK {
 			t.Errorf("%q: %+v", typ, r)
 		}
 	}
 }
 
 func TestHTTPProbeChecksStatus(t *testing.T) {
+	t.Parallel()
 	var seen atomic.Pointer[http.Request]
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		seen.Store(r)
 		switch r.URL.Path {
 		case "/slow":
-			select {
-			case <-r.Context().Done():
-			case <-time.After(10 * time.Second):
-			}
+			<-r.Context().Done()
 		case "/busy":
 			w.WriteHeader(503)
 		case "/elsewhere":
@@ -125,7 +129,6 @@ func TestHTTPProbeChecksStatus(t *testing.T) {
 		"what is expected":              {Checker{Path: "/made", Code: 201}, true, false},
 		"503 when it is expected":       {Checker{Path: "/busy", Code: 503}, true, false},
 		"200 where another is expected": {Checker{Path: "/", Code: 204}, false, true},
-		"timeout":                       {Checker{Path: "/slow"}, false, false},
 		"a path that is none":           {Checker{Path: "/%zz"}, false, true},
 	} {
 		c.checker.Type = HTTP
@@ -137,12 +140,16 @@ func TestHTTPProbeChecksStatus(t *testing.T) {
 	if seen := seen.Load(); seen.Header.Get("X-A") != "b" || seen.Host != "shop.example" {
 		t.Errorf("headers arrived as %v, host %s", seen.Header, seen.Host)
 	}
-	if r := p.Ask(t.Context(), Checker{Type: HTTP}, closedAddress(t)); r.OK || !r.Certain {
+	if r := impatientProber(t).Ask(t.Context(), Checker{Type: HTTP, Path: "/slow"}, at); r.OK || r.Certain || r.Text != "timeout" || r.Took <= 0 {
+		t.Errorf("no response: %+v", r)
+	}
+	if r := p.Ask(t.Context(), Checker{Type: HTTP}, porttest.Refusing(t)); r.OK || !r.Certain {
 		t.Errorf("nobody listens: %+v", r)
 	}
 }
 
 func TestGRPCProbeCallsHealthService(t *testing.T) {
+	t.Parallel()
 	ln := listen(t)
 	s := grpc.NewServer()
 	h := health.NewServer()
@@ -161,16 +168,17 @@ func TestGRPCProbeCallsHealthService(t *testing.T) {
 	if r := p.Ask(t.Context(), Checker{Type: GRPC, Service: "nobody"}, at); r.OK || !r.Certain {
 		t.Errorf("an unknown service: %+v", r)
 	}
-	if r := p.Ask(t.Context(), Checker{Type: GRPC}, closedAddress(t)); r.OK || !r.Certain {
+	if r := p.Ask(t.Context(), Checker{Type: GRPC}, porttest.Refusing(t)); r.OK || !r.Certain {
 		t.Errorf("nobody listens: %+v", r)
 	}
 	silent := listen(t)
-	if r := p.Ask(t.Context(), Checker{Type: GRPC}, silent.Addr().String()); r.OK || r.Certain {
+	if r := impatientProber(t).Ask(t.Context(), Checker{Type: GRPC}, silent.Addr().String()); r.OK || r.Certain {
 		t.Errorf("somebody who says nothing: %+v", r)
 	}
 }
 
 func TestMySQLProbeRunsCommand(t *testing.T) {
+	t.Parallel()
 	server := mariadbtest.Shared(t)
 	cfg, err := mysql.ParseDSN(server.Database(t))
 	if err != nil {
@@ -192,10 +200,10 @@ func TestMySQLProbeRunsCommand(t *testing.T) {
 	if r := p.Ask(t.Context(), c, cfg.Addr); r.OK || !r.Certain {
 		t.Errorf("a wrong password: %+v", r)
 	}
-	if r := p.Ask(t.Context(), c, closedAddress(t)); r.OK || !r.Certain {
+	if r := p.Ask(t.Context(), c, porttest.Refusing(t)); r.OK || !r.Certain {
 		t.Errorf("nobody listens: %+v", r)
 	}
-	if r := p.Ask(t.Context(), c, listen(t).Addr().String()); r.OK || r.Certain {
+	if r := impatientProber(t).Ask(t.Context(), c, listen(t).Addr().String()); r.OK || r.Certain {
 		t.Errorf("somebody who says nothing: %+v", r)
 	}
 }

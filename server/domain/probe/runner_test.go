@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -12,7 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/naming/switches"
 )
@@ -59,15 +61,6 @@ func probeAll(string) bool { return true }
 // defaultPace is the default pace of TCP probes.
 var defaultPace = pace{time.Second, 5 * time.Second, .75}
 
-func waitFor(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := clock.Mono().Add(20 * time.Second); !ok(); time.Sleep(5 * time.Millisecond) {
-		if clock.Mono().After(end) {
-			t.Fatal("not in time: " + what)
-		}
-	}
-}
-
 func persistent(ln net.Addr, healthy bool) *naming.Persistent {
 	a := ln.(*net.TCPAddr)
 	return &naming.Persistent{Key: naming.Key{Namespace: "public", Group: "g", Name: "s"},
@@ -75,8 +68,10 @@ func persistent(ln net.Addr, healthy bool) *naming.Persistent {
 }
 
 func TestHealthFollowsProbeResults(t *testing.T) {
-	reg := &registry{switches: switches.Values{HealthCheckEnabled: true, CheckTimes: 3, TCPHealth: switches.HealthParams{Max: 5000, Min: 1000, Factor: .75}}}
+	t.Parallel()
+	reg := &registry{switches: switches.Values{HealthCheckEnabled: true, CheckTimes: 3, TCPHealth: switches.HealthParams{Max: 20, Min: 10, Factor: .75}}}
 	r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster { return naming.DefaultClusterOf(k, cluster) }, probeAll, Networks{})
+	withTimeout(r.prober, await.Limit)
 	var mu sync.Mutex
 	var now *naming.Persistent
 	reg.told = func(f naming.ProbeResult) { // as the registry does after applying the command
@@ -97,14 +92,14 @@ func TestHealthFollowsProbeResults(t *testing.T) {
 	now = persistent(ln.Addr(), true)
 	ln.Close()
 	r.Changed(nil, now)
-	waitFor(t, "a refused port is unhealthy at once", func() bool { return slices.Equal(reg.healths(), []bool{false}) })
+	await.True(t, "a refused port is unhealthy at once", func() bool { return slices.Equal(reg.healths(), []bool{false}) })
 	again, err := net.Listen("tcp", ln.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer again.Close()
 	r.ClusterChanged(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "DEFAULT") // triggers an immediate probe
-	waitFor(t, "it is healthy after three probes", func() bool { return slices.Equal(reg.healths(), []bool{false, true}) })
+	await.True(t, "it is healthy after three probes", func() bool { return slices.Equal(reg.healths(), []bool{false, true}) })
 	mu.Lock()
 	defer mu.Unlock()
 	r.Changed(now, nil)
@@ -163,6 +158,7 @@ func TestProbingCanBeSwitchedOff(t *testing.T) {
 }
 
 func TestOnlyAssignedNodeProbesInstance(t *testing.T) {
+	t.Parallel()
 	reg := &registry{switches: switches.Values{HealthCheckEnabled: true, CheckTimes: 3, TCPHealth: switches.HealthParams{Max: 20, Min: 10, Factor: .5}}}
 	reg.told = func(naming.ProbeResult) {}
 	var mine atomic.Bool
@@ -178,19 +174,17 @@ func TestOnlyAssignedNodeProbesInstance(t *testing.T) {
 	defer run.Wait()
 	defer cancel()
 
-	ln := listen(t)
-	p := persistent(ln.Addr(), true)
-	ln.Close()
+	p := persistent(net.TCPAddrFromAddrPort(netip.MustParseAddrPort(porttest.Refusing(t))), true)
 	r.Changed(nil, p)
-	waitFor(t, "another node asks it", func() bool { return r.Len() == 0 })
+	await.True(t, "another node asks it", func() bool { return r.Len() == 0 })
 	if got := reg.healths(); len(got) != 0 {
 		t.Errorf("found %v of an instance that another node asks", got)
 	}
 	mine.Store(true)
 	r.Reassign()
-	waitFor(t, "it is asked once it is to be", func() bool { return len(reg.healths()) > 0 })
+	await.True(t, "it is asked once it is to be", func() bool { return len(reg.healths()) > 0 })
 	mine.Store(false)
-	waitFor(t, "and no longer, once it is not", func() bool { return r.Len() == 0 })
+	await.True(t, "and no longer, once it is not", func() bool { return r.Len() == 0 })
 	r.Changed(p, nil)
 	if len(r.targets) != 0 || len(r.unassigned) != 0 || len(r.queue) != 0 {
 		t.Errorf("%d targets, %d of others, %d in the queue after it went", len(r.targets), len(r.unassigned), len(r.queue))
@@ -313,6 +307,7 @@ func TestInstancesAreProbedAtTheirOwnAddress(t *testing.T) {
 			r := NewRunner(reg, func(k naming.Key, cluster string) *naming.Cluster {
 				return &naming.Cluster{Key: k, Name: cluster, Checker: naming.Checker{Type: naming.CheckTCP}}
 			}, probeAll, Networks{})
+			withTimeout(r.prober, await.Limit)
 			p := persistent(ln.Addr(), false)
 			p.Instance.IP = tc.ip
 			r.Changed(nil, p)

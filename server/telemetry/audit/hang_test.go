@@ -31,6 +31,7 @@ func runWithBlockedDisk(t *testing.T) (l *Log, disk chan struct{}, cancel contex
 		f, path, err := newFile(dir, first)
 		return blockedFile{f, disk}, path, err
 	}})
+	l.timeouts = defaultDiskTimeouts()
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { defer close(ended); l.Run(ctx) }()
 	synctest.Wait()

@@ -39,6 +39,13 @@ const (
 	flushThreshold = maxQueuedEvents / 4
 )
 
+// diskTimeouts limit how long callers wait for the disk: in Written, for space in the queue, and in Close.
+type diskTimeouts struct{ written, queueFull, close time.Duration }
+
+func defaultDiskTimeouts() diskTimeouts {
+	return diskTimeouts{written: syncInterval, queueFull: queueFullTimeout, close: closeTimeout}
+}
+
 // Options configure a Log.
 type Options struct {
 	// Dir is the folder of the log files.
@@ -61,7 +68,8 @@ type Options struct {
 // Log is the audit log of a node. Start Run before events are logged. Otherwise, the queue fills up, callers
 // wait, and further events are dropped.
 type Log struct {
-	opts Options
+	opts     Options
+	timeouts diskTimeouts
 
 	mu         sync.Mutex // guards the fields below; only held briefly
 	spaceFreed sync.Cond  // signals callers that wait for space in the queue
@@ -113,7 +121,7 @@ func Open(o Options) (*Log, error) {
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, err
 	}
-	l := &Log{opts: o, notEmpty: make(chan struct{}, 1), flushNow: make(chan struct{}, 1), flushRequests: make(chan chan struct{}), stopped: make(chan struct{})}
+	l := &Log{opts: o, timeouts: defaultDiskTimeouts(), notEmpty: make(chan struct{}, 1), flushNow: make(chan struct{}, 1), flushRequests: make(chan chan struct{}), stopped: make(chan struct{})}
 	l.spaceFreed.L = &l.mu
 	files, at, err := recoverEnd(o.Dir)
 	if err != nil {
@@ -215,7 +223,7 @@ func (l *Log) write(spare []event) []event {
 // Written blocks until all previously queued events have been written or have failed. It returns early if ctx ends,
 // and waits at most one second, because the disk may hang.
 func (l *Log) Written(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, syncInterval)
+	ctx, cancel := context.WithTimeout(ctx, l.timeouts.written)
 	defer cancel()
 	done := make(chan struct{})
 	signal(l.flushNow)
@@ -238,7 +246,7 @@ var errDiskHangs = errors.New("writing to the disk timed out")
 // gives up if the disk hangs.
 func (l *Log) Close() error {
 	if l.running.Load() {
-		late := time.NewTimer(closeTimeout)
+		late := time.NewTimer(l.timeouts.close)
 		defer late.Stop()
 		select {
 		case <-l.stopped:
@@ -288,7 +296,7 @@ func (l *Log) queueFull() bool { return len(l.queue) >= maxQueuedEvents || l.byt
 // hasRoom waits for space in the queue and reports whether there is any. The caller must hold mu.
 func (l *Log) hasRoom() bool {
 	late := false
-	t := time.AfterFunc(queueFullTimeout, func() {
+	t := time.AfterFunc(l.timeouts.queueFull, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		late = true

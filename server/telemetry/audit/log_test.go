@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -17,9 +18,11 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -52,6 +55,7 @@ func open(t testing.TB, o Options) *Log {
 	if err != nil {
 		t.Fatal(err)
 	}
+	l.timeouts = diskTimeouts{written: await.Limit, queueFull: await.Limit, close: await.Limit}
 	return l
 }
 
@@ -101,17 +105,11 @@ func mustVerify(t testing.TB, dir string) Report {
 	return r
 }
 
-type journalFunc func(cmd journal.Command) (journal.Result, error)
-
-func (f journalFunc) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	return f(cmd)
-}
-
 func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 	l := open(t, Options{})
 	stop := startLog(t, l)
 	answers := map[string]error{"b": fault.New(fault.Conflict, "somebody was faster"), "c": fault.New(fault.Unavailable, "not confirmed"), "d": fault.New(fault.Limited, "too many wait")}
-	j := l.Around(journalFunc(func(cmd journal.Command) (journal.Result, error) {
+	j := l.Around(journaltest.Func(func(_ context.Context, cmd journal.Command) (journal.Result, error) {
 		err := answers[string(cmd.Body)]
 		if kind := fault.KindOf(err); err != nil && kind != fault.Conflict {
 			return journal.Result{}, err
@@ -358,6 +356,7 @@ func TestFailedWritesAreRecordedAsGap(t *testing.T) {
 }
 
 func TestGapIsRecordedWithoutFurtherEvents(t *testing.T) {
+	t.Parallel()
 	var refuse atomic.Bool
 	l := open(t, Options{newFile: func(dir string, first uint64) (file, string, error) {
 		f, path, err := newFile(dir, first)
@@ -370,13 +369,12 @@ func TestGapIsRecordedWithoutFurtherEvents(t *testing.T) {
 	l.Note("", journal.AuditRecord{Action: "login"}, nil)
 	l.Written(t.Context())
 	refuse.Store(false)
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(50 * time.Millisecond) {
-		if page, err := Find(l.opts.Dir, Filter{Action: ActionGap}, 0, 1); err == nil && len(page.Entries) == 1 {
-			return
-		} else if time.Now().After(end) {
-			t.Fatalf("it is not noted: %v, %v", page, err)
+	await.Until(t, func() error {
+		if page, err := Find(l.opts.Dir, Filter{Action: ActionGap}, 0, 1); err != nil || len(page.Entries) != 1 {
+			return fmt.Errorf("the gap is not recorded: %v, %v", page, err)
 		}
-	}
+		return nil
+	})
 }
 
 func TestWritersWaitWhenTheQueueIsFull(t *testing.T) {
@@ -568,7 +566,7 @@ func BenchmarkAround(b *testing.B) {
 	l := open(b, Options{})
 	stop := startLog(b, l)
 	done := journal.Result{Outcome: outcome{}}
-	j := l.Around(journalFunc(func(journal.Command) (journal.Result, error) { return done, nil }))
+	j := l.Around(journaltest.Func(func(context.Context, journal.Command) (journal.Result, error) { return done, nil }))
 	ctx := journal.WithSource(b.Context(), journal.ByV3)
 	cmd := journal.Command{Kind: 1, Body: []byte("application.yaml")}
 	b.ReportAllocs()

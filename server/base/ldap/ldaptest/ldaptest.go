@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
@@ -219,16 +220,13 @@ func (s *Server) Restart() {
 	if err := s.process.Start(); err != nil {
 		s.t.Fatal(err)
 	}
-	for end := clock.Mono().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	await.Until(s.t, func() error {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(s.SecureURL, "ldaps://"))
-		if err == nil {
-			conn.Close()
-			return
+		if err != nil {
+			return fmt.Errorf("slapd didn't start: %w", err)
 		}
-		if clock.Mono().After(end) {
-			s.t.Fatalf("slapd didn't start: %v", err)
-		}
-	}
+		return conn.Close()
+	})
 }
 
 // Stop stops the server.
