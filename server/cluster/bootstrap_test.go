@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -28,15 +29,16 @@ func checkFormed(begun int, nodes ...*node) error {
 }
 
 func TestFreshNodesBootstrapOneCluster(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b, c := w.start(t, "a", options{}), w.start(t, "b", options{}), w.start(t, "c", options{})
 	writeMemberLists(t, []*node{a, b, c}, a, b, c)
-	eventually(t, func() error { return checkFormed(1, a, b, c) })
+	await.Until(t, func() error { return checkFormed(1, a, b, c) })
 	if got := fmt.Sprint(a.group.voters); got != "[a b c]" {
 		t.Errorf("the voters are %s", got)
 	}
 	for _, n := range []*node{a, b, c} {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if reason := n.bootstrapper.Waiting(); reason != "" {
 				return fmt.Errorf("%s still waits: %s", n.id, reason)
 			}
@@ -45,15 +47,16 @@ func TestFreshNodesBootstrapOneCluster(t *testing.T) {
 	}
 	d := w.start(t, "d", options{})
 	writeMemberLists(t, []*node{d}, b)
-	eventually(t, func() error { return checkFormed(1, a, b, c, d) })
+	await.Until(t, func() error { return checkFormed(1, a, b, c, d) })
 }
 
 func TestBootstrapWaitsForListedMembers(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b, c := w.start(t, "a", options{}), w.start(t, "b", options{}), w.start(t, "c", options{})
 	c.stop()
 	writeMemberLists(t, []*node{a, b}, a, b, c)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if reason := a.bootstrapper.Waiting(); !strings.Contains(reason, "waiting for listed members: "+c.members.Self().Addr()) || !strings.Contains(a.log.String(), "no cluster yet") {
 			return errors.New("a waits: " + reason)
 		}
@@ -63,16 +66,17 @@ func TestBootstrapWaitsForListedMembers(t *testing.T) {
 		t.Fatal("a cluster was begun")
 	}
 	writeMemberLists(t, []*node{a, b}, a, b)
-	eventually(t, func() error { return checkFormed(1, a, b) })
+	await.Until(t, func() error { return checkFormed(1, a, b) })
 }
 
 func TestSingleNodeBootstrapRequiresClusterSizeOne(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b := w.start(t, "a", options{}), w.start(t, "b", options{size: 1})
 	writeMemberLists(t, []*node{a}, a)
 	writeMemberLists(t, []*node{b}, b)
-	eventually(t, func() error { return checkFormed(1, b) })
-	eventually(t, func() error {
+	await.Until(t, func() error { return checkFormed(1, b) })
+	await.Until(t, func() error {
 		if reason := a.bootstrapper.Waiting(); !strings.Contains(reason, "cluster-size 1") {
 			return errors.New("a waits: " + reason)
 		}
@@ -81,10 +85,11 @@ func TestSingleNodeBootstrapRequiresClusterSizeOne(t *testing.T) {
 }
 
 func TestBootstrapWaitsForClusterSize(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b := w.start(t, "a", options{size: 3}), w.start(t, "b", options{size: 3})
 	writeMemberLists(t, []*node{a, b}, a, b)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if reason := a.bootstrapper.Waiting(); reason != "2 members are up, a new cluster needs 3 (cluster-size)" {
 			return errors.New("a waits: " + reason)
 		}
@@ -92,15 +97,18 @@ func TestBootstrapWaitsForClusterSize(t *testing.T) {
 	})
 	c := w.start(t, "c", options{size: 3})
 	writeMemberLists(t, []*node{a, b, c}, a, b, c)
-	eventually(t, func() error { return checkFormed(1, a, b, c) })
+	await.Until(t, func() error { return checkFormed(1, a, b, c) })
 }
 
 func TestFreshNodeJoinsExistingCluster(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, z := w.start(t, "a", options{}), w.start(t, "z", options{cluster: "1"})
+	z.group.mu.Lock()
 	z.group.refuses = fault.New(fault.Unavailable, "there is no leader")
+	z.group.mu.Unlock()
 	writeMemberLists(t, []*node{a, z}, a, z)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if reason := a.bootstrapper.Waiting(); reason != "joining cluster 1: there is no leader" {
 			return errors.New("a waits: " + reason)
 		}
@@ -109,10 +117,11 @@ func TestFreshNodeJoinsExistingCluster(t *testing.T) {
 	z.group.mu.Lock()
 	z.group.refuses = nil
 	z.group.mu.Unlock()
-	eventually(t, func() error { return checkFormed(0, a, z) })
+	await.Until(t, func() error { return checkFormed(0, a, z) })
 }
 
 func TestBootstrapGrantIsExclusive(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a := w.start(t, "a", options{})
 	grant := a.bootstrapper.Handlers()["cluster/grant"]
@@ -137,13 +146,14 @@ func TestBootstrapGrantIsExclusive(t *testing.T) {
 // TestNodeAdoptsClusterIDAfterReceivingLog covers a node that receives raft entries before gossip has
 // delivered the cluster ID.
 func TestNodeAdoptsClusterIDAfterReceivingLog(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, z := w.start(t, "a", options{}), w.start(t, "z", options{cluster: "1"})
 	a.group.mu.Lock()
 	a.group.fresh = false
 	a.group.mu.Unlock()
 	writeMemberLists(t, []*node{a, z}, a, z)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if id := a.group.ClusterID(); id != "1" {
 			return fmt.Errorf("a takes itself for one of cluster %q", id)
 		}

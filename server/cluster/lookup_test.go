@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func TestParseListReadsNacosFormat(t *testing.T) {
@@ -74,6 +76,7 @@ func TestParseListReportsInvalidEntries(t *testing.T) {
 }
 
 func TestLookupReloadsChangedFile(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "cluster.conf")
 	l := NewLookup(LookupConfig{File: file, List: []Entry{{"10.0.0.9", 1, 2}}})
@@ -97,7 +100,7 @@ func TestLookupReloadsChangedFile(t *testing.T) {
 		if err := os.Rename(fresh, file); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if got := l.Entries(); len(got) != want {
 				return fmt.Errorf("the entries are %v", got)
 			}
@@ -111,7 +114,7 @@ func TestLookupReloadsChangedFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	replace("10.0.0.1\n10.0.0.2\n10.0.0.3\n", 4)
-	eventually(t, func() error { // the callback runs just after the entries are updated
+	await.Until(t, func() error { // the callback runs just after the entries are updated
 		if n := changes.Load(); n != 3 {
 			return fmt.Errorf("%d changes were told", n)
 		}
@@ -128,6 +131,7 @@ func TestLookupQueriesAddressServer(t *testing.T) {
 	}))
 	defer srv.Close()
 	l := NewLookup(LookupConfig{URL: srv.URL + "/nacos/serverlist"})
+	l.client.Timeout = await.Limit
 	defer l.client.CloseIdleConnections()
 	quiet := slog.New(slog.DiscardHandler)
 	if !l.read(t.Context(), quiet) || len(l.Entries()) != 2 {

@@ -13,16 +13,25 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/cluster/link"
 	"github.com/nacre-server/nacre/server/cluster/peer"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	code := m.Run()
+	// memberlist doesn't abort a running probe when it shuts down, so its goroutine can end seconds later.
+	if err := await.Poll(func() error { return goleak.Find() }); code == 0 && err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
 
 const testKey = "a key that is long enough"
 
@@ -64,17 +73,29 @@ func (g *fakeGroup) Adopt(id string) error {
 }
 
 func (g *fakeGroup) Join(_ context.Context, id string) error {
-	if g.refuses != nil {
-		return g.refuses
+	g.mu.Lock()
+	err := g.refuses
+	g.mu.Unlock()
+	if err != nil {
+		return err
 	}
-	other := g.cluster.node(id).group
+	n := g.cluster.node(id)
+	if n == nil {
+		return fmt.Errorf("node %s has stopped", id)
+	}
+	other := n.group
 	other.mu.Lock()
 	defer other.mu.Unlock()
 	other.fresh = false
 	return nil
 }
 
+// clusters counts the test clusters. Each has its own loopback address, so that a node of another test can't take
+// the port of a stopped node and respond in its place.
+var clusters atomic.Uint32
+
 type testCluster struct {
+	host  string
 	mu    sync.Mutex
 	nodes []*node
 }
@@ -83,6 +104,9 @@ func (w *testCluster) node(id string) *node {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	i := slices.IndexFunc(w.nodes, func(n *node) bool { return n.id == id && !n.stopped })
+	if i < 0 {
+		return nil
+	}
 	return w.nodes[i]
 }
 
@@ -126,6 +150,9 @@ type options struct {
 // start runs a node until the test ends. Use writeMemberLists to set its member list.
 func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	t.Helper()
+	if w.host == "" {
+		w.host = fmt.Sprint("127.0.1.", 1+clusters.Add(1)%250)
+	}
 	if o.key == "" {
 		o.key = testKey
 	}
@@ -135,7 +162,7 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	n := &node{id: id, dir: o.dir, conf: filepath.Join(o.dir, "cluster.conf"), log: &logBuffer{}}
 	n.group = &fakeGroup{fresh: o.cluster == "", id: o.cluster, cluster: w}
 	to := slog.New(slog.NewTextHandler(io.MultiWriter(n.log, t.Output()), &slog.HandlerOptions{Level: slog.LevelInfo}))
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	ln, err := net.Listen("tcp", w.host+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,14 +174,14 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	}
 	peers := peer.New(peer.Config{Link: l, Log: to, AddressOf: func(id string) (string, bool) { return n.members.PeerAddr(id) }})
 	n.members, err = New(Config{
-		Self:    Member{ID: id, Host: "127.0.0.1", Port: port, GRPCPort: port, PeerPort: port, RaftPort: port, Version: "1"},
-		Cluster: n.group.ClusterID, Peers: peers, Gossip: "127.0.0.1:0", Key: []byte(o.key), Log: to, Dir: o.dir,
+		Self:    Member{ID: id, Host: w.host, Port: port, GRPCPort: port, PeerPort: port, RaftPort: port, Version: "1"},
+		Cluster: n.group.ClusterID, Peers: peers, Gossip: w.host + ":0", Key: []byte(o.key), Log: to, Dir: o.dir,
 		Lookup: NewLookup(LookupConfig{File: n.conf}),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.entry = fmt.Sprintf("127.0.0.1:%d?peer_port=%d", port, port)
+	n.entry = fmt.Sprintf("%s:%d?peer_port=%d", w.host, port, port)
 	n.bootstrapper = NewBootstrapper(n.members, n.group, o.size)
 	for _, handlers := range []map[string]Handler{n.members.Handlers(), n.bootstrapper.Handlers()} {
 		for method, h := range handlers {
@@ -213,18 +240,6 @@ func writeMemberLists(t *testing.T, who []*node, entries ...*node) {
 			t.Fatal(err)
 		}
 	}
-}
-
-// eventually polls until check returns nil.
-func eventually(t *testing.T, check func() error) {
-	t.Helper()
-	var err error
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if err = check(); err == nil {
-			return
-		}
-	}
-	t.Fatal(err)
 }
 
 // checkStates checks that n sees exactly these peers, in these states.

@@ -7,19 +7,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/event"
 )
 
 func TestListedNodesDiscoverEachOtherAndDetectFailures(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b, c := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"}), w.start(t, "c", options{cluster: "1"})
 	changes := event.Subscribe(&a.members.Changes, Change.ID)
 	defer changes.Close()
 	writeMemberLists(t, []*node{a, b, c}, a, b, c)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		return firstError(a.checkStates(map[string]State{"b": Up, "c": Up}), b.checkStates(map[string]State{"a": Up, "c": Up}), c.checkStates(map[string]State{"a": Up, "b": Up}))
 	})
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if self := a.members.Self(); !self.Listed || self.State != Up || self.Cluster != "1" {
 			return fmt.Errorf("a sees itself as %+v", self)
 		}
@@ -27,7 +29,7 @@ func TestListedNodesDiscoverEachOtherAndDetectFailures(t *testing.T) {
 	})
 	b.stop()
 	c.kill()
-	eventually(t, func() error { return a.checkStates(map[string]State{"b": Down, "c": Down}) })
+	await.Until(t, func() error { return a.checkStates(map[string]State{"b": Down, "c": Down}) })
 	last := map[string]State{}
 	for _, e := range changes.Drain() {
 		last[e.ID()] = e.After.State
@@ -41,26 +43,28 @@ func TestListedNodesDiscoverEachOtherAndDetectFailures(t *testing.T) {
 }
 
 func TestOneSeedDiscoversAllMembers(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b, c := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"}), w.start(t, "c", options{cluster: "1"})
 	writeMemberLists(t, []*node{b}, a)
 	writeMemberLists(t, []*node{c}, b)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		return firstError(a.checkStates(map[string]State{"b": Up, "c": Up}), c.checkStates(map[string]State{"a": Up, "b": Up}))
 	})
 }
 
 func TestRestartedNodeHasNewRunAndAddress(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"})
 	writeMemberLists(t, []*node{a, b}, a)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		return firstError(a.checkStates(map[string]State{"b": Up}), b.checkStates(map[string]State{"a": Up}))
 	})
 	before, _ := a.members.Get("b")
 	b.kill()
 	again := w.start(t, "b", options{cluster: "1", dir: b.dir}) // its member list still contains node a
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		now, _ := a.members.Get("b")
 		if now.State != Up || now.Run == before.Run || now.Port == before.Port || now.Addr() != again.members.Self().Addr() {
 			return fmt.Errorf("a sees %+v", now)
@@ -70,17 +74,19 @@ func TestRestartedNodeHasNewRunAndAddress(t *testing.T) {
 }
 
 func TestUnlistedMembersAreRememberedAcrossRestart(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"})
 	writeMemberLists(t, []*node{b}, a)
-	eventually(t, func() error { return b.checkStates(map[string]State{"a": Up}) })
+	await.Until(t, func() error { return b.checkStates(map[string]State{"a": Up}) })
 	b.stop()
 	again := w.start(t, "b", options{cluster: "1", dir: b.dir})
 	writeMemberLists(t, []*node{again}, again)
-	eventually(t, func() error { return again.checkStates(map[string]State{"a": Up}) })
+	await.Until(t, func() error { return again.checkStates(map[string]State{"a": Up}) })
 }
 
 func TestNodeWithWrongKeyOrClusterIsIsolated(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		o   options
 		why string
@@ -89,10 +95,11 @@ func TestNodeWithWrongKeyOrClusterIsIsolated(t *testing.T) {
 		"another cluster": {options{cluster: "2"}, "belongs to cluster"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			var w testCluster
 			a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", c.o)
 			writeMemberLists(t, []*node{a}, a, b)
-			eventually(t, func() error {
+			await.Until(t, func() error {
 				for _, m := range a.members.All() {
 					if m.State == Isolation && strings.Contains(m.Reason, c.why) && m.Addr() == b.members.Self().Addr() {
 						return nil
@@ -100,7 +107,7 @@ func TestNodeWithWrongKeyOrClusterIsIsolated(t *testing.T) {
 				}
 				return fmt.Errorf("a sees %+v", a.members.All())
 			})
-			eventually(t, func() error {
+			await.Until(t, func() error {
 				if !strings.Contains(a.log.String(), c.why) || !strings.Contains(b.log.String(), "incoming node connection rejected") {
 					return errors.New("it does not stand in both logs")
 				}
@@ -114,16 +121,17 @@ func TestNodeWithWrongKeyOrClusterIsIsolated(t *testing.T) {
 }
 
 func TestForgetRemovesOnlyDownMembers(t *testing.T) {
+	t.Parallel()
 	var w testCluster
 	a, b := w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"})
 	writeMemberLists(t, []*node{b}, a)
-	eventually(t, func() error { return a.checkStates(map[string]State{"b": Up}) })
+	await.Until(t, func() error { return a.checkStates(map[string]State{"b": Up}) })
 	a.members.Forget("b")
 	if err := a.checkStates(map[string]State{"b": Up}); err != nil {
 		t.Errorf("one that is alive was forgotten: %v", err)
 	}
 	b.stop()
-	eventually(t, func() error { return a.checkStates(map[string]State{"b": Down}) })
+	await.Until(t, func() error { return a.checkStates(map[string]State{"b": Down}) })
 	a.members.Forget("b")
 	if err := a.checkStates(map[string]State{}); err != nil {
 		t.Error(err)
@@ -136,8 +144,9 @@ func TestOwnershipIsBalancedAndStable(t *testing.T) {
 		m.published[id] = Member{ID: id, State: Up}
 	}
 	before, count := map[string]string{}, map[string]int{}
+	random := rand.New(rand.NewPCG(1, 2))
 	for range 4000 {
-		key := fmt.Sprintf("10.0.%d.%d:%d", rand.N(256), rand.N(256), rand.N(60000))
+		key := fmt.Sprintf("10.0.%d.%d:%d", random.IntN(256), random.IntN(256), random.IntN(60000))
 		before[key] = m.Owner(key)
 		count[before[key]]++
 	}

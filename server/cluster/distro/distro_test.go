@@ -10,17 +10,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
-// runCluster runs f with three nodes in a synctest bubble, so sleeps take no real time.
-func runCluster(t *testing.T, f func(t *testing.T, g *testCluster)) {
-	synctest.Test(t, func(t *testing.T) {
-		g := newTestCluster(t, "n1", "n2", "n3")
-		g.startAll()
-		time.Sleep(time.Second)
-		f(t, g)
-		g.end()
-	})
-}
-
 func TestChangeReplicatesToAllNodes(t *testing.T) {
 	runCluster(t, func(t *testing.T, g *testCluster) {
 		k := key("orders")

@@ -13,16 +13,16 @@ func TestRestartedNodeDoesNotReviveDisconnectedClient(t *testing.T) {
 		k := key("orders")
 		g.nodes["n1"].register(g.nodes["n1"].connect("c"), k, 1)
 		g.nodes["n3"].register(g.nodes["n3"].connect("stays"), k, 2)
-		time.Sleep(time.Second)
+		g.pass(time.Second)
 		g.expect(k, "1 2 ")
 		g.kill("n1")
 		again := g.nodes["n2"].connect("again")
 		g.nodes["n2"].register(again, k, 1)
-		time.Sleep(time.Second)
+		g.pass(time.Second)
 		again.Close("the client crashed")
-		time.Sleep(200 * time.Millisecond)
+		g.pass(200 * time.Millisecond)
 		g.start("n1")
-		time.Sleep(2 * time.Second)
+		g.pass(2 * time.Second)
 		g.expect(k, "2 ")
 	})
 }
@@ -36,16 +36,16 @@ func TestLateStartAnnouncementDoesNotEndCurrentRun(t *testing.T) {
 		before := g.nodes["n3"].connect("before")
 		g.nodes["n3"].register(before, k, 1)
 		g.nodes["n1"].register(g.nodes["n1"].connect("stays"), k, 2)
-		time.Sleep(time.Second)
+		g.pass(time.Second)
 		for _, late := range []string{"n2", "n3"} {
 			if _, err := g.nodes["n1"].sync.holders(t.Context(), late); err != nil {
 				t.Fatal(err)
 			}
 		}
 		g.nodes["n1"].register(g.nodes["n1"].connect("moved"), k, 1)
-		time.Sleep(200 * time.Millisecond)
+		g.pass(200 * time.Millisecond)
 		before.Close("the client moved")
-		time.Sleep(200 * time.Millisecond)
+		g.pass(200 * time.Millisecond)
 		g.expect(k, "1 2 ")
 	})
 }

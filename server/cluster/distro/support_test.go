@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -50,6 +51,20 @@ type node struct {
 	changed chan struct{}
 	stop    func()
 }
+
+// runCluster runs f with three nodes in a synctest bubble, so sleeps take no real time.
+func runCluster(t *testing.T, f func(t *testing.T, g *testCluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTestCluster(t, "n1", "n2", "n3")
+		g.startAll()
+		time.Sleep(time.Second)
+		f(t, g)
+		g.end()
+	})
+}
+
+// pass lets time pass in the bubble of runCluster.
+func (*testCluster) pass(d time.Duration) { time.Sleep(d) }
 
 func newTestCluster(t testing.TB, ids ...string) *testCluster {
 	g := &testCluster{t: t, random: rand.New(rand.NewPCG(1, 2)), nodes: make(map[string]*node), cut: make(map[[2]string]bool), delay: time.Millisecond, order: ids}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/notifytest"
@@ -110,15 +112,12 @@ func (s *sources) messages(target string) (list []string) {
 
 func (s *sources) wait(t *testing.T, want ...string) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(2 * time.Millisecond) {
-		got := s.messages("ops")
-		if fmt.Sprint(got) == fmt.Sprint(want) {
-			return
+	await.Until(t, func() error {
+		if got := s.messages("ops"); !slices.Equal(got, want) {
+			return fmt.Errorf("messages %q, want %q", got, want)
 		}
-		if time.Now().After(end) || len(got) > len(want) {
-			t.Fatalf("messages %q, want %q", got, want)
-		}
-	}
+		return nil
+	})
 }
 
 func many(n int) (ids []string) {

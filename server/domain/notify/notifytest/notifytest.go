@@ -2,54 +2,23 @@
 package notifytest
 
 import (
-	"context"
-	"sync"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/notify"
 )
 
-// Journal executes commands on a state, as a standalone server does.
+// Journal is a journal with the state that it changes.
 type Journal struct {
+	*journaltest.Journal
 	State *notify.State
-
-	mu       sync.Mutex
-	failing  error
-	failures int
-}
-
-// Fail makes all further commands fail with err, or none if err is nil.
-func (j *Journal) Fail(err error) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	j.failing = err
-}
-
-// Failures returns how many commands have failed because of Fail.
-func (j *Journal) Failures() int {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.failures
-}
-
-// Submit implements journal.Journal.
-func (j *Journal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	if j.failing != nil {
-		j.failures++
-		return journal.Result{}, j.failing
-	}
-	out, _, err := j.State.Decide(cmd)
-	return journal.Result{Outcome: out}, err
 }
 
 // New returns a service with its journal.
 func New(v notify.Vault) (*notify.Service, *Journal) {
 	s, state := notify.New(clock.System{})
-	j := &Journal{State: state}
+	j := &Journal{Journal: journaltest.New(state), State: state}
 	s.Use(j, v)
 	return s, j
 }

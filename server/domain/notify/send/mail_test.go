@@ -87,6 +87,7 @@ func (*session) Logout() error { return nil }
 
 // TestMailIsSentOverTLS sends mail to a real SMTP server on loopback, with both kinds of TLS.
 func TestMailIsSentOverTLS(t *testing.T) {
+	t.Parallel()
 	web := httptest.NewTLSServer(nil) // for its certificate
 	certificates := web.TLS.Certificates
 	roots := x509.NewCertPool()

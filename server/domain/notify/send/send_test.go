@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -13,13 +14,17 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/notifytest"
 	"github.com/nacre-server/nacre/server/domain/notify/send"
@@ -62,19 +67,12 @@ func (v *receiver) requests() []request {
 	return append([]request(nil), v.got...)
 }
 
-// waitFor polls until ok returns true, and fails the test after 20 seconds.
-func waitFor(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}
-
 func reply(text string) func(int, http.ResponseWriter, *http.Request) {
 	return func(_ int, w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, text) }
 }
+
+// hang never responds.
+func hang(_ int, _ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 
 // run delivers the messages of s until the test ends.
 func run(t *testing.T, s *notify.Service, c send.Config) *send.Sender {
@@ -83,6 +81,9 @@ func run(t *testing.T, s *notify.Service, c send.Config) *send.Sender {
 		c.Dial = new(net.Dialer).DialContext
 	}
 	c.Link = func(*notify.Message) string { return "http://127.0.0.1:8848/console/x?a=1&b=2" }
+	if c.Timeout == 0 {
+		c.Timeout = await.Limit
+	}
 	if c.FirstRetry == 0 {
 		c.FirstRetry = time.Millisecond
 	}
@@ -100,23 +101,22 @@ func run(t *testing.T, s *notify.Service, c send.Config) *send.Sender {
 }
 
 // finished waits until a target has n finished deliveries.
-func finished(t *testing.T, s *notify.Service, target string, n int) []*notify.Delivery {
+func finished(t *testing.T, s *notify.Service, target string, n int) (list []*notify.Delivery) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
-		list := s.Deliveries(target)
+	await.Until(t, func() error {
+		list = s.Deliveries(target)
 		count := 0
 		for _, d := range list {
 			if d.Status != notify.Pending {
 				count++
 			}
 		}
-		if count == n {
-			return list
+		if count != n {
+			return fmt.Errorf("%s has %d finished deliveries, want %d: %+v", target, count, n, list)
 		}
-		if time.Now().After(end) {
-			t.Fatalf("%s has %d finished deliveries, want %d: %+v", target, count, n, list)
-		}
-	}
+		return nil
+	})
+	return list
 }
 
 // hostile returns a message whose user-supplied texts contain mentions, markup and a mail header.
@@ -145,6 +145,7 @@ func sign(key []byte, text string) string {
 }
 
 func TestEachChatGetsItsFormat(t *testing.T) {
+	t.Parallel()
 	const comment = `*bold* [x](http://127.0.0.1) Bcc: a@b.c <b>&</b> <at user_id="all">`
 	ok := `{"errcode":0,"errmsg":"ok"}`
 	slackEscaped := strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace
@@ -225,21 +226,15 @@ func TestEachChatGetsItsFormat(t *testing.T) {
 }
 
 func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
+	t.Parallel()
 	s, j := notifytest.New(nil)
 	key := notify.NewKey()
-	hang := make(chan struct{})
-	defer close(hang)
 	flaky := receive(t, func(n int, w http.ResponseWriter, _ *http.Request) {
 		if n <= 2 {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
-	hanging := receive(t, func(_ int, _ http.ResponseWriter, r *http.Request) {
-		select {
-		case <-hang:
-		case <-r.Context().Done():
-		}
-	})
+	hanging := receive(t, hang)
 	elsewhere := receive(t, reply("ok"))
 	for name, x := range map[string]struct {
 		to string
@@ -253,7 +248,7 @@ func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
 	} {
 		notifytest.Save(t, s, name, notify.Webhook, notify.Secrets{URL: x.to + "/hook/secret-token", Key: key}, nil)
 	}
-	sender := run(t, s, send.Config{Timeout: 500 * time.Millisecond, Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
+	sender := run(t, s, send.Config{Timeout: time.Hour, Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 		if strings.HasPrefix(address, "127.0.0.9:") {
 			return nil, send.ErrNotPermitted
 		}
@@ -297,20 +292,9 @@ func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
 	if n := len(elsewhere.requests()); n != 0 {
 		t.Errorf("%d requests followed a redirect or went to a refused address", n)
 	}
-	for end := time.Now().Add(20 * time.Second); s.Deliveries("hanging")[0].Attempts < 2; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%+v", s.Deliveries("hanging")[0])
-		}
-	}
-	if d := s.Deliveries("hanging"); !strings.Contains(d[0].Reason, "no response within 500ms") || d[1].Attempts != 0 {
-		t.Errorf("deliveries %+v and %+v", d[0], d[1])
-	}
-	for _, r := range j.State.All() {
-		if strings.HasPrefix(r.Name, "delivery/") && strings.Contains(string(r.Body), "secret-token") {
-			t.Errorf("the delivery log has the token: %s", r.Body)
-		}
-	}
-	if n := sender.Stats(); n.Delivered != 2 || n.Failed < 8 {
+	await.True(t, "the hanging target has its request", func() bool { return len(hanging.requests()) == 1 })
+	checkLogHasNoToken(t, j)
+	if n := sender.Stats(); n.Delivered != 2 || n.Failed != 8 {
 		t.Errorf("stats %+v", n)
 	}
 
@@ -324,7 +308,42 @@ func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
 	}
 }
 
+func checkLogHasNoToken(t *testing.T, j *notifytest.Journal) {
+	t.Helper()
+	for _, r := range j.State.All() {
+		if strings.HasPrefix(r.Name, "delivery/") && strings.Contains(string(r.Body), "secret-token") {
+			t.Errorf("the delivery log has the token: %s", r.Body)
+		}
+	}
+}
+
+func TestTimeoutIsRetriedBeforeTheNextMessage(t *testing.T) {
+	t.Parallel()
+	s, j := notifytest.New(nil)
+	notifytest.Save(t, s, "a", notify.Webhook, notify.Secrets{URL: receive(t, hang).URL + "/hook/secret-token"}, nil)
+	queue(t, s, "a", hostile(), notify.Message{Type: notify.NodeDown, Phase: notify.Started})
+	var states [][]*notify.Delivery // after each attempt
+	second := make(chan struct{})
+	j.OnApply(func(journal.Command, []journal.Change) {
+		if len(states) < 2 {
+			if states = append(states, s.Deliveries("a")); len(states) == 2 {
+				close(second)
+			}
+		}
+	})
+	sender := run(t, s, send.Config{Timeout: 20 * time.Millisecond})
+	await.Receive(t, "the second attempt", second)
+	if d := states[1]; d[0].Attempts != 2 || !strings.Contains(d[0].Reason, "no response within 20ms") || d[1].Attempts != 0 {
+		t.Errorf("deliveries %+v and %+v", d[0], d[1])
+	}
+	if n := sender.Stats(); n.Delivered != 0 || n.Failed < 2 {
+		t.Errorf("stats %+v", n)
+	}
+	checkLogHasNoToken(t, j)
+}
+
 func TestTestMessagesBypassQueue(t *testing.T) {
+	t.Parallel()
 	s, _ := notifytest.New(nil)
 	v := receive(t, func(n int, w http.ResponseWriter, _ *http.Request) {
 		if n == 1 {
@@ -335,13 +354,13 @@ func TestTestMessagesBypassQueue(t *testing.T) {
 	notifytest.Save(t, s, "paused", notify.Webhook, notify.Secrets{URL: v.URL}, func(t *notify.Target) { t.Disabled = true })
 	queue(t, s, "a", hostile())
 	run(t, s, send.Config{FirstRetry: time.Hour})
-	waitFor(t, "the first attempt", func() bool { return s.Deliveries("a")[0].Attempts > 0 })
+	await.True(t, "the first attempt has ended", func() bool { return s.Deliveries("a")[0].Attempts > 0 })
 	queue(t, s, "paused", hostile())
 	for _, name := range []string{"a", "paused"} {
 		if _, err := s.Test(t.Context(), notify.Actor{}, name); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, "the test message to "+name, func() bool { return s.Deliveries(name)[1].Status == notify.Delivered })
+		await.True(t, "the test message is delivered to "+name, func() bool { return s.Deliveries(name)[1].Status == notify.Delivered })
 		if d := s.Deliveries(name)[0]; d.Status != notify.Pending {
 			t.Errorf("%s: %+v", name, d)
 		}
@@ -349,12 +368,21 @@ func TestTestMessagesBypassQueue(t *testing.T) {
 }
 
 func TestResultsAreStoredBeforeTheNextMessage(t *testing.T) {
+	t.Parallel()
 	s, j := notifytest.New(nil)
 	v := receive(t, func(int, http.ResponseWriter, *http.Request) { j.Fail(fault.New(fault.Unavailable, "no leader")) })
 	notifytest.Save(t, s, "a", notify.Webhook, notify.Secrets{URL: v.URL}, nil)
 	queue(t, s, "a", hostile())
+	var failed atomic.Bool
+	s.Use(journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+		result, err := j.Submit(ctx, cmd)
+		if err != nil {
+			failed.Store(true)
+		}
+		return result, err
+	}), nil)
 	run(t, s, send.Config{})
-	waitFor(t, "a failed attempt to store the result", func() bool { return j.Failures() > 0 })
+	await.True(t, "storing the result has failed", failed.Load)
 	j.Fail(nil)
 	if d := finished(t, s, "a", 1)[0]; d.Status != notify.Delivered || len(v.requests()) != 1 {
 		t.Errorf("%d requests, %+v", len(v.requests()), d)
