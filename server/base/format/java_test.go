@@ -62,7 +62,7 @@ func TestPropertiesMatchJava(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	out, err := exec.CommandContext(t.Context(), java, source, data).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", source, data).CombinedOutput()
 	if err != nil {
 		if strings.Contains(string(out), "jdk.compiler") {
 			t.Skip("java has no compiler")

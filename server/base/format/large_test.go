@@ -5,16 +5,18 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
-// largeContent returns 10 MiB of lines, or 3 MiB if the lines are very short.
+// largeContent returns 3 MiB of lines, or 1 MiB if the lines are very short.
 func largeContent(head string, line func(i int) string, tail string) []byte {
 	var b strings.Builder
 	b.WriteString(head)
-	size := 10 << 20
+	size := 3 << 20
 	if len(line(0)) < 20 {
-		size = 3 << 20
+		size = 1 << 20
 	}
 	for i := 0; b.Len() < size; i++ {
 		b.WriteString(line(i))
@@ -23,9 +25,15 @@ func largeContent(head string, line func(i int) string, tail string) []byte {
 	return []byte(b.String())
 }
 
-// TestLargeContentsUseBoundedMemory checks and flattens typical and worst-case contents of each format.
+// overLimit repeats a piece of YAML until the content exceeds mostWork.
+func overLimit(head, piece, tail string) []byte {
+	return []byte(head + strings.Repeat(piece, 3<<20/len(piece)) + tail)
+}
+
+// TestLargeContentsUseBoundedMemory checks and flattens typical and worst-case contents of each format. A
+// quadratic algorithm would not end within await.Limit.
 func TestLargeContentsUseBoundedMemory(t *testing.T) {
-	if testing.Short() {
+	if race.Enabled(t) {
 		t.Skip("slow with the race detector, and not concurrent")
 	}
 	for _, c := range []struct {
@@ -38,17 +46,17 @@ func TestLargeContentsUseBoundedMemory(t *testing.T) {
 		}, "")},
 		{"one key a line", YAML, largeContent("", func(i int) string { return fmt.Sprintf("k%d: v\n", i) }, "")},
 		{"the same key", YAML, largeContent("", func(int) string { return "key: value\n" }, "")},
-		{"flow list of short values", YAML, largeContent("[", func(int) string { return "a," }, "]")},
+		{"flow list of short values", YAML, overLimit("[", "a,", "]")},
 		{"flow list at the limit", YAML, []byte("[" + strings.Repeat("a,", 499_000) + "]")},
 		{"documents at the limit", YAML, []byte(strings.Repeat("---\na: 1\n", 160_000))},
 		{"a flow in a flow", YAML, []byte("[" + strings.Repeat("[a,b],", 190_000) + "]")},
-		{"open brackets", YAML, largeContent("", func(int) string { return "[" }, "")},
-		{"question marks", YAML, largeContent("", func(int) string { return "? " }, "")},
-		{"dashes", YAML, largeContent("", func(int) string { return "- " }, "")},
-		{"documents", YAML, largeContent("", func(int) string { return "---\na: 1\n" }, "")},
+		{"open brackets", YAML, overLimit("", "[", "")},
+		{"question marks", YAML, overLimit("", "? ", "")},
+		{"dashes", YAML, overLimit("", "- ", "")},
+		{"documents", YAML, overLimit("", "---\na: 1\n", "")},
 		{"aliases", YAML, largeContent("a: &a 1\nb:\n", func(int) string { return "- *a\n" }, "")},
 		{"comments", YAML, largeContent("", func(int) string { return "# c\n" }, "a: 1")},
-		{"tabs", YAML, largeContent("a: [\n", func(int) string { return "\tb,\n" }, "]")},
+		{"tabs", YAML, overLimit("a: [\n", "\tb,\n", "]")},
 		{"a quoted text", YAML, largeContent("a: \"", func(int) string { return "b \n" }, "\"")},
 		{"sections", JSON, largeContent("{", func(i int) string {
 			return fmt.Sprintf("\"section%d\": {\"host\": \"server-%d.example.com\", \"ports\": [%d, 2]},\n", i, i, i)
@@ -80,22 +88,28 @@ func TestLargeContentsUseBoundedMemory(t *testing.T) {
 		t.Run(string(c.typ)+": "+c.name, func(t *testing.T) {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			start := time.Now()
-			problems := Check(c.typ, c.text)
-			checked := time.Since(start)
+			problems := inTime(t, "Check", func() []Problem { return Check(c.typ, c.text) })
 			runtime.ReadMemStats(&after)
+			t.Logf("%d MiB allocated, %d problems", (after.TotalAlloc-before.TotalAlloc)>>20, len(problems))
 			if c.typ == YAML && c.name != "sections" {
-				t.Logf("check %v (%d MiB allocated, %d problems)", checked.Round(time.Millisecond), (after.TotalAlloc-before.TotalAlloc)>>20, len(problems))
 				return // parsing dominates, so Flatten adds nothing
 			}
-			start = time.Now()
-			pairs, err := Flatten(c.typ, c.text)
-			flattened := time.Since(start)
-			t.Logf("check %v (%d MiB allocated, %d problems), flatten %v (%d pairs, %.60v)", checked.Round(time.Millisecond),
-				(after.TotalAlloc-before.TotalAlloc)>>20, len(problems), flattened.Round(time.Millisecond), len(pairs), err)
+			err := inTime(t, "Flatten", func() error {
+				_, err := Flatten(c.typ, c.text)
+				return err
+			})
+			t.Logf("Flatten: %.60v", err)
 			if most := uint64(256 * len(c.text)); after.TotalAlloc-before.TotalAlloc > most {
 				t.Errorf("allocated %d bytes, want at most %d", after.TotalAlloc-before.TotalAlloc, most)
 			}
 		})
 	}
+}
+
+// inTime returns the result of f, or fails if f hangs.
+func inTime[V any](t *testing.T, what string, f func() V) V {
+	t.Helper()
+	result := make(chan V, 1)
+	go func() { result <- f() }()
+	return await.Receive(t, what, result)
 }

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 func TestSplitListRemovesDuplicates(t *testing.T) {
@@ -13,6 +15,9 @@ func TestSplitListRemovesDuplicates(t *testing.T) {
 	}
 	if got := SplitList(""); got != nil {
 		t.Errorf("%q", got)
+	}
+	if race.Enabled(t) {
+		return
 	}
 	var many strings.Builder // a quadratic algorithm would take minutes
 	const n = 1_000_000

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 )
@@ -87,6 +88,9 @@ func TestChecksumsDoNotMismatchDuringAdopt(t *testing.T) {
 }
 
 func TestChecksumsAreComparedAtCommonRevision(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector, and not concurrent")
+	}
 	ahead, behind := NewState(nil), NewState(nil)
 	publish := func(s *State, i int) {
 		mustDecide(t, s, KindPublish, publishPB(fmt.Sprint(i)))

@@ -2,32 +2,20 @@ package config
 
 import (
 	"context"
-	"sync"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
 
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct {
-	mu    sync.Mutex
-	state *State
-}
-
-func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	out, _, err := d.state.Decide(cmd)
-	return journal.Result{Outcome: out}, err
-}
-
 func newService(t testing.TB) *Service {
 	s, state := New(clock.NewFixed(time.UnixMilli(1_700_000_000_000)), Options{MaxContent: 1 << 20})
-	s.Use(&memoryJournal{state: state}, nil)
+	s.Use(journaltest.New(state), nil)
 	return s
 }
 
@@ -147,5 +135,31 @@ func TestBatchCreatesWhatAnotherNodeDeleted(t *testing.T) {
 		if it := s.Item(testKey); it == nil || string(it.Formal.Content) != "new" {
 			t.Errorf("policy %v: the configuration is now %+v", policy, it)
 		}
+	}
+}
+
+func TestOnlyConfigurationsWithRulesAreValidated(t *testing.T) {
+	ruled, free := key("public", "g", "ruled"), key("public", "g", "free")
+	var validated []Key
+	s, state := New(clock.System{}, Options{
+		MaxContent: 1 << 20,
+		HasRules:   func(k Key) bool { return k == ruled },
+		Validate: func(_ context.Context, r *PublishRequest) error {
+			validated = append(validated, r.Key)
+			return nil
+		},
+	})
+	s.Use(journaltest.New(state), nil)
+	for _, k := range []Key{free, ruled} {
+		if _, err := s.Publish(t.Context(), Actor{}, PublishRequest{Key: k, Content: []byte("a")}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	batch := []PublishRequest{{Key: free, Content: []byte("b")}, {Key: ruled, Content: []byte("b")}}
+	if _, err := s.PublishMany(t.Context(), Actor{}, batch, Overwrite); err != nil {
+		t.Fatal(err)
+	}
+	if want := []Key{ruled, ruled}; !slices.Equal(validated, want) {
+		t.Errorf("validated %v, want %v", validated, want)
 	}
 }

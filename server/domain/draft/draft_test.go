@@ -12,28 +12,30 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
-// memoryJournal is an in-memory journal that applies commands synchronously. It also serves as the draft store.
-type memoryJournal struct {
-	mu       sync.Mutex
-	state    *State
-	rows     map[string]*Draft
-	commands int
-	err      error
+// store is a journal that also stores the drafts.
+type store struct {
+	*journaltest.Journal
+	state *State
+
+	mu   sync.Mutex
+	rows map[string]*Draft
+}
+
+func newStore(state *State) *store {
+	d := &store{Journal: journaltest.New(state), state: state, rows: map[string]*Draft{}}
+	d.OnApply(d.write)
+	return d
 }
 
 func rowKey(user string, k resource.ConfigKey) string { return user + "/" + k.String() }
 
-func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *store) write(_ journal.Command, changes []journal.Change) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.err != nil {
-		return journal.Result{}, d.err
-	}
-	d.commands++
-	out, changes, err := d.state.Decide(cmd)
 	for _, c := range changes {
 		switch c := c.(Change); {
 		case c.After != nil:
@@ -42,20 +44,19 @@ func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.
 			delete(d.rows, rowKey(c.Before.User, c.Before.Key))
 		}
 	}
-	return journal.Result{Outcome: out}, err
 }
 
-func (d *memoryJournal) Draft(_ context.Context, user string, key resource.ConfigKey) (*Draft, error) {
+func (d *store) Draft(_ context.Context, user string, key resource.ConfigKey) (*Draft, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.rows[rowKey(user, key)], d.err
+	return d.rows[rowKey(user, key)], nil
 }
 
-func start(t *testing.T) (*Service, *memoryJournal, *clock.Fixed) {
+func start(t *testing.T) (*Service, *store, *clock.Fixed) {
 	t.Helper()
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s, state := New(now, Options{MaxContent: 1 << 20})
-	j := &memoryJournal{state: state, rows: map[string]*Draft{}}
+	j := newStore(state)
 	s.Use(j, j)
 	return s, j, now
 }
@@ -85,9 +86,9 @@ func TestTwoTabsDoNotOverwriteEachOther(t *testing.T) {
 	if held, err := save("another tab", first); fault.CodeOf(err) != CodeStale || held != second {
 		t.Error("a tab that knew the first:", held, err)
 	}
-	wrote := j.commands
-	if same, err := save("two", second); same != second || err != nil || j.commands != wrote {
-		t.Errorf("the same text again: version %d, %v, %d commands", same, err, j.commands-wrote)
+	wrote := j.Count()
+	if same, err := save("two", second); same != second || err != nil || j.Count() != wrote {
+		t.Errorf("the same text again: version %d, %v, %d commands", same, err, j.Count()-wrote)
 	}
 	d, err := s.Get(ctx, "alice", key("a"))
 	if err != nil || string(d.Content) != "two" || d.Version != second || d.Type != "yaml" || d.BaseRevision != 7 || d.BaseMD5 != "m" {
@@ -152,8 +153,8 @@ func TestSaveRejectsInvalidDrafts(t *testing.T) {
 		{"a description that is not UTF-8", Draft{User: "alice", Key: key("a"), Desc: "\xff"}, fault.Invalid},
 		{"a long list of tags", Draft{User: "alice", Key: key("a"), Tags: strings.Repeat("x", maxAttribute+1)}, fault.Limited},
 	} {
-		if _, err := s.Save(t.Context(), tt.draft, 0); fault.KindOf(err) != tt.kind || j.commands != 0 {
-			t.Errorf("%s: %v, %d commands", tt.name, err, j.commands)
+		if _, err := s.Save(t.Context(), tt.draft, 0); fault.KindOf(err) != tt.kind || j.Count() != 0 {
+			t.Errorf("%s: %v, %d commands", tt.name, err, j.Count())
 		}
 	}
 	if _, err := s.Save(t.Context(), Draft{User: "alice", Key: key("a"), Content: []byte("\xff\x00")}, 0); err != nil {
@@ -205,7 +206,7 @@ func TestDraftCountAndSizeLimits(t *testing.T) {
 func TestOldDraftsAreDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, state := New(clock.System{}, Options{})
-		j := &memoryJournal{state: state, rows: map[string]*Draft{}}
+		j := newStore(state)
 		s.Use(j, j)
 		ctx, cancel := context.WithCancel(t.Context())
 		failures, done := 0, make(chan error)
@@ -217,14 +218,9 @@ func TestOldDraftsAreDropped(t *testing.T) {
 			time.Sleep(2*time.Hour + time.Minute)
 		}
 		time.Sleep(maxAge - 4*time.Hour)
-		set := func(err error) {
-			j.mu.Lock()
-			defer j.mu.Unlock()
-			j.err = err
-		}
-		set(errors.New("no leader"))
+		j.Fail(errors.New("no leader"))
 		time.Sleep(time.Hour)
-		set(nil)
+		j.Fail(nil)
 		synctest.Wait()
 		if left := s.Of("alice"); failures != 1 || len(left) != 2 {
 			t.Errorf("%d failures, left are %v", failures, left)
@@ -282,7 +278,7 @@ func TestClockChangesDropNoDrafts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := clock.NewFixed(time.Now())
 		s, state := New(now, Options{})
-		j := &memoryJournal{state: state, rows: map[string]*Draft{}}
+		j := newStore(state)
 		s.Use(j, j)
 		save := func(name string) {
 			if _, err := s.Save(t.Context(), Draft{User: "alice", Key: key(name)}, 0); err != nil {

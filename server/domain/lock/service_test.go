@@ -11,33 +11,16 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
-
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct {
-	mu    sync.Mutex
-	state *State
-	fail  error
-}
-
-func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.fail != nil {
-		return journal.Result{}, d.fail
-	}
-	out, _, err := d.state.Decide(cmd)
-	return journal.Result{Outcome: out}, err
-}
 
 var alice = Actor{User: "alice", IP: "10.0.0.7"}
 
 // startService returns a service that runs until the test ends.
-func startService(t *testing.T, o Options) (*Service, *memoryJournal) {
+func startService(t *testing.T, o Options) (*Service, *journaltest.Journal) {
 	t.Helper()
 	s, state := New(clock.System{}, o)
-	j := &memoryJournal{state: state}
+	j := journaltest.New(state)
 	s.Use(j)
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -67,23 +50,20 @@ func TestLeaseExpires(t *testing.T) {
 		if current, ok := s.Get("short"); !ok || current.Remaining < 20*time.Second || current.Remaining > 21*time.Second {
 			t.Errorf("held %v for %v", ok, current.Remaining)
 		}
-		j.mu.Lock()
-		j.fail = errors.New("no leader")
-		j.mu.Unlock()
+		j.Fail(errors.New("no leader"))
 		time.Sleep(25 * time.Second)
 		if s.Len() != 2 {
 			t.Error("a lock is free though nothing could be written")
 		}
-		j.mu.Lock()
-		j.fail, told = nil, nil
-		j.mu.Unlock()
+		synctest.Wait()
+		told = nil
+		j.Fail(nil)
 		time.Sleep(2 * time.Second)
 		if _, ok := s.Get("short"); ok || s.Len() != 1 {
 			t.Errorf("after %v it is still held", time.Since(start))
 		}
 		time.Sleep(30 * time.Second)
-		j.mu.Lock()
-		defer j.mu.Unlock()
+		synctest.Wait()
 		if got := strings.Join(told, ", "); got != "expire short, expire long" {
 			t.Errorf("told %s", got)
 		}

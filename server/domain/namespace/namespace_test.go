@@ -4,29 +4,14 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
-
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct {
-	mu      sync.Mutex
-	state   *State
-	changes []journal.Change
-}
-
-func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	out, changes, err := d.state.Decide(cmd)
-	d.changes = append(d.changes, changes...)
-	return journal.Result{Outcome: out}, err
-}
 
 var alice = Actor{User: "alice", IP: "10.0.0.7"}
 
@@ -34,7 +19,8 @@ func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 	ctx := context.Background()
 	now := clock.NewFixed(time.UnixMilli(1000))
 	s, state := New(now, Options{MaxCount: 3})
-	j := &memoryJournal{state: state}
+	j, rows := journaltest.New(state), 0
+	j.OnApply(func(_ journal.Command, changes []journal.Change) { rows += len(changes) })
 	s.Use(j)
 	for _, tt := range []struct {
 		name           string
@@ -57,12 +43,12 @@ func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 		{"one too many", "e", "e", "", fault.Limited, CodeTooMany, false},
 	} {
 		now.Add(time.Millisecond)
-		before := len(j.changes)
+		before := rows
 		err := s.Create(ctx, alice, tt.id, tt.show, tt.desc)
 		if (err == nil) != tt.ok || err != nil && (fault.KindOf(err) != tt.kind || fault.CodeOf(err) != tt.code) {
 			t.Errorf("%s: %v (%s, %q)", tt.name, err, fault.KindOf(err), fault.CodeOf(err))
 		}
-		if wrote := len(j.changes) - before; wrote > 0 != tt.ok {
+		if wrote := rows - before; wrote > 0 != tt.ok {
 			t.Errorf("%s: wrote %d rows", tt.name, wrote)
 		}
 	}
@@ -93,7 +79,7 @@ func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 func TestEachChangeEmitsEventWithActor(t *testing.T) {
 	var told []Event
 	s, state := New(clock.NewFixed(time.UnixMilli(1000)), Options{OnEvent: func(h Event) { told = append(told, h) }})
-	s.Use(&memoryJournal{state: state})
+	s.Use(journaltest.New(state))
 	ctx := context.Background()
 	_ = s.Create(ctx, alice, "dev", "Dev", "")
 	_ = s.Create(ctx, alice, "dev", "again", "")

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"sync/atomic"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // heapBytes returns the size of the live heap.
@@ -72,10 +74,10 @@ func (discardNotifier) Notify() {}
 // TestMemoryPerInstance limits the memory per instance. This includes views, subscriptions and histories, but
 // not encoded responses.
 func TestMemoryPerInstance(t *testing.T) {
-	clients := 10_000
-	if testing.Short() {
-		clients = 1_000
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
 	}
+	const clients = 10_000
 	for _, over := range []string{"grpc", "http"} {
 		t.Run(over, func(t *testing.T) {
 			before := heapBytes()

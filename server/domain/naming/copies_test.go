@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // newPeers returns n nodes. The test must deliver the messages between them.
@@ -504,6 +506,9 @@ func TestRemoveMissingStopsAtComparedRevision(t *testing.T) {
 }
 
 func TestLargeClientIsReplicatedInParts(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector, and not concurrent")
+	}
 	w := newPeers(t, 2)
 	a, b := w[0], w[1]
 	k := key("orders")
@@ -523,7 +528,7 @@ func TestLargeClientIsReplicatedInParts(t *testing.T) {
 			t.Errorf("a part has %d bytes", len(p))
 		}
 	}
-	rand.Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
+	rand.New(rand.NewPCG(1, 2)).Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
 	b.merge(parts[1:]...)
 	if n := len(b.Lookup(k, Query{}).Hosts); n != 0 {
 		t.Errorf("%d instances listed before all parts arrived", n)

@@ -7,6 +7,9 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // ackingClient acknowledges each push at once, and records its revision and its delay.
@@ -48,9 +51,10 @@ func (p *ackingClient) inSync(latest map[Key]uint64) error {
 // TestSubscribersOfChangingFleetGetLastChange changes 1 % of all instances each second, between heartbeats. It
 // logs the delay of the pushes and the CPU time.
 func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
-	clients, duration := 10_000, 4*time.Second
-	if testing.Short() {
-		clients, duration = 1_000, time.Second
+	const steps, pause = 100, 10 * time.Millisecond
+	clients := 10_000
+	if race.Enabled(t) {
+		clients = 1_000
 	}
 	// With the default timeouts, instances would become unhealthy while a slow machine runs the test.
 	timeouts := MetadataOf(map[string]string{BeatTimeoutKey: "3600000", DeleteAfterKey: "7200000"})
@@ -79,17 +83,17 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 		}
 	}
 	instances := clients * 10
-	tick := time.NewTicker(10 * time.Millisecond) // 100 a second
+	tick := time.NewTicker(pause)
 	defer tick.Stop()
 	var busy time.Duration
-	begun := time.Now()
-	for step := 0; step < 10 || time.Since(begun) < duration; step++ {
+	random := rand.New(rand.NewPCG(1, 2))
+	for step := range steps {
 		<-tick.C
 		from := time.Now()
 		for range instances / 100 / 100 {
-			c, n := rand.IntN(clients), rand.IntN(10)
+			c, n := random.IntN(clients), random.IntN(10)
 			i := instance(c, n)
-			i.Port, i.Weight = 8080, float64(rand.IntN(100))
+			i.Port, i.Weight = 8080, float64(random.IntN(100))
 			if err := r.HTTP.Register(alice, keys[(c*10+n*499)%len(keys)], i); err != nil {
 				t.Fatal(err)
 			}
@@ -104,7 +108,7 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	}
 	// Checking the counters is not enough: they can be zero while a change has left the list of changed services
 	// but has not reached the sessions yet.
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		latest := map[Key]uint64{}
 		for _, k := range keys {
 			latest[k] = r.Lookup(k, Query{}).Revision
@@ -126,6 +130,7 @@ func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	if n == 0 {
 		t.Fatal("no subscriber was notified")
 	}
+	const duration = steps * pause
 	t.Logf("%d pushes in %v; delay p50 %d ms, p99 %d ms, maximum %d ms; %.1f %% of a core for changes and heartbeats",
 		n, duration, all.ms[n/2], all.ms[n*99/100], all.ms[n-1], 100*busy.Seconds()/duration.Seconds())
 }

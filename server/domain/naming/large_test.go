@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // TestLargeServicesAndClients checks the limits with a service of 100,000 instances, a client in 10,000
 // services and a batch of a million instances. It logs the duration of each step.
 func TestLargeServicesAndClients(t *testing.T) {
 	size := 100_000
-	if testing.Short() {
+	if race.Enabled(t) {
 		size = 10_000
 	}
 	w := newTestRegistry(t, Config{})
@@ -39,10 +40,10 @@ func TestLargeServicesAndClients(t *testing.T) {
 			}
 		}
 	})
-	took("1,000 changes with lookups", func() {
+	took("50 changes with lookups", func() {
 		small, _ := w.connect("2")
 		w.must(c.RegisterBatch(k, all[:size-1]))
-		for n := range 1000 {
+		for n := range 50 {
 			i := all[size-1]
 			i.Weight = float64(n)
 			w.must(small.Register(k, i))

@@ -153,7 +153,7 @@ func TestClusterSwitchReplacesLocalValue(t *testing.T) {
 	set("healthCheckEnabled", "false", false, false)
 	set("check", "true", false, true)
 	set("check", "false", true, false)
-	if _, changes, err := w.state.Decide(w.journal.log[0]); err != nil || len(changes) != 0 || !w.Switches().HealthCheckEnabled {
+	if _, changes, err := w.state.Decide(w.commands[0]); err != nil || len(changes) != 0 || !w.Switches().HealthCheckEnabled {
 		t.Errorf("%v, %v: setting the unchanged cluster value must replace the local one", changes, err)
 	}
 	w.must(w.SetSwitch(ctx, alice, "pushEnabled", "false", true))

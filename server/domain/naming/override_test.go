@@ -214,7 +214,7 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 		replicate := func(node int, err error) {
 			t.Helper()
 			nodes[0].must(err)
-			log := nodes[node].journal.log
+			log := nodes[node].commands
 			for i, w := range nodes {
 				if i != node {
 					_, _, err := w.state.Decide(log[len(log)-1])
@@ -258,7 +258,7 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 		nodes[0].mustRemove(nodes[0].Overrides.Clear(ctx, alice, k, id))
 		w.must(nodes[0].Overrides.Drain(ctx, alice, k, id, time.Hour, time.Hour))
 		time.Sleep(31 * time.Minute)
-		for _, cmd := range nodes[0].journal.log {
+		for _, cmd := range nodes[0].commands {
 			_, _, err := w.state.Decide(cmd)
 			w.must(err)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 )
 
@@ -231,7 +232,7 @@ func TestNamespacesAreFoundWithoutReadingAllServices(t *testing.T) {
 		if !slices.Equal(ids, []string{"public"}) {
 			t.Errorf("found %v", ids)
 		}
-	case <-time.After(time.Minute):
+	case <-time.After(await.Limit):
 		t.Error("Namespaces blocks on the last service of a namespace")
 	}
 	s.mu.Unlock()

@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // asyncClient handles pushes on its own goroutine, like a gRPC connection.
@@ -60,7 +62,7 @@ func TestConcurrentSubscribersEndInSync(t *testing.T) {
 		keys[i] = key(fmt.Sprint("s", i))
 	}
 	steps := 1500
-	if testing.Short() {
+	if race.Enabled(t) {
 		steps = 500
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -164,7 +166,7 @@ func TestConcurrentSubscribersEndInSync(t *testing.T) {
 		})
 	}
 	working.Wait()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if s := w.Stats(); s.PendingClients != 0 || s.Dirty != 0 {
 			return fmt.Errorf("pushes are still pending: %+v", s)
 		}
@@ -191,18 +193,6 @@ func (e *asyncClient) view(k Key) *View {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.views[k]
-}
-
-// eventually calls condition until it returns nil, and fails with its last error after 30 s.
-func eventually(t *testing.T, condition func() error) {
-	t.Helper()
-	err := condition()
-	for until := time.Now().Add(30 * time.Second); err != nil && time.Now().Before(until); err = condition() {
-		time.Sleep(5 * time.Millisecond)
-	}
-	if err != nil {
-		t.Error(err)
-	}
 }
 
 func check(t *testing.T, err error) {

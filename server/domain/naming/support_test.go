@@ -10,31 +10,17 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// memoryJournal applies commands immediately, in memory.
-type memoryJournal struct {
-	mu    sync.Mutex
-	state *State
-	log   []journal.Command
-	rows  []journal.Change
-}
-
-func (d *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	out, changes, err := d.state.Decide(cmd)
-	d.log, d.rows = append(d.log, cmd), append(d.rows, changes...)
-	return journal.Result{Index: uint64(len(d.log)), Outcome: out}, err
-}
-
 // testRegistry is a registry with an in-memory journal and a record of its events.
 type testRegistry struct {
 	*Registry
-	t       tester
-	journal *memoryJournal
+	t        tester
+	journal  *journaltest.Journal
+	commands []journal.Command // applied by the journal
 
 	mu       sync.Mutex
 	events   []Event
@@ -59,7 +45,8 @@ func newTestRegistry(t tester, c Config) *testRegistry {
 		w.mu.Unlock()
 	}
 	r, state := New(c)
-	w.Registry, w.journal = r, &memoryJournal{state: state}
+	w.Registry, w.journal = r, journaltest.New(state)
+	w.journal.OnApply(func(cmd journal.Command, _ []journal.Change) { w.commands = append(w.commands, cmd) })
 	r.Use(w.journal)
 	return w
 }

@@ -7,9 +7,13 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 func TestClusterSettingsExpireAfterService(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("weeks of timer ticks are slow with the race detector")
+	}
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestRegistry(t, Config{})
 		defer w.run()()

@@ -289,7 +289,7 @@ func TestInvalidInstancesAreRejected(t *testing.T) {
 	if _, err := c.Subscribe(Key{Namespace: "public", Name: "s"}, ""); fault.CodeOf(err) != CodeName {
 		t.Errorf("no group: %v", err)
 	}
-	if w.counts.services.Load() != 0 || w.Stats().HeartbeatClients != 0 || len(w.journal.log) != 0 || len(w.takeEventKinds()) != 0 {
+	if w.counts.services.Load() != 0 || w.Stats().HeartbeatClients != 0 || len(w.commands) != 0 || len(w.takeEventKinds()) != 0 {
 		t.Errorf("rejected requests left state behind: %+v", w.Stats())
 	}
 }

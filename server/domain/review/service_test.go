@@ -7,22 +7,14 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
-
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct{ state *State }
-
-func (d memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	out, _, err := d.state.Decide(cmd)
-	return journal.Result{Outcome: out}, err
-}
 
 func TestSweepDeletesOnlyClosedRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := clock.NewFixed(time.Now())
 		s, state := New(now, Options{})
-		s.Use(memoryJournal{state}, nil)
+		s.Use(journaltest.New(state), nil)
 		ctx, alice := t.Context(), Actor{User: "alice"}
 		var ids []uint64
 		for range 2 {
@@ -67,7 +59,7 @@ func TestSweepDeletesOnlyClosedRequests(t *testing.T) {
 
 func TestPublishOverridesConcurrentWithdrawal(t *testing.T) {
 	s, state := New(clock.System{}, Options{})
-	s.Use(memoryJournal{state}, nil)
+	s.Use(journaltest.New(state), nil)
 	ctx, alice := t.Context(), Actor{User: "alice"}
 	r, err := s.Open(ctx, alice, &Request{
 		Namespace: "prod", Direct: true, PublishMs: time.Now().Add(time.Hour).UnixMilli(), Items: []Item{{Group: "g", DataID: "a"}},

@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,17 +9,9 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
-
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct{ *State }
-
-func (d memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	out, _, err := d.Decide(cmd)
-	return journal.Result{Outcome: out}, err
-}
 
 func service(contents ...*Content) *Service {
 	s, state := New(clock.System{}, Options{Contents: func(f func(*Content) bool) {
@@ -30,7 +21,7 @@ func service(contents ...*Content) *Service {
 			}
 		}
 	}})
-	s.Use(memoryJournal{state})
+	s.Use(journaltest.New(state))
 	return s
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -168,7 +169,7 @@ func FuzzParseFilter(f *testing.F) {
 func TestManyReadersSeeTheSameOrder(t *testing.T) {
 	f := openFeed(1 << 16)
 	const events, readers, writers = 10_000, 8, 4
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	var all sync.WaitGroup
 	errs := make(chan error, readers)

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // Fields are found by reflection, so the test fails for a new field that pack leaves out.
@@ -31,6 +33,9 @@ func TestRecordKeepsEveryField(t *testing.T) {
 }
 
 func TestRecordIsOneSmallAllocation(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	e := Event{Kind: ConfigPublished, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "order-service.yml", Revision: 123456,
 		MD5: strings.Repeat("0", 32), User: "anna", IP: "192.0.2.17"}
 	var r record

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -32,6 +33,9 @@ func populatedLedger(n int) (*Ledger, []config.Key, map[config.Key]*config.Item)
 }
 
 func TestMemoryPerSubscription(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	for _, x := range []struct {
 		name                string
 		clients, keys, most int

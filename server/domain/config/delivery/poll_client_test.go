@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
@@ -263,7 +264,7 @@ func TestNoPollMissesChange(t *testing.T) {
 				if len(changed) == 0 && len(s.Wait(notifications)) == 0 {
 					select {
 					case <-notifications:
-					case <-time.After(10 * time.Second):
+					case <-time.After(await.Limit):
 						t.Errorf("client %d waits with %v", i, has)
 						return
 					}

@@ -3,10 +3,11 @@ package delivery
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -76,14 +77,22 @@ func TestConcurrentClientsEndInSync(t *testing.T) {
 	}
 	end := make(chan struct{})
 	var others sync.WaitGroup
+	// All loops continue until the slowest has made enough rounds.
+	const rounds = 200
+	var enough sync.WaitGroup
 	loop := func(f func(n int)) {
+		enough.Add(1)
 		others.Go(func() {
 			for n := 0; ; n++ {
+				if n == rounds {
+					enough.Done()
+				}
 				select {
 				case <-end:
 					return
 				default:
 					f(n)
+					runtime.Gosched()
 				}
 			}
 		})
@@ -112,26 +121,18 @@ func TestConcurrentClientsEndInSync(t *testing.T) {
 		w.Clients(ClientFilter{Text: "poll", Behind: true}, nil, 1, 10)
 		w.ListeningsOfClient("7")
 	})
-	time.Sleep(300 * time.Millisecond)
+	enough.Wait()
 	close(end)
 	others.Wait()
 	for _, k := range keys { // failed pushes are retried, so wait
-		deadline := time.Now().Add(20 * time.Second)
-		for {
-			stale := 0
+		await.Until(t, func() error {
 			for _, x := range w.ListeningsOfConfig(k) {
 				if x.Client.Transport == GRPC && x.State != InSync {
-					stale++
+					return fmt.Errorf("client %s is not in sync on %s", x.Client.ID, k)
 				}
 			}
-			if stale == 0 {
-				break
-			}
-			if time.Now().After(deadline) {
-				t.Fatalf("%d are still behind on %s", stale, k)
-			}
-			time.Sleep(20 * time.Millisecond)
-		}
+			return nil
+		})
 	}
 	for _, p := range stay {
 		p.s.Close()

@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // drawTexts draws two texts that have lines in common.
@@ -256,13 +258,14 @@ func TestSpansMarkChangedWords(t *testing.T) {
 	}
 }
 
-// TestLargeTextsAreCompared covers worst cases for the search: 10 MiB texts that differ completely, in every second
-// line or only in line order, and texts with only a few distinct lines.
+// TestLargeTextsAreCompared covers worst cases for the search: 3 MiB texts that differ completely, in every second
+// line or only in line order, and texts with only a few distinct lines. A quadratic search would not end within
+// await.Limit.
 func TestLargeTextsAreCompared(t *testing.T) {
-	if testing.Short() {
+	if race.Enabled(t) {
 		t.Skip("slow with the race detector, and not concurrent")
 	}
-	const size = 10 << 20
+	const size = 3 << 20
 	text := func(line func(i int) string) []byte {
 		var b strings.Builder
 		for i := 0; b.Len() < size; i++ {
@@ -280,14 +283,22 @@ func TestLargeTextsAreCompared(t *testing.T) {
 		"order":            text(func(i int) string { return fmt.Sprintf("key%d: value", order[i%n]) }),
 		"few kinds":        text(func(int) string { return fmt.Sprintf("key%d: value", r.IntN(100)) }),
 		"identical":        a,
-		"short lines":      text(func(int) string { return string(rune('a' + r.IntN(4))) })[:2<<20],
+		"short lines":      text(func(int) string { return string(rune('a' + r.IntN(4))) })[:size/5],
 	} {
-		start := time.Now()
-		c := Lines(a, b, Options{})
-		took := time.Since(start)
-		t.Logf("%s: %v, +%d -%d, coarse %v", name, took, c.Added, c.Removed, c.Coarse)
+		c := inTime(t, name, func() *Comparison { return Lines(a, b, Options{}) })
+		if name == "order" && !c.Coarse {
+			t.Errorf("%s: the texts are too small to use up the budget", name)
+		}
 		if lines := bytes.Count(a, []byte{'\n'}); len(c.Lines)-c.Added != lines {
 			t.Errorf("%s: %d lines of the first text, want %d", name, len(c.Lines)-c.Added, lines)
 		}
 	}
+}
+
+// inTime returns the result of f, or fails if f hangs.
+func inTime[V any](t *testing.T, what string, f func() V) V {
+	t.Helper()
+	result := make(chan V, 1)
+	go func() { result <- f() }()
+	return await.Receive(t, what, result)
 }

@@ -3,9 +3,9 @@ package diff
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // FuzzDiffAndMerge looks for inputs that don't survive a diff or merge intact.
@@ -48,7 +48,7 @@ func FuzzDiffAndMerge(f *testing.F) {
 
 // TestLargeTextsAreMerged merges edits of a 10 MiB text that change every tenth line or all lines.
 func TestLargeTextsAreMerged(t *testing.T) {
-	if testing.Short() {
+	if race.Enabled(t) {
 		t.Skip("slow with the race detector, and not concurrent")
 	}
 	lines := strings.SplitAfter(strings.Repeat("some.key: a value of some length\n", 10<<20/33), "\n")
@@ -64,10 +64,7 @@ func TestLargeTextsAreMerged(t *testing.T) {
 	}
 	base := []byte(strings.Join(lines, ""))
 	for name, theirs := range map[string][]byte{"each tenth line": edit(5), "all lines": []byte(strings.Repeat("other\n", 10<<20/6))} {
-		start := time.Now()
 		m := Merge(base, edit(0), theirs)
-		took := time.Since(start)
-		t.Logf("%s: %v, %d conflicts", name, took, len(m.Conflicts))
 		if name != "all lines" && len(m.Conflicts) > 0 {
 			t.Errorf("%s: %d conflicts", name, len(m.Conflicts))
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -241,6 +242,9 @@ func (d *discardingService) PublishEach(_ context.Context, _ config.Actor, draft
 }
 
 func TestImportStreamsArchive(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	f, err := os.Create(filepath.Join(t.TempDir(), "large.zip"))
 	if err != nil {
 		t.Fatal(err)

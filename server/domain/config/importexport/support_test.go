@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -21,6 +22,7 @@ import (
 type domain struct {
 	*config.Service
 	state    *config.State
+	journal  *journaltest.Journal
 	commands int // number of commands decided
 	largest  int // size of the largest command in bytes
 	calls    []int
@@ -34,6 +36,8 @@ func newDomain() *domain { return newDomainWith(config.Quota{}) }
 func newDomainWith(q config.Quota) *domain {
 	d := &domain{}
 	d.Service, d.state = config.New(clock.NewFixed(time.UnixMilli(1_700_000_000_000)), config.Options{MaxContent: 1 << 20, Quota: q})
+	d.journal = journaltest.New(d.state)
+	d.journal.OnApply(d.record)
 	d.Use(d, listQueries{domain: d})
 	return d
 }
@@ -50,11 +54,18 @@ func (q listQueries) List(ctx context.Context, f config.Filter) (config.Page[*co
 }
 
 // Submit implements journal.Journal.
-func (d *domain) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
+func (d *domain) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 	if d.failAt == d.commands+1 {
 		return journal.Result{}, fault.New(fault.Unavailable, "there is no leader")
 	}
-	out, changes, err := d.state.Decide(cmd)
+	result, err := d.journal.Submit(ctx, cmd)
+	if err == nil {
+		d.calls = append(d.calls, len(result.Outcome.(config.Outcome).Items))
+	}
+	return result, err
+}
+
+func (d *domain) record(cmd journal.Command, changes []journal.Change) {
 	for _, c := range changes {
 		if h, ok := c.(config.HistoryAdded); ok {
 			d.notes = append(d.notes, h.Row.Note())
@@ -62,8 +73,6 @@ func (d *domain) Submit(_ context.Context, cmd journal.Command) (journal.Result,
 	}
 	d.commands++
 	d.largest = max(d.largest, len(cmd.Body))
-	d.calls = append(d.calls, len(out.Items))
-	return journal.Result{Index: uint64(d.commands), Outcome: out}, err
 }
 
 // List implements the part of config.Queries that exports and clones use.

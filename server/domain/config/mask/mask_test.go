@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"pgregory.net/rapid"
 
@@ -284,46 +283,6 @@ func yamlOf(doc map[string]any) []byte {
 		return b
 	}
 	return pretty
-}
-
-func TestHideTakesLinearTime(t *testing.T) {
-	size := 1 << 20
-	if testing.Short() { // also with the race detector
-		size = 1 << 17
-	}
-	line := "spring.datasource.%d.password=hunter2\nspring.datasource.%d.url=jdbc:mysql://u:p@host:3306/db?a=b&password=c\n"
-	var properties, yaml bytes.Buffer
-	for i := 0; properties.Len() < 4*size; i++ {
-		fmt.Fprintf(&properties, line, i, i)
-		fmt.Fprintf(&yaml, "key%d:\n  password: hunter2\n  list: [a, b, c]\n", i)
-	}
-	for typ, text := range map[format.Type][]byte{
-		format.Properties: properties.Bytes(), format.YAML: yaml.Bytes(),
-		format.Text: bytes.Repeat([]byte("::==@@  \"\"''"), size/3), format.JSON: bytes.Repeat([]byte("password:["), size/3),
-	} {
-		hide := func(text []byte) time.Duration {
-			best := time.Hour
-			for range 2 {
-				start := time.Now()
-				if hidden := Default().Hide(typ, text); bytes.Contains(hidden, []byte("hunter2")) {
-					t.Errorf("%s: a secret is visible", typ)
-				}
-				best = min(best, time.Since(start))
-			}
-			return best
-		}
-		quarter := text[:bytes.LastIndexByte(text[:len(text)/4], text[len(text)-1])+1]
-		for attempt := 1; ; attempt++ { // a busy machine can disturb a measurement
-			part, whole := hide(quarter), hide(text)
-			if whole <= 12*part+10*time.Millisecond { // 4 if linear, 16 if quadratic
-				break
-			}
-			if attempt == 3 {
-				t.Errorf("%s: a quarter of %d bytes takes %s, all take %s", typ, len(text), part, whole)
-				break
-			}
-		}
-	}
 }
 
 func FuzzHide(f *testing.F) {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -57,6 +58,9 @@ func TestResultsAreSorted(t *testing.T) {
 
 // TestOrdersFollowChanges makes random changes, and compares each order with the result of a full sort.
 func TestOrdersFollowChanges(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector, and not concurrent")
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		h := newFixture()
 		for range rapid.IntRange(0, 3000).Draw(t, "before") {
@@ -86,6 +90,9 @@ func TestOrdersFollowChanges(t *testing.T) {
 
 // TestPageCostIsIndependentOfIndexSize counts what a page reads and copies after a change.
 func TestPageCostIsIndependentOfIndexSize(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	const size = 100
 	for _, n := range []int{2_000, 100_000} {
 		h, reads := newFixture(), 0

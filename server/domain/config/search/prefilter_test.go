@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -77,6 +78,9 @@ func TestSignatureNeverRulesOutAttributes(t *testing.T) {
 }
 
 func TestRareWordReadsFewConfigurations(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector")
+	}
 	const n = 2000
 	h, reads := sampleFixture(n), new(atomic.Int64)
 	plain := h.index

@@ -7,12 +7,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -268,6 +271,9 @@ func TestPagesCoverAllResults(t *testing.T) {
 }
 
 func TestIndexFollowsChanges(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector, and not concurrent")
+	}
 	h := newFixture()
 	h.put(entry("a/g/1", "x"))
 	if got := names(find(t, h, "")); got != "a/g/1" {
@@ -354,6 +360,9 @@ func TestFindStopsWhenContextEnds(t *testing.T) {
 }
 
 func TestLargeContentsAreSearchedInTime(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector, and not concurrent")
+	}
 	h := newFixture()
 	for name, line := range map[string]string{
 		"lines.yaml": "a:\n b: c\n", "deep.yaml": "- - - - - - - -\n", "flow.yaml": "{a: [", "one.json": `{"a": [{"b": 1}, `, "table.toml": "[[a.b]]\nc = 1\n",
@@ -363,7 +372,7 @@ func TestLargeContentsAreSearchedInTime(t *testing.T) {
 		e.Type = "" // detected from the file extension
 		h.put(e)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	for _, text := range []string{"key:zzz", "a.zzz", "key:a value:zzz", "value:1", `"a: zzz"`, "zzz"} {
 		q, _ := Parse(text, nowMs)
@@ -375,13 +384,35 @@ func TestLargeContentsAreSearchedInTime(t *testing.T) {
 	}
 }
 
+func TestMatchingNamesAreCountedWithoutReadingConfigurations(t *testing.T) {
+	const configs, size = 1000, 10
+	h := newFixture()
+	var reads atomic.Int64
+	h.index = New(Source{Each: h.Each, Get: func(k config.Key) *config.Item {
+		reads.Add(1)
+		return h.Get(k)
+	}})
+	for i := range configs {
+		h.put(entry(fmt.Sprintf("ns/shop/orders-%04d", i), "a: 1"))
+	}
+	find(t, h, "orders-0001") // sorts the configurations, which reads them
+	for _, text := range []string{"orders", "shop", "shop orders"} {
+		q, _ := Parse(text, nowMs)
+		reads.Store(0)
+		r, err := h.index.Find(t.Context(), q, 1, size)
+		if err != nil || r.Total != configs || reads.Load() != size {
+			t.Errorf("%s: found %d and read %d configurations, want %d and %d: %v", text, r.Total, reads.Load(), configs, size, err)
+		}
+	}
+}
+
 func TestSearchQueueIsBounded(t *testing.T) {
 	h := shopFixture()
 	for range maxAtOnce {
 		h.index.turns <- struct{}{}
 	}
 	q, _ := Parse("redis", nowMs)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	var waiting sync.WaitGroup
 	for range maxWaiting {
@@ -391,9 +422,7 @@ func TestSearchQueueIsBounded(t *testing.T) {
 			}
 		})
 	}
-	for h.index.waiting.Load() < maxWaiting {
-		time.Sleep(time.Millisecond)
-	}
+	await.True(t, "the queue is full", func() bool { return h.index.waiting.Load() >= maxWaiting })
 	if _, err := h.index.Find(ctx, q, 1, 10); fault.KindOf(err) != fault.Limited {
 		t.Error(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -31,6 +32,9 @@ func groupedIndex(n int) (*Index, *atomic.Int64) {
 }
 
 func TestPageReadsAreBounded(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector")
+	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // each processor searches a block at a time
 	inGroup := func(k config.Key) bool { return k.Group == "team-07" }
 	for _, tc := range []struct {

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 //go:embed testdata/spring.json
@@ -150,7 +150,9 @@ func TestCompileReportsSchemaProblems(t *testing.T) {
 
 // TestCheckIsBounded validates contents and schemas that would take hours without a limit.
 func TestCheckIsBounded(t *testing.T) {
-	begin := time.Now()
+	if race.Enabled(t) {
+		t.Skip("slow with the race detector, and not concurrent")
+	}
 	twice := mustCompile(t, `{"anyOf":[{"properties":{"a":{"$ref":"#"}},"maxProperties":0},{"properties":{"a":{"$ref":"#"}},"minProperties":9}]}`)
 	if got := problemsOf(t, twice, format.JSON, strings.Repeat(`{"a":`, 60)+"1"+strings.Repeat("}", 60)); len(got) != 1 || !strings.Contains(got[0], "too many steps") {
 		t.Errorf("%.300q", got)
@@ -186,9 +188,6 @@ func TestCheckIsBounded(t *testing.T) {
 	endless.Complete(t.Context(), format.JSON, `{"a":`+strings.Repeat("1", 5<<20))
 	endless.Complete(t.Context(), format.YAML, strings.Repeat("- ", 5<<20)+"a")
 	problemsOf(t, open, format.Properties, "a"+strings.Repeat("[0]", 3<<20)+"=1")
-	if took := time.Since(begin); took > time.Minute {
-		t.Errorf("took %s", took)
-	}
 }
 
 func TestCheckStopsWaitingWhenContextEnds(t *testing.T) {

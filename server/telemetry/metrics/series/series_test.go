@@ -17,6 +17,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -202,9 +203,12 @@ func TestQuantileIsWithinItsBucket(t *testing.T) {
 }
 
 func TestMemoryIsBounded(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	var sources []Source
 	for i := range 30 {
-		sources = append(sources, Source{Name: fmt.Sprint(i), Read: rand.Float64})
+		sources = append(sources, Source{Name: fmt.Sprint(i), Read: rand.New(rand.NewPCG(1, 2)).Float64})
 	}
 	s := New(clock.System{}, sources)
 	size := 0
