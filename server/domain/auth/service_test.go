@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -36,6 +37,7 @@ func start(t *testing.T) (*Service, *recordingJournal, *clock.Fixed) {
 	t.Helper()
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s, state := New(now, Options{PasswordCost: passwords.MinCost})
+	s.Clients.submitTimeout = await.Limit // also limits the wait for the hasher
 	j := &recordingJournal{Journal: journaltest.New(state, s.APITokens.tokens, s.TwoFactor.factors), state: state}
 	j.OnApply(func(cmd journal.Command, _ []journal.Change) { j.commands = append(j.commands, cmd) })
 	s.Use(j)
