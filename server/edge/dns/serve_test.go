@@ -9,9 +9,10 @@ import (
 	"net"
 	"sync"
 	"testing"
-	"time"
 
 	lib "github.com/miekg/dns"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // start serves w until the test ends and returns the address.
@@ -33,13 +34,8 @@ func startStoppable(t *testing.T, w *testServer) (addr string, stop func()) {
 	go func() { ended <- w.Serve(ctx, udp, tcp) }()
 	stop = sync.OnceFunc(func() {
 		cancel()
-		select {
-		case err := <-ended:
-			if err != nil {
-				t.Errorf("it ended with: %v", err)
-			}
-		case <-time.After(10 * time.Second):
-			t.Error("it does not end")
+		if err := await.Receive(t, "the end of Serve", ended); err != nil {
+			t.Errorf("it ended with: %v", err)
 		}
 	})
 	t.Cleanup(stop)
@@ -48,7 +44,7 @@ func startStoppable(t *testing.T, w *testServer) (addr string, stop func()) {
 
 func ask(t *testing.T, network, addr string, q *lib.Msg) *lib.Msg {
 	t.Helper()
-	m, _, err := (&lib.Client{Net: network, Timeout: 5 * time.Second}).Exchange(q, addr)
+	m, _, err := (&lib.Client{Net: network, Timeout: await.Limit}).Exchange(q, addr)
 	if err != nil {
 		t.Fatalf("over %s: %v", network, err)
 	}
@@ -56,6 +52,7 @@ func ask(t *testing.T, network, addr string, q *lib.Msg) *lib.Msg {
 }
 
 func TestQueriesOverUDPAndTCP(t *testing.T) {
+	t.Parallel()
 	w := newTestServer()
 	w.register(t, "public/DEFAULT_GROUP/orders", instanceAt("10.0.0.1", 80, 1))
 	addr := start(t, w)
@@ -68,6 +65,7 @@ func TestQueriesOverUDPAndTCP(t *testing.T) {
 }
 
 func TestServerSurvivesMalformedPackets(t *testing.T) {
+	t.Parallel()
 	w := newTestServer()
 	w.register(t, "public/DEFAULT_GROUP/orders", instanceAt("10.0.0.1", 80, 1))
 	addr := start(t, w)
@@ -108,6 +106,7 @@ func TestServerSurvivesMalformedPackets(t *testing.T) {
 }
 
 func TestShutdownClosesIdleConnection(t *testing.T) {
+	t.Parallel()
 	addr, stop := startStoppable(t, newTestServer())
 	idle, err := lib.Dial("tcp", addr)
 	if err != nil {
@@ -115,7 +114,7 @@ func TestShutdownClosesIdleConnection(t *testing.T) {
 	}
 	defer idle.Close()
 	// A response proves that the server has accepted the connection.
-	client := lib.Client{Timeout: 20 * time.Second}
+	client := lib.Client{Timeout: await.Limit}
 	if _, _, err := client.ExchangeWithConn(query("nacre.", "SOA"), idle); err != nil {
 		t.Fatal(err)
 	}
@@ -126,6 +125,7 @@ func TestShutdownClosesIdleConnection(t *testing.T) {
 }
 
 func TestListenFailsOnAddressInUse(t *testing.T) {
+	t.Parallel()
 	addr := start(t, newTestServer())
 	if _, _, err := Listen(addr); err == nil {
 		t.Error("two listen on one address")

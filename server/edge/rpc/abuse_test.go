@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -16,7 +17,9 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
@@ -32,13 +35,18 @@ type rawClient struct {
 // dialRaw connects with the given per-stream receive window in bytes.
 func dialRaw(t testing.TB, addr string, window uint32) *rawClient {
 	t.Helper()
-	nc, err := net.DialTimeout("tcp", addr, waitTimeout)
+	nc, err := net.DialTimeout("tcp", addr, await.Limit)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return newRawClient(t, nc, window)
+}
+
+func newRawClient(t testing.TB, nc net.Conn, window uint32) *rawClient {
+	t.Helper()
 	t.Cleanup(func() { nc.Close() })
 	r := &rawClient{Conn: nc, Framer: http2.NewFramer(nc, nc), t: t, next: 1}
-	_, err = io.WriteString(nc, http2.ClientPreface)
+	_, err := io.WriteString(nc, http2.ClientPreface)
 	r.must(err)
 	r.must(r.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: window}))
 	return r
@@ -80,7 +88,7 @@ func (r *rawClient) send(stream uint32, typ, body string, end bool) {
 // until reads frames until f returns true.
 func (r *rawClient) until(f func(http2.Frame) bool) {
 	r.t.Helper()
-	r.must(r.SetReadDeadline(clock.Mono().Add(waitTimeout)))
+	r.must(r.SetReadDeadline(clock.Mono().Add(await.Limit)))
 	for {
 		frame, err := r.ReadFrame()
 		if err != nil {
@@ -95,43 +103,38 @@ func (r *rawClient) until(f func(http2.Frame) bool) {
 const setupBody = `{"clientVersion":"Nacos-Java-Client:v3.1.1","labels":{"source":"sdk","module":"config"},"abilityTable":{}}`
 
 func TestGarbageClosesOnlyItsOwnConnection(t *testing.T) {
-	s, addr := startServer(t)
-	good := connectClient(t, addr, false, rpctest.Options{})
-	settings := "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
-	for name, text := range map[string]string{
-		"HTTP/1.1":                    "GET / HTTP/1.1\r\nHost: x\r\n\r\n",
-		"TLS":                         "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" + strings.Repeat("r", 200),
-		"zeros":                       strings.Repeat("\x00", 4096),
-		"half a preface and rubbish":  http2.ClientPreface[:12] + strings.Repeat("x", 100),
-		"a preface and rubbish":       http2.ClientPreface + strings.Repeat("\xff", 100),
-		"no settings":                 http2.ClientPreface + "\x00\x00\x08\x06\x00\x00\x00\x00\x0012345678",
-		"a frame of 16 MiB":           http2.ClientPreface + settings + "\xff\xff\xff\x00\x00\x00\x00\x00\x01",
-		"data of no stream":           http2.ClientPreface + settings + "\x00\x00\x04\x00\x01\x00\x00\x00\x00abcd",
-		"headers that are no headers": http2.ClientPreface + settings + "\x00\x00\x04\x01\x04\x00\x00\x00\x01\xff\xff\xff\xff",
-	} {
-		nc, err := net.Dial("tcp", addr)
-		if err != nil {
-			t.Fatal(err)
+	t.Parallel()
+	Simulate(t, func(t *testing.T, s Simulated) {
+		good := connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial})
+		settings := "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
+		for name, text := range map[string]string{
+			"HTTP/1.1":                    "GET / HTTP/1.1\r\nHost: x\r\n\r\n",
+			"TLS":                         "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" + strings.Repeat("r", 200),
+			"zeros":                       strings.Repeat("\x00", 4096),
+			"half a preface and rubbish":  http2.ClientPreface[:12] + strings.Repeat("x", 100),
+			"a preface and rubbish":       http2.ClientPreface + strings.Repeat("\xff", 100),
+			"no settings":                 http2.ClientPreface + "\x00\x00\x08\x06\x00\x00\x00\x00\x0012345678",
+			"a frame of 16 MiB":           http2.ClientPreface + settings + "\xff\xff\xff\x00\x00\x00\x00\x00\x01",
+			"data of no stream":           http2.ClientPreface + settings + "\x00\x00\x04\x00\x01\x00\x00\x00\x00abcd",
+			"headers that are no headers": http2.ClientPreface + settings + "\x00\x00\x04\x01\x04\x00\x00\x00\x01\xff\xff\xff\xff",
+		} {
+			nc := s.connect()
+			_, _ = io.WriteString(nc, text)
+			_ = nc.SetReadDeadline(clock.Mono().Add(9 * time.Second)) // the server closes silent connections after 10 s
+			if _, err := io.Copy(io.Discard, nc); err != nil && strings.Contains(err.Error(), "timeout") {
+				t.Errorf("%s: the connection stays open", name)
+			}
+			nc.Close()
 		}
-		_, _ = io.WriteString(nc, text)
-		_ = nc.SetReadDeadline(clock.Mono().Add(9 * time.Second)) // the server closes silent connections after 10 s
-		if _, err := io.Copy(io.Discard, nc); err != nil && strings.Contains(err.Error(), "timeout") {
-			t.Errorf("%s: the connection stays open", name)
+		if m := good.call("HealthCheckRequest", `{}`); m.Int("resultCode") != 200 {
+			t.Error(m)
 		}
-		nc.Close()
-	}
-	if m := good.call("HealthCheckRequest", `{}`); m.Int("resultCode") != 200 {
-		t.Error(m)
-	}
-	until(t, func() error {
-		if n := s.Stats().Open; n != 1 {
-			return fmt.Errorf("%d connections are open", n)
-		}
-		return nil
+		waitOpen(t, s.Server, 1)
 	})
 }
 
 func TestMalformedMessageIsIgnoredOnStreamAndRejectedInCall(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	p.next("SetupAckRequest")
@@ -144,7 +147,7 @@ func TestMalformedMessageIsIgnoredOnStreamAndRejectedInCall(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	if _, err := p.CallRaw(ctx, []byte{0xff, 0xff}); err == nil {
 		t.Error("a call that is no message was answered")
@@ -152,7 +155,7 @@ func TestMalformedMessageIsIgnoredOnStreamAndRejectedInCall(t *testing.T) {
 	// The server must still be reading the stream.
 	agreed := make(chan bool, 1)
 	s.Conn(p.ConnectionID).Reset("", "", func(ok bool) { agreed <- ok })
-	if !<-agreed {
+	if !await.Receive(t, "the answer", agreed) {
 		t.Error("the stream is not read any more")
 	}
 	if m := p.call("HealthCheckRequest", `{}`); m.Int("resultCode") != 200 {
@@ -161,9 +164,10 @@ func TestMalformedMessageIsIgnoredOnStreamAndRejectedInCall(t *testing.T) {
 }
 
 func TestOversizedMessageIsRejectedWithoutClosingConnection(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	largest := `{"dataId":"a","group":"g","content":"` + strings.Repeat("x", 10<<20-300) + `"}`
 	if m, err := p.Call(ctx, "ConfigPublishRequest", []byte(largest)); err != nil || m.Int("errorCode") == 502 {
@@ -177,8 +181,11 @@ func TestOversizedMessageIsRejectedWithoutClosingConnection(t *testing.T) {
 	}
 }
 
+// Without timeouts and retries, a push that waited for the other clients would never arrive.
 func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
-	s, addr := startServer(t)
+	t.Parallel()
+	s := inMemory(t)
+	addr := serve(t, s)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	const n = 4
 	for range n { // more than there are workers
@@ -187,7 +194,7 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 		for range 900 { // each is acknowledged: 150 KiB that the client never reads
 			r.send(stream, "ConnectionSetupRequest", setupBody, false)
 		}
-		until(t, func() error {
+		await.Until(t, func() error {
 			for _, c := range s.Conns() {
 				if c.Client.IP == "10.9.9.9" && c.Client.Remote == r.LocalAddr().String() {
 					return nil
@@ -198,25 +205,17 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 		r.send(r.open("/Request/request"), "ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"g","md5":""}]}`, true)
 	}
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
-	until(t, func() error {
+	await.Until(t, func() error {
 		if got := len(s.cfg.Ledger.ListeningsOfConfig(key)); got != n {
 			return fmt.Errorf("%d of %d listen", got, n)
 		}
 		return nil
 	})
 	good.call("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"g","md5":""}]}`)
-	late := 0
 	for i := range 300 {
-		recordActivity(s) // keep the silent clients from timing out
 		content := fmt.Sprint("value ", i)
-		began := clock.Mono()
 		good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+content+`"}`)
 		good.next("ConfigChangeNotifyRequest")
-		if d := clock.Mono().Sub(began); d > 2*time.Second {
-			if late++; late > 3 { // tolerate a few stalls of the machine
-				t.Fatalf("it was told after %v, as it was late before", d)
-			}
-		}
 		good.call("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"g","md5":"`+config.MD5([]byte(content))+`"}]}`)
 	}
 	for _, c := range s.Conns() {
@@ -237,6 +236,7 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 }
 
 func TestSlowReaderReceivesAllPushes(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	reads := make(chan struct{})
 	told := make(map[string]bool)
@@ -265,24 +265,25 @@ func TestSlowReaderReceivesAllPushes(t *testing.T) {
 	for i := range n {
 		other.call("ConfigPublishRequest", fmt.Sprintf(`{"dataId":"%s-%d","group":"g","content":"x"}`, strings.Repeat("n", 80), i))
 	}
-	if c := s.Conn(p.ConnectionID); c.unreadSince() == 0 {
-		t.Error("all of it was sent, so the test shows nothing")
+	if err := await.Poll(func() error {
+		if s.Conn(p.ConnectionID).unreadSince() == 0 {
+			return errors.New("all of it was sent, so the test shows nothing")
+		}
+		return nil
+	}); err != nil {
+		t.Error(err)
 	}
-	began := clock.Mono()
 	close(reads)
-	select {
-	case <-all:
-	case <-time.After(30 * time.Second):
-		t.Fatal("it was not told of all within 30 s")
-	}
-	if d := clock.Mono().Sub(began); d > 10*time.Second {
-		t.Errorf("it was told of all %v after it began to read", d)
-	}
+	await.Receive(t, "all pushes", all)
 }
 
 func TestOneClientReceivesThousandsOfPushes(t *testing.T) {
+	t.Parallel()
 	_, addr := startServer(t)
-	const n = 3000 // the Java SDK's maximum per connection
+	n := 3000 // the Java SDK's maximum per connection
+	if race.Enabled(t) {
+		n = 600
+	}
 	told := make(map[string]bool)
 	all := make(chan struct{})
 	p := connectClient(t, addr, false, rpctest.Options{Push: func(m rpctest.Message) bool {
@@ -308,17 +309,16 @@ func TestOneClientReceivesThousandsOfPushes(t *testing.T) {
 		})
 	}
 	publishers.Wait()
-	select {
-	case <-all:
-	case <-time.After(10 * time.Second):
-		t.Fatal("it was not told of all within 10 s of the last")
-	}
+	await.Receive(t, "all pushes", all)
 }
 
 func TestThousandsOfNewConnectionsDoNotBlockCalls(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
-	const n = 5000
+	n, reduced := 5000, race.Enabled(t)
+	if reduced {
+		n = 500
+	}
 	conns := make([]net.Conn, n)
 	hello := []byte(http2.ClientPreface + "\x00\x00\x00\x04\x00\x00\x00\x00\x00")
 	before := memoryInUse()
@@ -326,7 +326,7 @@ func TestThousandsOfNewConnectionsDoNotBlockCalls(t *testing.T) {
 	for w := range 4 {
 		all.Go(func() {
 			for i := w; i < n; i += 4 {
-				nc, err := net.DialTimeout("tcp", addr, 10*time.Second)
+				nc, err := net.DialTimeout("tcp", addr, await.Limit)
 				if err != nil {
 					t.Error(err)
 					return
@@ -335,34 +335,21 @@ func TestThousandsOfNewConnectionsDoNotBlockCalls(t *testing.T) {
 				if _, err := nc.Write(hello); err != nil {
 					t.Error(err)
 				}
+				if i%25 == 0 {
+					ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
+					if m, err := good.Call(ctx, "HealthCheckRequest", []byte(`{}`)); err != nil || m.Int("resultCode") != 200 {
+						t.Errorf("a call after %d connections: %v %s", i, err, m)
+					}
+					cancel()
+				}
 			}
 		})
 	}
-	slowest := time.Duration(0)
-	done := make(chan struct{})
-	go func() { all.Wait(); close(done) }()
-	for waiting := true; waiting; {
-		select {
-		case <-done:
-			waiting = false
-		default:
-			began := clock.Mono()
-			good.call("HealthCheckRequest", `{}`)
-			slowest = max(slowest, clock.Mono().Sub(began))
-		}
-	}
-	until(t, func() error {
-		if got := s.Stats().Open; got != n+1 {
-			return fmt.Errorf("%d of %d are open", got, n+1)
-		}
-		return nil
-	})
-	each := (memoryInUse() - before) / n
-	t.Logf("%d connections hold %d bytes each, the slowest call meanwhile took %v", n, each, slowest)
-	if slowest > 10*time.Second {
-		t.Errorf("a call took %v meanwhile", slowest)
-	}
-	if each > 12<<10 {
+	all.Wait()
+	waitOpen(t, s, int64(n)+1)
+	each := (memoryInUse() - before) / int64(n)
+	t.Logf("%d connections hold %d bytes each", n, each)
+	if each > 12<<10 && !reduced {
 		t.Errorf("each holds %d bytes", each)
 	}
 	for _, nc := range conns {
@@ -370,15 +357,13 @@ func TestThousandsOfNewConnectionsDoNotBlockCalls(t *testing.T) {
 			nc.Close()
 		}
 	}
-	until(t, func() error {
-		if got := s.Stats().Open; got != 1 {
-			return fmt.Errorf("%d are open", got)
-		}
-		return nil
-	})
+	waitOpen(t, s, 1)
 }
 
 func TestIdleClientMemoryIsBounded(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector increases memory use")
+	}
 	s, addr := startServer(t)
 	connectClient(t, addr, false, rpctest.Options{})
 	const n = 1000
@@ -404,11 +389,7 @@ func TestIdleClientMemoryIsBounded(t *testing.T) {
 	waitRegistered(t, s, n+1)
 	each := (memoryInUse() - before) / n
 	t.Logf("a client that listens for 10 configurations costs %d bytes of heap and stacks", each)
-	limit := int64(10 << 10)
-	if raceEnabled {
-		limit = 16 << 10
-	}
-	if each > limit {
+	if limit := int64(10 << 10); each > limit {
 		t.Errorf("a client that listens for 10 configurations costs %d bytes, at most %d are right", each, limit)
 	}
 }
@@ -424,24 +405,26 @@ func memoryInUse() int64 {
 
 func TestPingsAreAnsweredAndFloodClosesConnection(t *testing.T) {
 	t.Parallel()
-	_, addr := startServer(t)
-	r := dialRaw(t, addr, 65535)
-	acked := func(f http2.Frame) bool { p, ok := f.(*http2.PingFrame); return ok && p.IsAck() }
-	for range 4 { // like the Go SDK, which pings even without an active call
-		r.must(r.WritePing(false, [8]byte{1}))
-		r.until(acked)
-		time.Sleep(5100 * time.Millisecond) // pings must be at least 5 s apart
-	}
-	for range 10 {
-		_ = r.WritePing(false, [8]byte{2})
-	}
-	r.until(func(f http2.Frame) bool {
-		g, ok := f.(*http2.GoAwayFrame)
-		return ok && g.ErrCode == http2.ErrCodeEnhanceYourCalm
+	Simulate(t, func(t *testing.T, s Simulated) {
+		r := newRawClient(t, s.connect(), 65535)
+		acked := func(f http2.Frame) bool { p, ok := f.(*http2.PingFrame); return ok && p.IsAck() }
+		for range 4 { // like the Go SDK, which pings even without an active call
+			r.must(r.WritePing(false, [8]byte{1}))
+			r.until(acked)
+			time.Sleep(5100 * time.Millisecond) // pings must be at least 5 s apart
+		}
+		for range 10 {
+			_ = r.WritePing(false, [8]byte{2})
+		}
+		r.until(func(f http2.Frame) bool {
+			g, ok := f.(*http2.GoAwayFrame)
+			return ok && g.ErrCode == http2.ErrCodeEnhanceYourCalm
+		})
 	})
 }
 
 func TestCompressedMessagesAreRead(t *testing.T) {
+	t.Parallel()
 	_, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{Gzip: true})
 	content := strings.Repeat("the same again ", 1000)

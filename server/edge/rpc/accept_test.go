@@ -10,8 +10,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
@@ -36,6 +36,7 @@ func (l *syncLog) count(message string) int {
 func (l *syncLog) use(c *Config) { c.Log = slog.New(slog.NewTextHandler(l, nil)) }
 
 func TestConnectionsInTheTLSHandshakeCountTowardTheLimit(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t, func(c *Config) { c.TLS, c.Limits.Connections = &tls.Config{}, 1 })
 	var conns []net.Conn
 	for range s.maxSockets() + 1 {
@@ -47,14 +48,14 @@ func TestConnectionsInTheTLSHandshakeCountTowardTheLimit(t *testing.T) {
 		conns = append(conns, nc)
 	}
 	last := conns[len(conns)-1]
-	_ = last.SetReadDeadline(clock.Mono().Add(time.Minute))
+	_ = last.SetReadDeadline(clock.Mono().Add(await.Limit))
 	if _, err := io.ReadAll(last); err != nil || s.Stats().Refused != 1 {
 		t.Fatalf("the connection above the limit ended with %v; %+v", err, s.Stats())
 	}
 	for _, nc := range conns {
 		nc.Close()
 	}
-	until(t, func() error {
+	await.Until(t, func() error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.sockets != 0 {
@@ -79,6 +80,7 @@ func (l *failingListener) Accept() (net.Conn, error) {
 func (*failingListener) Close() error { return nil }
 
 func TestLackOfFileDescriptorsIsLoggedOnce(t *testing.T) {
+	t.Parallel()
 	var log syncLog
 	s, _ := startServer(t, log.use)
 	err := s.Serve(&failingListener{errs: []error{syscall.EMFILE, syscall.EMFILE, syscall.EBADF}})
@@ -88,13 +90,14 @@ func TestLackOfFileDescriptorsIsLoggedOnce(t *testing.T) {
 }
 
 func TestFloodIsLoggedAndCounted(t *testing.T) {
+	t.Parallel()
 	var log syncLog
 	s, addr := startServer(t, log.use)
 	r := dialRaw(t, addr, 65535)
 	for range 4 {
 		r.must(r.WritePing(false, [8]byte{}))
 	}
-	until(t, func() error {
+	await.Until(t, func() error {
 		if log.count("too_many_pings") != 1 || s.Stats().Refused != 1 {
 			return fmt.Errorf("the flood was not reported: %+v", s.Stats())
 		}

@@ -3,11 +3,12 @@ package rpc_test
 import (
 	"context"
 	"fmt"
+	"net"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -34,7 +35,7 @@ func startAuthServer(t *testing.T) *servertest.Server {
 
 func callAs(t *testing.T, c *rpctest.Client, name, password, typ string, body any) rpctest.Message {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	m, err := c.CallWith(ctx, typ, map[string]string{"username": name, "password": password}, body)
 	if err != nil {
@@ -44,6 +45,7 @@ func callAs(t *testing.T, c *rpctest.Client, name, password, typ string, body an
 }
 
 func TestLockoutUsesSocketAddressNotClaimedIP(t *testing.T) {
+	t.Parallel()
 	s := startAuthServer(t)
 	c := dial(t, s.GRPC, rpctest.Options{IP: "10.0.0.7"})
 	for i := range 20 {
@@ -60,10 +62,11 @@ func TestLockoutUsesSocketAddressNotClaimedIP(t *testing.T) {
 }
 
 func TestClientIsNotifiedOnlyOfReadableConfigs(t *testing.T) {
+	t.Parallel()
 	s := startAuthServer(t)
 	pushes := make(chan rpctest.Message, 10)
 	c := dial(t, s.GRPC, rpctest.Options{Push: func(m rpctest.Message) bool { pushes <- m; return true }})
-	<-pushes // the SetupAckRequest
+	next(t, pushes, "SetupAckRequest")
 	both := fields{"listen": true, "configListenContexts": []fields{{"dataId": "a", "group": "g", "tenant": "", "md5": ""}, {"dataId": "a", "group": "g", "tenant": "prod", "md5": ""}}}
 	if m := callAs(t, c, "shop", password, "ConfigBatchListenRequest", both); m.Int("resultCode") != 200 {
 		t.Fatal(m)
@@ -77,12 +80,13 @@ func TestClientIsNotifiedOnlyOfReadableConfigs(t *testing.T) {
 			t.Fatal(m)
 		}
 	}
-	if m := <-pushes; m.Type != "ConfigChangeNotifyRequest" || m.Text("tenant") != "" {
+	if m := await.Receive(t, "a push", pushes); m.Type != "ConfigChangeNotifyRequest" || m.Text("tenant") != "" {
 		t.Errorf("it was told of %s", m)
 	}
 }
 
 func TestDeletingUserDisconnectsClient(t *testing.T) {
+	t.Parallel()
 	s := startAuthServer(t)
 	c := dial(t, s.GRPC, rpctest.Options{Setup: fields{"clientVersion": "Nacos-Java-Client:v3.1.0", "tenant": "", "labels": fields{"source": "sdk", "module": "naming"}, "abilityTable": fields{}}})
 	k := naming.Key{Namespace: "public", Group: "G", Name: "s"}
@@ -93,16 +97,8 @@ func TestDeletingUserDisconnectsClient(t *testing.T) {
 	if err := s.Users().Accounts.RemoveUser(t.Context(), auth.Actor{User: "nacos"}, "shop"); err != nil {
 		t.Fatal(err)
 	}
-	select {
-	case <-c.Ended():
-	case <-time.After(20 * time.Second):
-		t.Fatal("it is still connected")
-	}
-	for end := time.Now().Add(20 * time.Second); len(s.Naming().Lookup(k, naming.Query{}).Hosts) > 0; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("its instance is still there")
-		}
-	}
+	await.Receive(t, "the end of the stream", c.Ended())
+	await.True(t, "its instance is removed", func() bool { return len(s.Naming().Lookup(k, naming.Query{}).Hosts) == 0 })
 }
 
 // permit grants the role "shops" read and write access to a resource, or revokes it if `take` is true.
@@ -115,6 +111,7 @@ func permit(t *testing.T, s *servertest.Server, take bool, resource string) {
 }
 
 func TestRevokingPermissionStopsPushes(t *testing.T) {
+	t.Parallel()
 	s := startAuthServer(t)
 	permit(t, s, false, "prod:*:*")
 	pushes := make(chan rpctest.Message, 100)
@@ -130,16 +127,12 @@ func TestRevokingPermissionStopsPushes(t *testing.T) {
 	next := func(typ, in string) { // skips other pushes, including resent ones
 		t.Helper()
 		for {
-			select {
-			case m := <-pushes:
-				if m.Type == typ && strings.Contains(string(m.Body), in) {
-					return
-				}
-				if withheld && strings.Contains(string(m.Body), "secret") {
-					t.Fatalf("was sent %s", m)
-				}
-			case <-time.After(20 * time.Second):
-				t.Fatalf("no %s with %s came", typ, in)
+			m := await.Receive(t, "a "+typ+" with "+in, pushes)
+			if m.Type == typ && strings.Contains(string(m.Body), in) {
+				return
+			}
+			if withheld && strings.Contains(string(m.Body), "secret") {
+				t.Fatalf("was sent %s", m)
 			}
 		}
 	}
@@ -206,10 +199,17 @@ func TestRevokingPermissionStopsPushes(t *testing.T) {
 
 // TestOnlyWritersDeregisterForOtherConnections uses an instance whose client is moving to another connection.
 func TestOnlyWritersDeregisterForOtherConnections(t *testing.T) {
+	t.Parallel()
 	s := startAuthServer(t)
 	k := naming.Key{Namespace: "prod", Group: "G", Name: "s"}
+	ln, err := net.Listen("tcp", "127.0.0.1:0") // the server may check whether the instance is reachable
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ln.Close()
+	port := ln.Addr().(*net.TCPAddr).Port
 	before := s.Naming().Open(naming.Client{ID: "before"}, nil)
-	if err := before.Register(k, naming.Instance{IP: "127.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true}); err != nil {
+	if err := before.Register(k, naming.Instance{IP: "127.0.0.1", Port: port, Weight: 1, Healthy: true, Enabled: true}); err != nil {
 		t.Fatal(err)
 	}
 	before.MarkMoving()
@@ -222,7 +222,7 @@ func TestOnlyWritersDeregisterForOtherConnections(t *testing.T) {
 			permit(t, s, false, "prod:*:*")
 		}
 		m := callAs(t, c, "shop", password, "InstanceRequest", fields{
-			"namespace": k.Namespace, "groupName": k.Group, "serviceName": k.Name, "type": "deregisterInstance", "instance": fields{"ip": "127.0.0.1", "port": 80},
+			"namespace": k.Namespace, "groupName": k.Group, "serviceName": k.Name, "type": "deregisterInstance", "instance": fields{"ip": "127.0.0.1", "port": port},
 		})
 		if done := m.Int("resultCode") == 200; done != one.may {
 			t.Fatal(m)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 )
@@ -222,6 +223,9 @@ func TestResponseCacheIsBounded(t *testing.T) {
 
 // TestQueryAndPushAllocations guards the allocation counts that the benchmarks report.
 func TestQueryAndPushAllocations(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	s := inMemory(t)
 	l, conns := listeners(t, s, 200)
 	publishNow(t, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`"}`)

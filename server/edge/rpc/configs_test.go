@@ -8,9 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
@@ -33,8 +34,9 @@ func keys(m rpctest.Message) []string {
 // client is a test connection with a queue of received pushes.
 type client struct {
 	*rpctest.Client
-	t      *testing.T
-	pushes chan rpctest.Message
+	t       *testing.T
+	pushes  chan rpctest.Message
+	markers int // calls of pushedSoFar
 }
 
 // connect connects a client that reports the given IP address and additional labels.
@@ -77,26 +79,41 @@ func (c *client) failed(typ, body string, code int) rpctest.Message {
 // nextPush waits for a push.
 func (c *client) nextPush() rpctest.Message {
 	c.t.Helper()
-	select {
-	case m := <-c.pushes:
-		return m
-	case <-time.After(30 * time.Second):
-		c.t.Fatal("no push came within 30 s")
-		return rpctest.Message{}
+	return await.Receive(c.t, "a push", c.pushes)
+}
+
+// waitForPush waits for a push of dataID, and returns the data IDs of the pushes before it.
+func (c *client) waitForPush(dataID string) (skipped []string) {
+	c.t.Helper()
+	for {
+		id := c.nextPush().Text("dataId")
+		if id == dataID {
+			return skipped
+		}
+		skipped = append(skipped, id)
 	}
 }
 
-// expectNoPush fails the test if a push arrives within 50 ms.
-func (c *client) expectNoPush() {
+// pushedSoFar returns the data IDs of all unread pushes. It causes a push of a marker and reads up to it.
+func (c *client) pushedSoFar() []string {
 	c.t.Helper()
-	select {
-	case m := <-c.pushes:
-		c.t.Fatalf("pushed %s", m)
-	case <-time.After(50 * time.Millisecond):
+	c.markers++
+	marker := fmt.Sprint("marker-", c.ConnectionID, "-", c.markers)
+	c.ok("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"`+marker+`","group":"G","md5":""}]}`)
+	c.ok("ConfigPublishRequest", `{"dataId":"`+marker+`","group":"G","content":"x"}`)
+	return c.waitForPush(marker)
+}
+
+// expectNoPush fails the test if there is an unread push of dataID.
+func (c *client) expectNoPush(dataID string) {
+	c.t.Helper()
+	if slices.Contains(c.pushedSoFar(), dataID) {
+		c.t.Fatalf("%s was pushed", dataID)
 	}
 }
 
 func TestQueryResponseHasFieldsThatSDKsRead(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","tenant":"","content":"k: \"v\"\n\u00e9","additionMap":{"type":"yaml","encryptedDataKey":"the key"}}`)
 	m := c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`)
@@ -118,6 +135,7 @@ func TestQueryResponseHasFieldsThatSDKsRead(t *testing.T) {
 }
 
 func TestQueryOfMissingConfigReturnsCode300(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for _, body := range []string{`{"dataId":"none","group":"G"}`, `{"dataId":"none","group":"G","tenant":"nosuch","tag":""}`, `{"dataId":7,"group":"G","tenant":null,"other":[1]}`} {
 		m := c.failed("ConfigQueryRequest", body, 300)
@@ -128,6 +146,7 @@ func TestQueryOfMissingConfigReturnsCode300(t *testing.T) {
 }
 
 func TestFailuresUseResponseTypeOfRequest(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	long := strings.Repeat("x", 200)
 	const illegal = "Param check invalid:Param 'dataId' is illegal, illegal characters should not appear in the param."
@@ -167,6 +186,7 @@ func TestFailuresUseResponseTypeOfRequest(t *testing.T) {
 }
 
 func TestMalformedBodyReturnsCode502(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for typ, bodies := range map[string][]string{
 		"ConfigQueryRequest":       {`{"dataId":`, ``, `[]`, `"x"`, `{"dataId":{"a":1},"group":"G"}`, `{"dataId":["a"]}`, "{\"dataId\":\"\x01\"}", "{\"dataId\":\"\xff\"}"},
@@ -183,6 +203,7 @@ func TestMalformedBodyReturnsCode502(t *testing.T) {
 }
 
 func TestScalarsOfOtherTypesAreCoerced(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":7,"group":true,"tenant":null,"content":1.5,"casMd5":null,"additionMap":{"desc":5,"use":null,"appName":false}}`)
 	if m := c.ok("ConfigQueryRequest", `{"dataId":"7","group":"true"}`); m.Text("content") != "1.5" {
@@ -196,6 +217,7 @@ func TestScalarsOfOtherTypesAreCoerced(t *testing.T) {
 }
 
 func TestEachQuotaHasItsOwnErrorCode(t *testing.T) {
+	t.Parallel()
 	for _, r := range []struct {
 		name   string
 		limit  func(*settings.Settings)
@@ -208,6 +230,7 @@ func TestEachQuotaHasItsOwnErrorCode(t *testing.T) {
 		{"of a content's size", func(s *settings.Settings) { s.QuotaMaxSize = 3 }, "", 5034},
 	} {
 		t.Run(r.name, func(t *testing.T) {
+			t.Parallel()
 			s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.CapacityCheck = true; r.limit(s) }))
 			c := connect(t, s, "10.1.2.3", nil)
 			c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","tenant":"`+r.tenant+`","content":"1"}`)
@@ -220,6 +243,7 @@ func TestEachQuotaHasItsOwnErrorCode(t *testing.T) {
 }
 
 func TestPublishRejectsOversizedContent(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.MaxConfigSize = 1 << 10 }))
 	c := connect(t, s, "10.1.2.3", nil)
 	large := strings.Repeat("x", 1<<10)
@@ -228,6 +252,7 @@ func TestPublishRejectsOversizedContent(t *testing.T) {
 }
 
 func TestPublishRejectsEleventhCanary(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for i := range 10 {
 		c.ok("ConfigPublishRequest", fmt.Sprintf(`{"dataId":"a","group":"G","content":"x","additionMap":{"tag":"t%d"}}`, i))
@@ -238,6 +263,7 @@ func TestPublishRejectsEleventhCanary(t *testing.T) {
 
 // The Java SDK sends at most 3,000 configurations in one listen request.
 func TestListenWithThreeThousandConfigs(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	const limit = 3000
 	contexts := make([]string, limit)
@@ -249,7 +275,12 @@ func TestListenWithThreeThousandConfigs(t *testing.T) {
 	var changed []string
 	for i := 0; i < limit; i += 300 {
 		c.ok("ConfigPublishRequest", fmt.Sprintf(`{"dataId":"a%d","group":"G","tenant":"public","content":"%d"}`, i, i))
-		changed = append(changed, c.nextPush().Text("dataId"))
+		for _, id := range c.waitForPush(fmt.Sprint("a", i)) {
+			if !slices.Contains(changed, id) { // earlier pushes may be resent
+				t.Errorf("%s was pushed without a change", id)
+			}
+		}
+		changed = append(changed, fmt.Sprint("a", i))
 	}
 	m := c.ok("ConfigBatchListenRequest", body)
 	for i, x := range m.Field("changedConfigs").([]any) {
@@ -259,10 +290,11 @@ func TestListenWithThreeThousandConfigs(t *testing.T) {
 	}
 	c.ok("ConfigBatchListenRequest", strings.Replace(body, "true", "false", 1))
 	c.ok("ConfigPublishRequest", `{"dataId":"a1","group":"G","tenant":"public","content":"x"}`)
-	c.expectNoPush()
+	c.expectNoPush("a1")
 }
 
 func TestCompareAndSet(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	md5 := func(s string) string { return config.MD5([]byte(s)) }
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"1","casMd5":"`+md5("other")+`"}`) // casMd5 is ignored for a new configuration
@@ -278,6 +310,7 @@ func TestCompareAndSet(t *testing.T) {
 }
 
 func TestUnknownTypeBecomesTextAndMissingTypeIsKept(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	for _, r := range []struct{ additions, want string }{
 		{`{"type":"foo"}`, "text"}, {`{"type":"html"}`, "html"}, {`{}`, "html"}, {`{"type":"json"}`, "json"}, {`null`, "json"}, {`{"type":""}`, "json"},
@@ -290,6 +323,7 @@ func TestUnknownTypeBecomesTextAndMissingTypeIsKept(t *testing.T) {
 }
 
 func TestPublishStoresAttributes(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c := connect(t, s, "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x","additionMap":{"type":"html","appName":"app","desc":"d","use":"u","effect":"e","schema":"s","config_tags":"a,b,a","src_user":"me"}}`)
@@ -306,6 +340,7 @@ func TestPublishStoresAttributes(t *testing.T) {
 }
 
 func TestTagIsOmittedForGoAndPythonSDKs(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	connect(t, s, "10.1.2.3", nil).ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"formal"}`)
 	connect(t, s, "10.1.2.3", nil).ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"for the tag","additionMap":{"tag":"blue"}}`)
@@ -329,6 +364,7 @@ func TestTagIsOmittedForGoAndPythonSDKs(t *testing.T) {
 }
 
 func TestCanariesAreServedToMatchingClients(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	beta, tagged, other := connect(t, s, "10.1.2.3", nil), connect(t, s, "10.1.2.4", map[string]string{"Vipserver-Tag": "t:1"}), connect(t, s, "10.1.2.5", nil)
 	labelled := connect(t, s, "10.1.2.6", map[string]string{"app_Vipserver-Tag": "t:1", "Vipserver-Tag": "no"})
@@ -387,6 +423,7 @@ func TestCanariesAreServedToMatchingClients(t *testing.T) {
 }
 
 func TestRemoveMissingConfigSucceeds(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	m := c.ok("ConfigRemoveRequest", `{"dataId":"none","group":"G","tenant":"nosuch"}`)
 	if m.Type != "ConfigRemoveResponse" || string(m.Body) != `{"resultCode":200,"errorCode":0,"success":true}` {
@@ -395,6 +432,7 @@ func TestRemoveMissingConfigSucceeds(t *testing.T) {
 }
 
 func TestListenResponseEchoesNamespaceSpelling(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","tenant":"","content":"one"}`)
 	md5 := config.MD5([]byte("one"))
@@ -426,6 +464,7 @@ func TestListenResponseEchoesNamespaceSpelling(t *testing.T) {
 }
 
 func TestListenComparesMD5WithClientsCanary(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	beta, other := connect(t, s, "10.1.2.3", nil), connect(t, s, "10.1.2.4", nil)
 	other.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"formal"}`)
@@ -443,6 +482,7 @@ func TestListenComparesMD5WithClientsCanary(t *testing.T) {
 }
 
 func TestPushUsesNamespaceSpellingOfEachListener(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	publisher := connect(t, s, "10.1.2.9", nil)
 	spellings := map[string]string{"absent": ``, "empty": `"tenant":"",`, "public": `"tenant":"public",`, "absent again": ``, "public again": `"tenant":"public",`}
@@ -466,25 +506,26 @@ func TestPushUsesNamespaceSpellingOfEachListener(t *testing.T) {
 			t.Error(m)
 		}
 		c.ok("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"G",`+spellings[name]+`"md5":"`+config.MD5([]byte("1"))+`"}]}`)
+		c.pushedSoFar() // the push may have been resent before the client was in sync
 	}
 	// Changing only the type causes no push, and a client that stopped listening gets none.
 	listeners["absent"].ok("ConfigBatchListenRequest", `{"listen":false,"configListenContexts":[{"dataId":"a","group":"G"}]}`)
 	publisher.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"1","additionMap":{"type":"json"}}`)
 	for _, c := range listeners {
-		c.expectNoPush()
+		c.expectNoPush("a")
 	}
 	publisher.ok("ConfigRemoveRequest", `{"dataId":"a","group":"G"}`)
 	for name, c := range listeners {
 		if name != "absent" {
-			c.nextPush()
+			c.waitForPush("a")
 		}
 	}
-	listeners["absent"].expectNoPush()
+	listeners["absent"].expectNoPush("a")
 }
 
 func TestPushIsResentUntilClientIsInSync(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
-	var asked []rpctest.Message
 	pushes := make(chan rpctest.Message, 10)
 	c := dial(t, s.GRPC, rpctest.Options{Push: func(m rpctest.Message) bool {
 		if m.Type == "ConfigChangeNotifyRequest" {
@@ -494,21 +535,14 @@ func TestPushIsResentUntilClientIsInSync(t *testing.T) {
 	}})
 	call(t, c, "ConfigBatchListenRequest", []byte(`{"configListenContexts":[{"dataId":"a","group":"G","md5":""}]}`))
 	call(t, c, "ConfigPublishRequest", []byte(`{"dataId":"a","group":"G","content":"1"}`))
-	for len(asked) < 2 {
-		select {
-		case m := <-pushes:
-			asked = append(asked, m)
-		case <-time.After(10 * time.Second):
-			t.Fatalf("%d pushes came", len(asked))
-		}
-	}
-	if m := asked[1]; m.Text("dataId") != "a" {
+	await.Receive(t, "the push", pushes)
+	if m := await.Receive(t, "the resent push", pushes); m.Text("dataId") != "a" {
 		t.Error(m)
 	}
 	if m := call(t, c, "ConfigBatchListenRequest", []byte(`{"configListenContexts":[{"dataId":"a","group":"G","md5":"`+config.MD5([]byte("1"))+`"}]}`)); m.Int("resultCode") != 200 {
 		t.Error(m)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	if in, of := s.Delivery().WaitSync(ctx, config.Key{Namespace: "public", Group: "G", DataID: "a"}); in != 1 || of != 1 {
 		t.Errorf("%d of %d are in sync", in, of)
@@ -516,14 +550,20 @@ func TestPushIsResentUntilClientIsInSync(t *testing.T) {
 }
 
 func TestConfigRequestsWorkOnNamingConnections(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", map[string]string{"module": "naming"})
 	c.ok("ConfigPublishRequest", `{"dataId":"a","group":"G","content":"x"}`)
 	c.ok("ConfigQueryRequest", `{"dataId":"a","group":"G"}`)
 }
 
 func TestLargeUnicodeContentRoundTrips(t *testing.T) {
+	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
-	content := strings.Repeat("key\t\"v\\alue\" \u00e9\u4e2d\U0001f600 \u2028\u0001\x7f\n", 40_000)
+	lines := 40_000
+	if race.Enabled(t) {
+		lines = 4000
+	}
+	content := strings.Repeat("key\t\"v\\alue\" \u00e9\u4e2d\U0001f600 \u2028\u0001\x7f\n", lines)
 	body, err := json.Marshal(fields{"dataId": "a", "group": "G", "content": content})
 	if err != nil {
 		t.Fatal(err)

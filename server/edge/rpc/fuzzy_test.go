@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
@@ -14,18 +15,14 @@ import (
 func next(t *testing.T, pushes <-chan rpctest.Message, typ string) rpctest.Message {
 	t.Helper()
 	for {
-		select {
-		case m := <-pushes:
-			if m.Type == typ {
-				return m
-			}
-		case <-time.After(10 * time.Second):
-			t.Fatalf("no %s came", typ)
+		if m := await.Receive(t, "a "+typ, pushes); m.Type == typ {
+			return m
 		}
 	}
 }
 
 func TestConfigFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	pushes := make(chan rpctest.Message, 100)
 	lose := make(chan struct{}, 1)
@@ -90,6 +87,7 @@ func TestConfigFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 }
 
 func TestConfigFuzzyWatchLimitsMatchNacos(t *testing.T) {
+	t.Parallel()
 	c := dial(t, servertest.Start(t).GRPC, rpctest.Options{})
 	watch := func(pattern, kind string) rpctest.Message {
 		return call(t, c, "ConfigFuzzyWatchRequest", fields{"groupKeyPattern": pattern, "watchType": kind})
@@ -114,6 +112,7 @@ func TestConfigFuzzyWatchLimitsMatchNacos(t *testing.T) {
 }
 
 func TestDisconnectReleasesFuzzyWatchPatterns(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	for i := range 55 { // 1,100 patterns exceed a node's limit
 		c := dial(t, s.GRPC, rpctest.Options{})
@@ -128,6 +127,7 @@ func TestDisconnectReleasesFuzzyWatchPatterns(t *testing.T) {
 }
 
 func TestRejectedFuzzyWatchPushIsResentAfterDelay(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	pushes := make(chan rpctest.Message, 100)
 	c := dial(t, s.GRPC, rpctest.Options{Push: func(m rpctest.Message) bool {
@@ -149,13 +149,13 @@ func TestRejectedFuzzyWatchPushIsResentAfterDelay(t *testing.T) {
 	}
 	publish("first")
 	m := next(t, pushes, "ConfigFuzzyWatchChangeNotifyRequest")
-	began := clock.System{}.Now()
+	began := clock.Mono()
 	answer(m, 500)
 	for i := range 20 {
 		publish(fmt.Sprintf("later.%d", i))
 	}
 	m = next(t, pushes, "ConfigFuzzyWatchChangeNotifyRequest")
-	if d := clock.Since(clock.System{}, began); d < 900*time.Millisecond || m.Text("groupKey") != "first+g+public" {
+	if d := clock.Mono().Sub(began); d < 900*time.Millisecond || m.Text("groupKey") != "first+g+public" {
 		t.Errorf("told again after %s: %v", d, m)
 	}
 	told := map[string]bool{}

@@ -3,51 +3,20 @@ package rpc
 import (
 	"context"
 	"fmt"
-	"net"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
-// startServer runs an in-memory server on a free port until the test ends.
+// startServer is like serve with a new in-memory server, but also retries pushes.
 func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	t.Helper()
-	cfg := inMemory(t).cfg
-	for _, change := range changes {
-		change(&cfg)
-	}
-	s := New(cfg)
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	var all sync.WaitGroup
-	all.Go(func() {
-		if err := s.Serve(ln); err != nil {
-			t.Error(err)
-		}
-	})
-	all.Go(func() { _ = s.Run(ctx) })
-	all.Go(func() { _ = cfg.Ledger.Run(ctx) })
-	t.Cleanup(func() {
-		end, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-		defer cancel()
-		if err := s.Shutdown(end); err != nil {
-			t.Error(err)
-		}
-		stop()
-		all.Wait()
-	})
-	return s, ln.Addr().String()
+	s := inMemory(t, changes...)
+	background(t, s.cfg.Ledger.Run)
+	return s, serve(t, s)
 }
-
-// waitTimeout is the timeout for waits in tests. It is below silenceTimeout, so that a test can't pass merely
-// because the server's own timer fired.
-const waitTimeout = 15 * time.Second
 
 // testClient is a client with a queue of the messages it has received.
 type testClient struct {
@@ -59,7 +28,7 @@ type testClient struct {
 // connectClient connects a client. A mute client acknowledges no pushes.
 func connectClient(t testing.TB, addr string, mute bool, o rpctest.Options) *testClient {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	p := &testClient{t: t, sent: make(chan rpctest.Message, 5000)}
 	if o.Push == nil {
@@ -76,7 +45,7 @@ func connectClient(t testing.TB, addr string, mute bool, o rpctest.Options) *tes
 
 func (p *testClient) call(typ, body string) rpctest.Message {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	m, err := p.Call(ctx, typ, []byte(body))
 	if err != nil {
@@ -88,14 +57,9 @@ func (p *testClient) call(typ, body string) rpctest.Message {
 // next waits for the next server message of the given type.
 func (p *testClient) next(typ string) rpctest.Message {
 	p.t.Helper()
-	for limit := time.After(waitTimeout); ; {
-		select {
-		case m := <-p.sent:
-			if m.Type == typ {
-				return m
-			}
-		case <-limit:
-			p.t.Fatalf("no %s came within %v", typ, waitTimeout)
+	for {
+		if m := await.Receive(p.t, "a "+typ, p.sent); m.Type == typ {
+			return m
 		}
 	}
 }
@@ -103,13 +67,8 @@ func (p *testClient) next(typ string) rpctest.Message {
 // waitEnd waits for the end of the client's stream and returns why it ended.
 func (p *testClient) waitEnd() error {
 	p.t.Helper()
-	select {
-	case <-p.Ended():
-		return p.Err()
-	case <-time.After(waitTimeout):
-		p.t.Fatalf("the stream did not end within %v", waitTimeout)
-		return nil
-	}
+	await.Receive(p.t, "the end of the stream", p.Ended())
+	return p.Err()
 }
 
 // monitorAfter runs the connection monitor as if at least d had passed. Use it to check what must have
@@ -132,25 +91,21 @@ func recordActivity(s *Server) int64 {
 // monitorAt runs the connection monitor as if Server.mono returned the time `now`.
 func monitorAt(s *Server, now int64) { s.checkLinks(s.appendLinks(nil), now) }
 
-// until polls the callback until it returns nil. On timeout the test fails with the last error.
-func until(t testing.TB, what func() error) {
-	t.Helper()
-	for end := clock.Mono().Add(waitTimeout); ; time.Sleep(2 * time.Millisecond) {
-		err := what()
-		if err == nil {
-			return
-		}
-		if clock.Mono().After(end) {
-			t.Fatal(err)
-		}
-	}
-}
-
 func waitRegistered(t testing.TB, s *Server, n int64) {
 	t.Helper()
-	until(t, func() error {
+	await.Until(t, func() error {
 		if got := s.Stats().Registered; got != n {
 			return fmt.Errorf("%d clients are registered, not %d", got, n)
+		}
+		return nil
+	})
+}
+
+func waitOpen(t testing.TB, s *Server, n int64) {
+	t.Helper()
+	await.Until(t, func() error {
+		if got := s.Stats().Open; got != n {
+			return fmt.Errorf("%d connections are open, not %d", got, n)
 		}
 		return nil
 	})

@@ -10,6 +10,7 @@ import (
 )
 
 func TestLabelCanaryReachesMatchingClients(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	east := connect(t, s, "10.1.2.3", map[string]string{"app_region": "hz", "app_env": "prod"})
 	west := connect(t, s, "10.1.2.4", map[string]string{"app_region": "cd", "app_env": "prod"})
@@ -34,6 +35,7 @@ func TestLabelCanaryReachesMatchingClients(t *testing.T) {
 }
 
 func TestWideningPercentCanaryKeepsItsClients(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const count = 40
 	clients := make([]*client, count)

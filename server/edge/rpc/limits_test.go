@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/net/http2"
 
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/edge/rpc/transport"
 )
@@ -62,7 +64,7 @@ func (r *rawClient) unfinished(calls, size, sent int) error {
 				}
 			case err := <-failed:
 				return err
-			case <-time.After(waitTimeout):
+			case <-time.After(await.Limit):
 				return fmt.Errorf("no window update came")
 			}
 		}
@@ -71,11 +73,14 @@ func (r *rawClient) unfinished(calls, size, sent int) error {
 }
 
 func TestIncompleteMessagesAreBoundedAcrossConnections(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("reaching the limit takes 256 MiB of messages")
+	}
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	closed := 0
 	const conns, calls = 10, 12
-	before := memoryInUse()
+	began := s.mono()
 	for range conns { // 1.2 GB in total
 		if err := dialRaw(t, addr, 65535).unfinished(calls, 10<<20, 10<<20-1); err != nil {
 			closed++
@@ -90,7 +95,6 @@ func TestIncompleteMessagesAreBoundedAcrossConnections(t *testing.T) {
 	if n := s.transport.Buffered(); n < transport.MaxBuffered/2 || closed < 6 {
 		t.Errorf("%d bytes are unfinished, %d connections were closed", n, closed)
 	}
-	t.Logf("%d connections were closed; %d MB more are held", closed, (memoryInUse()-before)>>20)
 	for s.transport.Buffered() <= transport.MaxBuffered {
 		if err := dialRaw(t, addr, 65535).unfinished(1, 1<<20, 1<<19); err != nil {
 			t.Fatal(err)
@@ -105,13 +109,13 @@ func TestIncompleteMessagesAreBoundedAcrossConnections(t *testing.T) {
 	if m := good.call(padding+"Request", `{}`); m.Type != "ErrorResponse" {
 		t.Errorf("the response repeats an unknown type: %.100s", m)
 	}
-	monitorAfterActivity(s, time.Second)
+	monitorAt(s, began+int64(messageStallTimeout/2))
 	if n := s.transport.Buffered(); n < transport.MaxBuffered/2 {
 		t.Errorf("given up before its time: %d bytes", n)
 	}
 	good.call("HealthCheckRequest", `{}`)
 	monitorAfter(s, messageStallTimeout+time.Second)
-	until(t, func() error {
+	await.Until(t, func() error {
 		if n := s.transport.Buffered(); n != 0 {
 			return fmt.Errorf("%d bytes are unfinished", n)
 		}
@@ -123,9 +127,14 @@ func TestIncompleteMessagesAreBoundedAcrossConnections(t *testing.T) {
 }
 
 func TestUnreadResponsesAreBounded(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
-	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", 5<<20)+`"}`)
+	size := 5 << 20
+	if race.Enabled(t) {
+		size = 1 << 19
+	}
+	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", size)+`"}`)
 	r := dialRaw(t, addr, 0)
 	r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", strings.ReplaceAll(setupBody, `,"abilityTable":{}`, ""), false)
 	waitRegistered(t, s, 2)
@@ -135,16 +144,16 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 			l = c.link
 		}
 	}
-	for range 200 { // 1 GB of responses
+	for range 200 { // more than maxUnreadResponses
 		r.send(r.open("/Request/request"), "ConfigQueryRequest", `{"dataId":"a","group":"g"}`, true)
 	}
-	until(t, func() error {
+	await.Until(t, func() error {
 		if n, asked := l.conn.Queued(), s.requests.Load(); n < maxUnreadResponses || asked < 202 {
 			return fmt.Errorf("%d bytes wait, after %d requests", n, asked)
 		}
 		return nil
 	})
-	if n := l.conn.Queued(); n > maxUnreadResponses+6<<20 {
+	if n := l.conn.Queued(); n > int64(maxUnreadResponses+size+1<<20) {
 		t.Errorf("%d bytes wait", n)
 	}
 	for range 3 {
@@ -157,7 +166,7 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 	r.must(r.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: 1<<31 - 1}))
 	r.must(r.WriteWindowUpdate(0, 1<<31-1-65535))
 	go func() { _, _ = io.Copy(io.Discard, r.Conn) }()
-	until(t, func() error {
+	await.Until(t, func() error {
 		if n := l.conn.Queued(); n != 0 {
 			return fmt.Errorf("%d bytes wait", n)
 		}
@@ -171,6 +180,7 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 }
 
 func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", 9<<20)+`"}`)
@@ -178,7 +188,7 @@ func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
 		r := dialRaw(t, addr, 1<<31-1)
 		r.must(r.WriteWindowUpdate(0, 1<<31-1-65535))
 		r.send(r.open("/BiRequestStream/requestBiStream"), "ConnectionSetupRequest", setupBody, false)
-		until(t, func() error {
+		await.Until(t, func() error {
 			for _, c := range s.Conns() {
 				if c.Client.Remote == r.LocalAddr().String() {
 					return nil
@@ -191,21 +201,21 @@ func TestSilentClientWithFullSocketIsDisconnected(t *testing.T) {
 		}
 	}
 	waitRegistered(t, s, 4)
-	until(t, func() error { // so that no late request counts as activity
+	await.Until(t, func() error { // so that no late request counts as activity
 		if n := s.requests.Load(); n < 2+3*5 {
 			return fmt.Errorf("%d requests came", n)
 		}
 		return nil
 	})
 	monitorAfter(s, silenceTimeout+time.Second) // sends the detection requests
-	until(t, func() error {
+	await.Until(t, func() error {
 		if c := s.Conn(good.ConnectionID); c.detecting.Load() {
 			return fmt.Errorf("no sign of life came")
 		}
 		return nil
 	})
 	monitorAfter(s, detectTimeout+time.Second)
-	until(t, func() error {
+	await.Until(t, func() error {
 		if st := s.Stats(); st.Open != 1 || st.Registered != 1 {
 			return fmt.Errorf("%+v", st)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
@@ -18,8 +19,9 @@ func lockSetup(app string) map[string]any {
 }
 
 func TestLockOperations(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	var clients []*rpctest.Client
 	for _, app := range []string{"shop", "unknown"} {
@@ -87,6 +89,7 @@ func TestLockOperations(t *testing.T) {
 }
 
 func TestReleasingAnotherUsersLockRequiresPermission(t *testing.T) {
+	t.Parallel()
 	s := startAuthServer(t)
 	by := auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(t.Context(), by, "stock", password, "stocks"); err != nil {

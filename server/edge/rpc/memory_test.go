@@ -2,50 +2,42 @@ package rpc
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"net"
-	"sync"
 	"testing"
-	"time"
+	"testing/synctest"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 )
 
-// memoryJournal is an in-memory journal that applies commands synchronously.
-type memoryJournal struct {
-	mu    sync.Mutex
-	state *config.State
-}
-
-// Submit implements journal.Journal.
-func (m *memoryJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	out, _, err := m.state.Decide(cmd)
-	return journal.Result{Outcome: out}, err
-}
-
 // inMemory returns a server without storage. It is neither listening nor running.
-func inMemory(tb testing.TB) *Server {
+func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
 	tb.Helper()
-	m := &memoryJournal{}
+	var state *config.State
 	ledger := delivery.New(delivery.Config{
 		Clock: clock.System{},
-		Item:  func(k config.Key) *config.Item { return m.state.Get(k) }, Revision: func() uint64 { return m.state.Revision() },
+		Item:  func(k config.Key) *config.Item { return state.Get(k) }, Revision: func() uint64 { return state.Revision() },
 	})
 	configs, state := config.New(clock.System{}, config.Options{Changed: []func(config.Key, *config.Item, *config.Item){ledger.Changed}})
-	m.state = state
-	configs.Use(m, nil)
-	return New(Config{
-		Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+	configs.Use(journaltest.New(state), nil)
+	cfg := Config{
+		Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
 		Ready: func() error { return nil },
-	})
+	}
+	for _, change := range changes {
+		change(&cfg)
+	}
+	return New(cfg)
 }
+
+// withNaming adds a service registry.
+func withNaming(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{}) }
 
 // sink is a stream that accepts every message and keeps the last one.
 type sink struct{ last []byte }
@@ -74,27 +66,77 @@ func request(typ, body string) *payload.Message {
 	return &m
 }
 
-// serve runs s on a loopback port until the test ends.
+// serve serves s on a loopback port until the test ends. The connection monitor doesn't run, so timeouts expire
+// only when the test calls monitorAt. Failed pushes are not retried.
 func serve(tb testing.TB, s *Server) (addr string) {
 	tb.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
 	}
-	done := make(chan error, 2)
-	go func() { done <- s.Serve(ln) }()
-	go func() { done <- s.Run(context.Background()) }()
+	for range pushWorkers() {
+		background(tb, func(ctx context.Context) error { s.pushes.work(ctx); return nil })
+	}
+	background(tb, func(context.Context) error { return s.Serve(ln) })
+	tb.Cleanup(func() { shutDown(tb, s) })
+	return ln.Addr().String()
+}
+
+// background calls run on a goroutine. When the test ends, it cancels the context and waits for run.
+func background(tb testing.TB, run func(context.Context) error) {
+	ctx, stop := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- run(ctx) }()
 	tb.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-		defer cancel()
-		if err := s.Shutdown(ctx); err != nil {
+		stop()
+		if err := await.Receive(tb, "the end of a background task", ended); err != nil {
 			tb.Error(err)
 		}
-		for range 2 {
-			if err := <-done; err != nil {
-				tb.Error(err)
-			}
-		}
 	})
-	return ln.Addr().String()
+}
+
+func shutDown(tb testing.TB, s *Server) {
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
+	defer cancel()
+	if err := s.Shutdown(ctx); err != nil {
+		tb.Error(err)
+	}
+}
+
+// Simulated is a server on in-memory sockets, with simulated time. Its timeouts expire only while all goroutines
+// wait, however slow the machine is.
+type Simulated struct {
+	*Server
+	Registry *naming.Registry
+}
+
+// Simulate runs test with a Simulated server without storage.
+func Simulate(t *testing.T, test func(*testing.T, Simulated), changes ...func(*Config)) {
+	synctest.Test(t, func(t *testing.T) {
+		s := inMemory(t, append(changes, withNaming)...)
+		background(t, s.Run)
+		background(t, s.cfg.Ledger.Run)
+		background(t, s.cfg.Naming.Run)
+		t.Cleanup(func() { shutDown(t, s) })
+		test(t, Simulated{s, s.cfg.Naming})
+	})
+}
+
+// Dial is an rpctest.Options.Dial that ignores the address.
+func (s Simulated) Dial(context.Context, string) (net.Conn, error) { return s.connect(), nil }
+
+func (s Simulated) connect() net.Conn {
+	near, far := net.Pipe()
+	s.Handle(loopbackPipe{far, int(s.nextID())})
+	return near
+}
+
+// loopbackPipe gives a pipe a remote address of its own, which is part of the connection ID.
+type loopbackPipe struct {
+	net.Conn
+	port int
+}
+
+func (p loopbackPipe) RemoteAddr() net.Addr {
+	return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: p.port}
 }

@@ -11,6 +11,7 @@ import (
 // A message above the SDKs' receive limit would end their call or stream, and they would reconnect and retry
 // forever.
 func TestResponseAboveClientLimitIsAnError(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c := connect(t, s, "10.1.2.3", nil)
 	large := strings.Repeat("\"\n", 10<<20/4+1000) // each byte takes two in JSON

@@ -5,16 +5,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 func TestClientMetricsQueriesClient(t *testing.T) {
+	t.Parallel()
 	s := inMemory(t)
 	addr := serve(t, s)
 	asked := make(chan rpctest.Message, 10)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	c, err := rpctest.Dial(ctx, addr, rpctest.Options{Push: func(m rpctest.Message) bool {
 		if m.Type == "ClientConfigMetricRequest" {

@@ -107,7 +107,7 @@ func (s *Server) drop(c *Conn, reason string) {
 }
 
 // resetAll asks all clients to move to another server, and disconnects SDKs that can't decode that request. It
-// waits until all clients have answered, shutdownWait has passed or ctx ends.
+// waits until all clients have answered, Config.ShutdownWait has passed or ctx ends.
 func (s *Server) resetAll(ctx context.Context) {
 	var resets sync.WaitGroup
 	for _, c := range s.Conns() {
@@ -122,7 +122,7 @@ func (s *Server) resetAll(ctx context.Context) {
 	go func() { resets.Wait(); close(all) }()
 	// The goroutine ends at the latest when Shutdown closes the connections, because that completes the
 	// unanswered questions.
-	limit := time.NewTimer(shutdownWait)
+	limit := time.NewTimer(s.cfg.ShutdownWait)
 	defer limit.Stop()
 	select {
 	case <-all:
@@ -130,9 +130,6 @@ func (s *Server) resetAll(ctx context.Context) {
 	case <-limit.C:
 	}
 }
-
-// shutdownWait is how long clients have to acknowledge a reset before their connections are closed.
-const shutdownWait = time.Second
 
 // Reload asks SDK clients to move to another server until only `keep` of them remain on this one. If ip is "", the
 // clients choose the server. It returns the number of clients that were asked.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,8 +16,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -26,6 +28,7 @@ import (
 )
 
 func TestServerCheckNeedsNoSetup(t *testing.T) {
+	t.Parallel()
 	_, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{NoSetup: true})
 	m := p.call("ServerCheckRequest", `{"requestId":"77"}`)
@@ -36,6 +39,7 @@ func TestServerCheckNeedsNoSetup(t *testing.T) {
 }
 
 func TestSetupIsAcknowledgedOnlyWithAbilityTable(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	for _, r := range []struct {
 		name      string
@@ -49,7 +53,7 @@ func TestSetupIsAcknowledgedOnlyWithAbilityTable(t *testing.T) {
 		t.Run(r.name, func(t *testing.T) {
 			p := connectClient(t, addr, false, rpctest.Options{Setup: setupWith(r.abilities, sdk)})
 			s.Conn(p.ConnectionID).Reset("", "", nil) // arrives after anything sent earlier
-			first := <-p.sent
+			first := await.Receive(t, "a message", p.sent)
 			if (first.Type == "SetupAckRequest") != r.acked {
 				t.Fatal(first)
 			}
@@ -64,10 +68,11 @@ func TestSetupIsAcknowledgedOnlyWithAbilityTable(t *testing.T) {
 }
 
 func TestRequestChecksRunInNacosOrder(t *testing.T) {
-	var starting bool
+	t.Parallel()
+	var starting atomic.Bool
 	_, addr := startServer(t, func(cfg *Config) {
 		cfg.Ready = func() error {
-			if starting {
+			if starting.Load() {
 				return fault.New(fault.Unavailable, "starting")
 			}
 			return nil
@@ -105,7 +110,7 @@ func TestRequestChecksRunInNacosOrder(t *testing.T) {
 		{"an object for a text", false, client, "ConfigQueryRequest", `{"dataId":{},"group":"g"}`, 502},
 		{"a text that is no truth value", false, client, "ConfigBatchListenRequest", `{"listen":"x"}`, 502},
 	} {
-		starting = r.starting
+		starting.Store(r.starting)
 		m := r.p.call(r.typ, r.body)
 		if m.Type != "ErrorResponse" || m.Int("resultCode") != 500 || m.Int("errorCode") != r.code || m.Field("success") != false || m.Text("message") == "" || m.Field("requestId") != nil {
 			t.Errorf("%s: %s, want an ErrorResponse with 500 and %d", r.name, m, r.code)
@@ -114,16 +119,16 @@ func TestRequestChecksRunInNacosOrder(t *testing.T) {
 			t.Errorf("%s: %s", r.name, m)
 		}
 	}
-	starting = false
+	starting.Store(false)
 	if m := client.call("HealthCheckRequest", `{}`); m.Type != "HealthCheckResponse" || string(m.Body) != okBody {
 		t.Error(m)
 	}
 }
 
 func TestStreamOpenedDuringStartupClosesCleanly(t *testing.T) {
-	s, addr := startServer(t)
+	t.Parallel()
+	s, addr := startServer(t, func(cfg *Config) { cfg.Ready = func() error { return errors.New("starting") } })
 	p := connectClient(t, addr, false, rpctest.Options{NoSetup: true})
-	s.cfg.Ready = func() error { return errors.New("starting") }
 	if err := p.Open(); err != nil {
 		t.Fatal(err)
 	}
@@ -133,15 +138,11 @@ func TestStreamOpenedDuringStartupClosesCleanly(t *testing.T) {
 	if err := p.waitEnd(); !errors.Is(err, io.EOF) || len(p.sent) != 0 {
 		t.Errorf("it ended with %v, after %d messages, want status 0 and none", err, len(p.sent))
 	}
-	until(t, func() error {
-		if n := s.Stats().Open; n != 0 {
-			return fmt.Errorf("%d connections are open", n)
-		}
-		return nil
-	})
+	waitOpen(t, s, 0)
 }
 
 func TestSecondSetupIsAcknowledgedAndIgnored(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	p.next("SetupAckRequest")
@@ -159,6 +160,7 @@ func TestSecondSetupIsAcknowledgedAndIgnored(t *testing.T) {
 }
 
 func TestNewStreamReplacesStreamOfSilentClient(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, true, rpctest.Options{})
 	before := s.Conn(p.ConnectionID)
@@ -168,7 +170,9 @@ func TestNewStreamReplacesStreamOfSilentClient(t *testing.T) {
 	if err := p.Send("ConnectionSetupRequest", rpctest.JavaSetup("again")); err != nil {
 		t.Fatal(err)
 	}
-	until(t, func() error {
+	p.next("ClientDetectionRequest")
+	monitorAfter(s, takeoverWait)
+	await.Until(t, func() error {
 		if c := s.Conn(p.ConnectionID); c == nil || c == before {
 			return errors.New("it was not taken over")
 		}
@@ -186,6 +190,7 @@ func TestNewStreamReplacesStreamOfSilentClient(t *testing.T) {
 // TestSecondClientOnConnectionIsRejected simulates a proxy that multiplexes two clients over one HTTP/2
 // connection.
 func TestSecondClientOnConnectionIsRejected(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	first := connectClient(t, addr, false, rpctest.Options{})
 	before := s.Conn(first.ConnectionID)
@@ -208,6 +213,7 @@ func TestSecondClientOnConnectionIsRejected(t *testing.T) {
 }
 
 func TestDisconnectRemovesClientAndListeners(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for name, leave := range map[string]func(p *testClient){
@@ -232,7 +238,7 @@ func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 			}
 			leave(p)
 			waitRegistered(t, s, 0)
-			until(t, func() error {
+			await.Until(t, func() error {
 				if n := len(s.cfg.Ledger.ListeningsOfConfig(key)); n != 0 {
 					return fmt.Errorf("%d listen still", n)
 				}
@@ -243,6 +249,7 @@ func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 }
 
 func TestSilentClientsGetDetectionRequest(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	lively := connectClient(t, addr, false, rpctest.Options{})
 	odd := connectClient(t, addr, true, rpctest.Options{Setup: setupWith(nil, sdk)})
@@ -267,7 +274,7 @@ func TestSilentClientsGetDetectionRequest(t *testing.T) {
 		}
 	}
 	busy.call("HealthCheckRequest", `{}`) // a request also counts as activity
-	until(t, func() error {
+	await.Until(t, func() error {
 		for _, p := range []*testClient{lively, odd} {
 			if c := s.Conn(p.ConnectionID); c == nil || c.detecting.Load() {
 				return errors.New("its answer was not heard")
@@ -294,22 +301,41 @@ func TestSilentClientsGetDetectionRequest(t *testing.T) {
 	}
 }
 
+// The other tests call the monitor themselves. This one checks that Run does.
+func TestRunDisconnectsSilentClient(t *testing.T) {
+	t.Parallel()
+	Simulate(t, func(t *testing.T, s Simulated) {
+		p := connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial})
+		time.Sleep(silenceTimeout + detectTimeout - tick)
+		if p.next("ClientDetectionRequest"); s.Conn(p.ConnectionID) == nil {
+			t.Fatal("disconnected before the timeout")
+		}
+		time.Sleep(3 * tick)
+		if st := s.Stats(); st.Registered != 0 || st.TimedOut != 1 {
+			t.Errorf("after the timeout: %+v", st)
+		}
+	})
+}
+
 // The instances of a dead client must be removed within 15 s of its last activity, because other clients keep
 // calling them.
 func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
-	s, addr := startServer(t, func(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{}) })
+	t.Parallel()
+	s, addr := startServer(t, withNaming)
 	names := setupWith(map[string]bool{}, map[string]string{"source": "sdk", "module": "naming"})
 	owner, other := connectClient(t, addr, true, rpctest.Options{Setup: names}), connectClient(t, addr, true, rpctest.Options{Setup: names})
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
 	owner.call("InstanceRequest", `{"namespace":"public","serviceName":"s","groupName":"g","type":"registerInstance","instance":{"ip":"10.0.0.1","port":1}}`)
-	before := s.mono()
-	monitorAfter(s, ownerSilenceTimeout+tick)
+	before := recordActivity(s)
+	monitorAt(s, before+int64(ownerSilenceTimeout+tick))
 	owner.next("ClientDetectionRequest")
 	monitorAt(s, before+int64(detectTimeout/2))
 	if n := len(s.cfg.Naming.Lookup(k, naming.Query{}).Hosts); n != 1 {
 		t.Errorf("%d instances are there before its time is over", n)
 	}
-	monitorAfter(s, detectTimeout+time.Second)
+	now := s.mono()
+	s.Conn(other.ConnectionID).link.active.Store(now) // real time must not add to its silence
+	monitorAt(s, now+int64(detectTimeout+time.Second))
 	_ = owner.waitEnd()
 	if ownerSilenceTimeout+tick+detectTimeout+tick > 15*time.Second {
 		t.Error("that is more than 15 s")
@@ -322,7 +348,8 @@ func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
 // A client that is still reading a large push can't be sent a detection request, but gets the same time to
 // show activity.
 func TestClientWithUnreadPushesGetsFullTimeout(t *testing.T) {
-	s, addr := startServer(t, func(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{}) })
+	t.Parallel()
+	s, addr := startServer(t, withNaming)
 	p := connectClient(t, addr, true, rpctest.Options{Setup: setupWith(map[string]bool{}, map[string]string{"source": "sdk", "module": "naming"})})
 	p.call("InstanceRequest", `{"namespace":"public","serviceName":"s","groupName":"g","type":"registerInstance","instance":{"ip":"10.0.0.1","port":1}}`)
 	long := payload.Encode("NotifySubscriberRequest", "", []byte(`{"requestId":"1","x":"`+strings.Repeat("x", maxUnread)+`"}`))
@@ -338,13 +365,14 @@ func TestClientWithUnreadPushesGetsFullTimeout(t *testing.T) {
 }
 
 func TestClientsThatAnswerDetectionStayConnected(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	const n = 40
 	for range n {
 		connectClient(t, addr, false, rpctest.Options{}) // Nacos sometimes closes the last client to respond
 	}
 	monitorAfter(s, silenceTimeout+time.Second)
-	until(t, func() error {
+	await.Until(t, func() error {
 		for _, c := range s.Conns() {
 			if c.detecting.Load() {
 				return errors.New("not all answered")
@@ -359,6 +387,7 @@ func TestClientsThatAnswerDetectionStayConnected(t *testing.T) {
 }
 
 func TestConnectionWithoutSetupTimesOut(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{NoSetup: true})
 	if err := p.Open(); err != nil {
@@ -374,22 +403,24 @@ func TestConnectionWithoutSetupTimesOut(t *testing.T) {
 }
 
 func TestResetWithAndWithoutRedirectAddress(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	p := connectClient(t, addr, false, rpctest.Options{})
 	agreed := make(chan bool, 2)
 	s.Conn(p.ConnectionID).Reset("", "", func(ok bool) { agreed <- ok })
 	m := p.next("ConnectResetRequest")
-	if m.Field("serverIp") != nil || m.Field("serverPort") != nil || m.Field("connectionId") != nil || m.Text("requestId") == "" || !<-agreed {
+	if m.Field("serverIp") != nil || m.Field("serverPort") != nil || m.Field("connectionId") != nil || m.Text("requestId") == "" || !await.Receive(t, "the answer", agreed) {
 		t.Errorf("without an address: %s", m)
 	}
 	s.Conn(p.ConnectionID).Reset("10.0.0.9", "8848", func(ok bool) { agreed <- ok })
 	m = p.next("ConnectResetRequest")
-	if m.Field("serverIp") != "10.0.0.9" || m.Field("serverPort") != "8848" || !<-agreed {
+	if m.Field("serverIp") != "10.0.0.9" || m.Field("serverPort") != "8848" || !await.Receive(t, "the answer", agreed) {
 		t.Errorf("with an address: %s", m)
 	}
 }
 
 func TestReloadRedirectsSurplusSDKClients(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	var asked sync.WaitGroup
 	asked.Add(2)
@@ -413,6 +444,7 @@ func TestReloadRedirectsSurplusSDKClients(t *testing.T) {
 }
 
 func TestClientIPComesFromSetup(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	for _, r := range []struct{ claimed, want string }{
 		{"10.1.2.3", "10.1.2.3"}, {"not an address", "not an address"}, {strings.Repeat("1", 65), "127.0.0.1"},
@@ -426,6 +458,7 @@ func TestClientIPComesFromSetup(t *testing.T) {
 }
 
 func TestConnectionsAboveLimitAreClosedCleanly(t *testing.T) {
+	t.Parallel()
 	for _, r := range []struct {
 		name   string
 		limits Limits
@@ -458,7 +491,7 @@ func TestConnectionsAboveLimitAreClosedCleanly(t *testing.T) {
 				connectClient(t, addr, false, rpctest.Options{IP: r.fits})
 			}
 			first.Close()
-			until(t, func() error {
+			await.Until(t, func() error {
 				if s.sdks.Load() > 2 || s.Conn(first.ConnectionID) != nil {
 					return errors.New("it is still counted")
 				}
@@ -470,90 +503,24 @@ func TestConnectionsAboveLimitAreClosedCleanly(t *testing.T) {
 }
 
 func TestRequestsAboveRateLimitAreDelayedAndRejected(t *testing.T) {
-	_, addr := startServer(t, func(cfg *Config) { cfg.Limits.Rate = 3 })
-	p := connectClient(t, addr, false, rpctest.Options{})
-	began := clock.Mono()
-	asked := began
-	m := p.call("ConfigQueryRequest", `{"dataId":"a","group":"g"}`)
-	taken := 0
-	for ; m.Int("errorCode") != 503 && taken < 100; taken++ {
-		asked = clock.Mono()
-		m = p.call("ConfigQueryRequest", `{"dataId":"a","group":"g"}`)
-	}
-	if limit := 3 * (1 + asked.Sub(began).Seconds()); float64(taken) > limit {
-		t.Errorf("%d were taken, not %.1f", taken, limit)
-	}
-	if m.Type != "ConfigQueryResponse" || m.Int("resultCode") != 500 || m.Int("errorCode") != 503 || m.Int("lastModified") != 0 || m.Field("beta") != false {
-		t.Error(m)
-	}
-	if d := clock.Mono().Sub(asked); d < rateLimitDelay {
-		t.Errorf("answered after %v", d)
-	}
-}
-
-func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
-	took := measureShutdown(t)
-	for again := 2; took > shutdownWait+time.Second && again > 0; again-- { // retry in case the machine stalled
-		took = measureShutdown(t)
-	}
-	if took > shutdownWait+time.Second {
-		t.Errorf("it took %v: one who does not answer held it up", took)
-	}
-}
-
-// measureShutdown shuts down a server with three clients, one of them unresponsive, and returns how long that
-// took.
-func measureShutdown(t *testing.T) time.Duration {
-	t.Helper()
-	s, addr := startServer(t)
-	clients := []*testClient{connectClient(t, addr, false, rpctest.Options{}), connectClient(t, addr, true, rpctest.Options{}), connectClient(t, addr, false, rpctest.Options{Setup: setupWith(nil, sdk)})}
-	began := clock.Mono()
-	if err := s.Shutdown(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	took := clock.Mono().Sub(began)
-	for _, p := range clients {
-		p.next("ConnectResetRequest")
-		_ = p.waitEnd()
-	}
-	if st := s.Stats(); st.Open != 0 || st.Registered != 0 {
-		t.Errorf("%+v", st)
-	}
-	if _, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
-		t.Error("it still listens")
-	}
-	return took
-}
-
-// The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
-func TestHealthCheckFailsDuringShutdown(t *testing.T) {
-	err := checkDuringShutdown(t)
-	for again := 2; err != nil && again > 0; again-- { // retry in case the machine stalled during the one-second window
-		err = checkDuringShutdown(t)
-	}
-	if err != nil {
-		t.Error(err)
-	}
-}
-
-// checkDuringShutdown sends a health check and a server check during shutdown. It returns an error if the server
-// stopped before responding.
-func checkDuringShutdown(t *testing.T) error {
-	t.Helper()
-	s, addr := startServer(t)
-	p := connectClient(t, addr, true, rpctest.Options{}) // a mute client delays the shutdown by a second
-	ended := make(chan error, 1)
-	go func() { ended <- s.Shutdown(t.Context()) }()
-	p.next("ConnectResetRequest")
-	healthy, err := p.Call(t.Context(), "HealthCheckRequest", []byte(`{}`))
-	if err == nil && (healthy.Int("resultCode") != 500 || healthy.Int("errorCode") != 500) {
-		t.Error(healthy)
-	}
-	takes, err2 := p.Call(t.Context(), "ServerCheckRequest", []byte(`{}`))
-	if err2 == nil && (takes.Int("resultCode") != 500 || takes.Int("errorCode") != 300) {
-		t.Errorf("of whoever comes: %s", takes) // the Go SDK would treat 500 as success and then wait in vain
-	}
-	return errors.Join(err, err2, <-ended)
+	t.Parallel()
+	const rate = 3
+	Simulate(t, func(t *testing.T, s Simulated) {
+		p := connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial})
+		began := clock.Mono()
+		for i := range rate {
+			if m := p.call("ConfigQueryRequest", `{"dataId":"a","group":"g"}`); m.Int("errorCode") != 300 {
+				t.Errorf("request %d: %s", i, m)
+			}
+		}
+		m := p.call("ConfigQueryRequest", `{"dataId":"a","group":"g"}`)
+		if m.Type != "ConfigQueryResponse" || m.Int("resultCode") != 500 || m.Int("errorCode") != 503 || m.Int("lastModified") != 0 || m.Field("beta") != false {
+			t.Error(m)
+		}
+		if d := clock.Mono().Sub(began); d != rateLimitDelay {
+			t.Errorf("answered after %v", d)
+		}
+	}, func(cfg *Config) { cfg.Limits.Rate = rate })
 }
 
 func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
@@ -561,11 +528,15 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	connectClient(t, addr, false, rpctest.Options{}).Close()
 	waitRegistered(t, s, 0)
 	before := goleak.IgnoreCurrent()
+	each := 125
+	if race.Enabled(t) {
+		each = 25
+	}
 	var all sync.WaitGroup
 	for range 8 {
 		all.Go(func() {
-			for i := range 125 {
-				ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+			for i := range each {
+				ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 				c, err := rpctest.Dial(ctx, addr, rpctest.Options{})
 				if err == nil {
 					_, err = c.Call(ctx, "ConfigBatchListenRequest", []byte(`{"configListenContexts":[{"dataId":"a","group":"g","md5":""},{"dataId":"b","group":"g","md5":"x"}]}`))
@@ -583,9 +554,9 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 		})
 	}
 	all.Wait()
-	waitRegistered(t, s, 0)
+	waitOpen(t, s, 0)
 	idleStacks := goleak.IgnoreAnyFunction("github.com/nacre-server/nacre/server/edge/rpc/transport.newStack.func1")
-	until(t, func() error { return goleak.Find(before, idleStacks) })
+	await.Until(t, func() error { return goleak.Find(before, idleStacks) })
 	if st := s.Stats(); st.Open != 0 || s.sdks.Load() != 0 || len(s.perIP) != 0 {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)
 	}

@@ -57,6 +57,7 @@ const (
 )
 
 func TestServiceFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, pushes, lose := serviceWatcher(t, s.GRPC)
 	pub, _ := namingClient(t, s.GRPC, true)
@@ -117,6 +118,7 @@ func TestServiceFuzzyWatchSyncsAndPushesChanges(t *testing.T) {
 
 // Nacos fails on a watch without receivedGroupKeys.
 func TestServiceFuzzyWatchWorksWithoutReceivedKeys(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, pushes, _ := serviceWatcher(t, s.GRPC)
 	registerService(t, c, "a")
@@ -130,6 +132,7 @@ func TestServiceFuzzyWatchWorksWithoutReceivedKeys(t *testing.T) {
 }
 
 func TestServiceFuzzyWatchLimitsMatchNacos(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, _, _ := serviceWatcher(t, s.GRPC)
 	watch := func(pattern, kind string) rpctest.Message {

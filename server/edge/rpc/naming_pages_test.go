@@ -10,6 +10,7 @@ import (
 
 // To list all services, clients request page 0 or 1 with a page size of 2³¹−1.
 func TestServiceListReturnsAllNamesOnOnePage(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const n = 10_001
 	for i := range n {

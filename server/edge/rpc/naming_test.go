@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -64,15 +66,27 @@ var namingSetup = map[string]any{"clientVersion": "Nacos-Java-Client:v3.1.1", "t
 // namingClient returns a naming client and a channel of its service pushes.
 func namingClient(t *testing.T, addr string, acks bool) (*rpctest.Client, chan info) {
 	t.Helper()
+	o, told := namingOptions(t, acks)
+	return dial(t, addr, o), told
+}
+
+// simulatedClient is namingClient for a simulated server.
+func simulatedClient(t *testing.T, s rpc.Simulated, acks bool) (*rpctest.Client, chan info) {
+	t.Helper()
+	o, told := namingOptions(t, acks)
+	o.Dial = s.Dial
+	return dial(t, "pipe", o), told
+}
+
+func namingOptions(t *testing.T, acks bool) (rpctest.Options, chan info) {
 	told := make(chan info, 1000)
-	c := dial(t, addr, rpctest.Options{Setup: namingSetup, Push: func(m rpctest.Message) bool {
+	return rpctest.Options{Setup: namingSetup, Push: func(m rpctest.Message) bool {
 		if m.Type == "NotifySubscriberRequest" {
 			told <- infoOf(t, m)
 			return acks
 		}
 		return true
-	}})
-	return c, told
+	}}, told
 }
 
 func instanceAt(port int, more fields) fields {
@@ -95,7 +109,7 @@ func service(name string, more fields) fields {
 func waitForPorts(t *testing.T, told chan info, want string) info {
 	t.Helper()
 	last := ""
-	for end := time.After(10 * time.Second); ; {
+	for end := time.After(await.Limit); ; {
 		select {
 		case i := <-told:
 			if last = i.ports(); last == want {
@@ -108,6 +122,7 @@ func waitForPorts(t *testing.T, told chan info, want string) info {
 }
 
 func TestInstanceLifecycle(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	if i := infoOf(t, call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true, "clusters": ""}))); len(i.Hosts) != 0 || i.Name != "s" || i.GroupName != "g" || i.CacheMillis != 10000 {
@@ -149,24 +164,27 @@ func TestInstanceLifecycle(t *testing.T) {
 }
 
 func TestDisconnectRemovesInstance(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
 	pub, _ := namingClient(t, s.GRPC, true)
 	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
 	waitForPorts(t, told, "80 ")
-	start := clock.Mono()
 	pub.Close()
 	waitForPorts(t, told, "")
-	t.Logf("it took %v", clock.Mono().Sub(start))
 }
 
 func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	sub, told := namingClient(t, s.GRPC, true)
 	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
+	received := map[*rpctest.Client]chan rpctest.Message{}
 	provide := func(port int) *rpctest.Client {
-		c, _ := namingClient(t, s.GRPC, true)
+		messages := make(chan rpctest.Message, 100)
+		c := dial(t, s.GRPC, rpctest.Options{Setup: namingSetup, Push: func(m rpctest.Message) bool { messages <- m; return true }})
+		received[c] = messages
 		call(t, c, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(port, nil)}))
 		return c
 	}
@@ -181,22 +199,29 @@ func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 		if res.StatusCode != http.StatusOK {
 			t.Fatal(res.Status)
 		}
+		next(t, received[c], "ConnectResetRequest")
+		// After one round trip on the stream, the client has acknowledged the reset. After two, the server has read that.
+		for range 2 {
+			if err := c.Send("ConnectionSetupRequest", namingSetup); err != nil {
+				t.Fatal(err)
+			}
+			next(t, received[c], "SetupAckRequest")
+		}
 	}
-	time.Sleep(2 * time.Second) // let the clients acknowledge the reset before they disconnect
 	start := clock.Mono()
 	for _, c := range []*rpctest.Client{comes, lost, dies} {
 		c.Close()
 	}
-	if i := <-told; i.ports() != "80 81 " {
+	if i := await.Receive(t, "a push", told); i.ports() != "80 81 " {
 		t.Errorf("when they were gone there were %s", i.ports())
 	}
 	provide(80) // the client returns on a new connection
 	for {
-		i := <-told
+		i := await.Receive(t, "a push", told) // await.Limit is below naming.ReturnTime
 		if i.ports() == "80 81 " {
 			continue
 		}
-		if took := clock.Mono().Sub(start); i.ports() != "80 " || took < 4*time.Second || took > 25*time.Second {
+		if took := clock.Mono().Sub(start); i.ports() != "80 " || took < 4*time.Second {
 			t.Errorf("after %s there were %s", took, i.ports())
 		}
 		return
@@ -204,19 +229,22 @@ func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 }
 
 func TestUnacknowledgedServicePushIsResent(t *testing.T) {
-	s := servertest.Start(t)
-	sub, told := namingClient(t, s.GRPC, false)
-	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
-	pub, _ := namingClient(t, s.GRPC, true)
-	call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
-	first := waitForPorts(t, told, "80 ")
-	again := waitForPorts(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
-	if again.LastRefTime != first.LastRefTime {
-		t.Errorf("told of another state: %d, then %d", first.LastRefTime, again.LastRefTime)
-	}
+	t.Parallel()
+	rpc.Simulate(t, func(t *testing.T, s rpc.Simulated) {
+		sub, told := simulatedClient(t, s, false)
+		call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
+		pub, _ := simulatedClient(t, s, true)
+		call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
+		first := waitForPorts(t, told, "80 ")
+		again := waitForPorts(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
+		if again.LastRefTime != first.LastRefTime {
+			t.Errorf("told of another state: %d, then %d", first.LastRefTime, again.LastRefTime)
+		}
+	})
 }
 
 func TestPersistentInstancesSurviveDisconnectAndRestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := servertest.Start(t, servertest.InDir(dir))
 	c, _ := namingClient(t, s.GRPC, true)
@@ -247,6 +275,7 @@ func TestPersistentInstancesSurviveDisconnectAndRestart(t *testing.T) {
 }
 
 func TestInvalidNamingRequestsAreRejected(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	plain := dial(t, s.GRPC, rpctest.Options{})
@@ -285,6 +314,7 @@ func TestInvalidNamingRequestsAreRejected(t *testing.T) {
 
 // Some clients resubscribe after a reconnect and ignore the response, so they need a push.
 func TestSubscribeAlsoPushesCurrentState(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	pub, _ := namingClient(t, s.GRPC, true)
 	mustCall(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))

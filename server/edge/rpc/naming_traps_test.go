@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -23,6 +23,7 @@ func batch(t *testing.T, c *rpctest.Client, name string, list ...fields) rpctest
 }
 
 func TestInstanceFieldsMatchSDKExpectations(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	for name, tt := range map[string]struct {
@@ -55,6 +56,7 @@ func TestInstanceFieldsMatchSDKExpectations(t *testing.T) {
 }
 
 func TestConnectionHasOneRegistrationPerService(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	other, _ := namingClient(t, s.GRPC, true)
@@ -93,6 +95,7 @@ func TestConnectionHasOneRegistrationPerService(t *testing.T) {
 }
 
 func TestQueryAndSubscriptionFilters(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	pub, _ := namingClient(t, s.GRPC, true)
 	sub, told := namingClient(t, s.GRPC, true)
@@ -127,15 +130,8 @@ func TestQueryAndSubscriptionFilters(t *testing.T) {
 	}
 	register(t, pub, "s", instanceAt(87, fields{"clusterName": "c2"}))
 	mustCall(t, sub, "SubscribeServiceRequest", service("other", fields{"subscribe": true}))
-	for end, other := time.After(10*time.Second), false; !other; { // any unwanted push would arrive before this one
-		select {
-		case i := <-told:
-			if other = i.Name == "other"; !other {
-				t.Errorf("told of %s after the subscription ended: %q", i.Name, i.ports())
-			}
-		case <-end:
-			t.Fatal("not told of another service")
-		}
+	if i := await.Receive(t, "a push", told); i.Name != "other" { // any unwanted push would arrive before this one
+		t.Errorf("told of %s after the subscription ended: %q", i.Name, i.ports())
 	}
 	if m := call(t, sub, "SubscribeServiceRequest", service("never", fields{"subscribe": false})); m.Int("resultCode") != 200 {
 		t.Errorf("unsubscribing without a subscription: %s", m)
@@ -143,6 +139,7 @@ func TestQueryAndSubscriptionFilters(t *testing.T) {
 }
 
 func TestServiceListPaging(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c, _ := namingClient(t, s.GRPC, true)
 	for _, name := range []string{"a", "b", "c"} {

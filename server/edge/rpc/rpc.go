@@ -64,6 +64,9 @@ type Config struct {
 	Limits         Limits
 	// Count, if not nil, counts configuration queries.
 	Count interface{ Inc() }
+	// ShutdownWait is how long clients have to acknowledge a reset before Shutdown closes their connections.
+	// Default 1 s.
+	ShutdownWait time.Duration
 }
 
 // Intervals and timeouts of connections.
@@ -127,6 +130,9 @@ func New(cfg Config) *Server {
 	}
 	set(&cfg.Limits.Message, 10<<20)
 	set(&cfg.Limits.Connections, 200_000)
+	if cfg.ShutdownWait <= 0 {
+		cfg.ShutdownWait = time.Second
+	}
 	if cfg.TLS != nil {
 		cfg.TLS = cfg.TLS.Clone()
 		cfg.TLS.NextProtos = []string{"h2"} // gRPC is the only protocol on the gRPC port

@@ -2,16 +2,20 @@ package rpc_test
 
 import (
 	"context"
+	"os"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
+
+func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
 
 func dial(t *testing.T, addr string, o rpctest.Options) *rpctest.Client {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	c, err := rpctest.Dial(ctx, addr, o)
 	if err != nil {
@@ -23,7 +27,7 @@ func dial(t *testing.T, addr string, o rpctest.Options) *rpctest.Client {
 
 func call(t *testing.T, c *rpctest.Client, typ string, body any) rpctest.Message {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	m, err := c.Call(ctx, typ, body)
 	if err != nil {
@@ -35,12 +39,13 @@ func call(t *testing.T, c *rpctest.Client, typ string, body any) rpctest.Message
 type fields = map[string]any
 
 func TestPublishIsPushedAndReadable(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
-	pushes := make(chan rpctest.Message, 10)
 	for name, addr := range map[string]string{"gRPC's own port": s.GRPC, "the HTTP port": s.URL[len("http://"):]} {
 		t.Run(name, func(t *testing.T) {
+			pushes := make(chan rpctest.Message, 100)
 			c := dial(t, addr, rpctest.Options{Push: func(m rpctest.Message) bool { pushes <- m; return true }})
-			if m := <-pushes; m.Type != "SetupAckRequest" {
+			if m := await.Receive(t, "the first message", pushes); m.Type != "SetupAckRequest" {
 				t.Fatal(m)
 			}
 			if m := call(t, c, "ConfigBatchListenRequest", fields{"listen": true, "configListenContexts": []fields{{"dataId": "a", "group": "g", "tenant": "", "md5": ""}}}); m.Int("resultCode") != 200 {
@@ -49,13 +54,8 @@ func TestPublishIsPushedAndReadable(t *testing.T) {
 			if m := call(t, c, "ConfigPublishRequest", fields{"dataId": "a", "group": "g", "content": "hello " + name}); m.Int("resultCode") != 200 {
 				t.Fatal(m)
 			}
-			select {
-			case m := <-pushes:
-				if m.Type != "ConfigChangeNotifyRequest" || m.Text("dataId") != "a" {
-					t.Fatal(m)
-				}
-			case <-time.After(30 * time.Second):
-				t.Fatal("no push")
+			if m := await.Receive(t, "a push", pushes); m.Type != "ConfigChangeNotifyRequest" || m.Text("dataId") != "a" {
+				t.Fatal(m)
 			}
 			if m := call(t, c, "ConfigQueryRequest", fields{"dataId": "a", "group": "g"}); m.Text("content") != "hello "+name {
 				t.Fatal(m)
@@ -63,7 +63,7 @@ func TestPublishIsPushedAndReadable(t *testing.T) {
 			if m := call(t, c, "ConfigRemoveRequest", fields{"dataId": "a", "group": "g"}); m.Int("resultCode") != 200 {
 				t.Fatal(m)
 			}
-			<-pushes
+			await.Receive(t, "a push of the removal", pushes)
 		})
 	}
 }

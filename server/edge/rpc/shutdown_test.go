@@ -1,15 +1,67 @@
 package rpc
 
 import (
+	"errors"
+	"net"
 	"testing"
+	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
+func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
+	t.Parallel()
+	Simulate(t, func(t *testing.T, s Simulated) {
+		clients := []*testClient{
+			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial}),
+			connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial}),
+			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: setupWith(nil, sdk)}),
+		}
+		began := clock.Mono()
+		shutDown(t, s.Server)
+		if took := clock.Mono().Sub(began); took < time.Second || took > 2*time.Second {
+			t.Errorf("a client that doesn't answer delayed the shutdown by %v of simulated time", took)
+		}
+		for _, p := range clients {
+			p.next("ConnectResetRequest")
+			_ = p.waitEnd()
+		}
+		if st := s.Stats(); st.Open != 0 || st.Registered != 0 {
+			t.Errorf("%+v", st)
+		}
+	})
+}
+
+// The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
+func TestHealthCheckFailsDuringShutdown(t *testing.T) {
+	t.Parallel()
+	s, addr := startServer(t, func(cfg *Config) { cfg.ShutdownWait = time.Hour })
+	p := connectClient(t, addr, true, rpctest.Options{})
+	ended := make(chan error, 1)
+	go func() { ended <- s.Shutdown(t.Context()) }()
+	reset := p.next("ConnectResetRequest")
+	if m := p.call("HealthCheckRequest", `{}`); m.Int("resultCode") != 500 || m.Int("errorCode") != 500 {
+		t.Error(m)
+	}
+	if m := p.call("ServerCheckRequest", `{}`); m.Int("resultCode") != 500 || m.Int("errorCode") != 300 {
+		t.Errorf("server check: %s", m) // the Go SDK would treat 500 as success and then wait in vain
+	}
+	if err := errors.Join(p.Ack(reset), await.Receive(t, "the end of the shutdown", ended)); err != nil {
+		t.Fatal(err)
+	}
+	_ = p.waitEnd()
+	waitOpen(t, s, 0)
+	if err := s.listeners[0].Close(); !errors.Is(err, net.ErrClosed) {
+		t.Errorf("it still listens: %v", err)
+	}
+}
+
 // nacos-sdk-python can't read a ConnectResetRequest. If its requests are refused before the connection ends, it
 // connects twice, and may never listen again.
 func TestShutdownDisconnectsClientsThatIgnoreResets(t *testing.T) {
+	t.Parallel()
 	s, addr := startServer(t)
 	setup := rpctest.JavaSetup("test")
 	setup["clientVersion"] = "Nacos-Python-Client:v3.2.0"
@@ -31,14 +83,12 @@ func TestShutdownDisconnectsClientsThatIgnoreResets(t *testing.T) {
 			}
 		}
 	}()
-	<-asking
-	began := clock.Mono()
+	await.Receive(t, "the first response", asking)
 	if err := s.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	took := clock.Mono().Sub(began)
-	if m, refused := <-refusal; refused {
-		t.Errorf("after %v a request was refused: %s", took, m)
+	if m := await.Receive(t, "the end of the calls", refusal); m != "" {
+		t.Errorf("a request was refused: %s", m)
 	}
 	_ = p.waitEnd()
 }

@@ -9,6 +9,7 @@ import (
 
 // TestUnregisteredCallErrorHintsAtProxy simulates a proxy that opens a new connection for each call.
 func TestUnregisteredCallErrorHintsAtProxy(t *testing.T) {
+	t.Parallel()
 	_, addr := startServer(t)
 	stray := func() *testClient { return connectClient(t, addr, false, rpctest.Options{NoSetup: true}) }
 	for range splitThreshold {

@@ -12,10 +12,14 @@ import (
 	"time"
 
 	"golang.org/x/net/http2"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // TestFloodsEndOnlyTheirConnection repeats frames without reading, while another client makes calls.
 func TestFloodsEndOnlyTheirConnection(t *testing.T) {
+	t.Parallel()
 	openStream := func(c *client) { c.open(streamPath) }
 	startHeaders := raw(http2.FrameHeaders, 0, 1, "\x82")
 	for _, tt := range []struct {
@@ -93,6 +97,7 @@ func (e *echo) isClosing() bool {
 
 // Many clients follow each response with a ping, window updates or a reset.
 func TestFramesThatFollowResponsesAreNoFlood(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	c.server.stopFloodClock()
 	for range maxOverhead {
@@ -106,19 +111,21 @@ func TestFramesThatFollowResponsesAreNoFlood(t *testing.T) {
 }
 
 func TestCanceledCallsCountUntilTheirHandlerReturns(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	for range maxBlockingCalls {
 		_ = c.WriteRSTStream(c.call("block until released"), http2.ErrCodeCancel)
 	}
 	c.expect(fmt.Sprint(c.call("block"), " reset REFUSED_STREAM"))
 	c.expectAlive()
-	waitFor(t, "blocking calls", c.server.blocking.Load, maxBlockingCalls)
+	waitForCount(t, "blocking calls", c.server.blocking.Load, maxBlockingCalls)
 	close(c.server.release)
-	waitFor(t, "blocking calls", c.server.blocking.Load, 0)
+	waitForCount(t, "blocking calls", c.server.blocking.Load, 0)
 	c.expectAlive()
 }
 
 func TestStreamsAboveTheLimitAreRefused(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	for range maxStreams {
 		c.open(unaryPath)
@@ -131,19 +138,16 @@ func TestStreamsAboveTheLimitAreRefused(t *testing.T) {
 
 // TestClientThatDoesNotRead fills the socket although the windows are open.
 func TestClientThatDoesNotRead(t *testing.T) {
+	t.Parallel()
 	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
+		s.linger = hangUpTimeout
 		good, slow := s.dial(), s.dial(streamWindow(maxWindow))
 		_ = slow.WriteWindowUpdate(0, maxWindow-defaultWindow)
 		for range 100 {
 			slow.call("large")
 		}
 		_ = slow.WriteData(slow.open(streamPath), false, ping)
-		waitFor(t, "streams", func() int64 {
-			if slow.server.stream.Load() == nil {
-				return 0
-			}
-			return 1
-		}, 1)
+		await.True(t, "the stream is open", func() bool { return slow.server.stream.Load() != nil })
 		if err := slow.server.stream.Load().Send(large); err != nil {
 			t.Error(err)
 		}
@@ -162,6 +166,7 @@ func TestClientThatDoesNotRead(t *testing.T) {
 }
 
 func TestIncompleteMessagesAreCounted(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, false)
 	c := s.dial()
 	const part = 100 << 10
@@ -171,17 +176,17 @@ func TestIncompleteMessagesAreCounted(t *testing.T) {
 			_ = c.WriteData(stream, false, chunk)
 		}
 	}
-	waitFor(t, "buffered bytes", s.Buffered, 3*part)
+	waitForCount(t, "buffered bytes", s.Buffered, 3*part)
 	if c.server.conn.StalledFor() <= 0 {
 		t.Error("large incomplete messages don't count as stalled")
 	}
 	_ = c.WriteRSTStream(1, http2.ErrCodeCancel)
-	waitFor(t, "buffered bytes", s.Buffered, 2*part)
+	waitForCount(t, "buffered bytes", s.Buffered, 2*part)
 	_ = c.WriteData(3, true, nil)
-	waitFor(t, "buffered bytes", s.Buffered, part)
+	waitForCount(t, "buffered bytes", s.Buffered, part)
 	_ = c.WriteRSTStream(5, http2.ErrCodeCancel)
-	waitFor(t, "buffered bytes", s.Buffered, 0)
-	waitFor(t, "ended streams", c.server.ended.Load, 1)
+	waitForCount(t, "buffered bytes", s.Buffered, 0)
+	waitForCount(t, "ended streams", c.server.ended.Load, 1)
 	if d := c.server.conn.StalledFor(); d != 0 {
 		t.Errorf("stalled for %v without incomplete messages", d)
 	}
@@ -189,6 +194,7 @@ func TestIncompleteMessagesAreCounted(t *testing.T) {
 
 // TestSlowWriter sends a call byte by byte, so that every frame and prefix is incomplete at some point.
 func TestSlowWriter(t *testing.T) {
+	t.Parallel()
 	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
 		good, slow := s.dial(), s.dial()
 		var wire bytes.Buffer
@@ -204,6 +210,7 @@ func TestSlowWriter(t *testing.T) {
 
 // Each window update releases one byte, so a DATA frame must not always excuse further frames.
 func TestTinyWindowUpdatesAreAFlood(t *testing.T) {
+	t.Parallel()
 	inMemory(t, func(t *testing.T, c *memoryClient) {
 		c.handshake(streamWindow(0))
 		stream := c.call("large")
@@ -217,6 +224,7 @@ func TestTinyWindowUpdatesAreAFlood(t *testing.T) {
 
 // gRPC allows a ping after each HEADERS frame, too. A failed call has no DATA frame.
 func TestPingAfterFailedCallIsNotEarly(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	for range 2 * maxEarlyPings {
 		c.expect(fmt.Sprint(c.call("fail"), " status 14"))
@@ -229,6 +237,7 @@ func TestPingAfterFailedCallIsNotEarly(t *testing.T) {
 // Package rpc stops sending to a client that doesn't acknowledge. A client can acknowledge without reading, though,
 // because request IDs are predictable.
 func TestUnreadStreamMessagesAreLimited(t *testing.T) {
+	t.Parallel()
 	inMemory(t, func(t *testing.T, c *memoryClient) {
 		c.handshake(streamWindow(0))
 		_ = c.WriteData(c.open(streamPath), false, ping)
@@ -244,6 +253,7 @@ func TestUnreadStreamMessagesAreLimited(t *testing.T) {
 
 // Many connections that each stay below maxBufferedPerConn must not add up without a limit.
 func TestConnectionsGetLessWhenFarTooMuchIsBuffered(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, false)
 	s.buffered.Add(2 * MaxBuffered)
 	defer s.buffered.Add(-2 * MaxBuffered)
@@ -258,6 +268,9 @@ func TestConnectionsGetLessWhenFarTooMuchIsBuffered(t *testing.T) {
 
 // A new gzip reader takes 40 KB, and a frame has room for hundreds of compressed messages.
 func TestSmallCompressedMessagesAllocateLittle(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector makes pools drop items")
+	}
 	s, compressed := newTestServer(), gzipped([]byte("ping"))[prefixSize:]
 	const n = 1000
 	var before, after runtime.MemStats
@@ -268,12 +281,13 @@ func TestSmallCompressedMessagesAllocateLittle(t *testing.T) {
 		}
 	}
 	runtime.ReadMemStats(&after)
-	if each := (after.TotalAlloc - before.TotalAlloc) / n; each > 4<<10 && !raceDetector {
+	if each := (after.TotalAlloc - before.TotalAlloc) / n; each > 4<<10 {
 		t.Errorf("a message allocates %d bytes", each)
 	}
 }
 
 func TestLargeRequestIsCountedWhileItIsHandled(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	request := append([]byte("buffered"), large[:LargeMessage]...)
 	withBody(unaryPath, gzipped(request), "grpc-encoding", "gzip")(c)

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/net/http2"
+
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // TestDesignNamesExistingTests checks the tests and subtests that DESIGN.md refers to.
@@ -75,6 +77,9 @@ func TestHeadersAreNotKept(t *testing.T) {
 
 // Decoding a field again for each of its frames would take quadratic time and memory.
 func TestFragmentedHeadersAreDecodedOnce(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	inMemory(t, func(t *testing.T, c *memoryClient) {
 		c.handshake()
 		block := c.encode(request(unaryPath, strings.Repeat("a", 30000), strings.Repeat("b", 4000)))
@@ -86,7 +91,7 @@ func TestFragmentedHeadersAreDecodedOnce(t *testing.T) {
 		}
 		_ = c.WriteContinuation(1, true, nil)
 		runtime.ReadMemStats(&after)
-		if n := after.TotalAlloc - before.TotalAlloc; n > 4<<20 && !raceDetector {
+		if n := after.TotalAlloc - before.TotalAlloc; n > 4<<20 {
 			t.Errorf("the headers allocated %d bytes", n)
 		}
 		_ = c.WriteData(1, true, ping)

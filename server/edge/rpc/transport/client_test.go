@@ -17,6 +17,7 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/tlsconf"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
@@ -27,7 +28,6 @@ const (
 	unaryPath      = "/Test/unary"
 	streamPath     = "/Test/stream"
 	testMaxMessage = 4 << 20
-	patience       = 20 * time.Second
 )
 
 // echo is a handler that returns what it receives, except for the commands below.
@@ -114,6 +114,7 @@ func startServer(t testing.TB, encrypted bool) *testServer {
 		t.Fatal(err)
 	}
 	s := &testServer{Server: newTestServer(), t: t, ln: ln}
+	s.linger = 2 * await.Limit // a busy machine must not lose a GOAWAY
 	if encrypted {
 		files := securetest.Files(t, time.Hour)
 		certificate, err := tlsconf.Load(files.Cert, files.Key)
@@ -135,8 +136,12 @@ func startServer(t testing.TB, encrypted bool) *testServer {
 
 // withAndWithoutTLS runs a test for both ways to read and write a socket.
 func withAndWithoutTLS(t *testing.T, test func(*testing.T, *testServer)) {
-	t.Run("plain", func(t *testing.T) { test(t, startServer(t, false)) })
-	t.Run("TLS", func(t *testing.T) { test(t, startServer(t, true)) })
+	for name, encrypted := range map[string]bool{"plain": false, "TLS": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, startServer(t, encrypted))
+		})
+	}
 }
 
 // connect returns the client's end of a new connection and its handler.
@@ -186,7 +191,7 @@ type client struct {
 // dial connects and exchanges settings.
 func (s *testServer) dial(settings ...http2.Setting) *client {
 	socket, h := s.connect()
-	_ = socket.SetDeadline(time.Now().Add(patience))
+	_ = socket.SetDeadline(time.Now().Add(await.Limit))
 	c := newClient(s.t, socket, socket)
 	c.socket, c.server = socket, h
 	_, _ = io.WriteString(socket, http2.ClientPreface)
@@ -309,20 +314,17 @@ func (c *client) expectAlive() {
 // waitClosed waits until the server has closed the connection and returns the violation.
 func (e *echo) waitClosed(t testing.TB) error {
 	t.Helper()
-	select {
-	case <-e.closed:
-	case <-time.After(patience):
-		t.Fatal("the connection is still open")
-	}
+	await.Receive(t, "the end of the connection", e.closed)
 	return e.violation
 }
 
-// waitFor polls until value returns want.
-func waitFor(t testing.TB, name string, value func() int64, want int64) {
+// waitForCount waits until count returns want.
+func waitForCount(t testing.TB, name string, count func() int64, want int64) {
 	t.Helper()
-	for end := time.Now().Add(patience); value() != want; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: %d, want %d", name, value(), want)
+	await.Until(t, func() error {
+		if got := count(); got != want {
+			return fmt.Errorf("%s: %d, want %d", name, got, want)
 		}
-	}
+		return nil
+	})
 }

@@ -217,7 +217,7 @@ func (c *Conn) goAway(code http2.ErrCode, reason string) {
 	if c.phase < hangingUp {
 		c.writeFrame(http2.FrameGoAway, 0, 0, bigEndian(c.lastStream), bigEndian(uint32(code)), []byte(reason))
 		c.phase = hangingUp
-		_ = c.socket.SetDeadline(clock.Mono().Add(hangUpTimeout))
+		_ = c.socket.SetDeadline(clock.Mono().Add(c.srv.linger))
 	}
 }
 

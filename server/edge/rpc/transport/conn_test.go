@@ -21,6 +21,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	"pgregory.net/rapid"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // bytesCodec sends the value of a BytesValue as the message.
@@ -46,11 +49,11 @@ func (s *testServer) dialGRPC() *grpc.ClientConn {
 }
 
 // TestConcurrentCallsOfGRPCGo mixes sizes, compression, blocking calls and streams on one connection, with more
-// callers than maxStreams.
+// callers than maxStreams. They would delay the goroutines of parallel tests.
 func TestConcurrentCallsOfGRPCGo(t *testing.T) {
 	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
 		conn := s.dialGRPC()
-		ctx, cancel := context.WithTimeout(t.Context(), 3*patience)
+		ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 		defer cancel()
 		var callers sync.WaitGroup
 		for i := range maxStreams + 50 {
@@ -96,6 +99,7 @@ func exchange(ctx context.Context, conn *grpc.ClientConn, message []byte, onStre
 }
 
 func TestStatusMessageIsEscapedAndLimited(t *testing.T) {
+	t.Parallel()
 	_, err := exchange(t.Context(), startServer(t, false).dialGRPC(), []byte("fail"), false, false)
 	got := status.Convert(err)
 	if got.Code() != codes.Unavailable || !strings.HasPrefix(got.Message(), "100% nicht möglich\n0123") || len(got.Message()) != maxStatusMessage {
@@ -105,6 +109,7 @@ func TestStatusMessageIsEscapedAndLimited(t *testing.T) {
 
 // TestFlowControl changes the windows at random. The server must use all of the room that it has, and no more.
 func TestFlowControl(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, false)
 	rapid.Check(t, func(t *rapid.T) {
 		initial := rapid.Int64Range(0, 40000).Draw(t, "initial window")
@@ -152,6 +157,7 @@ func TestFlowControl(t *testing.T) {
 }
 
 func TestLargeResponseDoesNotDelayOthers(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial(streamWindow(maxWindow))
 	c.call("large")
 	c.call("ping")
@@ -164,19 +170,22 @@ func TestLargeResponseDoesNotDelayOthers(t *testing.T) {
 }
 
 func TestBlockingCallEndsWithItsStreamOrConnection(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	first := c.call("block until canceled")
 	c.call("block until canceled")
 	c.expectAlive()
-	waitFor(t, "blocking calls", c.server.blocking.Load, 2)
+	waitForCount(t, "blocking calls", c.server.blocking.Load, 2)
 	_ = c.WriteRSTStream(first, http2.ErrCodeCancel)
-	waitFor(t, "blocking calls", c.server.blocking.Load, 1)
+	waitForCount(t, "blocking calls", c.server.blocking.Load, 1)
 	c.socket.Close()
-	waitFor(t, "blocking calls", c.server.blocking.Load, 0)
+	waitForCount(t, "blocking calls", c.server.blocking.Load, 0)
 }
 
 func TestHangUpDeliversQueuedMessagesFirst(t *testing.T) {
+	t.Parallel()
 	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
+		s.linger = hangUpTimeout
 		c := s.dial()
 		_ = c.WriteData(c.open(streamPath), false, ping)
 		c.expect("1 data ping")
@@ -198,6 +207,7 @@ func TestHangUpDeliversQueuedMessagesFirst(t *testing.T) {
 
 // The socket reports data and its end with a single event if they arrive together.
 func TestCloseRightAfterDataIsNoticed(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, false)
 	for range 200 {
 		c := s.dial()
@@ -210,6 +220,9 @@ func TestCloseRightAfterDataIsNoticed(t *testing.T) {
 }
 
 func TestIdleConnectionsKeepSmallStacks(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector needs larger stacks")
+	}
 	stacks := func() int64 {
 		runtime.GC()
 		var m runtime.MemStats
@@ -225,12 +238,15 @@ func TestIdleConnectionsKeepSmallStacks(t *testing.T) {
 		}
 		s.dial().expectAlive()
 	}
-	if each := (stacks() - before) / n; each > 3<<10 && !raceDetector {
+	if each := (stacks() - before) / n; each > 3<<10 {
 		t.Errorf("an idle connection has %d bytes of stack, want 2 KiB", each)
 	}
 }
 
 func TestCallAllocatesNothing(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector makes pools drop items")
+	}
 	c := startServer(t, false).dial()
 	_ = c.WriteWindowUpdate(0, 1<<20)
 	c.expectAlive() // fills the HPACK table
@@ -249,7 +265,7 @@ func TestCallAllocatesNothing(t *testing.T) {
 			t.Fatalf("%q, %v", response, err)
 		}
 	})
-	if allocations != 0 && !raceDetector { // the race detector makes pools drop items
+	if allocations != 0 {
 		t.Errorf("a call allocates %v times", allocations)
 	}
 }

@@ -18,6 +18,7 @@ var allPassed = regexp.MustCompile(`\d{3} tests, \d+ passed, 0 skipped, 0 failed
 // TestH2spec runs the conformance suite that H2SPEC names. See scripts/http2.sh.
 func TestH2spec(t *testing.T) {
 	withAndWithoutTLS(t, func(t *testing.T, s *testServer) {
+		s.linger = hangUpTimeout
 		host, port, _ := net.SplitHostPort(s.ln.Addr().String())
 		args := []string{"--strict", "--timeout", "8", "--host", host, "--port", port} // less than prefaceTimeout
 		if s.serverTLS != nil {

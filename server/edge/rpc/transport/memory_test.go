@@ -69,9 +69,12 @@ func (c *memoryClient) handshake(settings ...http2.Setting) {
 // expectClosed lets the simulated time pass until the server closes the connection, and checks the violation.
 func (c *memoryClient) expectClosed(violation string) {
 	c.t.Helper()
-	got := ""
+	got, began := "", time.Now()
 	if err := c.server.waitClosed(c.t); err != nil {
 		got = err.Error()
+	}
+	if d := time.Since(began); d > prefaceTimeout {
+		c.t.Errorf("closed after %v of simulated time", d)
 	}
 	if got != violation {
 		c.t.Errorf("closed with %q, want %q", got, violation)

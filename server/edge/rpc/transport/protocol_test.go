@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func gzipped(message []byte) []byte {
@@ -87,6 +89,7 @@ var connectionErrors = []struct {
 }
 
 func TestConnectionErrors(t *testing.T) {
+	t.Parallel()
 	for _, tt := range connectionErrors {
 		t.Run(tt.name, func(t *testing.T) {
 			c := startServer(t, false).dial()
@@ -170,6 +173,7 @@ var exchanges = []struct {
 }
 
 func TestExchanges(t *testing.T) {
+	t.Parallel()
 	for _, tt := range exchanges {
 		t.Run(tt.name, func(t *testing.T) {
 			c := startServer(t, false).dial()
@@ -182,9 +186,10 @@ func TestExchanges(t *testing.T) {
 }
 
 func TestInvalidPrefaceEndsConnection(t *testing.T) {
+	t.Parallel()
 	for _, start := range []string{"GET", http2.ClientPreface[:20] + "xxxx", http2.ClientPreface + "\x00\x00\x00\xff\x00\x00\x00\x00\x00"} {
 		socket, _ := startServer(t, false).connect()
-		_ = socket.SetDeadline(time.Now().Add(prefaceTimeout / 2))
+		_ = socket.SetDeadline(time.Now().Add(await.Limit))
 		_, _ = io.WriteString(socket, start)
 		newClient(t, socket, socket).expect("GOAWAY PROTOCOL_ERROR", "EOF")
 	}
@@ -192,6 +197,7 @@ func TestInvalidPrefaceEndsConnection(t *testing.T) {
 
 // Netty and nghttp2 close the connection if a lowered limit isn't followed by a table size update.
 func TestSmallerHeaderTableIsAcknowledged(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial(http2.Setting{ID: http2.SettingHeaderTableSize})
 	c.ReadMetaHeaders = nil
 	c.call("ping")
@@ -214,6 +220,7 @@ func TestParseTimeout(t *testing.T) {
 
 // grpc-go adds each grpc-timeout to its table, which would take 5 KB on the server.
 func TestClientWithTimeoutsIsAskedForSmallTable(t *testing.T) {
+	t.Parallel()
 	c := startServer(t, false).dial()
 	c.expectAlive()
 	c.call("ping", "grpc-timeout", "2999987u")

@@ -93,11 +93,12 @@ type Server struct {
 	inflating  chan struct{} // limits concurrent decompression, where a small request takes much memory
 	buffered   atomic.Int64
 	goroutines sync.WaitGroup
+	linger     time.Duration // hangUpTimeout, except in tests
 }
 
 // NewServer returns a server without connections.
 func NewServer(cfg Config) *Server {
-	return &Server{cfg: cfg, stacks: newStackPool(), inflating: make(chan struct{}, runtime.GOMAXPROCS(0))}
+	return &Server{cfg: cfg, stacks: newStackPool(), inflating: make(chan struct{}, runtime.GOMAXPROCS(0)), linger: hangUpTimeout}
 }
 
 // Buffered returns the bytes of incomplete messages, of requests in Handler.CallBlocking, and of requests of at least
