@@ -6,26 +6,33 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/edge/rpc"
+	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
+func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
+
 func TestRecordedTranscripts(t *testing.T) {
+	t.Parallel()
 	asNacos := servertest.With(func(s *settings.Settings) { s.MaxMetadata = 1024 })
 	for _, name := range []string{"raw", "java3", "java2", "go", "python"} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			newReplay(t, name, servertest.Start(t, asNacos).GRPC).run(nil)
 		})
 		t.Run(name+" on the port of HTTP", func(t *testing.T) {
+			t.Parallel()
 			newReplay(t, name, strings.TrimPrefix(servertest.Start(t, asNacos).URL, "http://")).run(nil)
 		})
 	}
@@ -33,6 +40,7 @@ func TestRecordedTranscripts(t *testing.T) {
 
 // TestRecordedTranscriptDuringStartup replays requests that were sent before the server was ready.
 func TestRecordedTranscriptDuringStartup(t *testing.T) {
+	t.Parallel()
 	var ready atomic.Bool
 	addr := startBareServer(t, &ready)
 	newReplay(t, "starting", addr).run(func(rest []record) {
@@ -72,7 +80,7 @@ func startBareServer(t *testing.T, ready *atomic.Bool) (addr string) {
 	go func() { done <- s.Serve(ln) }()
 	go func() { done <- s.Run(context.Background()) }()
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 		defer cancel()
 		if err := s.Shutdown(ctx); err != nil {
 			t.Error(err)

@@ -15,9 +15,11 @@ import (
 )
 
 func TestRecordedTranscriptsWithAuth(t *testing.T) {
+	t.Parallel()
 	const password = "correct horse battery staple"
 	for _, name := range []string{"java3-auth", "raw-auth"} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			dir, key := t.TempDir(), []byte("the key that signs tokens in this test")
 			if err := os.WriteFile(filepath.Join(dir, "token.key"), key, 0o600); err != nil {
 				t.Fatal(err)

@@ -14,16 +14,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
-// Timeouts, and the delay after which a repeated push is expected. Unlike the SDKs, the replaying client
-// doesn't listen again after each push, so Nacre keeps resending it.
+// Unlike the SDKs, the replaying client doesn't always listen again after it has learned of a change. Nacre then
+// pushes the change after a delay. These are lower bounds of the delays.
 const (
-	callLimit  = 10 * time.Second
-	pushLimit  = 8 * time.Second // service pushes are resent after 6 s
-	repetition = 900 * time.Millisecond
+	repetition = 900 * time.Millisecond // after a push
+	reminder   = 700 * time.Millisecond // after a listen response
 )
 
 // replay is the state of one transcript being replayed.
@@ -46,10 +46,12 @@ type replay struct {
 type conn struct {
 	*rpctest.Client
 	halfClosed bool
-	ids        map[string]string // maps a push's recorded request ID to the actual one
-	parts      map[string]string // why a push was skipped, by recorded request ID
-	told       map[string]time.Time
-	last       map[string]*record // last expected push, by keyOf
+	ids        map[string]string    // maps a push's recorded request ID to the actual one
+	parts      map[string]string    // why a push was skipped, by recorded request ID
+	told       map[string]time.Time // time of the first expected push, by keyOf
+	changed    map[string]time.Time // when a listen request was sent whose response reported a change, by keyOf
+	reminded   map[string]bool      // the client was out of sync long enough for a push, by keyOf
+	last       map[string]*record   // last expected push, by keyOf
 
 	mu    sync.Mutex
 	queue []rpctest.Message
@@ -64,7 +66,8 @@ func (c *conn) push(m rpctest.Message) bool {
 	case c.wake <- struct{}{}:
 	default:
 	}
-	return false // the transcript contains the acknowledgement
+	// The transcript contains the other acknowledgements. Without this one, a slow replay would be disconnected.
+	return m.Type == "ClientDetectionRequest"
 }
 
 // take removes and returns the first queued push with the type and subject of want.
@@ -100,9 +103,12 @@ func (r *replay) conn(n int) *conn {
 	if c := r.conns[n]; c != nil {
 		return c
 	}
-	ctx, cancel := context.WithTimeout(r.t.Context(), callLimit)
+	ctx, cancel := context.WithTimeout(r.t.Context(), await.Limit)
 	defer cancel()
-	c := &conn{ids: map[string]string{}, parts: map[string]string{}, told: map[string]time.Time{}, last: map[string]*record{}, wake: make(chan struct{}, 1)}
+	c := &conn{
+		ids: map[string]string{}, parts: map[string]string{}, told: map[string]time.Time{}, changed: map[string]time.Time{},
+		reminded: map[string]bool{}, last: map[string]*record{}, wake: make(chan struct{}, 1),
+	}
 	var err error
 	if c.Client, err = rpctest.Dial(ctx, r.addr, rpctest.Options{NoSetup: true, IP: "10.1.2.3", Push: c.push}); err != nil {
 		r.t.Fatalf("connection %d: %v", n, err)
@@ -133,7 +139,7 @@ func (r *replay) run(before func(rest []record)) {
 		case rec.fromClient():
 			r.say(rec, step)
 		default:
-			r.await(rec, step)
+			r.expectPush(rec, step)
 		}
 	}
 	r.leftOver()
@@ -150,13 +156,21 @@ func (r *replay) call(rec *record, rest []record, step string) {
 		return
 	}
 	c := r.conn(rec.Conn)
-	ctx, cancel := context.WithTimeout(r.t.Context(), callLimit)
+	ctx, cancel := context.WithTimeout(r.t.Context(), await.Limit)
 	defer cancel()
 	id := fmt.Sprintf("%s %d/%d", r.name, rec.Conn, rec.Stream)
+	sent := now()
 	got, err := c.CallWith(ctx, rec.Type, r.headers(rec), body(rec))
-	for err == nil && probeDependent[id] && len(differences(&rest[at], got, c.ConnectionID)) > 0 {
-		<-time.After(50 * time.Millisecond)
-		got, err = c.CallWith(ctx, rec.Type, r.headers(rec), body(rec))
+	if probeDependent[id] {
+		_ = await.Poll(func() error { // a remaining difference is reported below
+			if got, err = c.CallWith(ctx, rec.Type, r.headers(rec), body(rec)); err == nil && len(differences(&rest[at], got, c.ConnectionID)) > 0 {
+				return errors.New("not probed yet")
+			}
+			return nil
+		})
+	}
+	if rec.Type == "ConfigBatchListenRequest" {
+		c.listened(rec, got, sent)
 	}
 	if err != nil {
 		r.t.Errorf("%s: %s: %v", step, rec.Type, err)
@@ -167,6 +181,33 @@ func (r *replay) call(rec *record, rest []record, step string) {
 		c.ConnectionID = got.Text("connectionId") // unknown so far because the server was starting
 	}
 	r.compare(&rest[at], id, got, c, step)
+}
+
+// listened records for how long the client is out of sync after a listen request that was sent at the given time.
+func (c *conn) listened(request *record, response rpctest.Message, sent time.Time) {
+	for _, key := range configKeys(request.Body, "configListenContexts") {
+		c.reminded[key] = c.mayBeReminded(key)
+		delete(c.changed, key)
+	}
+	for _, key := range configKeys(response.Body, "changedConfigs") {
+		c.changed[key] = sent
+	}
+}
+
+// mayBeReminded reports whether a change that a listen response has reported may also have been pushed.
+func (c *conn) mayBeReminded(key string) bool {
+	since, ok := c.changed[key]
+	return c.reminded[key] || ok && now().Sub(since) >= reminder
+}
+
+// configKeys returns the keyOf of the pushes for the configurations in a list.
+func configKeys(body []byte, field string) (keys []string) {
+	list, _ := object(body)[field].([]any)
+	for _, item := range list {
+		b, _ := json.Marshal(item)
+		keys = append(keys, keyOf(rpctest.Message{Type: "ConfigChangeNotifyRequest", Body: b}))
+	}
+	return keys
 }
 
 // headers returns the headers of a recorded client message with the secrets filled in.
@@ -235,7 +276,7 @@ func (r *replay) say(rec *record, step string) {
 
 // registered waits until the server has processed a connection setup that it doesn't acknowledge.
 func (r *replay) registered(c *conn, step string) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), callLimit)
+	ctx, cancel := context.WithTimeout(r.t.Context(), await.Limit)
 	defer cancel()
 	for {
 		m, err := c.Call(ctx, "HealthCheckRequest", struct{}{})
@@ -248,8 +289,8 @@ func (r *replay) registered(c *conn, step string) {
 	}
 }
 
-// await waits for a push and compares it.
-func (r *replay) await(rec *record, step string) {
+// expectPush waits for a push and compares it.
+func (r *replay) expectPush(rec *record, step string) {
 	id := rec.field("requestId")
 	why := ""
 	switch rec.Type {
@@ -269,7 +310,7 @@ func (r *replay) await(rec *record, step string) {
 		return
 	}
 	want := r.expected(rec, of)
-	limit := time.NewTimer(pushLimit)
+	limit := time.NewTimer(await.Limit)
 	defer limit.Stop()
 	var wrong []string
 	for {
@@ -283,7 +324,9 @@ func (r *replay) await(rec *record, step string) {
 			}
 			r.pushes++
 			c.ids[id] = m.Text("requestId")
-			c.told[keyOf(m)] = now()
+			if _, ok := c.told[keyOf(m)]; !ok { // a repetition may have been taken for a later push
+				c.told[keyOf(m)] = now()
+			}
 			c.last[keyOf(m)] = want
 			if len(d) > 0 {
 				r.t.Errorf("%s (%s): %s\n got %s\nwant %s %s", step, of, strings.Join(d, "; "), m, want.Type, want.Body)
@@ -351,7 +394,7 @@ func (r *replay) event(rec *record, step string) {
 			if err := c.Err(); !errors.Is(err, io.EOF) {
 				r.t.Errorf("%s: the stream of connection %d ended with %v, want status 0", step, rec.Conn, err)
 			}
-		case <-time.After(callLimit):
+		case <-time.After(await.Limit):
 			r.t.Errorf("%s: the stream of connection %d did not end", step, rec.Conn)
 		}
 	case strings.HasPrefix(rec.Event, "grpc-status 8"):
@@ -367,7 +410,7 @@ func (r *replay) event(rec *record, step string) {
 
 // tooLarge sends a request above the size limit. The transcript omits that request.
 func (r *replay) tooLarge(c *conn, step string) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), callLimit)
+	ctx, cancel := context.WithTimeout(r.t.Context(), await.Limit)
 	defer cancel()
 	b := `{"dataId":"large","group":"G","content":"` + strings.Repeat("x", r.oversize) + `"}`
 	if m, err := c.Call(ctx, "ConfigPublishRequest", []byte(b)); !rpctest.TooLarge(err) {
@@ -385,7 +428,7 @@ func (r *replay) leftOver() {
 			case extraPushes[fmt.Sprintf("%s %d %s", r.name, n, keyOf(m))]:
 			case m.Type == "NotifySubscriberRequest" && c.last[keyOf(m)] != nil && len(differences(c.last[keyOf(m)], m, c.ConnectionID)) == 0:
 				r.repeated++ // repeats the last recorded push
-			case ok && m.Type != "NotifySubscriberRequest" && clock.Since(clock.System{}, told) >= repetition, m.Type == "ClientDetectionRequest":
+			case ok && m.Type != "NotifySubscriberRequest" && clock.Since(clock.System{}, told) >= repetition, m.Type == "ClientDetectionRequest", c.mayBeReminded(keyOf(m)):
 				r.repeated++
 			default:
 				r.t.Errorf("connection %d was told what nobody was: %s", n, m)

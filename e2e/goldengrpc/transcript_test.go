@@ -5,11 +5,14 @@ package goldengrpc
 import (
 	"bufio"
 	"encoding/json"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 // record is one line of a transcript: a step of the client, a message, or an event of the transport.
@@ -57,8 +60,8 @@ func load(t *testing.T, name string) []record {
 	return out
 }
 
-// openProbedPorts opens a listener for each port that was open during the recording, and returns a replacer
-// from the recorded ports to the new ones.
+// openProbedPorts opens a listener for each port that was open during the recording, reserves a refusing port for
+// each of the others, and returns a replacer from the recorded ports to the new ones.
 func openProbedPorts(t *testing.T, name string) *strings.Replacer {
 	if name != "raw" {
 		return strings.NewReplacer()
@@ -72,6 +75,12 @@ func openProbedPorts(t *testing.T, name string) *strings.Replacer {
 		t.Cleanup(func() { _ = ln.Close() })
 		_, port, _ := net.SplitHostPort(ln.Addr().String())
 		pairs = append(pairs, recorded, port)
+	}
+	for _, recorded := range []string{"9", "23"} {
+		_, port, _ := net.SplitHostPort(porttest.Refusing(t))
+		for _, form := range []string{`"ip":"127.0.0.1","port":%s,`, "127.0.0.1#%s#"} {
+			pairs = append(pairs, fmt.Sprintf(form, recorded), fmt.Sprintf(form, port))
+		}
 	}
 	return strings.NewReplacer(pairs...)
 }
