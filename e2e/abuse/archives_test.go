@@ -3,7 +3,7 @@ package abuse
 import (
 	"archive/zip"
 	"bytes"
-	"compress/flate"
+	"cmp"
 	"fmt"
 	"io"
 	"mime/multipart"
@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 const metadataV2 = ".metadata.yml"
@@ -32,18 +34,24 @@ func (a *target) importZIP(version string, archive []byte) (int, string) {
 type entry struct {
 	name, text string
 	size       int64
+	says       uint64 // a wrong size for the header; 0 for the real one
 }
 
 func zipOf(entries ...entry) []byte {
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
 	for _, e := range entries {
-		f, err := w.CreateHeader(&zip.FileHeader{Name: e.name, Method: zip.Deflate})
+		header := &zip.FileHeader{Name: e.name, UncompressedSize64: cmp.Or(e.says, uint64(len(e.text))+uint64(e.size))}
+		var packed []byte
+		if header.UncompressedSize64 > 0 {
+			packed, header.CRC32 = deflated(e.text, e.size, "")
+			header.Method, header.CompressedSize64 = zip.Deflate, uint64(len(packed))
+		}
+		f, err := w.CreateRaw(header)
 		if err != nil {
 			panic(err)
 		}
-		_, _ = io.WriteString(f, e.text)
-		_, _ = io.CopyN(f, zeros{}, e.size)
+		_, _ = f.Write(packed)
 	}
 	if err := w.Close(); err != nil {
 		panic(err)
@@ -62,25 +70,6 @@ func metadata(names ...string) entry {
 	return entry{name: metadataV2, text: b.String()}
 }
 
-// zipWithWrongSize returns an archive with one entry of `size` bytes. The entry's header wrongly declares `says`
-// bytes.
-func zipWithWrongSize(says uint64, size int64) []byte {
-	var packed, b bytes.Buffer
-	c, _ := flate.NewWriter(&packed, flate.BestSpeed)
-	_, _ = io.CopyN(c, zeros{}, size)
-	c.Close()
-	w := zip.NewWriter(&b)
-	m, _ := w.Create(metadataV2)
-	_, _ = io.WriteString(m, metadata("g/liar").text)
-	f, err := w.CreateRaw(&zip.FileHeader{Name: "g/liar", Method: zip.Deflate, CompressedSize64: uint64(packed.Len()), UncompressedSize64: says})
-	if err != nil {
-		panic(err)
-	}
-	_, _ = f.Write(packed.Bytes())
-	w.Close()
-	return b.Bytes()
-}
-
 func TestImportRejectsMalformedArchives(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	a := startTarget(t, 900<<20)
@@ -88,6 +77,9 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 	good := zipOf(metadata("g/a", "g/b"), entry{name: "g/a", text: strings.Repeat("abc\n", 1000)}, entry{name: "g/b", text: "b"})
 	flipped := slices.Clone(good)
 	flipped[bytes.Index(good, []byte("g/a"))+10] ^= 0x55
+	outside := t.TempDir()
+	absolute := filepath.Join(outside, "abs")
+	top := "/" + strings.Split(outside, "/")[1] // looks like a data ID without a group; no file can replace this folder
 	var many, wide []entry
 	for i := range 110_000 {
 		many = append(many, entry{name: fmt.Sprintf("g/%d", i)})
@@ -106,8 +98,8 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 		"metadata that nest deeply":        zipOf(entry{name: metadataV2, text: strings.Repeat("[", 200_000)}),
 		"more entries than are allowed":    zipOf(many...),
 		"more bytes than are allowed":      zipOf(append(wide, metadata(wideNames...))...),
-		"an entry that lies":               zipWithWrongSize(10, 300<<20),
-		"an entry that lies the other way": zipWithWrongSize(1<<40, 10),
+		"an entry that lies":               zipOf(metadata("g/liar"), entry{name: "g/liar", size: 300 << 20, says: 10}),
+		"an entry that lies the other way": zipOf(metadata("g/liar"), entry{name: "g/liar", size: 10, says: 1 << 40}),
 		"cut in its directory":             good[:len(good)-30],
 		"cut in an entry":                  good[:60],
 		"a flipped byte":                   flipped,
@@ -116,7 +108,7 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 		"only the first bytes":             []byte("PK\x03\x04"),
 		"an empty ZIP":                     zipOf(),
 		"paths upwards":                    zipOf(metadata("../up", "..", "g/.."), entry{name: "../up", text: "x"}, entry{name: "g/../../up", text: "x"}, entry{name: "g/..", text: "x"}),
-		"absolute paths":                   zipOf(metadata("/abs", "/tmp/abs"), entry{name: "/abs", text: "x"}, entry{name: "/tmp/abs", text: "x"}, entry{name: `C:\abs\x`, text: "x"}, entry{name: `..\up/x`, text: "x"}),
+		"absolute paths":                   zipOf(metadata(top, absolute), entry{name: top, text: "x"}, entry{name: absolute, text: "x"}, entry{name: `C:\abs\x`, text: "x"}, entry{name: `..\up/x`, text: "x"}),
 		"names with odd bytes":             zipOf(metadata("g/a"), entry{name: "g/\x00", text: "x"}, entry{name: "g/\xff", text: "x"}, entry{name: "g/ x", text: "x"}, entry{name: strings.Repeat("g", 60_000) + "/x", text: "x"}),
 	} {
 		for _, version := range []string{"v1", "v3"} {
@@ -131,7 +123,7 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 			}
 		}
 	}
-	for _, place := range []string{filepath.Join(a.Dir, ".."), a.Dir, "/", "/tmp"} {
+	for _, place := range []string{filepath.Join(a.Dir, ".."), a.Dir, outside} {
 		for _, name := range []string{"up", "abs"} {
 			if _, err := os.Stat(filepath.Join(place, name)); err == nil {
 				t.Errorf("an import wrote the file %s", filepath.Join(place, name))
@@ -152,7 +144,7 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 	c := a.dial()
 	_, _ = io.WriteString(c, fmt.Sprintf(head, len(part)+1000)+part)
 	c.Close()
-	if err := until(func() error {
+	if err := await.Poll(func() error {
 		if left, _ := os.ReadDir(os.TempDir()); len(left) > 0 {
 			return fmt.Errorf("uploads left %d files behind, one is %s", len(left), left[0].Name())
 		}

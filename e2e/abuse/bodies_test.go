@@ -3,7 +3,6 @@ package abuse
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"fmt"
 	"io"
 	"mime/multipart"
@@ -13,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 const publishHead = "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: h\r\nContent-Type: application/x-www-form-urlencoded\r\n"
@@ -66,7 +67,7 @@ func TestTruncatedBodyWritesNothing(t *testing.T) {
 		t.Errorf("there are %d configurations, there were %d", now, before)
 	}
 	// The memory reserved for large bodies must have been released.
-	err := until(func() error {
+	err := await.Poll(func() error {
 		status, body := a.do(a.form("POST", "/nacos/v1/cs/configs", url.Values{"dataId": {"large"}, "group": {"DEFAULT_GROUP"}, "content": {strings.Repeat("l", 3<<20)}}))
 		if status != 200 {
 			return fmt.Errorf("a large publish afterwards: %d %.200q", status, body)
@@ -231,22 +232,4 @@ func TestRequestBodiesAreNeverDecompressed(t *testing.T) {
 	if now := a.configs(); now != before {
 		t.Errorf("there are %d configurations, there were %d", now, before)
 	}
-}
-
-// gzipped returns the gzip encoding of `before`, followed by `size` zero bytes, followed by `after`.
-func gzipped(before string, size int64, after string) []byte {
-	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
-	_, _ = io.WriteString(w, before)
-	_, _ = io.CopyN(w, zeros{}, size)
-	_, _ = io.WriteString(w, after)
-	w.Close()
-	return b.Bytes()
-}
-
-type zeros struct{}
-
-func (zeros) Read(p []byte) (int, error) {
-	clear(p)
-	return len(p), nil
 }

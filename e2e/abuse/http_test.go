@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func TestMalformedHTTPIsRejected(t *testing.T) {
@@ -66,6 +68,7 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 	go func() { _, _ = io.WriteString(c, b.String()) }()
 	r := bufio.NewReader(c)
 	for i := range count {
+		_ = c.SetDeadline(time.Now().Add(await.Limit)) // each publish waits for the disk
 		for _, want := range []string{"true", fmt.Sprint(i)} {
 			if status, body, err := readResponse(r); err != nil || status != 200 || body != want {
 				t.Fatalf("answer %d: %d %.200q %v, want %q", i, status, body, err, want)

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -99,7 +99,7 @@ func (a *target) createNamespaces(count int) (refusals []string) {
 	var group sync.WaitGroup
 	var mu sync.Mutex
 	var next atomic.Int64
-	client := &http.Client{Timeout: waitTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+	client := &http.Client{Timeout: await.Limit, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 	defer client.CloseIdleConnections()
 	for range 64 {
 		group.Go(func() {
@@ -138,21 +138,17 @@ func TestTwentyThousandNamespacesAreListedAndPaged(t *testing.T) {
 	t.Parallel()
 	const count = 20_000
 	a := startTarget(t, 600<<20)
-	start := time.Now()
 	if refusals := a.createNamespaces(count); len(refusals) > 0 {
 		t.Fatalf("%d were refused, first %s", len(refusals), refusals[0])
 	}
-	t.Logf("creating %d namespaces took %v", count, time.Since(start))
 	for path, want := range map[string]int{
 		"/nacos/v1/console/namespaces": count + 1, "/nacos/v2/console/namespace/list": count + 1, "/nacos/v3/admin/core/namespace/list": count + 1,
 		"/nacre/v1/namespaces?page=1&size=500": 500, "/nacre/v1/namespaces?page=41&size=500": 1, "/nacre/v1/namespaces?page=10000000&size=500": 0,
 	} {
-		start := time.Now()
 		status, body := a.do(a.form("GET", path, nil))
 		if got := strings.Count(body, `"configCount"`) + strings.Count(body, `"configs"`); status != 200 || got != want {
 			t.Errorf("%s: %d with %d namespaces, want %d: %.200q", path, status, got, want, body)
 		}
-		t.Logf("%s took %v", path, time.Since(start))
 	}
 	if status, body := a.do(a.form("GET", "/", nil)); status != 200 {
 		t.Errorf("the first page: %d %.200q", status, body)

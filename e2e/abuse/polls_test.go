@@ -10,7 +10,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
+
+// pollTimeout is the timeout of polls in ms. It is above await.Limit, so that no wait ends because of it.
+const pollTimeout = "300000"
 
 func listening(keys int, md5 string) string {
 	var b strings.Builder
@@ -22,21 +27,19 @@ func listening(keys int, md5 string) string {
 
 func (a *target) poll(listening string) *http.Request {
 	req := a.form("POST", "/nacos/v1/cs/configs/listener", url.Values{"Listening-Configs": {listening}})
-	req.Header.Set("Long-Pulling-Timeout", "30000")
+	req.Header.Set("Long-Pulling-Timeout", pollTimeout)
 	return req
 }
 
 // waiting blocks until the server reports exactly this many long polls and polled keys.
 func (a *target) waiting(clients, keys int64) {
 	a.t.Helper()
-	if err := until(func() error {
+	await.Until(a.t, func() error {
 		if c := a.figures().Counts; c.WaitingClients != clients || c.WaitingKeys != keys {
 			return fmt.Errorf("%d clients wait for %d keys, not %d for %d", c.WaitingClients, c.WaitingKeys, clients, keys)
 		}
 		return nil
-	}); err != nil {
-		a.t.Fatal(err)
-	}
+	})
 }
 
 func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
@@ -47,7 +50,7 @@ func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
 	}
 	answers := make(chan told, 1)
 	go func() {
-		status, body, err := exchange(&http.Client{Timeout: waitTimeout}, a.poll(listening(10_000, "")))
+		status, body, err := exchange(&http.Client{Timeout: await.Limit}, a.poll(listening(10_000, "")))
 		if err != nil {
 			body = err.Error()
 		}
@@ -85,7 +88,7 @@ func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
 func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
 	a := startTarget(t, 600<<20)
 	const clients = 2000
-	head := "POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\n"
+	head := "POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: " + pollTimeout + "\r\nContent-Type: application/x-www-form-urlencoded\r\n"
 	body := url.Values{"Listening-Configs": {listening(3, "")}}.Encode()
 	request := fmt.Sprintf("%sContent-Length: %d\r\n\r\n%s", head, len(body), body)
 	for _, patient := range []bool{true, false} {
@@ -120,7 +123,7 @@ func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
 func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 	a := startTarget(t, 900<<20)
 	body := url.Values{"Listening-Configs": {listening(5000, "differs")}}.Encode()
-	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: 30000\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: "+pollTimeout+"\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 	var group sync.WaitGroup
 	stuck := make(chan struct{}, 60)
 	for range 60 {
@@ -141,7 +144,7 @@ func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 		defer c.Close()
 	}
 	for range 60 {
-		<-stuck
+		await.Receive(t, "a client that has sent five polls", stuck)
 	}
 	c := a.dial()
 	go func() { _, _ = io.WriteString(c, request) }()

@@ -22,10 +22,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 )
-
-// waitTimeout is the timeout for every wait in these tests.
-const waitTimeout = 40 * time.Second
 
 // target is the server under test, with a well-behaved client and a memory monitor running beside it.
 type target struct {
@@ -37,6 +35,7 @@ type target struct {
 
 // startTarget starts a server and a client that publishes and reads until the test ends. The test fails if one
 // of these requests fails, or if the process (server and test together) ever uses more than maxMemory bytes.
+// Parallel tests would therefore count each other's memory.
 func startTarget(t *testing.T, maxMemory uint64, opts ...servertest.Option) *target {
 	t.Helper()
 	s := servertest.Start(t, opts...)
@@ -49,7 +48,7 @@ func startTarget(t *testing.T, maxMemory uint64, opts ...servertest.Option) *tar
 	group.Go(func() { a.watchMemory(ctx, maxMemory) })
 	a.calm = sync.OnceFunc(func() {
 		before := served.Load()
-		err := until(func() error { // the client must still be served after the test
+		err := await.Poll(func() error { // the client must still be served after the test
 			if served.Load() < before+2 && ctx.Err() == nil && !t.Failed() {
 				return errors.New("the well-behaved client is not served any more")
 			}
@@ -63,14 +62,7 @@ func startTarget(t *testing.T, maxMemory uint64, opts ...servertest.Option) *tar
 		t.Logf("the well-behaved client was served %d times", served.Load())
 	})
 	t.Cleanup(a.calm)
-	if err := until(func() error {
-		if served.Load() == 0 && !t.Failed() {
-			return errors.New("the well-behaved client was never served")
-		}
-		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	await.True(t, "the well-behaved client is served", func() bool { return served.Load() > 0 || t.Failed() })
 	return a
 }
 
@@ -86,7 +78,7 @@ func (a *target) restarted(maxMemory uint64) *target {
 
 // neighbour publishes and reads until ctx ends.
 func (a *target) neighbour(ctx context.Context, served *atomic.Int64) {
-	client := &http.Client{Timeout: waitTimeout, Transport: &http.Transport{}}
+	client := &http.Client{Timeout: await.Limit, Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -152,7 +144,7 @@ func (a *target) request(method, path, kind string, body io.Reader) *http.Reques
 // do sends a request and returns the status and body of the response.
 func (a *target) do(req *http.Request) (int, string) {
 	a.t.Helper()
-	client := &http.Client{Timeout: waitTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Timeout: await.Limit, Transport: &http.Transport{DisableKeepAlives: true}}
 	status, body, err := exchange(client, req)
 	if err != nil {
 		a.t.Fatalf("%s %.100s: %v", req.Method, req.URL.Path, err)
@@ -201,18 +193,6 @@ func (a *target) configs() int64 {
 	return a.figures().Counts.Configs
 }
 
-// until polls condition until it returns nil. On timeout it returns the last error.
-func until(condition func() error) error {
-	deadline := time.Now().Add(waitTimeout)
-	for {
-		err := condition()
-		if err == nil || time.Now().After(deadline) {
-			return err
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-}
-
 // dial opens a connection that is closed when the test ends.
 func (a *target) dial() *net.TCPConn {
 	a.t.Helper()
@@ -221,7 +201,7 @@ func (a *target) dial() *net.TCPConn {
 		a.t.Fatal(err)
 	}
 	a.t.Cleanup(func() { c.Close() })
-	_ = c.SetDeadline(time.Now().Add(waitTimeout))
+	_ = c.SetDeadline(time.Now().Add(await.Limit))
 	return c.(*net.TCPConn)
 }
 

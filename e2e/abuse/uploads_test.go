@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // The memory reserved for a large request body is released when the client disconnects, at any stage of the upload.
@@ -25,7 +27,7 @@ func TestAbortedUploadsReleaseReservedMemory(t *testing.T) {
 				_, _ = io.WriteString(c, publishHead+head)
 				c.Close()
 			}
-			err := until(func() error {
+			err := await.Poll(func() error {
 				status, body := a.do(a.form("POST", "/nacos/v1/cs/configs", url.Values{"dataId": {"large"}, "group": {"DEFAULT_GROUP"}, "content": {strings.Repeat("l", 9<<20)}}))
 				if status != 200 {
 					return fmt.Errorf("a large publish afterwards: %d %.200q", status, body)

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
@@ -27,8 +27,15 @@ func snapshot(t *testing.T) (dir string, links int) {
 	dir = t.TempDir()
 	n := 0
 	if err := filepath.WalkDir("/etc", func(p string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+		if err != nil {
 			return nil // skip unreadable folders
+		}
+		// Leave out private files, so that root tests the same ones as other users.
+		if info, err := d.Info(); err != nil || info.Mode()&0o004 == 0 {
+			if d.IsDir() {
+				return fs.SkipDir
+			}
+			return nil
 		}
 		to := filepath.Join(dir, strings.TrimPrefix(p, "/etc"))
 		if d.Type()&fs.ModeSymlink != 0 {
@@ -108,6 +115,7 @@ func md5Hex(s string) string {
 }
 
 func TestEtcFilesRoundTrip(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	dir, links := snapshot(t)
 	oddities.write(t, dir)
@@ -192,17 +200,13 @@ func change(t *testing.T, dir string, files tree) []string {
 // checkPollResponse waits for the long poll response and checks that it names one of the changed files.
 func checkPollResponse(t *testing.T, told <-chan string, changed []string, layout importexport.Layout) {
 	t.Helper()
-	select {
-	case answer := <-told:
-		line, err := url.QueryUnescape(strings.TrimSuffix(answer, "\n"))
-		words := strings.Split(strings.TrimSuffix(line, "\x01"), "\x02")
-		if err != nil || len(words) != 3 {
-			t.Fatalf("the poll was answered %q", answer)
-		}
-		if p := layout.Path(importexport.Name{Group: words[1], DataID: words[0]}); !slices.Contains(changed, p) {
-			t.Errorf("the poll was told of %q, which did not change", p)
-		}
-	case <-time.After(20 * time.Second):
-		t.Error("the poll was not told of the change")
+	answer := await.Receive(t, "the response to the poll", told)
+	line, err := url.QueryUnescape(strings.TrimSuffix(answer, "\n"))
+	words := strings.Split(strings.TrimSuffix(line, "\x01"), "\x02")
+	if err != nil || len(words) != 3 {
+		t.Fatalf("the poll was answered %q", answer)
+	}
+	if p := layout.Path(importexport.Name{Group: words[1], DataID: words[0]}); !slices.Contains(changed, p) {
+		t.Errorf("the poll was told of %q, which did not change", p)
 	}
 }

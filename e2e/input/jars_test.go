@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -70,9 +71,14 @@ io.seata:seata-server:1.7.1
 // minJars is the minimum number of jars that must contain configuration files.
 const minJars = 30
 
+// fetching keeps parallel tests from reading jars that another one is still writing.
+var fetching sync.Mutex
+
 // jars returns a folder with the artifacts, cached outside the checkout. NACRE_TEST_CACHE overrides the location.
 func jars(t *testing.T) string {
 	t.Helper()
+	fetching.Lock()
+	defer fetching.Unlock()
 	cache := os.Getenv("NACRE_TEST_CACHE")
 	if cache == "" {
 		dir, err := os.UserCacheDir()
@@ -205,6 +211,7 @@ func unpack(t *testing.T, dir string) tree {
 }
 
 func TestSpringConfigFilesRoundTrip(t *testing.T) {
+	t.Parallel()
 	all := unpack(t, jars(t))
 	s := servertest.Start(t)
 	dir := t.TempDir()

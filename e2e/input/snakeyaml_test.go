@@ -68,7 +68,7 @@ func readAsSpring(t *testing.T, contents []string) (values []string, read []bool
 			t.Fatal(err)
 		}
 	}
-	out, err := exec.CommandContext(t.Context(), java, "-cp", jar, source, data).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", jar, source, data).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %.500s", err, out)
 	}
@@ -90,6 +90,7 @@ func readAsSpring(t *testing.T, contents []string) (values []string, read []bool
 // verdicts. Nacre is deliberately stricter in two cases: a comment directly after a quoted string, and a list
 // that contains itself.
 func TestYAMLCheckAgreesWithSnakeYAML(t *testing.T) {
+	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 2))
 	parts := []string{"a", "b: ", "c:", "\n", "\n", "\n  ", "\n  ", "\n- ", "- ", " ", "\t", "1", `"x"`, "'y'", "[", "]", "{", "}", ", ", "# z", "|", ">", "&n ", "*n", "!t ", "---\n", "?", "é", "\u00a0"}
 	var contents []string

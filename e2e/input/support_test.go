@@ -4,7 +4,6 @@ package input
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -17,11 +16,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -185,15 +184,13 @@ func poll(t *testing.T, s *servertest.Server, namespace string, files tree, layo
 	}
 	before := stateOf(t, s).Counts.WaitingClients
 	answer := make(chan string, 1)
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	t.Cleanup(cancel)
 	form := url.Values{"Listening-Configs": {list.String()}}.Encode()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL+"/nacos/v1/cs/configs/listener", strings.NewReader(form))
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL+"/nacos/v1/cs/configs/listener", strings.NewReader(form))
 	if err != nil {
 		t.Fatal(err)
 	}
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	req.Header.Set("Long-Pulling-Timeout", "40000")
+	req.Header.Set("Long-Pulling-Timeout", "300000") // the longest that the server allows
 	go func() {
 		res, err := http.DefaultClient.Do(req)
 		if err != nil {
@@ -207,16 +204,11 @@ func poll(t *testing.T, s *servertest.Server, namespace string, files tree, layo
 		}
 		answer <- string(body)
 	}()
-	for range 400 {
-		if stateOf(t, s).Counts.WaitingClients > before {
-			return answer
+	await.True(t, "the poll waits", func() bool {
+		if len(answer) > 0 {
+			t.Fatalf("the poll was answered before anything changed: %q", <-answer)
 		}
-		select {
-		case a := <-answer:
-			t.Fatalf("the poll was answered before anything changed: %q", a)
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-	t.Fatal("the poll does not wait")
-	return nil
+		return stateOf(t, s).Counts.WaitingClients > before
+	})
+	return answer
 }

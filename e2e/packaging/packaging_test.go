@@ -19,6 +19,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -117,6 +118,7 @@ func TestImageExposesItsPorts(t *testing.T) {
 }
 
 func TestHelmChartUsesExistingSettingsAndProbes(t *testing.T) {
+	t.Parallel()
 	templates, err := filepath.Glob(folder + "helm/nacre/templates/*.yaml")
 	if err != nil || len(templates) < 5 {
 		t.Fatalf("%v %v", templates, err)
@@ -205,6 +207,7 @@ func TestRulesAndDashboardUseExistingMetrics(t *testing.T) {
 }
 
 func TestImageHealthCheck(t *testing.T) {
+	t.Parallel()
 	if !strings.Contains(read(t, "Dockerfile"), `CMD ["nacre", "health"]`) {
 		t.Fatal("the image has another health check")
 	}
@@ -220,12 +223,7 @@ func TestImageHealthCheck(t *testing.T) {
 			t.Errorf("%s: %d %s", host, code, out)
 		}
 	}
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed.Close()
-	if code, out := health(closed.Addr().String()); code != cli.ExitFail || !strings.Contains(out, "doesn't answer") {
+	if code, out := health(porttest.Refusing(t)); code != cli.ExitFail || !strings.Contains(out, "doesn't answer") {
 		t.Errorf("without a server: %d %s", code, out)
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
@@ -103,23 +103,13 @@ func (p *prometheus) get(path string, query url.Values, out any) error {
 	return nil
 }
 
-// eventually calls f until it returns nil, and fails the test with its last error after a minute.
-func eventually(t *testing.T, f func() error) {
-	t.Helper()
-	var err error
-	for end := (clock.System{}).Now().Add(time.Minute); (clock.System{}).Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if err = f(); err == nil {
-			return
-		}
-	}
-	t.Error(err)
-}
-
 func TestDashboardAndAlertQueriesRunInPrometheus(t *testing.T) {
+	t.Parallel()
 	program(t, "prometheus")
 	c := servertest.Cluster(t, 3)
 	p := startPrometheus(t, c.Nodes)
 	at := c.Nodes[0].URL + "/nacos/v1/"
+	_, port, _ := net.SplitHostPort(strings.TrimPrefix(c.Nodes[0].URL, "http://"))
 	use := func() {
 		for _, r := range []struct {
 			method, path string
@@ -127,7 +117,7 @@ func TestDashboardAndAlertQueriesRunInPrometheus(t *testing.T) {
 		}{
 			{http.MethodPost, "cs/configs", url.Values{"dataId": {"a"}, "group": {"g"}, "content": {(clock.System{}).Now().String()}}},
 			{http.MethodGet, "cs/configs", url.Values{"dataId": {"a"}, "group": {"g"}}},
-			{http.MethodPost, "ns/instance", url.Values{"serviceName": {"s"}, "ip": {"127.0.0.9"}, "port": {"80"}}},
+			{http.MethodPost, "ns/instance", url.Values{"serviceName": {"s"}, "ip": {"127.0.0.1"}, "port": {port}}},
 			{http.MethodPost, "cs/configs/listener", url.Values{"Listening-Configs": {"a\x02g\x02\x01"}}},
 		} {
 			req, err := http.NewRequestWithContext(t.Context(), r.method, at+r.path+"?"+r.form.Encode(), http.NoBody)
@@ -155,7 +145,7 @@ func TestDashboardAndAlertQueriesRunInPrometheus(t *testing.T) {
 	empty := map[string]bool{"Rejected requests of applications": true}
 	for _, panel := range dashboard.Panels {
 		for _, q := range panel.Targets {
-			eventually(t, func() error {
+			await.Until(t, func() error {
 				use()
 				var data struct{ Result []any }
 				err := p.get("query", url.Values{"query": {variables.Replace(q.Expr)}}, &data)
@@ -193,14 +183,15 @@ func TestDashboardAndAlertQueriesRunInPrometheus(t *testing.T) {
 		}
 		return nil
 	}
-	eventually(t, func() error { return alert("NacreMemberDown", "inactive") })
+	await.Until(t, func() error { return alert("NacreMemberDown", "inactive") })
 	if err := c.Nodes[2].Stop(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() error { return alert("NacreMemberDown", "pending") }) // it fires after a minute
+	await.Until(t, func() error { return alert("NacreMemberDown", "pending") }) // it fires after a minute
 }
 
 func TestAlertRulesFire(t *testing.T) {
+	t.Parallel()
 	c := exec.CommandContext(t.Context(), program(t, "promtool"), "test", "rules", "alerts_test.yml")
 	c.Dir = folder + "prometheus"
 	if out, err := c.CombinedOutput(); err != nil {
