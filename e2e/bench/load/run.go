@@ -3,6 +3,7 @@ package load
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
@@ -20,6 +21,7 @@ type Plan struct {
 	Concurrency int
 	WarmUp      time.Duration
 	Duration    time.Duration
+	Operations  int // if not 0, each worker runs this many operations, however long they take
 	NewWorker   func(id int) Worker
 	OnMeasure   func() // called after the warm-up
 	OnEnd       func() // called at the end of the measured time
@@ -38,25 +40,32 @@ type Outcome struct {
 func Run(ctx context.Context, plan Plan) Outcome {
 	rec := newRecorder()
 	start := time.Now().Add(plan.WarmUp)
-	end := start.Add(plan.Duration)
+	end, operations := start.Add(plan.Duration), math.MaxInt
+	if plan.Operations > 0 {
+		end, operations = start.AddDate(1, 0, 0), plan.Operations
+	}
 	var workers sync.WaitGroup
 	for id := range plan.Concurrency {
 		work := plan.NewWorker(id)
-		workers.Go(func() { loop(ctx, rec, id, work, start, end) })
+		workers.Go(func() { loop(ctx, rec, id, work, start, end, operations) })
 	}
 	call(ctx, time.Until(start), plan.OnMeasure)
+	if plan.Operations > 0 {
+		workers.Wait()
+		end = time.Now()
+	}
 	call(ctx, time.Until(end), plan.OnEnd)
 	workers.Wait()
 	return Outcome{
-		Elapsed:      plan.Duration,
+		Elapsed:      end.Sub(start),
 		Latency:      rec.merged(),
 		Errors:       rec.errs.count,
 		ErrorSamples: rec.errs.samples,
 	}
 }
 
-func loop(ctx context.Context, rec *recorder, id int, work Worker, start, end time.Time) {
-	for n := 0; ctx.Err() == nil; n++ {
+func loop(ctx context.Context, rec *recorder, id int, work Worker, start, end time.Time, operations int) {
+	for n := 0; n < operations && ctx.Err() == nil; n++ {
 		begin := time.Now()
 		if !begin.Before(end) {
 			return

@@ -39,6 +39,18 @@ func TestRunCountsOnlyTheMeasuredTime(t *testing.T) {
 	})
 }
 
+func TestRunEndsAfterItsOperations(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		outcome := Run(t.Context(), Plan{
+			Concurrency: 2, Duration: time.Millisecond, Operations: 3,
+			NewWorker: func(int) Worker { return func(int) error { time.Sleep(time.Second); return nil } },
+		})
+		if n := outcome.Latency.TotalCount(); n != 6 || outcome.Elapsed != 3*time.Second {
+			t.Errorf("%d operations in %s", n, outcome.Elapsed)
+		}
+	})
+}
+
 func TestBatchRunsEachItemOnce(t *testing.T) {
 	seen := make([]int, 1000)
 	outcome := Batch(len(seen), 8, func(_, i int) error {

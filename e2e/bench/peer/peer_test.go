@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // startsFile is the environment variable with the path of a file. The fake r-nacos appends a byte to it at each start.
@@ -58,7 +58,7 @@ func serveFakeRNacos(port string) {
 func TestStartRetriesFailedFirstStart(t *testing.T) {
 	starts := filepath.Join(t.TempDir(), "starts")
 	t.Setenv(startsFile, starts)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	s, err := Start(ctx, RNacos, os.Args[0], Options{})
 	if err != nil {

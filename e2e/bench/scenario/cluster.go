@@ -121,22 +121,20 @@ func clusterFanout(e *Env, res *report.Result) error {
 		return err
 	}
 	defer s.close()
-	id := e.name("watched", 0)
-	text := payload.Of(id, 0, e.opts.Size)
-	if err := e.publishAndRead(s, id, text); err != nil {
+	w, err := e.publishWatched(s)
+	if err != nil {
 		return err
 	}
-	defer e.cleanup(1, func(int) error { return s.remove(0, id) })
+	defer w.remove()
 
 	before := e.usage(res)
 	fan := newFanout(e, e.opts.Concurrency)
-	var want atomic.Value // content of the current round
 	var errs failures
 	conns, err := e.dialNodes(e.opts.Concurrency, func(i int) (nodeConn, error) {
-		return e.dialListener(e.nodeOf(i), id, func(content string, err error) {
+		return e.dialListener(e.nodeOf(i), w.id, func(content string, err error) {
 			if err != nil {
 				errs.add(err)
-			} else if want.Load() == content {
+			} else if content == w.content() {
 				fan.current.Load().Notified(i, time.Now())
 			}
 		})
@@ -152,14 +150,8 @@ func clusterFanout(e *Env, res *report.Result) error {
 		}
 	}
 
-	for r := range e.opts.Repeats {
-		if err := e.listenAll(listeners, []string{id}, []string{payload.MD5(text)}); err != nil {
-			return err
-		}
-		time.Sleep(e.opts.Settle)
-		text = payload.Of(id, r+1, e.opts.Size)
-		want.Store(text)
-		if err := fan.round(res, func() error { return s.publish(0, id, text) }); err != nil {
+	for range e.opts.Repeats {
+		if err := w.listenAndChange(res, fan, listeners); err != nil {
 			return err
 		}
 	}

@@ -2,9 +2,11 @@ package scenario
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -40,7 +42,7 @@ type Env struct {
 // Run runs a scenario on a server. Errors are part of the result.
 func Run(ctx context.Context, spec Spec, target Target) report.Result {
 	res := newResult(spec, target)
-	env, err := newEnv(ctx, spec, target, res.Started)
+	env, err := newEnv(ctx, spec, target)
 	if err == nil {
 		defer env.close()
 		err = spec.Scenario.run(env, &res)
@@ -68,7 +70,7 @@ func newResult(spec Spec, target Target) report.Result {
 	}
 }
 
-func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*Env, error) {
+func newEnv(ctx context.Context, spec Spec, target Target) (*Env, error) {
 	opts := spec.Options
 	switch {
 	case spec.Scenario.kind == onCluster && target.Nodes == nil:
@@ -88,7 +90,7 @@ func newEnv(ctx context.Context, spec Spec, target Target, started time.Time) (*
 		target: target,
 		opts:   opts,
 		http:   openapi.New(target.Addr, contextPath, opts.Concurrency+spareConns),
-		runID:  strconv.FormatInt(started.UnixMilli(), 36),
+		runID:  strings.ToLower(rand.Text()[:8]),
 	}
 	if target.User != "" {
 		if err := env.http.Login(target.User, target.Password); err != nil {

@@ -17,13 +17,12 @@ const extraPort = 7000
 // shared configuration. The first ones also subscribe to the first service.
 type clients struct {
 	env      *Env
-	store    store
 	conns    []*wire.Conn
 	provider *wire.Conn // registers and deregisters the extra instance
 	beats    *heartbeats
 	steps    schedule
 
-	id, text string // the configuration and its content
+	config   *watchedConfig
 	service  string
 	hasExtra atomic.Bool
 
@@ -36,17 +35,17 @@ func grpcClients(e *Env, res *report.Result) error {
 		return err
 	}
 	defer s.close()
+	w, err := e.publishWatched(s)
+	if err != nil {
+		return err
+	}
+	defer w.remove()
 	n := e.opts.Concurrency
 	c := &clients{
-		env: e, store: s, conns: make([]*wire.Conn, n), id: e.name("watched", 0), service: e.name("service", 0),
+		env: e, config: w, conns: make([]*wire.Conn, n), service: e.name("service", 0),
 		configChange: newFanout(e, n), serviceChange: newFanout(e, min(e.opts.Subscribers, n)),
 		steps: newSchedule(e),
 	}
-	c.text = payload.Of(c.id, 0, e.opts.Size)
-	if err := e.publishAndRead(s, c.id, c.text); err != nil {
-		return err
-	}
-	defer e.cleanup(1, func(int) error { return s.remove(0, c.id) })
 	if c.provider, err = e.grpc.Dial(e.ctx, "naming", nil); err != nil {
 		return err
 	}
@@ -83,7 +82,7 @@ func grpcClients(e *Env, res *report.Result) error {
 
 // connect sets up all clients, and checks that the server lists all instances.
 func (c *clients) connect() error {
-	e, md5 := c.env, payload.MD5(c.text)
+	e, md5 := c.env, payload.MD5(c.config.content())
 	services := e.names("service", (len(c.conns)+instancesPerService-1)/instancesPerService)
 	err := e.setup(len(c.conns), func(i int) (err error) {
 		if c.conns[i] == nil {
@@ -97,7 +96,7 @@ func (c *clients) connect() error {
 		if err := c.conns[i].Register(in); err != nil {
 			return err
 		}
-		return e.listenGRPC(c.conns[i], []string{c.id}, []string{md5})
+		return e.listenGRPC(c.conns[i], []string{c.config.id}, []string{md5})
 	})
 	if err != nil {
 		return err
@@ -124,7 +123,7 @@ func (c *clients) serviceSize(s int) int {
 
 func (c *clients) onPush(i int, kind string, push *wire.Push, at time.Time) {
 	switch {
-	case kind == wire.KindConfigChanged && push.DataID == c.id:
+	case kind == wire.KindConfigChanged && push.DataID == c.config.id:
 		c.configChange.current.Load().Notified(i, at)
 	case kind == wire.KindNotifySubscriber && i < c.serviceChange.n && c.isCurrent(push.Service.Hosts):
 		c.serviceChange.current.Load().Notified(i, at)
@@ -158,12 +157,11 @@ func (c *clients) change(res *report.Result, round int) error {
 	}
 
 	c.steps.wait(res, e.opts.Step)
-	c.text = payload.Of(c.id, round+1, e.opts.Size)
-	if err := c.configChange.round(res, func() error { return c.store.publish(0, c.id, c.text) }); err != nil {
+	if err := c.config.change(res, c.configChange); err != nil {
 		return err
 	}
 
 	c.steps.wait(res, e.opts.Step)
-	e.spotCheck(res, c.conns, c.id, c.text)
-	return e.listenAll(c.conns, []string{c.id}, []string{payload.MD5(c.text)})
+	e.spotCheck(res, c.conns, c.config.id, c.config.content())
+	return c.config.listen(c.conns)
 }

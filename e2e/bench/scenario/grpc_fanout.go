@@ -16,17 +16,16 @@ func grpcFanout(e *Env, res *report.Result) error {
 		return err
 	}
 	defer s.close()
-	id := e.name("watched", 0)
-	text := payload.Of(id, 0, e.opts.Size)
-	if err := e.publishAndRead(s, id, text); err != nil {
+	w, err := e.publishWatched(s)
+	if err != nil {
 		return err
 	}
-	defer e.cleanup(1, func(int) error { return s.remove(0, id) })
+	defer w.remove()
 
 	before := e.usage(res)
 	fan := newFanout(e, e.opts.Concurrency)
 	conns, err := e.dialGRPC(e.opts.Concurrency, "config", func(i int, kind string, push *wire.Push, at time.Time) {
-		if kind == wire.KindConfigChanged && push.DataID == id {
+		if kind == wire.KindConfigChanged && push.DataID == w.id {
 			fan.current.Load().Notified(i, at)
 		}
 	})
@@ -35,16 +34,11 @@ func grpcFanout(e *Env, res *report.Result) error {
 	}
 	defer closeAll(conns)
 
-	for r := range e.opts.Repeats {
-		if err := e.listenAll(conns, []string{id}, []string{payload.MD5(text)}); err != nil {
+	for range e.opts.Repeats {
+		if err := w.listenAndChange(res, fan, conns); err != nil {
 			return err
 		}
-		time.Sleep(e.opts.Settle)
-		text = payload.Of(id, r+1, e.opts.Size)
-		if err := fan.round(res, func() error { return s.publish(0, id, text) }); err != nil {
-			return err
-		}
-		e.spotCheck(res, conns, id, text)
+		e.spotCheck(res, conns, w.id, w.content())
 	}
 	fan.report(res, before)
 	reportLost(res, conns)

@@ -11,11 +11,11 @@ import (
 )
 
 func longPollIdle(e *Env, res *report.Result) error {
-	return withPolledConfig(e, func(id, text string, _ store) error {
+	return withPolledConfig(e, func(w *watchedConfig) error {
 		var errs failures
 		before := e.steadyUsage(res)
 		begin := time.Now()
-		group, err := newPollGroup(e, id, payload.MD5(text), errs.add)
+		group, err := newPollGroup(e, w.id, payload.MD5(w.content()), errs.add)
 		if err != nil {
 			return err
 		}
@@ -38,11 +38,11 @@ func longPollIdle(e *Env, res *report.Result) error {
 }
 
 func longPollFanout(e *Env, res *report.Result) error {
-	return withPolledConfig(e, func(id, text string, s store) error {
+	return withPolledConfig(e, func(w *watchedConfig) error {
 		var errs failures
 		before := e.usage(res)
 		fan := newFanout(e, e.opts.Concurrency)
-		group, err := newPollGroup(e, id, payload.MD5(text), errs.add)
+		group, err := newPollGroup(e, w.id, payload.MD5(w.content()), errs.add)
 		if err != nil {
 			return err
 		}
@@ -53,13 +53,13 @@ func longPollFanout(e *Env, res *report.Result) error {
 			}
 			return sentIn.Done()
 		})
-		for r := range e.opts.Repeats {
+		for range e.opts.Repeats {
 			group.waitUntilPolling(e.opts.Settle, e.opts.Timeout)
 			group.waiting.Store(0)
-			next := payload.Of(id, r+1, e.opts.Size)
+			next := w.nextContent()
 			sum := payload.MD5(next)
 			err := fan.round(res, func() error {
-				err := s.publish(0, id, next)
+				err := w.store.publish(0, w.id, next)
 				group.md5.Store(&sum)
 				return err
 			})
@@ -76,7 +76,7 @@ func longPollFanout(e *Env, res *report.Result) error {
 }
 
 // withPolledConfig publishes a configuration for long polls and then calls `do`.
-func withPolledConfig(e *Env, do func(id, text string, s store) error) error {
+func withPolledConfig(e *Env, do func(w *watchedConfig) error) error {
 	if _, err := e.http.ListenVersion(); err != nil {
 		return err
 	}
@@ -84,25 +84,10 @@ func withPolledConfig(e *Env, do func(id, text string, s store) error) error {
 	if err != nil {
 		return err
 	}
-	id := e.name("watched", 0)
-	text := payload.Of(id, 0, e.opts.Size)
-	if err := e.publishAndRead(s, id, text); err != nil {
+	w, err := e.publishWatched(s)
+	if err != nil {
 		return err
 	}
-	defer e.cleanup(1, func(int) error { return s.remove(0, id) })
-	return do(id, text, s)
-}
-
-// publishAndRead publishes a configuration and waits until reads return the content.
-func (e *Env) publishAndRead(s store, id, text string) error {
-	if err := s.publish(0, id, text); err != nil {
-		return err
-	}
-	return e.eventually(func() error {
-		got, err := s.get(0, id)
-		if err != nil {
-			return err
-		}
-		return payload.Same(id, got, text)
-	})
+	defer w.remove()
+	return do(w)
 }

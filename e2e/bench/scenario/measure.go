@@ -23,6 +23,7 @@ func (e *Env) closedLoop(res *report.Result, newWorker func(id int) load.Worker)
 		Concurrency: e.opts.Concurrency,
 		WarmUp:      e.opts.WarmUp,
 		Duration:    e.opts.Duration,
+		Operations:  e.opts.operations,
 		NewWorker:   newWorker,
 		OnMeasure:   func() { before = e.usage(res) },
 		OnEnd:       func() { after = e.usage(res) },

@@ -32,6 +32,8 @@ type Options struct {
 	TLS         bool
 	Ping        bool
 	VaryTimeout bool
+
+	operations int // replaces Duration in tests; see load.Plan.Operations
 }
 
 // DefaultOptions returns the default values of the flags.

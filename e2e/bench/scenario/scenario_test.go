@@ -18,18 +18,22 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
 	"github.com/nacre-server/nacre/e2e/bench/report"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
 
-// testOptions make runs short. The timeouts are those of real runs, so that a busy machine does not cause errors.
+// testOptions make runs short. They count operations, so that the load is the same on a busy machine.
 func testOptions() Options {
 	o := DefaultOptions()
 	o.Concurrency = 4
 	o.WarmUp = 0
-	o.Duration = time.Second
+	o.operations = 30
+	o.Duration = 200 * time.Millisecond // of idle connections
+	o.Timeout, o.Visible = await.Limit, await.Limit
 	o.Settle = 10 * time.Millisecond
-	o.Heartbeat = 100 * time.Millisecond
+	o.Heartbeat = 20 * time.Millisecond
 	o.Configs, o.Total, o.Services, o.Repeats = 20, 150, 8, 2
 	return o
 }
@@ -48,6 +52,7 @@ func runSpec(t *testing.T, target Target, text string) report.Result {
 }
 
 func TestAllScenariosRunWithoutErrors(t *testing.T) {
+	t.Parallel()
 	server := target(servertest.Start(t))
 	for _, s := range Scenarios() {
 		if s.kind == onCluster {
@@ -73,7 +78,7 @@ func TestAllScenariosRunWithoutErrors(t *testing.T) {
 
 func TestRestIsMeasuredOnceBeforeCleanup(t *testing.T) {
 	server := Target{PID: os.Getpid()}
-	e, err := newEnv(t.Context(), Spec{Options: Options{Rest: time.Millisecond}}, server, time.Now())
+	e, err := newEnv(t.Context(), Spec{Options: Options{Rest: time.Millisecond}}, server)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,6 +98,7 @@ func TestRestIsMeasuredOnceBeforeCleanup(t *testing.T) {
 }
 
 func TestWrongContentIsAnError(t *testing.T) {
+	t.Parallel()
 	server := servertest.Start(t)
 	backend, err := url.Parse(server.URL)
 	if err != nil {
@@ -162,6 +168,7 @@ func TestLateStepIsAnError(t *testing.T) {
 }
 
 func TestServersWithoutV1(t *testing.T) {
+	t.Parallel()
 	server := target(servertest.Start(t, servertest.With(func(s *settings.Settings) { s.APICompatClient, s.APICompatAdmin = false, false })))
 	res := runSpec(t, server, "config-publish-http")
 	if res.API != "publish=v3 get=v3" || res.Errors > 0 {
@@ -173,9 +180,8 @@ func TestServersWithoutV1(t *testing.T) {
 }
 
 func TestUnreachableServerIsAnError(t *testing.T) {
-	closed := httptest.NewServer(nil)
-	closed.Close()
-	server, err := NewTarget("closed", strings.TrimPrefix(closed.URL, "http://"), 0, "")
+	t.Parallel()
+	server, err := NewTarget("closed", porttest.Refusing(t), 0, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -185,6 +191,7 @@ func TestUnreachableServerIsAnError(t *testing.T) {
 }
 
 func TestLogin(t *testing.T) {
+	t.Parallel()
 	const password = "mother of pearl 42"
 	server := target(servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true })))
 	server.User, server.Password = "nacos", password
@@ -200,6 +207,7 @@ func TestLogin(t *testing.T) {
 }
 
 func TestTLS(t *testing.T) {
+	t.Parallel()
 	pair := securetest.Files(t, time.Hour)
 	server := target(servertest.Start(t, servertest.With(func(s *settings.Settings) {
 		s.TLSCertFile, s.TLSKeyFile, s.TLSOnly = pair.Cert, pair.Key, true
@@ -235,6 +243,7 @@ func TestUnsupportedServerIsSkipped(t *testing.T) {
 }
 
 func TestComparisonAlternatesBetweenServers(t *testing.T) {
+	t.Parallel()
 	server := target(servertest.Start(t))
 	specs, err := ParseSpecs("config-get-http,config-publish-grpc", testOptions())
 	if err != nil {
