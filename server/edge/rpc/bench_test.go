@@ -174,6 +174,9 @@ func TestQueriesShareEncodedResponse(t *testing.T) {
 
 // TestResponseCacheIsBounded fills the cache several times over.
 func TestResponseCacheIsBounded(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("filling the cache takes hundreds of MiB, on one goroutine")
+	}
 	for _, r := range []struct {
 		name                string
 		size, keys, queries int

@@ -93,7 +93,11 @@ func TestFirstPushMayBeLarge(t *testing.T) {
 func TestManyLargePushesArriveWithoutResends(t *testing.T) {
 	t.Parallel()
 	rpc.Simulate(t, func(t *testing.T, s rpc.Simulated) {
-		const services, hosts = 40, 80 // about 25 KiB each
+		const hosts = 80 // about 25 KiB
+		services := 40
+		if race.Enabled(t) {
+			services = 8
+		}
 		sub, told := simulatedClient(t, s, true)
 		pub, _ := simulatedClient(t, s, true)
 		instances := make([]fields, hosts)

@@ -192,12 +192,20 @@ type client struct {
 func (s *testServer) dial(settings ...http2.Setting) *client {
 	socket, h := s.connect()
 	_ = socket.SetDeadline(time.Now().Add(await.Limit))
-	c := newClient(s.t, socket, socket)
+	c := newClient(s.t, socket, renewingReader{socket})
 	c.socket, c.server = socket, h
 	_, _ = io.WriteString(socket, http2.ClientPreface)
 	_ = c.WriteSettings(settings...)
 	c.expect("SETTINGS ack")
 	return c
+}
+
+// renewingReader renews the deadline of a socket before each read, so that it limits a wait and not the whole test.
+type renewingReader struct{ socket net.Conn }
+
+func (r renewingReader) Read(p []byte) (int, error) {
+	_ = r.socket.SetDeadline(time.Now().Add(await.Limit))
+	return r.socket.Read(p)
 }
 
 func newClient(t testing.TB, w io.Writer, r io.Reader) *client {
