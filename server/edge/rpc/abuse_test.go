@@ -411,7 +411,7 @@ func TestPingsAreAnsweredAndFloodClosesConnection(t *testing.T) {
 		for range 4 { // like the Go SDK, which pings even without an active call
 			r.must(r.WritePing(false, [8]byte{1}))
 			r.until(acked)
-			time.Sleep(5100 * time.Millisecond) // pings must be at least 5 s apart
+			time.Sleep(5100 * time.Millisecond) // not a wait: simulated time, as pings must be 5 s apart
 		}
 		for range 10 {
 			_ = r.WritePing(false, [8]byte{2})

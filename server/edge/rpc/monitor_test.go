@@ -306,11 +306,11 @@ func TestRunDisconnectsSilentClient(t *testing.T) {
 	t.Parallel()
 	Simulate(t, func(t *testing.T, s Simulated) {
 		p := connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial})
-		time.Sleep(silenceTimeout + detectTimeout - tick)
+		time.Sleep(silenceTimeout + detectTimeout - tick) // not a wait: simulated silence
 		if p.next("ClientDetectionRequest"); s.Conn(p.ConnectionID) == nil {
 			t.Fatal("disconnected before the timeout")
 		}
-		time.Sleep(3 * tick)
+		time.Sleep(3 * tick) // not a wait: simulated silence
 		if st := s.Stats(); st.Registered != 0 || st.TimedOut != 1 {
 			t.Errorf("after the timeout: %+v", st)
 		}

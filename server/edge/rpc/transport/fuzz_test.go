@@ -88,7 +88,7 @@ func FuzzFrames(f *testing.F) {
 					c.receive()
 				}
 			}
-			time.Sleep(hangUpTimeout / 2) // simulated; short deadlines of calls expire
+			time.Sleep(hangUpTimeout / 2) // not a wait: simulated time, in which short deadlines of calls expire
 			c.receive()
 			c.conn.HangUp()
 			c.receive()
