@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"reflect"
 	"strings"
+	"sync"
 
 	"github.com/gofiber/fiber/v2"
 	"golang.org/x/sync/semaphore"
@@ -80,10 +81,10 @@ func Register(r fiber.Router, d Deps) {
 			return nil
 		})
 	}
-	doc := Document(d.Version)
+	doc := sync.OnceValue(func() []byte { return Document(d.Version) }) // on demand, because it would delay the start
 	r.Get(DocumentPath, func(c *fiber.Ctx) error {
 		c.Set(fiber.HeaderContentType, fiber.MIMEApplicationJSON)
-		return c.Send(doc)
+		return c.Send(doc())
 	})
 	allowed := methodsByPath(ops)
 	for path, methods := range allowed {
