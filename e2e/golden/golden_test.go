@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -58,7 +59,15 @@ func start(t *testing.T, tl *tally, change func(*settings.Settings)) *replay {
 // TestRecordedExchanges replays all recordings, except for the APIs that Nacre doesn't implement.
 func TestRecordedExchanges(t *testing.T) {
 	tl := newTally()
-	t.Run("one server", func(t *testing.T) {
+	t.Cleanup(func() { tl.report(t) }) // after the parallel subtests
+	run := func(name string, replay func(t *testing.T)) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			replay(t)
+		})
+	}
+	run("long polls", func(t *testing.T) { start(t, tl, nil).listener() })
+	run("one server", func(t *testing.T) {
 		r := start(t, tl, nil)
 		for _, f := range []string{
 			"config-v1", "config-search", "config-history", "config-gray", "config-export-import-clone", "namespaces",
@@ -67,22 +76,20 @@ func TestRecordedExchanges(t *testing.T) {
 			r.file(f)
 		}
 	})
-	t.Run("sdks", func(t *testing.T) {
+	run("sdks", func(t *testing.T) {
 		for _, f := range []string{"sdk-java1", "sdk-node", "sdk-python01"} {
 			start(t, tl, nil).file(f)
 		}
 	})
-	t.Run("old paths switched off", func(t *testing.T) {
+	run("old paths switched off", func(t *testing.T) {
 		start(t, tl, func(s *settings.Settings) { s.APICompatAdmin, s.APICompatConsole = false, false }).file("old-apis-off")
 	})
-	t.Run("registry", func(t *testing.T) {
+	run("registry", func(t *testing.T) {
 		for _, f := range []string{"naming-instance-v1", "naming-service-catalog-v1"} {
 			start(t, tl, nil).file(f)
 		}
 	})
-	t.Run("logins", func(t *testing.T) { startWithAuth(t, tl).file("auth") })
-	t.Run("long polls", func(t *testing.T) { start(t, tl, nil).listener() })
-	tl.report(t)
+	run("logins", func(t *testing.T) { startWithAuth(t, tl).file("auth") })
 }
 
 // missedBeats names the row that was recorded after a heartbeat timeout.
@@ -109,14 +116,14 @@ func (r *replay) row(w *row) {
 		return
 	}
 	r.t.Run(w.file+"/"+w.Name, func(t *testing.T) {
-		got, err := w.send(t, r.host, r.captured)
-		for end := deadline(10 * time.Second); err == nil && w.Name == missedBeats && bytes.Contains(got.body, []byte(`"healthy":true`)) && now().Before(end); {
-			time.Sleep(50 * time.Millisecond)
-			got, err = w.send(t, r.host, r.captured)
-		}
-		if err != nil {
-			t.Fatalf("%s %s: %v", w.method(), w.path(), err)
-		}
+		var got answer
+		await.True(t, "the instance is unhealthy", func() bool {
+			var err error
+			if got, err = w.send(t, r.host, r.captured); err != nil {
+				t.Fatalf("%s %s: %v", w.method(), w.path(), err)
+			}
+			return w.Name != missedBeats || !bytes.Contains(got.body, []byte(`"healthy":true`))
+		})
 		r.compare(t, w, got)
 	})
 }
@@ -155,8 +162,8 @@ func (r *replay) compare(t *testing.T, w *row, got answer) {
 	default:
 		m.body(want.Body, got.body)
 	}
-	if want.HeldSeconds > 5 && (got.held.Seconds() < want.HeldSeconds-0.6 || got.held.Seconds() > want.HeldSeconds+8) {
-		m.say("held", "%v, want %v s", got.held, want.HeldSeconds)
+	if want.HeldSeconds > 5 && got.held.Seconds() < want.HeldSeconds-0.6 {
+		m.say("held", "%v, want at least %v s", got.held, want.HeldSeconds)
 	}
 	for _, f := range m.found {
 		t.Errorf("%s %s: %s", w.method(), w.path(), f)
@@ -269,13 +276,14 @@ func (r *replay) listener() {
 		if w.Answer.HeldSeconds < 1 {
 			continue
 		}
+		shortenHold(w)
 		waiting++
 		go func() {
 			got, err := w.send(r.t, r.host, nil)
 			results <- result{w, got, err}
 		}()
 	}
-	r.await(waiting)
+	r.awaitPolls(waiting)
 	for i := range rows[prepared:] {
 		if w := &rows[prepared+i]; w.Answer.HeldSeconds < 1 {
 			r.row(w)
@@ -292,15 +300,22 @@ func (r *replay) listener() {
 	}
 }
 
-// await blocks until exactly this many long polls are waiting.
-func (r *replay) await(polls int) {
-	r.t.Helper()
-	last := ""
-	for end := deadline(10 * time.Second); now().Before(end); time.Sleep(5 * time.Millisecond) {
-		n := 0
-		if n, last = waitingPolls(r.host); n == polls {
-			return
-		}
+// shortenHold makes a poll that Nacos held for 29.5 s ask for 12 s. That is still longer than the minimum of 10 s, so
+// the row shows that the server follows the header. TestHoldTime in web/api/v1 checks the exact durations.
+func shortenHold(w *row) {
+	if w.Answer.HeldSeconds == 29.5 {
+		w.Request.Headers = bytes.Replace(w.Request.Headers, []byte(`"30000"`), []byte(`"12000"`), 1)
+		w.Answer.HeldSeconds = 11.5
 	}
-	r.t.Fatalf("%d polls do not wait: %s", polls, last)
+}
+
+// awaitPolls blocks until exactly this many long polls are waiting.
+func (r *replay) awaitPolls(polls int) {
+	r.t.Helper()
+	await.Until(r.t, func() error {
+		if n, seen := waitingPolls(r.host); n != polls {
+			return fmt.Errorf("want %d waiting polls: %s", polls, seen)
+		}
+		return nil
+	})
 }

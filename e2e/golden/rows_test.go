@@ -18,6 +18,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // row is one recorded exchange. Rows recorded from SDKs have Line and a list of headers. The others have
@@ -280,12 +282,12 @@ func zipOf(t *testing.T, described any) []byte {
 func (r *row) send(t *testing.T, host string, captured map[string]string) (answer, error) {
 	t.Helper()
 	request := r.wire(t, host, captured)
-	c, err := net.DialTimeout("tcp", host, 5*time.Second)
+	c, err := net.DialTimeout("tcp", host, await.Limit)
 	if err != nil {
 		return answer{}, err
 	}
 	defer c.Close()
-	if err := c.SetDeadline(deadline(90 * time.Second)); err != nil {
+	if err := c.SetDeadline(deadline(await.Limit)); err != nil {
 		return answer{}, err
 	}
 	start := now()

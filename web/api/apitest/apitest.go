@@ -48,7 +48,10 @@ type Scenario struct {
 // service.
 func Run(t *testing.T, base string, configs *config.Service, scenarios []Scenario) {
 	t.Helper()
-	client := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	client := &http.Client{
+		Transport:     &http.Transport{}, // closing idle connections of the default transport can fail requests of other tests
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
 	t.Cleanup(client.CloseIdleConnections)
 	for _, s := range scenarios {
 		t.Run(s.Name, func(t *testing.T) { s.run(t, client, base, configs) })

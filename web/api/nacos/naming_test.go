@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -250,7 +251,7 @@ func TestOnlyPushCapableClientsSubscribe(t *testing.T) {
 		req := httptest.NewRequest("GET", "/", nil)
 		req.Header.Set("User-Agent", tc.agent)
 		req.Header.Set("Client-Version", tc.version)
-		if _, err := app.Test(req); err != nil {
+		if _, err := app.Test(req, int(await.Limit.Milliseconds())); err != nil {
 			t.Fatal(err)
 		}
 		if (len(got) == 1) != tc.want {

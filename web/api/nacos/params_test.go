@@ -10,6 +10,9 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 func TestParametersComeFromQueryAndBody(t *testing.T) {
@@ -83,7 +86,7 @@ func parseRequestParams(t *testing.T, req *http.Request) map[string]string {
 		})
 		return nil
 	})
-	res, err := app.Test(req)
+	res, err := app.Test(req, int(await.Limit.Milliseconds()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,6 +124,9 @@ func TestParamsKeepsManyParameters(t *testing.T) {
 }
 
 func TestParsingAPlainQueryDoesNotAllocate(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("the race detector changes allocations")
+	}
 	query := []byte("dataId=app.yaml&group=DEFAULT_GROUP&tenant=dev")
 	n := testing.AllocsPerRun(100, func() {
 		var p Params

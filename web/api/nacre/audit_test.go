@@ -17,6 +17,7 @@ import (
 const auditPassword = "correct horse battery staple"
 
 func TestAdminsCanReadAuditLog(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.AdminPassword(auditPassword)) // authentication stays off for other routes
 	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", auditPassword); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestContentCanBeCheckedBeforePublish(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	large, _ := json.Marshal(map[string]string{"content": "a: [" + strings.Repeat("b, ", 300_000) + "\n", "type": "yaml"})
 	const at = "/nacre/v1/validate"

@@ -8,9 +8,9 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -48,6 +48,7 @@ func (e *asyncClient) follow(t *testing.T, s *servertest.Server, end chan struct
 }
 
 func TestDelivery(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/a": "hello world"})
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
@@ -94,6 +95,7 @@ func TestDelivery(t *testing.T) {
 }
 
 func TestPublishWaitsForListeners(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
 	follower := &asyncClient{notified: make(chan struct{}, 1)}
@@ -128,6 +130,7 @@ func TestPublishWaitsForListeners(t *testing.T) {
 
 // TestLongPollAppearsInDeliveryStatus follows a real long poll as it waits, is answered and polls again.
 func TestLongPollAppearsInDeliveryStatus(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/DEFAULT_GROUP/a": "one"})
 	client := &http.Client{}
@@ -179,20 +182,19 @@ type deliveryRow struct {
 }
 
 // awaitListener waits until the only listener of configuration "a" has the given state, and returns it.
-func awaitListener(t *testing.T, s *servertest.Server, state string, connected bool) deliveryRow {
+func awaitListener(t *testing.T, s *servertest.Server, state string, connected bool) (row deliveryRow) {
 	t.Helper()
-	var last string
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	await.Until(t, func() error {
 		status, body := call(t, "GET", s.URL+"/nacre/v1/delivery?dataId=a", "")
-		last = fmt.Sprint(status, " ", string(body))
 		var page struct{ Rows []deliveryRow }
 		if err := json.Unmarshal(body, &page); err != nil {
 			t.Fatal(err)
 		}
-		if len(page.Rows) == 1 && page.Rows[0].State == state && page.Rows[0].Connected == connected {
-			return page.Rows[0]
+		if len(page.Rows) != 1 || page.Rows[0].State != state || page.Rows[0].Connected != connected {
+			return fmt.Errorf("the client did not become %s (connected: %v): %d %s", state, connected, status, body)
 		}
-	}
-	t.Fatalf("the client did not become %s (connected: %v): %s", state, connected, last)
-	return deliveryRow{}
+		row = page.Rows[0]
+		return nil
+	})
+	return row
 }

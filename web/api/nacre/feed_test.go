@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -49,7 +50,7 @@ type feedReader struct {
 
 func follow(t *testing.T, url, query string, header ...string) *feedReader {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	t.Cleanup(cancel)
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/nacre/v1/feed"+query, nil)
 	if err != nil {
@@ -113,6 +114,7 @@ func put(t *testing.T, s *servertest.Server, query, content string) {
 }
 
 func TestFeedStreamsEvents(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	f := follow(t, s.URL, "?kind=config,gray,client")
 	put(t, s, "dataId=a&operator=alice", "x")
@@ -151,6 +153,7 @@ func TestFeedStreamsEvents(t *testing.T) {
 }
 
 func TestFeedDeliversEventsExactlyOnceAcrossReconnects(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const n = 10_000
 	f := follow(t, s.URL, "?kind=config")
@@ -202,6 +205,7 @@ func TestFeedDeliversEventsExactlyOnceAcrossReconnects(t *testing.T) {
 }
 
 func TestFeedReportsGapAfterRestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := servertest.Start(t, servertest.InDir(dir))
 	for i := range 20 {
@@ -240,6 +244,7 @@ func TestFeedReportsGapAfterRestart(t *testing.T) {
 }
 
 func TestFeedRejectsInvalidParameters(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	for query, part := range map[string]string{
 		"?since=x": "since", "?since=-1": "since", "?kind=confg": "confg", "?kinds=config": "kinds", "?text=" + strings.Repeat("x", 300): "text",
@@ -251,6 +256,7 @@ func TestFeedRejectsInvalidParameters(t *testing.T) {
 }
 
 func TestFeedReportsStaleAndRecoveredClient(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	put(t, s, "dataId=a", "x")
 	key := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
@@ -288,7 +294,9 @@ func TestFeedReportsStaleAndRecoveredClient(t *testing.T) {
 }
 
 func TestStuckFeedReaderDoesNotBlockShutdown(t *testing.T) {
-	s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.DrainTimeout = time.Minute }))
+	t.Parallel()
+	// A shutdown that waits for the reader fails: the drain timeout is shorter than the 30 s that a write may stall.
+	s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.DrainTimeout = 20 * time.Second }))
 	c, err := net.Dial("tcp", strings.TrimPrefix(s.URL, "http://"))
 	if err != nil {
 		t.Fatal(err)
@@ -310,11 +318,7 @@ func TestStuckFeedReaderDoesNotBlockShutdown(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	began := time.Now()
 	if err := s.Stop(); err != nil {
 		t.Errorf("the server ended with %v", err)
-	}
-	if took := time.Since(began); took > 20*time.Second {
-		t.Errorf("it took %v", took)
 	}
 }

@@ -10,6 +10,7 @@ import (
 )
 
 func TestFeedReportsNamespaceChangesAndComments(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	f := follow(t, s.URL, "?kind=namespace,config")
 	for _, one := range []struct {

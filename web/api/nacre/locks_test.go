@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
 func TestLocks(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const at = "/nacre/v1/locks"
 	existing := func(key, token string, more string) string {
@@ -71,6 +73,7 @@ func acquire(url, body string) (status int, token uint64, err error) {
 }
 
 func TestAcquireWaitsForHeldLock(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	by := lock.Actor{IP: "10.0.0.1"}
 	first, err := s.Locks().Acquire(t.Context(), by, lock.Request{Key: "a", Owner: "first", Lease: time.Minute})
@@ -93,9 +96,7 @@ func TestAcquireWaitsForHeldLock(t *testing.T) {
 			a.status, a.token, a.err = acquire(s.URL, `{"key":"a","owner":"`+owner+`","waitMs":60000}`)
 			got <- a
 		}()
-		for s.Locks().Waiting() == 0 {
-			time.Sleep(time.Millisecond)
-		}
+		await.True(t, "the request waits", func() bool { return s.Locks().Waiting() > 0 })
 	}
 	ask("second")
 	if ok, err := s.Locks().Release(t.Context(), by, "a", first.Token); !ok || err != nil {

@@ -21,6 +21,7 @@ func register(t *testing.T, base, query string) {
 }
 
 func TestServicesAndInstances(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.7&port=8080&weight=2&metadata=%7B%22zone%22%3A%22a%22%7D")
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.8&port=8080&clusterName=EU&healthy=false")
@@ -61,6 +62,7 @@ func TestServicesAndInstances(t *testing.T) {
 }
 
 func TestInstanceEventsOverridesAndDrain(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	register(t, s.URL, "serviceName=orders&ip=10.0.0.7&port=8080")
 	const one = "service=orders&ip=10.0.0.7&port=8080"
@@ -97,6 +99,7 @@ func TestInstanceEventsOverridesAndDrain(t *testing.T) {
 }
 
 func TestPrometheusServiceDiscovery(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.7&port=8080&weight=2.5&metadata=%7B%22zone%22%3A%22a%22%2C%22metrics.path%22%3A%22%2Fm%22%2C%22metrics-path%22%3A%22%2Fn%22%7D")
 	register(t, s.URL, "namespaceId=dev&serviceName=orders&ip=10.0.0.8&port=8080&healthy=false")

@@ -21,6 +21,7 @@ func ruleJSON(more string) string {
 
 // TestRulesRejectInvalidContentInAllAPIs publishes invalid content through every API.
 func TestRulesRejectInvalidContentInAllAPIs(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const at, good, bad = "/nacre/v1/schemas/ports", "server: {port: 80}", "# shop\nserver:\n  port: 80800\n"
 	const because = "app.yml breaks the validation rule ports: line 3, server.port: must be at most 65535"

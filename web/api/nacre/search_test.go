@@ -5,14 +5,15 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
 func TestSearches(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{
 		"dev/g/app.yaml": "spring:\n  redis:\n    host: Cache-1\n", "dev/g/b.json": `{"a": "redis"}`, "prod/g/app.yaml": "x: 1", "public/g/c": "数据库 redis",
@@ -40,6 +41,7 @@ func TestSearches(t *testing.T) {
 }
 
 func TestSeries(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const at = "/nacre/v1/series"
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
@@ -48,30 +50,30 @@ func TestSeries(t *testing.T) {
 		{Name: "a range that is not known", Method: "GET", Path: at + "?range=2h", Status: 400, Has: []string{"must be one of 15m, 1h, 24h"}},
 		{Name: "a figure that is not known", Method: "GET", Path: at + "?names=rss,none", Status: 400, Has: []string{`unknown metric \"none\", expected one of publishes`}},
 	})
-	var last string
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		_, body := call(t, "GET", s.URL+at+"?names=rss,goroutines,disk_free,publish_p99", "")
-		last = string(body)
-		var got struct{ Series []struct{ Values []*float64 } }
+	var body []byte
+	var got struct{ Series []struct{ Values []*float64 } }
+	await.Until(t, func() error {
+		_, body = call(t, "GET", s.URL+at+"?names=rss,goroutines,disk_free,publish_p99", "")
 		if err := json.Unmarshal(body, &got); err != nil {
 			t.Fatal(err)
 		}
-		if len(got.Series) == 4 && len(got.Series[0].Values) > 0 {
-			for i, least := range []float64{1 << 20, 3, 1 << 10} {
-				if v := got.Series[i].Values[0]; v == nil || *v < least {
-					t.Errorf("figure %d is not above %v: %s", i, least, last)
-				}
-			}
-			if got.Series[3].Values[0] != nil {
-				t.Errorf("nothing was published, and it took some time: %s", last)
-			}
-			return
+		if len(got.Series) != 4 || len(got.Series[0].Values) == 0 {
+			return fmt.Errorf("no figures: %s", body)
+		}
+		return nil
+	})
+	for i, least := range []float64{1 << 20, 3, 1 << 10} {
+		if v := got.Series[i].Values[0]; v == nil || *v < least {
+			t.Errorf("figure %d is not above %v: %s", i, least, body)
 		}
 	}
-	t.Fatal("no figures: " + last)
+	if got.Series[3].Values[0] != nil {
+		t.Errorf("nothing was published, and it took some time: %s", body)
+	}
 }
 
 func TestChangeDurationMetric(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "1", "public/g/b": "2"})
 	if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, "", config.Note{}); err != nil {

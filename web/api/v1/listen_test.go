@@ -8,9 +8,9 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/web/api/apitest"
@@ -22,6 +22,7 @@ func entry(words ...string) string { return strings.Join(words, "\x02") + "\x01"
 func md5(text string) string { return config.MD5([]byte(text)) }
 
 func TestPollsAnsweredImmediately(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "one", "dev/g/b": "one"})
 	same := entry("a", "g", md5("one"))
@@ -70,6 +71,7 @@ func TestPollsAnsweredImmediately(t *testing.T) {
 }
 
 func TestTenThousandKeysInOnePoll(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	var b strings.Builder
 	for i := range 10_000 {
@@ -93,7 +95,7 @@ type polls struct {
 // settle waits until the expected number of polls is waiting. An answered poll is removed with a short delay.
 func (s *polls) settle(t *testing.T) {
 	t.Helper()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if now, _ := s.Delivery().WaitingPolls(); now != s.n {
 			return fmt.Errorf("%d polls wait, want %d", now, s.n)
 		}
@@ -112,7 +114,7 @@ func (s *polls) startPoll(t *testing.T, listening string, header map[string]stri
 		t.Fatal(err)
 	}
 	req.Header.Set("Content-Type", formType)
-	req.Header.Set("Long-Pulling-Timeout", "30000")
+	req.Header.Set("Long-Pulling-Timeout", "300000") // longer than await.Limit
 	for k, v := range header {
 		req.Header.Set(k, v)
 	}
@@ -135,33 +137,17 @@ func (s *polls) startPoll(t *testing.T, listening string, header map[string]stri
 	return out
 }
 
-func eventually(t *testing.T, check func() error) {
-	t.Helper()
-	var err error
-	for range 2000 {
-		if err = check(); err == nil {
-			return
-		}
-		time.Sleep(2 * time.Millisecond)
-	}
-	t.Fatal(err)
-}
-
 // wantResponse checks the response to a poll started by startPoll.
 func (s *polls) wantResponse(t *testing.T, out <-chan string, want string) {
 	t.Helper()
-	select {
-	case got := <-out:
-		s.n--
-		if got != want {
-			t.Fatalf("answer %q, want %q", got, want)
-		}
-	case <-time.After(5 * time.Second):
-		t.Fatal("the poll is not answered")
+	if got := await.Receive(t, "the response to the poll", out); got != want {
+		t.Fatalf("answer %q, want %q", got, want)
 	}
+	s.n--
 }
 
 func TestPollsWaitForChanges(t *testing.T) {
+	t.Parallel()
 	s := &polls{Server: start(t, nil)}
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "one", "dev/g/b": "one"})
 	publish := func(ns, id, text string, gray *config.GrayTarget) {
@@ -271,14 +257,7 @@ func TestPollsWaitForChanges(t *testing.T) {
 		out := s.startPoll(t, entry("a", "g", md5("three")), nil)
 		done := make(chan error, 1)
 		go func() { done <- s.Stop() }()
-		select {
-		case got := <-out:
-			if got != "200 " {
-				t.Fatalf("answer %q", got)
-			}
-		case <-time.After(10 * time.Second):
-			t.Fatal("not answered within 10 s")
-		}
+		s.wantResponse(t, out, "200 ")
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
@@ -14,6 +14,7 @@ import (
 )
 
 func TestListenerQueriesIncludeGRPCClients(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "one"})
 	for id, md5s := range map[string]string{"1": md5("one"), "2": md5("old")} {
@@ -33,8 +34,9 @@ func TestListenerQueriesIncludeGRPCClients(t *testing.T) {
 }
 
 func TestClientMetricsQueriesClientCache(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	asked := make(chan rpctest.Message, 10)
 	c, err := rpctest.Dial(ctx, s.GRPC, rpctest.Options{IP: "10.1.2.3", Push: func(m rpctest.Message) bool {

@@ -45,6 +45,7 @@ func read(name, path string, has ...string) scenario {
 }
 
 func TestRegisterInstance(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	list := instanceAt + "/list?serviceName=s"
 	wrong := func(name string, f url.Values, want string) scenario {
@@ -102,6 +103,7 @@ func TestRegisterInstance(t *testing.T) {
 }
 
 func TestDeregisterInstance(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	list := instanceAt + "/list?serviceName=s"
 	run(t, s, []scenario{
@@ -122,6 +124,7 @@ func TestDeregisterInstance(t *testing.T) {
 }
 
 func TestHeartbeats(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	beat := func(name string, query url.Values, want string) scenario {
 		return scenario{Name: name, Method: "PUT", Path: instanceAt + "/beat?" + query.Encode(), Want: want, WantHeader: map[string]string{"Content-Type": "application/json"}}
@@ -159,6 +162,7 @@ func TestHeartbeats(t *testing.T) {
 }
 
 func TestInstanceOverrides(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	at := instanceAt + "?serviceName=s&ip=10.0.0.1&port=80"
 	detail := func(name, weight, metadata string) scenario {
@@ -201,6 +205,7 @@ func TestInstanceOverrides(t *testing.T) {
 }
 
 func TestServices(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	get := func(name, service, want string) scenario {
 		return scenario{Name: name, Method: "GET", Path: serviceAt + "?serviceName=" + service, Want: want}
@@ -241,6 +246,7 @@ func TestServices(t *testing.T) {
 }
 
 func TestServiceLists(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	var list []scenario
 	for _, name := range []string{"b", "a", "c"} {
@@ -301,6 +307,7 @@ func isEmpty(t *testing.T, body []byte) {
 }
 
 func TestOperatorSwitchesAndMetrics(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	switches := func(name string, has ...string) scenario {
 		return read(name, "/nacos/v1/ns/operator/switches", has...)
@@ -362,6 +369,7 @@ func TestOperatorSwitchesAndMetrics(t *testing.T) {
 }
 
 func TestPrometheusDiscoveryAtNacosPaths(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	one := `{"targets":["10.0.0.1:80"],"labels":{"__meta_clusterName":"c1","a_b_c":"1"}}`
 	two := `{"targets":["10.0.0.2:81"],"labels":{"__meta_clusterName":"DEFAULT"}}`
@@ -378,6 +386,7 @@ func TestPrometheusDiscoveryAtNacosPaths(t *testing.T) {
 }
 
 func TestLegacyNamingAPICanBeDisabled(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(s *settings.Settings) {
 		s.APICompatClient, s.APICompatAdmin, s.APICompatConsole = false, false, false
 	})
@@ -392,6 +401,7 @@ func TestLegacyNamingAPICanBeDisabled(t *testing.T) {
 }
 
 func TestOversizedParametersAreRejected(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	long := func(n int) string { return strings.Repeat("x", n) }
 	nulls := strings.Repeat(`"a":1,"b":null,`, 50_000)
@@ -415,6 +425,7 @@ func TestOversizedParametersAreRejected(t *testing.T) {
 // An override that an application sets is temporary, so the next instance at that address doesn't
 // inherit it.
 func TestOverridesFromV1APIAreTemporary(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	run(t, s, []scenario{
 		done("one", "POST", instanceAt, instance()), done("another", "POST", instanceAt, atPort("81")), done("a third", "POST", instanceAt, atPort("82")),
@@ -434,6 +445,7 @@ func TestOverridesFromV1APIAreTemporary(t *testing.T) {
 }
 
 func TestNamespaceWithInstancesCannotBeDeleted(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const says = "namespace dev is in use: it has 1 services with 1 instances"
 	const namespaces = "/nacos/v1/console/namespaces"

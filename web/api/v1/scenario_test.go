@@ -71,6 +71,7 @@ func get(name, path, want string) scenario {
 }
 
 func TestReading(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	run(t, s, []scenario{
 		{Name: "what is not there is a line of text labelled as JSON", Method: "GET", Path: configs + name, Status: 404, Want: absent, WantHeader: map[string]string{"Content-Type": jsonUTF8}},
@@ -103,6 +104,7 @@ func TestReading(t *testing.T) {
 }
 
 func TestPublishing(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(s *settings.Settings) { s.MaxConfigSize = 1000 })
 	long := func(n int) string { return strings.Repeat("x", n) }
 	all := func(want ...string) scenario {
@@ -151,6 +153,7 @@ func TestPublishing(t *testing.T) {
 }
 
 func TestMultipartPublish(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	var b bytes.Buffer
 	w := multipart.NewWriter(&b)
@@ -168,6 +171,7 @@ func TestMultipartPublish(t *testing.T) {
 }
 
 func TestCompareAndSet(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	cas := func(name, md5, text string, status int, want string, published ...string) scenario {
 		return scenario{Name: name, Method: "POST", Path: configs, Form: content(text), Header: map[string]string{"casMd5": md5}, Status: status, Want: want, Published: published}
@@ -185,6 +189,7 @@ func TestCompareAndSet(t *testing.T) {
 }
 
 func TestGray(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	from := func(ip string) map[string]string { return map[string]string{"X-Forwarded-For": ip} }
 	read := func(name, query, ip, want string, header map[string]string) scenario {
@@ -221,6 +226,7 @@ func TestGray(t *testing.T) {
 }
 
 func TestDeleting(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	run(t, s, []scenario{
 		{Name: "what is absent", Method: "DELETE", Path: configs + name, Want: "true"},
@@ -238,6 +244,7 @@ func TestDeleting(t *testing.T) {
 }
 
 func TestSearching(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/app.yaml": "one", "dev/g/app_2.yaml": "two", "public/g/app.yaml": "three"})
 	search := func(name, query string, want ...string) scenario {
@@ -261,6 +268,7 @@ func TestSearching(t *testing.T) {
 }
 
 func TestHistory(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const history = "/nacos/v1/cs/history"
 	run(t, s, []scenario{
@@ -278,6 +286,7 @@ func TestHistory(t *testing.T) {
 }
 
 func TestCapacity(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const capacity = "/nacos/v1/cs/capacity"
 	run(t, s, []scenario{
@@ -291,6 +300,7 @@ func TestCapacity(t *testing.T) {
 }
 
 func TestTransfers(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	var archive, body bytes.Buffer
 	z := zip.NewWriter(&archive)
@@ -329,6 +339,7 @@ func TestTransfers(t *testing.T) {
 }
 
 func TestConsole(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const namespaces = "/nacos/v1/console/namespaces"
 	at := func(name, method, path string, f url.Values, status int, want string) scenario {
@@ -361,6 +372,7 @@ func TestConsole(t *testing.T) {
 }
 
 func TestLegacyAPICanBeDisabled(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(s *settings.Settings) {
 		s.APICompatClient, s.APICompatAdmin, s.APICompatConsole = false, false, false
 	})

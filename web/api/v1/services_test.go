@@ -36,6 +36,7 @@ func countServiceNames(t *testing.T, s *servertest.Server, path string) (names, 
 
 // Dubbo and Spring Cloud ask for the first page of 2³¹−1 names, nacos-sync for page 0.
 func TestClientCanListAllServiceNames(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const n = 10_001
 	for i := range n {

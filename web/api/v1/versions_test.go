@@ -15,6 +15,7 @@ var publishPaths = []string{configs, "/nacos/v2/cs/config", "/nacos/v3/admin/cs/
 // Scripts often mix parameter names from different API versions. Ignoring such a name would publish to, or
 // delete from, the default namespace.
 func TestParameterNamesWorkInAllAPIVersions(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	for _, path := range publishPaths {
 		var list []scenario
@@ -41,6 +42,7 @@ func TestParameterNamesWorkInAllAPIVersions(t *testing.T) {
 }
 
 func TestCanaryPublishAcceptsAllTargetFormats(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const beta = "+public/g/a.yaml#beta"
 	for _, path := range publishPaths {
@@ -62,6 +64,7 @@ func TestCanaryPublishAcceptsAllTargetFormats(t *testing.T) {
 }
 
 func TestPublishExplainsMalformedForm(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	var b bytes.Buffer
 	w := multipart.NewWriter(&b)

@@ -31,6 +31,7 @@ func failure(code, message, text string) string {
 }
 
 func TestInstances(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	at := instanceAt + "?serviceName=s&ip=10.0.0.1&port=80"
 	detail := func(name, weight, metadata string) scenario {
@@ -88,6 +89,7 @@ func TestInstances(t *testing.T) {
 }
 
 func TestServices(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	run(t, s, []scenario{
 		rejected("without a name", "POST", serviceAt, form("x", "y"), 400, missing("Required parameter 'serviceName' type String is not present")),
@@ -117,6 +119,7 @@ func TestServices(t *testing.T) {
 }
 
 func TestLegacyNamingAPICanBeDisabled(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(s *settings.Settings) { s.APICompatAdmin, s.APICompatConsole = false, false })
 	run(t, s, []scenario{
 		{Name: "for administrators", Method: "GET", Path: instanceAt + "/list?serviceName=s", Status: 410, Has: []string{"GET ${contextPath:nacos}/v3/admin/ns/instance/list"}},

@@ -61,6 +61,7 @@ func run(t *testing.T, s *servertest.Server, list []scenario) {
 }
 
 func TestConfigurations(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(s *settings.Settings) { s.MaxConfigSize = 1000 })
 	post := func(name string, f url.Values, status int, want string, published ...string) scenario {
 		return scenario{Name: name, Method: "POST", Path: path, Form: f, Status: status, Want: want, Published: published}
@@ -105,6 +106,7 @@ func TestConfigurations(t *testing.T) {
 }
 
 func TestSearchDetail(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/one": "alpha=1", "dev/g/two": "beta=1", "public/g/one": "alpha=2"})
 	search := func(name, query string, status int, has ...string) scenario {
@@ -121,6 +123,7 @@ func TestSearchDetail(t *testing.T) {
 }
 
 func TestHistory(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	publish := func(name string, f url.Values, published string) scenario {
 		return scenario{Name: name, Method: "POST", Path: path, Form: f, Want: ok, Published: []string{published}}
@@ -154,6 +157,7 @@ func TestHistory(t *testing.T) {
 const name2 = name + "&nid="
 
 func TestConsole(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	const ns = "/nacos/v2/console/namespace"
 	at := func(name, method, path string, f url.Values, status int, want string) scenario {
@@ -179,6 +183,7 @@ func TestConsole(t *testing.T) {
 }
 
 func TestLegacyAPICanBeDisabled(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(s *settings.Settings) { s.APICompatAdmin, s.APICompatConsole = false, false })
 	run(t, s, []scenario{
 		{Name: "configurations", Method: "GET", Path: path + name, Status: http.StatusGone, Has: []string{"`GET ${contextPath:nacos}/v3/admin/cs/config`", "nacos.core.api.compatibility.admin.enabled=true"}},

@@ -27,6 +27,7 @@ func sendJSON(t *testing.T, method, address, body string) string {
 }
 
 func TestClusterOperationsOnStandaloneServer(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	own := strings.TrimPrefix(s.URL, "http://")
 	for _, tc := range []struct{ name, method, path, body, want string }{

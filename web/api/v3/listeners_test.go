@@ -10,6 +10,7 @@ import (
 )
 
 func TestListenerQueriesIncludeGRPCClients(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	c := s.Delivery().Open(delivery.Client{ID: "1", Transport: delivery.GRPC, IP: "10.9.8.1"}, apitest.SilentClient{})
 	defer c.Close()

@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -33,9 +33,10 @@ func do(t *testing.T, method, address string) (int, string) {
 }
 
 func TestLoaderListsAndRedirectsClients(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	resets := make(chan rpctest.Message, 10)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	c, err := rpctest.Dial(ctx, s.GRPC, rpctest.Options{IP: "10.1.2.3", Setup: rpctest.JavaSetup("shop"), Push: func(m rpctest.Message) bool {
 		if m.Type == "ConnectResetRequest" {
@@ -134,8 +135,9 @@ func TestLoaderListsAndRedirectsClients(t *testing.T) {
 }
 
 func TestClientMetricsQueriesClientCache(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	var c *rpctest.Client
 	ready := make(chan struct{})

@@ -38,6 +38,7 @@ func data(v string) string { return `{"code":0,"message":"success","data":` + v 
 const simple = `,"instanceIdGenerator":"simple"`
 
 func TestNamingClientAPI(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.With(trustProxies))
 	list := clientNs + "/list?serviceName=s"
 	apitest.Run(t, s.URL, s.Configs(), []scenario{
@@ -63,6 +64,7 @@ func TestNamingClientAPI(t *testing.T) {
 }
 
 func TestNamingAdminAPI(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.With(trustProxies))
 	at := adminNs + "/instance"
 	absent := refused(30000, "server error", "service DEFAULT_GROUP@@none is not found!")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
@@ -75,7 +76,7 @@ func TestAllAPIVersionsShowClientConnection(t *testing.T) {
 		"/nacos/v2/ns/client?" + id:                                      info,
 		"/nacos/v3/admin/ns/client?" + id:                                info,
 	} {
-		res, err := app.Test(httptest.NewRequest("GET", path, nil))
+		res, err := app.Test(httptest.NewRequest("GET", path, nil), int(await.Limit.Milliseconds()))
 		if err != nil {
 			t.Fatal(err)
 		}

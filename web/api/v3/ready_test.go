@@ -8,6 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -19,7 +20,7 @@ func TestAllReadinessPathsReportNotReady(t *testing.T) {
 		Clock: clock.System{}, Ready: func() error { return fault.New(fault.Unavailable, "no leader is known") },
 	}})
 	for _, path := range []string{"/nacos/v3/admin/core/state/readiness", "/nacos/v3/console/health/readiness"} {
-		res, err := app.Test(httptest.NewRequest("GET", path, nil))
+		res, err := app.Test(httptest.NewRequest("GET", path, nil), int(await.Limit.Milliseconds()))
 		if err != nil {
 			t.Fatal(err)
 		}

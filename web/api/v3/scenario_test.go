@@ -11,9 +11,9 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/apitest"
@@ -53,6 +53,7 @@ func invalid(data string) string { return refused(20002, "parameter validate err
 func trustProxies(s *settings.Settings) { s.TrustedProxies = []string{"127.0.0.1"} }
 
 func TestClientAPIReadsConfig(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.With(trustProxies))
 	odd := "quote \" backslash \\ tab \t line\r\n control \x01 é 中 \U0001F600 \u2028"
 	quoted, _ := json.Marshal(odd)
@@ -96,6 +97,7 @@ func TestClientAPIReadsConfig(t *testing.T) {
 }
 
 func TestAdminAPIPublishesConfig(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	with := func(pairs ...string) url.Values {
 		return form(append([]string{"dataId", "a.yaml", "groupName", "g", "content", "x"}, pairs...)...)
@@ -144,6 +146,7 @@ func TestAdminAPIPublishesConfig(t *testing.T) {
 }
 
 func TestListsAndSearches(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a.yaml": "jdbc:mysql", "public/g/b.json": "{}", "public/h/a.yaml": "x", "dev/g/a.yaml": "jdbc", "a_b/g/x": "1", "a-b/g/x": "2"})
 	total := func(n int) []string { return []string{fmt.Sprintf(`"totalCount":%d,`, n)} }
@@ -176,6 +179,7 @@ func TestListsAndSearches(t *testing.T) {
 }
 
 func TestHistoryEntryRequiresMatchingKey(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	for _, c := range []string{"one", "two"} {
 		if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "alice"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}, Content: []byte(c)}); err != nil {
@@ -233,6 +237,7 @@ func upload(t *testing.T, b *bytes.Buffer, file []byte) (body, contentType strin
 }
 
 func TestImportExportAndClone(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const meta = "metadata:\n- appName: app\n  dataId: a.yaml\n  group: g\n  type: yaml\n- dataId: gone\n  group: g\n  type: text\n"
 	good, goodType := archive(t, "g/a.yaml", "a: 1", "g/extra", "x", ".metadata.yml", meta)
@@ -317,6 +322,7 @@ func zipHas(want ...string) func(*testing.T, []byte) {
 }
 
 func TestNamespaces(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	const admin, console = "/nacos/v3/admin/core/namespace", "/nacos/v3/console/core/namespace"
 	const all = `{"code":0,"message":"success","data":[{"namespace":"public","namespaceShowName":"public","namespaceDesc":"Default Namespace","quota":200,"configCount":0,"type":0}<*>]}`
@@ -352,6 +358,7 @@ func TestNamespaces(t *testing.T) {
 }
 
 func TestCapacity(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/a": "x", "public/g/b": "x"})
 	const at = "/nacos/v3/admin/cs/capacity"
@@ -372,6 +379,7 @@ func TestCapacity(t *testing.T) {
 }
 
 func TestStateHealthAndOperations(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	result := func(v string) string { return `{"code":0,"message":"success","data":` + v + `}` }
 	get := func(path string, status int, want string) scenario {
@@ -396,6 +404,7 @@ func TestStateHealthAndOperations(t *testing.T) {
 }
 
 func TestListenerQueryShowsLongPoll(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.With(trustProxies))
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "hello world"})
 	const md5 = "5eb63bbbe01eeed093cb22bb8f5acdc3"
@@ -407,19 +416,13 @@ func TestListenerQueryShowsLongPoll(t *testing.T) {
 		req, err := http.NewRequestWithContext(ctx, "POST", s.URL+"/nacos/v1/cs/configs/listener", strings.NewReader(body))
 		if err == nil {
 			req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-			req.Header.Set("Long-Pulling-Timeout", "30000")
+			req.Header.Set("Long-Pulling-Timeout", "300000")
 			req.Header.Set("X-Forwarded-For", "10.9.8.7")
 			_, err = http.DefaultClient.Do(req)
 		}
 		done <- err
 	}()
-	for len(s.Delivery().ListeningsOfIP("10.9.8.7")) < 2 {
-		select {
-		case err := <-done:
-			t.Fatalf("the poll ended: %v", err)
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
+	await.True(t, "the poll waits", func() bool { return len(s.Delivery().ListeningsOfIP("10.9.8.7")) >= 2 })
 	info := func(kind, status string) string {
 		return `{"code":0,"message":"success","data":{"queryType":"` + kind + `","listenersStatus":{` + status + `}}}`
 	}

@@ -1,0 +1,11 @@
+package v1_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+)
+
+// TestMain removes the database server that the tests share if servertest.StorageEnv selects MySQL.
+func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
