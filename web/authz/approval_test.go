@@ -19,6 +19,7 @@ import (
 // TestProtectedNamespaceRequiresApprovalByAnotherUser tries each way to change a configuration in a namespace that requires an
 // approval: as a user who may write there, as the author of a request, and without a login.
 func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
 	k := config.Key{Namespace: "prod", Group: "g", DataID: "a"}

@@ -16,10 +16,11 @@ import (
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
-// linesSince returns the audit entries after line number `last`, newest first, and the number of the latest line.
+// linesSince returns up to five audit entries after line number `last`, newest first, and the number of the latest
+// line.
 func linesSince(t *testing.T, s *servertest.Server, last uint64) ([]audit.Entry, uint64) {
 	t.Helper()
-	page, err := s.Audit().Find(t.Context(), audit.Filter{}, 0, 100)
+	page, err := s.Audit().Find(t.Context(), audit.Filter{}, 0, 5)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,6 +43,7 @@ var failed = regexp.MustCompile(`"code":([1-9]\d{2,5}),|"updated":\[\]`)
 
 // TestEachChangeWritesOneAuditEntry calls every route as an administrator and as a user without permissions.
 func TestEachChangeWritesOneAuditEntry(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {

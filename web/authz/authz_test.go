@@ -46,6 +46,7 @@ func guardedRoutes(s *servertest.Server) []string {
 }
 
 func TestProtectedRoutesRequireLogin(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	tricks := []struct {
 		name, value string
@@ -70,6 +71,7 @@ func TestProtectedRoutesRequireLogin(t *testing.T) {
 }
 
 func TestPathVariantsDoNotBypassLogin(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	for _, path := range []string{
 		"/nacos/v1/cs/configs/", "//nacos/v1/cs/configs", "/nacos//v1/cs/configs", "/nacos/v1/cs/%63onfigs", "/nacos/v1/cs/configs;a=b", "/nacos/./v1/cs/configs",

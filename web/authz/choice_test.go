@@ -11,6 +11,7 @@ import (
 // Query parameters select the handler of /nacos/v1/cs/configs. A parameter that doesn't select a handler must
 // not change the required permission.
 func TestActionParametersDoNotBypassPermissions(t *testing.T) {
+	t.Parallel()
 	s, prod, _ := startWithDevUser(t)
 	restrictToOpenGroup(t, s) // only dev:open:* remains
 	own := config.Key{Namespace: "dev", Group: "g", DataID: "a"}

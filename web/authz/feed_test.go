@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/lock"
@@ -21,7 +22,7 @@ import (
 // configuration "last".
 func readFeed(t *testing.T, s *servertest.Server, login string) (all []feed.Event) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL+"/nacre/v1/feed?since=0", nil)
 	if err != nil {
@@ -52,6 +53,7 @@ func readFeed(t *testing.T, s *servertest.Server, login string) (all []feed.Even
 }
 
 func TestFeedShowsOnlyReadableEvents(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	locks := map[string]uint64{}
 	for key, user := range map[string]string{"of dev": "dev", "of nacos": "nacos"} {
@@ -104,8 +106,9 @@ func TestFeedShowsOnlyReadableEvents(t *testing.T) {
 }
 
 func TestFeedEndsWhenUserIsDeleted(t *testing.T) {
+	t.Parallel()
 	s, prod, _ := startWithDevUser(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL+"/nacre/v1/feed", nil)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 )
 
 func TestLocksBelongToTheUserThatAcquiredThem(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 // TestCredentialsWorkAlongsideProxyAuth sends the requests of browsers and SDKs behind a proxy that requires its
 // own login.
 func TestCredentialsWorkAlongsideProxyAuth(t *testing.T) {
+	t.Parallel()
 	s := start(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "guest", password); err != nil {
@@ -73,6 +74,7 @@ func TestCredentialsWorkAlongsideProxyAuth(t *testing.T) {
 }
 
 func TestAuditRequiresLoginEvenWithAuthDisabled(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t, servertest.AdminPassword(password))
 	res, err := http.Get(s.URL + "/nacre/v1/audit")
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -36,6 +37,7 @@ func restrictToOpenGroup(t *testing.T, s *servertest.Server) {
 }
 
 func TestLongPollHidesUnreadableChanges(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	for _, take := range []bool{false, true} {
 		form := url.Values{"Listening-Configs": {"a\x02g\x02\x02dev\x01b\x02open\x02\x02dev\x01"}}
@@ -55,14 +57,10 @@ func TestLongPollHidesUnreadableChanges(t *testing.T) {
 			body, _ := io.ReadAll(res.Body)
 			answer <- strconv.Itoa(res.StatusCode) + string(body)
 		}()
-		for end := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
-			if _, body := requestAs(t, s, adminLogin, http.MethodGet, "/nacre/v1/status", nil); strings.Contains(body, `"waitingClients":1`) {
-				break
-			}
-			if time.Now().After(end) {
-				t.Fatal("nobody polls")
-			}
-		}
+		await.True(t, "the poll waits", func() bool {
+			_, body := requestAs(t, s, adminLogin, http.MethodGet, "/nacre/v1/status", nil)
+			return strings.Contains(body, `"waitingClients":1`)
+		})
 		want := "200a%02g%02dev%01\n"
 		if take {
 			restrictToOpenGroup(t, s)
@@ -82,6 +80,7 @@ func TestLongPollHidesUnreadableChanges(t *testing.T) {
 }
 
 func TestUDPPushStopsWhenPermissionIsRevoked(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	conn, err := net.ListenPacket("udp4", "127.0.0.1:0")
 	if err != nil {
@@ -113,7 +112,7 @@ func TestUDPPushStopsWhenPermissionIsRevoked(t *testing.T) {
 		}
 	}
 	b := make([]byte, 64<<10)
-	if err := conn.SetReadDeadline(time.Now().Add(20 * time.Second)); err != nil {
+	if err := conn.SetReadDeadline(time.Now().Add(await.Limit)); err != nil {
 		t.Fatal(err)
 	}
 	if n, _, err := conn.ReadFrom(b); err != nil || !strings.Contains(string(b[:n]), "shown") {

@@ -76,16 +76,20 @@ func namespaceVariants() (all []url.Values) {
 }
 
 func TestNamespaceWriterCannotAccessOtherNamespaces(t *testing.T) {
+	t.Parallel()
 	s, prod, service := startWithDevUser(t)
 	before := s.Configs().Revision()
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
-	done := map[string]int{}
+	done, variants := map[string]int{}, namespaceVariants()
 	for _, route := range guardedRoutes(s) {
 		method, path, _ := strings.Cut(route, " ")
-		for _, said := range namespaceVariants() {
+		for _, said := range variants {
 			status, body := requestAs(t, s, login, method, path, said)
 			if strings.Contains(body, secret) {
 				t.Errorf("%s with %s shows %.300s", route, said.Encode(), body)
+				break
+			}
+			if status == http.StatusMethodNotAllowed { // the path has no handler for the method, whatever the parameters
 				break
 			}
 			if status < 300 {
@@ -116,6 +120,7 @@ func TestNamespaceWriterCannotAccessOtherNamespaces(t *testing.T) {
 var anyMethodReads = regexp.MustCompile(`/ns/(service/names|catalog/instances|instance/statuses|instance/statuses/x)$|/console/ns/instance/list$`)
 
 func TestReadOnlyUserCannotWrite(t *testing.T) {
+	t.Parallel()
 	s, prod, service := startWithDevUser(t)
 	by := auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(t.Context(), by, "viewer", password, "viewers"); err != nil {
@@ -129,9 +134,10 @@ func TestReadOnlyUserCannotWrite(t *testing.T) {
 	harmless := map[string]bool{ // these change nothing, or only the user's own data
 		"POST /nacos/v1/cs/configs/listener": true, "PUT /nacos/v1/auth/users": true, "PUT /nacos/v3/auth/user": true, "POST /nacre/v1/validate": true,
 	}
+	form := namespaceVariants()[7]
 	for _, route := range guardedRoutes(s) {
 		method, path, _ := strings.Cut(route, " ")
-		status, _ := requestAs(t, s, login, method, path, namespaceVariants()[7])
+		status, _ := requestAs(t, s, login, method, path, form)
 		if r := s.Configs().Revision(); r != before && !strings.HasSuffix(path, "/capacity") { // reading a quota creates it, as in Nacos
 			t.Errorf("%s changes something: %d", route, status)
 		}
@@ -147,6 +153,7 @@ func TestReadOnlyUserCannotWrite(t *testing.T) {
 }
 
 func TestRepeatedKeyParameterIsRejected(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	if status, body := requestAs(t, s, login, http.MethodGet, "/nacos/v1/cs/configs", url.Values{"tenant": {"dev", "prod"}, "dataId": {"a"}, "group": {"g"}}); status != 400 || !strings.Contains(body, "twice") {
@@ -184,6 +191,7 @@ func requestAs(t *testing.T, s *servertest.Server, login, method, path string, s
 }
 
 func TestNativeAPIEnforcesNamespacePermissions(t *testing.T) {
+	t.Parallel()
 	s, prod, _ := startWithDevUser(t)
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	put := func(query, content string) int {

@@ -11,6 +11,7 @@ import (
 // TestRulesFollowPermissions checks that a user with write access to the "dev" namespace can manage validation
 // rules there and nowhere else.
 func TestRulesFollowPermissions(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	body := func(namespace string) string {
 		return `{"namespaces":["` + namespace + `"],"dataId":"*","schema":"{}"}`

@@ -18,6 +18,7 @@ import (
 // TestViewersGetNoSecrets sends the requests in devRequests as a user with view and write permission, and then
 // edits the content that this user receives.
 func TestViewersGetNoSecrets(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	seedMarkedData(t, s)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}

@@ -127,6 +127,7 @@ var devRequests = []struct {
 }
 
 func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	ids := seedMarkedData(t, s)
 	by := auth.Actor{User: "nacos"}
@@ -202,6 +203,7 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 }
 
 func TestNamespacesAreShownToTheirUsers(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	for _, id := range []string{"dev", "prod"} {
 		if status, _ := requestAs(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", url.Values{"customNamespaceId": {id}, "namespaceName": {"name of " + id}}); status != http.StatusOK {

@@ -12,6 +12,7 @@ import (
 
 // TestTokensAreLimitedToTheirScope sends the requests for the namespace dev with an administrator's API tokens.
 func TestTokensAreLimitedToTheirScope(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	ids := seedMarkedData(t, s)
 	login := func(access string, namespaces ...string) string {

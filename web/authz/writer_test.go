@@ -57,6 +57,7 @@ func upload(t *testing.T, s *servertest.Server, login, target string, files ...s
 }
 
 func TestNamespaceWritersCanImportArchives(t *testing.T) {
+	t.Parallel()
 	s, _, _ := startWithDevUser(t)
 	if status, body := send(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", "customNamespaceId=dev&namespaceName=dev"); status != http.StatusOK {
 		t.Fatal(status, body)
@@ -87,6 +88,7 @@ func TestNamespaceWritersCanImportArchives(t *testing.T) {
 }
 
 func TestNamespaceWritersCanPromoteCanaries(t *testing.T) {
+	t.Parallel()
 	s, prod, _ := startWithDevUser(t)
 	own := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	for _, k := range []config.Key{own, prod} {
