@@ -8,6 +8,7 @@ import (
 )
 
 func TestDataRoutesReturn503UntilStateIsLoaded(t *testing.T) {
+	t.Parallel()
 	r := start(t, func(c *Config) {
 		c.CanServe = func() error { return fault.New(fault.Unavailable, "the storage was not read yet") }
 	})

@@ -6,10 +6,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // HTTP/1.0 responses must have a Content-Length or end by closing the connection.
 func TestHTTP10ResponsesAreNotChunked(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	for name, tc := range map[string]struct{ request, status, body string }{
 		"a content":         {"GET /nacos/v1/cs/configs HTTP/1.0\r\n\r\n", "200", "content"},
@@ -29,7 +32,7 @@ func TestHTTP10ResponsesAreNotChunked(t *testing.T) {
 			if _, err := io.WriteString(c, tc.request); err != nil {
 				t.Fatal(err)
 			}
-			_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+			_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 			all, err := io.ReadAll(c)
 			if err != nil {
 				t.Fatal(err)

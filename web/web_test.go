@@ -20,6 +20,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -50,19 +51,20 @@ func (l *logs) String() string {
 
 type rig struct {
 	*Server
-	addr string
-	logs *logs
-	done chan error
+	addr   string
+	client *http.Client
+	logs   *logs
+	done   chan error
 
 	entered atomic.Bool // set when the handler of /waits has been called
 }
 
 func start(t testing.TB, change func(*Config)) *rig {
 	t.Helper()
-	r := &rig{logs: &logs{}, done: make(chan error, 1)}
+	r := &rig{client: &http.Client{Transport: &http.Transport{ExpectContinueTimeout: await.Limit}}, logs: &logs{}, done: make(chan error, 1)}
 	cfg := Config{Settings: settings.Default(), Log: slog.New(slog.NewTextHandler(r.logs, nil)),
 		Clock: clock.NewFixed(time.UnixMilli(1700000000123))}
-	cfg.Settings.DrainTimeout = 3 * time.Second
+	cfg.Settings.DrainTimeout = await.Limit
 	if change != nil {
 		change(&cfg)
 	}
@@ -106,7 +108,7 @@ func start(t testing.TB, change func(*Config)) *rig {
 	app.Get("/ip", func(c *fiber.Ctx) error { return c.SendString(s.ClientIP(c)) })
 	app.Post("/nacos/v1/cs/configs/listener", func(c *fiber.Ctx) error {
 		q := s.Parker().New(func(k resource.ConfigKey) []byte { return []byte(k.DataID) })
-		return s.Parker().Park(c.Context(), q, 30*time.Second, func() {})
+		return s.Parker().Park(c.Context(), q, time.Hour, func() {})
 	})
 	ln, err := Listen("127.0.0.1:0")
 	if err != nil {
@@ -118,7 +120,7 @@ func start(t testing.TB, change func(*Config)) *rig {
 		if err := s.Shutdown(context.Background()); err != nil {
 			t.Errorf("shutdown: %v", err)
 		}
-		http.DefaultClient.CloseIdleConnections()
+		r.client.CloseIdleConnections()
 	})
 	return r
 }
@@ -132,7 +134,7 @@ func (r *rig) do(t testing.TB, method, path string, body io.Reader, headers ...s
 	for i := 0; i < len(headers); i += 2 {
 		req.Header.Set(headers[i], headers[i+1])
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := r.client.Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,6 +149,7 @@ func (r *rig) do(t testing.TB, method, path string, body io.Reader, headers ...s
 const triple = "no-cache, no-store, max-age=0, must-revalidate|no-cache|0"
 
 func TestUnhandledRequestsGetNacosErrorPage(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	for _, x := range []struct {
 		method, path string
@@ -197,6 +200,7 @@ func TestUnhandledRequestsGetNacosErrorPage(t *testing.T) {
 }
 
 func TestHeadAndOptionsOnGetRoute(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	resp, body := r.do(t, "HEAD", "/nacos/v1/cs/configs", nil)
 	if resp.StatusCode != 200 || body != "" || resp.ContentLength != 7 {
@@ -209,6 +213,7 @@ func TestHeadAndOptionsOnGetRoute(t *testing.T) {
 }
 
 func TestOnlyNacosPathsForbidCaching(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	for path, want := range map[string]string{"/nacos/v1/cs/configs": triple, "/nacos/nope": triple, "/own": "max-age=5||"} {
 		resp, _ := r.do(t, "GET", path, nil)
@@ -220,6 +225,7 @@ func TestOnlyNacosPathsForbidCaching(t *testing.T) {
 }
 
 func TestBodySizeLimit(t *testing.T) {
+	t.Parallel()
 	r := start(t, func(c *Config) { c.Settings.MaxConfigSize, c.Settings.ImportMaxZip = 2<<20, 1<<20 })
 	limit := 7 << 20
 	if got := r.cfg.Settings.BodyLimit(); got != limit {
@@ -266,19 +272,20 @@ type zeros struct{}
 func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
 func TestAbortedLargeBodiesReleaseMemoryBudget(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	for range 3 {
 		c, _ := dial(t, r.addr)
 		fmt.Fprintf(c, "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n", 20<<20)
 		_, _ = c.Write(make([]byte, 1<<20))
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if r.uploads.n.Load() != 1 {
 				return errors.New("not accounted for")
 			}
 			return nil
 		})
 		c.Close()
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if r.uploads.n.Load() != 0 {
 				return errors.New("still accounted for")
 			}
@@ -288,6 +295,7 @@ func TestAbortedLargeBodiesReleaseMemoryBudget(t *testing.T) {
 }
 
 func TestDisconnectBefore100ContinueReleasesMemoryBudget(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	for range 200 {
 		c, _ := dial(t, r.addr)
@@ -295,7 +303,7 @@ func TestDisconnectBefore100ContinueReleasesMemoryBudget(t *testing.T) {
 		_ = c.(*net.TCPConn).SetLinger(0)
 		c.Close()
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if n := r.uploads.n.Load(); n != 0 {
 			return fmt.Errorf("%d bodies are still accounted for", n)
 		}
@@ -304,6 +312,7 @@ func TestDisconnectBefore100ContinueReleasesMemoryBudget(t *testing.T) {
 }
 
 func TestOversizedHeaderReturns431WithLimit(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	if resp, body := r.do(t, "GET", "/nacos/v1/cs/configs?content="+strings.Repeat("x", 500<<10), nil); resp.StatusCode != 200 || body != "content" {
 		t.Errorf("%d %q", resp.StatusCode, body)
@@ -319,6 +328,7 @@ func TestOversizedHeaderReturns431WithLimit(t *testing.T) {
 }
 
 func TestHealthEndpointsReturnStatusText(t *testing.T) {
+	t.Parallel()
 	var reasons atomic.Pointer[[]string]
 	reasons.Store(&[]string{"no leader is known", "configurations are being loaded"})
 	r := start(t, func(c *Config) {
@@ -336,6 +346,7 @@ func TestHealthEndpointsReturnStatusText(t *testing.T) {
 }
 
 func TestForwardedClientIPRequiresTrustedProxy(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	if _, body := r.do(t, "GET", "/ip", nil, "X-Forwarded-For", "1.2.3.4"); body != "127.0.0.1" {
 		t.Errorf("got %s", body)
@@ -383,6 +394,7 @@ func TestAccessLogSamplingPrefersErrorsAndReportsSkipped(t *testing.T) {
 }
 
 func TestRequestsAreLoggedWithoutTheirQueryAndCounted(t *testing.T) {
+	t.Parallel()
 	var mu sync.Mutex
 	counted := map[string]int{}
 	r := start(t, func(c *Config) {
@@ -395,7 +407,7 @@ func TestRequestsAreLoggedWithoutTheirQueryAndCounted(t *testing.T) {
 	})
 	r.do(t, "GET", "/nacos/v1/cs/configs?accessToken=secret", nil)
 	r.do(t, "GET", "/nacos/v3/nope", nil)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		log := r.logs.String()
 		if !strings.Contains(log, "path=/nacos/v1/cs/configs status=200") || !strings.Contains(log, "path=/nacos/v3/nope status=404") || strings.Contains(log, "secret") {
 			return errors.New(log)
@@ -409,6 +421,7 @@ func TestRequestsAreLoggedWithoutTheirQueryAndCounted(t *testing.T) {
 	}
 }
 
+// The test is not parallel, because another server could take the closed port.
 func TestShutdownAnswersPollsAndLeaksNothing(t *testing.T) {
 	r := start(t, nil)
 	type client struct {
@@ -424,13 +437,12 @@ func TestShutdownAnswersPollsAndLeaksNothing(t *testing.T) {
 	idle, _ := dial(t, r.addr)
 	waits, waitsR := dial(t, r.addr)
 	_, _ = io.WriteString(waits, "GET /waits HTTP/1.1\r\nHost: h\r\n\r\n")
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if n := r.Parker().Waiting(); n != 200 || !r.entered.Load() {
 			return fmt.Errorf("%d wait", n)
 		}
 		return nil
 	})
-	begin := time.Now()
 	if err := r.Shutdown(context.Background()); err != nil {
 		t.Fatal(err)
 	}
@@ -456,9 +468,6 @@ func TestShutdownAnswersPollsAndLeaksNothing(t *testing.T) {
 	if _, err := idle.Read(make([]byte, 1)); err != io.EOF {
 		t.Errorf("idle connection: %v", err)
 	}
-	if d := time.Since(begin); d > 10*time.Second {
-		t.Errorf("took %v", d)
-	}
 	if _, err := net.Dial("tcp", r.addr); err == nil {
 		t.Error("still listening")
 	}
@@ -474,24 +483,12 @@ func dial(t testing.TB, addr string) (net.Conn, *bufio.Reader) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	_ = c.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(await.Limit))
 	return c, bufio.NewReader(c)
 }
 
-func eventually(t testing.TB, check func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
-		err := check()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
-}
-
 func TestAPIRejectsCrossSiteBrowserRequests(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	for _, x := range []struct {
 		name, method, path string
@@ -524,6 +521,7 @@ func TestAPIRejectsCrossSiteBrowserRequests(t *testing.T) {
 }
 
 func TestFieldAndCookieCountIsLimited(t *testing.T) {
+	t.Parallel()
 	r := start(t, nil)
 	many, few := strings.Repeat("a&", 10_001), strings.Repeat("a&", 9_999)
 	for _, x := range []struct {

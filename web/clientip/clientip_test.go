@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func TestForwardedAddressRequiresTrustedProxy(t *testing.T) {
@@ -53,7 +55,7 @@ func TestForwardedAddressRequiresTrustedProxy(t *testing.T) {
 			if x.real != "" {
 				req.Header.Set("X-Real-IP", x.real)
 			}
-			resp, err := app.Test(req)
+			resp, err := app.Test(req, int(await.Limit.Milliseconds()))
 			if err != nil {
 				t.Fatal(err)
 			}

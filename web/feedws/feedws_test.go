@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
@@ -54,7 +56,7 @@ func start(t *testing.T, size int, change ...func(*feedws.Deps)) *rig {
 	go func() { done <- app.Listener(ln) }()
 	t.Cleanup(func() {
 		stop()
-		if err := app.ShutdownWithTimeout(30 * time.Second); err != nil {
+		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
 		}
 		<-done
@@ -85,9 +87,15 @@ func (r *rig) dial(t *testing.T, query string) *websocket.Conn {
 	return c
 }
 
+// awaitReaders waits until the feed has n readers.
+func (r *rig) awaitReaders(t *testing.T, n int) {
+	t.Helper()
+	await.True(t, fmt.Sprintf("the feed has %d readers", n), func() bool { now, _ := r.feed.Readers(); return int(now) == n })
+}
+
 func read(t *testing.T, c *websocket.Conn) message {
 	t.Helper()
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 	var m message
 	if err := c.ReadJSON(&m); err != nil {
 		t.Fatal(err)
@@ -97,7 +105,7 @@ func read(t *testing.T, c *websocket.Conn) message {
 
 func wantClosed(t *testing.T, c *websocket.Conn, code int, reason string) {
 	t.Helper()
-	_ = c.SetReadDeadline(time.Now().Add(20 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 	for {
 		_, _, err := c.ReadMessage()
 		if err == nil {
@@ -112,6 +120,7 @@ func wantClosed(t *testing.T, c *websocket.Conn, code int, reason string) {
 }
 
 func TestEventsArriveExactlyOnceAcrossReconnects(t *testing.T) {
+	t.Parallel()
 	r := start(t, 1<<16)
 	const events = 10_000
 	first := r.feed.Last() + 1
@@ -119,7 +128,7 @@ func TestEventsArriveExactlyOnceAcrossReconnects(t *testing.T) {
 		for i := range events {
 			r.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: fmt.Sprint(i)})
 			if i%100 == 0 {
-				time.Sleep(time.Millisecond)
+				time.Sleep(time.Millisecond) // not a wait: events that arrive while the reader reconnects
 			}
 		}
 	}()
@@ -148,6 +157,7 @@ func TestEventsArriveExactlyOnceAcrossReconnects(t *testing.T) {
 }
 
 func TestServerFiltersEvents(t *testing.T) {
+	t.Parallel()
 	r := start(t, 100)
 	c := r.dial(t, "?namespace=dev&kind=config&text=shop")
 	for _, e := range []feed.Event{
@@ -162,31 +172,23 @@ func TestServerFiltersEvents(t *testing.T) {
 	if err := c.WriteJSON(map[string]string{"type": "filter", "kinds": "client"}); err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	go func() { // append events until the new filter takes effect
-		for ctx.Err() == nil {
-			r.feed.Append(feed.Event{Kind: feed.ClientConnected})
-			time.Sleep(5 * time.Millisecond)
-		}
-	}()
+	// The server reads frames in order, so its pong confirms the filter. The handler runs inside read.
+	c.SetPongHandler(func(string) error {
+		r.feed.Append(feed.Event{Kind: feed.ClientConnected})
+		return nil
+	})
+	if err := c.WriteMessage(websocket.PingMessage, nil); err != nil {
+		t.Fatal(err)
+	}
 	if m := read(t, c); m.Events[0].Kind != feed.ClientConnected {
 		t.Fatalf("%+v", m)
-	}
-}
-
-func waitFor(t *testing.T, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("it took too long")
-		}
 	}
 }
 
 // The test changes the filter at the end of the pause. Events that were not withheld would have been sent
 // under the old filter.
 func TestPauseDelaysEventsWithoutLoss(t *testing.T) {
+	t.Parallel()
 	r := start(t, 100)
 	c := r.dial(t, "")
 	send := func(request string) {
@@ -223,6 +225,7 @@ func TestPauseDelaysEventsWithoutLoss(t *testing.T) {
 }
 
 func TestLateReaderReceivesMissedCount(t *testing.T) {
+	t.Parallel()
 	r := start(t, 10)
 	at := r.feed.Last()
 	for range 25 {
@@ -238,6 +241,7 @@ func TestLateReaderReceivesMissedCount(t *testing.T) {
 }
 
 func TestReaderWithoutMatchesReceivesPosition(t *testing.T) {
+	t.Parallel()
 	r := start(t, 10, func(d *feedws.Deps) { d.Config = feedws.Config{PingEvery: 2 * time.Second} })
 	c := r.dial(t, "?kind=config")
 	at := uint64(0)
@@ -262,6 +266,7 @@ func TestReaderWithoutMatchesReceivesPosition(t *testing.T) {
 }
 
 func TestSlowReaderIsClosedWithStatusCode(t *testing.T) {
+	t.Parallel()
 	r := start(t, 1<<16, func(d *feedws.Deps) {
 		d.Config = feedws.Config{Unread: 64 << 10, UnreadTimeout: 300 * time.Millisecond}
 	})
@@ -270,9 +275,9 @@ func TestSlowReaderIsClosedWithStatusCode(t *testing.T) {
 	for range 5000 {
 		r.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: strings.Repeat("x", 200)})
 	}
-	waitFor(t, func() bool { _, cut := r.feed.Readers(); return cut == 1 })
+	await.True(t, "the slow reader is cut off", func() bool { _, cut := r.feed.Readers(); return cut == 1 })
 	wantClosed(t, c, feedws.CloseSlow, "too slow")
-	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 1 })
+	r.awaitReaders(t, 1)
 	r.feed.Append(feed.Event{Kind: feed.ServerState, Text: "last"})
 	if m := read(t, other); m.Events[0].Text != "last" {
 		t.Errorf("the other reader got %+v", m)
@@ -280,14 +285,16 @@ func TestSlowReaderIsClosedWithStatusCode(t *testing.T) {
 }
 
 func TestShutdownIsAnnouncedToReaders(t *testing.T) {
+	t.Parallel()
 	r := start(t, 10)
 	c := r.dial(t, "")
 	r.stop()
 	wantClosed(t, c, websocket.CloseGoingAway, "stopping")
-	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
+	r.awaitReaders(t, 0)
 }
 
 func TestInvalidRequestsAreRejectedBeforeUpgrade(t *testing.T) {
+	t.Parallel()
 	r := start(t, 10, func(d *feedws.Deps) {
 		d.Permit = func(c *fiber.Ctx) (feed.Reader, error) {
 			if c.Get("X-Token") == "bad" {
@@ -319,16 +326,17 @@ func TestInvalidRequestsAreRejectedBeforeUpgrade(t *testing.T) {
 		t.Fatalf("a page of this host: %v", err)
 	}
 	c.Close()
-	if res, err := http.Get("http://" + r.addr + feedws.Path); err != nil || res.StatusCode != http.StatusUpgradeRequired {
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	if res, err := client.Get("http://" + r.addr + feedws.Path); err != nil || res.StatusCode != http.StatusUpgradeRequired {
 		t.Errorf("%v %v", res, err)
 	} else {
 		res.Body.Close()
-		http.DefaultClient.CloseIdleConnections()
 	}
-	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
+	r.awaitReaders(t, 0)
 }
 
 func TestReaderCountIsLimited(t *testing.T) {
+	t.Parallel()
 	r := start(t, 10)
 	var leave []func()
 	for !r.feed.Full() {
@@ -346,10 +354,11 @@ func TestReaderCountIsLimited(t *testing.T) {
 	for _, l := range leave {
 		l()
 	}
-	waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
+	r.awaitReaders(t, 0)
 }
 
 func TestBadMessagesEndTheConnectionWithAReason(t *testing.T) {
+	t.Parallel()
 	for name, text := range map[string]string{
 		"not JSON": "{", "an unknown type": `{"type":"x"}`, "an unknown kind": `{"type":"filter","kinds":"x"}`, "a list": `[]`,
 		"an unknown kind in other letters": `{"type":"filter","kinds":"` + strings.Repeat("ж", 90) + `"}`,
@@ -374,8 +383,8 @@ func TestBadMessagesEndTheConnectionWithAReason(t *testing.T) {
 	t.Run("a huge one", func(t *testing.T) {
 		c := start(t, 10).dial(t, "")
 		_ = c.WriteMessage(websocket.TextMessage, []byte(strings.Repeat("x", 1<<20)))
-		_ = c.SetReadDeadline(time.Now().Add(5 * time.Second))
-		if _, _, err := c.ReadMessage(); err == nil {
+		_ = c.SetReadDeadline(time.Now().Add(await.Limit))
+		if _, _, err := c.ReadMessage(); err == nil || os.IsTimeout(err) {
 			t.Error("it was taken")
 		}
 	})

@@ -9,11 +9,13 @@ import (
 	"github.com/fasthttp/websocket"
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
 )
 
 func TestPausedReaderReceivesPendingCount(t *testing.T) {
+	t.Parallel()
 	r := start(t, 5000)
 	c := r.dial(t, "?kind=config")
 	say := func(w map[string]string) {
@@ -60,6 +62,7 @@ func TestPausedReaderReceivesPendingCount(t *testing.T) {
 }
 
 func TestRevokedReaderReceivesNoMoreEvents(t *testing.T) {
+	t.Parallel()
 	var may atomic.Bool
 	may.Store(true)
 	r := start(t, 100, func(d *feedws.Deps) {
@@ -72,7 +75,7 @@ func TestRevokedReaderReceivesNoMoreEvents(t *testing.T) {
 	}
 	may.Store(false)
 	r.feed.Append(feed.Event{Kind: feed.ServerState})
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 	var bye *websocket.CloseError
 	if _, b, err := c.ReadMessage(); !errors.As(err, &bye) || bye.Code != feedws.CloseEnded {
 		t.Errorf("it was sent %s, %v", b, err)

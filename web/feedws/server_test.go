@@ -13,6 +13,7 @@ import (
 	"github.com/fasthttp/websocket"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
@@ -34,6 +35,7 @@ func publish(t *testing.T, s *servertest.Server, dataID string) {
 }
 
 func TestServerSendsPublishAndShutdownEvents(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	all, configs := dialServer(t, s, "?since=0"), dialServer(t, s, "?kind=config")
 	if m := read(t, all); len(m.Events) != 1 || m.Events[0].Kind != feed.ServerState || m.Events[0].Text != "ready" {
@@ -61,6 +63,7 @@ func TestServerSendsPublishAndShutdownEvents(t *testing.T) {
 }
 
 func TestStuckReaderDoesNotBlockShutdown(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	for range 20 {
 		c := dialServer(t, s, "?since=0")
@@ -79,6 +82,7 @@ func TestStuckReaderDoesNotBlockShutdown(t *testing.T) {
 }
 
 func TestServerValidatesHandshake(t *testing.T) {
+	t.Parallel()
 	s := servertest.Start(t)
 	host := strings.TrimPrefix(s.URL, "http://")
 	_, res, err := websocket.DefaultDialer.Dial("ws://"+host+feedws.Path, http.Header{"Origin": {"https://evil.example"}})
@@ -115,7 +119,7 @@ func FuzzBytes(f *testing.F) {
 			t.Fatal(err)
 		}
 		c.Close()
-		waitFor(t, func() bool { now, _ := r.feed.Readers(); return now == 0 })
+		r.awaitReaders(t, 0)
 	})
 }
 
@@ -127,7 +131,7 @@ func rawStatusLine(t *testing.T, host, request string) string {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	_ = c.SetDeadline(time.Now().Add(5 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(await.Limit))
 	if _, err := io.WriteString(c, request); err != nil {
 		t.Fatal(err)
 	}

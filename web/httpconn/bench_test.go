@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // startBaseline starts the standard fasthttp server as a baseline.
@@ -93,7 +95,7 @@ func BenchmarkMemoryPerIdleConnection(b *testing.B) {
 					}
 					conns[i] = c
 				}
-				eventually(b, func() error {
+				await.Until(b, func() error {
 					if a := s.Stats().Active; a != 0 {
 						return fmt.Errorf("%d are active", a)
 					}

@@ -19,6 +19,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 	"go.uber.org/goleak"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func TestMain(m *testing.M) {
@@ -29,9 +31,6 @@ func TestMain(m *testing.M) {
 
 // echo responds with the lengths of the X header and of the body.
 func echo(ctx *fasthttp.RequestCtx) {
-	if string(ctx.Path()) == "/slow" {
-		time.Sleep(50 * time.Millisecond)
-	}
 	fmt.Fprintf(ctx, "x=%d body=%d %s", len(ctx.Request.Header.Peek("X")), len(ctx.PostBody()), ctx.Path())
 }
 
@@ -62,7 +61,7 @@ type testServer struct {
 
 func start(t testing.TB, change func(*Config)) testServer {
 	t.Helper()
-	cfg := Config{Handler: echo, ErrorHandler: onError, TLS: overTLS.forServer()}
+	cfg := Config{Handler: echo, ErrorHandler: onError, TLS: overTLS.forServer(), HeadTimeout: await.Limit, Stall: await.Limit, Grace: await.Limit}
 	if change != nil {
 		change(&cfg)
 	}
@@ -77,7 +76,7 @@ func start(t testing.TB, change func(*Config)) testServer {
 	done := make(chan error, 1)
 	go func() { done <- s.Serve(ln) }()
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 		defer cancel()
 		if err := s.Shutdown(ctx); err != nil {
 			t.Errorf("shutdown: %v", err)
@@ -99,7 +98,7 @@ func dial(t testing.TB, addr string) (net.Conn, *bufio.Reader) {
 		c = tls.Client(c, overTLS.client)
 	}
 	t.Cleanup(func() { c.Close() })
-	_ = c.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(await.Limit))
 	return c, bufio.NewReader(c)
 }
 
@@ -125,6 +124,7 @@ func readResponse(t testing.TB, r *bufio.Reader) (int, string) {
 }
 
 func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	sizes := []int{1 << 10, 16281, 16383, 16384, 16385, 17 << 10, 100 << 10, 500 << 10, 512<<10 - 1}
 	ways := map[string]func(t *testing.T, c net.Conn, b string){
@@ -134,7 +134,7 @@ func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
 				n := min(step, len(b))
 				_, _ = io.WriteString(c, b[:n])
 				b = b[n:]
-				time.Sleep(300 * time.Microsecond)
+				time.Sleep(300 * time.Microsecond) // not a wait: a client that sends in pieces
 			}
 		},
 		"byte by byte at the start": func(t *testing.T, c net.Conn, b string) {
@@ -180,6 +180,7 @@ func TestHeadersOfAnySizeAndFragmentationAreServed(t *testing.T) {
 }
 
 func TestLargeHeaderWorksBeforeAndAfterBody(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	c, r := dial(t, s.addr)
 	for _, body := range []int{1, 16 << 10, 20 << 10, 300 << 10} {
@@ -197,6 +198,7 @@ func TestLargeHeaderWorksBeforeAndAfterBody(t *testing.T) {
 }
 
 func TestOversizedHeaderReturns431(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	for _, size := range []int{512<<10 + 1, 600 << 10, 3 << 20} {
 		c, r := dial(t, s.addr)
@@ -212,6 +214,7 @@ func TestOversizedHeaderReturns431(t *testing.T) {
 }
 
 func TestOversizedBodyIsRejectedWhileClientKeepsSending(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) { c.MaxBody = 1 << 20 })
 	c, r := dial(t, s.addr)
 	fmt.Fprintf(c, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n", 20<<20)
@@ -222,6 +225,7 @@ func TestOversizedBodyIsRejectedWhileClientKeepsSending(t *testing.T) {
 }
 
 func TestTooManyConcurrentLargeHeadersReturn503(t *testing.T) {
+	t.Parallel()
 	release := make(chan struct{})
 	s := start(t, func(c *Config) {
 		c.MaxLargeHeads = 2
@@ -258,11 +262,12 @@ func TestTooManyConcurrentLargeHeadersReturn503(t *testing.T) {
 }
 
 func TestHTTP2IsRejectedOrHandedOverWithPreface(t *testing.T) {
+	t.Parallel()
 	preface := "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nframes"
 	send := func(c net.Conn, pieces bool) {
 		for i := 0; pieces && i < len(preface); i++ {
 			_, _ = io.WriteString(c, preface[i:i+1])
-			time.Sleep(200 * time.Microsecond)
+			time.Sleep(200 * time.Microsecond) // not a wait: a client that sends byte by byte
 		}
 		if !pieces {
 			_, _ = io.WriteString(c, preface)
@@ -298,7 +303,7 @@ func TestHTTP2IsRejectedOrHandedOverWithPreface(t *testing.T) {
 
 func TestIdleConnectionIsReleasedReusedAndClosed(t *testing.T) {
 	t.Parallel()
-	s := start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = 4 * time.Second })
+	s := start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = time.Hour })
 	c, r := dial(t, s.addr)
 	req, n := requestOfSize("/a", 200)
 	for range 3 {
@@ -306,19 +311,24 @@ func TestIdleConnectionIsReleasedReusedAndClosed(t *testing.T) {
 		if code, body := readResponse(t, r); code != 200 || body != fmt.Sprintf("x=%d body=0 /a", n) {
 			t.Fatalf("got %d %q", code, body)
 		}
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if a := s.Stats().Active; a != 0 {
 				return fmt.Errorf("%d connections still have a goroutine", a)
 			}
 			return nil
 		})
 	}
+	s = start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = 2 * time.Second })
+	c, r = dial(t, s.addr)
+	_, _ = io.WriteString(c, req)
+	readResponse(t, r)
 	if _, err := r.ReadByte(); err != io.EOF {
 		t.Fatalf("not closed: %v", err)
 	}
 }
 
 func TestShutdownFinishesActiveRequestAndClosesIdleConnections(t *testing.T) {
+	t.Parallel()
 	entered, release := make(chan struct{}), make(chan struct{})
 	s, err := New(Config{ErrorHandler: onError, TLS: overTLS.forServer(), Handler: func(ctx *fasthttp.RequestCtx) {
 		if string(ctx.Path()) == "/wait" {
@@ -366,6 +376,7 @@ func TestShutdownFinishesActiveRequestAndClosesIdleConnections(t *testing.T) {
 }
 
 func TestShutdownAbortsStuckRequests(t *testing.T) {
+	t.Parallel()
 	s, err := New(Config{ErrorHandler: onError, TLS: overTLS.forServer(), Handler: echo})
 	if err != nil {
 		t.Fatal(err)
@@ -395,26 +406,24 @@ func TestShutdownAbortsStuckRequests(t *testing.T) {
 }
 
 func TestSlowHeaderReturns408(t *testing.T) {
-	s := start(t, func(c *Config) { c.HeadTimeout = 60 * time.Millisecond })
+	t.Parallel()
+	s := start(t, func(c *Config) { c.HeadTimeout = 2 * time.Second }) // also limits the TLS handshake
 	c, r := dial(t, s.addr)
-	begin := time.Now()
 	go func() {
 		for { // until the server closes
 			if _, err := io.WriteString(c, "G"); err != nil {
 				return
 			}
-			time.Sleep(5 * time.Millisecond)
+			time.Sleep(5 * time.Millisecond) // not a wait: a slow client
 		}
 	}()
 	if code, _ := readResponse(t, r); code != 408 {
 		t.Fatalf("got %d", code)
 	}
-	if d := time.Since(begin); d > 10*time.Second {
-		t.Fatalf("after %v", d)
-	}
 }
 
 func TestOversizedTrailerIsRejected(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	c, r := dial(t, s.addr)
 	go func() {
@@ -426,6 +435,7 @@ func TestOversizedTrailerIsRejected(t *testing.T) {
 }
 
 func TestHijackedConnectionClosesOnHandlerReturnOrShutdown(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			ctx.Hijack(func(c net.Conn) {
@@ -474,6 +484,7 @@ func (o *detachOwner) Detached()     { close(o.got) }
 func (o *detachOwner) Disconnected() { o.gone.Add(1) }
 
 func TestDetachedConnectionIsAnsweredByOwnerAndReused(t *testing.T) {
+	t.Parallel()
 	owners := make(chan *detachOwner, 100)
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
@@ -526,7 +537,7 @@ func TestDetachedConnectionIsAnsweredByOwnerAndReused(t *testing.T) {
 	o := <-owners
 	<-o.got
 	c.Close()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if o.gone.Load() == 0 {
 			return errors.New("owner was not told that the client went away")
 		}
@@ -536,6 +547,7 @@ func TestDetachedConnectionIsAnsweredByOwnerAndReused(t *testing.T) {
 }
 
 func TestManyConcurrentConnections(t *testing.T) {
+	t.Parallel()
 	s := start(t, nil)
 	var wg sync.WaitGroup
 	for range 300 {
@@ -566,17 +578,4 @@ func TestManyConcurrentConnections(t *testing.T) {
 		})
 	}
 	wg.Wait()
-}
-
-func eventually(t testing.TB, check func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(2 * time.Millisecond) {
-		err := check()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
 }

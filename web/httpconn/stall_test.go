@@ -8,14 +8,16 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 	t.Parallel()
 	s := start(t, func(c *Config) {
-		c.Stall = 2 * time.Second
+		c.Stall, c.Grace = 2*time.Second, time.Hour
 		c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
-			return fasthttp.RequestConfig{ReadTimeout: time.Minute}
+			return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
 		}
 	})
 	for _, tt := range []struct {
@@ -31,7 +33,7 @@ func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 				if _, err := io.WriteString(c, "1\r\nx\r\n"); err != nil {
 					return
 				}
-				time.Sleep(50 * time.Millisecond)
+				time.Sleep(50 * time.Millisecond) // not a wait: a slow client
 			}
 			_, _ = io.WriteString(c, tt.end)
 		}()
@@ -44,9 +46,9 @@ func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 func TestTricklingBodyTimesOut(t *testing.T) {
 	t.Parallel()
 	s := start(t, func(c *Config) {
-		c.Stall, c.Grace, c.Pace = 10*time.Second, 2*time.Second, 1000
+		c.Stall, c.Grace, c.Pace = time.Hour, 2*time.Second, 1000
 		c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
-			return fasthttp.RequestConfig{ReadTimeout: time.Minute}
+			return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
 		}
 	})
 	for _, tt := range []struct {
@@ -61,7 +63,7 @@ func TestTricklingBodyTimesOut(t *testing.T) {
 				if _, err := c.Write(make([]byte, tt.step)); err != nil {
 					return
 				}
-				time.Sleep(50 * time.Millisecond)
+				time.Sleep(50 * time.Millisecond) // not a wait: a slow client
 			}
 		}()
 		if code, _ := readResponse(t, r); code != tt.code {
@@ -71,12 +73,13 @@ func TestTricklingBodyTimesOut(t *testing.T) {
 }
 
 func TestHijackedConnectionHasNoBodyTimeout(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) {
-		c.Stall = 100 * time.Millisecond
+		c.Stall = 2 * time.Second
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			ctx.Hijack(func(c net.Conn) {
 				b := make([]byte, 1)
-				_ = c.SetReadDeadline(time.Now().Add(time.Minute))
+				_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 				if _, err := c.Read(b); err == nil {
 					_, _ = c.Write(b)
 				}
@@ -88,7 +91,7 @@ func TestHijackedConnectionHasNoBodyTimeout(t *testing.T) {
 	if code, _ := readResponse(t, r); code != 200 {
 		t.Fatalf("got %d", code)
 	}
-	time.Sleep(300 * time.Millisecond)
+	time.Sleep(3 * time.Second) // not a wait: a client that is silent for longer than Stall
 	_, _ = io.WriteString(c, "x")
 	if b, err := r.ReadByte(); b != 'x' || err != nil {
 		t.Fatalf("%q, %v: the connection did not live through the silence", b, err)
@@ -107,7 +110,7 @@ func TestTricklingChunkedBodyTimesOut(t *testing.T) {
 	c, r := dial(t, s.addr)
 	go func() {
 		_, err := io.WriteString(c, "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n")
-		for ; err == nil; time.Sleep(20 * time.Millisecond) {
+		for ; err == nil; time.Sleep(20 * time.Millisecond) { // not a wait: a slow client
 			_, err = io.WriteString(c, "1\r\nx\r\n")
 		}
 	}()

@@ -38,7 +38,7 @@ func useTLS(t *testing.T) {
 }
 
 // TestServerOverTLS reruns the package's tests over TLS: waiting, hijacking and detaching must also work on
-// encrypted connections.
+// encrypted connections. Only its subtests are parallel, because it sets overTLS.
 func TestServerOverTLS(t *testing.T) {
 	useTLS(t)
 	for name, test := range map[string]func(*testing.T){

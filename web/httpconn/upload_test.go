@@ -5,17 +5,17 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/valyala/fasthttp"
 )
 
 func TestUploadedFilesStayInMemoryIfConfigured(t *testing.T) {
+	t.Parallel()
 	const begin, end = "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n\r\n", "\r\n--b--\r\n"
 	body := begin + strings.Repeat("x", 17<<20) + end
 	for _, inMemory := range []bool{false, true} {
 		s := start(t, func(c *Config) {
-			c.MaxBody, c.HeadTimeout, c.FilesInMemory = 20<<20, 20*time.Second, inMemory
+			c.MaxBody, c.FilesInMemory = 20<<20, inMemory
 			c.Handler = func(ctx *fasthttp.RequestCtx) {
 				header, err := ctx.FormFile("file")
 				if err != nil {

@@ -6,11 +6,14 @@ import (
 	"testing"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // The event goroutine can be delayed after it sees a pipelined request and before it switches to watching only for
 // a disconnect. By then, that request may have been served, and the connection may be waiting for the next one.
 func TestLateEventForPipelinedRequestDoesNotStallConnection(t *testing.T) {
+	t.Parallel()
 	owners := make(chan *detachOwner, 1)
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
@@ -29,7 +32,7 @@ func TestLateEventForPipelinedRequestDoesNotStallConnection(t *testing.T) {
 	_, _ = io.WriteString(c, park)
 	o := <-owners
 	<-o.got
-	eventually(t, func() error { // wait until the connection is watched
+	await.Until(t, func() error { // wait until the connection is watched
 		s.waiter.mu.Lock()
 		defer s.waiter.mu.Unlock()
 		if o.c.owner == nil {

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // sizedHandler answers a request for /N with N bytes.
@@ -38,6 +40,7 @@ var numbers = sync.OnceValue(func() string {
 })
 
 func TestResponsesOfAllSizesArriveIntact(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) { c.Handler = sizedHandler })
 	sizes := []int{0, 1, 9000, 2 * writeBuffer, 100_000, 3 << 20}
 	for n := writeBuffer - 300; n <= writeBuffer+10; n++ { // includes sizes where header and body fill the buffer exactly
@@ -78,6 +81,7 @@ func TestResponsesOfAllSizesArriveIntact(t *testing.T) {
 }
 
 func TestResponseLargerThanBufferIsSentInOneWrite(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) { c.Handler = sizedHandler })
 	c, _ := dial(t, s.addr)
 	b := make([]byte, 64<<10)
@@ -91,6 +95,7 @@ func TestResponseLargerThanBufferIsSentInOneWrite(t *testing.T) {
 }
 
 func TestHEADResponseWithLargeHeaderIsFlushed(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			ctx.Response.Header.Set("X", strings.Repeat("x", 2*writeBuffer))
@@ -109,6 +114,7 @@ func TestHEADResponseWithLargeHeaderIsFlushed(t *testing.T) {
 
 // The client receives each chunk of a stream as soon as it is written, without waiting for the next chunk.
 func TestStreamChunksAreFlushed(t *testing.T) {
+	t.Parallel()
 	read := make(chan struct{})
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
@@ -122,7 +128,7 @@ func TestStreamChunksAreFlushed(t *testing.T) {
 					_ = w.Flush()
 					select {
 					case <-read:
-					case <-time.After(10 * time.Second):
+					case <-t.Context().Done():
 						return
 					}
 				}
@@ -149,18 +155,19 @@ func TestStreamChunksAreFlushed(t *testing.T) {
 }
 
 func TestStalledClientDoesNotBlockOthers(t *testing.T) {
+	t.Parallel()
 	endless := make([]byte, 50<<20)
 	s := start(t, func(c *Config) { c.Handler = func(ctx *fasthttp.RequestCtx) { ctx.Response.SetBodyRaw(endless) } })
 	c, _ := dial(t, s.addr)
 	_, _ = io.WriteString(c, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if a := s.Stats().Active; a != 1 {
 			return fmt.Errorf("%d connections have a goroutine", a)
 		}
 		return nil
 	})
 	c.Close()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if st := s.Stats(); st.Open != 0 {
 			return fmt.Errorf("%d connections are open", st.Open)
 		}
@@ -169,6 +176,7 @@ func TestStalledClientDoesNotBlockOthers(t *testing.T) {
 }
 
 func TestWriteTimeLimitAppliesToLaterWrites(t *testing.T) {
+	t.Parallel()
 	s := start(t, func(c *Config) {
 		c.Handler = func(ctx *fasthttp.RequestCtx) {
 			conn, _ := Of(ctx)

@@ -10,12 +10,14 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/web/httpconn"
 )
 
 // Clients poll again after each response, so a drain that waited for new polls would never finish.
 func TestDrainDoesNotWaitForNewPolls(t *testing.T) {
+	t.Parallel()
 	p := New(Config{Writers: 1})
 	busy, free := make(chan struct{}), make(chan struct{})
 	ended := make(chan struct{}, 9)
@@ -28,7 +30,7 @@ func TestDrainDoesNotWaitForNewPolls(t *testing.T) {
 		if string(ctx.QueryArgs().Peek("hold")) == "1s" {
 			q.Fire(key)
 		}
-		if err := p.Park(ctx, q, time.Minute, func() { ended <- struct{}{} }); err != nil {
+		if err := p.Park(ctx, q, time.Hour, func() { ended <- struct{}{} }); err != nil {
 			t.Error(err)
 		}
 	}})
@@ -45,7 +47,7 @@ func TestDrainDoesNotWaitForNewPolls(t *testing.T) {
 	_, _ = io.WriteString(first, poll(time.Second, ""))
 	<-busy // the only writer is now busy with the response
 	go func() { drained <- p.Drain(context.Background()) }()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if !p.draining {
@@ -54,8 +56,7 @@ func TestDrainDoesNotWaitForNewPolls(t *testing.T) {
 		return nil
 	})
 	late, lateR := dial(t, ln.Addr().String())
-	_ = late.SetReadDeadline(time.Now().Add(5 * time.Second))
-	_, _ = io.WriteString(late, poll(time.Minute, ""))
+	_, _ = io.WriteString(late, poll(time.Hour, ""))
 	if res := mustRead(t, lateR, 200, ""); !res.Close || res.Header.Get("Content-Type") != "application/json;charset=UTF-8" {
 		t.Errorf("%+v", res.Header)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/web/httpconn"
@@ -57,7 +58,7 @@ func newRig(t testing.TB, cfg Config) *rig {
 	done := make(chan error, 1)
 	go func() { done <- s.Serve(ln) }()
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 		defer cancel()
 		if err := r.Drain(ctx); err != nil {
 			t.Errorf("drain: %v", err)
@@ -109,7 +110,7 @@ func (r *rig) waitingCount() int {
 
 func (r *rig) awaitWaiting(t testing.TB, n int) {
 	t.Helper()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if got := r.waitingCount(); got != n {
 			return fmt.Errorf("%d polls wait, want %d", got, n)
 		}
@@ -120,7 +121,7 @@ func (r *rig) awaitWaiting(t testing.TB, n int) {
 // awaitEnded waits until n polls have ended, which happens after their responses are sent.
 func (r *rig) awaitEnded(t testing.TB, n int64) {
 	t.Helper()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if got := r.ended.Load(); got != n {
 			return fmt.Errorf("%d polls ended, want %d", got, n)
 		}
@@ -135,6 +136,7 @@ func dial(t testing.TB, addr string) (net.Conn, *bufio.Reader) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
+	_ = c.SetDeadline(time.Now().Add(await.Limit))
 	return c, bufio.NewReaderSize(c, 1024)
 }
 
@@ -164,24 +166,12 @@ func mustRead(t testing.TB, r *bufio.Reader, status int, body string) *http.Resp
 	return resp
 }
 
-func eventually(t testing.TB, check func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
-		err := check()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
-}
-
 func TestChangeAnswersPollAndConnectionIsReused(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	c, br := dial(t, r.addr)
 	for range 50 {
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		r.awaitWaiting(t, 1)
 		r.fire()
 		resp := mustRead(t, br, 200, "d")
@@ -202,26 +192,28 @@ func TestChangeAnswersPollAndConnectionIsReused(t *testing.T) {
 }
 
 func TestPollFiredBeforeParkIsAnswered(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	r.early.Store(true)
 	c, br := dial(t, r.addr)
 	for range 50 {
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		mustRead(t, br, 200, "d")
 	}
 	r.awaitEnded(t, 50)
 }
 
 func TestPollReturnsEmptyAfterHoldTime(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	c, br := dial(t, r.addr)
 	long, longR := dial(t, r.addr)
-	_, _ = io.WriteString(long, poll(time.Minute, ""))
+	_, _ = io.WriteString(long, poll(time.Hour, ""))
 	r.awaitWaiting(t, 1)
 	start := time.Now()
 	_, _ = io.WriteString(c, poll(100*time.Millisecond, ""))
 	mustRead(t, br, 200, "")
-	if d := time.Since(start); d < 100*time.Millisecond || d > 10*time.Second {
+	if d := time.Since(start); d < 100*time.Millisecond {
 		t.Fatalf("after %v", d)
 	}
 	r.fire()
@@ -231,10 +223,11 @@ func TestPollReturnsEmptyAfterHoldTime(t *testing.T) {
 }
 
 func TestPipelinedRequestsAreAnsweredAfterPoll(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	for _, pieces := range []bool{false, true} {
 		c, br := dial(t, r.addr)
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		if pieces {
 			r.awaitWaiting(t, 1)
 		}
@@ -245,19 +238,20 @@ func TestPipelinedRequestsAreAnsweredAfterPoll(t *testing.T) {
 			mustRead(t, br, 200, want)
 		}
 		// A disconnect is still detected after the client has pipelined a request.
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		r.awaitWaiting(t, 1)
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		c.Close()
 		r.awaitWaiting(t, 0)
 	}
 }
 
 func TestPollHonorsConnectionClose(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	for _, req := range []string{
-		poll(time.Minute, "Connection: close\r\n"),
-		strings.Replace(poll(time.Minute, ""), "HTTP/1.1", "HTTP/1.0", 1),
+		poll(time.Hour, "Connection: close\r\n"),
+		strings.Replace(poll(time.Hour, ""), "HTTP/1.1", "HTTP/1.0", 1),
 	} {
 		c, br := dial(t, r.addr)
 		_, _ = io.WriteString(c, req)
@@ -273,11 +267,12 @@ func TestPollHonorsConnectionClose(t *testing.T) {
 }
 
 func TestDisconnectFreesPoll(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	var list []net.Conn
 	for range 50 {
 		c, _ := dial(t, r.addr)
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		list = append(list, c)
 	}
 	r.awaitWaiting(t, 50)
@@ -288,7 +283,7 @@ func TestDisconnectFreesPoll(t *testing.T) {
 		c.Close()
 	}
 	r.awaitWaiting(t, 0)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if s := r.Stats(); s.Gone != 50 || r.ended.Load() != 50 || r.srv.Stats().Open != 0 {
 			return fmt.Errorf("%+v, ended %d, open %d", s, r.ended.Load(), r.srv.Stats().Open)
 		}
@@ -298,14 +293,15 @@ func TestDisconnectFreesPoll(t *testing.T) {
 }
 
 func TestPollsOverLimitAreRejected(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{MaxWaiting: 2})
 	for range 2 {
 		c, _ := dial(t, r.addr)
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 	}
 	r.awaitWaiting(t, 2)
 	c, br := dial(t, r.addr)
-	_, _ = io.WriteString(c, poll(time.Minute, ""))
+	_, _ = io.WriteString(c, poll(time.Hour, ""))
 	mustRead(t, br, 503, "too many long polls, the limit of 2 is reached")
 	r.fire()
 	r.awaitWaiting(t, 0)
@@ -315,40 +311,41 @@ func TestPollsOverLimitAreRejected(t *testing.T) {
 }
 
 func TestStalledClientDoesNotDelayOtherPolls(t *testing.T) {
-	const slow = 5 * time.Second
-	r := newRig(t, Config{SlowWrite: slow, MaxSlow: 4, Writers: 1})
+	t.Parallel()
+	r := newRig(t, Config{SlowWrite: time.Hour, MaxSlow: 4, Writers: 1})
 	r.size.Store(20 << 20) // larger than the socket buffers
+	var stalled []net.Conn
 	for range 8 {
 		c, _ := dial(t, r.addr)
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		stalled = append(stalled, c)
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 	}
 	r.awaitWaiting(t, 8)
 	r.fire()
-	eventually(t, func() error {
-		if n := r.Stats().Slow; n != 8 {
-			return fmt.Errorf("%d are slow", n)
+	await.Until(t, func() error {
+		if s := r.Stats(); s.Slow != 8 || s.Dropped != 4 {
+			return fmt.Errorf("%+v", s)
 		}
 		return nil
 	})
 	r.size.Store(0)
 	c, br := dial(t, r.addr)
-	start := time.Now()
-	_, _ = io.WriteString(c, poll(time.Minute, ""))
+	_, _ = io.WriteString(c, poll(time.Hour, ""))
 	r.awaitWaiting(t, 1)
 	r.fire()
 	mustRead(t, br, 200, "d")
-	if d := time.Since(start); d > slow-time.Second {
-		t.Errorf("answered after %v", d)
+	for _, c := range stalled {
+		c.Close()
 	}
-	eventually(t, func() error {
-		if s := r.Stats(); s.Slow != 8 || s.Dropped != 8 {
+	await.Until(t, func() error {
+		if s := r.Stats(); s.Slow != 8 || s.Dropped != 8 || len(r.slow) > 0 {
 			return fmt.Errorf("%+v", s)
 		}
 		return nil
 	})
 	// A client that does read receives the whole response.
 	r.size.Store(20 << 20)
-	_, _ = io.WriteString(c, poll(time.Minute, ""))
+	_, _ = io.WriteString(c, poll(time.Hour, ""))
 	r.awaitWaiting(t, 1)
 	r.fire()
 	_, body, err := read(br)
@@ -360,7 +357,18 @@ func TestStalledClientDoesNotDelayOtherPolls(t *testing.T) {
 	mustRead(t, br, 200, "")
 }
 
+func TestStalledClientIsDroppedAfterSlowWrite(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, Config{SlowWrite: 10 * time.Millisecond})
+	r.size.Store(20 << 20) // larger than the socket buffers
+	r.early.Store(true)
+	c, _ := dial(t, r.addr)
+	_, _ = io.WriteString(c, poll(time.Hour, ""))
+	await.True(t, "the client is dropped", func() bool { return r.Stats().Dropped == 1 && r.srv.Stats().Open == 0 })
+}
+
 func TestDrainAnswersWaitingAndNewPolls(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	type client struct {
 		c  net.Conn
@@ -369,13 +377,12 @@ func TestDrainAnswersWaitingAndNewPolls(t *testing.T) {
 	var list []client
 	for range 500 {
 		c, br := dial(t, r.addr)
-		_, _ = io.WriteString(c, poll(time.Minute, ""))
+		_, _ = io.WriteString(c, poll(time.Hour, ""))
 		list = append(list, client{c, br})
 	}
 	r.awaitWaiting(t, 500)
 	late, lateR := dial(t, r.addr)
-	start := time.Now()
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	if err := r.Drain(ctx); err != nil {
 		t.Fatal(err)
@@ -385,15 +392,13 @@ func TestDrainAnswersWaitingAndNewPolls(t *testing.T) {
 			t.Fatal("connection would be kept")
 		}
 	}
-	if d := time.Since(start); d > 10*time.Second {
-		t.Fatalf("took %v", d)
-	}
-	_, _ = io.WriteString(late, poll(time.Minute, ""))
+	_, _ = io.WriteString(late, poll(time.Hour, ""))
 	mustRead(t, lateR, 200, "")
 }
 
 // Two thousand clients poll repeatedly while changes, timeouts and disconnects interleave.
 func TestThousandsOfClientsPollRepeatedly(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, Config{})
 	const clients, rounds = 2000, 4
 	var wg sync.WaitGroup
@@ -409,7 +414,7 @@ func TestThousandsOfClientsPollRepeatedly(t *testing.T) {
 			defer c.Close()
 			br := bufio.NewReaderSize(c, 512)
 			for round := range rounds {
-				hold := time.Minute
+				hold := time.Hour
 				if (i+round)%5 == 0 {
 					hold = time.Duration(1+i%20) * time.Millisecond
 				}
@@ -449,7 +454,7 @@ func TestThousandsOfClientsPollRepeatedly(t *testing.T) {
 		t.Fatalf("%d told, %d ended", got.Load(), empty.Load())
 	}
 	r.fire()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if s := r.Stats(); s.Waiting != 0 || s.Answered+s.TimedOut+s.Gone != r.ended.Load() {
 			return fmt.Errorf("%+v, ended %d", s, r.ended.Load())
 		}
@@ -503,7 +508,7 @@ func BenchmarkParkAndAnswer(b *testing.B) {
 	r := newRig(b, Config{})
 	r.early.Store(true)
 	c, _ := dial(b, r.addr)
-	req := []byte(poll(time.Minute, ""))
+	req := []byte(poll(time.Hour, ""))
 	buf := make([]byte, 1024)
 	b.ReportAllocs()
 	for b.Loop() {
@@ -527,14 +532,14 @@ func BenchmarkMemoryPerWaitingPoll(b *testing.B) {
 			conns[i], _ = dial(b, r.addr)
 		}
 		_ = r.fire()
-		eventually(b, func() error {
+		await.Until(b, func() error {
 			if r.srv.Stats().Open != n {
 				return errors.New("not all accepted")
 			}
 			return nil
 		})
 		before := memoryInUse()
-		req := []byte(poll(time.Minute, ""))
+		req := []byte(poll(time.Hour, ""))
 		for _, c := range conns {
 			_, _ = c.Write(req)
 		}

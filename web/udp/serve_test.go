@@ -13,15 +13,19 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/naming"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // TestServerPushesChangesOverUDP is an end-to-end test: list over HTTP, register an instance, receive the
 // datagram.
 func TestServerPushesChangesOverUDP(t *testing.T) {
+	t.Parallel()
 	for mode, wants := range map[string]bool{settings.UDPSource: true, settings.UDPClaimed: false, settings.UDPOff: false} {
 		t.Run(mode, func(t *testing.T) {
-			defer http.DefaultClient.CloseIdleConnections()
+			t.Parallel()
+			client := &http.Client{Transport: &http.Transport{}}
+			defer client.CloseIdleConnections()
 			s := servertest.Start(t, servertest.With(func(s *settings.Settings) { s.UDPPush = mode }))
 			conn, err := net.ListenPacket("udp4", "127.0.0.1:0")
 			if err != nil {
@@ -35,7 +39,7 @@ func TestServerPushesChangesOverUDP(t *testing.T) {
 					t.Fatal(err)
 				}
 				req.Header.Set("User-Agent", "Nacos-Java-Client:v1.4.8")
-				res, err := http.DefaultClient.Do(req)
+				res, err := client.Do(req)
 				if err != nil || res.StatusCode != 200 {
 					t.Fatal(res, err)
 				}
@@ -49,7 +53,7 @@ func TestServerPushesChangesOverUDP(t *testing.T) {
 				t.Fatalf("%d subscribers, want %d", found, want)
 			}
 			for _, name := range []string{"one", "two"} {
-				res, err := http.PostForm(s.URL+"/nacos/v1/ns/instance", url.Values{"serviceName": {name}, "ip": {"10.0.0.1"}, "port": {"80"}})
+				res, err := client.PostForm(s.URL+"/nacos/v1/ns/instance", url.Values{"serviceName": {name}, "ip": {"10.0.0.1"}, "port": {"80"}})
 				if err != nil || res.StatusCode != 200 {
 					t.Fatal(res, err)
 				}
@@ -57,13 +61,13 @@ func TestServerPushesChangesOverUDP(t *testing.T) {
 			}
 			if !wants {
 				if mode == settings.UDPClaimed {
-					until(t, func() bool { return s.Naming().Stats().Pushes >= 2 }) // the pushes went to the client-reported address
+					await.True(t, "both changes are pushed", func() bool { return s.Naming().Stats().Pushes >= 2 }) // the pushes went to the client-reported address
 				}
 				return
 			}
 			told := map[string]bool{}
 			for len(told) < 2 {
-				conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+				conn.SetReadDeadline(time.Now().Add(await.Limit))
 				b := make([]byte, 64<<10)
 				n, from, err := conn.ReadFrom(b)
 				if err != nil {
@@ -82,20 +86,11 @@ func TestServerPushesChangesOverUDP(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			until(t, func() bool { return s.Naming().Stats().Acks >= 2 && s.Naming().Stats().PendingClients == 0 })
+			await.True(t, "both pushes are acknowledged", func() bool { return s.Naming().Stats().Acks >= 2 && s.Naming().Stats().PendingClients == 0 })
 		})
 	}
 }
 
 func serviceKey(name string) naming.Key {
 	return naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}
-}
-
-func until(t *testing.T, so func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !so(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("it did not come to be")
-		}
-	}
 }

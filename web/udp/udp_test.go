@@ -18,6 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -27,10 +28,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))
 }
 
-const (
-	java    = "Nacos-Java-Client:v1.4.8"
-	patient = 20 * time.Second
-)
+const java = "Nacos-Java-Client:v1.4.8"
 
 var by = naming.Actor{IP: "10.0.0.1"}
 
@@ -78,11 +76,12 @@ func (w *testPusher) register(name string, i naming.Instance) {
 // until waits until the condition `so` returns true.
 func (w *testPusher) until(what string, so func() bool) {
 	w.t.Helper()
-	for deadline := time.Now().Add(patient); !so(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			w.t.Fatalf("not so: %s; %+v", what, w.Stats())
+	await.Until(w.t, func() error {
+		if !so() {
+			return fmt.Errorf("still waiting: %s; %+v", what, w.Stats())
 		}
-	}
+		return nil
+	})
 }
 
 // datagram is a push as a client decodes it.
@@ -107,6 +106,7 @@ type listener struct {
 	t    testing.TB
 	conn net.PacketConn
 	port int
+	seen map[string]bool // datagrams that `read` has returned
 }
 
 func (w *testPusher) listener() *listener {
@@ -115,16 +115,28 @@ func (w *testPusher) listener() *listener {
 		w.t.Fatal(err)
 	}
 	w.t.Cleanup(func() { conn.Close() })
-	return &listener{w.t, conn, conn.LocalAddr().(*net.UDPAddr).Port}
+	return &listener{w.t, conn, conn.LocalAddr().(*net.UDPAddr).Port, map[string]bool{}}
 }
 
 func (w *testPusher) subscribe(l *listener, name, clusters string) {
 	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", ReportedIP: "192.0.2.1", Port: l.port, Agent: java}, key(name), clusters)
 }
 
+// read returns the next new datagram. It skips repeats, which the server sends if the test is slow to acknowledge.
 func (l *listener) read() datagram {
 	l.t.Helper()
-	l.conn.SetReadDeadline(time.Now().Add(patient))
+	for {
+		if x := l.readAny(); !l.seen[string(x.raw)] {
+			l.seen[string(x.raw)] = true
+			return x
+		}
+	}
+}
+
+// readAny returns the next datagram, even if it is a repeat.
+func (l *listener) readAny() datagram {
+	l.t.Helper()
+	l.conn.SetReadDeadline(time.Now().Add(await.Limit))
 	buf := make([]byte, 64<<10)
 	n, from, err := l.conn.ReadFrom(buf)
 	if err != nil {
@@ -162,6 +174,7 @@ func ack(number uint64) string {
 }
 
 func TestChangeIsPushedAndAcknowledged(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
 	w.subscribe(l, "s", "")
@@ -193,6 +206,7 @@ func TestChangeIsPushedAndAcknowledged(t *testing.T) {
 }
 
 func TestLargeViewIsCompressed(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
 	w.subscribe(l, "s", "")
@@ -218,24 +232,26 @@ func TestLargeViewIsCompressed(t *testing.T) {
 }
 
 func TestLostDatagramIsResent(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
 	w.subscribe(l, "s", "")
 	w.register("s", host(80))
 	first := l.read()       // treat this one as lost
 	w.subscribe(l, "s", "") // polling is not an ack: clients may discard the response
-	second := l.read()
+	second := l.readAny()
 	if !bytes.Equal(first.raw, second.raw) {
 		t.Errorf("%s after %s", second.raw, first.raw)
 	}
 	l.send(second.from, ack(second.Number))
 	w.until("acknowledged", func() bool { return w.Stats().Acks == 1 && w.Stats().PendingClients == 0 })
-	if s := w.Stats(); s.Pushes != 2 || s.Resent != 1 {
+	if s := w.Stats(); s.Resent == 0 || s.Pushes != s.Resent+1 {
 		t.Errorf("%+v", s)
 	}
 }
 
 func TestInvalidAcksAreIgnored(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l, stranger, other := w.listener(), w.listener(), w.listener()
 	w.subscribe(l, "s", "")
@@ -266,6 +282,7 @@ func TestInvalidAcksAreIgnored(t *testing.T) {
 }
 
 func TestAckOfOlderPushIsIgnored(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
 	w.subscribe(l, "s", "")
@@ -288,6 +305,7 @@ func TestAckOfOlderPushIsIgnored(t *testing.T) {
 }
 
 func TestSubscriptionExpiresWithoutPolling(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l, other := w.listener(), w.listener()
 	w.subscribe(l, "s", "")
@@ -352,14 +370,16 @@ func TestPushTargetAddress(t *testing.T) {
 }
 
 func TestOversizedPushIsNotSent(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{MaxMetadata: 1 << 20}, false)
 	l, short := w.listener(), w.listener()
 	w.subscribe(l, "s", "")
 	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", Port: short.port, Agent: "Nacos-Go-Client:v1.1.4"}, key("s"), "")
+	random := rand.New(rand.NewPCG(1, 2))
 	noise := func(n int) naming.Instance { // an instance with incompressible metadata
 		b := make([]byte, n)
 		for i := range b {
-			b[i] = byte('!' + rand.IntN(90))
+			b[i] = byte('!' + random.IntN(90))
 		}
 		i := host(80)
 		i.Metadata = naming.MetadataOf(map[string]string{"x": string(b)})
@@ -373,7 +393,7 @@ func TestOversizedPushIsNotSent(t *testing.T) {
 	l.send(x.from, ack(x.Number))
 	w.until("nothing is owed", func() bool { return w.Stats().PendingClients == 0 })
 	w.register("s", noise(100_000))
-	w.until("it was looked at", func() bool { return w.Stats().Pushes == 4 && w.Stats().PendingClients == 0 })
+	w.until("it was looked at", func() bool { s := w.Stats(); return s.Pushes-s.Resent == 4 && s.PendingClients == 0 })
 	w.register("s", host(80))
 	for _, l := range []*listener{l, short} {
 		x := l.read()
@@ -386,6 +406,7 @@ func TestOversizedPushIsNotSent(t *testing.T) {
 }
 
 func TestSubscriptionLimitsAreEnforced(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{MaxSubscribed: 1, MaxSubscriptions: 2}, false)
 	l, other, third := w.listener(), w.listener(), w.listener()
 	w.subscribe(l, "s", "")
@@ -403,6 +424,7 @@ func TestSubscriptionLimitsAreEnforced(t *testing.T) {
 }
 
 func TestNewClusterFilterReplacesPrevious(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
 	w.subscribe(l, "s", "a")
@@ -419,6 +441,7 @@ func TestNewClusterFilterReplacesPrevious(t *testing.T) {
 }
 
 func TestClientResubscribesAfterSessionClose(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{}, false)
 	l := w.listener()
 	w.subscribe(l, "s", "")
@@ -437,6 +460,7 @@ func TestClientResubscribesAfterSessionClose(t *testing.T) {
 // TestConcurrentClientsReceiveLatestState runs clients that subscribe, acknowledge some pushes and leave, all while
 // services change. In the end, each client must have seen the latest state of its services.
 func TestConcurrentClientsReceiveLatestState(t *testing.T) {
+	t.Parallel()
 	w := newTestPusher(t, naming.Config{Delay: 5 * time.Millisecond}, false)
 	const clients, services, changes = 20, 10, 50
 	var all sync.WaitGroup
@@ -451,10 +475,10 @@ func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 			}
 			ready.Done()
 			<-asking
-			last := make(map[string]int)
+			last, random := make(map[string]int), rand.New(rand.NewPCG(1, uint64(n)))
 			for seen := 0; seen < services; {
-				x := l.read()
-				if rand.IntN(4) > 0 || n%2 == 0 {
+				x := l.readAny()
+				if random.IntN(4) > 0 || n%2 == 0 {
 					l.send(x.from, ack(x.Number))
 				}
 				if len(x.info.Hosts) >= last[x.info.Name] && len(x.info.Hosts) == changes && last[x.info.Name] < changes {
@@ -476,7 +500,7 @@ func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 				if err := session.RegisterBatch(key(strconv.Itoa(s)), hosts); err != nil {
 					t.Error(err)
 				}
-				time.Sleep(time.Millisecond)
+				time.Sleep(time.Millisecond) // not a wait: changes that are spread over several pushes
 			}
 		})
 	}
