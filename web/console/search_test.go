@@ -1,0 +1,73 @@
+package console_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/signin"
+)
+
+// Opening any page prepares the index, so that even the first search doesn't have to read all configurations.
+func TestPagePreparesSearchIndex(t *testing.T) {
+	t.Parallel()
+	const configs = 20
+	s := signedIn(t)
+	for i := range configs - 1 {
+		s.publish("public", "g", fmt.Sprint("hay", i), "straw", "alice")
+	}
+	s.publish("public", "g", "wanted", "needle", "alice")
+
+	// The page gets an index that counts its reads.
+	var reads atomic.Int64
+	index := search.New(search.Source{Each: s.Configs().Each, Get: func(k config.Key) *config.Item {
+		reads.Add(1)
+		return s.Configs().Item(k)
+	}})
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var running sync.WaitGroup
+	running.Go(func() { _ = index.Run(ctx) })
+	namespaces, _ := namespace.New(s.clock, namespace.Options{})
+	app := fiber.New()
+	page.Register(app, page.Deps{
+		Search: index, Auth: s.Users(), Namespaces: namespaces, Nodes: &clusterquery.Nodes{}, Clock: s.clock, Ready: func() error { return nil },
+	}, signin.Require, &signin.Section)
+
+	req := httptest.NewRequest(http.MethodGet, "/console/account", nil)
+	req.Host = strings.TrimPrefix(s.url, "http://")
+	req.Header.Set("Cookie", s.cookies())
+	res, err := app.Test(req, int(await.Limit.Milliseconds()))
+	if err != nil || res.StatusCode != http.StatusOK {
+		t.Fatal(res, err)
+	}
+	res.Body.Close()
+	await.True(t, "the index has read all configurations", func() bool { return reads.Load() >= configs })
+	stop()
+	running.Wait()
+
+	reads.Store(0)
+	q, err := search.Parse("needle", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if found, err := index.Find(t.Context(), q, 1, 10); err != nil || found.Total != 1 {
+		t.Fatalf("found %d configurations, want 1: %v", found.Total, err)
+	}
+	if n := reads.Load(); n > 2 { // the result is read once to match it and once to return it
+		t.Errorf("the first search made %d reads for 1 result among %d configurations", n, configs)
+	}
+}
