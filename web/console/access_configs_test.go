@@ -47,6 +47,7 @@ func selection(ids ...string) url.Values {
 }
 
 func TestReadersSeeTheirNamespaceWithoutButtons(t *testing.T) {
+	t.Parallel()
 	s, user := withTeams(t)
 	s.post("/console/config/delete", fields("ns", "dev", "group", "pay", "dataId", "cards")).is(303)
 	reader := user("dev:*:*", "r")
@@ -80,6 +81,7 @@ func TestReadersSeeTheirNamespaceWithoutButtons(t *testing.T) {
 }
 
 func TestWritersChangeTheirNamespace(t *testing.T) {
+	t.Parallel()
 	s, user := withTeams(t)
 	writer := user("dev:*:*", "rw")
 	writer.get("/console/configs?ns=dev").is(200, "3 configurations", "New configuration", "Delete", "Tags…", "Clone…")
@@ -98,6 +100,7 @@ func TestWritersChangeTheirNamespace(t *testing.T) {
 }
 
 func TestListFollowsPermissionsForDataIDs(t *testing.T) {
+	t.Parallel()
 	_, user := withTeams(t)
 	for _, pattern := range []string{"dev:*:config/ord*", "dev:*:config/*ers", "dev:shop:config/orders"} {
 		reader := user(pattern, "r")
@@ -107,6 +110,7 @@ func TestListFollowsPermissionsForDataIDs(t *testing.T) {
 }
 
 func TestListCapsCountForPerNamePermissions(t *testing.T) {
+	t.Parallel()
 	s, user := withTeams(t)
 	var publishers sync.WaitGroup
 	for p := range 110 {
@@ -124,6 +128,7 @@ func TestListCapsCountForPerNamePermissions(t *testing.T) {
 }
 
 func TestOpeningDeleteDialogDeletesNothing(t *testing.T) {
+	t.Parallel()
 	s, user := withTeams(t)
 	shop := user("dev:shop:config/*", "rw")
 	ask := func(ids ...string) url.Values {
@@ -140,6 +145,7 @@ func TestOpeningDeleteDialogDeletesNothing(t *testing.T) {
 }
 
 func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
+	t.Parallel()
 	s, user := withTeams(t)
 	shop := user("dev:shop:config/*", "rw")
 	shop.get("/console/configs").is(200, "2 configurations", "orders", "stock", "New configuration").hides("cards")

@@ -15,6 +15,7 @@ import (
 	"github.com/fasthttp/websocket"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/web/feedws"
@@ -23,6 +24,7 @@ import (
 func withAuth(set *settings.Settings) { set.Auth = true }
 
 func TestUserManagementRequiresAdmin(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	s.tryLogin(s.reader(t), password).is(303)
 	s.get("/console/find?q=nac").is(200).hides(`"users"`)
@@ -40,6 +42,7 @@ func TestUserManagementRequiresAdmin(t *testing.T) {
 }
 
 func TestUsersWithoutPermissionsSeeNothing(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	s.post("/console/namespaces", fields("id", "dev", "name", "Development")).is(303)
 	s.post("/console/users", fields("name", "shop", "password", password, "role", "reader")).is(303)
@@ -75,6 +78,7 @@ func TestUsersWithoutPermissionsSeeNothing(t *testing.T) {
 }
 
 func TestNamespaceIsRemembered(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	for _, id := range []string{"dev", "test"} {
 		s.post("/console/namespaces", fields("id", id, "name", id)).is(303)
@@ -110,6 +114,7 @@ func TestNamespaceIsRemembered(t *testing.T) {
 }
 
 func TestFeedEndsWhenPermissionIsRevoked(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	s.post("/console/users", url.Values{"name": {"viewer"}, "password": {password}, "role": {"viewers"}}).is(303)
 	viewer := s.newBrowser(t)
@@ -118,7 +123,7 @@ func TestFeedEndsWhenPermissionIsRevoked(t *testing.T) {
 		t.Fatalf("without the right: %v", err)
 	}
 	s.post("/console/users/permit", fields("role", "viewers", "resource", "*:*:*", "action", auth.Read)).is(303)
-	ctx, leave := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, leave := context.WithTimeout(t.Context(), await.Limit)
 	defer leave()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+"/nacre/v1/feed?since=0", nil)
 	if err != nil {
@@ -135,7 +140,7 @@ func TestFeedEndsWhenPermissionIsRevoked(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 	if _, _, err := c.ReadMessage(); err != nil { // hello
 		t.Fatal(err)
 	}

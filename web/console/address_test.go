@@ -17,6 +17,7 @@ var absolutePathAttr = regexp.MustCompile(`([a-z-]+)="(/[^"/][^"]*|/)"`)
 
 // TestAllLinksUsePathPrefix crawls the console while it is served under a path prefix.
 func TestAllLinksUsePathPrefix(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.PathPrefix = "/tools/nacre" }))
 	s.publish("public", "g", "app.yml", "a: 1", "anna")
 	s.url += "/tools/nacre"
@@ -53,6 +54,7 @@ func TestAllLinksUsePathPrefix(t *testing.T) {
 }
 
 func TestConsoleOnSeparateAddress(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.ConsoleAddr = "127.0.0.1:0" }))
 	s.get("/").is(http.StatusOK, "The console is available at")
 	s.get("/nacos/").is(http.StatusOK, "The console is available at")
@@ -76,6 +78,7 @@ func TestConsoleOnSeparateAddress(t *testing.T) {
 }
 
 func TestSSORedirectURIUsesPathPrefix(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	s := newSite(t, servertest.With(func(set *settings.Settings) {
 		set.OIDCIssuer, set.OIDCClientID, set.PathPrefix = p.URL, "nacre", "/tools"

@@ -17,6 +17,7 @@ import (
 )
 
 func TestAuditPageListsChanges(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := signedIn(t, servertest.InDir(dir))
 	s.namespace("dev", "Development")
@@ -70,6 +71,7 @@ func TestAuditPageListsChanges(t *testing.T) {
 }
 
 func TestAuditPageRequiresAdmin(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	s.tryLogin(s.reader(t), password).is(303)
 	if a := s.get("/").is(200); strings.Contains(a.body, "/console/audit") {
@@ -89,6 +91,7 @@ func TestAuditPageRequiresAdmin(t *testing.T) {
 }
 
 func TestAuditPageReportsDisabledLog(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.Audit = false }))
 	s.publish("dev", "g", "app.yaml", "a: 1", "alice")
 	s.get("/console/audit?verify=1").is(200, "Not verified", "the audit log is disabled").hides("alice")

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -42,6 +43,7 @@ func (a answer) unzip() map[string]string {
 }
 
 func TestBackupContainsAllData(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "a.yaml", "port: 8080", "")
 	s.get("/console/cluster").is(200, "Download backup", "nacre restore FILE")
@@ -80,6 +82,7 @@ func (s *site) reader(t *testing.T) string {
 
 // A database imported from Nacos can contain read-only users.
 func TestChangesRequireAdmin(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish(k.Namespace, k.Group, k.DataID, "x", "")
@@ -100,6 +103,7 @@ func TestChangesRequireAdmin(t *testing.T) {
 }
 
 func TestBackupAndSupportBundleRequireAdmin(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	reader := s.reader(t)
 	for _, path := range []string{"/console/cluster/backup", "/console/cluster/support"} {
@@ -114,6 +118,7 @@ func TestBackupAndSupportBundleRequireAdmin(t *testing.T) {
 }
 
 func TestSupportBundleHasNoSecrets(t *testing.T) {
+	t.Parallel()
 	const dsn = "nacre:of-the-database@tcp(10.0.0.1:3306)/nacre"
 	s := signedIn(t, servertest.With(func(s *settings.Settings) { s.MySQLDSN, s.ClusterKey = dsn, "the key of a cluster" }))
 	s.publish("public", "g", "a", "what is configured", "")
@@ -148,6 +153,7 @@ func TestSupportBundleHasNoSecrets(t *testing.T) {
 }
 
 func TestSupportBundleListsUnreachableNodes(t *testing.T) {
+	t.Parallel()
 	_, sites := nodes(t)
 	all := sites[0].get("/console/cluster/support").unzip()
 	if got := strings.Count(all["nodes.txt"], "  answered"); got != 3 || len(all) != 1+3*6 {
@@ -169,6 +175,7 @@ func TestSupportBundleListsUnreachableNodes(t *testing.T) {
 }
 
 func TestIdlePageDoesNotExtendSession(t *testing.T) {
+	t.Parallel()
 	const idle = 5 * time.Second
 	s := newSite(t, servertest.With(func(s *settings.Settings) { s.ConsoleSessionIdle = idle }))
 	s.clock.stop()
@@ -192,9 +199,5 @@ func TestIdlePageDoesNotExtendSession(t *testing.T) {
 func (s *site) awaitSession(end time.Time) {
 	s.t.Helper()
 	lasts := func(n auth.Session) bool { return n.ExpiresMs == end.UnixMilli() }
-	for limit := time.Now().Add(20 * time.Second); !slices.ContainsFunc(s.Users().Sessions.List(admin), lasts); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(limit) {
-			s.t.Fatal("the session that is used is not extended")
-		}
-	}
+	await.True(s.t, "the session is extended", func() bool { return slices.ContainsFunc(s.Users().Sessions.List(admin), lasts) })
 }

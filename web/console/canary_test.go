@@ -31,6 +31,7 @@ func (s *site) pod(ip, app string, labels map[string]string, dataID string) cana
 }
 
 func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	matching := map[int]int{}
@@ -98,6 +99,7 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 }
 
 func TestWideningDoesNotOverwriteOtherCanaryKind(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}})
@@ -110,6 +112,7 @@ func TestWideningDoesNotOverwriteOtherCanaryKind(t *testing.T) {
 }
 
 func TestCanaryConfirmationsNameTheClientsThatChange(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
@@ -124,6 +127,7 @@ func TestCanaryConfirmationsNameTheClientsThatChange(t *testing.T) {
 }
 
 func TestWideningInProductionRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("prod", "live")
 	k := config.Key{Namespace: "prod", Group: "DEFAULT_GROUP", DataID: "a.txt"}
@@ -140,6 +144,7 @@ func TestWideningInProductionRequiresConfirmation(t *testing.T) {
 }
 
 func TestReadersSeeCanariesWithoutButtons(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("A"), Gray: &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(5)}})

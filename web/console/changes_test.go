@@ -13,6 +13,7 @@ import (
 var nextPage = regexp.MustCompile(`rel="next" href="([^"]+)"`)
 
 func TestChangesAreListedByDayAndUser(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	first := s.clock.Now().UTC().Format(time.DateOnly)
 	s.later(24 * time.Hour)
@@ -38,6 +39,7 @@ func TestChangesAreListedByDayAndUser(t *testing.T) {
 }
 
 func TestChangesArePaginated(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for i := range 230 {
 		s.publish("public", "g", fmt.Sprintf("item-%03d", i), "x", "alice")
@@ -61,6 +63,7 @@ func TestChangesArePaginated(t *testing.T) {
 
 // TestChangeCanBeUndoneFromDiffPage rolls back an older change in four steps: changes, change, undo, restore.
 func TestChangeCanBeUndoneFromDiffPage(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	k := config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}
 	s.publish(k.Namespace, k.Group, k.DataID, "port: 3\n", "bob")
@@ -89,6 +92,7 @@ func TestChangeCanBeUndoneFromDiffPage(t *testing.T) {
 }
 
 func TestSpringProfilesAreMatched(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, ns := range []string{"test", "prod"} {
 		s.namespace(ns, ns)
@@ -123,6 +127,7 @@ func TestSpringProfilesAreMatched(t *testing.T) {
 }
 
 func TestEditPageFocusesTextAndPreloadsEditor(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	a := s.get("/console/config/edit"+shopKey).is(200, "port: 2")
 	if !regexp.MustCompile(`<textarea[^>]* autofocus`).MatchString(a.body) {
@@ -143,6 +148,7 @@ func TestEditPageFocusesTextAndPreloadsEditor(t *testing.T) {
 // TestChangeSetIsRevertedAsOneChange reverts a change of two configurations in one step, unless one of them has
 // changed since.
 func TestChangeSetIsRevertedAsOneChange(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	shop, pay := config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}, config.Key{Namespace: "dev", Group: "pay", DataID: "app.yml"}
 	before := s.content(shop)

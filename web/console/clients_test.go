@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -48,11 +49,7 @@ func (l *listener) listen(k config.Key, content string) {
 func (l *listener) awaitPush(ack bool) {
 	l.t.Helper()
 	for {
-		select {
-		case <-l.owed:
-		case <-time.After(20 * time.Second):
-			l.t.Fatal("nothing was pushed")
-		}
+		await.Receive(l.t, "a push", l.owed)
 		if p := l.TakePending(nil, 10); len(p) > 0 {
 			if ack {
 				l.Acked(p[0].Key, p[0].Revision)
@@ -85,6 +82,7 @@ func siteWithTwoClients(t *testing.T) (s *site, slow *listener, revision uint64)
 }
 
 func TestListenersPageShowsSyncState(t *testing.T) {
+	t.Parallel()
 	s, slow, _ := siteWithTwoClients(t)
 	a := s.get(listenersOf).is(200, "1 of 2 in sync", "1 out of date, longest for 42 s", "10.0.0.1:5001", "orders", "Java 3.1.0", "zone=east",
 		"10.0.0.2:5002", "172.16.0.2", "Pending for 42 s", config.MD5([]byte("a: 1"))[:8], config.MD5([]byte("a: 2"))[:8], "Never", "Notify 1 client")
@@ -116,6 +114,7 @@ func TestListenersPageShowsSyncState(t *testing.T) {
 }
 
 func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
+	t.Parallel()
 	s, slow, revision := siteWithTwoClients(t)
 	after := listenersOf + "&published=" + number(revision)
 	s.get(after).is(200, "1 of 2 in sync", "Revision "+number(revision)+" was published 42 s ago.")
@@ -132,6 +131,7 @@ func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
 }
 
 func TestStaleClientsCanBeNotifiedAgain(t *testing.T) {
+	t.Parallel()
 	s, slow, _ := siteWithTwoClients(t)
 	form := url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"app.yaml"}, "back": {listenersOf + "&state=behind"}}
 	select {
@@ -157,6 +157,7 @@ func TestStaleClientsCanBeNotifiedAgain(t *testing.T) {
 }
 
 func TestListenersExportAsCSV(t *testing.T) {
+	t.Parallel()
 	s, _, revision := siteWithTwoClients(t)
 	a := s.get("/console/config/clients.csv?ns=public&group=g&dataId=app.yaml")
 	if a.StatusCode != 200 || !strings.HasPrefix(a.Header.Get("Content-Type"), "text/csv") || !strings.Contains(a.Header.Get("Content-Disposition"), "app.yaml-clients.csv") {
@@ -178,6 +179,7 @@ func TestListenersExportAsCSV(t *testing.T) {
 }
 
 func TestClientListAndDetailPages(t *testing.T) {
+	t.Parallel()
 	s, slow, _ := siteWithTwoClients(t)
 	s.get("/console/clients").is(200, "gRPC clients 2", "Out of date 1", "10.0.0.1:5001", "10.0.0.2:5002", "1 out of date", "In sync")
 	s.get("/console/clients?state=behind").is(200, "10.0.0.2:5002").hides("10.0.0.1:5001")
@@ -194,6 +196,7 @@ func TestClientListAndDetailPages(t *testing.T) {
 }
 
 func TestClientSuppliedTextIsEscaped(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	const evil = `<img src=x onerror=alert(1)>`
@@ -207,6 +210,7 @@ func TestClientSuppliedTextIsEscaped(t *testing.T) {
 }
 
 func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
+	t.Parallel()
 	s, _, _ := siteWithTwoClients(t)
 	s.register("orders", "10.0.0.1", 80)
 	s.register("orders", "10.0.0.9", 81)
@@ -251,16 +255,13 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.register("orders", "10.0.0.3", 80)
-	select {
-	case <-n.owed:
-	case <-time.After(10 * time.Second):
-		t.Fatal("nothing was pushed")
-	}
+	await.Receive(t, "a push", n.owed)
 	s.get("/console/clients?state=behind").is(200, "10.0.0.1:5001", "10.0.0.2:5002").hides("10.0.0.9:81")
 	s.get("/console/clients?state=behind&transport=http").is(200, "No matching clients")
 }
 
 func TestClientPaginationSpansConfigAndNamingClients(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	for i := range 60 {

@@ -15,6 +15,7 @@ import (
 )
 
 func TestClusterPageShowsLocalNode(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "a", "x", "")
 	s.get("/console/cluster").is(200, "Single node", "Leader", "Applied index", strings.TrimPrefix(s.URL, "http://"), s.GRPC, "Fsync p99", "Snapshot None", "Revision 1", "Configurations 1", "Uptime")
@@ -24,6 +25,7 @@ func TestClusterPageShowsLocalNode(t *testing.T) {
 var chartURLs = regexp.MustCompile(`data-chart="([^"]+)"`)
 
 func TestChartsUseExistingMetrics(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, page := range []string{"/?range=24h", "/console/cluster?range=1h", "/?range=never"} {
 		urls := chartURLs.FindAllStringSubmatch(s.get(page).is(200).body, -1)
@@ -52,6 +54,7 @@ func TestChartsUseExistingMetrics(t *testing.T) {
 }
 
 func TestOverviewCountsMatchServer(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "dev")
 	for i := range 3 {
@@ -80,6 +83,7 @@ func TestOverviewCountsMatchServer(t *testing.T) {
 }
 
 func TestPartialRefreshDoesNotConsumeFlashMessage(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	done := s.post("/console/namespaces", url.Values{"id": {"dev"}, "name": {"Development"}})
 	if a := s.get("/", "HX-Request", "true"); strings.Contains(a.body, "Created Development") {

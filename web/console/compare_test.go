@@ -45,6 +45,7 @@ func twoNamespaces(t *testing.T) *site {
 }
 
 func TestNamespacesAreCompared(t *testing.T) {
+	t.Parallel()
 	s := twoNamespaces(t)
 	s.get("/console/compare?from=dev&ns=live").is(200, "orders.yaml", "Different", "2 keys changed · 1 key added", "new.json", "Missing", "old.txt", "Only in Live", "Copy to Live").hides("same.txt")
 	s.get("/console/compare?from=dev&ns=live&show=same").is(200, "same.txt").hides("orders.yaml", "Copy to Live")
@@ -56,6 +57,7 @@ func TestNamespacesAreCompared(t *testing.T) {
 }
 
 func TestCompareCopiesMissingLinesAndKeepsValues(t *testing.T) {
+	t.Parallel()
 	s := twoNamespaces(t)
 	const lines = "/console/compare/lines"
 	page := s.get(lines+"?from=dev&ns=live&group=g&dataId=orders.yaml").is(200, "Select the lines that Live takes from Development")
@@ -88,6 +90,7 @@ func TestCompareCopiesMissingLinesAndKeepsValues(t *testing.T) {
 }
 
 func TestCompareCopiesMissingConfig(t *testing.T) {
+	t.Parallel()
 	s := twoNamespaces(t)
 	form := formValues(s.get("/console/compare/lines?from=dev&ns=live&group=g&dataId=new.json").is(200, "takes from Development"))
 	s.post("/console/compare/lines", form).is(200, "Review new.json", "1 key added")

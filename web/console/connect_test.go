@@ -11,6 +11,7 @@ import (
 )
 
 func TestConnectPageShowsServerAddresses(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	_, http, _ := net.SplitHostPort(strings.TrimPrefix(s.URL, "http://"))
@@ -45,6 +46,7 @@ func TestConnectPageShowsServerAddresses(t *testing.T) {
 }
 
 func TestConnectSnippetsRejectInvalidNames(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	snippets := func(a answer) string {
 		return strings.Join(regexp.MustCompile(`(?s)<pre.*?</pre>`).FindAllString(a.body, -1), "\n")

@@ -17,6 +17,7 @@ import (
 var shownContent = regexp.MustCompile(`(?s)<pre class="code lines"[^>]*>(.*?)</pre>`)
 
 func TestContentIsShownLineByLine(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for name, content := range map[string]string{
 		"plain": "one\ntwo\n", "blank lines": "\n\n\nfour", "without an end": "one", "CRLF": "one\r\ntwo\r\n", "markup": "<b>&amp;</b>\n", "Chinese": "名称: 张三\n", "tabs": "\tx\n \n",
@@ -26,7 +27,7 @@ func TestContentIsShownLineByLine(t *testing.T) {
 			s.publish("public", "g", dataID, content, "alice")
 			a := s.get("/console/config?group=g&dataId="+dataID).is(200, "alice", config.MD5([]byte(content)))
 			shown := shownContent.FindStringSubmatch(a.body)[1]
-			if got := html.UnescapeString(markup.ReplaceAllString(shown, "")); got != content {
+			if got := html.UnescapeString(replaceMarkup(shown, "")); got != content {
 				t.Errorf("%q became %q", content, got)
 			}
 			lines := strings.Count(strings.TrimSuffix(content, "\n"), "\n") + 1
@@ -45,6 +46,7 @@ func TestContentIsShownLineByLine(t *testing.T) {
 }
 
 func TestLargeContentIsTruncated(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "long", strings.Repeat("名", 500_000), "")
 	s.get("/console/config?group=g&dataId=long").is(200, "Showing the first 1 line (1.4 MiB in total)")
@@ -56,6 +58,7 @@ func TestLargeContentIsTruncated(t *testing.T) {
 }
 
 func TestContentPageShowsSyntaxErrors(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "broken.yaml", "a: 1\nb: [1, 2\nc: 3\n", "yaml", "")
 	s.describe("public", "g", "right.yaml", "a: 1\n", "yaml", "")
@@ -70,6 +73,7 @@ func TestContentPageShowsSyntaxErrors(t *testing.T) {
 }
 
 func TestContentPageMentionsCanaries(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish("public", "g", "a", "for all", "")
@@ -89,6 +93,7 @@ func TestContentPageMentionsCanaries(t *testing.T) {
 }
 
 func TestInvalidNameShowsError(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, q := range []string{"group=g", "group=&dataId=a", "group=g&dataId=" + url.QueryEscape("a b"), "group=g&dataId=a&ns=" + strings.Repeat("n", 200)} {
 		s.get("/console/config?" + q).is(400)
@@ -96,6 +101,7 @@ func TestInvalidNameShowsError(t *testing.T) {
 }
 
 func TestSnippetsUseServerAddresses(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.publish("dev", "orders", "order.yaml", "a: 1\n", "")

@@ -11,6 +11,7 @@ import (
 // TestDraftsArePublishedTogether edits two configurations and publishes them as one change. The publish fails if
 // another user has changed one of them.
 func TestDraftsArePublishedTogether(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	edited, added := config.Key{Namespace: "dev", Group: "g", DataID: "a.yml"}, config.Key{Namespace: "dev", Group: "g", DataID: "new.yml"}

@@ -119,6 +119,7 @@ func (s *site) storedEntry(dataID string) *config.Entry {
 }
 
 func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").is(http.StatusOK, "New configuration").form(reviewPath, "dataId", "a.yaml", "content", "x: 1\r\ny: é\r\n", "desc", "what for", "tags", "one, two，three", "app", "shop")
 	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml", "2 keys added", "No subscribed clients", "2 lines added", "YAML")
@@ -137,6 +138,7 @@ func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
 }
 
 func TestEditorShowsFieldErrorsAndKeepsInput(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	begin := s.get(newPath + "?ns=public")
 	for _, tc := range []struct {
@@ -175,12 +177,14 @@ func TestEditorShowsFieldErrorsAndKeepsInput(t *testing.T) {
 }
 
 func TestOversizedContentShowsError(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").form(reviewPath, "dataId", "a.txt", "content", strings.Repeat("x", 10<<20+1))
 	s.postParts(reviewPath, form, nil).is(http.StatusBadRequest, "the limit is 10.0 MiB")
 }
 
 func TestEditorPreservesLineEndingsAndCharacters(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for name, tc := range map[string]struct{ before, says, after string }{
 		"lf.txt":    {"a\nb\n", "", "a\nb\nmore"},
@@ -200,12 +204,14 @@ func TestEditorPreservesLineEndingsAndCharacters(t *testing.T) {
 }
 
 func TestContentWithNULIsNotEditable(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "nul", "a\x00b", "alice")
 	s.get(editPath+keyQuery("nul")).is(http.StatusOK, "Cannot edit this content", "Back to configuration")
 }
 
 func TestEditorWarnsAboutTypeMismatch(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
 	const warning = "The content looks like"
@@ -215,6 +221,7 @@ func TestEditorWarnsAboutTypeMismatch(t *testing.T) {
 }
 
 func TestEditorKeepsAttributesMissingFromForm(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	use, effect, schema := "use", "effect", "schema"
 	s.publishAs("alice", config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}, Content: []byte("cipher"), Attributes: config.Attributes{Type: "unset", Use: &use, Effect: &effect, Schema: &schema, EncryptedDataKey: "secret"}})
@@ -228,6 +235,7 @@ func TestEditorKeepsAttributesMissingFromForm(t *testing.T) {
 }
 
 func TestEditorCheckAndFormatEndpoints(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	ask := func(query string, form url.Values, header ...string) (out struct {
 		Type, Name string
@@ -262,6 +270,7 @@ func TestEditorCheckAndFormatEndpoints(t *testing.T) {
 }
 
 func TestFormatWorksWithoutJavaScript(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.json", `{"a":1}`, "alice")
 	form := s.get(editPath+keyQuery("a.json")).form(reviewPath, "type", "json", "do", "layout")
@@ -273,6 +282,7 @@ func TestFormatWorksWithoutJavaScript(t *testing.T) {
 }
 
 func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "x: 1\n", "alice")
 	at := "/console/draft" + keyQuery("a.yaml", "base", uintText(s.storedEntry("a.yaml").Revision))
@@ -308,6 +318,7 @@ func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 }
 
 func TestDraftEqualToPublishedContentIsDiscarded(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
 	at := "/console/draft" + keyQuery("a.txt", "base", uintText(s.storedEntry("a.txt").Revision))
@@ -317,6 +328,7 @@ func TestDraftEqualToPublishedContentIsDiscarded(t *testing.T) {
 }
 
 func TestEditorReportsConcurrentChanges(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	was := s.publish("public", "DEFAULT_GROUP", "a", "1", "alice")
 	at := editPath + "/others" + keyQuery("a", "base", uintText(was))

@@ -45,6 +45,7 @@ var draftField = regexp.MustCompile(`name="draft" value="([0-9]+)"`)
 const shopKey = "?ns=dev&group=shop&dataId=app.yml"
 
 func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	reader := s.member(t, "reader", "dev:*:*", "r")
 	for path, want := range map[string]string{
@@ -77,6 +78,7 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 }
 
 func TestWritersChangeOnlyTheirConfigurations(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	for _, c := range []struct{ name, resource string }{{"dev", "dev:*:*"}, {"shop", "dev:shop:config/*"}} {
 		b := s.member(t, c.name, c.resource, "rw")
@@ -99,6 +101,7 @@ func TestWritersChangeOnlyTheirConfigurations(t *testing.T) {
 
 // TestRevokedPermissionKeepsTheText revokes a permission while its user is on the review page.
 func TestRevokedPermissionKeepsTheText(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	b := s.member(t, "shop", "dev:shop:config/*", "rw")
 	base := first(baseField, b.get("/console/config/edit"+shopKey).is(200).body)
@@ -126,6 +129,7 @@ func TestRevokedPermissionKeepsTheText(t *testing.T) {
 }
 
 func TestCompareShowsOnlyReadableNamespaces(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	s.post("/console/namespaces", fields("id", "test", "name", "test")).is(303)
 	s.publish("test", "shop", "app.yml", "port: 9\n", "alice")

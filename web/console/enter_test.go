@@ -24,6 +24,7 @@ func sessionOf(a answer) *http.Cookie {
 }
 
 func TestSetupLinkCreatesFirstAdminOnce(t *testing.T) {
+	t.Parallel()
 	s := newSiteWith(t)
 	link := s.log.wait(t, setUpLink)
 	s.get("/").is(200, "No administrator exists yet").hides(link)
@@ -67,12 +68,14 @@ func TestSetupLinkCreatesFirstAdminOnce(t *testing.T) {
 }
 
 func TestSetupIsUnavailableOnceAdminExists(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	s.get("/console/setup/x").is(410)
 	s.get("/").is(200, "Sign in").hides("No administrator exists yet")
 }
 
 func TestSessionCookieAttributes(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	k := sessionOf(s.tryLogin(admin, password))
 	if k == nil || !k.HttpOnly || k.SameSite != http.SameSiteStrictMode || k.Path != "/" || k.Domain != "" || k.Secure || len(k.Value) < 26 {
@@ -81,6 +84,7 @@ func TestSessionCookieAttributes(t *testing.T) {
 }
 
 func TestLoginRedirectsOnlyToLocalPages(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	to := s.get("/console/configs?q=a&ns=dev").Header.Get("Location")
 	if want := "/console/login?back=" + url.QueryEscape("/console/configs?ns=dev&q=a"); to != want {
@@ -99,7 +103,9 @@ func TestLoginRedirectsOnlyToLocalPages(t *testing.T) {
 }
 
 func TestFailedLoginsLockKnownAndUnknownUsers(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
+	s.clock.stop()
 	said := map[string][]string{}
 	for _, user := range []string{admin, "nobody"} {
 		for range 6 {
@@ -114,7 +120,7 @@ func TestFailedLoginsLockKnownAndUnknownUsers(t *testing.T) {
 		t.Errorf("%q", a)
 	}
 	a := s.tryLogin(admin, password).is(429)
-	if left, err := strconv.Atoi(a.Header.Get("Retry-After")); err != nil || left > 60 || left < 20 { // hashing is slow on a busy machine
+	if left, err := strconv.Atoi(a.Header.Get("Retry-After")); err != nil || left != 60 {
 		t.Errorf("Retry-After: %q", a.Header.Get("Retry-After"))
 	}
 	s.later(61 * time.Second)
@@ -122,6 +128,7 @@ func TestFailedLoginsLockKnownAndUnknownUsers(t *testing.T) {
 }
 
 func TestLogoutEndsSessionImmediately(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := s.cookies()
 	s.follow(s.post("/console/logout", nil)).is(200, "Sign in", "signed out")
@@ -129,6 +136,7 @@ func TestLogoutEndsSessionImmediately(t *testing.T) {
 }
 
 func TestSessionsCanBeRevokedAndExpire(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	other := s.newBrowser(t)
 	other.login()
@@ -142,6 +150,7 @@ func TestSessionsCanBeRevokedAndExpire(t *testing.T) {
 }
 
 func TestSessionSurvivesRestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := signedIn(t, servertest.InDir(dir))
 	k := s.cookies()
@@ -155,6 +164,7 @@ func TestSessionSurvivesRestart(t *testing.T) {
 func port(u string) string { return u[strings.LastIndexByte(u, ':')+1:] }
 
 func TestFormsRequireCSRFTokenAndSameOrigin(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	other := s.newBrowser(t)
 	other.login()
@@ -183,6 +193,7 @@ func TestFormsRequireCSRFTokenAndSameOrigin(t *testing.T) {
 }
 
 func TestCrossSiteLoginIsRejected(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	s.post("/console/login", url.Values{"username": {admin}, "password": {password}}).is(403)
 	entry := first(entryField, s.get("/console/login").body)
@@ -193,6 +204,7 @@ func TestCrossSiteLoginIsRejected(t *testing.T) {
 }
 
 func TestPasswordChangeRequiresOldPassword(t *testing.T) {
+	t.Parallel()
 	const next = "battery staple horse 9"
 	s := signedIn(t)
 	other := s.newBrowser(t)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fasthttp/websocket"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -24,6 +25,7 @@ import (
 func number(n uint64) string { return strconv.FormatUint(n, 10) }
 
 func TestFeedPageWorksWithoutJavaScript(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.publish("dev", "g", "first", "1", "")
@@ -65,6 +67,7 @@ func TestEveryEventKindHasText(t *testing.T) {
 }
 
 func TestFeedSocketSendsRenderedRows(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	c, _, err := s.dial("?rows=zh-CN&kind=config")
 	if err != nil {
@@ -72,7 +75,7 @@ func TestFeedSocketSendsRenderedRows(t *testing.T) {
 	}
 	defer c.Close()
 	s.publish("public", "g", "a.b", "1", "<b>alice")
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 	var m struct{ Type, Rows string }
 	for m.Type != "rows" {
 		if err := c.ReadJSON(&m); err != nil {
@@ -89,6 +92,7 @@ func TestFeedSocketSendsRenderedRows(t *testing.T) {
 }
 
 func TestEventTextIsEscaped(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	const evil = `<img src=x onerror=alert(1)>`
 	s.publishAs(evil, config.PublishRequest{Key: appKey, Content: []byte("x"), Note: config.Note{Comment: evil}})
@@ -103,13 +107,14 @@ func (b *browser) dial(query ...string) (*websocket.Conn, *http.Response, error)
 }
 
 func TestFeedSocketEndsWithSession(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	c, _, err := s.dial()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
 	read := func() error { _, _, err := c.ReadMessage(); return err }
 	if err := read(); err != nil { // hello
 		t.Fatal(err)
@@ -138,6 +143,7 @@ func TestFeedSocketEndsWithSession(t *testing.T) {
 }
 
 func TestFeedStreamEndsWithSession(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "a", "1", "alice")
 	res, err := s.client.Get(s.url + "/nacre/v1/feed?since=0&kind=config")

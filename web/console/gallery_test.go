@@ -10,6 +10,7 @@ import (
 )
 
 func TestGalleryIsServedOnlyWhenEnabled(t *testing.T) {
+	t.Parallel()
 	signedIn(t).get("/console/gallery").is(404)
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.ConsoleGallery = true }))
 	for _, state := range append([]string{"", "no such state"}, gallery.Frames...) {

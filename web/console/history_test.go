@@ -40,6 +40,7 @@ func (s *site) remove(k config.Key) uint64 {
 func revision(n uint64) string { return strconv.FormatUint(n, 10) }
 
 func TestHistoryShowsChangeUserTimeAndComment(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	s.publish("public", "g", "a.yaml", "a: 1\nb: 2\n", "")
@@ -54,6 +55,7 @@ func TestHistoryShowsChangeUserTimeAndComment(t *testing.T) {
 }
 
 func TestHistoryIsPaginated(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for i := range 61 {
@@ -78,6 +80,7 @@ func TestHistoryIsPaginated(t *testing.T) {
 }
 
 func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.properties"}
 	one := s.publish("public", "g", "a.properties", "port=1\nold=x\n", "")
@@ -96,6 +99,7 @@ func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
 }
 
 func TestRestoreShowsPreviewAndCreatesRevision(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	one := s.publish("public", "g", "a", "one", "")
@@ -128,6 +132,7 @@ func TestRestoreShowsPreviewAndCreatesRevision(t *testing.T) {
 }
 
 func TestRestoreInProductionRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	k := config.Key{Namespace: "p1", Group: "g", DataID: "a"}
@@ -144,6 +149,7 @@ func TestRestoreInProductionRequiresConfirmation(t *testing.T) {
 }
 
 func TestDeletedConfigsAreListedSearchedAndRestored(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "gone"}
 	s.get("/console/deleted").is(200, "No deleted configurations")

@@ -11,11 +11,13 @@ import (
 )
 
 func TestEmptyServerShowsFirstSteps(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.get("/").is(200, "Publish your first configuration", "curl -X POST '"+s.URL+"/nacos/v1/cs/configs'", "dbf12b66557ab8279207d20196a53405")
 }
 
 func TestHomePageIsServedAtNacosPath(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	want := text(s.get("/").body)
 	for _, path := range []string{"/nacos", "/nacos/", "/nacos/index.html"} {
@@ -26,6 +28,7 @@ func TestHomePageIsServedAtNacosPath(t *testing.T) {
 }
 
 func TestLatestChangesAreShownNewestFirst(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev-id", "<b>dev")
 	for _, name := range []string{"a1", "a2", "a3", "a4", "a5", "a6", "a7"} {
@@ -46,6 +49,7 @@ func TestLatestChangesAreShownNewestFirst(t *testing.T) {
 }
 
 func TestInsecureServerShowsBanner(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.Insecure = true }))
 	if a := s.get("/"); !strings.Contains(a.body, "anyone who can reach 127.0.0.1:0 can read and change all configurations") {
 		t.Error(a.body)
@@ -53,11 +57,13 @@ func TestInsecureServerShowsBanner(t *testing.T) {
 }
 
 func TestFirstStepsUseNewAPIWhenLegacyAPIsAreDisabled(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.APICompatClient = false }))
 	s.get("/").is(200, "/nacos/v3/admin/cs/config").hides("/nacos/v1/")
 }
 
 func TestLanguageFollowsTheBrowserAndTheURL(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, tc := range []struct{ path, accept, want string }{
 		{"/", "zh-CN,zh;q=0.9", "发布第一个配置"},
@@ -72,6 +78,7 @@ func TestLanguageFollowsTheBrowserAndTheURL(t *testing.T) {
 }
 
 func TestCommandsOmitShellUnsafeHost(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	for host, want := range map[string]string{
 		"nacre.example:9000": "http://nacre.example:9000/nacos",
@@ -89,6 +96,7 @@ func TestCommandsOmitShellUnsafeHost(t *testing.T) {
 }
 
 func TestCSPAllowsOnlySameOrigin(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "a", "x", "")
 	a := s.get("/")

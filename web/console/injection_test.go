@@ -2,11 +2,13 @@ package console_test
 
 import (
 	"fmt"
+	"net/http"
 	"net/url"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -23,6 +25,26 @@ var injectedFragments = []string{
 	"<img src=x", "<svg/onload", "<script>", "<b>right", "<i>", "<!--", `" autofocus onfocus`, ` href="javascript:`, ` src="javascript:`, `action="javascript:`, `hx-get="javascript:`, ` href="data:`, `" onerror=`, `" onload=`, `" onclick=`, `" hx-on`,
 }
 
+// lowerCase is the bit that turns an ASCII letter into lower case.
+const lowerCase = 0x20
+
+// fragmentStarts marks the first two bytes of each of injectedFragments, so that one pass over a page finds them all.
+var fragmentStarts = func() (starts [256][256]bool) {
+	for _, s := range injectedFragments {
+		starts[s[0]|lowerCase][s[1]|lowerCase] = true
+	}
+	return starts
+}()
+
+// signedInUncompressed is like signedIn, but saves the time for compression in tests that load thousands of pages.
+func signedInUncompressed(t *testing.T) *site {
+	t.Helper()
+	s := newSite(t)
+	s.client.Transport.(*http.Transport).DisableCompression = true
+	s.login()
+	return s
+}
+
 // wantNoInjection fails the test if the response is a server error or contains injected markup.
 func (a answer) wantNoInjection() {
 	a.t.Helper()
@@ -32,10 +54,16 @@ func (a answer) wantNoInjection() {
 	if !strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") {
 		return
 	}
-	page := strings.ToLower(a.body)
-	for _, s := range injectedFragments {
-		if at := strings.Index(page, s); at >= 0 {
-			a.t.Errorf("%s %s has %q", a.Request.Method, a.Request.URL, page[max(at-60, 0):min(at+60, len(page))])
+	page := a.body
+	for at := range len(page) - 1 {
+		if !fragmentStarts[page[at]|lowerCase][page[at+1]|lowerCase] {
+			continue
+		}
+		for _, s := range injectedFragments {
+			if end := at + len(s); end <= len(page) && strings.EqualFold(page[at:end], s) {
+				a.t.Errorf("%s %s has %q", a.Request.Method, a.Request.URL, page[max(at-60, 0):min(at+60, len(page))])
+				return
+			}
 		}
 	}
 }
@@ -44,11 +72,18 @@ func (a answer) wantNoInjection() {
 // parameters.
 var keyNames = []string{"ns", "group", "dataId", "id", "v", "from", "gray", "row", "base"}
 
+// supportPath is the download of the support bundle. It has no parameters of its own, and each request is expensive.
+const supportPath = "/console/cluster/support"
+
 // eachHostileQuery calls `use` with hostile parameters. First, it sets one parameter at a time to each of the worst
-// values. Then, for every value, it sets all of `names` at once, and all of keyNames at once.
-func eachHostileQuery(names []string, with func() url.Values, use func(name, value string, q url.Values)) {
+// values. Then, for every value, it sets all of `names` at once, and all of keyNames at once. If `brief` is set, it
+// only does the second part, and only with the worst values.
+func eachHostileQuery(names []string, brief bool, with func() url.Values, use func(name, value string, q url.Values)) {
 	worst := []string{markupPayloads[0], "\x00\xff<i>"}
 	values := append([]string{"-1", "18446744073709551615", "9223372036854775807", "184467440737095518", "1e9", "%", strings.Repeat("x", 5000), "\r\nSet-Cookie: a=b"}, markupPayloads...)
+	if brief {
+		worst, values = nil, worst
+	}
 	for _, value := range worst {
 		for _, name := range append(keyNames, names...) {
 			q := with()
@@ -71,7 +106,8 @@ func eachHostileQuery(names []string, with func() url.Values, use func(name, val
 }
 
 func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
-	s := signedIn(t)
+	t.Parallel()
+	s := signedInUncompressed(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	first := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
 	s.publish(k.Namespace, k.Group, k.DataID, "a: 2", admin)
@@ -84,9 +120,10 @@ func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 		return q
 	}
 	inside := regexp.MustCompile(`^/($|[a-z])`)
+	brief := race.Enabled(t)
 	for _, path := range routes(t, "GET") {
 		t.Run(path, func(t *testing.T) {
-			eachHostileQuery(names, with, func(name, value string, q url.Values) {
+			eachHostileQuery(names, brief || path == supportPath, with, func(name, value string, q url.Values) {
 				a := s.get(path + "?" + q.Encode())
 				a.wantNoInjection()
 				if to := a.Header.Get("Location"); to != "" && !inside.MatchString(to) {
@@ -103,7 +140,8 @@ func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 }
 
 func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
-	s := signedIn(t)
+	t.Parallel()
+	s := signedInUncompressed(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
 	names := []string{"content", "type", "desc", "tags", "app", "comment", "typed", "others", "ip", "by", "percent", "other-apps", "other-labels", "draft", "version", "eol", "do", "for", "canary", "now", "revision", "target", "step", "back", "name", "policy", "client", "old", "new", "again"}
@@ -114,12 +152,13 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 		f.Set("base", fmt.Sprint(revision))
 		return f
 	}
+	brief := race.Enabled(t)
 	for _, path := range routes(t, "POST") {
 		if path == "/console/logout" || path == "/console/account/end" || path == "/console/login" {
 			continue
 		}
 		t.Run(path, func(t *testing.T) {
-			eachHostileQuery(names, with, func(_, _ string, f url.Values) { s.post(path, f).wantNoInjection() })
+			eachHostileQuery(names, brief, with, func(_, _ string, f url.Values) { s.post(path, f).wantNoInjection() })
 		})
 		if it := s.Configs().Item(k); it == nil || it.Formal == nil {
 			revision = s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
@@ -128,8 +167,13 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 }
 
 func TestHTMLInStoredFieldsStaysText(t *testing.T) {
-	s := signedIn(t)
-	for i, trick := range markupPayloads {
+	t.Parallel()
+	s := signedInUncompressed(t)
+	paths, payloads := append(routes(t, "GET"), "/"), markupPayloads
+	if race.Enabled(t) {
+		payloads = payloads[:1]
+	}
+	for i, trick := range payloads {
 		trick = strings.ToValidUTF8(strings.ReplaceAll(trick, "\x00", ""), "")
 		id := fmt.Sprintf("trick-%d", i)
 		s.namespace(id, fmt.Sprintf("n%d", i))
@@ -153,7 +197,7 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 		q.Set("from", fmt.Sprint(revision))
 		q.Set("id", "id "+trick)
 		q.Set("q", "draft")
-		for _, path := range append(routes(t, "GET"), "/") {
+		for _, path := range paths {
 			s.get(path + "?" + q.Encode()).wantNoInjection()
 			q.Del("q")
 		}
@@ -172,6 +216,7 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 }
 
 func TestNamespaceParameterCannotInjectIntoCommands(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, ns := range []string{"'; rm -rf ~; '", "$(id)", "`id`", "a b", "a\nb", "a%0ab", "a&b", "\xff", strings.Repeat("n", 300)} {
 		for _, path := range []string{"/console/configs", "/console/connect", "/console/transfer", "/console/deleted", "/console/feed", "/console/config/new"} {

@@ -19,6 +19,7 @@ func (s *site) overrideField(page string) string {
 }
 
 func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
@@ -55,6 +56,7 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 }
 
 func TestHeartbeatTimesAreNotRounded(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80, "metadata",
 		`{"preserved.heart.beat.interval":"2500","preserved.heart.beat.timeout":"150000","preserved.ip.delete.timeout":"600000"}`)
@@ -63,6 +65,7 @@ func TestHeartbeatTimesAreNotRounded(t *testing.T) {
 }
 
 func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	form, ip := serviceParams(ordersKey, "do", "offline"), func(i int) string { return fmt.Sprintf("10.0.0.%d", i) }
 	for i := range 60 {
@@ -97,6 +100,7 @@ func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 }
 
 func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("prod", "production")
 	k := naming.Key{Namespace: "prod", Group: "DEFAULT_GROUP", Name: "orders"}
@@ -126,6 +130,7 @@ func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 }
 
 func TestActionAndUndoKeepFilter(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	s.register("orders", "10.0.0.2", 80)
@@ -142,6 +147,7 @@ func TestActionAndUndoKeepFilter(t *testing.T) {
 }
 
 func TestPageNumberPastEndShowsLastPage(t *testing.T) {
+	t.Parallel()
 	s, _, _ := siteWithTwoClients(t)
 	s.register("orders", "10.0.0.1", 80)
 	c := s.Naming().Open(naming.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000"}, &watcher{owed: make(chan struct{}, 1)})
@@ -163,6 +169,7 @@ func TestPageNumberPastEndShowsLastPage(t *testing.T) {
 }
 
 func TestOpenServicePageReportsRemovedService(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	a := s.get(pageOf("/console/service", serviceParams(ordersKey, "text", "x"))).is(404, "Service not found")
 	for _, want := range []string{`<div id="service-state"></div>`, `<div id="live" hx-get="/console/service?group=DEFAULT_GROUP&amp;name=orders&amp;ns=public&amp;text=x"`} {
@@ -173,6 +180,7 @@ func TestOpenServicePageReportsRemovedService(t *testing.T) {
 }
 
 func TestUnhealthyInstancesTileLinksToTheirServices(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.register("well", "10.0.0.1", 80)

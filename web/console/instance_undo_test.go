@@ -3,6 +3,7 @@ package console_test
 import "testing"
 
 func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
+	t.Parallel()
 	for _, do := range []string{"online", "clear", "offline"} {
 		t.Run(do, func(t *testing.T) {
 			s := signedIn(t)
@@ -11,13 +12,14 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 			s.follow(s.post("/console/service/instances", of)).is(200, "10.0.0.1:80")
 			id := s.visibleInstance(ordersKey, "10.0.0.1").Of()
 			was := s.Naming().State().Override(ordersKey, id).Drain
+			commitMs := s.clock.Now().UnixMilli() - was.FromMs // the node times the drain from its commit
 			of.Set("do", do)
 			s.undo(s.follow(s.post("/console/service/instances", of)))
 			o := s.Naming().State().Override(ordersKey, id)
 			if o == nil || o.Enabled != nil || o.Drain.UntilMs-o.Drain.FromMs != was.UntilMs-was.FromMs || o.Drain.OfflineMs-o.Drain.UntilMs != was.OfflineMs-was.UntilMs {
 				t.Fatalf("%+v lies there, want the drain %+v", o, was)
 			}
-			if late := o.Drain.FromMs - was.FromMs; late < -1000 || late > 1000 {
+			if late := o.Drain.FromMs - was.FromMs; late < -1000 || late > commitMs+1000 {
 				t.Errorf("the drain began %d ms later", late)
 			}
 		})
@@ -40,6 +42,7 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 }
 
 func TestIPv6InstanceIsFoundByDisplayedAddress(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "fd00::1", 80)
 	for _, text := range []string{"[fd00::1]:80", "fd00::1", "fd00"} {
@@ -52,6 +55,7 @@ func TestIPv6InstanceIsFoundByDisplayedAddress(t *testing.T) {
 }
 
 func TestUndoRemovalRestoresInstance(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("db", "127.0.0.1", 30899, "ephemeral", "false", "healthy", "false")
 	k := ordersKey

@@ -18,6 +18,7 @@ func codeOf(page, id string) string {
 }
 
 func TestAddAndReplaceNode(t *testing.T) {
+	t.Parallel()
 	c, sites := nodes(t)
 	lead := c.Leader()
 	s, old := sites[lead], sites[(lead+1)%3]
@@ -55,6 +56,7 @@ func TestAddAndReplaceNode(t *testing.T) {
 }
 
 func TestDeadNodeIsReplacedAtSameAddress(t *testing.T) {
+	t.Parallel()
 	c, sites := nodes(t)
 	lead := c.Leader()
 	s, gone := sites[lead], sites[(lead+1)%3]
@@ -73,6 +75,7 @@ func TestDeadNodeIsReplacedAtSameAddress(t *testing.T) {
 }
 
 func TestStandaloneServerExplainsClusterSetup(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.get("/console/cluster").is(200, "Create cluster").hides("Replace")
 	s.get("/console/cluster/add").is(200, "Create a cluster", "nacre cluster new-key", "Other machines cannot reach a loopback address")

@@ -9,6 +9,7 @@ import (
 )
 
 func TestDirectoryUsersSignIn(t *testing.T) {
+	t.Parallel()
 	d := ldaptest.Start(t)
 	s := newSite(t, servertest.With(func(s *settings.Settings) {
 		s.LDAPURL, s.LDAPBaseDN, s.LDAPBindDN, s.LDAPBindPassword, s.LDAPRoles = []string{d.URL}, ldaptest.Base, ldaptest.SearchDN, ldaptest.SearchPassword, []string{"sales=ROLE_ADMIN"}

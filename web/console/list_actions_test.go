@@ -25,6 +25,7 @@ func listedNames(a answer) string {
 }
 
 func TestListIsSortedByColumns(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.clock.stop()
 	for _, c := range [][3]string{{"g1", "b", "xxx"}, {"g2", "a", "xx"}, {"g3", "c", "x"}} {
@@ -53,6 +54,7 @@ func TestListIsSortedByColumns(t *testing.T) {
 }
 
 func TestListIsFilteredWithoutOperators(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.describe("public", "orders", "a.yaml", "x: 1", "yaml", "")
@@ -96,6 +98,7 @@ func (b *browser) preview(path string, form url.Values) answer {
 }
 
 func TestConfigurationsAreClonedUnderOtherNames(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "order-test.yaml", "env: test", "yaml", "described")
 	s.describe("public", "g", "pay-test.yaml", "env: test", "yaml", "")
@@ -126,6 +129,7 @@ func TestConfigurationsAreClonedUnderOtherNames(t *testing.T) {
 }
 
 func TestOneConfigurationIsDuplicated(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "app.yaml", "a: 1", "yaml", "")
 	s.describe("public", "g", "app-copy.yaml", "a: 1", "yaml", "")
@@ -147,6 +151,7 @@ func TestOneConfigurationIsDuplicated(t *testing.T) {
 }
 
 func TestTextIsReplacedInSeveralConfigurations(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "a.yaml", "host: db-1\nother: db-1\n", "yaml", "kept", "core")
 	s.describe("public", "g", "b.properties", "host=db-1\n", "properties", "")

@@ -28,6 +28,7 @@ func rowOf(ns, group, dataID string) string {
 }
 
 func TestListSearchesNameContentKeyAndAttributes(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.describe("public", "orders", "order.yaml", "spring:\n  redis:\n    host: cache-1\n", "yaml", "Where orders are", "core")
@@ -61,6 +62,7 @@ func TestListSearchesNameContentKeyAndAttributes(t *testing.T) {
 }
 
 func TestListShows100RowsPerPage(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for i := range 205 {
 		s.publish("public", "g", fmt.Sprintf("c%03d", i), "x", "")
@@ -75,6 +77,7 @@ func TestListShows100RowsPerPage(t *testing.T) {
 }
 
 func TestLiveSearchUpdatesPageURL(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	a := s.get("/console/configs?ns=public&q=a+b&all=1", "HX-Request", "true").is(200, "No matches").hides("Overview")
 	if got := a.Header.Get("HX-Replace-Url"); got != "/console/configs?all=1&ns=public&q=a+b" {
@@ -84,6 +87,7 @@ func TestLiveSearchUpdatesPageURL(t *testing.T) {
 }
 
 func TestListColumnsAreSelectable(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "a", "x", "yaml", "a description")
 	s.get("/console/configs").is(200, "a description", "just now").hides("No subscribers") // columns without values are hidden
@@ -92,12 +96,14 @@ func TestListColumnsAreSelectable(t *testing.T) {
 }
 
 func TestEmptyNamespaceShowsFirstSteps(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.get("/console/configs?ns=dev").is(200, "No configurations in Development", "curl -X POST '"+s.URL+"/nacos/v1/cs/configs'", "tenant=dev&", "Connect application", "Import ZIP")
 }
 
 func TestListEscapesUserInput(t *testing.T) {
+	t.Parallel()
 	const evil = `"'><img src=x onerror=alert(1)><script>alert(1)</script>`
 	s := signedIn(t)
 	s.namespace("dev", evil)
@@ -115,6 +121,7 @@ func TestListEscapesUserInput(t *testing.T) {
 }
 
 func TestBulkDeleteRequiresTypedCount(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, name := range []string{"a", "b", "c"} {
 		s.publish("public", "g", name, "x", "")
@@ -138,6 +145,7 @@ func TestBulkDeleteRequiresTypedCount(t *testing.T) {
 }
 
 func TestDeleteCanBeUndone(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "a", "held\n", "yaml", "kept")
 	key := url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a"}}
@@ -158,6 +166,7 @@ func TestDeleteCanBeUndone(t *testing.T) {
 }
 
 func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	s.publish("p1", "g", "a", "x", "")
@@ -171,6 +180,7 @@ func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
 }
 
 func TestSelectedConfigsAreExported(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.describe("public", "g", "a", "one", "yaml", "kept", "core")
 	s.publish("public", "g", "b", "two", "")
@@ -190,6 +200,7 @@ func TestSelectedConfigsAreExported(t *testing.T) {
 }
 
 func TestCloneShowsPreview(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.namespace("prod", "Production")
@@ -229,6 +240,7 @@ func TestCloneShowsPreview(t *testing.T) {
 }
 
 func TestBulkTagChange(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("prod", "Production")
 	s.describe("public", "g", "a", "one\n", "yaml", "kept", "core", "old")
@@ -267,6 +279,7 @@ func (s *site) entry(ns, group, dataID string) *config.Entry {
 }
 
 func TestPaletteFindsConfigsAndNamespaces(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.publish("dev", "orders", "order-service.yaml", "x", "")
@@ -306,6 +319,7 @@ func (s *site) listenWithMD5(id, ns, group, dataID, md5 string) {
 }
 
 func TestListShowsSubscriberSyncState(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "idle", "x", "")
 	s.publish("public", "g", "fresh", "x", "")

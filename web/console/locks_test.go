@@ -10,6 +10,7 @@ import (
 )
 
 func TestLocksAreListedAndReleased(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.get("/console/locks").is(200, "No locks")
 	acquire := func(key, owner, client string) *lock.Lock {

@@ -10,6 +10,7 @@ import (
 )
 
 func TestManualHeadingsHaveAnchors(t *testing.T) {
+	t.Parallel()
 	s, heading := signedIn(t), regexp.MustCompile(`<h\d (id="[^"]+")`)
 	for _, p := range manual.Pages() {
 		body := s.get(manual.Path+"/"+p.Name).is(http.StatusOK, p.Title).body

@@ -9,6 +9,7 @@ import (
 )
 
 func TestConcurrentEditsAreMerged(t *testing.T) {
+	t.Parallel()
 	const before, theirs, mine = "a: 1\nb: 2\nc: 3\nd: 4\n", "a: 10\nb: 2\nc: 3\nd: 4\n", "a: 1\r\nb: 2\r\nc: 3\r\nd: 40\r\n"
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", before, "alice")
@@ -29,6 +30,7 @@ func TestConcurrentEditsAreMerged(t *testing.T) {
 }
 
 func TestMergeConflictsAreResolvedByUser(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
 	opened := s.get(editPath + keyQuery("a.yaml")).form(reviewPath)
@@ -45,6 +47,7 @@ func TestMergeConflictsAreResolvedByUser(t *testing.T) {
 }
 
 func TestChangeAfterReviewIsNotOverwritten(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	review := s.editAndReview("a.txt", "content", "mine\r\n").form(publishPath)
@@ -56,6 +59,7 @@ func TestChangeAfterReviewIsNotOverwritten(t *testing.T) {
 }
 
 func TestCreateDoesNotOverwriteConcurrentlyCreatedConfig(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").form(reviewPath, "dataId", "a.txt", "content", "same\r\nmine\r\n")
 	review := s.postParts(reviewPath, form, nil).form(publishPath)
@@ -67,6 +71,7 @@ func TestCreateDoesNotOverwriteConcurrentlyCreatedConfig(t *testing.T) {
 }
 
 func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "content", "mine\r\n")
@@ -82,6 +87,7 @@ func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {
 }
 
 func TestAttributesAreMerged(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	desc := "first"
 	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, Content: []byte("one\n"), Attributes: config.Attributes{Desc: &desc, Tags: []string{"x"}}}

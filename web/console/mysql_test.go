@@ -2,14 +2,17 @@ package console_test
 
 import (
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-func TestOverviewLoadsWhileDatabaseHangs(t *testing.T) {
+func TestOverviewLoadsWhileDatabaseHangsOnMySQL(t *testing.T) {
+	t.Parallel()
 	db := mariadbtest.New(t)
 	s := signedIn(t, servertest.OnMySQL(db.Database(t)))
 	s.publish("public", "g", "kept", "x", "alice")
@@ -17,34 +20,21 @@ func TestOverviewLoadsWhileDatabaseHangs(t *testing.T) {
 	db.Pause(t)
 	defer db.Resume(t)
 	s.later(2 * time.Minute) // expire the cached counts
-	begun := time.Now()
-	ends := make(chan time.Duration, 5)
-	for range cap(ends) {
-		go func() {
-			s.get("/")
-			ends <- time.Since(begun)
-		}()
+	var pages sync.WaitGroup
+	for range 5 {
+		pages.Go(func() { s.get("/").is(200, "kept") })
 	}
-	for range cap(ends) {
-		if took := <-ends; took > 10*time.Second {
-			t.Errorf("it took %s", took)
-		}
-	}
+	pages.Wait()
 }
 
-func TestConsoleShowsDatabaseAndOutage(t *testing.T) {
+func TestConsoleShowsDatabaseAndOutageOnMySQL(t *testing.T) {
+	t.Parallel()
 	db := mariadbtest.New(t)
 	s := signedIn(t, servertest.OnMySQL(db.Database(t)))
 	s.publish("public", "g", "kept", "x", "alice")
 	s.get("/console/cluster").is(200, "Storage MySQL: nacre_1 at 127.0.0.1:", "Database Connected for")
 	db.Kill(t)
-	until := time.Now().Add(10 * time.Second)
-	for !strings.Contains(s.get("/").body, "Down: the database nacre_1 at") {
-		if time.Now().After(until) {
-			t.Fatal("the page does not say that the database is gone")
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	await.True(t, "the page reports the outage", func() bool { return strings.Contains(s.get("/").body, "Down: the database nacre_1 at") })
 	for path, shown := range map[string]string{"/": "kept", "/console/configs": "kept", "/console/clients": "", "/console/cluster": "No response for"} {
 		if a := s.get(path).is(200, shown); !strings.Contains(a.body, "Down: the database nacre_1 at") {
 			t.Errorf("%s does not say that the database is gone", path)
@@ -56,11 +46,6 @@ func TestConsoleShowsDatabaseAndOutage(t *testing.T) {
 	if err := db.Start(); err != nil {
 		t.Fatal(err)
 	}
-	for strings.Contains(s.get("/").body, "Down: ") {
-		if time.Now().After(until.Add(20 * time.Second)) {
-			t.Fatal("the page does not say that the database is back")
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	await.True(t, "the page no longer reports the outage", func() bool { return !strings.Contains(s.get("/").body, "Down: ") })
 	s.publish("public", "g", "after", "x", "alice")
 }

@@ -11,6 +11,7 @@ import (
 )
 
 func TestCreateUpdateAndDeleteNamespace(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	form := func(id, name, desc string) url.Values { return url.Values{"id": {id}, "name": {name}, "desc": {desc}} }
 	s.follow(s.post("/console/namespaces", form("dev", " Development ", "for <b>us</b>"))).is(200, "Development", "dev", "for <b>us</b>")
@@ -47,6 +48,7 @@ func TestCreateUpdateAndDeleteNamespace(t *testing.T) {
 }
 
 func TestNamespaceWithServicesCannotBeDeleted(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.register("orders", "10.0.0.1", 80, "namespaceId", "dev")
@@ -56,6 +58,7 @@ func TestNamespaceWithServicesCannotBeDeleted(t *testing.T) {
 }
 
 func TestDeletingProductionNamespaceRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("p1", "prod, Frankfurt")
 	s.post("/console/namespaces/remove", url.Values{"id": {"p1"}, "typed": {"prod"}}).is(400, "Type prod, Frankfurt to confirm")
@@ -64,6 +67,7 @@ func TestDeletingProductionNamespaceRequiresConfirmation(t *testing.T) {
 }
 
 func TestNamespacesArePaginatedAndFiltered(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for i := range 205 {
 		s.namespace(fmt.Sprintf("team-%03d", i), fmt.Sprintf("Team %03d 团队", i))
@@ -89,6 +93,7 @@ func TestNamespacesArePaginatedAndFiltered(t *testing.T) {
 }
 
 func TestNamespaceLimitIsReported(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.MaxNamespaces = 1 }))
 	s.namespace("one", "one")
 	s.post("/console/namespaces", url.Values{"id": {"two"}, "name": {"two"}}).is(429, "Raise the setting max-namespaces")

@@ -1,14 +1,15 @@
 package console_test
 
 import (
+	"errors"
 	"html"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -24,13 +25,13 @@ func nodes(t *testing.T, opts ...servertest.Option) (*servertest.Nodes, []*site)
 	for _, s := range c.Nodes {
 		one := &site{Server: s, clock: &testClock{}}
 		one.browser = one.newBrowser(t)
-		until(t, func() string { // the administrator's account exists once all nodes are up
+		await.Until(t, func() error { // the administrator's account exists once all nodes are up
 			for _, m := range s.Members().All() {
 				if m.State != cluster.Up {
-					return m.Addr() + " is " + string(m.State)
+					return errors.New(m.Addr() + " is " + string(m.State))
 				}
 			}
-			return ""
+			return nil
 		})
 		one.login()
 		sites = append(sites, one)
@@ -38,38 +39,22 @@ func nodes(t *testing.T, opts ...servertest.Option) (*servertest.Nodes, []*site)
 	return c, sites
 }
 
-// until calls the function `what` repeatedly until it returns "". After 30 s, the test fails with the last returned
-// text.
-func until(t *testing.T, what func() string) {
-	t.Helper()
-	deadline := time.Now().Add(30 * time.Second)
-	for {
-		why := what()
-		if why == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(why)
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-}
-
 // shows waits until a page contains all of the texts.
 func (b *browser) shows(path string, texts ...string) {
 	b.t.Helper()
-	until(b.t, func() string {
+	await.Until(b.t, func() error {
 		text := text(b.get(path).body)
 		for _, want := range texts {
 			if !strings.Contains(text, want) {
-				return path + " does not say " + want + ": " + text
+				return errors.New(path + " does not say " + want + ": " + text)
 			}
 		}
-		return ""
+		return nil
 	})
 }
 
 func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
+	t.Parallel()
 	c, sites := nodes(t)
 	sites[0].shows("/console/cluster", "3 of 3 members up, fault tolerance 1", "this node", "Follower", "Leader", "Matches this node at revision", "Connectivity All connected")
 	for _, s := range sites {
@@ -82,11 +67,11 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	sites[0].publish("public", "g", "a", "content", "alice")
 	for i, s := range sites {
-		until(t, func() string {
+		await.Until(t, func() error {
 			if s.Configs().Item(k) == nil {
-				return "a node does not have what was published"
+				return errors.New("a node does not have what was published")
 			}
-			return ""
+			return nil
 		})
 		s.connectListener(delivery.Client{ID: "c" + string(rune('1'+i)), IP: "10.1.2.3", Remote: "10.1.2.3:1"}).listen(k, "content")
 	}
@@ -96,11 +81,11 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 	}
 	res.Body.Close()
 	for _, s := range sites { // only one node receives the heartbeats, but all must show them
-		until(t, func() string {
+		await.Until(t, func() error {
 			if a := s.get("/console/service?ns=public&group=DEFAULT_GROUP&name=beats"); !strings.Contains(text(a.body), "Last heartbeat") {
-				return "a node does not say when the last heartbeat was: " + text(a.body)
+				return errors.New("a node does not say when the last heartbeat was: " + text(a.body))
 			}
-			return ""
+			return nil
 		})
 	}
 	third := sites[2].Naming().Open(naming.Client{ID: "c3", IP: "10.1.2.3", Remote: "10.1.2.3:1"}, nil)
@@ -113,14 +98,14 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 		s.shows("/console/config/clients?ns=public&group=g&dataId=a", "All 3 in sync", strings.TrimPrefix(sites[0].URL, "http://"), strings.TrimPrefix(sites[2].URL, "http://"))
 		s.shows("/console/clients", "10.1.2.3:1")
 		s.shows("/console/service?ns=public&group=DEFAULT_GROUP&name=beats", "Subscribers 1")
-		until(t, func() string { // events of other nodes arrive with a short delay
+		await.Until(t, func() error { // events of other nodes arrive with a short delay
 			a := s.get("/console/feed?kinds=client.connected&text=10.1.2.3")
 			for i, from := range sites {
 				if href := "/console/client?id=c" + string(rune('1'+i)); strings.Count(a.body, href+`"`) != 1 || !strings.Contains(text(a.body), strings.TrimPrefix(from.URL, "http://")) {
-					return "the feed does not say once that a client came to node " + string(rune('1'+i)) + ": " + text(a.body)
+					return errors.New("the feed does not say once that a client came to node " + string(rune('1'+i)) + ": " + text(a.body))
 				}
 			}
-			return ""
+			return nil
 		})
 		s.shows("/console/client?id=c3", "Subscribed configurations: 1", "Subscribed services: 2", "orders", strings.TrimPrefix(sites[2].URL, "http://"))
 	}
@@ -129,16 +114,17 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 	to := sites[(lead+1)%3]
 	id := to.Members().Self().ID
 	sites[(lead+2)%3].post("/console/cluster/transfer", url.Values{"id": {id}}).is(303)
-	until(t, func() string {
+	await.Until(t, func() error {
 		if c.Leader() != (lead+1)%3 {
-			return "another node than the one that was named leads"
+			return errors.New("another node than the one that was named leads")
 		}
-		return ""
+		return nil
 	})
 	sites[0].post("/console/cluster/remove", url.Values{"id": {"nobody"}}).is(404)
 }
 
 func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	c, sites := nodes(t)
 	lead := c.Leader()
 	gone, left := sites[(lead+1)%3], sites[(lead+2)%3]
@@ -156,7 +142,8 @@ func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 	s.shows("/console/cluster", "2 of 2 members up, fault tolerance 0")
 }
 
-func TestClusterPageOmitsLogWithSharedDatabase(t *testing.T) {
+func TestClusterPageOmitsLogOnMySQL(t *testing.T) {
+	t.Parallel()
 	c, sites := nodes(t, servertest.OnMySQL(mariadbtest.New(t).Database(t)))
 	s := sites[0]
 	s.shows("/console/cluster", "3 of 3 members up, database", "Matches this node at revision", "Connectivity")
@@ -173,6 +160,7 @@ func TestClusterPageOmitsLogWithSharedDatabase(t *testing.T) {
 }
 
 func TestOpenPagesDetectReadOnlyNode(t *testing.T) {
+	t.Parallel()
 	_, sites := nodes(t)
 	stranger := sites[0].newBrowser(t) // the status is available without a login
 	if a := stranger.get("/console/standing"); a.StatusCode != http.StatusOK || a.body != "" {
@@ -191,6 +179,7 @@ func TestOpenPagesDetectReadOnlyNode(t *testing.T) {
 }
 
 func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
+	t.Parallel()
 	_, sites := nodes(t)
 	s, k := sites[0], naming.Key{Namespace: "public", Group: "g", Name: "db"}
 	s.post("/console/services/new", serviceParams(k, "kind", "persistent")).is(303)
@@ -226,6 +215,7 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 }
 
 func TestListenerSearchIncludesAllNodes(t *testing.T) {
+	t.Parallel()
 	_, sites := nodes(t)
 	s := sites[0]
 	for _, name := range []string{"unused.txt", "synced.txt", "stale.txt"} {

@@ -1,23 +1,27 @@
 package console_test
 
 import (
+	"fmt"
 	"html"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/notify"
 )
 
 func TestNotificationTargetsAreManaged(t *testing.T) {
+	t.Parallel()
 	const secret = "secret-token"
 	s := signedIn(t)
-	status := http.StatusGone
-	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+	var status atomic.Int64
+	status.Store(http.StatusGone)
+	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) }))
 	defer hook.Close()
 	s.get("/console/notifications").is(200, "No notification targets")
 	s.get("/console/notifications/new?kind=mail").is(200, "Recipients").hides("URL")
@@ -58,21 +62,20 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 
 	name := url.Values{"name": {"ops <b>"}}
 	has(s.follow(s.post("/console/notifications/test", name)).is(200, "Test message from Nacre"), "Sending a test message to ops <b>.")
-	wait := func(want notify.Status) *notify.Delivery {
+	wait := func(want notify.Status) (d *notify.Delivery) {
 		t.Helper()
-		for end := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
-			if d := s.Notify().Deliveries("ops <b>"); d[0].Status == want {
-				return d[0]
+		await.Until(t, func() error {
+			if d = s.Notify().Deliveries("ops <b>")[0]; d.Status != want {
+				return fmt.Errorf("the delivery is %+v, want status %v", d, want)
 			}
-			if time.Now().After(end) {
-				t.Fatalf("%+v", s.Notify().Deliveries("ops <b>")[0])
-			}
-		}
+			return nil
+		})
+		return d
 	}
 	d := wait(notify.Failed)
 	s.get(target).is(200, "Failed", "refused the message with status 410", "Retry")
 	has(s.get("/console/notifications").is(200, "ops <b>", hook.URL, "Failed"))
-	status = http.StatusOK
+	status.Store(http.StatusOK)
 	has(s.follow(s.post("/console/notifications/retry", url.Values{"name": {"ops <b>"}, "id": {d.ID}})), "Sending the message again.")
 	wait(notify.Delivered)
 	s.post("/console/notifications/retry", url.Values{"name": {"ops <b>"}, "id": {d.ID}}).is(409)

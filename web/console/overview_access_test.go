@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html"
 	"net/url"
@@ -13,12 +14,14 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 func TestOverviewShowsOnlyReadableResources(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	for _, id := range []string{"dev", "prod"} {
 		s.post("/console/namespaces", fields("id", id, "name", id)).is(303)
@@ -52,6 +55,7 @@ func TestOverviewShowsOnlyReadableResources(t *testing.T) {
 }
 
 func TestOverviewCountsLinkToTheirLists(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "dev")
 	s.publish("dev", "g", "old.yaml", "x", "")
@@ -78,20 +82,21 @@ func TestOverviewCountsLinkToTheirLists(t *testing.T) {
 }
 
 func TestChartsSurviveRestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	charted := func(s *site) (restarts, values int) {
 		t.Helper()
-		until(t, func() string {
+		await.Until(t, func() error {
 			var got struct {
 				RestartsMs []int64
 				Series     []struct{ Values []*float64 }
 			}
 			a := s.get("/nacre/v1/series?range=1h&names=goroutines")
 			if err := json.Unmarshal([]byte(a.body), &got); err != nil || len(got.Series) != 1 || len(got.Series[0].Values) == 0 {
-				return "no values: " + a.body
+				return errors.New("no values: " + a.body)
 			}
 			restarts, values = len(got.RestartsMs), len(got.Series[0].Values)
-			return ""
+			return nil
 		})
 		return restarts, values
 	}
@@ -107,11 +112,11 @@ func TestChartsSurviveRestart(t *testing.T) {
 	if a := second.get("/nacre/v1/series?range=1h&names=publishes"); !regexp.MustCompile(`[\[,]0\.\d`).MatchString(a.body) {
 		t.Errorf("the publish right before the shutdown is missing: %s", a.body)
 	}
-	until(t, func() string {
+	await.Until(t, func() error {
 		if restarts, values := charted(second); restarts != 1 || values < 2 {
-			return fmt.Sprintf("%d restarts, %d values", restarts, values)
+			return fmt.Errorf("%d restarts, %d values", restarts, values)
 		}
-		return ""
+		return nil
 	})
 	if err := second.Stop(); err != nil {
 		t.Fatal(err)

@@ -21,6 +21,7 @@ func (s *site) ownerOf(ns, group, dataID string) string {
 }
 
 func TestOwnerIsPublishedShownAndRestored(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	const group = "DEFAULT_GROUP"
 	s.publish("public", group, "a.yaml", "x: 1\n", "")
@@ -52,6 +53,7 @@ func TestOwnerIsPublishedShownAndRestored(t *testing.T) {
 }
 
 func TestDeniedUsersSeeTheOwner(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	owner := "payments"
 	s.publishAs("alice", config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}, Content: []byte("port: 3\n"), Attributes: config.Attributes{Owner: &owner}})
@@ -65,6 +67,7 @@ func TestDeniedUsersSeeTheOwner(t *testing.T) {
 }
 
 func TestDraftKeepsOwner(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", "x: 1\n", "")
 	s.editAndPublish("a.yaml", "owner", "payments")
@@ -87,6 +90,7 @@ func TestDraftKeepsOwner(t *testing.T) {
 }
 
 func TestListShowsOwnerColumnOnlyWhenUsed(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "free", "x", "")
 	const header = `>Owner</th>`
@@ -107,6 +111,7 @@ func TestListShowsOwnerColumnOnlyWhenUsed(t *testing.T) {
 }
 
 func TestCopiesKeepOwner(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.namespace("test", "Test")
@@ -138,6 +143,7 @@ func TestCopiesKeepOwner(t *testing.T) {
 }
 
 func TestServiceOwnerIsEditedShownAndSearchable(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	s.register("stock", "10.0.0.2", 80)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestResponsesAreGzippedWhenAccepted(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for range 2 {
 		s.publish("public", "g", "a", strings.Repeat("key: value\n", 2000), "")

@@ -19,6 +19,7 @@ import (
 // TestPermissionCheckAgreesWithConsole checks that the "Check permissions" page agrees with the access that every
 // console page and form actually grants.
 func TestPermissionCheckAgreesWithConsole(t *testing.T) {
+	t.Parallel()
 	all := console.Register(fiber.New(), page.Deps{Settings: settings.Default()})
 	if len(all) < 60 {
 		t.Fatalf("only %d routes", len(all))

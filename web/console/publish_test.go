@@ -38,6 +38,7 @@ func (s *site) listen(id, ip, app, dataID string) {
 }
 
 func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.properties", "a=1\nb=2\nc=3\n", "alice")
 	s.listen("1", "10.0.0.2", "shop", "a.properties")
@@ -61,6 +62,7 @@ func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
 }
 
 func TestUnchangedConfigIsNotPublished(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	was := s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	s.editAndReview("a.txt").is(http.StatusOK, "No changes")
@@ -72,6 +74,7 @@ func TestUnchangedConfigIsNotPublished(t *testing.T) {
 }
 
 func TestPublishCanBeUndoneFromResultPage(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	page := s.follow(s.editAndPublish("a.txt", "content", "two\r\n")).is(http.StatusOK)
@@ -88,6 +91,7 @@ func TestPublishCanBeUndoneFromResultPage(t *testing.T) {
 }
 
 func TestPublishInProductionRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("prod", "live")
 	form := s.get(newPath+"?ns=prod").form(reviewPath, "dataId", "a.txt", "content", "x")
@@ -103,6 +107,7 @@ func TestPublishInProductionRequiresConfirmation(t *testing.T) {
 }
 
 func TestInvalidPublishFormIsShownAgain(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
 	review := s.editAndReview("a.txt", "content", "two")
@@ -140,6 +145,7 @@ func (s *site) gray(dataID, name string) *config.Gray {
 }
 
 func TestCanaryIsStartedChangedPromotedAndStopped(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	s.listen("1", "10.0.0.2", "shop", "a.txt")
@@ -185,6 +191,7 @@ func TestCanaryIsStartedChangedPromotedAndStopped(t *testing.T) {
 }
 
 func TestTagCanaryKeepsItsRule(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("tagged"), Gray: &config.GrayTarget{Name: "tag_blue", Rule: canary.TagRule("blue")}})
@@ -199,6 +206,7 @@ func TestTagCanaryKeepsItsRule(t *testing.T) {
 }
 
 func TestCanaryDoesNotOverwriteConcurrentCanary(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
@@ -211,6 +219,7 @@ func TestCanaryDoesNotOverwriteConcurrentCanary(t *testing.T) {
 }
 
 func TestDuplicateSubmitsApplyOnce(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.txt"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "old", admin)

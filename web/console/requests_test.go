@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/approval"
@@ -14,6 +15,7 @@ import (
 // TestChangeIsApprovedByAnotherUser follows a change in a protected namespace through editing, comments, approval
 // and publishing. It also checks that the author can't approve it.
 func TestChangeIsApprovedByAnotherUser(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	alice, bob := s.member(t, "alice", "prod:*:*", "rw"), s.member(t, "bob", "prod:*:*", "rw")
 	s.get("/console/namespaces/edit?id=prod").is(200, "Require approval")
@@ -87,9 +89,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	form.Set("publishAt", s.clock.Now().Add(2*time.Hour).UTC().Format("2006-01-02T15:04"))
 	s.follow(s.post("/console/config/publish", form)).is(200, "Scheduled without an approval", "Cancel schedule")
 	s.later(3 * time.Hour)
-	for s.Requests().Get(3).Status == review.Scheduled {
-		time.Sleep(20 * time.Millisecond)
-	}
+	await.True(t, "the scheduled request has run", func() bool { return s.Requests().Get(3).Status != review.Scheduled })
 	s.get("/console/requests/request?id=3").is(200, "Published", "late")
 	if got := s.content(config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}); got != "port: 5\n" {
 		t.Errorf("published later was %q", got)
@@ -113,6 +113,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 
 // TestReviewersSeeAllOfALargeRequest follows the links of a request whose changes don't fit on one page.
 func TestReviewersSeeAllOfALargeRequest(t *testing.T) {
+	t.Parallel()
 	s := teams(t)
 	d := &approval.Draft{Namespace: "prod"}
 	for _, c := range [][2]string{

@@ -19,6 +19,7 @@ import (
 // TestPagesHideSecrets reads every page as an administrator and as a user who may only view, and then edits the
 // configuration without seeing its password.
 func TestPagesHideSecrets(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	for _, id := range []string{"dev", "test"} {
 		s.post("/console/namespaces", fields("id", id, "name", id)).is(303)

@@ -35,6 +35,7 @@ func (s *site) connection(id string, k naming.Key, ip string) *naming.Session {
 }
 
 func TestServicesFollowPermissions(t *testing.T) {
+	t.Parallel()
 	s, reader, writer, shop := members(t)
 	k, hidden := naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, naming.Key{Namespace: "secret", Group: "g", Name: "vault"}
 	s.connection("c1", k, "10.0.0.1")
@@ -85,6 +86,7 @@ func TestServicesFollowPermissions(t *testing.T) {
 }
 
 func TestClientsFollowPermissions(t *testing.T) {
+	t.Parallel()
 	s, reader, _, shop := members(t)
 	inShop, inGroup, inSecret := config.Key{Namespace: "dev", Group: "shop", DataID: "cart"}, config.Key{Namespace: "dev", Group: "g", DataID: "app"}, config.Key{Namespace: "secret", Group: "g", DataID: "key"}
 	for _, k := range []config.Key{inShop, inGroup, inSecret} {
@@ -112,6 +114,7 @@ func TestClientsFollowPermissions(t *testing.T) {
 }
 
 func TestFeedAndLocksFollowPermissions(t *testing.T) {
+	t.Parallel()
 	s, reader, _, shop := members(t)
 	s.publish("dev", "shop", "cart", "x", admin)
 	s.publish("dev", "g", "app", "x", admin)

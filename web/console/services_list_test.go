@@ -27,6 +27,7 @@ func (a answer) wantOrder(texts ...string) {
 }
 
 func TestServicesAreCountedInAllNamespaces(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.register("well", "10.0.0.1", 80)
@@ -40,6 +41,7 @@ func TestServicesAreCountedInAllNamespaces(t *testing.T) {
 }
 
 func TestServiceListsAreSorted(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for i, name := range []string{"a", "b", "b", "c", "c", "c"} {
 		s.register(name+"-service", fmt.Sprintf("10.0.0.%d", i), 80, "weight", fmt.Sprint(10-i))
@@ -57,6 +59,7 @@ func TestServiceListsAreSorted(t *testing.T) {
 }
 
 func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("db", "127.0.0.1", 30899, "ephemeral", "false")
 	k := ordersKey
@@ -72,6 +75,7 @@ func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
 }
 
 func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	s.register("orders", "10.0.0.2", 80)
@@ -82,6 +86,7 @@ func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
 }
 
 func TestClientsHaveNameAndRealNamespace(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "app.yaml"}
@@ -97,6 +102,7 @@ func TestClientsHaveNameAndRealNamespace(t *testing.T) {
 }
 
 func TestInstancesAreSortedByAddress(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	for _, ip := range []string{"10.0.0.10", "10.0.0.9", "10.0.0.100"} {
 		s.register(ordersKey.Name, ip, 80)

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -77,6 +77,7 @@ func (s *site) undo(page answer) answer {
 }
 
 func TestServicesAreListedAndFiltered(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.get("/console/services").is(200, "No services in this namespace", "Connect application")
 	s.register("orders", "10.0.0.1", 80)
@@ -108,6 +109,7 @@ func TestServicesAreListedAndFiltered(t *testing.T) {
 }
 
 func TestOfflineInstancesStayOffline(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80, "weight", "2", "metadata", `{"zone":"east"}`)
 	s.register("orders", "10.0.0.2", 80, "clusterName", "HZ")
@@ -153,6 +155,7 @@ func TestOfflineInstancesStayOffline(t *testing.T) {
 }
 
 func TestInstanceRegisteredOfflineCanBeOverridden(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80, "enabled", "false")
 	s.follow(s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "online"))).is(200, "Take offline")
@@ -162,6 +165,7 @@ func TestInstanceRegisteredOfflineCanBeOverridden(t *testing.T) {
 }
 
 func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80, "metadata", `{"zone":"east"}`)
 	of := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
@@ -203,6 +207,7 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 }
 
 func TestDrainButtonDrainsInstance(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	of := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "600", "wait", "30")
@@ -226,6 +231,7 @@ func TestDrainButtonDrainsInstance(t *testing.T) {
 }
 
 func TestDrainContinuesAfterWeightChange(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
@@ -250,6 +256,7 @@ func TestDrainContinuesAfterWeightChange(t *testing.T) {
 }
 
 func TestAddAndRemovePersistentInstance(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := naming.Key{Namespace: "public", Group: "g", Name: "mysql"}
 	s.get(pageOf("/console/service", serviceParams(k))).is(404, "Service not found", "Create service")
@@ -278,6 +285,7 @@ func TestAddAndRemovePersistentInstance(t *testing.T) {
 }
 
 func TestDeletingProductionServiceRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("prod", "production")
 	k := naming.Key{Namespace: "prod", Group: "g", Name: "orders"}
@@ -288,6 +296,7 @@ func TestDeletingProductionServiceRequiresConfirmation(t *testing.T) {
 }
 
 func TestServiceAndClusterSettings(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 3306, "ephemeral", "false")
 	settings := pageOf("/console/service/settings", serviceParams(ordersKey))
@@ -329,6 +338,7 @@ func (w *watcher) Notify() {
 }
 
 func TestSubscriberListAndClientPage(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.get("/console/services").is(200)
 	s.register("orders", "10.0.0.1", 80)
@@ -346,12 +356,8 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 	s.get(subscribers+"&text=SHOP").is(200, "10.0.0.7:5000")
 	s.get(subscribers+"&text=nobody").is(200, "No matching clients").hides("10.0.0.7:5000")
 	s.register("orders", "10.0.0.2", 80)
-	for deadline := time.After(10 * time.Second); ; {
-		select {
-		case <-n.owed:
-		case <-deadline:
-			t.Fatal("nothing was pushed")
-		}
+	for {
+		await.Receive(t, "a push", n.owed)
 		if pushes := c.TakePending(nil, 10); len(pushes) > 0 {
 			s.get(subscribers).is(200, "Pending")
 			c.Acked(pushes[0].View)
@@ -366,6 +372,7 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 }
 
 func TestServicePagesEscapeClientInput(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	const evil = `<img/src=x/onerror=alert(1)>`
 	k := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: evil + `"><script>`}

@@ -11,6 +11,7 @@ import (
 )
 
 func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	p.info = map[string]any{"sub": "1", "preferred_username": "ann", "groups": []string{"shop"}}
 	s := siteWithSSO(t, p)
@@ -39,6 +40,7 @@ func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 // For an account in more than 200 groups, Entra ID omits the groups and refers to a Microsoft Graph endpoint
 // instead.
 func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	p.info = map[string]any{}
 	s := siteWithSSO(t, p)

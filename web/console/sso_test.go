@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -32,8 +33,11 @@ type provider struct {
 	broken string         // claim to make invalid
 }
 
+// providerKey returns the signing key of all providers, because generating one is slow.
+var providerKey = sync.OnceValues(func() (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, 2048) })
+
 func newProvider(t *testing.T) *provider {
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	key, err := providerKey()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,6 +134,7 @@ func (b *browser) followRefresh(a answer) answer {
 }
 
 func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	s := siteWithSSO(t, p)
 	s.get("/console/login?back=/console/users").is(200, "Single sign-on")
@@ -159,6 +164,7 @@ func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 }
 
 func TestSSORejectsInvalidLogins(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	s := siteWithSSO(t, p)
 	const sso = "/console/login/sso"
@@ -193,6 +199,7 @@ func TestSSORejectsInvalidLogins(t *testing.T) {
 }
 
 func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann"}
 	s := siteWithSSO(t, p)
@@ -209,6 +216,7 @@ func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
 }
 
 func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWithSSO(t, p)
@@ -224,6 +232,7 @@ func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
 }
 
 func TestFormSurvivesSSOLoginInAnotherTab(t *testing.T) {
+	t.Parallel()
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWithSSO(t, p)

@@ -36,6 +36,7 @@ func settingsFromCommand(t *testing.T, command, environ string) (got settings.Se
 	return got
 }
 
+// The test is not parallel, because the commands replace the default logger.
 func TestAddNodeCommandsKeepServerSettings(t *testing.T) {
 	const key = "the key of a cluster in a test"
 	files := securetest.Files(t, 365*24*time.Hour)

@@ -20,6 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -69,7 +70,7 @@ func newSite(t *testing.T, opts ...servertest.Option) *site {
 
 func newSiteWith(t *testing.T, opts ...servertest.Option) *site {
 	t.Helper()
-	s := &site{clock: &testClock{}, log: newLogRecorder()}
+	s := &site{clock: &testClock{}, log: &logRecorder{}}
 	s.Server = servertest.Start(t, append([]servertest.Option{servertest.OnClock(s.clock), servertest.LogTo(s.log)}, opts...)...)
 	s.log.wait(t, regexp.MustCompile(`^(serving) `)) // the administrator exists from this point
 	s.browser = s.newBrowser(t)
@@ -93,7 +94,7 @@ func (s *site) newBrowser(t *testing.T) *browser {
 	transport := &http.Transport{}
 	t.Cleanup(transport.CloseIdleConnections)
 	return &browser{t: t, url: s.URL, client: &http.Client{
-		Jar: jar, Transport: transport, Timeout: 30 * time.Second,
+		Jar: jar, Transport: transport, Timeout: await.Limit,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 }
@@ -308,29 +309,45 @@ func (a answer) hides(texts ...string) answer {
 	return a
 }
 
-var (
-	main   = regexp.MustCompile(`(?s)<main.*</main>`)
-	markup = regexp.MustCompile(`(?s)<(script|style).*?</(script|style)>|<[^>]*>`)
-	blanks = regexp.MustCompile(`\s+`)
-)
-
-// text returns the text of a page's main element, without markup and with whitespace collapsed.
+// text returns the text of a page's main element, without markup and with whitespace collapsed. It avoids regular
+// expressions, which would take longer than rendering the page.
 func text(page string) string {
-	if m := main.FindString(page); m != "" {
-		page = m
+	if from, to := strings.Index(page, "<main"), strings.LastIndex(page, "</main>"); from >= 0 && to > from {
+		page = page[from : to+len("</main>")]
 	}
-	page = strings.NewReplacer("<mark>", "", "</mark>", "").Replace(page)
-	return strings.TrimSpace(blanks.ReplaceAllString(html.UnescapeString(markup.ReplaceAllString(page, " ")), " "))
+	page = strings.ReplaceAll(strings.ReplaceAll(page, "<mark>", ""), "</mark>", "")
+	words := strings.FieldsFunc(html.UnescapeString(replaceMarkup(page, " ")), func(r rune) bool {
+		return r == ' ' || r == '\t' || r == '\n' || r == '\f' || r == '\r' // other spaces are visible
+	})
+	return strings.TrimSpace(strings.Join(words, " "))
+}
+
+// replaceMarkup replaces each tag, script and style sheet with sep.
+func replaceMarkup(page, sep string) string {
+	var b strings.Builder
+	for {
+		before, tag, _ := strings.Cut(page, "<")
+		end := ">"
+		for _, name := range []string{"script", "style"} {
+			if strings.HasPrefix(tag, name) && strings.Contains(tag, "</"+name+">") {
+				end = "</" + name + ">"
+			}
+		}
+		_, after, ok := strings.Cut(tag, end)
+		if !ok {
+			return b.String() + page
+		}
+		b.WriteString(before)
+		b.WriteString(sep)
+		page = after
+	}
 }
 
 // logRecorder collects the server's log lines.
 type logRecorder struct {
-	mu    sync.Mutex
-	held  []string
-	added chan struct{}
+	mu   sync.Mutex
+	held []string
 }
-
-func newLogRecorder() *logRecorder { return &logRecorder{added: make(chan struct{}, 1)} }
 
 func (l *logRecorder) Enabled(_ context.Context, level slog.Level) bool {
 	return level >= slog.LevelInfo
@@ -347,29 +364,21 @@ func (l *logRecorder) Handle(_ context.Context, r slog.Record) error {
 	l.mu.Lock()
 	l.held = append(l.held, line)
 	l.mu.Unlock()
-	select {
-	case l.added <- struct{}{}:
-	default:
-	}
 	return nil
 }
 
 // wait waits for a log line that matches re and returns the first capture group.
-func (l *logRecorder) wait(t *testing.T, re *regexp.Regexp) string {
+func (l *logRecorder) wait(t *testing.T, re *regexp.Regexp) (found string) {
 	t.Helper()
-	for end := time.After(30 * time.Second); ; {
+	await.True(t, "a log line matches "+re.String(), func() bool {
 		l.mu.Lock()
+		defer l.mu.Unlock()
 		for _, line := range l.held {
-			if m := first(re, line); m != "" {
-				l.mu.Unlock()
-				return m
+			if found = first(re, line); found != "" {
+				return true
 			}
 		}
-		l.mu.Unlock()
-		select {
-		case <-l.added:
-		case <-end:
-			t.Fatalf("no line of the log is like %s", re)
-		}
-	}
+		return false
+	})
+	return found
 }

@@ -63,6 +63,7 @@ func importForm(a answer) url.Values {
 }
 
 func TestImportShowsPreview(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	same := s.publish("public", "g", "same", "x", "")
 	other := s.publish("public", "g", "other", "old=1\n", "alice")
@@ -102,6 +103,7 @@ func TestImportShowsPreview(t *testing.T) {
 }
 
 func TestImportKeepsExistingAndConcurrentlyChangedConfigs(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish("public", "g", "a", "old", "")
@@ -122,6 +124,7 @@ func TestImportKeepsExistingAndConcurrentlyChangedConfigs(t *testing.T) {
 }
 
 func TestImportIntoProductionRequiresConfirmation(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("p1", "Production")
 	dry := s.follow(s.upload("p1", zipOf(t, [2]string{"g/a", "1"}, [2]string{"g/b", "2"}))).is(200, "Type Production to confirm")
@@ -137,6 +140,7 @@ func TestImportIntoProductionRequiresConfirmation(t *testing.T) {
 }
 
 func TestInvalidImportFilesShowError(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.ImportMaxZip, set.ImportMaxUnpacked = 64<<10, 1<<20 }))
 	bomb := zipOf(t, [2]string{"g/a", strings.Repeat("a", 1<<20)}, [2]string{"g/b", strings.Repeat("b", 1<<20)})
 	ok := zipOf(t, [2]string{"g/a", strings.Repeat("abc", 1000)})
@@ -168,6 +172,7 @@ func TestInvalidImportFilesShowError(t *testing.T) {
 }
 
 func TestLargeImport(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	var entries [][2]string
 	for i := range 2500 {
@@ -198,6 +203,7 @@ func TestLargeImport(t *testing.T) {
 }
 
 func TestExportContainsSelectionAndCanBeImported(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	desc := "words"
@@ -218,6 +224,7 @@ func TestExportContainsSelectionAndCanBeImported(t *testing.T) {
 }
 
 func TestImportWithoutDataKeyOverwritesEncryptedConfigOnlyIfSelected(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "cipher-a"}
 	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("old"), Attributes: config.Attributes{EncryptedDataKey: "key"}})

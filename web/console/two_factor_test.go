@@ -15,6 +15,7 @@ import (
 // TestTwoFactorLoginCanBeRequired checks that users without a second factor can do nothing but set one up, and
 // that their applications keep working.
 func TestTwoFactorLoginCanBeRequired(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	s.later(time.Second)
 	s.get("/console/users").is(200, "Two-factor login", "Required for administrators")

@@ -9,6 +9,7 @@ import (
 )
 
 func TestNewUserGetsAccessToNamespaces(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t, servertest.With(withAuth))
 	for _, id := range []string{"dev", "live"} {
 		s.post("/console/namespaces", fields("id", id, "name", "The "+id)).is(303)

@@ -23,6 +23,7 @@ func fields(pairs ...string) url.Values {
 var madeUp = regexp.MustCompile(`data-copy-text="([a-z2-7]{5}(?:-[a-z2-7]{5}){3})"`)
 
 func TestCreateAndDeleteUsers(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.get("/console/users").is(200, "nacos you", "ROLE_ADMIN", "1 active")
 	s.follow(s.post("/console/users", fields("name", " shop ", "password", password, "roles", auth.RoleAdmin, "role", "reader"))).is(200, "shop", "reader")
@@ -67,6 +68,7 @@ func TestCreateAndDeleteUsers(t *testing.T) {
 }
 
 func TestPasswordReset(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "password", password)).is(303)
 	shop := s.newBrowser(t)
@@ -82,6 +84,7 @@ func TestPasswordReset(t *testing.T) {
 }
 
 func TestRolesAreGrantedAndRevoked(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop")).is(200)
 	s.get("/console/users/user?user=shop").is(200, "No roles")
@@ -110,6 +113,7 @@ func TestRolesAreGrantedAndRevoked(t *testing.T) {
 }
 
 func TestPermissionsUsePatterns(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.namespace("dev", "Development")
 	s.post("/console/users", fields("name", "shop", "role", "reader")).is(200)
@@ -149,6 +153,7 @@ func TestPermissionsUsePatterns(t *testing.T) {
 }
 
 func TestPermissionCheckPage(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "role", "reader")).is(200)
 	s.post("/console/users/permit", fields("role", "reader", "resource", "dev:*:config/*", "action", "r")).is(303)
@@ -167,6 +172,7 @@ func TestPermissionCheckPage(t *testing.T) {
 }
 
 func TestUsersAndRolesArePaginated(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	roles := make([]string, 100)
 	for i := range roles {
@@ -185,6 +191,7 @@ func TestUsersAndRolesArePaginated(t *testing.T) {
 }
 
 func TestPasswordMustBeReenteredAfterSessionExpiry(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	s.post("/console/users", fields("name", "shop", "password", password)).is(303)
 	before := s.Users().User("shop").Hash
@@ -201,6 +208,7 @@ func TestPasswordMustBeReenteredAfterSessionExpiry(t *testing.T) {
 }
 
 func TestDraftsAreDeletedWithTheirUser(t *testing.T) {
+	t.Parallel()
 	s := signedIn(t)
 	add := func(password string) *browser {
 		t.Helper()
