@@ -63,6 +63,7 @@ func (s *Service) ChangeSet(ctx context.Context, by Actor, items []SetItem) ([]O
 	if err != nil {
 		return out.Items, err
 	}
+	out.Items = slices.Clone(out.Items) // the audit log reads the original concurrently
 	for i, o := range out.Items {
 		out.Items[i].Set = id
 		switch {
