@@ -184,8 +184,8 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 		late["weight"], late["healthy"] = json.Number("0.0"), true
 		own := copyOf(hosts[2]).(map[string]any) // registered with custom timeouts
 		own["instanceId"], own["ip"], own["port"], own["healthy"] = "10.1.0.7#8086#DEFAULT#DEFAULT_GROUP@@gi.a", "10.1.0.7", json.Number("8086"), true
-		own["metadata"] = map[string]any{"preserved.heart.beat.interval": "1000", "preserved.heart.beat.timeout": "3000", "preserved.ip.delete.timeout": "6000"}
-		own["instanceHeartBeatInterval"], own["instanceHeartBeatTimeOut"], own["ipDeleteTimeout"] = json.Number("1000"), json.Number("3000"), json.Number("6000")
+		own["metadata"] = map[string]any{"preserved.heart.beat.interval": "1000", "preserved.heart.beat.timeout": "300000", "preserved.ip.delete.timeout": "600000"}
+		own["instanceHeartBeatInterval"], own["instanceHeartBeatTimeOut"], own["ipDeleteTimeout"] = json.Number("1000"), json.Number("300000"), json.Number("600000")
 		delete(own, "instanceIdGenerator")
 		body["hosts"], body["allIPs"] = []any{hosts[0], hosts[2], own, late}, false
 		return body

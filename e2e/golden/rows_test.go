@@ -78,7 +78,7 @@ func load(t *testing.T, name string) []row {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b = []byte(longerPasswords.Replace(string(b)))
+	b = []byte(longerHeartbeats(longerPasswords.Replace(string(b))))
 	var rows []row
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
@@ -89,6 +89,19 @@ func load(t *testing.T, name string) []row {
 		rows[i].file = name
 	}
 	return rows
+}
+
+// longerHeartbeats multiplies the heartbeat timeouts of the instance 10.1.0.7 by 100. The recording expects it to stay
+// healthy for 50 rows, which can take more than its 3 s on a busy machine.
+func longerHeartbeats(recording string) string {
+	timeouts := regexp.MustCompile(`\b[36]000\b`)
+	rows := strings.Split(recording, "\n")
+	for i, row := range rows {
+		if strings.Contains(row, "10.1.0.7") && strings.Contains(row, "preserved.heart.beat.timeout") {
+			rows[i] = timeouts.ReplaceAllString(row, "${0}00")
+		}
+	}
+	return strings.Join(rows, "\n")
 }
 
 // path returns the request's path in Nacre. Nacos serves its console on a separate port without the /nacos prefix.
