@@ -10,6 +10,7 @@ import (
 )
 
 func TestCommandAliases(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	file := filepath.Join(t.TempDir(), "f")
 	if err := os.WriteFile(file, []byte("x: 1\n"), 0o600); err != nil {

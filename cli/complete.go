@@ -219,7 +219,7 @@ func (c *completion) names(kind, current string) []string {
 	if err != nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.env.Context(), completionTimeout)
+	ctx, cancel := context.WithTimeout(c.env.Context(), cmp.Or(c.env.HintTimeout, completionTimeout))
 	defer cancel()
 	namespace := cmp.Or(c.flags["namespace"], server.Namespace)
 	switch kind {

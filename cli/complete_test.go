@@ -12,6 +12,7 @@ import (
 )
 
 func TestCompletion(t *testing.T) {
+	t.Parallel()
 	server := servertest.Start(t)
 	s := clitest.NewShell(t, server.URL)
 	for _, name := range []string{"app.yaml", "api.yaml", "orders/app:eu.yaml", "other/x"} {
@@ -61,6 +62,7 @@ func TestCompletion(t *testing.T) {
 
 // TestCompletionScripts completes words in the shells that are installed.
 func TestCompletionScripts(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, clitest.Words("put orders/app:eu.yaml --content x"))
 	bin := t.TempDir()

@@ -11,6 +11,7 @@ import (
 )
 
 func TestLDAPTestShowsEachLoginStep(t *testing.T) {
+	t.Parallel()
 	d := ldaptest.Start(t)
 	environ := []string{
 		"NACRE_HTTP_ADDR=nonsense", "NACRE_LDAP_URL=" + d.URL, "NACRE_LDAP_START_TLS=on", "NACRE_LDAP_CA_FILE=" + d.CAFile, "NACRE_LDAP_BASE_DN=" + ldaptest.Base,

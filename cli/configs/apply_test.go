@@ -30,6 +30,7 @@ func write(t *testing.T, dir string, files map[string]string) {
 }
 
 func TestApplySyncsNamespaceWithFolder(t *testing.T) {
+	t.Parallel()
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	s.Want(0, clitest.Words("put by-hand --content x"))
 	s.Want(0, clitest.Words("put orders/app.yaml --content port:1 --desc kept --type text"))
@@ -55,6 +56,7 @@ func TestApplySyncsNamespaceWithFolder(t *testing.T) {
 }
 
 func TestApplySetsAttributesFromMetadata(t *testing.T) {
+	t.Parallel()
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	metadata := "metadata:\n- dataId: a\n  group: g\n  type: text\n  desc: exported\n  configTags: x\n"
 	write(t, dir, map[string]string{"g/a": "1", "g/b": "1", "g/c": "1", ".metadata.yml": metadata})
@@ -78,6 +80,7 @@ func TestApplySetsAttributesFromMetadata(t *testing.T) {
 }
 
 func TestExportedMetadataIsApplied(t *testing.T) {
+	t.Parallel()
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	s.Want(0, clitest.Words("put hosts --content h --desc D --owner ops --tag x"))
 	s.Want(0, clitest.Words("put g/a.yml --content a:1 --type text --no-validate"))
@@ -96,6 +99,7 @@ func TestExportedMetadataIsApplied(t *testing.T) {
 }
 
 func TestApplyIsAtomic(t *testing.T) {
+	t.Parallel()
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	write(t, dir, map[string]string{"a.json": "{}", "b.json": "{", "c": "c"})
 	s.Want(1, []string{"apply", dir}, "b.json is not valid json", "Nothing was changed")
@@ -117,6 +121,7 @@ func TestApplyIsAtomic(t *testing.T) {
 }
 
 func TestPruneKeepsSkippedFiles(t *testing.T) {
+	t.Parallel()
 	s, dir, other := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir(), t.TempDir()
 	write(t, dir, map[string]string{"a": "a", "b": "b", "c": "c"})
 	s.Want(0, []string{"apply", dir, "--prune"})
@@ -139,6 +144,7 @@ func TestPruneKeepsSkippedFiles(t *testing.T) {
 }
 
 func TestApplySplitsManyFilesIntoBatches(t *testing.T) {
+	t.Parallel()
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	files := make(map[string]string)
 	for i := range 1100 {
@@ -158,6 +164,7 @@ func TestApplySplitsManyFilesIntoBatches(t *testing.T) {
 }
 
 func TestApplyDoesNotOpenDuplicateRequests(t *testing.T) {
+	t.Parallel()
 	const password = "correct horse battery"
 	withAuth := servertest.With(func(s *settings.Settings) { s.Auth = true })
 	s, dir := clitest.NewShell(t, servertest.Start(t, servertest.AdminPassword(password), withAuth).URL), t.TempDir()

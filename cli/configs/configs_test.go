@@ -11,6 +11,7 @@ import (
 )
 
 func TestGetAndPutKeepEveryByte(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	file := filepath.Join(t.TempDir(), "f")
 	for _, content := range []string{"a: 1", "a: 1\n", "\ufeffa: 1\r\nb: 2\r\n", "\x1b[31m\x00ä <&>\u2028🦪\n\n", " a"} {
@@ -27,6 +28,7 @@ func TestGetAndPutKeepEveryByte(t *testing.T) {
 }
 
 func TestConfigCommands(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Stdin = "server:\n  port: 80\n"
 	s.Want(0, clitest.Words("put orders/app.yaml -m first --desc web --owner shop"), "Created public/orders/app.yaml, revision 1: 2 lines")
@@ -59,6 +61,7 @@ func TestConfigCommands(t *testing.T) {
 }
 
 func TestConfigCommandErrors(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Stdin = "a: 1\n"
 	s.Want(0, clitest.Words("put app.yaml"))
@@ -98,6 +101,7 @@ func TestConfigCommandErrors(t *testing.T) {
 }
 
 func TestReadsFollowWritesOnOtherNodes(t *testing.T) {
+	t.Parallel()
 	nodes := servertest.Cluster(t, 3)
 	writer, reader := clitest.NewShell(t, nodes.Nodes[0].URL), clitest.NewShell(t, nodes.Nodes[1].URL)
 	for i := range 20 {

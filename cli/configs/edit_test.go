@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/creack/pty"
@@ -21,6 +22,9 @@ import (
 func editor(t *testing.T, script string) []string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "editor with a space")
+	// A process that is forked meanwhile would keep the file open for writing, and then it can't be executed.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -28,6 +32,7 @@ func editor(t *testing.T, script string) []string {
 }
 
 func TestEditShowsDiffAndPublishes(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, []string{"put", "app.yaml", "--content", "port: 80\nhost: a"})
 	s.Environ = append(s.Environ, editor(t, `sed -i s/80/81/ "$1"; echo >>"$1"; case $1 in *app.yaml) ;; *) exit 1; esac`)...)
@@ -99,6 +104,7 @@ func TestEditRemovesTempFileAfterPublish(t *testing.T) {
 // TestEditLeavesInterruptsToEditor runs nacre in a separate process, because Ctrl+C in a terminal interrupts both nacre
 // and the editor.
 func TestEditLeavesInterruptsToEditor(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, []string{"put", "app.yaml", "--content", "port: 80\n"})
 	cmd := exec.Command(clitest.Executable(t), "edit", "app.yaml")
@@ -121,6 +127,7 @@ func TestEditLeavesInterruptsToEditor(t *testing.T) {
 }
 
 func TestEditMergesConcurrentChanges(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, []string{"put", "app.yaml", "--content", "a: 1\nb: 1\nc: 1\nd: 1\n"})
 	plain := s.Environ
@@ -173,6 +180,7 @@ func TestEditMergesConcurrentChanges(t *testing.T) {
 }
 
 func TestGetEscapesControlCharactersInATerminal(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(0, []string{"put", "x", "--content", "\x1b[31mred\u202e"})
 	x := s.InTerminal("get", "x")

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -30,8 +31,15 @@ type fakeServer struct {
 	ldap                 string // result of the LDAP check, or "denied"
 }
 
-func (p *fakeServer) start(t *testing.T) *httptest.Server {
-	srv := httptest.NewServer(p)
+// serve starts a server on an address that other tests don't use, because doctor also tries the gRPC port next to it.
+func serve(t *testing.T, h http.Handler) *httptest.Server {
+	t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.3:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := &httptest.Server{Listener: ln, Config: &http.Server{Handler: h}}
+	srv.Start()
 	t.Cleanup(srv.Close)
 	return srv
 }
@@ -94,16 +102,17 @@ func (p *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
-	second := &fakeServer{ahead: time.Minute, disk: 5 << 20, files: 1000,
+	second := &fakeServer{ahead: 90*time.Minute + 30*time.Second, disk: 5 << 20, files: 1000,
 		ldap: `{"configured":true,"checks":[{"step":"connection","ok":true,"text":"ldap://10.0.0.9"},{"step":"search account","ok":false,"text":"invalid credentials"}]}`}
-	name := strings.TrimPrefix(second.start(t).URL, "http://")
+	name := strings.TrimPrefix(serve(t, second).URL, "http://")
 	first := &fakeServer{disk: 500 << 20, files: 2000, differs: 1, notReady: "it loads", ldap: "denied", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
 		{"id":"a","address":"10.0.0.1:8848","state":"UP","version":"1.0"},{"id":"b","address":"` + name + `","state":"UP","version":"1.1"},
 		{"id":"c","address":"10.0.0.3:8848","state":"DOWN","why":"it does not answer","version":"1.1"}]}`}
-	code, out, stderr := clitest.Run(t, nil, "doctor", "--server", first.start(t).URL)
+	code, out, stderr := clitest.Run(t, nil, "doctor", "--server", serve(t, first).URL)
 	if code != command.ExitFail || !strings.Contains(stderr, "errors found") {
 		t.Errorf("exit %d: %s", code, stderr)
 	}
+	out = regexp.MustCompile(`1h30m[\d.]+s`).ReplaceAllString(out, "1h30m") // the seconds depend on the latency
 	var lines []string
 	for line := range strings.Lines(out) {
 		lines = append(lines, strings.Join(strings.Fields(line), " "))
@@ -112,7 +121,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 		"error ready not accepting requests: it loads",
 		"warning cluster 10.0.0.3:8848 is DOWN (it does not answer). Of 3 voters, 2 are up",
 		"warning versions different versions: 1.0 and 1.1",
-		"warning clocks the clock of " + name + " is 1m0s ahead of",
+		"warning clocks the clock of " + name + " is 1h30m ahead of",
 		"error disk " + name + " has only 5.0 MiB free and stops when the disk is full; 10.0.0.1:8848 has 500.0 MiB free",
 		"error file descriptors " + name + " uses 900 of 1000 file descriptors",
 		"error LDAP " + name + ": search account invalid credentials; 10.0.0.1:8848: not checked: permission denied",
@@ -126,18 +135,16 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 			t.Errorf("no line begins with %q:\n%s", want, out)
 		}
 	}
-	anonymous := httptest.NewServer(http.NotFoundHandler())
-	defer anonymous.Close()
+	anonymous := serve(t, http.NotFoundHandler())
 	code, out, _ = clitest.Run(t, nil, "doctor", "--server", anonymous.URL)
 	if code != command.ExitFail || !strings.Contains(out, "is not Nacre") {
 		t.Errorf("exit %d:\n%s", code, out)
 	}
-	rude := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	rude := serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {
 			panic(http.ErrAbortHandler) // close the connection
 		}
 	}))
-	defer rude.Close()
 	code, out, _ = clitest.Run(t, nil, "doctor", "--server", rude.URL)
 	if code != command.ExitFail || !strings.Contains(out, "/readyz did not respond: ") || !strings.Contains(out, "EOF") {
 		t.Errorf("exit %d:\n%s", code, out)

@@ -20,7 +20,8 @@ func withLogin() []servertest.Option {
 }
 
 func TestLoginSavesTokenForLaterCommands(t *testing.T) {
-	closed, open := servertest.Start(t, withLogin()...), servertest.Start(t)
+	t.Parallel()
+	closed, open := servertest.Start(t, append(withLogin(), servertest.OnOwnHost())...), servertest.Start(t)
 	home := t.TempDir()
 	s := &clitest.Shell{T: t, Environ: []string{"HOME=" + home}}
 	s.Want(0, clitest.Words("context"), "No contexts")
@@ -84,6 +85,7 @@ func TestLoginSavesTokenForLaterCommands(t *testing.T) {
 }
 
 func TestConcurrentLoginsSaveAllContexts(t *testing.T) {
+	t.Parallel()
 	server := servertest.Start(t)
 	s := &clitest.Shell{T: t, Environ: []string{"XDG_CONFIG_HOME=" + t.TempDir()}}
 	var all sync.WaitGroup
@@ -95,6 +97,7 @@ func TestConcurrentLoginsSaveAllContexts(t *testing.T) {
 }
 
 func TestLoginPromptsForPassword(t *testing.T) {
+	t.Parallel()
 	server := servertest.Start(t, withLogin()...)
 	s := &clitest.Shell{T: t, Environ: []string{"HOME=" + t.TempDir()}}
 	x := s.InTerminal("login", server.URL)

@@ -12,6 +12,7 @@ import (
 )
 
 func TestSkippedFilesDetermineExitCode(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name   string
 		files  map[string]string
@@ -46,6 +47,7 @@ func TestSkippedFilesDetermineExitCode(t *testing.T) {
 }
 
 func TestImportAcceptsUnpackedArchiveInWrapperFolder(t *testing.T) {
+	t.Parallel()
 	metadata := "metadata:\n- {dataId: b, group: g, type: json, desc: d}\n"
 	for name, c := range map[string]struct {
 		files map[string]string
@@ -80,6 +82,7 @@ func TestImportAcceptsUnpackedArchiveInWrapperFolder(t *testing.T) {
 }
 
 func TestExportAndImportKeepEncryptedDataKey(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "cipher-kms-db.yaml"}
 	publish := func(content, key string) {

@@ -13,18 +13,19 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
@@ -40,21 +41,21 @@ type backend struct {
 	configs    *config.Service
 	namespaces *namespace.Service
 
-	mu       sync.Mutex
-	held     *config.State
-	spaces   *namespace.State
-	commands int
-	// If set, `before` is called once before the next command.
-	before func()
+	held    *config.State
+	journal *journaltest.Journal
+	// If set, `before` is called once before the next command that changes configurations.
+	before atomic.Pointer[func()]
 }
 
 func newBackend(t *testing.T) *backend {
 	t.Helper()
 	b := &backend{}
 	b.configs, b.held = config.New(clock.System{}, config.Options{MaxContent: 1 << 20})
-	b.namespaces, b.spaces = namespace.New(clock.System{}, namespace.Options{})
+	var spaces *namespace.State
+	b.namespaces, spaces = namespace.New(clock.System{}, namespace.Options{})
+	b.journal = journaltest.New(b.held, spaces)
 	b.configs.Use(b, b)
-	b.namespaces.Use(b)
+	b.namespaces.Use(b.journal)
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true, BodyLimit: 32 << 20})
 	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{
 		Configs: b.configs, Namespaces: b.namespaces, Transfer: importexport.New(b.configs, b.namespaces.Exists, importexport.Limits{}),
@@ -67,7 +68,7 @@ func newBackend(t *testing.T) *backend {
 	served := make(chan error, 1)
 	go func() { served <- app.Listener(l) }()
 	t.Cleanup(func() {
-		if err := app.ShutdownWithTimeout(5 * time.Second); err != nil {
+		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
 		}
 		<-served
@@ -76,22 +77,19 @@ func newBackend(t *testing.T) *backend {
 	if err := b.namespaces.Create(t.Context(), namespace.Actor{}, "dev", "dev", ""); err != nil {
 		t.Fatal(err)
 	}
-	b.commands = 0
 	return b
 }
 
 // Submit implements journal.Journal.
-func (b *backend) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if f := b.before; f != nil && b.held.Owns(cmd.Kind) {
-		b.before = nil
-		f()
+func (b *backend) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	if f := b.before.Swap(nil); f != nil {
+		(*f)()
 	}
-	b.commands++
-	out, _, err := journal.Domains{b.held, b.spaces}.Execute(cmd)
-	return journal.Result{Outcome: out}, err
+	return b.journal.Submit(ctx, cmd)
 }
+
+// commands returns the number of commands since newBackend, which submits one itself.
+func (b *backend) commands() int { return b.journal.Count() - 1 }
 
 // List implements the part of config.Queries that lists and exports use.
 func (b *backend) List(_ context.Context, f config.Filter) (config.Page[*config.Entry], error) {
@@ -174,6 +172,7 @@ func contains(t *testing.T, text string, want ...string) {
 }
 
 func TestFolderRoundTrip(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	tree := map[string]string{
 		"hosts": "127.0.0.1 localhost\n", "apt/sources.list": "deb x\r\n", "systemd/system/getty@tty1.service": "[Unit]", "my notes.txt": "\ufeffn",
@@ -182,8 +181,8 @@ func TestFolderRoundTrip(t *testing.T) {
 	dir := writeTree(t, tree)
 	code, out, stderr := b.run(t, "import", dir, "--namespace", "dev", "--dry-run")
 	contains(t, out, "new 8", "same 0", "conflict 0", "Dry run: nothing was changed.", "DEFAULT_GROUP my::20notes.txt my notes.txt")
-	if code != command.ExitOK || stderr != "" || b.commands != 0 {
-		t.Fatalf("dry run: code %d, %d commands, %s", code, b.commands, stderr)
+	if code != command.ExitOK || stderr != "" || b.commands() != 0 {
+		t.Fatalf("dry run: code %d, %d commands, %s", code, b.commands(), stderr)
 	}
 	code, out, stderr = b.run(t, "import", dir, "--namespace", "dev")
 	contains(t, out, "created 8", "failed 0")
@@ -193,11 +192,11 @@ func TestFolderRoundTrip(t *testing.T) {
 	if it := b.configs.Item(config.Key{Namespace: "dev", Group: "g", DataID: "app.yml"}); it == nil || it.Formal.Type != "yaml" || it.Formal.SrcUser != "alice" {
 		t.Errorf("app.yml is %+v", it)
 	}
-	commands := b.commands
+	commands := b.commands()
 	code, out, _ = b.run(t, "import", dir, "--namespace", "dev")
 	contains(t, out, "new 0", "same 8", "created 0")
-	if code != command.ExitOK || b.commands != commands {
-		t.Errorf("the second import: code %d, %d commands", code, b.commands-commands)
+	if code != command.ExitOK || b.commands() != commands {
+		t.Errorf("the second import: code %d, %d commands", code, b.commands()-commands)
 	}
 	to := filepath.Join(t.TempDir(), "out") + "/"
 	code, out, stderr = b.run(t, "export", "--namespace", "dev", "--out", to)
@@ -210,6 +209,7 @@ func TestFolderRoundTrip(t *testing.T) {
 }
 
 func TestImportConflictsRequirePolicy(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name   string
 		args   []string
@@ -242,20 +242,20 @@ func TestImportConflictsRequirePolicy(t *testing.T) {
 }
 
 func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	b.put(t, "dev", "g", "old", "theirs")
 	dir := writeTree(t, map[string]string{"g/new": "ours", "g/old": "ours"})
-	b.before = func() {
+	b.before.Store(new(func() {
 		// Another user publishes just before the import's command is applied.
-		other, state := config.New(clock.System{}, config.Options{})
-		_ = state
-		other.Use(directJournal{b.held}, b)
+		other, _ := config.New(clock.System{}, config.Options{})
+		other.Use(b.journal, b)
 		for _, id := range []string{"new", "old"} {
 			if _, err := other.Publish(context.Background(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("meanwhile")}); err != nil {
 				t.Error(err)
 			}
 		}
-	}
+	}))
 	code, out, stderr := b.run(t, "import", dir, "--namespace", "dev", "--policy", "overwrite")
 	if code != command.ExitFail || !strings.Contains(stderr, "2 configurations were not written") {
 		t.Errorf("code %d, %s", code, stderr)
@@ -266,15 +266,8 @@ func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
 	}
 }
 
-// directJournal is a journal that applies commands directly to the state.
-type directJournal struct{ state *config.State }
-
-func (d directJournal) Submit(_ context.Context, cmd journal.Command) (journal.Result, error) {
-	out, _, err := d.state.Decide(cmd)
-	return journal.Result{Outcome: out}, err
-}
-
 func TestImportListsSkippedFiles(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	dir := writeTree(t, map[string]string{
 		"g/ok": "x", "g/blank": " \n", "g/binary": "\x00\xff", "g/empty": "", "g/large": strings.Repeat("x", 1<<20+1),
@@ -299,6 +292,7 @@ func TestImportListsSkippedFiles(t *testing.T) {
 }
 
 func TestImportZIPKeepsAttributes(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	file := filepath.Join(t.TempDir(), "x.zip")
 	writeZIP(t, file, [][2]string{{"g/a.yaml", "a: 1\n"}, {"g/extra", "x"}, {"top", "x"}, {".metadata.yml", "metadata:\n- {appName: app, configTags: 'x,y', dataId: a.yaml, desc: d, group: g, type: json}\n- {dataId: gone, group: g, type: text}\n"}})
@@ -352,6 +346,7 @@ func writeZIP(t *testing.T, path string, files [][2]string) {
 }
 
 func TestImportDetectsUnpackedZIP(t *testing.T) {
+	t.Parallel()
 	for name, extra := range map[string][2]string{
 		"by its metadata":             {".metadata.yml", "metadata:\n- {dataId: b, group: g, type: json, desc: d}\n"},
 		"by its older metadata":       {".meta.yml", "g.b.app=x\r\n"},
@@ -381,6 +376,7 @@ func TestImportDetectsUnpackedZIP(t *testing.T) {
 }
 
 func TestExportDoesNotWriteOutsideTargetFolder(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	for _, n := range [][2]string{{"g", "a:..:..:b"}, {"g", "x"}, {"g", "x:y"}, {"DEFAULT_GROUP", "etc"}, {"etc", "passwd"}, {"g", "link"}, {"g", "sub:file"}} {
 		b.put(t, "dev", n[0], n[1], "new")
@@ -413,6 +409,7 @@ func TestExportDoesNotWriteOutsideTargetFolder(t *testing.T) {
 }
 
 func TestImportAndExportUsage(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	dir := writeTree(t, map[string]string{"g/a": "x"})
 	text := filepath.Join(dir, "g/a")
@@ -462,6 +459,7 @@ func TestImportAndExportUsage(t *testing.T) {
 }
 
 func TestImportLimitsRequestSize(t *testing.T) {
+	t.Parallel()
 	b := newBackend(t)
 	files := make(map[string]string)
 	for i := range 350 {
@@ -476,7 +474,7 @@ func TestImportLimitsRequestSize(t *testing.T) {
 		t.Fatalf("code %d, %s", code, stderr)
 	}
 	contains(t, out, "created 354", "… and 334 more; use --verbose to list all")
-	if b.commands < 7 || b.commands > 20 {
-		t.Errorf("%d commands", b.commands)
+	if b.commands() < 7 || b.commands() > 20 {
+		t.Errorf("%d commands", b.commands())
 	}
 }

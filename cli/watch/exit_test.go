@@ -16,6 +16,7 @@ import (
 )
 
 func TestWatchExitsOnPermanentErrors(t *testing.T) {
+	t.Parallel()
 	h := watch.NewTestFeed(t, 0)
 	for _, tc := range []struct {
 		name   string

@@ -21,6 +21,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -55,7 +56,7 @@ func (h *testFeed) serve(t *testing.T) string {
 	go func() { done <- app.Listener(l) }()
 	t.Cleanup(func() {
 		drain()
-		if err := app.ShutdownWithTimeout(5 * time.Second); err != nil {
+		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
 		}
 		<-done
@@ -141,7 +142,7 @@ func runWatch(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr strin
 	defer cancel()
 	out, errOut := newLineCounter(want), newLineCounter(0)
 	if c.timing == (timing{}) {
-		c.timing = timing{minBackoff: time.Millisecond, maxBackoff: 10 * time.Millisecond, idleTimeout: 30 * time.Second}
+		c.timing = timing{minBackoff: time.Millisecond, maxBackoff: 10 * time.Millisecond, idleTimeout: await.Limit}
 	}
 	done := make(chan error, 1)
 	env := &command.Env{Stdout: out, Stderr: errOut}
@@ -155,8 +156,8 @@ func runWatch(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr strin
 	case <-out.full:
 	case err := <-done:
 		t.Fatalf("it ended with %v; stderr:\n%s", err, errOut)
-	case <-time.After(30 * time.Second):
-		t.Fatalf("%d lines after 30 s; stderr:\n%s", out.n, errOut)
+	case <-time.After(await.Limit):
+		t.Fatalf("%d of %d lines after %v; stderr:\n%s", strings.Count(out.String(), "\n"), want, await.Limit, errOut)
 	}
 	cancel()
 	if err := <-done; err != nil {
@@ -166,6 +167,7 @@ func runWatch(t *testing.T, want int, c Cmd, begun func()) (stdout, stderr strin
 }
 
 func TestWatchPrintsEventsExactlyOnceAcrossReconnects(t *testing.T) {
+	t.Parallel()
 	const n = 10_000
 	h := NewTestFeed(t, 0)
 	addr, cuts := cuttingProxy(t, h.Addr, 150_001)
@@ -192,6 +194,7 @@ func TestWatchPrintsEventsExactlyOnceAcrossReconnects(t *testing.T) {
 }
 
 func TestWatchPrintsOneLinePerEvent(t *testing.T) {
+	t.Parallel()
 	h := NewTestFeed(t, 0)
 	for _, e := range []feed.Event{
 		{Kind: feed.ConfigPublished, Namespace: "dev", Group: "g", DataID: "app.yaml", Revision: 42, User: "alice", IP: "10.0.0.7", Gray: ""},
@@ -221,6 +224,7 @@ func TestWatchPrintsOneLinePerEvent(t *testing.T) {
 }
 
 func TestWatchFiltersAndReportsGaps(t *testing.T) {
+	t.Parallel()
 	h := NewTestFeed(t, 10)
 	begin := h.Last()
 	for i := range 30 {
@@ -244,6 +248,7 @@ func TestWatchFiltersAndReportsGaps(t *testing.T) {
 
 // The first connection delivers the starting sequence number, so no event is missed before the reconnect.
 func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
+	t.Parallel()
 	h := NewTestFeed(t, 0)
 	stuck, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -252,7 +257,7 @@ func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	defer stuck.Close()
-	group.Go(func() { // the first connection stalls after the headers; the second gets the feed
+	group.Go(func() { // the first connection stalls after the headers; later ones get the feed
 		first, err := stuck.Accept()
 		if err != nil {
 			return
@@ -263,19 +268,23 @@ func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 			return
 		}
 		_, _ = io.WriteString(first, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\nid: "+strconv.FormatUint(h.Last(), 10)+"\n\n")
-		second, err := stuck.Accept()
-		if err != nil {
-			return
-		}
-		defer second.Close()
 		h.Append(feed.Event{Kind: feed.ServerState, Text: "there"})
-		to, err := net.Dial("tcp", h.Addr)
-		if err != nil {
-			return
+		for {
+			from, err := stuck.Accept()
+			if err != nil {
+				return
+			}
+			group.Go(func() {
+				defer from.Close()
+				to, err := net.Dial("tcp", h.Addr)
+				if err != nil {
+					return
+				}
+				defer to.Close()
+				group.Go(func() { _, _ = io.Copy(to, from); to.Close() })
+				_, _ = io.Copy(from, to)
+			})
 		}
-		defer to.Close()
-		group.Go(func() { _, _ = io.Copy(to, second); to.Close() })
-		_, _ = io.Copy(second, to)
 	})
 	c := Cmd{ServerFlags: client.ServerFlags{Server: "http://" + stuck.Addr().String()}, timing: timing{minBackoff: time.Millisecond, maxBackoff: time.Millisecond, idleTimeout: 200 * time.Millisecond}}
 	out, stderr := runWatch(t, 1, c, nil)

@@ -33,6 +33,8 @@ type Client struct {
 	ticket string
 	// warnings receives warnings for the user.
 	warnings io.Writer
+	// hintTimeout is command.Env.HintTimeout.
+	hintTimeout time.Duration
 }
 
 // Anonymous returns a copy of c without credentials.

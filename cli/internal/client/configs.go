@@ -89,7 +89,7 @@ func (c *Client) ExistingConfig(ctx context.Context, k resource.ConfigKey) (*Con
 // ID elsewhere, or else a similar data ID.
 func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error {
 	text := fmt.Sprintf("configuration %s not found", k)
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.hintTimeout, 2*time.Second))
 	defer cancel()
 	elsewhere, _, err := OnePage[ConfigRow](ctx, c, "/configs", url.Values{"namespace": {"*"}, "dataId": {k.DataID}, "size": {"5"}}, "configs")
 	if err != nil {

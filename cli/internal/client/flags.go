@@ -46,7 +46,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.warnings = env.Stderr
+	c.warnings, c.hintTimeout = env.Stderr, env.HintTimeout
 	c.Namespace = cmp.Or(found.Namespace, resource.DefaultNamespace)
 	c.User, c.Password = f.User, env.Getenv("NACRE_PASSWORD")
 	switch {

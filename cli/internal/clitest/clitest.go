@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // Run runs a command and returns its exit code and output.
@@ -47,7 +48,7 @@ func NewShell(t *testing.T, url string) *Shell {
 func (s *Shell) Run(args ...string) (code int, stdout, stderr string) {
 	s.T.Helper()
 	var out, errOut bytes.Buffer
-	code = cli.Main(s.T.Context(), args, cli.Env{Stdin: strings.NewReader(s.Stdin), Stdout: &out, Stderr: &errOut, Environ: s.Environ})
+	code = cli.Main(s.T.Context(), args, cli.Env{Stdin: strings.NewReader(s.Stdin), Stdout: &out, Stderr: &errOut, Environ: s.Environ, HintTimeout: await.Limit})
 	return code, out.String(), errOut.String()
 }
 
@@ -74,7 +75,7 @@ func Main(m *testing.M) {
 	if os.Getenv(AsNacre) != "" {
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 		context.AfterFunc(ctx, stop)
-		os.Exit(cli.Main(ctx, os.Args[1:], cli.Env{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ()}))
+		os.Exit(cli.Main(ctx, os.Args[1:], cli.Env{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(), HintTimeout: await.Limit}))
 	}
 	os.Exit(m.Run())
 }

@@ -2,16 +2,16 @@ package clitest
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/creack/pty"
 
 	"github.com/nacre-server/nacre/cli"
-	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // terminal is a command that runs in a terminal.
@@ -33,7 +33,7 @@ func (s *Shell) InTerminal(args ...string) *terminal {
 	}
 	x := s.Attach(keys)
 	go func() {
-		x.Done <- cli.Main(s.T.Context(), args, cli.Env{Stdin: tty, Stdout: tty, Stderr: tty, Environ: s.Environ})
+		x.Done <- cli.Main(s.T.Context(), args, cli.Env{Stdin: tty, Stdout: tty, Stderr: tty, Environ: s.Environ, HintTimeout: await.Limit})
 	}()
 	s.T.Cleanup(func() { tty.Close(); keys.Close() })
 	return x
@@ -61,19 +61,16 @@ func (s *Shell) Attach(keys *os.File) *terminal {
 // unless that is "".
 func (x *terminal) Await(text, resp string) {
 	x.t.Helper()
-	for end := clock.Mono().Add(30 * time.Second); ; time.Sleep(2 * time.Millisecond) {
+	await.Until(x.t, func() error {
 		x.Mu.Lock()
-		seen := x.out.String()
-		if i := strings.Index(seen, text); i >= 0 {
-			x.out.Next(i + len(text))
-			x.Mu.Unlock()
-			break
+		defer x.Mu.Unlock()
+		i := strings.Index(x.out.String(), text)
+		if i < 0 {
+			return fmt.Errorf("the command did not print %q, but:\n%s", text, &x.out)
 		}
-		x.Mu.Unlock()
-		if clock.Mono().After(end) {
-			x.t.Fatalf("the command did not print %q, but:\n%s", text, seen)
-		}
-	}
+		x.out.Next(i + len(text))
+		return nil
+	})
 	if resp != "" {
 		if _, err := x.keys.WriteString(resp + "\n"); err != nil {
 			x.t.Fatal(err)
@@ -83,14 +80,9 @@ func (x *terminal) Await(text, resp string) {
 
 func (x *terminal) Exit(code int) {
 	x.t.Helper()
-	select {
-	case got := <-x.Done:
-		if got != code {
-			x.Mu.Lock()
-			defer x.Mu.Unlock()
-			x.t.Errorf("exit %d, want %d\n%s", got, code, x.out.String())
-		}
-	case <-time.After(30 * time.Second):
-		x.t.Fatal("the command did not exit")
+	if got := await.Receive(x.t, "the command to exit", x.Done); got != code {
+		x.Mu.Lock()
+		defer x.Mu.Unlock()
+		x.t.Errorf("exit %d, want %d\n%s", got, code, x.out.String())
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -41,6 +42,10 @@ type Env struct {
 	// password, and is called only after all other checks have passed.
 	ResetPassword func(ctx context.Context, s settings.Settings, log *slog.Logger, name string,
 		admin, removeTwoFactor bool, password func(name string) (string, error)) (string, error)
+
+	// HintTimeout, if not 0, replaces the short timeouts of requests for completions and suggestions. Only tests
+	// set it.
+	HintTimeout time.Duration
 
 	ctx context.Context
 	// cleanups are the functions that Close calls. Copies of an Env share them.
