@@ -163,7 +163,7 @@ func TestBuildInstructionsMatchGoVersion(t *testing.T) {
 
 var versionNumber = regexp.MustCompile(`\d+(?:\.\d+)+`)
 
-// entry is a file in a ZIP archive. Its content is `text`, followed by `size` zero bytes.
+// TestDocumentedSDKVersionsAreTested checks that e2e/sdk uses the versions that docs/compatibility.md lists.
 func TestDocumentedSDKVersionsAreTested(t *testing.T) {
 	list, err := exec.CommandContext(t.Context(), "git", "ls-files", "e2e/sdk").Output()
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 )
 
@@ -28,6 +29,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestSIGHUPDuringBackupLeavesNoPartialFile(t *testing.T) {
+	t.Parallel()
 	dir, under := t.TempDir(), make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/nacre/v1/archive" {
@@ -50,17 +52,13 @@ func TestSIGHUPDuringBackupLeavesNoPartialFile(t *testing.T) {
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	select {
-	case <-under:
-	case <-time.After(30 * time.Second):
-		t.Fatal("no backup was asked for")
-	}
+	await.Receive(t, "the request for the backup", under)
 	for range 2 { // both the shell and the kernel send one
 		if err := command.Process.Signal(syscall.SIGHUP); err != nil {
 			t.Log(err) // the process has already exited
 		}
 	}
-	late := time.AfterFunc(30*time.Second, func() { _ = command.Process.Kill() })
+	late := time.AfterFunc(await.Limit, func() { _ = command.Process.Kill() })
 	defer late.Stop()
 	_ = command.Wait()
 	if code := command.ProcessState.ExitCode(); code != 1 {
@@ -74,6 +72,7 @@ func TestSIGHUPDuringBackupLeavesNoPartialFile(t *testing.T) {
 // TestSIGHUPReloads checks that after SIGHUP the server still responds, has reloaded its certificate and shuts
 // down cleanly.
 func TestSIGHUPReloads(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	pair := securetest.Files(t, 24*time.Hour)
 	command := exec.CommandContext(t.Context(), os.Args[0])
@@ -88,7 +87,7 @@ func TestSIGHUPReloads(t *testing.T) {
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	late := time.AfterFunc(time.Minute, func() { _ = command.Process.Kill() })
+	late := time.AfterFunc(await.Limit, func() { _ = command.Process.Kill() })
 	defer late.Stop()
 	lines := bufio.NewScanner(log)
 	until := func(text string) {

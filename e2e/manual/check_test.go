@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -24,6 +23,7 @@ var (
 // TestCheckOnlyBlocksUseExistingCommands checks the ```sh check blocks: the shell must be able to parse them,
 // and the commands, flags, make targets and files in them must exist.
 func TestCheckOnlyBlocksUseExistingCommands(t *testing.T) {
+	t.Parallel()
 	makefile := read(t, "Makefile")
 	unrun := 0
 	for _, page := range pages(t) {
@@ -81,6 +81,7 @@ var (
 // TestDocumentedPathsExist checks that each API path that a page mentions is in /nacre/openapi.json, and that docs/api.md
 // lists all operations of /nacre/openapi.json.
 func TestDocumentedPathsExist(t *testing.T) {
+	t.Parallel()
 	s := process.Start(t, process.Config{Binary: binary, Dir: t.TempDir()})
 	res, err := http.Get(s.URL + "/nacre/openapi.json")
 	if err != nil {

@@ -9,17 +9,11 @@
 package manual
 
 import (
-	"context"
-	"fmt"
 	"net/http"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
 )
@@ -27,9 +21,8 @@ import (
 const (
 	root = "../.."
 	// maxUnrun is the maximum number of ```sh check blocks in all pages.
-	maxUnrun     = 20
-	blockTimeout = time.Minute
-	password     = "mother of pearl 42"
+	maxUnrun = 20
+	password = "mother of pearl 42"
 )
 
 var binary string
@@ -66,6 +59,7 @@ func pages(t *testing.T) []string {
 }
 
 func TestDocumentedCommandsWork(t *testing.T) {
+	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("curl is not installed")
 	}
@@ -116,6 +110,9 @@ func newShell(t *testing.T) *shell {
 		}
 	}
 	address := strings.TrimPrefix(s.server.URL, "http://")
+	// A process that is forked meanwhile would keep a script open for writing, and then it can't be executed.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	for name, script := range map[string]string{
 		"curl": fmt.Sprintf("exec '%s' --noproxy '*' --connect-to '::%s' \"$@\"", curl, address),
 		"nacre": `[ "$1" != serve ] || { shift; exec '` + binary + `' config check "$@" >/dev/null; }
@@ -134,14 +131,14 @@ var serverAddress = regexp.MustCompile(`https?://[a-z0-9.-]+:8848`)
 // run returns the standard output of a script, or all output if it fails.
 func (s *shell) run(t *testing.T, script string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), blockTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	if strings.Contains(script, nacosAddress) && s.nacos == "" {
 		s.nacos = startNacos(t)
 	}
 	script = serverAddress.ReplaceAllString(strings.ReplaceAll(script, nacosAddress, s.nacos), s.server.URL)
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, "sh"), "-ec", "[ ! -e \"$ENV_FILE\" ] || . \"$ENV_FILE\"\n"+script+"\nexport -p >\"$ENV_FILE\"")
-	cmd.WaitDelay = time.Second
+	cmd.WaitDelay = await.Limit
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), "PATH="+s.bin, "ENV_FILE="+s.env, "HOME="+s.dir, "USER=reader", "LC_ALL=C.UTF-8",
 		"NACRE_SERVER="+s.server.URL, "NACRE_PASSWORD="+password)

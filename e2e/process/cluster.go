@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // Cluster is a set of nodes. Each keeps its data folder and ports when it is restarted. Nodes must be started
@@ -99,29 +99,6 @@ func (k *Cluster) add() error {
 	return nil
 }
 
-// FreePort returns a port P such that P and P+n are free for each offset n in `others`. All of them are outside the
-// ephemeral port range, so outgoing connections can't take them.
-func FreePort(others ...int) (int, error) {
-	for range 1000 {
-		port := 12000 + rand.IntN(18000)
-		if free(port) && !slices.ContainsFunc(others, func(away int) bool { return !free(port + away) }) {
-			return port, nil
-		}
-	}
-	return 0, errors.New("no free ports were found")
-}
-
-func free(port int) bool {
-	ln, err := net.Listen("tcp", loopback(port))
-	if err != nil {
-		return false
-	}
-	_ = ln.Close()
-	return true
-}
-
-func loopback(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
-
 // Start starts nodes that aren't running, all in parallel, and returns when they are ready.
 func (k *Cluster) Start(nodes ...int) {
 	k.t.Helper()
@@ -178,7 +155,7 @@ func (k *Cluster) Leader(ctx context.Context, without ...int) int {
 
 // TryLeader is like Leader, but returns an error instead of failing the test.
 func (k *Cluster) TryLeader(ctx context.Context, without ...int) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
 	for {
 		for i := range k.nodes {

@@ -4,6 +4,7 @@ package process
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -14,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // BinaryEnv is an environment variable with the absolute path of a binary with failpoints. The Makefile sets it,
@@ -127,25 +130,32 @@ func try(c Config) (*Process, error) {
 }
 
 func (p *Process) waitReady() error {
-	client := &http.Client{Timeout: time.Second}
+	client := &http.Client{Timeout: await.Limit, Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
-	for range 3000 {
+	var ended error
+	err := await.Poll(func() error {
 		select {
 		case err := <-p.done:
 			p.done <- err
-			return fmt.Errorf("the server ended at its start: %v\n%s", err, p.log)
+			ended = fmt.Errorf("the server ended at its start: %v\n%s", err, p.log)
+			return nil
 		default:
 		}
-		if res, err := client.Get(p.URL + "/readyz"); err == nil {
-			res.Body.Close()
-			if res.StatusCode == http.StatusOK {
-				return nil
-			}
+		res, err := client.Get(p.URL + "/readyz")
+		if err != nil {
+			return err
 		}
-		time.Sleep(10 * time.Millisecond)
+		res.Body.Close()
+		if res.StatusCode != http.StatusOK {
+			return errors.New(res.Status)
+		}
+		return nil
+	})
+	if err != nil {
+		p.Kill()
+		return fmt.Errorf("the server was not ready within %v: %w\n%s", await.Limit, err, p.log)
 	}
-	p.Kill()
-	return fmt.Errorf("the server was not ready in time\n%s", p.log)
+	return ended
 }
 
 // Log returns the output of the process so far.
@@ -178,12 +188,11 @@ func (p *Process) Wait(t *testing.T, limit time.Duration) error {
 	}
 }
 
-// Terminate stops the process with SIGTERM. The test fails if the process returns an error or needs more than
-// 20 seconds.
+// Terminate stops the process with SIGTERM. The test fails if the process returns an error or hangs.
 func (p *Process) Terminate(t *testing.T) {
 	t.Helper()
 	_ = p.Signal(syscall.SIGTERM)
-	if err := p.Wait(t, 20*time.Second); err != nil {
+	if err := p.Wait(t, await.Limit); err != nil {
 		t.Fatalf("after SIGTERM the server ended with %v\n%s", err, p.log)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // Usage is the CPU time and memory that a process had used when it was measured (the field At).
@@ -53,7 +55,7 @@ func (p *Process) Usage() (Usage, error) {
 	return Usage{At: time.Now(), CPU: time.Duration(user+system) * jiffy, RSS: resident * page, Own: (resident - shared) * page}, nil
 }
 
-var client = &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: time.Second}}
+var client = &http.Client{Timeout: await.Limit, Transport: &http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: time.Second}}
 
 // Body sends a GET request and returns the response body. A status other than 200 is an error.
 func (p *Process) Body(ctx context.Context, path string) ([]byte, error) {
