@@ -83,6 +83,14 @@ type Options struct {
 	Trimmed func()
 	// PasswordCost is the bcrypt cost of new password hashes. Only tests lower it.
 	PasswordCost int
+	// ReadyTimeout is how long the server waits for the journal before it serves requests. After that, a node
+	// without a leader serves the data it has. Default 10 s.
+	ReadyTimeout time.Duration
+	// WriteTimeout is how long a write waits for raft to accept it, and how long for its confirmation. Default:
+	// see consensus.Config.
+	WriteTimeout time.Duration
+	// RejectPeriod is how long a partitioned node rejects new gRPC clients. Default 10 s.
+	RejectPeriod time.Duration
 }
 
 // Server is one node. Its parts are connected and loaded, but not running until Run is called.
@@ -176,6 +184,7 @@ func New(ctx context.Context, s settings.Settings, o Options) (*Server, error) {
 		o.Clock = clock.System{}
 	}
 	o.NotifyInterval = cmp.Or(o.NotifyInterval, notifyInterval)
+	o.ReadyTimeout = cmp.Or(o.ReadyTimeout, readyTimeout)
 	srv := &Server{settings: s, opts: o, started: o.Clock.Now(), logs: new(logbuffer.Buffer), requestLogs: new(logbuffer.Buffer)}
 	srv.requestLog = slog.New(srv.requestLogs.Tee(o.Log.Handler()))
 	srv.opts.Log = slog.New(srv.logs.Tee(o.Log.Handler()))
@@ -304,8 +313,7 @@ func ensureTempDir(dataDir string) error {
 }
 
 const (
-	// readyTimeout is how long the server waits for the journal before it serves requests. After that, a node
-	// without a leader serves the data it has.
+	// readyTimeout is the default of Options.ReadyTimeout.
 	readyTimeout = 10 * time.Second
 	// retentionInterval is how often history is trimmed. Nacos uses the same interval.
 	retentionInterval = 10 * time.Minute
@@ -410,7 +418,7 @@ func (s *Server) Run(ctx context.Context) error {
 		run.Go(func() error {
 			return s.cluster.reportAvailability(runCtx, func() { s.admin.Run(runCtx, s.opts.AdminPassword) })
 		})
-		run.Go(func() error { return s.cluster.replicateClients(runCtx) })
+		run.Go(func() error { return s.cluster.replicateClients(runCtx, s.opts.ReadyTimeout) })
 		run.Go(func() error { return s.cluster.reassignProbes(runCtx, s.probes) })
 		run.Go(func() error { return s.redirector.Run(runCtx, serving) })
 	}

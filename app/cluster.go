@@ -280,7 +280,7 @@ func (n *clusterNode) forgetFormerMembers(ctx context.Context) error {
 
 // replicateClients replicates the clients of other nodes until ctx ends. It starts when this node has joined
 // its cluster, or after readyTimeout.
-func (n *clusterNode) replicateClients(ctx context.Context) error {
+func (n *clusterNode) replicateClients(ctx context.Context, readyTimeout time.Duration) error {
 	wait, cancel := context.WithTimeout(ctx, readyTimeout)
 	_ = n.backend.WaitReady(wait) // ignore the error: nodes replicate clients even without a leader
 	// Wait for the first round of peer discovery. With MySQL, a node becomes ready before it knows its peers, so it

@@ -6,22 +6,21 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/edge/dns"
 )
 
-// dnsInterval is how often the server checks whether it can answer.
-const dnsInterval = 100 * time.Millisecond
-
 // loadingBackend is a backend that reports "loading" until its `ready` field is set.
 type loadingBackend struct {
 	backend
-	ready atomic.Bool
+	ready  atomic.Bool
+	checks atomic.Int64 // calls of Ready
 }
 
 func (k *loadingBackend) Ready() error {
+	k.checks.Add(1)
 	if k.ready.Load() {
 		return nil
 	}
@@ -33,8 +32,9 @@ func (*loadingBackend) CanServe() (can, settled bool) { return false, false }
 
 // A closed port makes resolvers try another node; a SERVFAIL response would not.
 func TestDNSPortIsClosedWhileLoading(t *testing.T) {
+	t.Parallel()
 	k := &loadingBackend{}
-	addr, err := dns.Reserve("127.0.0.1:0")
+	addr, err := dns.Reserve("127.0.53.1:0") // on 127.0.0.1, another test could take the port meanwhile
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,17 +51,15 @@ func TestDNSPortIsClosedWhileLoading(t *testing.T) {
 		c.Close()
 		return true
 	}
-	for end := time.Now().Add(3 * dnsInterval); time.Now().Before(end); time.Sleep(dnsInterval / 10) {
+	await.True(t, "the server has checked three times whether it can answer", func() bool {
+		checks := k.checks.Load()
 		if answers() {
 			t.Fatal("the port is open while the node loads")
 		}
-	}
+		return checks >= 3
+	})
 	k.ready.Store(true)
-	for end := time.Now().Add(10 * time.Second); !answers(); time.Sleep(dnsInterval / 10) {
-		if time.Now().After(end) {
-			t.Fatal("the port stays closed")
-		}
-	}
+	await.True(t, "the port is open", answers)
 	stop()
 	if err := <-ended; err != nil {
 		t.Error(err)

@@ -28,6 +28,7 @@ type embedded struct {
 	database        *sqlite.DB
 	log             *slog.Logger
 	size            int // expected size of a new cluster
+	readyTimeout    time.Duration
 	clustered       bool
 	hadState        bool // the data folder was not empty at start
 }
@@ -40,7 +41,7 @@ func (s *Server) openEmbedded(ctx context.Context, m *domainStates) error {
 	if err != nil {
 		return err
 	}
-	e := &embedded{database: image, log: s.opts.Log, size: s.settings.ClusterSize, clustered: s.cluster != nil}
+	e := &embedded{database: image, log: s.opts.Log, size: s.settings.ClusterSize, readyTimeout: s.opts.ReadyTimeout, clustered: s.cluster != nil}
 	s.backend = e
 	if _, err = image.Load(ctx, m.Load); err != nil {
 		return err
@@ -55,6 +56,7 @@ func (s *Server) openEmbedded(ctx context.Context, m *domainStates) error {
 		Dir: s.settings.DataDir, Lock: s.lock, Database: image, Applier: m,
 		Reload: func() error { return m.reload(context.Background(), image) },
 		Clock:  s.opts.Clock, Logger: s.opts.Log, Fatal: s.opts.Fatal, OnFsync: s.observeFsync, Cluster: s.cluster.raftCluster(),
+		EnqueueTimeout: s.opts.WriteTimeout, ConfirmTimeout: s.opts.WriteTimeout,
 	})
 	if err == nil {
 		e.hadState = e.AppliedIndex() > 0
@@ -106,7 +108,7 @@ func (e *embedded) Shared() bool { return e.clustered }
 
 // Start implements backend.
 func (e *embedded) Start(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, e.readyTimeout)
 	defer cancel()
 	return e.WaitReady(ctx)
 }

@@ -11,6 +11,7 @@ import (
 
 // Clients can use a namespace without creating it. It must be listed, and users can rename and delete it.
 func TestUsedNamespacesAreListedAndManaged(t *testing.T) {
+	t.Parallel()
 	srv := servertest.Start(t)
 	call := func(method, path, body string) string {
 		t.Helper()

@@ -35,7 +35,7 @@ func (s *Server) buildServers() (err error) {
 		clientUsers = s.users
 	}
 	s.redirector = &redirect.Redirector{
-		Partitioned: s.backend.Partitioned, Log: s.opts.Log,
+		Partitioned: s.backend.Partitioned, Log: s.opts.Log, RejectPeriod: s.opts.RejectPeriod,
 		Disconnect: func() int { return s.rpc.Reload(0, "", "") + s.web.Parker().Release() },
 	}
 	acceptClients := func() error {

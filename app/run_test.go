@@ -1,20 +1,33 @@
 package app
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"log/slog"
+	"reflect"
+	"runtime"
+	"runtime/pprof"
+	"strings"
+	"sync"
 	"testing"
-	"time"
 
+	"golang.org/x/crypto/bcrypt"
+
+	"github.com/nacre-server/nacre/app/memory"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
-func newTestServer(t *testing.T) *Server {
-	t.Helper()
+func testSettings(t *testing.T) settings.Settings {
 	s := settings.Default()
 	s.HTTPAddr, s.DataDir = "127.0.0.1:0", t.TempDir()
-	srv, err := New(context.Background(), s, Options{Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Fatal: func(err error) { t.Log(err) }})
+	return s
+}
+
+func newTestServer(t *testing.T) *Server {
+	t.Helper()
+	srv, err := New(context.Background(), testSettings(t), Options{Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Fatal: func(err error) { t.Log(err) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,6 +35,7 @@ func newTestServer(t *testing.T) *Server {
 }
 
 func TestRunWithCanceledContextReturnsNil(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	for range 3 {
@@ -32,15 +46,79 @@ func TestRunWithCanceledContextReturnsNil(t *testing.T) {
 }
 
 func TestRunFailsWhenJournalCannotStart(t *testing.T) {
+	t.Parallel()
 	srv := newTestServer(t)
 	if err := srv.backend.(*embedded).Node.Close(); err != nil { // makes raft's writes fail
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), await.Limit)
 	defer cancel()
 	err := srv.Run(ctx)
 	if ctx.Err() != nil || err == nil {
 		t.Errorf("Run went on until it was told to stop, and said: %v", err)
 	}
 	t.Log(err)
+}
+
+// servingLog is a log output that closes `serving` when the server logs that it serves requests.
+type servingLog struct{ serving chan struct{} }
+
+func (l servingLog) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte(" msg=serving ")) {
+		close(l.serving)
+	}
+	return len(line), nil
+}
+
+// runLikeMain calls Run with the options of the binary, and returns when the server serves requests. stop returns
+// after Run.
+func runLikeMain(t *testing.T, s settings.Settings) (stop func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	log, ended := servingLog{make(chan struct{})}, make(chan error, 1)
+	go func() { ended <- Run(ctx, s, Options{Log: slog.New(slog.NewTextHandler(log, nil))}) }()
+	stop = sync.OnceFunc(func() {
+		cancel()
+		if err := await.Receive(t, "the end of Run", ended); err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(stop)
+	await.Receive(t, "the server to serve", log.serving)
+	return stop
+}
+
+func TestRunHashesPasswordsWithDefaultCost(t *testing.T) {
+	t.Setenv("NACRE_ADMIN_PASSWORD", "correct horse battery")
+	s := testSettings(t)
+	stop := runLikeMain(t, s)
+	stop()
+	stored, err := New(t.Context(), s, Options{Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stored.Close()
+	admin := stored.Users().User("nacos")
+	if admin == nil {
+		t.Fatal("the administrator was not stored")
+	}
+	if cost, err := bcrypt.Cost([]byte(admin.Hash)); err != nil || cost != bcrypt.DefaultCost {
+		t.Errorf("bcrypt cost is %d (%v), want %d", cost, err, bcrypt.DefaultCost)
+	}
+}
+
+// TestRunReleasesIdleMemory looks for the goroutine. Package memory tests what it does.
+func TestRunReleasesIdleMemory(t *testing.T) {
+	name := runtime.FuncForPC(reflect.ValueOf(memory.Release).Pointer()).Name()
+	running := func() bool {
+		var stacks strings.Builder
+		_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2)
+		return strings.Contains(stacks.String(), name+"(")
+	}
+	stop := runLikeMain(t, testSettings(t))
+	await.True(t, name+" runs", running)
+	stop()
+	if running() {
+		t.Errorf("%s still runs after Run has returned", name)
+	}
 }

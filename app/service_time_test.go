@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,11 +12,13 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // SDKs ignore an instance list unless its lastRefTime is later than that of the previous list.
 func TestLastRefTimeNeverGoesBack(t *testing.T) {
+	t.Parallel()
 	dir, now := t.TempDir(), clock.NewFixed(time.Now())
 	last, port := int64(0), 0
 	// `list` checks that the service's lastRefTime has not decreased. If `grown` is set, it must have increased.
@@ -51,15 +54,13 @@ func TestLastRefTimeNeverGoesBack(t *testing.T) {
 		list(srv.URL, "missing", false)
 		now.Add(time.Hour)
 		// Wait until the time is on disk before stopping: a killed server gets no chance to write it.
-		for end := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+		await.Until(t, func() error {
 			b, _ := os.ReadFile(filepath.Join(dir, "naming.time"))
-			if ms, _ := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); ms >= last {
-				break
+			if ms, _ := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); ms < last {
+				return fmt.Errorf("the stored time is %q, want at least %d", b, last)
 			}
-			if time.Now().After(end) {
-				t.Fatalf("kept is %q after %d", b, last)
-			}
-		}
+			return nil
+		})
 		if err := srv.Stop(); err != nil {
 			t.Fatal(err)
 		}

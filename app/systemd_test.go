@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // TestSystemdIsNotified acts as systemd: it starts a server as a service of type notify and reads its messages.
@@ -22,7 +24,7 @@ func TestSystemdIsNotified(t *testing.T) {
 	t.Setenv("WATCHDOG_USEC", fmt.Sprint((30 * time.Millisecond).Microseconds()))
 	next := func() string {
 		buf := make([]byte, 4096)
-		_ = socket.SetReadDeadline(time.Now().Add(time.Minute))
+		_ = socket.SetReadDeadline(time.Now().Add(await.Limit))
 		n, err := socket.Read(buf)
 		if err != nil {
 			t.Fatal(err)

@@ -1,14 +1,17 @@
 package memory
 
 import (
-	"context"
+	"fmt"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 func TestLoadEnds(t *testing.T) {
@@ -44,19 +47,18 @@ func retained() uint64 {
 func TestReleaseReturnsGarbageAndPools(t *testing.T) {
 	const size = 64 << 20
 	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // so that nothing else frees the memory
-	ctx, stop := context.WithCancel(t.Context())
-	var release sync.WaitGroup
-	defer release.Wait()
-	defer stop()
-	release.Go(func() { Release(ctx) })
-	var pool sync.Pool
-	pool.Put(new([size]byte))
-	for begin := cpuTime(); cpuTime()-begin < 4*minLoad; {
-	}
-	for deadline := time.Now().Add(time.Minute); retained() >= size; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d bytes are still retained", retained())
+	synctest.Test(t, func(t *testing.T) {
+		go Release(t.Context())
+		var pool sync.Pool
+		pool.Put(new([size]byte))
+		for begin := cpuTime(); cpuTime()-begin < 4*minLoad; {
 		}
-	}
-	runtime.KeepAlive(&pool)
+		await.Until(t, func() error {
+			if n := retained(); n >= size {
+				return fmt.Errorf("%d bytes are still retained", n)
+			}
+			return nil
+		})
+		runtime.KeepAlive(&pool)
+	})
 }

@@ -2,6 +2,7 @@
 package redirect
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync/atomic"
@@ -15,8 +16,7 @@ const (
 	// partitionGrace is how long a node must have been partitioned before clients are redirected. It is longer
 	// than the other nodes need to elect a leader.
 	partitionGrace = 1500 * time.Millisecond
-	// clientRejectPeriod is how long new clients are rejected after the first redirect, so that each of them
-	// tries the other nodes.
+	// clientRejectPeriod is the default of Redirector.RejectPeriod.
 	clientRejectPeriod = 10 * time.Second
 	// pollRejectPeriod is how long new long polls are rejected after each redirect.
 	pollRejectPeriod = 3 * time.Second
@@ -34,13 +34,18 @@ type Redirector struct {
 	// Disconnect asks all clients to reconnect to another node and returns their number.
 	Disconnect func() int
 	Log        *slog.Logger
+	// RejectPeriod is how long new clients are rejected after the first redirect, so that each of them tries the
+	// other nodes. Default 10 s.
+	RejectPeriod time.Duration
 
 	since atomic.Pointer[time.Time] // when clients were first redirected; nil if this node isn't partitioned
 	last  atomic.Pointer[time.Time] // when clients were last redirected; nil if this node isn't partitioned
 }
 
 // AcceptClients returns nil if new gRPC clients are accepted.
-func (r *Redirector) AcceptClients() error { return rejectFor(clientRejectPeriod, &r.since) }
+func (r *Redirector) AcceptClients() error {
+	return rejectFor(cmp.Or(r.RejectPeriod, clientRejectPeriod), &r.since)
+}
 
 // AcceptPolls returns nil if new long polls are accepted. Polling clients only switch to another node when
 // they are rejected.

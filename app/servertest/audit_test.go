@@ -6,13 +6,16 @@ import (
 	"io"
 	"net/http"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // TestAuditAPIMergesLogsOfAllNodes reads the audit log from each node, and again after one node has stopped.
 func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
+	t.Parallel()
 	const password = "correct horse battery staple"
-	c := Cluster(t, 3)
-	eventually(t, func() error {
+	c := Cluster(t, 3, patient)
+	await.Until(t, func() error {
 		_, err := c.Nodes[c.Leader()].Users().Setup.AddFirst(t.Context(), "nacos", password)
 		return err
 	})
@@ -32,7 +35,7 @@ func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
 			return a, err
 		}
 		req.SetBasicAuth("nacos", password)
-		res, err := http.DefaultClient.Do(req)
+		res, err := client.Do(req)
 		if err != nil {
 			return a, err
 		}
@@ -47,7 +50,7 @@ func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
 		return a, json.Unmarshal(body, &a)
 	}
 	for i, s := range c.Nodes {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			a, err := read(s)
 			if err == nil && (len(a.Lines) != 3 || len(a.Unreached) != 0) {
 				err = fmt.Errorf("node %d says %+v", i, a)
@@ -67,7 +70,7 @@ func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
 	if err := c.Nodes[2].Stop(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		a, err := read(c.Nodes[0])
 		if err == nil && (len(a.Lines) != 2 || len(a.Unreached) != 1) {
 			err = fmt.Errorf("without a node: %+v", a)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
@@ -27,6 +28,7 @@ func poll(t *testing.T, s *Server, content string) (status int, body string) {
 // Nacos 1 clients only switch servers after an error. A node without quorum must reject their polls, or they
 // would never learn of changes.
 func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
+	t.Parallel()
 	c := Cluster(t, 3)
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
@@ -35,35 +37,32 @@ func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 		status, body := poll(t, last, "before")
 		held <- fmt.Sprint(status, body)
 	}()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if len(last.Delivery().ListeningsOfConfig(config.Key{Namespace: "public", Group: "g", DataID: "a"})) == 0 {
 			return errors.New("nobody listens")
 		}
 		return nil
 	})
-	refused := make(chan struct{})
-	go func() {
-		defer close(refused)
-		if got := <-held; got != "200" {
-			t.Errorf("the poll that was held is answered %s", got)
-		}
-		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-			if status, _ := poll(t, last, "other"); status == http.StatusServiceUnavailable {
-				return
+	var stopping sync.WaitGroup // polls are only rejected for a while, which may pass before Stop returns
+	defer stopping.Wait()
+	stopping.Go(func() {
+		for _, s := range c.Nodes[:2] {
+			if err := s.Stop(); err != nil {
+				t.Error(err)
 			}
 		}
-		t.Error("nobody is refused")
-	}()
-	for _, s := range c.Nodes[:2] {
-		if err := s.Stop(); err != nil {
-			t.Fatal(err)
-		}
+	})
+	if got := await.Receive(t, "the answer to the waiting poll", held); got != "200" {
+		t.Errorf("the waiting poll is answered %s", got)
 	}
-	<-refused
+	await.True(t, "polls are rejected", func() bool {
+		status, _ := poll(t, last, "other")
+		return status == http.StatusServiceUnavailable
+	})
 	if err := last.holds(t, "a", "before"); err != nil {
 		t.Error(err)
 	}
-	eventually(t, func() error { // polls work again later, as there may be no other node
+	await.Until(t, func() error { // polls work again later, as there may be no other node
 		if status, body := poll(t, last, "other"); status != http.StatusOK || !strings.Contains(body, "a%02g") {
 			return fmt.Errorf("%d %s", status, body)
 		}
@@ -137,20 +136,21 @@ func (c *dbProxy) Cut() {
 
 // A node that lost its database connection redirects its clients, but only after it has missed a change committed
 // by another node.
-func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
+func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	_, rest, _ := strings.Cut(dsn, "@tcp(")
 	addr, _, _ := strings.Cut(rest, ")")
 	cable := newDBProxy(t, addr)
 	c := Cluster(t, 1, OnMySQL(dsn))
 	well := c.Nodes[0]
-	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)))
+	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)), rejectPeriod(time.Hour))
 	c.Nodes = append(c.Nodes, cut)
 	c.List()
 	c.WaitReady()
 	well.mustPublish(t, "a", "before")
-	eventually(t, func() error { return cut.holds(t, "a", "before") })
-	eventually(t, func() error { // a node only notifies the members it knows
+	await.Until(t, func() error { return cut.holds(t, "a", "before") })
+	await.Until(t, func() error { // a node only notifies the members it knows
 		if _, body := httpDo(t, "GET", well.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"UP"`) != 2 {
 			return fmt.Errorf("it shows %s", body)
 		}
@@ -158,7 +158,7 @@ func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
 	})
 	clients := grpcClients(t, cut)
 	cable.Cut()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if status, body := cut.readyz(t); status != http.StatusServiceUnavailable {
 			return fmt.Errorf("readiness is %d %s", status, body)
 		}
@@ -173,11 +173,7 @@ func TestNodeWithoutDatabaseRedirectsClients(t *testing.T) {
 	}
 	well.mustPublish(t, "a", "after")
 	for module, client := range clients {
-		select {
-		case <-client.Ended():
-		case <-time.After(time.Minute):
-			t.Fatalf("the client for %s stays", module)
-		}
+		await.Receive(t, "the redirect of the client for "+module, client.Ended())
 		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
 			t.Errorf("the client for %s ended with %v", module, err)
 		}

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -18,6 +17,7 @@ import (
 )
 
 func TestBackupRestoresEverything(t *testing.T) {
+	t.Parallel()
 	s := startWithData(t)
 	path := filepath.Join(t.TempDir(), "all.gz")
 	if out, code := nacre(t, s, admin, "backup", path); code != 0 || !strings.Contains(out, path+": ") || !strings.Contains(out, "at revision") {
@@ -98,7 +98,7 @@ type hookProxy struct {
 func (f *hookProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	to, _ := url.Parse(f.to.Load().URL)
 	answer := httptest.NewRecorder()
-	httputil.NewSingleHostReverseProxy(to).ServeHTTP(answer, r)
+	proxyTo(to).ServeHTTP(answer, r)
 	if f.then != nil {
 		f.then(r)
 	}
@@ -164,6 +164,7 @@ func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
 }
 
 func TestBackupKeepSeparatesServersWithSameAddress(t *testing.T) {
+	t.Parallel()
 	all, dir := &hookProxy{}, t.TempDir()
 	at := all.start(t)
 	for range 2 {
@@ -183,6 +184,7 @@ func TestBackupKeepSeparatesServersWithSameAddress(t *testing.T) {
 }
 
 func TestBackupFailsWithoutQuorum(t *testing.T) {
+	t.Parallel()
 	c, dir := Cluster(t, 3, AdminPassword(loginPassword)), t.TempDir()
 	s := c.Nodes[0]
 	s.waitAdmin(t)
@@ -200,6 +202,7 @@ func TestBackupFailsWithoutQuorum(t *testing.T) {
 }
 
 func TestBackupKeepPrunesOldBackups(t *testing.T) {
+	t.Parallel()
 	s, dir := startWithData(t), t.TempDir()
 	out, code := nacre(t, s, admin, "backup", "--dir", dir)
 	first := regexp.MustCompile(`(nacre_backup_127\.0\.0\.1-\d+-[0-9a-f]{12}_)\d{8}T\d{6}Z\.gz`).FindStringSubmatch(out)

@@ -1,15 +1,16 @@
 package servertest
 
 import (
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 )
@@ -21,6 +22,8 @@ type Nodes struct {
 
 	t    testing.TB
 	conf string
+	// key is unique, because nodes keep contacting the ports of stopped members, which another test may reuse.
+	key  string
 	opts []Option
 	size int
 }
@@ -29,7 +32,7 @@ type Nodes struct {
 // ends.
 func Cluster(t testing.TB, n int, opts ...Option) *Nodes {
 	t.Helper()
-	c := &Nodes{t: t, conf: filepath.Join(t.TempDir(), "cluster.conf"), opts: opts, size: n}
+	c := &Nodes{t: t, conf: filepath.Join(t.TempDir(), "cluster.conf"), key: "the key of a cluster in a test " + rand.Text(), opts: opts, size: n}
 	for range n {
 		c.Nodes = append(c.Nodes, c.start())
 	}
@@ -43,7 +46,7 @@ func Cluster(t testing.TB, n int, opts ...Option) *Nodes {
 func (c *Nodes) start(opts ...Option) *Server {
 	c.t.Helper()
 	base := []Option{With(func(s *settings.Settings) {
-		s.Mode, s.ClusterConf, s.ClusterKey, s.ClusterSize = settings.ModeCluster, c.conf, "the key of a cluster in a test", c.size
+		s.Mode, s.ClusterConf, s.ClusterKey, s.ClusterSize = settings.ModeCluster, c.conf, c.key, c.size
 	})}
 	return start(c.t, append(append(base, c.opts...), opts...)...)
 }
@@ -73,7 +76,7 @@ func (c *Nodes) WaitReady() {
 		if s.stop == nil {
 			continue
 		}
-		if err := s.waitReady(60 * time.Second); err != nil {
+		if err := s.waitReady(); err != nil {
 			c.t.Fatalf("node %d: %v", i, err)
 		}
 	}
@@ -99,15 +102,12 @@ func (c *Nodes) Restart(i int) *Server {
 // Leader waits until the cluster has a leader and returns its index.
 func (c *Nodes) Leader() int {
 	c.t.Helper()
-	for end := (clock.System{}).Now().Add(30 * time.Second); (clock.System{}).Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		for i, s := range c.Nodes {
-			if s.stop != nil && s.srv.Leads() {
-				return i
-			}
-		}
-	}
-	c.t.Fatal("no node leads")
-	return -1
+	var leader int
+	await.True(c.t, "a node is the leader", func() bool {
+		leader = slices.IndexFunc(c.Nodes, func(s *Server) bool { return s.stop != nil && s.srv.Leads() })
+		return leader >= 0
+	})
+	return leader
 }
 
 func (c *Nodes) stopAll() {

@@ -4,12 +4,31 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httputil"
 	"net/url"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
-var client = &http.Client{Timeout: 20 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+// client keeps no connections, so that parallel tests share none.
+var client = &http.Client{Timeout: await.Limit, Transport: &http.Transport{DisableKeepAlives: true}}
+
+// patient makes writes outlast the elections on a busy machine. Tests that lose the quorum don't use it, because they
+// would wait for the timeout.
+func patient(o *options) { o.server.WriteTimeout = await.Limit }
+
+func readyTimeout(d time.Duration) Option { return func(o *options) { o.server.ReadyTimeout = d } }
+
+func rejectPeriod(d time.Duration) Option { return func(o *options) { o.server.RejectPeriod = d } }
+
+// proxyTo returns a reverse proxy for the server at target.
+func proxyTo(target *url.URL) *httputil.ReverseProxy {
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = client.Transport
+	return proxy
+}
 
 func publish(s *Server, dataID, content string) error {
 	res, err := client.PostForm(s.URL+"/nacos/v1/cs/configs", url.Values{"dataId": {dataID}, "group": {"g"}, "content": {content}})
@@ -39,7 +58,7 @@ func read(s *Server, dataID string) (string, error) {
 // waitContent waits until every running node returns content for dataID.
 func waitContent(t *testing.T, c *Nodes, dataID, content string) {
 	t.Helper()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for i, s := range c.Nodes {
 			if s.stop == nil {
 				continue
@@ -52,19 +71,9 @@ func waitContent(t *testing.T, c *Nodes, dataID, content string) {
 	})
 }
 
-func eventually(t *testing.T, check func() error) {
-	t.Helper()
-	var err error
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if err = check(); err == nil {
-			return
-		}
-	}
-	t.Fatal(err)
-}
-
 func TestClusterServesWritesAcrossRestarts(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	for i, s := range c.Nodes {
 		id := fmt.Sprintf("by-%d", i)
 		if err := publish(s, id, "v1"); err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
@@ -28,7 +29,7 @@ func (s *Server) figure(t *testing.T, name string) string {
 func waitChecksumsMatch(t *testing.T, c *Nodes) {
 	t.Helper()
 	for i, s := range c.Nodes {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			for _, name := range []string{`nacre_cluster_members{reached="yes"} 2`, `nacre_cluster_members{reached="no"} 0`, "nacre_cluster_nodes_differing 0"} {
 				if s.figure(t, name) == "" {
 					return fmt.Errorf("node %d does not have the figure %s but %s", i, name, s.figure(t, "nacre_cluster_"))
@@ -45,63 +46,76 @@ func waitChecksumsMatch(t *testing.T, c *Nodes) {
 }
 
 func TestConfigChecksumsMatchOnAllNodes(t *testing.T) {
-	for name, opts := range map[string]func(*testing.T) []Option{
-		"embedded": func(*testing.T) []Option { return nil },
-		"on MySQL": func(t *testing.T) []Option { return []Option{OnMySQL(mariadbtest.Shared(t).Database(t))} },
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := Cluster(t, 3, opts(t)...)
-			for i := range 60 {
-				c.Nodes[i%3].mustPublish(t, fmt.Sprint("c", i%20), fmt.Sprint("value ", i))
-			}
-			if status, body := httpDo(t, "PUT", c.Nodes[0].URL+"/nacre/v1/config?dataId=c1&group=g", `{"content":"for some","gray":{"tag":"x"}}`, "Content-Type", "application/json"); status != http.StatusOK {
-				t.Fatalf("%d %s", status, body)
-			}
-			if status, body := httpDo(t, "DELETE", c.Nodes[1].URL+"/nacre/v1/config?dataId=c2&group=g", ""); status != http.StatusOK {
-				t.Fatalf("%d %s", status, body)
-			}
-			waitChecksumsMatch(t, c)
-			away := (c.Leader() + 1) % 3
-			if err := c.Nodes[away].Stop(); err != nil {
-				t.Fatal(err)
-			}
-			c.Nodes[(away+1)%3].mustPublish(t, "c3", "while one is away")
-			c.Restart(away) // loads its stored data, then catches up
-			c.List()
-			c.WaitReady()
-			waitChecksumsMatch(t, c)
-		})
+	t.Parallel()
+	checkChecksums(t)
+}
+
+func TestConfigChecksumsMatchOnMySQL(t *testing.T) {
+	t.Parallel()
+	checkChecksums(t, OnMySQL(mariadbtest.Shared(t).Database(t)))
+}
+
+func checkChecksums(t *testing.T, opts ...Option) {
+	c := Cluster(t, 3, append(opts, patient)...)
+	for i := range 60 {
+		c.Nodes[i%3].mustPublish(t, fmt.Sprint("c", i%20), fmt.Sprint("value ", i))
 	}
+	if status, body := httpDo(t, "PUT", c.Nodes[0].URL+"/nacre/v1/config?dataId=c1&group=g", `{"content":"for some","gray":{"tag":"x"}}`, "Content-Type", "application/json"); status != http.StatusOK {
+		t.Fatalf("%d %s", status, body)
+	}
+	if status, body := httpDo(t, "DELETE", c.Nodes[1].URL+"/nacre/v1/config?dataId=c2&group=g", ""); status != http.StatusOK {
+		t.Fatalf("%d %s", status, body)
+	}
+	waitChecksumsMatch(t, c)
+	away := (c.Leader() + 1) % 3
+	if err := c.Nodes[away].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	c.Nodes[(away+1)%3].mustPublish(t, "c3", "while one is away")
+	c.Restart(away) // loads its stored data, then catches up
+	c.List()
+	c.WaitReady()
+	waitChecksumsMatch(t, c)
 }
 
 func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
+	await.Until(t, c.allUp)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	var acknowledge []func()
+	var notified []chanNotifier
 	for i, s := range c.Nodes {
-		told := make(chanNotifier, 1)
-		x := s.Delivery().Open(delivery.Client{ID: fmt.Sprint("c", i), Transport: delivery.GRPC, IP: "10.0.0.1"}, told)
-		if _, err := x.Listen([]delivery.Watch{{Key: k}}); err != nil {
-			t.Fatal(err)
-		}
-		if i == 2 {
-			continue // this client never acknowledges a change
-		}
-		go func() {
-			for {
-				select {
-				case <-told:
-					if _, err := x.Listen([]delivery.Watch{{Key: k, MD5: s.Configs().Item(k).Formal.MD5}}); err != nil {
-						t.Error(err)
-					}
-				case <-t.Context().Done():
-					return
-				}
+		notifier := make(chanNotifier, 1)
+		x := s.Delivery().Open(delivery.Client{ID: fmt.Sprint("c", i), Transport: delivery.GRPC, IP: "10.0.0.1"}, notifier)
+		listen := func(md5 string) {
+			if _, err := x.Listen([]delivery.Watch{{Key: k, MD5: md5}}); err != nil {
+				t.Fatal(err)
 			}
-		}()
+		}
+		listen("")
+		notified = append(notified, notifier)
+		acknowledge = append(acknowledge, func() { listen(s.Configs().Item(k).Formal.MD5) })
 	}
 	for i, s := range c.Nodes {
-		_, body := httpDo(t, "PUT", s.URL+"/nacre/v1/config?dataId=a&group=g&wait=sync&timeout=3s", `{"content":"`+fmt.Sprint(i)+`"}`, "Content-Type", "application/json")
-		if !strings.HasSuffix(body, `"inSync":2,"listeners":3}`) {
+		put := func(timeout string) string {
+			_, body := httpDo(t, "PUT", s.URL+"/nacre/v1/config?dataId=a&group=g&wait=sync&timeout="+timeout, fmt.Sprintf(`{"content":"%d"}`, i), "Content-Type", "application/json")
+			return body
+		}
+		answer := make(chan string, 1)
+		go func() { answer <- put("60s") }()
+		for _, n := range notified {
+			await.Receive(t, "a notification", n)
+		}
+		waitContent(t, c, "a", fmt.Sprint(i))
+		acknowledge[0]()
+		acknowledge[1]()
+		// Publishing the same content changes nothing, but waits for the same clients.
+		if body := put("100ms"); !strings.HasSuffix(body, `"inSync":2,"listeners":3}`) {
+			t.Errorf("after a timeout at node %d: %s", i, body)
+		}
+		acknowledge[2]()
+		if body := await.Receive(t, "the answer to the publish", answer); !strings.HasSuffix(body, `"inSync":3,"listeners":3}`) {
 			t.Errorf("at node %d: %s", i, body)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -69,7 +69,8 @@ func instanceRequest(s *Server, method, path string, port int) (string, error) {
 }
 
 func TestInstancesReplicateToAllNodes(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	first := connect(t, c.Nodes[0], "first", 1)
 	connect(t, c.Nodes[1], "second", 2)
 	for port := 3; port < 9; port++ { // any node forwards the request to the owner
@@ -77,7 +78,7 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, func() error { return checkPorts(c, 1, 2, 3, 4, 5, 6, 7, 8) })
+	await.Until(t, func() error { return checkPorts(c, 1, 2, 3, 4, 5, 6, 7, 8) })
 	for _, s := range c.Nodes {
 		if answer, err := instanceRequest(s, http.MethodPut, "/nacos/v1/ns/instance/beat", 5); err != nil || !strings.Contains(answer, `"code":10200`) {
 			t.Errorf("a heartbeat is answered %s, %v", answer, err)
@@ -87,21 +88,25 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	first.Close("test")
-	eventually(t, func() error { return checkPorts(c, 2, 3, 5, 6, 7, 8) })
+	await.Until(t, func() error { return checkPorts(c, 2, 3, 5, 6, 7, 8) })
 
 	// When a node stops, its instances stay listed. They are not duplicated when a client reconnects to
 	// another node.
+	stopped := c.Nodes[1].Members().Self().ID
 	if err := c.Nodes[1].Stop(); err != nil {
 		t.Fatal(err)
 	}
-	for range 100 {
+	await.True(t, "the other nodes have noticed the stop", func() bool {
+		noticed := !slices.ContainsFunc([]*Server{c.Nodes[0], c.Nodes[2]}, func(s *Server) bool {
+			return !slices.ContainsFunc(s.Naming().Copies().CopiedRuns(), func(r naming.CopiedRun) bool { return r.Node == stopped && r.ExpiresIn > 0 })
+		})
 		if err := checkPorts(c, 2, 3, 5, 6, 7, 8); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
+		return noticed
+	})
 	connect(t, c.Nodes[2], "second-again", 2)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if p := c.Nodes[0].Naming().Queries.Publishers(orders); !slices.ContainsFunc(p, func(p naming.Publisher) bool { return p.Client.ID == "second-again" }) {
 			return fmt.Errorf("registered by %v", p)
 		}

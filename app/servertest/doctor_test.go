@@ -8,11 +8,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 func TestDoctorReportsProblems(t *testing.T) {
-	s := startWithData(t)
+	t.Parallel()
+	s := startWithData(t, OnOwnHost())
 	found := func(out, state, what string) bool {
 		return regexp.MustCompile(`(?m)^  ` + state + ` +` + what + `  `).MatchString(out)
 	}
@@ -47,6 +49,7 @@ func TestDoctorReportsProblems(t *testing.T) {
 }
 
 func TestDoctorReportsRequiredTLS(t *testing.T) {
+	t.Parallel()
 	s, _, _, _ := withTLS(t, true)
 	out, code := nacre(t, s, "NACRE_PASSWORD="+loginPassword, "doctor")
 	if code != 1 || !strings.Contains(out, "this server requires TLS: use https://") || strings.Count(out, "  error ") != 1 {
@@ -55,13 +58,14 @@ func TestDoctorReportsRequiredTLS(t *testing.T) {
 }
 
 func TestDoctorChecksAllNodes(t *testing.T) {
-	c := Cluster(t, 3, AdminPassword("correct horse battery"), With(func(s *settings.Settings) { s.Auth = true }))
+	t.Parallel()
+	c := Cluster(t, 3, OnOwnHost(), AdminPassword("correct horse battery"), With(func(s *settings.Settings) { s.Auth = true }))
 	c.Nodes[0].waitAdmin(t)
 	s := c.Nodes[0]
 	if out, code := nacre(t, s, "X=", "doctor"); code != 1 || !strings.Contains(out, "login required") {
 		t.Errorf("without a password: %d\n%s", code, out)
 	}
-	eventually(t, func() error { // a new leader may not have reached all nodes yet
+	await.Until(t, func() error { // a new leader may not have reached all nodes yet
 		out, _ := nacre(t, s, admin, "doctor")
 		for _, says := range []string{"logged in as nacos", "Of 3 voters, 3 are up", "all nodes run version", "in sync", "all nodes have the same"} {
 			if !strings.Contains(out, says) {
@@ -75,7 +79,7 @@ func TestDoctorChecksAllNodes(t *testing.T) {
 			t.Log(err) // no node is left to take over leadership
 		}
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		out, code := nacre(t, s, admin, "doctor")
 		if code != 1 || !strings.Contains(out, "The cluster refuses writes. Start the missing nodes") || !strings.Contains(out, "not accepting requests") {
 			return fmt.Errorf("%d\n%s", code, out)

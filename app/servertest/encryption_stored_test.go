@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"encoding/base32"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -86,20 +88,21 @@ func checkSecrets(t *testing.T, s *Server, x storedSecrets) {
 // awaitEncryption waits until everything is encrypted, including the notification target.
 func awaitEncryption(t *testing.T, s *Server) {
 	t.Helper()
-	waitFor(t, func() string {
+	await.Until(t, func() error {
 		if text := s.encryptionStatus(t); !strings.Contains(text, `"history":true`) {
-			return text
+			return errors.New(text)
 		}
 		if s.Notify().Target("chat").SecretKey == "" {
-			return "the notification target is not encrypted"
+			return errors.New("the notification target is not encrypted")
 		}
-		return ""
+		return nil
 	})
 }
 
 // TestExistingSecretsAreEncrypted turns encryption on for a data folder, and rotates its key just before a
 // power failure.
 func TestExistingSecretsAreEncrypted(t *testing.T) {
+	t.Parallel()
 	dir, file := t.TempDir(), filepath.Join(t.TempDir(), "master.key")
 	write := func(keys ...string) {
 		if err := os.WriteFile(file, []byte(strings.Join(keys, "\n")), 0o600); err != nil {
@@ -137,7 +140,7 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 	awaitEncryption(t, s)
 	checkSecrets(t, s, stored)
 	write(masterB, masterA)
-	res, err := http.Post(s.URL+"/nacre/v1/secrets/keys/rotate", "", nil)
+	res, err := client.Post(s.URL+"/nacre/v1/secrets/keys/rotate", "", nil)
 	if err != nil || res.StatusCode != http.StatusOK {
 		t.Fatal(res, err)
 	}
@@ -163,8 +166,9 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 	checkMarked(t, s)
 }
 
-// TestMySQLStartFailsWithoutRootKeys enables encryption for a database and then deletes its root keys.
-func TestMySQLStartFailsWithoutRootKeys(t *testing.T) {
+// TestStartFailsWithoutRootKeysOnMySQL enables encryption for a database and then deletes its root keys.
+func TestStartFailsWithoutRootKeysOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn), AdminPassword(loginPassword))
 	publishMarked(t, s)
@@ -209,7 +213,7 @@ func TestMySQLStartFailsWithoutRootKeys(t *testing.T) {
 // columnsWith returns the columns of all tables that contain a text.
 func columnsWith(t *testing.T, db *sql.DB, text string) (found []string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	rows, err := db.QueryContext(ctx, "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = DATABASE() AND data_type REGEXP 'char|text|blob|binary|json'")
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -19,6 +20,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/aescipher"
@@ -68,7 +70,7 @@ func publishMarked(t *testing.T, s *Server) {
 	t.Helper()
 	by := config.Actor{User: "alice"}
 	post := func(name, content string) {
-		res, err := http.PostForm(s.URL+"/nacos/v1/cs/configs", url.Values{"dataId": {name}, "group": {"g"}, "content": {content}})
+		res, err := client.PostForm(s.URL+"/nacos/v1/cs/configs", url.Values{"dataId": {name}, "group": {"g"}, "content": {content}})
 		if err != nil || res.StatusCode != http.StatusOK {
 			t.Fatal(res, err)
 		}
@@ -123,7 +125,7 @@ func checkMarked(t *testing.T, s *Server) {
 
 func get(t *testing.T, url string) (int, string) {
 	t.Helper()
-	res, err := http.Get(url)
+	res, err := client.Get(url)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,20 +135,8 @@ func get(t *testing.T, url string) (int, string) {
 	return res.StatusCode, b.String()
 }
 
-func waitFor(t *testing.T, what func() string) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
-		wrong := what()
-		if wrong == "" {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatal(wrong)
-		}
-	}
-}
-
 func TestEncryptionLeavesNoPlaintextOnDisk(t *testing.T) {
+	t.Parallel()
 	dir, log := t.TempDir(), new(bytes.Buffer)
 	debug := slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})
 	s := Start(t, InDir(dir), withMaster(masterA), AdminPassword("correct horse battery"), LogTo(debug))
@@ -185,6 +175,7 @@ func TestEncryptionLeavesNoPlaintextOnDisk(t *testing.T) {
 // TestAESPluginCompatibility publishes a configuration for the Nacos AES client plugin, as plaintext and as
 // ciphertext, and reads it with each kind of client.
 func TestAESPluginCompatibility(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := Start(t, InDir(dir))
 	const content = "password: " + marked
@@ -195,7 +186,7 @@ func TestAESPluginCompatibility(t *testing.T) {
 		body, _ := json.Marshal(map[string]string{"content": text, "encryptedDataKey": key})
 		req, _ := http.NewRequestWithContext(t.Context(), http.MethodPut, s.URL+"/nacre/v1/config?group=DEFAULT_GROUP&dataId="+k.DataID, bytes.NewReader(body))
 		req.Header.Set("Content-Type", "application/json")
-		res, err := http.DefaultClient.Do(req)
+		res, err := client.Do(req)
 		if err != nil || res.StatusCode != http.StatusOK {
 			t.Fatal(res, err)
 		}
@@ -254,7 +245,7 @@ func TestAESPluginCompatibility(t *testing.T) {
 	}
 	// An HTTP client polls with the MD5 of the plaintext.
 	listening := k.DataID + "\x02DEFAULT_GROUP\x02" + config.MD5([]byte("edited: 1")) + "\x01"
-	res, err := http.PostForm(s.URL+"/nacos/v1/cs/configs/listener", url.Values{"Listening-Configs": {listening}})
+	res, err := client.PostForm(s.URL+"/nacos/v1/cs/configs/listener", url.Values{"Listening-Configs": {listening}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -275,6 +266,7 @@ func (s *Server) encryptionStatus(t *testing.T) string {
 
 // TestExistingContentsAreEncrypted turns encryption on for a server with data, and rotates its key.
 func TestExistingContentsAreEncrypted(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(t.TempDir(), "master.key")
 	write := func(keys ...string) {
@@ -291,11 +283,11 @@ func TestExistingContentsAreEncrypted(t *testing.T) {
 	keyed := With(func(s *settings.Settings) { s.MasterKeyFile = file })
 	s = Start(t, InDir(dir), keyed, AdminPassword("correct horse battery"))
 	before := s.Configs().Revision()
-	waitFor(t, func() string {
+	await.Until(t, func() error {
 		if text := s.encryptionStatus(t); !strings.Contains(text, `"encrypted":2,"total":2,"history":true`) {
-			return text
+			return errors.New(text)
 		}
-		return ""
+		return nil
 	})
 	checkMarked(t, s)
 	if now := s.Configs().Revision(); now != before {
@@ -344,9 +336,10 @@ func TestExistingContentsAreEncrypted(t *testing.T) {
 }
 
 func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
+	t.Parallel()
 	files, first := make([]string, 3), masterA
 	n := 0
-	c := Cluster(t, 3, With(func(s *settings.Settings) {
+	c := Cluster(t, 3, patient, With(func(s *settings.Settings) {
 		files[n%3] = filepath.Join(t.TempDir(), "master.key")
 		if err := os.WriteFile(files[n%3], []byte(first), 0o600); err != nil {
 			t.Fatal(err)
@@ -356,11 +349,11 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 	}))
 	publishMarked(t, c.Nodes[1])
 	for _, s := range c.Nodes {
-		waitFor(t, func() string {
+		await.Until(t, func() error {
 			if s.Configs().Revision() < c.Nodes[1].Configs().Revision() {
-				return "a node is behind"
+				return errors.New("a node is behind")
 			}
-			return ""
+			return nil
 		})
 		checkMarked(t, s)
 		if found := filesContaining(t, s.Dir, marked); found != nil {
@@ -368,7 +361,7 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 		}
 	}
 	rotate := func(on int) string {
-		res, err := http.Post(c.Nodes[on].URL+"/nacre/v1/secrets/keys/rotate", "", nil)
+		res, err := client.Post(c.Nodes[on].URL+"/nacre/v1/secrets/keys/rotate", "", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -391,28 +384,29 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 	if answer := rotate(2); !strings.HasPrefix(answer, "200") {
 		t.Errorf("rotation: %s", answer)
 	}
-	waitFor(t, func() string {
+	await.Until(t, func() error {
 		if c.Nodes[0].encryptionStatus(t) == before {
-			return "the key was not rotated on another node"
+			return errors.New("the key was not rotated on another node")
 		}
-		return ""
+		return nil
 	})
 
 	// A new node replays the whole log, but has only the new key.
 	first = masterB
 	added := c.Add()
 	c.WaitReady()
-	waitFor(t, func() string {
+	await.Until(t, func() error {
 		if added.Configs().Revision() < c.Nodes[1].Configs().Revision() {
-			return "the new node is behind"
+			return errors.New("the new node is behind")
 		}
-		return ""
+		return nil
 	})
 	checkMarked(t, added)
 }
 
-// TestMySQLStoresNoPlaintext enables encryption for a populated database that two servers share.
-func TestMySQLStoresNoPlaintext(t *testing.T) {
+// TestEncryptionLeavesNoPlaintextOnMySQL enables encryption for a populated database that two servers share.
+func TestEncryptionLeavesNoPlaintextOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn))
 	publishMarked(t, s)
@@ -420,11 +414,11 @@ func TestMySQLStoresNoPlaintext(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = Start(t, OnMySQL(dsn), withMaster(masterA))
-	waitFor(t, func() string {
+	await.Until(t, func() error {
 		if text := s.encryptionStatus(t); !strings.Contains(text, `"encrypted":2,"total":2,"history":true`) {
-			return text
+			return errors.New(text)
 		}
-		return ""
+		return nil
 	})
 	checkMarked(t, s)
 	publishMarked(t, s)

@@ -71,6 +71,7 @@ func openRequest(t *testing.T, s *Server) (*review.Request, error) {
 // TestRestoreMovesCredentialsAndPolicies restores credentials, notification targets and approval policies on
 // a new server, and imports them on one that has a different user with the same name.
 func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
+	t.Parallel()
 	from := Start(t, withMaster(masterA), AdminPassword(loginPassword))
 	a := seedAccess(t, from)
 	password := "NACRE_PASSWORD=" + loginPassword

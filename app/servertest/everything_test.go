@@ -15,11 +15,14 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -36,9 +39,9 @@ type setupLog struct {
 }
 
 // await waits until the setup link or the creation of the administrator is logged.
-func (l *setupLog) await(t *testing.T) (token string) {
+func (l *setupLog) await(t testing.TB) (token string) {
 	t.Helper()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if token = l.token; token == "" && !l.made {
@@ -74,7 +77,7 @@ func (l *setupLog) Handle(_ context.Context, r slog.Record) error {
 }
 
 // nacre runs a CLI command against a server and returns its output and exit code.
-func nacre(t *testing.T, s *Server, secret string, args ...string) (string, int) {
+func nacre(t testing.TB, s *Server, secret string, args ...string) (string, int) {
 	t.Helper()
 	var out bytes.Buffer
 	code := cli.Main(t.Context(), args, cli.Env{Stdout: &out, Stderr: &out, Environ: []string{"NACRE_SERVER=" + s.URL, secret}})
@@ -84,10 +87,10 @@ func nacre(t *testing.T, s *Server, secret string, args ...string) (string, int)
 const admin = "NACRE_PASSWORD=correct horse battery"
 
 // startWithData starts a server with sample data of every kind.
-func startWithData(t *testing.T) *Server {
+func startWithData(t *testing.T, opts ...Option) *Server {
 	t.Helper()
 	log := &setupLog{}
-	s := Start(t, AdminPassword("correct horse battery"), LogTo(log))
+	s := Start(t, append(opts, AdminPassword("correct horse battery"), LogTo(log))...)
 	log.await(t)
 	for i := range 30 {
 		id := fmt.Sprintf("app%d.yaml", i)
@@ -157,7 +160,7 @@ func startWithData(t *testing.T) *Server {
 }
 
 // rowsOf returns the rows of an archive, sorted. History rows keep their original order.
-func rowsOf(t *testing.T, path string) string {
+func rowsOf(t testing.TB, path string) string {
 	t.Helper()
 	f, err := os.Open(path)
 	if err != nil {
@@ -185,7 +188,7 @@ func rowsOf(t *testing.T, path string) string {
 	return strings.Join(lines, "\n")
 }
 
-func export(t *testing.T, s *Server, secret string) string {
+func export(t testing.TB, s *Server, secret string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "all.gz")
 	if out, code := nacre(t, s, secret, "export", "--everything", "--out", path); code != 0 {
@@ -196,7 +199,7 @@ func export(t *testing.T, s *Server, secret string) string {
 
 // startEmpty starts an empty server without an administrator. It also returns the environment variable with the
 // setup token.
-func startEmpty(t *testing.T, opts ...Option) (*Server, string) {
+func startEmpty(t testing.TB, opts ...Option) (*Server, string) {
 	t.Helper()
 	log := &setupLog{}
 	s := Start(t, append(opts, LogTo(log))...)
@@ -204,6 +207,7 @@ func startEmpty(t *testing.T, opts ...Option) (*Server, string) {
 }
 
 func TestEverythingMovesToAnotherServer(t *testing.T) {
+	t.Parallel()
 	from := startWithData(t)
 	path := export(t, from, admin)
 	for _, kind := range backup.Kinds {
@@ -304,6 +308,7 @@ func withNacosHistory(t *testing.T, path string) string {
 }
 
 func TestVersionFromSecondImportCanBeRestored(t *testing.T) {
+	t.Parallel()
 	from := startWithData(t)
 	to, secret := startEmpty(t)
 	if out, code := nacre(t, to, secret, "import", "--everything", export(t, from, admin)); code != 0 {
@@ -334,9 +339,10 @@ func TestVersionFromSecondImportCanBeRestored(t *testing.T) {
 }
 
 func TestEverythingMovesToAllClusterNodes(t *testing.T) {
+	t.Parallel()
 	path := export(t, startWithData(t), admin)
 	log := &setupLog{}
-	c := Cluster(t, 3, AdminPassword("another horse battery"), LogTo(log))
+	c := Cluster(t, 3, patient, AdminPassword("another horse battery"), LogTo(log))
 	c.WaitReady()
 	log.await(t)
 	c.Nodes[1].waitAdmin(t) // another node may have created it
@@ -345,7 +351,7 @@ func TestEverythingMovesToAllClusterNodes(t *testing.T) {
 		t.Fatalf("import: %d\n%s", code, out)
 	}
 	for i, s := range c.Nodes {
-		eventually(t, func() error { // users are imported last
+		await.Until(t, func() error { // users are imported last
 			if s.srv.Users().User("nacos").Hash != c.Nodes[1].srv.Users().User("nacos").Hash {
 				return fmt.Errorf("node %d has not applied all of it", i)
 			}
@@ -357,9 +363,10 @@ func TestEverythingMovesToAllClusterNodes(t *testing.T) {
 	}
 }
 
-// TestEverythingMovesIntoMySQLAndBack moves data from embedded storage to MySQL, which stores most times in
+// TestEverythingSurvivesRoundTripOnMySQL moves data from embedded storage to MySQL, which stores most times in
 // whole seconds, and back.
-func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
+func TestEverythingSurvivesRoundTripOnMySQL(t *testing.T) {
+	t.Parallel()
 	first := startWithData(t)
 	path := export(t, first, admin)
 	between, secret := startEmpty(t, OnMySQL(mariadbtest.Shared(t).Database(t)))
@@ -393,6 +400,7 @@ func TestEverythingMovesIntoMySQLAndBack(t *testing.T) {
 }
 
 func TestImportEverythingExplainsErrors(t *testing.T) {
+	t.Parallel()
 	s, secret := startEmpty(t)
 	path := export(t, startWithData(t), admin)
 	whole, err := os.ReadFile(path)
@@ -438,20 +446,35 @@ func TestImportEverythingExplainsErrors(t *testing.T) {
 	}
 }
 
-// TestTenThousandConfigurationsMove exports and imports more data than fits into one request, command or
-// response. It logs how long each step took.
-func TestTenThousandConfigurationsMove(t *testing.T) {
-	if testing.Short() {
+// TestEverythingMovesInSeveralRequests exports and imports more data than fits into one request, command or
+// response. A request has up to 2,000 rows, or 4,000 history rows of the same second.
+func TestEverythingMovesInSeveralRequests(t *testing.T) {
+	t.Parallel()
+	if testing.Short() || race.Enabled(t) {
 		t.Skip("it takes seconds")
 	}
+	moveConfigs(t, 2_100, 2)
+}
+
+// BenchmarkMoveEverything measures the export and import of 10,000 configurations with 30,000 versions.
+func BenchmarkMoveEverything(b *testing.B) {
+	for b.Loop() {
+		exported, imported := moveConfigs(b, 10_000, 3)
+		b.ReportMetric(exported.Seconds(), "s/export")
+		b.ReportMetric(imported.Seconds(), "s/import")
+	}
+}
+
+// moveConfigs moves configurations to another server, and returns how long the export and the import took.
+func moveConfigs(t testing.TB, configs, versions int) (exportTime, importTime time.Duration) {
 	log := &setupLog{}
 	from := Start(t, AdminPassword("correct horse battery"), LogTo(log))
 	log.await(t)
-	const configs, batch = 10_000, 500
+	const batch = 500
 	text := strings.Repeat("key: value\n", 50)
-	for round := range 3 {
+	for round := range versions {
 		for first := 0; first < configs; first += batch {
-			drafts := make([]config.PublishRequest, batch)
+			drafts := make([]config.PublishRequest, min(batch, configs-first))
 			for i := range drafts {
 				drafts[i] = config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprintf("c%d", first+i)}, Content: fmt.Appendf(nil, "%d %s", round, text)}
 			}
@@ -472,18 +495,19 @@ func TestTenThousandConfigurationsMove(t *testing.T) {
 	if got, want := rowsOf(t, export(t, to, admin)), rowsOf(t, path); got != want {
 		t.Error("what was imported is not what was exported")
 	}
-	t.Logf("exported in %v, imported in %v\n%s", exported.Sub(begin), imported.Sub(exported), out)
+	return exported.Sub(begin), imported.Sub(exported)
 }
 
 func TestInterruptedImportCanBeResumed(t *testing.T) {
+	t.Parallel()
 	path := export(t, startWithData(t), admin)
 	to, secret := startEmpty(t)
 	begun, stop := context.WithCancel(t.Context())
 	defer stop()
 	// Cancel the import as soon as the first configurations arrive.
 	go func() {
-		eventually(t, func() error {
-			if to.Configs().Stats().Configs == 0 {
+		_ = await.Poll(func() error {
+			if to.Configs().Stats().Configs == 0 && begun.Err() == nil {
 				return errors.New("nothing has arrived")
 			}
 			return nil

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"strings"
 	"testing"
@@ -25,7 +24,7 @@ func withUsers(t *testing.T, address string) string {
 	}
 	// Recorded from Nacos 3.1. The hash is for annaPassword.
 	const page = `{"totalCount":1,"pageNumber":1,"pagesAvailable":1,"pageItems":[{"username":"anna","password":"$2a$10$x9Gpv58AA5EFh.BTut7RjORJ9ZDT.f/lsv8HDseCv044Iv/tg1IUC"}]}`
-	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy := proxyTo(target)
 	proxy.ModifyResponse = func(res *http.Response) error {
 		if res.Request.URL.Query().Get("dataId") != "old.yaml" {
 			return nil
@@ -52,11 +51,13 @@ func withUsers(t *testing.T, address string) string {
 const annaPassword = "Quite-long-pass-9"
 
 func TestFollowEverythingCopiesAllKinds(t *testing.T) {
+	t.Parallel()
 	for name, address := range map[string]func(*testing.T, *Server) string{
 		"API v3": func(_ *testing.T, s *Server) string { return s.URL },
 		"API v1": asNacos2,
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			from, to := Start(t, AdminPassword(loginPassword), withAuth(true)), Start(t, AdminPassword(newPassword))
 			source := withUsers(t, address(t, from))
 			post := func(path string, form url.Values, header ...string) {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // followOutput is the JSON output of nacre migrate follow.
@@ -62,7 +62,7 @@ func asNacos2(t *testing.T, s *Server) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy := proxyTo(target)
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, "/nacos/v3/") {
 			http.Error(w, `{"status":404,"error":"Not Found"}`, http.StatusNotFound)
@@ -101,11 +101,13 @@ func (s *Server) has(t *testing.T, namespace, dataID, content, desc string) {
 }
 
 func TestFollowCopiesFromNacos(t *testing.T) {
+	t.Parallel()
 	for name, address := range map[string]func(*testing.T, *Server) string{
 		"API v3": func(_ *testing.T, s *Server) string { return s.URL },
 		"API v1": asNacos2,
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			from, to := Start(t, AdminPassword(loginPassword), withAuth(true)), Start(t)
 			source := address(t, from)
 			if status, body := httpDo(t, http.MethodPost, from.URL+"/nacos/v1/console/namespaces", "customNamespaceId=dev&namespaceName=Development&namespaceDesc=of+the+shop&username=nacos&password="+url.QueryEscape(loginPassword),
@@ -161,13 +163,14 @@ func TestFollowCopiesFromNacos(t *testing.T) {
 // TestFollowDoesNotDeleteLocallyChangedConfig changes a configuration while the command checks whether to
 // delete it.
 func TestFollowDoesNotDeleteLocallyChangedConfig(t *testing.T) {
+	t.Parallel()
 	from, to := Start(t), Start(t)
 	target, err := url.Parse(from.URL)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var deleted atomic.Bool
-	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy := proxyTo(target)
 	source := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/nacos/v3/admin/cs/config" && r.URL.Query().Get("dataId") == "a" && deleted.Load() {
 			if status, body := to.publish(t, "a", "own"); status != http.StatusOK {
@@ -197,6 +200,7 @@ func TestFollowDoesNotDeleteLocallyChangedConfig(t *testing.T) {
 // TestFollowCutoverLosesNoChange moves running clients from one server to the other while configurations
 // change.
 func TestFollowCutoverLosesNoChange(t *testing.T) {
+	t.Parallel()
 	from, to := Start(t), Start(t)
 	front := httptest.NewServer(nil) // the address that the clients know
 	defer front.Close()
@@ -209,7 +213,7 @@ func TestFollowCutoverLosesNoChange(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+		proxyTo(target).ServeHTTP(w, r)
 	})
 
 	ctx, stop := context.WithCancel(t.Context())
@@ -222,7 +226,7 @@ func TestFollowCutoverLosesNoChange(t *testing.T) {
 	for i := range changes {
 		from.mustPublish(t, name(i), fmt.Sprint("value ", i))
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for i := range configs {
 			if err := to.holds(t, name(i), fmt.Sprint("value ", changes-configs+i)); err != nil {
 				return err
@@ -266,6 +270,7 @@ func TestFollowCutoverLosesNoChange(t *testing.T) {
 
 // TestFollowReadsOnlyWhatChanges counts the requests at the source.
 func TestFollowReadsOnlyWhatChanges(t *testing.T) {
+	t.Parallel()
 	from, to := Start(t), Start(t)
 	for i := range 20 {
 		from.mustPublish(t, fmt.Sprint("c", i), "v")
@@ -277,14 +282,17 @@ func TestFollowReadsOnlyWhatChanges(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var lists, reads atomic.Int64
-	proxy := httputil.NewSingleHostReverseProxy(target)
+	var lists, reads, readsOfChanged atomic.Int64
+	proxy := proxyTo(target)
 	counted := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/nacos/v3/admin/cs/history/configs":
 			lists.Add(1)
 		case "/nacos/v3/admin/cs/config":
 			reads.Add(1)
+			if r.URL.Query().Get("dataId") == "c7" {
+				readsOfChanged.Add(1)
+			}
 		}
 		proxy.ServeHTTP(w, r)
 	}))
@@ -295,7 +303,7 @@ func TestFollowReadsOnlyWhatChanges(t *testing.T) {
 		ended <- cli.Main(ctx, []string{"migrate", "follow", counted.URL, "--server", to.URL, "--interval=100ms"}, cli.Env{Stdout: t.Output(), Stderr: t.Output()})
 	}()
 	calm, since := int64(0), int64(0)
-	eventually(t, func() error { // wait until reads stop; recent changes are read repeatedly
+	await.Until(t, func() error { // wait until reads stop; recent changes are read repeatedly
 		if n := reads.Load(); n != calm {
 			calm, since = n, lists.Load()
 		}
@@ -304,13 +312,17 @@ func TestFollowReadsOnlyWhatChanges(t *testing.T) {
 		}
 		return nil
 	})
+	listsBefore, changedBefore := lists.Load(), readsOfChanged.Load()
 	from.mustPublish(t, "c7", "changed")
-	eventually(t, func() error { return to.holds(t, "c7", "changed") })
-	if n := reads.Load() - calm; n > 5 {
-		t.Errorf("one change took %d reads", n)
-	}
+	await.Until(t, func() error { return to.holds(t, "c7", "changed") })
 	stop()
 	if code := <-ended; code != cli.ExitOK {
 		t.Errorf("following ended with %d", code)
+	}
+	counted.Close() // waits for requests in flight
+	// The changed configuration is read once per round until it has settled. One round may have begun earlier.
+	rounds, changed := lists.Load()-listsBefore+1, readsOfChanged.Load()-changedBefore
+	if others := reads.Load() - calm - changed; others > 0 || changed > rounds {
+		t.Errorf("one change took %d reads of it and %d of other configurations, in %d rounds", changed, others, rounds)
 	}
 }

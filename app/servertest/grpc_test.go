@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -46,7 +47,8 @@ func checkServesFromMemory(t *testing.T, when string, clients map[string]*rpctes
 }
 
 func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, rejectPeriod(100*time.Millisecond))
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
 	clients := grpcClients(t, last)
@@ -55,23 +57,19 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if status, body := last.readyz(t); status != http.StatusServiceUnavailable {
 			return fmt.Errorf("readiness is %d %s", status, body)
 		}
 		return nil
 	})
 	for module, client := range clients {
-		select {
-		case <-client.Ended():
-		case <-time.After(30 * time.Second):
-			t.Fatalf("the client for %s is still connected", module)
-		}
+		await.Receive(t, "the redirect of the client for "+module, client.Ended())
 		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
 			t.Errorf("the client for %s ended with %v", module, err)
 		}
 	}
-	eventually(t, func() error { // clients are rejected at first, so that they try another node
+	await.Until(t, func() error { // clients are rejected at first, so that they try another node
 		client, err := rpctest.Dial(t.Context(), last.GRPC, rpctest.Options{})
 		if err == nil {
 			client.Close()

@@ -10,9 +10,10 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// TestImportReportsUnstorableFileAndContinues uses Nacos 2 tables, whose utf8
+// TestImportReportsUnstorableFileAndContinuesOnMySQL uses Nacos 2 tables, whose utf8
 // character set can't store emoji.
-func TestImportReportsUnstorableFileAndContinues(t *testing.T) {
+func TestImportReportsUnstorableFileAndContinuesOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn))
 	db, err := sql.Open("mysql", dsn)

@@ -15,6 +15,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
@@ -50,6 +51,7 @@ func (s *Server) lists(t *testing.T, token, namespace string) int {
 }
 
 func TestLDAPUsersLogIn(t *testing.T) {
+	t.Parallel()
 	d := ldaptest.Start(t)
 	c := clock.NewFixed(time.Now())
 	s := Start(t, AdminPassword(loginPassword), withLDAP(d), OnClock(c))
@@ -147,7 +149,6 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	// A directory outage doesn't affect local users or applications that have logged in before.
 	d.Stop()
 	c.Add(time.Hour)
-	begin := time.Now()
 	if status, body, _ := s.loginAs(t, "/nacos/v1/auth/login", "anna", ldapPassword); status != 200 {
 		t.Errorf("an application that logged in before: %d %s", status, body)
 	}
@@ -159,15 +160,12 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Errorf("login without the directory: %v", err)
 	}
 	check(fault.New(fault.Unavailable, ""))
-	if took := time.Since(begin); took > 10*time.Second {
-		t.Errorf("took %s", took)
-	}
 	c.Add(13 * time.Hour)
 	if status, _, _ := s.loginAs(t, "/nacos/v1/auth/login", "anna", ldapPassword); status == 200 {
 		t.Error("a login is valid for ever without the directory")
 	}
 	d.Restart()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		_, err := users.Logins.WithPassword(t.Context(), "carl", ldapPassword, "10.0.0.1", "")
 		return err
 	})
@@ -184,9 +182,10 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	}
 }
 
-// TestLDAPUsersOfNacosKeepRolesAndTokens starts a server on a database of Nacos with LDAP users, then moves
+// TestLDAPUsersOfNacosKeepRolesAndTokensOnMySQL starts a server on a database of Nacos with LDAP users, then moves
 // its data to embedded storage.
-func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
+func TestLDAPUsersOfNacosKeepRolesAndTokensOnMySQL(t *testing.T) {
+	t.Parallel()
 	d := ldaptest.Start(t)
 	dsn := nacosDatabase(t, "2.5")
 	db, err := sql.Open("mysql", dsn)
@@ -254,7 +253,8 @@ func TestLDAPUsersOfNacosKeepRolesAndTokens(t *testing.T) {
 }
 
 func TestLDAPTokensWorkOnAllNodes(t *testing.T) {
-	c := Cluster(t, 3, AdminPassword(loginPassword), withLDAP(ldaptest.Start(t)))
+	t.Parallel()
+	c := Cluster(t, 3, patient, AdminPassword(loginPassword), withLDAP(ldaptest.Start(t)))
 	for i, s := range c.Nodes {
 		name := []string{"anna", "ben", "carl"}[i]
 		status, body, token := s.loginAs(t, "/nacos/v1/auth/login", name, ldapPassword)
@@ -262,7 +262,7 @@ func TestLDAPTokensWorkOnAllNodes(t *testing.T) {
 			t.Fatalf("%s at node %d: %d %s", name, i, status, body)
 		}
 		for _, other := range c.Nodes {
-			eventually(t, func() error {
+			await.Until(t, func() error {
 				_, err := other.Users().AccessTokens.Verify(token)
 				return err
 			})

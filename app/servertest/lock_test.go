@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -32,6 +33,7 @@ func (s *Server) mustNotLock(t *testing.T, key string) {
 }
 
 func TestLocksSurviveRestart(t *testing.T) {
+	t.Parallel()
 	now := clock.NewFixed(time.Now())
 	s := Start(t, OnClock(now))
 	held, gone := s.lock(t, "held", "w1", time.Minute, 0), s.lock(t, "gone", "w1", time.Minute, 0)
@@ -61,26 +63,27 @@ func TestLocksSurviveRestart(t *testing.T) {
 }
 
 func TestLocksAreClusterWideAndSurviveLeaderChange(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	led := c.Leader()
 	at := func(i int) *Server { return c.Nodes[(led+i)%3] }
-	held := at(0).lock(t, "job", "w1", time.Minute, 0)
+	held := at(0).lock(t, "job", "w1", lock.MaxLease, 0)
 	short := at(1).lock(t, "short", "w1", 3*time.Second, 0)
 	for i := range c.Nodes {
 		at(i).mustNotLock(t, "job")
 	}
 
 	// A waiter on one node gets the lock when it is released on another.
-	first := at(1).lock(t, "turns", "w1", time.Minute, 0)
+	first := at(1).lock(t, "turns", "w1", lock.MaxLease, 0)
 	got := make(chan error, 1)
 	go func() {
-		l, err := at(2).Locks().Acquire(t.Context(), holder, lock.Request{Key: "turns", Owner: "w2", Lease: time.Minute, Wait: lock.MaxWait})
+		l, err := at(2).Locks().Acquire(t.Context(), holder, lock.Request{Key: "turns", Owner: "w2", Lease: lock.MaxLease, Wait: lock.MaxWait})
 		if err == nil && l.Token <= first.Token {
 			err = fmt.Errorf("the token %d came after %d", l.Token, first.Token)
 		}
 		got <- err
 	}()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if at(2).Locks().Waiting() == 0 {
 			return fmt.Errorf("nobody waits")
 		}
@@ -100,11 +103,11 @@ func TestLocksAreClusterWideAndSurviveLeaderChange(t *testing.T) {
 	for i := 1; i < 3; i++ {
 		at(i).mustNotLock(t, "job")
 	}
-	if l, err := at(2).Locks().Renew(t.Context(), "job", held.Token, time.Minute); err != nil || l.Token != held.Token {
+	if l, err := at(2).Locks().Renew(t.Context(), "job", held.Token, lock.MaxLease); err != nil || l.Token != held.Token {
 		t.Errorf("after the leader went, the holder can't renew: %+v, %v", l, err)
 	}
 	// The new leader expires leases that were granted by the old one.
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for i := 1; i < 3; i++ {
 			if l, ok := at(i).Locks().Get("short"); ok {
 				return fmt.Errorf("%s is held for %v", l.Key, l.Remaining)
@@ -112,7 +115,7 @@ func TestLocksAreClusterWideAndSurviveLeaderChange(t *testing.T) {
 		}
 		return nil
 	})
-	if l := at(1).lock(t, "short", "w2", time.Minute, 0); l.Token <= short.Token {
+	if l := at(1).lock(t, "short", "w2", lock.MaxLease, 0); l.Token <= short.Token {
 		t.Errorf("the token %d came after %d", l.Token, short.Token)
 	}
 

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"testing"
 
+	"golang.org/x/crypto/bcrypt"
+
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
@@ -29,10 +31,21 @@ func (s *Server) login(t *testing.T, form string) (granted struct {
 }
 
 func TestAdminCanLogInRightAfterFirstStart(t *testing.T) {
+	t.Parallel()
 	Start(t, AdminPassword(loginPassword), withAuth(true)).login(t, loginForm)
 }
 
+func TestStartUsesCheapestPasswordHash(t *testing.T) {
+	t.Parallel()
+	s := Start(t, AdminPassword(loginPassword))
+	s.waitAdmin(t)
+	if cost, err := bcrypt.Cost([]byte(s.Users().User("nacos").Hash)); err != nil || cost != bcrypt.MinCost {
+		t.Errorf("bcrypt cost is %d (%v), want %d", cost, err, bcrypt.MinCost)
+	}
+}
+
 func TestValidLoginTokenSurvivesEnablingAuth(t *testing.T) {
+	t.Parallel()
 	s := Start(t, AdminPassword(loginPassword))
 	known, unknown := s.login(t, loginForm), s.login(t, "username=nobody&password=nothing")
 	if unknown.TTL > 600 || known.TTL > 600 { // some clients reuse a rejected token until it expires
@@ -49,7 +62,8 @@ func TestValidLoginTokenSurvivesEnablingAuth(t *testing.T) {
 	}
 }
 
-func TestNodesOnSameDatabaseShareTokens(t *testing.T) {
+func TestNodesShareTokensOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	a, b := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), withAuth(true)), Start(t, OnMySQL(dsn), withAuth(true))
 	token := a.login(t, loginForm).Token
@@ -59,6 +73,7 @@ func TestNodesOnSameDatabaseShareTokens(t *testing.T) {
 }
 
 func TestTokensSurviveAddingClusterKey(t *testing.T) {
+	t.Parallel()
 	s := Start(t, AdminPassword(loginPassword), withAuth(true))
 	token := s.login(t, loginForm).Token
 	if err := s.Stop(); err != nil {

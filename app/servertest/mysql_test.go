@@ -6,18 +6,25 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
+func TestMain(m *testing.M) {
+	// Without GOGC, each server tunes the garbage collector as if the heap of all tests were its own.
+	const gcPercent = 200
+	_ = os.Setenv("GOGC", fmt.Sprint(gcPercent))
+	debug.SetGCPercent(gcPercent)
+	os.Exit(mariadbtest.Main(m))
+}
 
 func (s *Server) publish(t *testing.T, dataID, content string) (int, string) {
 	t.Helper()
@@ -39,7 +46,8 @@ func (s *Server) holds(t *testing.T, dataID, content string) error {
 	return nil
 }
 
-func TestMySQLKeepsEverythingAcrossRestart(t *testing.T) {
+func TestEverythingSurvivesRestartOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	dir := t.TempDir()
 	s := Start(t, OnMySQL(dsn), InDir(dir))
@@ -83,8 +91,9 @@ func TestMySQLKeepsEverythingAcrossRestart(t *testing.T) {
 	look(Start(t, OnMySQL(dsn))) // another folder on the same database
 }
 
-// TestNodesOnSameDatabaseConverge has two nodes write to the same keys concurrently.
-func TestNodesOnSameDatabaseConverge(t *testing.T) {
+// TestNodesConvergeOnMySQL has two nodes write to the same keys concurrently.
+func TestNodesConvergeOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	nodes := []*Server{Start(t, OnMySQL(dsn)), Start(t, OnMySQL(dsn))}
 	var writers sync.WaitGroup
@@ -115,7 +124,7 @@ func TestNodesOnSameDatabaseConverge(t *testing.T) {
 	writers.Wait()
 	fresh := Start(t, OnMySQL(dsn))
 	for i, s := range nodes {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			want := fresh.Configs().Sums().Now // its first start may add a revision itself
 			if got := s.Configs().Sums().Now; got != want {
 				return fmt.Errorf("node %d holds %+v, the database %+v", i, got, want)
@@ -124,7 +133,7 @@ func TestNodesOnSameDatabaseConverge(t *testing.T) {
 		})
 	}
 	nodes[0].mustPublish(t, "last", "word")
-	eventually(t, func() error { return nodes[1].holds(t, "last", "word") })
+	await.Until(t, func() error { return nodes[1].holds(t, "last", "word") })
 	if status, body := httpDo(t, "GET", nodes[0].URL+"/nacre/v1/config?dataId=last&group=g&consistency=strong", ""); status != http.StatusOK || !strings.Contains(body, "word") {
 		t.Errorf("%d %s", status, body)
 	}
@@ -139,7 +148,8 @@ func (s *Server) readyz(t *testing.T) (int, string) {
 	return httpDo(t, "GET", s.URL+"/readyz", "")
 }
 
-func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
+func TestDatabaseOutageFailsOnlyWritesOnMySQL(t *testing.T) {
+	t.Parallel()
 	db := mariadbtest.New(t)
 	s := Start(t, OnMySQL(db.Database(t)))
 	s.mustPublish(t, "a", "before")
@@ -156,7 +166,7 @@ func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
 		"paused": {func() { db.Pause(t) }, func() { db.Resume(t) }},
 	} {
 		fault.gone()
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if status, body := s.readyz(t); status != http.StatusServiceUnavailable || !strings.Contains(body, "the database ") {
 				return fmt.Errorf("%s: readiness is %d %s", name, status, body)
 			}
@@ -170,7 +180,7 @@ func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
 		}
 		checkServesFromMemory(t, name, clients, "nothing was written")
 		fault.back()
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if status, body := s.readyz(t); status != http.StatusOK {
 				return fmt.Errorf("%s: readiness is %d %s", name, status, body)
 			}
@@ -180,7 +190,8 @@ func TestDatabaseOutageFailsOnlyWrites(t *testing.T) {
 	}
 }
 
-func TestServerWaitsForDatabaseAtStartup(t *testing.T) {
+func TestServerWaitsForDatabaseAtStartupOnMySQL(t *testing.T) {
+	t.Parallel()
 	db := mariadbtest.New(t)
 	dsn := db.Database(t)
 	s := Start(t, OnMySQL(dsn))
@@ -211,7 +222,7 @@ func TestServerWaitsForDatabaseAtStartup(t *testing.T) {
 	if err := db.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if err := late.waitReady(30 * time.Second); err != nil {
+	if err := late.waitReady(); err != nil {
 		t.Fatal(err)
 	}
 	if err := late.holds(t, "a", "one"); err != nil {
@@ -219,7 +230,8 @@ func TestServerWaitsForDatabaseAtStartup(t *testing.T) {
 	}
 }
 
-func TestStartRejectsInvalidDSNOrWrongDatabase(t *testing.T) {
+func TestStartRejectsInvalidDSNOrWrongDatabaseOnMySQL(t *testing.T) {
+	t.Parallel()
 	db := mariadbtest.Shared(t)
 	dir := t.TempDir()
 	first := Start(t, OnMySQL(db.Database(t)), InDir(dir))
@@ -244,17 +256,18 @@ func TestStartRejectsInvalidDSNOrWrongDatabase(t *testing.T) {
 
 // The two nodes have different cluster keys, so they can't connect and both act as leader. Neither knows the
 // other's clients, so neither may sweep instance overrides.
-func TestPartitionedNodesDoNotSweepOverrides(t *testing.T) {
+func TestPartitionedNodesDoNotSweepOverridesOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	c := Cluster(t, 1, OnMySQL(dsn))
 	a := c.Nodes[0]
-	eventually(t, func() error { return checkSweeps(a, true) })
+	await.Until(t, func() error { return checkSweeps(a, true) })
 	b := c.start(With(func(s *settings.Settings) { s.ClusterKey = "the key of another cluster" }))
 	c.Nodes = append(c.Nodes, b)
 	c.List()
 	c.WaitReady()
 	for _, s := range c.Nodes {
-		eventually(t, func() error { return checkSweeps(s, false) })
+		await.Until(t, func() error { return checkSweeps(s, false) })
 		if !s.srv.Leads() {
 			t.Error("a node that is cut off waits for another to lead")
 		}
@@ -262,9 +275,9 @@ func TestPartitionedNodesDoNotSweepOverrides(t *testing.T) {
 	if err := b.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() error { return checkSweeps(a, false) })
+	await.Until(t, func() error { return checkSweeps(a, false) })
 	c.List()
-	eventually(t, func() error { return checkSweeps(a, true) })
+	await.Until(t, func() error { return checkSweeps(a, true) })
 }
 
 func checkSweeps(s *Server, want bool) error {
@@ -274,7 +287,8 @@ func checkSweeps(s *Server, want bool) error {
 	return nil
 }
 
-func TestMySQLClusterSharesStateAndFailsOver(t *testing.T) {
+func TestClusterSharesStateAndFailsOverOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	c := Cluster(t, 3, OnMySQL(dsn))
 	for i, s := range c.Nodes {
@@ -285,15 +299,15 @@ func TestMySQLClusterSharesStateAndFailsOver(t *testing.T) {
 	}
 	for n, s := range c.Nodes {
 		for i := range c.Nodes {
-			eventually(t, func() error { return s.holds(t, fmt.Sprint("c", i), fmt.Sprint("by ", i)) })
-			eventually(t, func() error {
+			await.Until(t, func() error { return s.holds(t, fmt.Sprint("c", i), fmt.Sprint("by ", i)) })
+			await.Until(t, func() error {
 				if _, body := httpDo(t, "GET", s.URL+"/nacos/v1/ns/instance/list?serviceName=svc", ""); !strings.Contains(body, fmt.Sprint(`"port":`, 80+i)) {
 					return fmt.Errorf("node %d does not know instance %d: %s", n, i, body)
 				}
 				return nil
 			})
 		}
-		eventually(t, func() error { // membership spreads by gossip
+		await.Until(t, func() error { // membership spreads by gossip
 			if _, body := httpDo(t, "GET", s.URL+"/nacre/v1/cluster", ""); strings.Count(body, `"role":"member"`) != 3 || strings.Contains(body, `"DOWN"`) {
 				return fmt.Errorf("node %d shows %s", n, body)
 			}

@@ -90,11 +90,13 @@ func servesNacosData(t *testing.T, s *Server) {
 	}
 }
 
-// TestNacosDatabaseMovesWithEverything starts a server on a database of Nacos, then moves its data to
+// TestNacosDatabaseMovesWithEverythingOnMySQL starts a server on a database of Nacos, then moves its data to
 // embedded storage.
-func TestNacosDatabaseMovesWithEverything(t *testing.T) {
+func TestNacosDatabaseMovesWithEverythingOnMySQL(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"1.4", "2.1", "2.5", "3.1"} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			s := Start(t, OnMySQL(nacosDatabase(t, version)), withAuth(true))
 			servesNacosData(t, s)
 			if version != "2.5" {
@@ -113,8 +115,9 @@ func TestNacosDatabaseMovesWithEverything(t *testing.T) {
 	}
 }
 
-// TestNacosExportIsImported imports the ZIP that the console of Nacos downloads.
-func TestNacosExportIsImported(t *testing.T) {
+// TestNacosExportIsImportedOnMySQL imports the ZIP that the console of Nacos downloads.
+func TestNacosExportIsImportedOnMySQL(t *testing.T) {
+	t.Parallel()
 	from, to := Start(t, OnMySQL(nacosDatabase(t, "2.5")), withAuth(true)), Start(t)
 	token := from.login(t, loginForm).Token
 	status, zip := httpDo(t, http.MethodGet, from.URL+"/nacos/v1/cs/configs?exportV2=true&tenant=dev&group=&appName=&ids=", "", "accessToken", token)
@@ -128,9 +131,10 @@ func TestNacosExportIsImported(t *testing.T) {
 	to.has(t, "dev", "a.yaml", "x: 2", "of the shop")
 }
 
-// TestTokensOfNacosStayValid checks tokens that Nacos issued before the migration. They have no "typ" header
+// TestTokensOfNacosStayValidOnMySQL checks tokens that Nacos issued before the migration. They have no "typ" header
 // and no claim for the user's creation time.
-func TestTokensOfNacosStayValid(t *testing.T) {
+func TestTokensOfNacosStayValidOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := nacosDatabase(t, "2.5")
 	for _, method := range []*jwt.SigningMethodHMAC{jwt.SigningMethodHS256, jwt.SigningMethodHS512} {
 		key := bytes.Repeat([]byte("k"), method.Hash.Size())

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -47,7 +48,7 @@ func newHook(t *testing.T) *hook {
 // find returns the only event of a type and phase, waiting for it.
 func (h *hook) find(t *testing.T, of notify.Type, phase string) (found format.Event) {
 	t.Helper()
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		n := 0
@@ -76,11 +77,14 @@ func (silentClient) Notify() {}
 // TestClusterSendsEachNotificationOnce covers changes on several nodes, a stale client, unhealthy instances
 // and a leader restart.
 func TestClusterSendsEachNotificationOnce(t *testing.T) {
+	t.Parallel()
 	ctx, h := t.Context(), newHook(t)
-	c := Cluster(t, 3, NotifyInterval(200*time.Millisecond))
+	c := Cluster(t, 3, patient, NotifyInterval(200*time.Millisecond))
 	led := c.Leader()
 	one, other := c.Nodes[(led+1)%3], c.Nodes[(led+2)%3]
-	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: notify.Types, StaleMs: 1000, Language: "en"}
+	// Unhealthy instances are selected later, once all exist. Otherwise, they could be reported in several messages.
+	events := slices.DeleteFunc(slices.Clone(notify.Types), func(of notify.Type) bool { return of == notify.InstanceUnhealthy })
+	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: events, StaleMs: 1000, Language: "en"}
 	if _, err := one.Notify().Save(ctx, notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
 		t.Fatal(err)
 	}
@@ -120,6 +124,10 @@ func TestClusterSendsEachNotificationOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	target.Events = notify.Types
+	if _, err := one.Notify().Save(ctx, notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, false); err != nil {
+		t.Fatal(err)
+	}
 	if e := h.find(t, notify.InstanceUnhealthy, notify.Started); e.Data.Total != 20 || e.Data.Items[0].Service != "orders" {
 		t.Errorf("unhealthy instances %+v", e)
 	}
@@ -138,7 +146,7 @@ func TestClusterSendsEachNotificationOnce(t *testing.T) {
 	c.List()
 	c.WaitReady()
 	h.find(t, notify.NodeDown, notify.Ended)
-	eventually(t, func() error { // all nodes have the same delivery log
+	await.Until(t, func() error { // all nodes have the same delivery log
 		for i, s := range c.Nodes {
 			if n, pending := len(s.Notify().Deliveries("ops")), s.Notify().Pending(); n != 6 || pending != 0 {
 				return fmt.Errorf("node %d has %d deliveries, %d pending", i, n, pending)
@@ -154,6 +162,7 @@ func TestClusterSendsEachNotificationOnce(t *testing.T) {
 }
 
 func TestCertificateExpiryAlertEndsOnRenewal(t *testing.T) {
+	t.Parallel()
 	h, files := newHook(t), securetest.Files(t, 5*24*time.Hour)
 	s := Start(t, NotifyInterval(100*time.Millisecond), With(func(o *settings.Settings) { o.TLSCertFile, o.TLSKeyFile = files.Cert, files.Key }))
 	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.CertificateExpiring}, Language: "en"}

@@ -13,7 +13,8 @@ import (
 
 // TestCommandsPrintJSON checks the documented fields that scripts read.
 func TestCommandsPrintJSON(t *testing.T) {
-	c := Cluster(t, 1, With(func(s *settings.Settings) { s.ClusterSize = 1 }))
+	t.Parallel()
+	c := Cluster(t, 1, OnOwnHost(), With(func(s *settings.Settings) { s.ClusterSize = 1 }))
 	s := c.Nodes[0]
 	s.mustPublish(t, "a.yaml", "x: 1")
 	dir := t.TempDir()

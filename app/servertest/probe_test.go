@@ -8,14 +8,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
 func TestProbesAreDistributedAndFailOver(t *testing.T) {
-	t.Run("with the state in the log", func(t *testing.T) { shareProbes(t) })
-	t.Run("with the state in MySQL", func(t *testing.T) { shareProbes(t, OnMySQL(mariadbtest.Shared(t).Database(t))) })
+	t.Parallel()
+	shareProbes(t)
+}
+
+func TestProbesAreDistributedAndFailOverOnMySQL(t *testing.T) {
+	t.Parallel()
+	shareProbes(t, OnMySQL(mariadbtest.Shared(t).Database(t)))
 }
 
 // allUp checks that every node sees all members as up.
@@ -31,18 +37,19 @@ func (c *Nodes) allUp() error {
 }
 
 func shareProbes(t *testing.T, opts ...Option) {
-	c := Cluster(t, 3, opts...)
-	eventually(t, c.allUp) // probe ownership changes until all nodes are up
+	c := Cluster(t, 3, append(opts, patient)...)
+	await.Until(t, c.allUp) // probe ownership changes until all nodes are up
 	const count = 60
+	host := ownHost() // so that closed ports stay closed
 	lns := make([]net.Listener, count)
 	ids := make([]naming.InstanceID, count)
 	for i := range lns {
 		var err error
-		if lns[i], err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+		if lns[i], err = net.Listen("tcp", host+":0"); err != nil {
 			t.Fatal(err)
 		}
 		defer lns[i].Close()
-		one := naming.Instance{IP: "127.0.0.1", Port: lns[i].Addr().(*net.TCPAddr).Port, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true}
+		one := naming.Instance{IP: host, Port: lns[i].Addr().(*net.TCPAddr).Port, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true}
 		ids[i] = one.Of()
 		if err := c.Nodes[i%3].Naming().RegisterPersistent(t.Context(), naming.Actor{User: "test"}, orders, one); err != nil {
 			t.Fatal(err)
@@ -56,7 +63,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 			slices.ContainsFunc(c.Nodes[node].Naming().Queries.Diagnose(orders, ids[i]).Notes, func(n naming.HistoryEntry) bool { return n.What == naming.Probed })
 	}
 	of := make([]int, count)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		share := make([]int, 3)
 		for i := range ids {
 			of[i] = -1
@@ -101,7 +108,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 			left = append(left, i)
 		}
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for node := range c.Nodes {
 			if got := healthy(node); node != gone && !slices.Equal(got, left) {
 				return fmt.Errorf("node %d shows %v as healthy, want %v", node, got, left)
@@ -112,7 +119,8 @@ func shareProbes(t *testing.T, opts ...Option) {
 }
 
 func TestClientDetailsAreAvailableFromAllNodes(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	sub := connect(t, c.Nodes[0], "shop", 1)
 	payments := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "payments"}
 	if _, err := sub.Subscribe(payments, ""); err != nil {
@@ -122,7 +130,7 @@ func TestClientDetailsAreAvailableFromAllNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, s := range c.Nodes {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if _, body := httpDo(t, "GET", s.URL+"/nacos/v2/ns/client/subscribe/list?clientId=shop", ""); !strings.Contains(body, `"serviceName":"payments"`) {
 				return fmt.Errorf("it subscribes to %s", body)
 			}

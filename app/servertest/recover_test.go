@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 func TestWipedNodeReplacesItsOldMember(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient, OnOwnHost())
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
@@ -28,11 +30,11 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 	c.Nodes[wiped] = c.start(With(func(s *settings.Settings) {
 		s.HTTPAddr = was.Addr() // same address as before
 		s.RaftAddr, s.PeerAddr = was.RaftAddr(), was.PeerAddr()
-		s.GRPCAddr, s.GossipAddr = "127.0.0.1:0", "127.0.0.1:0"
+		s.GRPCAddr, s.GossipAddr = "127.0.0.1:0", was.Host+":0"
 	}))
 	c.WaitReady()
 	waitContent(t, c, "kept", "v")
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for _, s := range c.Nodes {
 			st := s.srv.ClusterState()
 			if st.Voters != 3 || st.Reached != 3 {
@@ -49,7 +51,8 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 }
 
 func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +73,7 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 
 	// A former member that still has its old data is rejected.
 	old := c.Restart(2)
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for _, m := range old.Members().All() {
 			if strings.Contains(m.Reason, "belongs to cluster") {
 				return nil
@@ -93,7 +96,8 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 }
 
 func TestRemovedNodeStopsServing(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +113,7 @@ func TestRemovedNodeStopsServing(t *testing.T) {
 	if !strings.Contains(string(b), `"code":200`) {
 		t.Fatalf("removing it is answered %s", b)
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if _, err := read(c.Nodes[gone], "kept"); err == nil {
 			return errors.New("it answers from what it has, which grows old")
 		}
@@ -120,28 +124,48 @@ func TestRemovedNodeStopsServing(t *testing.T) {
 	})
 }
 
+// Raft sends a removed node no further entries, and doesn't ensure that it gets the entry that removes it.
+func TestNodeThatMissedItsRemovalStopsServing(t *testing.T) {
+	t.Parallel()
+	c := Cluster(t, 3, patient)
+	c.Nodes[0].mustPublish(t, "kept", "v")
+	waitContent(t, c, "kept", "v")
+	gone := (c.Leader() + 1) % 3
+	id := c.Nodes[gone].Members().Self().ID
+	if err := c.Nodes[gone].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	if out, code := nacre(t, c.Nodes[(gone+1)%3], "X=", "cluster", "remove", id); code != 0 {
+		t.Fatalf("remove: %d\n%s", code, out)
+	}
+	s := c.start(InDir(c.Nodes[gone].Dir), readyTimeout(100*time.Millisecond))
+	await.Until(t, func() error {
+		if _, err := read(s, "kept"); !strings.Contains(fmt.Sprint(err), "removed from its cluster") {
+			return fmt.Errorf("a read ends with %v", err)
+		}
+		return nil
+	})
+}
+
 // A node that starts without a quorum must redirect its clients. Otherwise they would read stale data for as long
 // as they stay connected.
 func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	c.Nodes[0].mustPublish(t, "a", "before")
 	waitContent(t, c, "a", "before")
 	c.stopAll()
-	s := c.Restart(1)
-	eventually(t, func() error {
+	s := c.start(InDir(c.Nodes[1].Dir), rejectPeriod(100*time.Millisecond), readyTimeout(100*time.Millisecond))
+	await.Until(t, func() error {
 		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{DisconnectOnReset: true})
 		if err != nil {
 			return err
 		}
 		defer client.Close()
-		select {
-		case <-client.Ended():
-			if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
-				return fmt.Errorf("it ended with %v", err)
-			}
-			return nil
-		case <-time.After(5 * time.Second):
-			return errors.New("it may stay")
+		await.Receive(t, "the redirect", client.Ended())
+		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
+			return fmt.Errorf("it ended with %v", err)
 		}
+		return nil
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
@@ -42,6 +43,7 @@ func checkPassword(t *testing.T, s *Server, name, accepted, rejected string) {
 }
 
 func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
+	t.Parallel()
 	s := Start(t, AdminPassword(loginPassword), withAuth(true))
 	token := s.login(t, loginForm).Token
 	session, err := s.Users().Logins.WithPassword(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")
@@ -81,6 +83,7 @@ func TestResetPasswordEndsSessionsAndTokens(t *testing.T) {
 }
 
 func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
+	t.Parallel()
 	s := Start(t)
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
@@ -124,7 +127,8 @@ func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
 }
 
 func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
-	c := Cluster(t, 3, AdminPassword(loginPassword))
+	t.Parallel()
+	c := Cluster(t, 3, patient, AdminPassword(loginPassword))
 	stopped := c.Leader()
 	if err := c.Nodes[stopped].Stop(); err != nil {
 		t.Fatal(err)
@@ -138,7 +142,7 @@ func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
 	c.WaitReady()
 	want := c.Nodes[stopped].Users().User("nacos")
 	for _, s := range c.Nodes {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if u := s.Users().User("nacos"); u.Hash != want.Hash || u.CreatedMs != want.CreatedMs {
 				return errors.New("a node has another password")
 			}
@@ -152,7 +156,8 @@ func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
 	}
 }
 
-func TestResetPasswordOnMySQLReachesRunningNodes(t *testing.T) {
+func TestResetPasswordReachesRunningNodesOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	s := Start(t, OnMySQL(dsn), AdminPassword(loginPassword), withAuth(true))
 	s.waitAdmin(t)
@@ -172,7 +177,7 @@ func TestResetPasswordOnMySQLReachesRunningNodes(t *testing.T) {
 	if done, err := app.ResetPassword(t.Context(), set, log, "", false, false, ask12); err != nil || !strings.Contains(done, "password of nacos") {
 		t.Fatal(done, err)
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if !s.Users().Accounts.HasPassword(t.Context(), "nacos", newPassword) {
 			return errors.New("the server has the old password")
 		}

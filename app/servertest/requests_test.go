@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -17,7 +19,9 @@ import (
 // TestScheduledRequestsArePublishedOnceAfterFailover stops the leader in the middle of publishing a request:
 // the changes are written, but the request is not yet marked as published.
 func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	now := clock.NewFixed(time.Now())
+	c := Cluster(t, 3, patient, OnClock(now))
 	leader := c.Leader()
 	s, k := c.Nodes[leader], config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	ctx, by := t.Context(), config.Actor{User: "alice"}
@@ -29,7 +33,7 @@ func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 		of := k
 		of.DataID = dataID
 		r, err := s.Requests().Ask(ctx, by, &approval.Draft{
-			Namespace: "public", Title: title, Direct: true, PublishMs: time.Now().Add(after).UnixMilli(),
+			Namespace: "public", Title: title, Direct: true, PublishMs: now.Now().Add(after).UnixMilli(),
 			Items: []config.SetItem{{Publish: &config.PublishRequest{Key: of, Content: []byte(title)}, IfAbsent: true}},
 		})
 		if err != nil {
@@ -48,8 +52,9 @@ func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
+	now.Add(5 * time.Second)
 	survivor := c.Nodes[(leader+1)%3]
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		for _, r := range []*review.Request{interrupted, later} {
 			if now := survivor.Requests().Get(r.ID); now == nil || now.Status != review.Published || now.Set == "" {
 				return fmt.Errorf("request %d is %+v", r.ID, now)
@@ -69,6 +74,7 @@ func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 // TestOutdatedCanariesAreNotPublished changes the configuration, or the canary itself, after a canary was
 // approved.
 func TestOutdatedCanariesAreNotPublished(t *testing.T) {
+	t.Parallel()
 	s, k := Start(t), config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	ctx, alice, bob := t.Context(), config.Actor{User: "alice"}, review.Actor{User: "bob"}
 	canary := func(content string) config.PublishRequest {
@@ -101,6 +107,7 @@ func TestOutdatedCanariesAreNotPublished(t *testing.T) {
 // TestScheduledChangesNeedTheirAuthorsPermission revokes the author's permission, and then deletes the
 // author.
 func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
+	t.Parallel()
 	s, k := Start(t), config.Key{Namespace: "dev", Group: "g", DataID: "a"}
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
 	if _, err := s.Users().Setup.AddFirst(ctx, admin.User, loginPassword); err != nil {
@@ -145,9 +152,10 @@ func TestScheduledChangesNeedTheirAuthorsPermission(t *testing.T) {
 	}
 }
 
-// TestRequestBecomesStaleAfterOfflineDatabaseChange has another program, such as Nacos, edit the
+// TestRequestBecomesStaleAfterOfflineDatabaseChangeOnMySQL has another program, such as Nacos, edit the
 // configuration that a request is based on. Such an edit doesn't change the revision.
-func TestRequestBecomesStaleAfterOfflineDatabaseChange(t *testing.T) {
+func TestRequestBecomesStaleAfterOfflineDatabaseChangeOnMySQL(t *testing.T) {
+	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
 	s, k := Start(t, OnMySQL(dsn)), config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.mustPublish(t, k.DataID, "first")

@@ -5,11 +5,14 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 // TestRulesApplyOnAllNodes saves a rule on one node, and publishes on the others, also after a restart.
 func TestRulesApplyOnAllNodes(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	rule := `{"namespaces":["*"],"dataId":"*.yml","schema":"{\"properties\":{\"port\":{\"type\":\"integer\"}}}","enforced":true}`
 	if status, body := httpDo(t, http.MethodPut, c.Nodes[1].URL+"/nacre/v1/schemas/ports", rule, "Content-Type", "application/json"); status != http.StatusOK {
 		t.Fatalf("%d %s", status, body)
@@ -21,11 +24,11 @@ func TestRulesApplyOnAllNodes(t *testing.T) {
 		return publish(s, "a.yml", "port: 1")
 	}
 	for _, s := range c.Nodes {
-		eventually(t, func() error { return refuses(s) })
+		await.Until(t, func() error { return refuses(s) })
 	}
 	if err := c.Nodes[2].Stop(); err != nil {
 		t.Fatal(err)
 	}
 	restarted := c.Restart(2)
-	eventually(t, func() error { return refuses(restarted) })
+	await.Until(t, func() error { return refuses(restarted) })
 }

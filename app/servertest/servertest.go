@@ -3,6 +3,7 @@ package servertest
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"log/slog"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -44,6 +46,20 @@ func With(change func(*settings.Settings)) Option {
 // InDir stores the server's data in dir, so that a test can restart the server with it.
 func InDir(dir string) Option {
 	return With(func(s *settings.Settings) { s.DataDir = dir })
+}
+
+// OnOwnHost makes a server, or all nodes of a cluster, listen on a loopback address that no other test uses. Use it
+// if a port must stay unused: on 127.0.0.1, another test may take the port of a stopped server.
+func OnOwnHost() Option {
+	addr := ownHost() + ":0"
+	return With(func(s *settings.Settings) { s.HTTPAddr = addr })
+}
+
+// ownHost returns one of eight million loopback addresses.
+func ownHost() string {
+	var b [3]byte
+	_, _ = rand.Read(b[:]) // never fails
+	return fmt.Sprintf("127.%d.%d.%d", 128|b[0], b[1], 1+b[2]%254)
 }
 
 // OnMySQL stores all data in the MySQL database dsn.
@@ -116,15 +132,11 @@ type Server struct {
 func Start(t testing.TB, opts ...Option) *Server {
 	t.Helper()
 	s := start(t, opts...)
-	if err := s.waitReady(30 * time.Second); err != nil {
+	if err := s.waitReady(); err != nil {
 		t.Fatal(err)
 	}
 	if s.trimmed != nil {
-		select {
-		case <-s.trimmed:
-		case <-time.After(30 * time.Second):
-			t.Fatal("the server did not trim its history within 30 s")
-		}
+		await.Receive(t, "the first trim of the history", s.trimmed)
 	}
 	return s
 }
@@ -132,13 +144,7 @@ func Start(t testing.TB, opts ...Option) *Server {
 // waitAdmin waits until the first administrator exists. Another node may create it.
 func (s *Server) waitAdmin(t testing.TB) {
 	t.Helper()
-	for end := time.NewTimer(30 * time.Second); s.srv.Users().Setup.Needed(); time.Sleep(time.Millisecond) {
-		select {
-		case <-end.C:
-			t.Fatal("the administrator was not made")
-		default:
-		}
-	}
+	await.True(t, "the administrator exists", func() bool { return !s.srv.Users().Setup.Needed() })
 }
 
 func start(t testing.TB, opts ...Option) *Server {
@@ -231,27 +237,27 @@ func (s *Server) Stop() error {
 	select {
 	case err := <-s.done:
 		return err
-	case <-time.After(time.Minute):
-		return fmt.Errorf("the server did not stop within a minute")
+	case <-time.After(await.Limit):
+		return fmt.Errorf("the server did not stop within %v", await.Limit)
 	}
 }
 
-func (s *Server) waitReady(limit time.Duration) error {
-	client := &http.Client{Timeout: 5 * time.Second}
+func (s *Server) waitReady() error {
+	client := &http.Client{Timeout: await.Limit, Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
-	var last error
-	for end := (clock.System{}).Now().Add(limit); (clock.System{}).Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	err := await.Poll(func() error {
 		res, err := client.Get(s.URL + "/readyz")
 		if err != nil {
-			last = err
-			continue
+			return err
 		}
-		body, _ := io.ReadAll(res.Body)
-		res.Body.Close()
-		if res.StatusCode == http.StatusOK {
-			return nil
+		defer res.Body.Close()
+		if body, _ := io.ReadAll(res.Body); res.StatusCode != http.StatusOK {
+			return fmt.Errorf("%d %s", res.StatusCode, body)
 		}
-		last = fmt.Errorf("%d %s", res.StatusCode, body)
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("the server was not ready within %v: %w", await.Limit, err)
 	}
-	return fmt.Errorf("the server was not ready within %v: %w", limit, last)
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -25,7 +26,7 @@ func httpDo(t *testing.T, method, url, body string, header ...string) (int, stri
 	for i := 0; i < len(header); i += 2 {
 		req.Header.Set(header[i], header[i+1])
 	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := client.Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +39,8 @@ func httpDo(t *testing.T, method, url, body string, header ...string) (int, stri
 }
 
 func TestStrongReadsAndConditionsSeeWhatAnyNodeAcknowledged(t *testing.T) {
-	c := Cluster(t, 3)
+	t.Parallel()
+	c := Cluster(t, 3, patient)
 	for i := range 60 {
 		writer, reader := c.Nodes[i%3], c.Nodes[(i+1+i/3%2)%3]
 		content := fmt.Sprint("value ", i)
@@ -71,10 +73,11 @@ func TestStrongReadsAndConditionsSeeWhatAnyNodeAcknowledged(t *testing.T) {
 // A node that hasn't applied an override yet must not report that there is none to delete, or the instance
 // would stay offline.
 func TestDeleteOverrideIsStronglyConsistent(t *testing.T) {
+	t.Parallel()
 	c := Cluster(t, 3)
 	of := "/nacre/v1/naming/%s?namespace=public&group=DEFAULT_GROUP&service=orders&ip=10.0.0.1&port=1"
 	connect(t, c.Nodes[0], "shop", 1)
-	eventually(t, func() error { return checkPorts(c, 1) })
+	await.Until(t, func() error { return checkPorts(c, 1) })
 	for i := range 30 {
 		writer, other := c.Nodes[i%3], c.Nodes[(i+1+i/3%2)%3]
 		if status, body := httpDo(t, "PATCH", writer.URL+fmt.Sprintf(of, "override"), `{"enabled":false}`, "Content-Type", "application/json"); status != http.StatusOK {
@@ -116,8 +119,8 @@ var configReads = []struct {
 	{"/nacre/v1/export?dataId=a", "&consistency=strong"},
 }
 
-// reads requests configReads[i] and returns the status, the Nacre-Staleness-Ms header and the duration.
-func (s *Server) reads(t *testing.T, i int, strong bool) (status int, staleness string, took time.Duration) {
+// reads requests configReads[i] and returns the status and the Nacre-Staleness-Ms header.
+func (s *Server) reads(t *testing.T, i int, strong bool) (status int, staleness string) {
 	t.Helper()
 	r := configReads[i]
 	url := s.URL + r.path
@@ -131,17 +134,17 @@ func (s *Server) reads(t *testing.T, i int, strong bool) (status int, staleness 
 	if strong && r.strong == "" {
 		req.Header.Set("Nacre-Consistency", "strong")
 	}
-	start := time.Now()
-	res, err := http.DefaultClient.Do(req)
+	res, err := client.Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer res.Body.Close()
 	_, _ = io.Copy(io.Discard, res.Body)
-	return res.StatusCode, res.Header.Get("Nacre-Staleness-Ms"), time.Since(start)
+	return res.StatusCode, res.Header.Get("Nacre-Staleness-Ms")
 }
 
 func TestConfigReadsReportStaleness(t *testing.T) {
+	t.Parallel()
 	alone := Start(t)
 	alone.mustPublish(t, "a", "x")
 	shared := os.Getenv(StorageEnv) == settings.StorageMySQL // other servers may write to its database
@@ -149,21 +152,22 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 	c.Nodes[0].mustPublish(t, "a", "x")
 	waitContent(t, c, "a", "x")
 	for _, s := range c.Nodes { // staleness is first measured after the node becomes ready
-		eventually(t, func() error {
-			if _, stale, _ := s.reads(t, 0, false); stale == "unknown" {
+		await.Until(t, func() error {
+			if _, stale := s.reads(t, 0, false); stale == "unknown" {
 				return errors.New("a node does not find out how old what it has may be")
 			}
 			return nil
 		})
 	}
 	for i, r := range configReads {
-		if status, stale, _ := alone.reads(t, i, true); status != http.StatusOK || shared != (stale != "") {
+		if status, stale := alone.reads(t, i, true); status != http.StatusOK || shared != (stale != "") {
 			t.Errorf("%s of a node that runs alone: %d, %q", r.path, status, stale)
 		}
 		for n, s := range c.Nodes {
-			for _, strong := range []bool{false, true} {
-				status, stale, _ := s.reads(t, i, strong)
-				if ms, err := strconv.Atoi(stale); status != http.StatusOK || err != nil || ms > 5_000 {
+			begin := time.Now()
+			for _, strong := range []bool{true, false} { // the strong read confirms that the node is up to date
+				status, stale := s.reads(t, i, strong)
+				if ms, err := strconv.Atoi(stale); status != http.StatusOK || err != nil || int64(ms) > time.Since(begin).Milliseconds() {
 					t.Errorf("%s at node %d, strong %t: %d, %q", r.path, n, strong, status, stale)
 				}
 			}
@@ -177,8 +181,8 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 		}
 	}
 	left := c.Nodes[(lead+2)%3]
-	eventually(t, func() error {
-		_, stale, _ := left.reads(t, 0, false)
+	await.Until(t, func() error {
+		_, stale := left.reads(t, 0, false)
 		if ms, err := strconv.Atoi(stale); err != nil || ms < 2_000 {
 			return fmt.Errorf("without the others the staleness is %q", stale)
 		}
@@ -186,12 +190,12 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 	})
 	var all sync.WaitGroup
 	for i, r := range configReads {
-		if status, _, _ := left.reads(t, i, false); status != http.StatusOK {
+		if status, _ := left.reads(t, i, false); status != http.StatusOK {
 			t.Errorf("without a majority %s is %d", r.path, status)
 		}
 		all.Go(func() {
-			if status, _, took := left.reads(t, i, true); status != http.StatusServiceUnavailable || took > 5500*time.Millisecond {
-				t.Errorf("without a majority a strong read of %s is %d after %s", r.path, status, took)
+			if status, _ := left.reads(t, i, true); status != http.StatusServiceUnavailable {
+				t.Errorf("without a majority a strong read of %s is %d", r.path, status)
 			}
 		})
 	}

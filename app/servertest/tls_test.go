@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
@@ -28,7 +29,7 @@ func withTLS(t *testing.T, only bool) (*Server, string, *http.Client, securetest
 	client := &http.Client{
 		Transport:     &http.Transport{TLSClientConfig: files.Client(t), ForceAttemptHTTP2: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Timeout:       20 * time.Second,
+		Timeout:       await.Limit,
 	}
 	t.Cleanup(client.CloseIdleConnections)
 	return s, strings.Replace(s.URL, "http:", "https:", 1), client, files
@@ -58,6 +59,7 @@ func post(t *testing.T, c *http.Client, url string, form url.Values, header ...s
 }
 
 func TestTLSAndPlaintextShareSamePorts(t *testing.T) {
+	t.Parallel()
 	s, secure, client, files := withTLS(t, false)
 	config := url.Values{"dataId": {"a"}, "group": {"g"}, "content": {"one"}}
 	if status, body := post(t, client, secure+"/nacos/v1/cs/configs", config); status != http.StatusOK || body != "true" {
@@ -67,13 +69,13 @@ func TestTLSAndPlaintextShareSamePorts(t *testing.T) {
 	// Long polls are notified of a change both with and without TLS.
 	waiting := url.Values{"Listening-Configs": {fmt.Sprintf("a\x02g\x02%x\x01", md5.Sum([]byte("one")))}}
 	told := make(chan string, 2)
-	for base, c := range map[string]*http.Client{secure: client, s.URL: http.DefaultClient} {
+	for base, c := range map[string]*http.Client{secure: client, s.URL: {Transport: &http.Transport{DisableKeepAlives: true}}} {
 		go func() {
-			_, body := post(t, c, base+"/nacos/v1/cs/configs/listener", waiting, "Long-Pulling-Timeout", "15000")
+			_, body := post(t, c, base+"/nacos/v1/cs/configs/listener", waiting, "Long-Pulling-Timeout", "60000")
 			told <- body
 		}()
 	}
-	eventually(t, func() error {
+	await.Until(t, func() error {
 		if polls, _ := s.Delivery().WaitingPolls(); polls != 2 {
 			return fmt.Errorf("%d polls wait", polls)
 		}
@@ -107,6 +109,7 @@ func TestTLSAndPlaintextShareSamePorts(t *testing.T) {
 }
 
 func TestTLSOnlyRejectsPlaintext(t *testing.T) {
+	t.Parallel()
 	s, secure, client, files := withTLS(t, true)
 	for _, c := range []struct {
 		url    string
@@ -134,7 +137,7 @@ func TestTLSOnlyRejectsPlaintext(t *testing.T) {
 		}
 	}
 	for _, addr := range []string{s.GRPC, strings.TrimPrefix(s.URL, "http://")} {
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 		if c, err := rpctest.Dial(ctx, addr, rpctest.Options{TLS: files.Client(t)}); err != nil {
 			t.Errorf("gRPC over TLS at %s: %v", addr, err)
 		} else {
@@ -149,6 +152,7 @@ func TestTLSOnlyRejectsPlaintext(t *testing.T) {
 }
 
 func TestConsoleCookiesAreSecureOverTLS(t *testing.T) {
+	t.Parallel()
 	_, secure, client, _ := withTLS(t, false)
 	res, err := client.Get(secure + "/console/login")
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
@@ -16,7 +17,8 @@ import (
 // TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, over HTTP, gRPC and the feed, and revokes it on
 // another node.
 func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
-	c := Cluster(t, 3, With(func(s *settings.Settings) { s.Auth = true }))
+	t.Parallel()
+	c := Cluster(t, 3, patient, With(func(s *settings.Settings) { s.Auth = true }))
 	users, ctx := c.Nodes[0].Users(), t.Context()
 	if _, err := users.Setup.AddFirst(ctx, "nacos", "correct horse battery staple"); err != nil {
 		t.Fatal(err)
@@ -34,7 +36,7 @@ func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 		}
 		maps.Copy(req.Header, more)
 		req.Header.Set("Authorization", "Bearer "+secret)
-		res, err := http.DefaultClient.Do(req)
+		res, err := client.Do(req)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -54,7 +56,7 @@ func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 	}
 	var clients []*rpctest.Client
 	for _, s := range c.Nodes {
-		eventually(t, func() error {
+		await.Until(t, func() error {
 			if got := status(s); got != http.StatusOK {
 				return fmt.Errorf("the token is answered with %d", got)
 			}
@@ -85,7 +87,17 @@ func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 		if got := status(s); got != http.StatusUnauthorized {
 			t.Errorf("node %d answers the revoked token with %d", i, got)
 		}
-		if text := query(clients[i]); !strings.Contains(text, "token invalid") {
+		// The node also closes the connections that used the token, which may happen first.
+		if text := query(clients[i]); strings.Contains(text, "not exist") {
+			t.Errorf("a query on an existing connection is answered with %q", text)
+		}
+		await.Receive(t, "the end of the connection", clients[i].Ended())
+		client, err := rpctest.Dial(ctx, s.GRPC, rpctest.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
+		if text := query(client); !strings.Contains(text, "token invalid") {
 			t.Errorf("a query by gRPC is answered with %q", text)
 		}
 		if got := feed(s); got != http.StatusForbidden {
