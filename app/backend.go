@@ -77,6 +77,8 @@ type members interface {
 	Leader() string
 	// Removed reports whether this node was removed from the cluster.
 	Removed() bool
+	// WatchMembership keeps the result of Removed up to date until ctx ends.
+	WatchMembership(ctx context.Context, n *clusterNode)
 	// IsFormerMember reports whether a member that is down no longer belongs to the cluster.
 	IsFormerMember(m cluster.Member, all []cluster.Member) bool
 	// CanSweep reports whether this node knows all clients and can therefore tell which overrides are orphaned.

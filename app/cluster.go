@@ -219,6 +219,10 @@ func (n *clusterNode) run(ctx context.Context) error {
 		all.Go(func() error { return n.bootstrapper.Run(ctx) })
 	}
 	all.Go(func() error { return n.forgetFormerMembers(ctx) })
+	all.Go(func() error {
+		n.backend.WatchMembership(ctx, n)
+		return nil
+	})
 	return all.Wait()
 }
 

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -31,6 +32,8 @@ type embedded struct {
 	readyTimeout    time.Duration
 	clustered       bool
 	hadState        bool // the data folder was not empty at start
+	// missedRemoval is set if this node was removed, but its log doesn't have that entry.
+	missedRemoval atomic.Bool
 }
 
 var _ backend = (*embedded)(nil)
@@ -158,7 +161,7 @@ func (e *embedded) Err() error { return e.database.Err() }
 // Join implements members.
 func (e *embedded) Join(n *clusterNode) []map[string]cluster.Handler {
 	n.bootstrapper = cluster.NewBootstrapper(n.members, e.Node, e.size)
-	return []map[string]cluster.Handler{n.bootstrapper.Handlers(), e.Handlers()}
+	return []map[string]cluster.Handler{n.bootstrapper.Handlers(), e.Handlers(), {methodIsMember: e.serveIsMember}}
 }
 
 // IsFormerMember implements members.

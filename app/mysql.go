@@ -118,6 +118,9 @@ func (b *mysqlBackend) Leader() string { return b.cluster.members.Owner(leaderKe
 // Removed implements members.
 func (*mysqlBackend) Removed() bool { return false }
 
+// WatchMembership implements members.
+func (*mysqlBackend) WatchMembership(context.Context, *clusterNode) {}
+
 // memberExpiry is how long a node must be down before it is forgotten, unless it is in the configured member
 // list. With a shared database, every node that runs is a member, and operators don't have to remove nodes.
 const memberExpiry = 10 * time.Minute
