@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/await"
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/lock"
@@ -27,16 +26,20 @@ func (s *Server) lock(t *testing.T, key, owner string, lease, wait time.Duration
 // mustNotLock checks that the lock can't be acquired because another owner holds it.
 func (s *Server) mustNotLock(t *testing.T, key string) {
 	t.Helper()
-	if l, err := s.Locks().Acquire(t.Context(), holder, lock.Request{Key: key, Owner: "another", Lease: time.Minute}); fault.CodeOf(err) != lock.CodeHeld {
+	if l, err := s.Locks().Acquire(t.Context(), holder, lock.Request{Key: key, Owner: "another", Lease: lock.MaxLease}); fault.CodeOf(err) != lock.CodeHeld {
 		t.Errorf("the lock %s is acquired once more: %+v, %v", key, l, err)
 	}
 }
 
+// lateClock is behind the machine's clock by a constant time.
+type lateClock time.Duration
+
+func (c lateClock) Now() time.Time { return time.Now().Add(-time.Duration(c)) }
+
 func TestLocksSurviveRestart(t *testing.T) {
 	t.Parallel()
-	now := clock.NewFixed(time.Now())
-	s := Start(t, OnClock(now))
-	held, gone := s.lock(t, "held", "w1", time.Minute, 0), s.lock(t, "gone", "w1", time.Minute, 0)
+	s := Start(t)
+	held, gone := s.lock(t, "held", "w1", lock.MaxLease, 0), s.lock(t, "gone", "w1", lock.MaxLease, 0)
 	if ok, err := s.Locks().Release(t.Context(), holder, "gone", gone.Token); !ok || err != nil {
 		t.Fatal(ok, err)
 	}
@@ -48,16 +51,15 @@ func TestLocksSurviveRestart(t *testing.T) {
 	if os.Getenv(StorageEnv) == settings.StorageMySQL {
 		back = 20 * time.Second // the server won't start with a larger clock skew to the database
 	}
-	now.Add(-back)
-	s = Start(t, InDir(s.Dir), OnClock(now))
+	s = Start(t, InDir(s.Dir), OnClock(lateClock(back)))
 	s.mustNotLock(t, "held")
 	if l, ok := s.Locks().Get("held"); !ok || *l.Lock != *held {
 		t.Errorf("held as %+v, want %+v", l.Lock, held)
 	}
-	if l, err := s.Locks().Renew(t.Context(), "held", held.Token, time.Minute); err != nil || l.Renewals != 1 {
+	if l, err := s.Locks().Renew(t.Context(), "held", held.Token, lock.MaxLease); err != nil || l.Renewals != 1 {
 		t.Errorf("%+v, %v", l, err)
 	}
-	if l := s.lock(t, "gone", "w2", time.Minute, 0); l.Token <= gone.Token {
+	if l := s.lock(t, "gone", "w2", lock.MaxLease, 0); l.Token <= gone.Token {
 		t.Errorf("the token %d comes after %d", l.Token, gone.Token)
 	}
 }
