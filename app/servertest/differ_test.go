@@ -98,20 +98,20 @@ func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
 		acknowledge = append(acknowledge, func() { listen(s.Configs().Item(k).Formal.MD5) })
 	}
 	for i, s := range c.Nodes {
-		put := func(timeout string) string {
-			_, body := httpDo(t, "PUT", s.URL+"/nacre/v1/config?dataId=a&group=g&wait=sync&timeout="+timeout, fmt.Sprintf(`{"content":"%d"}`, i), "Content-Type", "application/json")
-			return body
-		}
+		address := s.URL + "/nacre/v1/config?dataId=a&group=g&wait=sync"
 		answer := make(chan string, 1)
-		go func() { answer <- put("60s") }()
+		go func() {
+			_, body := httpDo(t, "PUT", address+"&timeout=60s", fmt.Sprintf(`{"content":"%d"}`, i), "Content-Type", "application/json")
+			answer <- body
+		}()
 		for _, n := range notified {
 			await.Receive(t, "a notification", n)
 		}
 		waitContent(t, c, "a", fmt.Sprint(i))
 		acknowledge[0]()
 		acknowledge[1]()
-		// Publishing the same content changes nothing, but waits for the same clients.
-		if body := put("100ms"); !strings.HasSuffix(body, `"inSync":2,"listeners":3}`) {
+		// Deleting a missing canary changes nothing, but waits for the same clients.
+		if _, body := httpDo(t, "DELETE", address+"&timeout=100ms&gray=missing", ""); !strings.HasSuffix(body, `"inSync":2,"listeners":3}`) {
 			t.Errorf("after a timeout at node %d: %s", i, body)
 		}
 		acknowledge[2]()
