@@ -503,6 +503,7 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 
 // shutdown disconnects the clients of both protocols concurrently and stops serving.
 func (s *Server) shutdown(ctx context.Context) error {
+	s.naming.KeepInstances()
 	var both errgroup.Group
 	both.Go(func() error { return s.rpc.Shutdown(ctx) })
 	both.Go(func() error { return s.web.Shutdown(ctx) })

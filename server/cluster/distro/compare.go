@@ -90,7 +90,7 @@ func (s *Sync) compare(ctx context.Context, peer, node string, incarnation uint6
 		}
 		src.RemoveMissing(node, now, out.GetAsOf(), func(id string) bool { return covered[bucketOf(hashOf(id))] }, listed)
 		if left := out.GetLeftMs(); left > 0 {
-			src.MarkDown(node, time.Duration(left)*time.Millisecond)
+			src.MarkRunDown(node, now, time.Duration(left)*time.Millisecond)
 		}
 		if out.GetWhole() {
 			src.MarkComplete(node, now, out.GetAsOf())
@@ -178,7 +178,7 @@ func (s *Sync) load(ctx context.Context) {
 				return
 			}
 		}
-		if len(alive) == 0 {
+		if len(alive) == 0 && (s.cfg.OthersRun == nil || !s.cfg.OthersRun()) {
 			return
 		}
 		if !pause(ctx, s.cfg.Retry/2) {
@@ -190,15 +190,22 @@ func (s *Sync) load(ctx context.Context) {
 
 // loadFrom fetches all clients that one node knows, including copies. It reports whether that node had
 // finished its own load.
+//
+// It compares all runs twice. The first pass misses a client that meanwhile moves from an ended run to one that
+// was already compared.
 func (s *Sync) loadFrom(ctx context.Context, peer string) (all bool, err error) {
-	out, err := s.holders(ctx, peer)
-	if err != nil {
-		return false, err
-	}
-	for _, run := range out.GetRuns() {
-		if _, err := s.compare(ctx, peer, run.GetNode(), run.GetIncarnation()); err != nil {
+	all = true
+	for range 2 {
+		out, err := s.holders(ctx, peer)
+		if err != nil {
 			return false, err
 		}
+		all = all && !out.GetStarts()
+		for _, run := range out.GetRuns() {
+			if _, err := s.compare(ctx, peer, run.GetNode(), run.GetIncarnation()); err != nil {
+				return false, err
+			}
+		}
 	}
-	return !out.GetStarts(), nil
+	return all, nil
 }

@@ -57,6 +57,7 @@ type Source interface {
 	MarkComplete(node string, incarnation, asOf uint64)
 	CopiedRuns() []naming.CopiedRun
 	MarkDown(node string, left time.Duration)
+	MarkRunDown(node string, incarnation uint64, left time.Duration)
 	MarkAlive(node string, incarnation uint64, newestRefMs int64)
 	Expire()
 	Orphans() []naming.Orphan
@@ -81,6 +82,9 @@ type Config struct {
 	// clients whose node is down. If an instance responds, its client is kept for longer. Probe must return
 	// soon.
 	Probe func(ctx context.Context, address string) Reachability
+	// OthersRun, when not nil, reports whether other nodes are known to run, even if Members lists none yet. A
+	// starting node then waits for them.
+	OthersRun func() bool
 
 	// Delay is the time from the first change of a client until it is sent. Further changes in that time are
 	// part of the same message. Default 50 ms.

@@ -80,15 +80,16 @@ type Session struct {
 	probed, responds atomic.Bool
 	moved            atomic.Bool // the client moved to another node; see MarkMoving
 
-	mu       sync.Mutex
-	revision uint64 // grows with each change of its publications; see bumpRevision
-	pubs     publications
-	subs     subscriptions
-	outbox   outbox.Queue[*subscription]
-	mayRead  func(Key) bool // see SetReadPermission
-	closed   bool
-	partial  bool // the copy lacks instances that the client's node still has
-	lost     *lostInstances
+	mu        sync.Mutex
+	revision  uint64 // grows with each change of its publications; see bumpRevision
+	pubs      publications
+	subs      subscriptions
+	outbox    outbox.Queue[*subscription]
+	mayRead   func(Key) bool // see SetReadPermission
+	closed    bool
+	partial   bool // the copy lacks instances that the client's node still has
+	relayable bool // the copy was received with a revision above partialRevision
+	lost      *lostInstances
 
 	event.Place // position in Registry.pendingSessions
 }
@@ -140,7 +141,7 @@ func (r *Registry) Open(c Client, n Notifier) *Session {
 			return s
 		}
 		sh.mu.Unlock()
-		old.Close("the client came again")
+		old.close("the client came again")
 	}
 }
 
@@ -151,7 +152,7 @@ func (r *Registry) CloseClient(id, reason string) bool {
 	if s == nil || s.client.Kind == PersistentClient {
 		return false
 	}
-	s.Close(reason)
+	s.close(reason)
 	return true
 }
 
@@ -416,22 +417,36 @@ func (s *service) unpublishLocked(p *publication, reason, by string) {
 // the client no more pushes. The client's instances stay registered here until the client has registered them
 // on the other server, or until Close. MarkMoving may be called more than once.
 func (c *Session) MarkMoving() {
-	c.mu.Lock()
-	if c.closed {
-		c.mu.Unlock()
-		return
+	if !c.isClosed() {
+		c.unsubscribeAll()
+		c.registry.copies.addMoved(c)
 	}
+}
+
+func (c *Session) unsubscribeAll() {
+	c.mu.Lock()
 	subs := slices.Clone(c.subs.Items())
 	c.mu.Unlock()
 	for _, x := range subs {
 		c.Unsubscribe(x.service.key)
 	}
-	c.registry.copies.addMoved(c)
 }
 
+// KeepInstances is called before a stopping server disconnects its clients. They are alive and will register on another
+// node, so from now on Close keeps their instances. Requests in flight, subscribers and other nodes would miss them.
+func (r *Registry) KeepInstances() { r.stopping.Store(true) }
+
 // Close ends the session, and removes all instances and subscriptions of the client. The history shows the
-// reason after "connection closed: ". Close may be called more than once.
+// reason after "connection closed: ". Close may be called more than once. See also KeepInstances.
 func (c *Session) Close(reason string) {
+	if c.registry.stopping.Load() && c.client.Kind == GRPCClient && c.Publishes() {
+		c.unsubscribeAll()
+		return
+	}
+	c.close(reason)
+}
+
+func (c *Session) close(reason string) {
 	r := c.registry
 	c.mu.Lock()
 	if c.closed {

@@ -145,7 +145,11 @@ func (c *Copies) ClientsOfRun(node string, incarnation uint64) (ClientList, bool
 	}
 	out := ClientList{Incarnation: t.incarnation, AsOf: t.asOf, Versions: make([]Version, 0, len(t.clients)), NewestRefMs: r.localRefMs.Load()}
 	for id, s := range t.clients {
-		out.Versions = append(out.Versions, Version{id, s.currentRevision()})
+		revision := s.currentRevision()
+		if revision == 0 {
+			revision, _ = s.snapshot() // an incomplete copy
+		}
+		out.Versions = append(out.Versions, Version{id, revision})
 	}
 	return out, true
 }
@@ -205,6 +209,11 @@ func (c *Session) currentRevision() uint64 {
 	return c.revision
 }
 
+// partialRevision is the revision under which a copy is relayed after some of its instances have moved to another
+// node. It is the lowest one, so only a node that doesn't know the client accepts it, and a complete copy
+// replaces it.
+const partialRevision = 1
+
 // partOverhead is the number of bytes that each part reserves for fields other than the publications.
 const partOverhead = 8 << 10
 
@@ -230,12 +239,16 @@ func (c *Copies) encode(node string, incarnation uint64, change ClientChange, ma
 		head.Revision = r.revisions.Load()
 		s = r.session(change.ID)
 	} else {
-		s = c.clientCopy(run{node, incarnation}, change.ID)
+		c.mu.Lock() // a copy has no revision while it is being changed
+		defer c.mu.Unlock()
+		if t := c.findRun(run{node, incarnation}); t != nil {
+			s = t.clients[change.ID]
+		}
 	}
 	if s != nil {
 		revision, pubs := s.snapshot()
 		if revision == 0 {
-			return nil // a new client without a revision yet, or an incomplete copy
+			return nil // a new client without a revision yet, or an incomplete copy that is not relayed
 		}
 		if len(pubs) > 0 {
 			head.Revision, head.Who = revision, clientPB(s.client)
@@ -252,7 +265,7 @@ func (c *Copies) encode(node string, incarnation uint64, change ClientChange, ma
 // snapshot returns the client's revision and publications. The publications may be newer than the revision.
 func (c *Session) snapshot() (revision uint64, pubs []*namingpb.Publication) {
 	c.mu.Lock()
-	revision = c.revision
+	revision, relayPart := c.revision, c.partial && c.relayable
 	list := append([]*publication(nil), c.pubs.Items()...)
 	c.mu.Unlock()
 	for _, p := range list {
@@ -265,6 +278,9 @@ func (c *Session) snapshot() (revision uint64, pubs []*namingpb.Publication) {
 		if len(x.Instances) > 0 {
 			pubs = append(pubs, x)
 		}
+	}
+	if relayPart && len(pubs) > 0 {
+		revision = partialRevision
 	}
 	return revision, pubs
 }

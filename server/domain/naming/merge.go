@@ -68,15 +68,6 @@ func (c *Copies) findRun(key run) *runCopies {
 	return last
 }
 
-func (c *Copies) clientCopy(key run, id string) *Session {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if t := c.findRun(key); t != nil {
-		return t.clients[id]
-	}
-	return nil
-}
-
 // getOrCreateRun returns the copies of a run, and creates them when there are none. It marks all runs of the
 // node except the latest as ended. The caller holds c.mu.
 func (c *Copies) getOrCreateRun(key run) *runCopies {
@@ -255,6 +246,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 		r.release(svc)
 	}
 	s.mu.Lock()
+	s.relayable = m.GetRevision() > partialRevision
 	if s.partial = s.partial || incomplete; !s.partial {
 		s.revision = m.GetRevision()
 	}

@@ -3,6 +3,7 @@ package naming
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -71,10 +72,15 @@ func (c *Copies) CopiedRuns() []CopiedRun {
 // their instances no longer respond. maxWait shortens both periods if another node noticed the failure
 // earlier.
 func (c *Copies) MarkDown(node string, maxWait time.Duration) {
+	c.MarkRunDown(node, math.MaxUint64, maxWait)
+}
+
+// MarkRunDown is like MarkDown, but doesn't affect the runs after the given one.
+func (c *Copies) MarkRunDown(node string, incarnation uint64, maxWait time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range c.runs {
-		if t.node == node {
+		if t.node == node && t.incarnation <= incarnation {
 			c.orphanRun(t, maxWait)
 		}
 	}
@@ -352,12 +358,15 @@ type supersededEntry struct {
 }
 
 // record is called after an instance was removed from s. It records registrations of the same instance that
-// remain on other nodes.
+// remain on other nodes, except for later ones: the client has moved there.
 func (o *supersededEntries) record(s *service, removed *entry) {
 	if removed.pub.session.client.Kind == HeartbeatClient {
 		return // heartbeat clients don't move on their own; the cluster reassigns them
 	}
 	for _, e := range s.entriesNamed(removed.registered) {
+		if e.seq > removed.seq {
+			continue
+		}
 		if c := e.pub.session; (c.table != nil || c.client.Kind == GRPCClient) && c.client.Node != removed.pub.session.client.Node {
 			o.add(e, s.registry.mono())
 		}

@@ -141,6 +141,7 @@ type Registry struct {
 	copies Copies
 	// revisions counts the changes to instances registered by this node's clients.
 	revisions atomic.Uint64
+	stopping  atomic.Bool // see KeepInstances
 
 	counts counters
 }
