@@ -53,8 +53,8 @@ type clusterNode struct {
 	// members.
 	bootstrapper *cluster.Bootstrapper
 	distro       *distro.Sync
-	upgraded     atomic.Bool // all members understand all commands of this version; see olderNodes
-	gossipAddr   string      // address to gossip on
+	level        atomic.Int64 // journal level that all members have reached; see olderNodes
+	gossipAddr   string       // address to gossip on
 }
 
 // listen opens the cluster ports and prepares the connections to other nodes. httpPort is the HTTP port at which
@@ -165,6 +165,7 @@ func (n *clusterNode) join(s *Server) (err error) {
 		Source: s.naming.Copies(), Clients: &s.naming.HTTP, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log, Probe: func(ctx context.Context, address string) distro.Reachability {
 			return probeAddress(ctx, s.networks, address)
 		},
+		OthersRun: func() bool { return len(n.backend.Voters()) > 1 && n.backend.Ready() == nil }, // there is a quorum
 	})
 	s.naming.HTTP.UseOwners(n.distro)
 	for _, some := range append(handlers, n.distro.Handlers()) {
@@ -226,33 +227,23 @@ func (n *clusterNode) run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// olderNodes returns the addresses of the members that don't support all commands of this Nacre version, or "" if
-// there are none. Members that haven't been reached yet count as older. Once all members are upgraded, the result
-// stays "", because older nodes can't load newer data and therefore can't join.
-func (n *clusterNode) olderNodes() string {
-	if n == nil || n.upgraded.Load() {
+// olderNodes returns the addresses of the members below a journal level, or "" if there are none. Once all members
+// have reached a level, the result for it stays "", because downgrades are not supported.
+func (n *clusterNode) olderNodes(level int) string {
+	if n == nil || int64(level) <= n.level.Load() {
 		return ""
 	}
-	var older []string
-	for _, m := range n.members.All() {
-		if m.ID != "" && m.Level < journal.Level {
-			older = append(older, m.Addr())
-		}
-	}
-	for _, id := range n.backend.Voters() {
-		if _, known := n.members.Get(id); !known {
-			older = append(older, id)
-		}
-	}
-	if len(older) > 0 {
-		return strings.Join(older, ", ")
-	}
+	complete := false // checked first, because the members are only known from then on
 	select {
 	case <-n.members.FirstSeekDone():
-		n.upgraded.Store(n.backend.Ready() == nil)
+		complete = n.backend.Ready() == nil
 	default:
 	}
-	return ""
+	older, lowest := cluster.BelowLevel(level, n.members.All(), n.backend.Voters())
+	if reached := n.level.Load(); complete && int64(lowest) > reached {
+		n.level.CompareAndSwap(reached, int64(lowest))
+	}
+	return strings.Join(older, ", ")
 }
 
 // forgetInterval is how often former members are cleaned up.

@@ -188,7 +188,7 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 		return nil
 	}
 	blocked := ""
-	if older := e.server.cluster.olderNodes(); older != "" {
+	if older := e.server.cluster.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
 		blocked = "older version on " + older
 	} else if missing := e.missingOn(ctx, false); missing != "" {
 		blocked = "master key missing on " + missing

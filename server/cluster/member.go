@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -68,6 +69,32 @@ func (m Member) PeerAddr() string { return join(m.Host, m.PeerPort) }
 func (m Member) RaftAddr() string { return join(m.Host, m.RaftPort) }
 
 func join(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
+
+// BelowLevel returns the addresses of the members below a level, and the lowest level of all members. `voters` are
+// the IDs of further nodes that must apply commands. Those that haven't been reached yet count as level 0, and
+// are named by their ID.
+func BelowLevel(level int, members []Member, voters []string) (older []string, lowest int) {
+	var levels []int
+	add := func(name string, has int) {
+		if levels = append(levels, has); has < level {
+			older = append(older, name)
+		}
+	}
+	for _, m := range members {
+		if m.ID != "" {
+			add(m.Addr(), m.Level)
+		}
+	}
+	for _, id := range voters {
+		if !slices.ContainsFunc(members, func(m Member) bool { return m.ID == id }) {
+			add(id, 0)
+		}
+	}
+	if len(levels) == 0 {
+		return nil, 0
+	}
+	return older, slices.Min(levels)
+}
 
 // Change is a change of a member. Before.ID is "" for a new member. After.ID is "" for a member that was forgotten.
 type Change struct{ Before, After Member }

@@ -8,89 +8,118 @@ import (
 )
 
 // Level is the compatibility level that this node announces to other nodes. The node understands all commands up to
-// this level. Increase it whenever you add a field to laterFields or add a new kind of command.
+// this level. The first command or field that is added after a release increases it by one.
 const Level = 1
 
-// laterFields are the command fields that were added after level 0, the first release. Nodes of that level ignore them,
-// so their data would differ from that of newer nodes. The value names the feature that needs the field, or is "" if
-// the field can be left out.
-var laterFields = map[protoreflect.FullName]string{
-	"nacre.config.Attributes.owner":   "owners of configurations",
-	"nacre.config.ChangeSet.items":    "changes of several configurations at once",
-	"nacre.config.Seal.contents":      "encrypted contents",
-	"nacre.config.Seal.history":       "encrypted contents",
-	"nacre.draft.Save.data_key":       "encrypted contents",
-	"nacre.rootkey.Create.root":       "encrypted contents",
-	"nacre.rootkey.Rotate.roots":      "encrypted contents",
-	"nacre.rootkey.Progress.id":       "encrypted contents",
-	"nacre.config.Attributes.kept":    "",
-	"nacre.config.Note.set":           "",
-	"nacre.config.Note.request":       "",
-	"nacre.config.Note.emergency":     "",
-	"nacre.config.TrimHistory.ran_ms": "",
-	"nacre.config.TrimHistory.marks":  "",
-	"nacre.auth.Admit.roles_kept":     "",
-	"nacre.schema.Save.at_ms":         "validation rules",
-	"nacre.schema.Delete.name":        "validation rules",
-	"nacre.auth.SyncUser.name":        "logins with LDAP",
-	"nacre.draft.Save.owner":          "owners of configurations",
-	"nacre.notify.Save.target":        "notifications",
-	"nacre.notify.Remove.target":      "notifications",
-	"nacre.notify.Record.rows":        "notifications",
-	"nacre.notify.Send.delivery":      "notifications",
-	"nacre.config.Note.token":         "",
-	"nacre.apitoken.Create.id":        "API tokens",
-	"nacre.apitoken.Revoke.tokens":    "API tokens",
-	"nacre.apitoken.RecordUse.uses":   "API tokens",
-	"nacre.twofactor.Enable.user":     "authenticator apps",
-	"nacre.twofactor.UseCode.user":    "authenticator apps",
-	"nacre.twofactor.Disable.user":    "authenticator apps",
-	"nacre.twofactor.Require.at_ms":   "requirements of two-factor login",
-	"nacre.review.Open.at_ms":         "requests for approval",
-	"nacre.review.Act.at_ms":          "requests for approval",
-	"nacre.review.Policy.at_ms":       "approvals",
-	"nacre.review.Sweep.at_ms":        "requests for approval",
-	"nacre.review.Seal.id":            "encrypted contents",
-	"nacre.review.Reserve.last":       "requests for approval",
-	"nacre.twofactor.Seal.user":       "encrypted contents",
+// addition describes a command or a field that was added after level 0, the first release.
+type addition struct {
+	// level is the first Level that understands it. It never changes after a release.
+	level int
+	// feature names what needs it, in the plural. It is "" for a field that can be left out.
+	feature string
 }
+
+// additions contains additions by the protobuf name of the message or field.
+type additions map[protoreflect.FullName]addition
+
+// laterFields lists all additions. A node of a lower level would stop at such a command. It would ignore such a
+// field, so its data would differ from that of newer nodes.
+var laterFields = additions{
+	// Commands
+	"nacre.config.ChangeSet":   {1, "changes of several configurations at once"},
+	"nacre.config.Seal":        {1, "encrypted contents"},
+	"nacre.rootkey.Create":     {1, "encrypted contents"},
+	"nacre.rootkey.Rotate":     {1, "encrypted contents"},
+	"nacre.rootkey.Progress":   {1, "encrypted contents"},
+	"nacre.review.Seal":        {1, "encrypted contents"},
+	"nacre.twofactor.Seal":     {1, "encrypted contents"},
+	"nacre.schema.Save":        {1, "validation rules"},
+	"nacre.schema.Delete":      {1, "validation rules"},
+	"nacre.auth.SyncUser":      {1, "logins with LDAP"},
+	"nacre.notify.Save":        {1, "notifications"},
+	"nacre.notify.Remove":      {1, "notifications"},
+	"nacre.notify.Record":      {1, "notifications"},
+	"nacre.notify.Send":        {1, "notifications"},
+	"nacre.apitoken.Create":    {1, "API tokens"},
+	"nacre.apitoken.Revoke":    {1, "API tokens"},
+	"nacre.apitoken.RecordUse": {1, "API tokens"},
+	"nacre.twofactor.Enable":   {1, "authenticator apps"},
+	"nacre.twofactor.UseCode":  {1, "authenticator apps"},
+	"nacre.twofactor.Disable":  {1, "authenticator apps"},
+	"nacre.twofactor.Require":  {1, "requirements of two-factor login"},
+	"nacre.review.Policy":      {1, "approvals"},
+	"nacre.review.Open":        {1, "requests for approval"},
+	"nacre.review.Act":         {1, "requests for approval"},
+	"nacre.review.Sweep":       {1, "requests for approval"},
+	"nacre.review.Reserve":     {1, "requests for approval"},
+
+	// Fields of older commands
+	"nacre.config.Attributes.owner":   {1, "owners of configurations"},
+	"nacre.draft.Save.owner":          {1, "owners of configurations"},
+	"nacre.draft.Save.data_key":       {1, "encrypted contents"},
+	"nacre.config.Attributes.kept":    {1, ""},
+	"nacre.config.Note.set":           {1, ""},
+	"nacre.config.Note.request":       {1, ""},
+	"nacre.config.Note.emergency":     {1, ""},
+	"nacre.config.Note.token":         {1, ""},
+	"nacre.config.TrimHistory.ran_ms": {1, ""},
+	"nacre.config.TrimHistory.marks":  {1, ""},
+	"nacre.auth.Admit.roles_kept":     {1, ""},
+}
+
+// LevelOf returns the level that introduced a command's message or a field, or 0 if laterFields doesn't list it.
+func LevelOf(name protoreflect.FullName) int { return laterFields[name].level }
 
 // Mixed is a Journal for clusters in which some nodes may run an older version. SubmitMessage adapts commands
 // to these nodes, and refuses those that they would misread.
 type Mixed struct {
 	Journal
-	// Older returns the addresses of the nodes that don't understand all commands, or "" if there are none.
-	Older func() string
+	// Older returns the addresses of the nodes below a level, or "" if there are none.
+	Older func(level int) string
 }
 
-// adapt strips the fields that older nodes would ignore from a command. It returns an Unavailable fault if such a
-// field is required. `older` lists the addresses of the older nodes.
-func adapt(m protoreflect.Message, older string) (err error) {
+// adapt strips the fields that some nodes would ignore from a command. It returns an Unavailable fault if such a
+// field is required, or if some nodes don't know the command. For `older`, see Mixed.
+func (all additions) adapt(m protoreflect.Message, older func(level int) string) (err error) {
+	if a, nodes := all.unknownOn(m.Descriptor(), older); nodes != "" {
+		return a.refuse(nodes)
+	}
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch feature, later := laterFields[f.FullName()]; {
-		case later && feature != "" && v.String() != "":
-			err = fault.New(fault.Unavailable, "%s need all nodes to run this version of Nacre; upgrade %s first", feature, older)
-		case later:
+		switch a, nodes := all.unknownOn(f, older); {
+		case nodes != "" && a.feature != "" && v.String() != "":
+			err = a.refuse(nodes)
+		case nodes != "":
 			m.Clear(f)
 		case f.Message() == nil || f.IsMap():
 		case f.IsList():
 			for i := 0; i < v.List().Len() && err == nil; i++ {
-				err = adapt(v.List().Get(i).Message(), older)
+				err = all.adapt(v.List().Get(i).Message(), older)
 			}
 		default:
-			err = adapt(v.Message(), older)
+			err = all.adapt(v.Message(), older)
 		}
 		return err == nil
 	})
 	return err
 }
 
+// unknownOn returns the nodes that don't know a message or a field, or "" if all know it.
+func (all additions) unknownOn(d protoreflect.Descriptor, older func(level int) string) (a addition, nodes string) {
+	a, later := all[d.FullName()]
+	if !later {
+		return a, ""
+	}
+	return a, older(a.level)
+}
+
+func (a addition) refuse(nodes string) error {
+	return fault.New(fault.Unavailable, "%s need a newer version of Nacre on all nodes; upgrade %s first", a.feature, nodes)
+}
+
 // forNodes adapts m if j is the journal of a cluster with older nodes.
 func forNodes(j Journal, m proto.Message) error {
-	if mixed, ok := j.(Mixed); ok {
-		if older := mixed.Older(); older != "" {
-			return adapt(m.ProtoReflect(), older)
-		}
+	if mixed, ok := j.(Mixed); ok && mixed.Older(Level) != "" {
+		return laterFields.adapt(m.ProtoReflect(), mixed.Older)
 	}
 	return nil
 }
