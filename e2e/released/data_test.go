@@ -12,119 +12,111 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
-	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-// password is the administrator's password in the stored data.
-const password = "correct horse battery 7"
-
-// exchange is a GET request and the released version's response.
-type exchange struct {
-	Get    string
-	Answer any
-}
-
-func exchanges(t *testing.T, file string) []exchange {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", file))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var all []exchange
-	if err := json.Unmarshal(text, &all); err != nil || len(all) < 20 {
-		t.Fatalf("%d exchanges, %v", len(all), err)
-	}
-	return all
-}
-
-// TestReleasedDataFolderOpens starts a server on a data folder written by the released version and compares its
+// TestReleasedDataFolderOpens starts a server on a data folder written by a release and compares its
 // responses with the recorded ones.
 func TestReleasedDataFolderOpens(t *testing.T) {
-	dir := t.TempDir()
-	unpack(t, "testdata/data.tgz", dir)
-	data := filepath.Join(dir, "data")
-	s := servertest.Start(t, servertest.InDir(data), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(clockAfterRelease()))
-	token := login(t, s.URL, "nacos", password)
-	for _, e := range exchanges(t, "answers.json") {
-		compare(t, s.URL, token, e, nil)
-	}
-	if got := getBody(t, s.URL+"/nacos/v1/cs/configs?tenant=dev&dataId=odd.name.xml&group=DEFAULT_GROUP", login(t, s.URL, "reader", "reader of dev 55")); got != "<a/>" {
-		t.Errorf("the user with a permission reads %v", got)
-	}
-	if _, err := os.Stat(filepath.Join(data, "audit", "0000000000000001.jsonl")); err != nil {
-		t.Error(err)
-	}
-}
-
-// TestReleasedMySQLTablesOpen starts a server on tables written by the released version. It uses the real clock,
-// which must agree with the database's.
-func TestReleasedMySQLTablesOpen(t *testing.T) {
-	dsn := mariadbtest.New(t).Database(t)
-	db, err := sql.Open("mysql", dsn+"?multiStatements=true")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	tables, err := os.ReadFile("testdata/mysql.sql")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := db.ExecContext(t.Context(), string(tables)); err != nil {
-		t.Fatal(err)
-	}
-	s := servertest.Start(t, servertest.OnMySQL(dsn), servertest.With(func(s *settings.Settings) { s.Auth, s.HistoryRetention = true, 36500 }))
-	token := login(t, s.URL, "nacos", password)
-	for _, e := range exchanges(t, "answers-mysql.json") {
-		switch {
-		case strings.Contains(e.Get, "/locks"): // the leases have expired
-		case strings.Contains(e.Get, "/configs?namespace"):
-			compare(t, s.URL, token, e, map[string]bool{"revision": true}) // the database revision increases with each start
-		default:
+	forEachRelease(t, func(t *testing.T, r release) {
+		dir, rec := t.TempDir(), r.recording(t, ofFolder)
+		unpack(t, r.path("data.tgz"), dir)
+		data := filepath.Join(dir, "data")
+		s := r.start(t, rec, servertest.InDir(data))
+		token := login(t, s.URL, "nacos", password)
+		for _, e := range rec.exchanges {
 			compare(t, s.URL, token, e, nil)
 		}
-	}
+		r.use(t, s.URL, rec, true)
+		if _, err := os.Stat(filepath.Join(data, "audit", "0000000000000001.jsonl")); err != nil {
+			t.Error(err)
+		}
+		if err := s.Stop(); err != nil {
+			t.Fatal(err)
+		}
+		nacre(t, "", "audit", "verify", "--data-dir", data) // old and new lines form one chain
+	})
 }
 
-// TestReleasedBackupRestores imports a backup made by the released version into an empty server.
-func TestReleasedBackupRestores(t *testing.T) {
-	s := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }), servertest.OnClock(clockAfterRelease()))
-	nacre(t, s.URL, "import", "--everything", "testdata/everything.gz", "--policy", "overwrite", "-y")
-	token := login(t, s.URL, "nacos", password)
-	for _, e := range exchanges(t, "answers.json") {
-		if strings.Contains(e.Get, "/locks") || strings.Contains(e.Get, "/versions") || strings.Contains(e.Get, "/deleted") || strings.Contains(e.Get, "istory") {
-			continue // locks are not imported, and the import adds to the history
+// TestReleasedTablesOpenOnMySQL starts a server on tables written by a release.
+func TestReleasedTablesOpenOnMySQL(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, r release) {
+		dsn, rec := mariadbtest.Shared(t).Database(t), r.recording(t, ofMySQL)
+		db, err := sql.Open("mysql", dsn+"?multiStatements=true")
+		if err != nil {
+			t.Fatal(err)
 		}
-		compare(t, s.URL, token, e, map[string]bool{"revision": true, "id": true, "modifiedBy": true, "modifiedFrom": true, "modifiedMs": true, "createdMs": true})
-	}
+		defer db.Close()
+		if _, err := db.ExecContext(t.Context(), string(r.read(t, "mysql.sql"))); err != nil {
+			t.Fatal(err)
+		}
+		// The variable `timestamp` stops the database's clock, which must agree with the server's.
+		s := r.start(t, rec, servertest.OnMySQL(fmt.Sprintf("%s?timestamp=%d", dsn, rec.now().Unix())))
+		token := login(t, s.URL, "nacos", password)
+		for _, e := range rec.exchanges {
+			// The database revision increases with each start.
+			compare(t, s.URL, token, e, map[string]bool{"revision": strings.Contains(e.Get, "/configs?namespace")})
+		}
+		r.use(t, s.URL, rec, true)
+	})
+}
+
+// notRestored matches requests for what a backup doesn't contain, and for the history, to which a restore adds.
+var notRestored = regexp.MustCompile(`/locks|/versions|/deleted|istory|/requests|/changes|/deliveries`)
+
+// TestReleasedBackupRestores reads a backup made by a release into an empty server, with both commands.
+func TestReleasedBackupRestores(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, r release) {
+		for _, command := range [][]string{{"import", "--everything", "--policy", "overwrite"}, {"restore"}} {
+			t.Run(command[0], func(t *testing.T) {
+				t.Parallel()
+				rec := r.recording(t, ofFolder)
+				s := r.start(t, rec, servertest.AdminPassword(password))
+				nacre(t, s.URL, append(command, r.path("everything.gz"), "-y", "--user", "nacos")...)
+				token := login(t, s.URL, "nacos", password)
+				for _, e := range rec.exchanges {
+					if !notRestored.MatchString(e.Get) {
+						compare(t, s.URL, token, e, map[string]bool{"revision": true, "id": true, "modifiedBy": true, "modifiedFrom": true, "modifiedMs": true, "createdMs": true})
+					}
+				}
+				r.use(t, s.URL, rec, false)
+			})
+		}
+	})
 }
 
 func TestReleasedZIPExportImports(t *testing.T) {
-	s := servertest.Start(t)
-	nacre(t, s.URL, "import", "testdata/public.zip", "--namespace", "public", "-y")
-	for _, e := range exchanges(t, "answers.json") {
-		if !strings.HasPrefix(e.Get, "/nacre/v1/config?group=shop") {
-			continue
+	forEachRelease(t, func(t *testing.T, r release) {
+		s, compared := servertest.Start(t), 0
+		nacre(t, s.URL, "import", r.path("public.zip"), "--namespace", "public", "-y")
+		fields := []string{"content", "type", "desc", "appName", "tags"}
+		if r.format >= 2 {
+			fields = append(fields, "owner")
 		}
-		answer := e.Answer.(map[string]any)
-		got, _ := getBody(t, s.URL+e.Get, "").(map[string]any)
-		for _, field := range []string{"content", "type", "desc", "appName", "tags"} {
-			if fmt.Sprint(got[field]) != fmt.Sprint(answer[field]) {
-				t.Errorf("%s: %s is %v, was %v", e.Get, field, got[field], answer[field])
+		for _, e := range r.recording(t, ofFolder).exchanges {
+			if !strings.HasPrefix(e.Get, "/nacre/v1/config?group=shop") {
+				continue
+			}
+			compared++
+			answer := e.Answer.(map[string]any)
+			got, _ := getBody(t, s.URL+e.Get, "").(map[string]any)
+			for _, field := range fields {
+				if fmt.Sprint(got[field]) != fmt.Sprint(answer[field]) {
+					t.Errorf("%s: %s is %v, was %v", e.Get, field, got[field], answer[field])
+				}
 			}
 		}
-	}
+		if compared < 5 {
+			t.Errorf("only %d configurations were compared", compared)
+		}
+	})
 }
-
-// clockAfterRelease returns a clock fixed at one minute after the data was stored.
-func clockAfterRelease() clock.Clock { return clock.NewFixed(time.UnixMilli(1798084400000)) }
 
 // volatile lists fields that depend on the time of the request or are visible only to their owner.
 var volatile = map[string]bool{"leftMs": true, "lastRefTime": true, "lastBeat": true, "healthy": true, "token": true, "checksum": true}
@@ -206,9 +198,6 @@ func nacre(t *testing.T, server string, args ...string) {
 	t.Helper()
 	var out bytes.Buffer
 	env := cli.Env{Stdout: &out, Stderr: &out, Environ: []string{"NACRE_SERVER=" + server, "NACRE_PASSWORD=" + password, "USER=tester"}}
-	if args[1] == "--everything" {
-		args = append(args, "--user", "nacos")
-	}
 	if code := cli.Main(t.Context(), args, env); code != cli.ExitOK {
 		t.Fatalf("nacre %v: exit code %d\n%s", args, code, out.String())
 	}

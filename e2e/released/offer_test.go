@@ -1,5 +1,3 @@
-// Package released tests compatibility with the released version: its interfaces must still exist, and data stored by it
-// must still be readable.
 package released
 
 import (
@@ -10,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,36 +19,33 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
-// update replaces the list of released interfaces with those of this version. Use it only for a release, never to make
-// the test pass.
-var update = flag.Bool("update", false, "write testdata/offer.txt anew")
+// recordOffer is for a release only, never to make the test pass.
+var recordOffer = flag.String("record-offer", "", "write the interfaces of this version to this file")
 
-const offerFile = "testdata/offer.txt"
-
-// TestReleasedInterfacesStillExist checks that this version has all settings, commands, flags, routes and
-// metrics of the released version, and all operations, parameters and fields of its OpenAPI document.
+// TestReleasedInterfacesStillExist checks that this version has all settings, environment variables, commands, flags,
+// routes and metrics of each release, and all operations, parameters and fields of its OpenAPI document.
 // Additions are allowed.
 func TestReleasedInterfacesStillExist(t *testing.T) {
+	t.Parallel()
 	offer := currentOffer(t)
-	if *update {
-		if err := os.WriteFile(offerFile, []byte(strings.Join(offer, "\n")+"\n"), 0o644); err != nil {
+	if *recordOffer != "" {
+		if err := os.WriteFile(*recordOffer, []byte(strings.Join(offer, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
+		return
 	}
-	released, err := os.ReadFile(offerFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := strings.Split(strings.TrimSpace(string(released)), "\n")
-	if len(lines) < 1000 {
-		t.Fatalf("%s has only %d lines", offerFile, len(lines))
-	}
-	for _, line := range lines {
-		if strings.HasSuffix(line, "cache-budget") {
-			continue // deprecated: still accepted, but no longer listed
+	for _, r := range releases {
+		lines := strings.Split(strings.TrimSpace(string(r.read(t, "offer.txt"))), "\n")
+		if len(lines) < 1000 {
+			t.Fatalf("the offer of %s has only %d lines", r.name, len(lines))
 		}
-		if _, there := slices.BinarySearch(offer, line); !there {
-			t.Errorf("no longer offered: %s", line)
+		for _, line := range lines {
+			if strings.HasSuffix(line, "cache-budget") {
+				continue // deprecated: still accepted, but no longer listed
+			}
+			if _, there := slices.BinarySearch(offer, line); !there {
+				t.Errorf("offered by %s, but no longer: %s", r.name, line)
+			}
 		}
 	}
 }
@@ -60,11 +56,24 @@ func currentOffer(t *testing.T) []string {
 	add := func(format string, args ...any) { offer = append(offer, fmt.Sprintf(format, args...)) }
 	for _, s := range settings.Default().Describe() {
 		add("setting %s", s.Name)
+		add("variable %s", s.Env)
+		if strings.Contains(s.Values, "|") {
+			for value := range strings.SplitSeq(s.Values, "|") {
+				add("setting %s value %s", s.Name, value)
+			}
+		}
 	}
 	for command, flags := range commands(t) {
 		add("command %s", command)
 		for _, f := range flags {
 			add("flag %s %s", command, f)
+		}
+		text := help(t, strings.Fields(command)...)
+		for _, m := range shortFlag.FindAllStringSubmatch(text, -1) {
+			add("flag %s %s is %s", command, m[1], m[2])
+		}
+		for _, name := range variable.FindAllString(text, -1) {
+			add("variable %s", name)
 		}
 	}
 	s := servertest.Start(t)
@@ -75,6 +84,17 @@ func currentOffer(t *testing.T) []string {
 	}
 	for _, m := range regexp.MustCompile(`(?m)^# TYPE (\w+ \w+)$`).FindAllSubmatch(get(t, s.URL+"/metrics"), -1) {
 		add("metric %s", m[1])
+	}
+	// Some metrics appear only in a cluster, with MySQL, with TLS or after an event, so their names come from the source.
+	sources, _ := filepath.Glob("../../server/telemetry/metrics/*.go") // the pattern is valid
+	for _, file := range slices.DeleteFunc(sources, func(file string) bool { return strings.HasSuffix(file, "_test.go") }) {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`"((?:nacre|nacos)_[a-z_]+)"`).FindAllSubmatch(text, -1) {
+			add("metric name %s", m[1])
+		}
 	}
 	var doc map[string]any
 	if err := json.Unmarshal(get(t, s.URL+"/nacre/openapi.json"), &doc); err != nil {
@@ -91,6 +111,12 @@ func currentOffer(t *testing.T) []string {
 	slices.Sort(offer)
 	return slices.Compact(offer)
 }
+
+// shortFlag and variable match parts of help texts.
+var (
+	shortFlag = regexp.MustCompile(`(?m)^ +(-\w), (--[a-z0-9-]+)`)
+	variable  = regexp.MustCompile(`NACRE_[A-Z0-9_]*[A-Z0-9]`)
+)
 
 // parameter matches the name of a path parameter in a route. Clients don't see these names, so they may change.
 var parameter = regexp.MustCompile(`:\w+`)
