@@ -9,19 +9,22 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/await"
 )
 
 const adminPassword = "correct horse battery 7"
 
-var httpClient = &http.Client{Timeout: 35 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}
+var httpClient = &http.Client{Timeout: await.Limit, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}
 
 var errUnavailable = errors.New("unavailable")
 
 // request sends a request with an access token and returns the body of the response. It sends url.Values as a form, any
-// other body as JSON. The error is errUnavailable if a retry may succeed.
+// other body as JSON. The error is errUnavailable if a retry may succeed without an upgrade.
 func request(ctx context.Context, token, method, target string, body any) (string, error) {
 	var payload []byte
 	kind := "application/json"
@@ -52,7 +55,7 @@ func request(ctx context.Context, token, method, target string, body any) (strin
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("%w: %w", errUnavailable, err)
-	case res.StatusCode == http.StatusServiceUnavailable:
+	case res.StatusCode == http.StatusServiceUnavailable && !bytes.Contains(text, []byte("; upgrade ")):
 		return "", fmt.Errorf("%w: %s", errUnavailable, text)
 	case res.StatusCode >= 300:
 		return "", fmt.Errorf("%s %s: %d %s", method, target, res.StatusCode, text)
@@ -60,18 +63,32 @@ func request(ctx context.Context, token, method, target string, body any) (strin
 	return string(text), nil
 }
 
-// must sends a request and fails the test if it doesn't succeed. It retries for 20 s while the node is unavailable, for
-// example during an election.
-func must(t *testing.T, token, method, target string, body any) string {
+// must sends a request and fails the test if it doesn't succeed. It retries while the node is unavailable, for
+// example during an election. Such an attempt may have had its effect, so the next one may be refused as a repetition.
+func must(t *testing.T, token, method, target string, body any) (out string) {
 	t.Helper()
-	var out string
-	until(t, 20*time.Second, func() (err error) {
-		if out, err = request(t.Context(), token, method, target, body); err != nil && !errors.Is(err, errUnavailable) {
-			t.Fatal(err)
+	repeated := false
+	await.Until(t, func() (err error) {
+		out, err = request(t.Context(), token, method, target, body)
+		if repeated && err != nil && repetition.MatchString(err.Error()) {
+			t.Logf("after an attempt without a result: %v", err)
+			return nil
 		}
+		failUnlessUnavailable(t, err)
+		repeated = true
 		return err
 	})
 	return out
+}
+
+// repetition matches the errors for a change that has already been made.
+var repetition = regexp.MustCompile(`: (409 |400 .*(already|exist)|404 .*token)`)
+
+func failUnlessUnavailable(t *testing.T, err error) {
+	t.Helper()
+	if err != nil && !errors.Is(err, errUnavailable) {
+		t.Fatal(err)
+	}
 }
 
 // login returns an access token, which is valid on all nodes.
@@ -94,22 +111,8 @@ func values(pairs ...string) url.Values {
 	return v
 }
 
-// until repeats condition every 20 ms until it returns nil. After limit, the test fails with its last error.
-func until(t *testing.T, limit time.Duration, condition func() error) {
-	t.Helper()
-	for from := time.Now(); ; {
-		err := condition()
-		if err == nil {
-			return
-		}
-		if time.Since(from) > limit {
-			t.Fatalf("after %v: %v", limit, err)
-		}
-		sleep(t.Context(), 20*time.Millisecond)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
+// pause paces a client.
+func pause(ctx context.Context, d time.Duration) {
 	select {
 	case <-ctx.Done():
 	case <-time.After(d):

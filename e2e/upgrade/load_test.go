@@ -7,21 +7,33 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"net/http"
+	"net/http/httptest"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
 const (
 	loadGroup = "load"
+	nodes     = 3
 	writers   = 3
 	apps      = 6
+)
+
+// The phases of a node in an upgrade.
+const (
+	runsRelease = iota
+	stopping
+	replaced
 )
 
 // load simulates clients while nodes are replaced. Each writer publishes new configurations and also keeps
@@ -29,6 +41,10 @@ const (
 type load struct {
 	cluster *process.Cluster
 	token   string
+	// addresses has the instance of each app.
+	addresses []*net.TCPAddr
+	// phases has the phase of each node.
+	phases [nodes]atomic.Int32
 	// `stopWriters` stops the writers, and `stop` stops all clients. Both wait until the clients have exited.
 	stopWriters, stop func()
 
@@ -51,17 +67,19 @@ func startLoad(t *testing.T, k *process.Cluster, token string) *load {
 		writing.Go(func() { l.write(ctx, done, w) })
 	}
 	l.stopWriters = sync.OnceFunc(func() { close(done); writing.Wait() })
+	for range apps {
+		l.listened, l.addresses = append(l.listened, make(map[string]string)), append(l.addresses, startInstance(t))
+	}
 	for a := range apps {
 		registering.Add(1)
 		registered := sync.OnceFunc(registering.Done)
-		l.listened = append(l.listened, make(map[string]string))
 		running.Go(func() { l.app(ctx, a, registered) })
 	}
 	l.stop = sync.OnceFunc(func() { l.stopWriters(); cancel(); running.Wait() })
 	t.Cleanup(l.stop)
 	all := make(chan struct{})
 	go func() { registering.Wait(); close(all) }()
-	until(t, 20*time.Second, func() error {
+	await.Until(t, func() error {
 		select {
 		case <-all:
 			return nil
@@ -98,7 +116,7 @@ func (l *load) write(ctx context.Context, done <-chan struct{}, w int) {
 				return false
 			}
 			at++
-			sleep(ctx, 50*time.Millisecond)
+			pause(ctx, 50*time.Millisecond)
 		}
 		return false
 	}
@@ -119,12 +137,27 @@ func (l *load) write(ctx context.Context, done <-chan struct{}, w int) {
 			l.final[register(w)] = content
 			l.mu.Unlock()
 		}
-		sleep(ctx, 50*time.Millisecond)
+		pause(ctx, 150*time.Millisecond)
 	}
 }
 
-// instance returns the address of an app's instance.
-func instance(a int) string { return fmt.Sprintf("127.64.0.%d:8000", a+1) }
+// startInstance returns an address that accepts connections. Nodes use this to tell whether an instance is alive.
+func startInstance(t *testing.T) *net.TCPAddr {
+	s := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(s.Close)
+	return s.Listener.Addr().(*net.TCPAddr)
+}
+
+// registration returns the request that registers an app's instance.
+func registration(address *net.TCPAddr) map[string]any {
+	return map[string]any{
+		"namespace": "public", "groupName": loadGroup, "serviceName": "apps", "type": "registerInstance",
+		"instance": map[string]any{"ip": address.IP.String(), "port": address.Port, "weight": 1, "healthy": true, "enabled": true, "ephemeral": true, "clusterName": "DEFAULT"},
+	}
+}
+
+// instancesPath lists the instances of the apps.
+const instancesPath = "/nacos/v1/ns/instance/list?serviceName=apps&groupName=" + loadGroup
 
 // app keeps the instance of app a registered and listens to all registers. If its connection ends, it connects to the
 // next node.
@@ -134,7 +167,7 @@ func (l *load) app(ctx context.Context, a int, registered func()) {
 			l.mu.Lock()
 			l.lastErr = err
 			l.mu.Unlock()
-			sleep(ctx, 50*time.Millisecond)
+			pause(ctx, 50*time.Millisecond)
 		}
 	}
 }
@@ -147,12 +180,16 @@ var setup = map[string]any{
 }
 
 func (l *load) session(ctx context.Context, a int, addr string, registered func()) error {
-	changed := make(chan string, 1000)
-	dialing, cancel := context.WithTimeout(ctx, 10*time.Second)
+	changed, reset := make(chan string, 1000), make(chan rpctest.Message, 10)
+	dialing, cancel := context.WithTimeout(ctx, await.Limit)
 	defer cancel()
-	c, err := rpctest.Dial(dialing, addr, rpctest.Options{Setup: setup, DisconnectOnReset: true, Push: func(m rpctest.Message) bool {
+	c, err := rpctest.Dial(dialing, addr, rpctest.Options{Setup: setup, Push: func(m rpctest.Message) bool {
 		if m.Type == "ConfigChangeNotifyRequest" {
 			changed <- m.Text("dataId")
+		}
+		if m.Type == "ConnectResetRequest" {
+			reset <- m
+			return false
 		}
 		return true
 	}})
@@ -161,7 +198,7 @@ func (l *load) session(ctx context.Context, a int, addr string, registered func(
 	}
 	defer c.Close()
 	call := func(typ string, body map[string]any) (rpctest.Message, error) {
-		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		ctx, cancel := context.WithTimeout(ctx, await.Limit)
 		defer cancel()
 		m, err := c.CallWith(ctx, typ, map[string]string{"accessToken": l.token}, body)
 		if err == nil && !bytes.Contains(m.Body, []byte(`"resultCode":200`)) {
@@ -169,10 +206,7 @@ func (l *load) session(ctx context.Context, a int, addr string, registered func(
 		}
 		return m, err
 	}
-	if _, err := call("InstanceRequest", map[string]any{
-		"namespace": "public", "groupName": loadGroup, "serviceName": "apps", "type": "registerInstance",
-		"instance": map[string]any{"ip": fmt.Sprintf("127.64.0.%d", a+1), "port": 8000, "weight": 1, "healthy": true, "enabled": true, "ephemeral": true, "clusterName": "DEFAULT"},
-	}); err != nil {
+	if _, err := call("InstanceRequest", registration(l.addresses[a])); err != nil {
 		return err
 	}
 	registered()
@@ -201,6 +235,14 @@ func (l *load) session(ctx context.Context, a int, addr string, registered func(
 			return nil
 		case <-c.Ended():
 			return c.Err()
+		case m := <-reset:
+			// Closing at once could discard the acknowledgement, and the node would take the app for dead. The
+			// request follows it on the same connection.
+			if err := c.Ack(m); err != nil {
+				return err
+			}
+			_, err := call("HealthCheckRequest", map[string]any{})
+			return err
 		case id := <-changed:
 			m, err := call("ConfigQueryRequest", map[string]any{"dataId": id, "group": loadGroup, "tenant": ""})
 			if err != nil {

@@ -6,64 +6,97 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-func TestRollingUpgrade(t *testing.T) { testRollingUpgrade(t) }
+func TestRollingUpgrade(t *testing.T) {
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, "") })
+}
 
-func TestRollingUpgradeWithMySQL(t *testing.T) {
-	testRollingUpgrade(t, "--storage", "mysql", "--mysql-dsn", mariadbtest.New(t).Database(t))
+func TestRollingUpgradeOnMySQL(t *testing.T) {
+	t.Parallel()
+	db := mariadbtest.New(t)
+	forEachRelease(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, db.Database(t)) })
 }
 
 // testRollingUpgrade upgrades the nodes of a cluster one at a time, the leader last, while clients publish, listen
-// and register. After each step, upgraded and old nodes must accept all kinds of changes and have the same data.
-// `storage` holds the storage flags. Without them, the nodes use their data folders.
-func testRollingUpgrade(t *testing.T, storage ...string) {
-	released := buildReleased(t)
-	k := process.StartCluster(t, 3, process.Config{
-		Binary: released, Dir: t.TempDir(), Args: append([]string{"--auth", "on"}, storage...), Env: []string{"NACRE_ADMIN_PASSWORD=" + adminPassword},
-	})
-	token := login(t, k.URL(0), "nacos", adminPassword)
-	paths := slices.Clone(comparedPaths)
-	change := func(node int, tag string) {
-		changeEverything(t, k.URL(node), token, tag)
-		paths = append(paths, comparedPathsOf(tag)...)
+// and register. After each step, upgraded and old nodes must accept all kinds of changes that the release has, and
+// have the same data. If dsn is "", the nodes use their data folders.
+func testRollingUpgrade(t *testing.T, r release, dsn string) {
+	c := process.Config{Binary: r.build(t), Dir: t.TempDir(), Args: []string{"--auth", "on"}, Env: []string{"NACRE_ADMIN_PASSWORD=" + adminPassword}}
+	if dsn != "" {
+		c.Args = append(c.Args, "--storage", "mysql", "--mysql-dsn", dsn)
 	}
-	change(0, "released")
-	l := startLoad(t, k, token)
-	leader := 0
-	if len(storage) == 0 { // MySQL clusters have no leader
-		leader = leaderOf(t, k, token)
+	if r.level >= 1 {
+		c.Env = append(c.Env, "NACRE_MASTER_KEY="+masterKey)
 	}
-	order := []int{(leader + 1) % 3, (leader + 2) % 3, leader}
-	l.watch(t)
-	for step, i := range order {
-		from := time.Now()
-		k.Node(i).Terminate(t)
-		k.SetBinary(i, binary)
-		k.Start(i)
-		t.Logf("node %d runs the new version after %v", i, time.Since(from).Round(time.Millisecond))
-		// Change data on the upgraded node and on the next one, which still has the old version until the last step.
-		for _, n := range []int{i, order[(step+1)%len(order)]} {
-			change(n, fmt.Sprintf("step%d-node%d", step, n))
-		}
-		err := setOwner(t.Context(), k.URL(i), token)
-		if last := step == len(order)-1; last {
-			until(t, 20*time.Second, func() error { return setOwner(t.Context(), k.URL(i), token) })
-		} else {
-			for _, older := range order[step+1:] {
-				if err == nil || !strings.Contains(err.Error(), strings.TrimPrefix(k.URL(older), "http://")) {
-					t.Errorf("owners, which older nodes ignore, are refused with %v, want the address of node %d", err, older)
-				}
+	k := process.StartCluster(t, nodes, c)
+	var processes []*process.Process
+	for i := range nodes {
+		processes = append(processes, k.Node(i))
+	}
+	t.Cleanup(func() {
+		for _, p := range processes {
+			if t.Failed() {
+				t.Logf("log of %s:\n%s", p.URL, p.Log())
 			}
 		}
-		sameOnAllNodes(t, k, token, paths...)
+	})
+	token := login(t, k.URL(0), "nacos", adminPassword)
+	paths, port := slices.Clone(comparedPaths), strconv.Itoa(startInstance(t).Port)
+	change := func(node int, tag string) {
+		changeEverything(t, k.URL(node), token, tag, port)
+		paths = append(paths, comparedPathsOf(tag, port)...)
+	}
+	change(0, "released")
+	var f *features
+	loadToken := token
+	if r.level >= 1 {
+		f = startFeatures(t, k, token)
+		loadToken = f.oldToken
+	}
+	l := startLoad(t, k, loadToken)
+	leader := 0
+	if dsn == "" { // MySQL clusters have no leader
+		leader = leaderOf(t, k, token)
+	}
+	order := []int{(leader + 1) % nodes, (leader + 2) % nodes, leader}
+	l.watch(t, r)
+	for step, i := range order {
+		l.phases[i].Store(stopping)
+		k.Node(i).Terminate(t)
+		l.phases[i].Store(replaced)
+		k.SetBinary(i, binary)
+		k.Start(i)
+		processes = append(processes, k.Node(i))
+		// Change data on the upgraded node and on the next one, which still has the old version until the last step.
+		for _, n := range []int{i, order[(step+1)%nodes]} {
+			change(n, fmt.Sprintf("step%d-node%d", step, n))
+		}
+		switch older := order[step+1:]; {
+		case r.level == 0:
+			checkOwnersNeedUpgrade(t, k, token, i, older)
+		case dsn != "" || len(older) == 0:
+			f.use(fmt.Sprint("step", step))
+		default:
+			for _, n := range []int{i, leader} { // an upgraded node leads, then an old one
+				makeLeader(t, k, token, n)
+				f.use(fmt.Sprintf("step%d-leader%d", step, n))
+			}
+		}
+		sameOnAllNodes(t, k, token, true, paths...)
+	}
+	if f != nil {
+		f.check(c.Dir, dsn)
 	}
 	l.settle(t)
 	l.stop()
@@ -72,7 +105,7 @@ func testRollingUpgrade(t *testing.T, storage ...string) {
 		t.Errorf("the user with a permission reads %q", got)
 	}
 	l.check(t)
-	sameOnAllNodes(t, k, token, paths...)
+	sameOnAllNodes(t, k, token, false, paths...)
 	for i := range k.Len() {
 		for _, line := range errorLines(k.Node(i).Log()) {
 			t.Errorf("node %d: %s", i, line)
@@ -80,37 +113,31 @@ func testRollingUpgrade(t *testing.T, storage ...string) {
 	}
 }
 
-// setOwner sets the owner of a configuration, an attribute that the released version doesn't have.
-func setOwner(ctx context.Context, base, token string) error {
-	_, err := request(ctx, token, http.MethodPut, base+"/nacre/v1/config?group=released&dataId=app.yml", map[string]any{"content": "a: 3", "owner": "team-a"})
-	return err
-}
-
-// leaderOf waits until the cluster has a leader, and returns the leader's number.
-func leaderOf(t *testing.T, k *process.Cluster, token string) (leader int) {
+// checkOwnersNeedUpgrade sets an owner, which level 0 lacks, on an upgraded node. The refusal must name exactly the
+// older nodes.
+func checkOwnersNeedUpgrade(t *testing.T, k *process.Cluster, token string, node int, older []int) {
 	t.Helper()
-	until(t, 20*time.Second, func() error {
-		var s struct {
-			Leader  string
-			Members []struct{ ID, Address string }
-		}
-		if err := json.Unmarshal([]byte(must(t, token, http.MethodGet, k.URL(0)+"/nacre/v1/cluster", nil)), &s); err != nil {
+	await.Until(t, func() error { // gossip takes a moment to spread the level of a restarted node
+		_, err := request(t.Context(), token, http.MethodPut, k.URL(node)+"/nacre/v1/config?group=released&dataId=app.yml", map[string]any{"content": "a: 3", "owner": "team-a"})
+		if len(older) == 0 {
 			return err
 		}
-		for _, m := range s.Members {
-			for leader = range k.Len() {
-				if s.Leader != "" && m.ID == s.Leader && k.URL(leader) == "http://"+m.Address {
-					return nil
-				}
+		if err == nil {
+			t.Fatal("an owner was accepted, although older nodes ignore it")
+		}
+		_, named, _ := strings.Cut(err.Error(), "; upgrade ")
+		for i := range nodes {
+			if strings.Contains(named, strings.TrimPrefix(k.URL(i), "http://")) != slices.Contains(older, i) {
+				return fmt.Errorf("the refusal must name exactly the nodes %v: %w", older, err)
 			}
 		}
-		return fmt.Errorf("no leader: %+v", s)
+		return nil
 	})
-	return leader
 }
 
 // changeEverything makes changes of all kinds through the node at base. tag makes the names of the changed objects unique.
-func changeEverything(t *testing.T, base, token, tag string) {
+// port is that of a persistent instance.
+func changeEverything(t *testing.T, base, token, tag, port string) {
 	t.Helper()
 	namespace := "ns-" + tag
 	must(t, token, http.MethodPost, base+"/nacos/v1/console/namespaces", values("customNamespaceId", namespace, "namespaceName", tag, "namespaceDesc", "made by "+tag))
@@ -126,9 +153,9 @@ func changeEverything(t *testing.T, base, token, tag string) {
 	must(t, token, http.MethodDelete, publish+"?"+values("dataId", "gone", "group", tag).Encode(), nil)
 	must(t, token, http.MethodPost, publish, values("dataId", "secret.txt", "group", "g", "tenant", namespace, "content", "of "+tag))
 
-	instance := values("serviceName", "db", "groupName", tag, "ip", "127.0.0.1", "port", "3306", "ephemeral", "false", "weight", "2")
+	instance := values("serviceName", "db", "groupName", tag, "ip", "127.0.0.1", "port", port, "ephemeral", "false", "weight", "2")
 	must(t, token, http.MethodPost, base+"/nacos/v1/ns/instance", instance)
-	at := values("group", tag, "service", "db", "ip", "127.0.0.1", "port", "3306", "operator", "ops")
+	at := values("group", tag, "service", "db", "ip", "127.0.0.1", "port", port, "operator", "ops")
 	must(t, token, http.MethodPatch, base+"/nacre/v1/naming/override?"+at.Encode(), map[string]any{"weight": 7})
 	must(t, token, http.MethodPost, base+"/nacre/v1/locks", map[string]any{"key": "lock-" + tag, "owner": tag, "leaseMs": 1800000})
 }
@@ -141,20 +168,21 @@ var comparedPaths = []string{
 }
 
 // comparedPathsOf returns the paths to compare for the objects that changeEverything created with this tag.
-func comparedPathsOf(tag string) []string {
+func comparedPathsOf(tag, port string) []string {
 	group, service := "group="+tag, "group="+tag+"&service=db"
 	return []string{
 		"/nacre/v1/configs?namespace=public&" + group, "/nacre/v1/config?dataId=app.yml&" + group, "/nacre/v1/versions?dataId=app.yml&" + group,
 		"/nacre/v1/history?dataId=gone&" + group, "/nacre/v1/config?dataId=secret.txt&group=g&namespace=ns-" + tag,
-		"/nacre/v1/naming/overrides?" + service, "/nacos/v1/ns/instance?ip=127.0.0.1&port=3306&serviceName=db&groupName=" + tag,
+		"/nacre/v1/naming/overrides?" + service, "/nacos/v1/ns/instance?ip=127.0.0.1&port=" + port + "&serviceName=db&groupName=" + tag,
 	}
 }
 
-// sameOnAllNodes waits until all nodes return the same data for each of the paths.
-func sameOnAllNodes(t *testing.T, k *process.Cluster, token string, paths ...string) {
+// sameOnAllNodes waits until all nodes return the same data for each of the paths. While clients are `writing`, it
+// ignores the revision of the whole server, which increases between two requests.
+func sameOnAllNodes(t *testing.T, k *process.Cluster, token string, writing bool, paths ...string) {
 	t.Helper()
 	for _, path := range paths {
-		until(t, 15*time.Second, func() error {
+		await.Until(t, func() error {
 			var first any
 			for i := range k.Len() {
 				text, err := request(t.Context(), token, http.MethodGet, k.URL(i)+path, nil)
@@ -164,6 +192,9 @@ func sameOnAllNodes(t *testing.T, k *process.Cluster, token string, paths ...str
 				var answer any
 				if err := json.Unmarshal([]byte(text), &answer); err != nil {
 					return fmt.Errorf("%s: %w: %s", path, err, text)
+				}
+				if list, ok := answer.(map[string]any); ok && writing && strings.HasPrefix(path, "/nacre/v1/configs?") {
+					delete(list, "revision")
 				}
 				if i == 0 {
 					first = answer
@@ -210,12 +241,17 @@ func differ(a, b any, at string) error {
 	return nil
 }
 
-// settle stops the writers. It then waits until all apps have read the last contents of the registers, and all nodes list
+// settle stops the writers when they have published enough. It then waits until all apps have read the last contents of the registers, and all nodes list
 // exactly the instances of the apps.
 func (l *load) settle(t *testing.T) {
 	t.Helper()
+	await.True(t, "50 publishes are acknowledged", func() bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return len(l.acked) >= 50
+	})
 	l.stopWriters()
-	until(t, 20*time.Second, func() error {
+	await.Until(t, func() error {
 		for a := range apps {
 			seen := l.known(a)
 			for id, content := range l.final {
@@ -227,11 +263,12 @@ func (l *load) settle(t *testing.T) {
 		return nil
 	})
 	var want []string
-	for a := range apps {
-		want = append(want, instance(a))
+	for _, a := range l.addresses {
+		want = append(want, a.String())
 	}
+	slices.Sort(want)
 	for i := range l.cluster.Len() {
-		until(t, 20*time.Second, func() error {
+		await.Until(t, func() error {
 			got, err := l.instances(t.Context(), i)
 			if err == nil && !slices.Equal(got, want) {
 				err = fmt.Errorf("node %d lists the instances %v, not %v", i, got, want)
@@ -242,9 +279,9 @@ func (l *load) settle(t *testing.T) {
 }
 
 // watch checks continuously that each available node lists the instances of all apps. It ends when l.stop is called.
-func (l *load) watch(t *testing.T) {
+func (l *load) watch(t *testing.T, r release) {
 	// Nodes copy new instances to each other within a moment.
-	until(t, 20*time.Second, func() error {
+	await.Until(t, func() error {
 		for i := range l.cluster.Len() {
 			if got, err := l.instances(t.Context(), i); err != nil || len(got) != apps {
 				return fmt.Errorf("node %d lists the instances %v, error %v", i, got, err)
@@ -257,21 +294,26 @@ func (l *load) watch(t *testing.T) {
 	stop := l.stop
 	l.stop = sync.OnceFunc(func() { cancel(); watching.Wait(); stop() })
 	t.Cleanup(l.stop)
-	watching.Go(func() {
-		for ; ctx.Err() == nil; sleep(ctx, 100*time.Millisecond) {
-			for i := range l.cluster.Len() {
+	for i := range nodes {
+		watching.Go(func() {
+			for ; ctx.Err() == nil; pause(ctx, 100*time.Millisecond) {
+				before := l.phases[i].Load()
 				got, err := l.instances(ctx, i)
-				if err == nil && len(got) != apps {
-					l.fail(fmt.Errorf("node %d lists only the instances %v", i, got))
+				switch after := l.phases[i].Load(); {
+				case err != nil || len(got) == apps:
+				case r.forgetsOnStop && before != replaced && after != runsRelease:
+					t.Logf("while it stops, node %d of the release lists only the instances %v", i, got)
+				default:
+					l.fail(fmt.Errorf("at %s, node %d (upgraded: %t) lists only the instances %v of %v", time.Now().Format(time.StampMilli), i, before == replaced, got, l.addresses))
 				}
 			}
-		}
-	})
+		})
+	}
 }
 
 // instances returns the sorted addresses of the apps' instances that a node lists.
 func (l *load) instances(ctx context.Context, node int) ([]string, error) {
-	text, err := request(ctx, l.token, http.MethodGet, l.cluster.URL(node)+"/nacos/v1/ns/instance/list?"+values("serviceName", "apps", "groupName", loadGroup).Encode(), nil)
+	text, err := request(ctx, l.token, http.MethodGet, l.cluster.URL(node)+instancesPath, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -295,9 +337,6 @@ func (l *load) check(t *testing.T) {
 	t.Helper()
 	if err := l.failures; len(err) > 0 {
 		t.Errorf("%d requests failed, the first with %v", len(err), err[0])
-	}
-	if len(l.acked) < 50 {
-		t.Errorf("only %d publishes were acknowledged", len(l.acked))
 	}
 	t.Logf("%d publishes were acknowledged", len(l.acked))
 	for i := range l.cluster.Len() {
