@@ -293,6 +293,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 			return s.fail(r)
 		}
 	}
+	c.logListen(listening, names)
 	if !listening {
 		keys := make([]config.Key, len(watches))
 		for i := range watches {

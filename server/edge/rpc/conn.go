@@ -317,7 +317,9 @@ func (c *Conn) end() {
 	questions := c.questions
 	c.questions = nil
 	c.mu.Unlock()
-	c.link.registered.CompareAndSwap(c, nil)
+	if c.link.registered.CompareAndSwap(c, nil) {
+		c.logEvent("gRPC client disconnected")
+	}
 	c.srv.removeClient(c)
 	c.configs.end()
 	c.services.end()

@@ -166,6 +166,7 @@ func (c *Conn) register() error {
 		c.end()
 		return errSharedConnection
 	}
+	c.logEvent("gRPC client connected")
 	return nil
 }
 
