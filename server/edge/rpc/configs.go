@@ -116,6 +116,7 @@ func (s *Server) query(_ context.Context, c *Conn, m *payload.Message) reply {
 	if s.cfg.Count != nil {
 		s.cfg.Count.Inc()
 	}
+	c.recordRead(n.key())
 	client := c.configClient()
 	tag = strings.TrimSpace(tag)
 	if tag != "" {
@@ -301,6 +302,9 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		}
 		c.Session.Unlisten(keys)
 		return unknownWatch
+	}
+	if c.listeningPaused() {
+		return s.fail(typedFailure(typ, codeFail, "the client is moving to another server, retry there"))
 	}
 	requested := len(watches)
 	if names, watches = s.readableConfigs(ctx, names, watches); len(watches) == 0 && requested > 0 {

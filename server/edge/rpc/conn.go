@@ -46,6 +46,10 @@ type Conn struct {
 	// ignoresReset is set for SDKs that can't decode a ConnectResetRequest. Such a client moves to another
 	// server only when its connection is closed.
 	ignoresReset bool
+	goSDK        bool
+
+	listenPausedUntil atomic.Int64 // see pauseListening; in ns of Server.mono, 0 for never
+	reminders         *reminders   // nil for SDKs that need none
 
 	stream pushStream
 	limit  *rate.Limiter             // nil when requests are not limited

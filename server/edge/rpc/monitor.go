@@ -71,6 +71,7 @@ func (s *Server) checkLinks(links []*link, now int64) {
 			s.drop(c, "client did not read its messages for 5 minutes")
 			continue
 		}
+		c.sendReminders(now)
 		if quiet < int64(ownerSilenceTimeout) || quiet < int64(silenceTimeout) && !c.ownsInstances() || c.detecting.Swap(true) {
 			continue
 		}
@@ -106,12 +107,12 @@ func (s *Server) drop(c *Conn, reason string) {
 	c.close()
 }
 
-// resetAll asks all clients to move to another server, and disconnects SDKs that can't decode that request. It
+// resetAll asks all clients to move to another server, and disconnects SDKs that mishandle that request. It
 // waits until all clients have answered, Config.ShutdownWait has passed or ctx ends.
 func (s *Server) resetAll(ctx context.Context) {
 	var resets sync.WaitGroup
 	for _, c := range s.Conns() {
-		if c.ignoresReset {
+		if c.closesAtShutdown() {
 			c.close()
 			continue
 		}

@@ -152,14 +152,19 @@ func (w *worker) encodedConfig(p delivery.Push) *encodedConfigPush {
 	n := &w.recentConfigs[w.nextConfig%len(w.recentConfigs)]
 	w.nextConfig++
 	*n = encodedConfigPush{key: p.Key, revision: p.Revision, spelling: spelling, id: w.srv.nextID()}
-	b := append(requestBody(n.id), `,"dataId":`...)
-	b = fastjson.AppendString(b, p.Key.DataID)
-	b = append(b, `,"group":`...)
-	b = fastjson.AppendString(b, p.Key.Group)
-	if spelling == tenantGiven {
-		b = append(b, `,"tenant":`...)
-		b = fastjson.AppendString(b, p.Key.Namespace)
-	}
-	n.b = payload.Encode("ConfigChangeNotifyRequest", "", append(b, `,"module":"config"}`...))
+	n.b = encodeConfigChange(n.id, p.Key, spelling == tenantGiven)
 	return n
+}
+
+// encodeConfigChange returns a ConfigChangeNotifyRequest.
+func encodeConfigChange(id uint64, k config.Key, withTenant bool) []byte {
+	b := append(requestBody(id), `,"dataId":`...)
+	b = fastjson.AppendString(b, k.DataID)
+	b = append(b, `,"group":`...)
+	b = fastjson.AppendString(b, k.Group)
+	if withTenant {
+		b = append(b, `,"tenant":`...)
+		b = fastjson.AppendString(b, k.Namespace)
+	}
+	return payload.Encode("ConfigChangeNotifyRequest", "", append(b, `,"module":"config"}`...))
 }

@@ -216,8 +216,12 @@ func (s *Server) newConn(l *link, stream pushStream, m *payload.Message, set *se
 	}
 	labels := c.Client.Labels
 	c.sdk = labels["source"] == "sdk"
-	c.ignoresReset = strings.HasPrefix(c.Client.SDK, "Nacos-Python-Client:")
-	c.noTag = c.ignoresReset || strings.HasPrefix(c.Client.SDK, "Nacos-Go-Client:")
+	python := strings.HasPrefix(c.Client.SDK, "Nacos-Python-Client:")
+	c.goSDK = strings.HasPrefix(c.Client.SDK, "Nacos-Go-Client:")
+	c.noTag = python || c.goSDK
+	if python {
+		c.ignoresReset, c.reminders = true, &reminders{until: s.mono() + int64(reminderWindow)}
+	}
 	// Labels that were set by the application have the prefix app_.
 	c.Client.App, c.Client.Tag = labels["AppName"], labels["app_Vipserver-Tag"]
 	if c.Client.Tag == "" {

@@ -283,6 +283,13 @@ func (s *Session) Unlisten(keys []config.Key) {
 	l.events.flush(l)
 }
 
+// Listens reports whether the client listens for k.
+func (s *Session) Listens(k config.Key) bool {
+	e := s.lockAndFind(k)
+	defer s.mu.Unlock()
+	return e != nil
+}
+
 // SetReadCheck makes TakePending withhold the changes of keys for which canRead returns false. They stay
 // pending and are checked again every permissionRetryDelay. canRead must neither block nor call the ledger.
 func (s *Session) SetReadCheck(canRead func(config.Key) bool) {

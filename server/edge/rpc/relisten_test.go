@@ -1,0 +1,172 @@
+package rpc
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
+)
+
+const (
+	goVersion     = "Nacos-Go-Client:v2.2.7"
+	javaVersion   = "Nacos-Java-Client:v3.1.1"
+	pythonVersion = "Nacos-Python-Client:v3.2.0"
+)
+
+// sdkClient is a client with the version of an SDK. It acknowledges all requests of the server.
+type sdkClient struct {
+	*rpctest.Client
+	t        *testing.T
+	conn     *Conn
+	requests chan rpctest.Message
+}
+
+func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
+	t.Helper()
+	s, addr := startServer(t)
+	p := &sdkClient{t: t, requests: make(chan rpctest.Message, 100)}
+	var err error
+	if p.Client, err = rpctest.Dial(t.Context(), addr, rpctest.Options{
+		Setup: map[string]any{"clientVersion": version, "labels": map[string]string{"source": "sdk", "module": module}},
+		Push:  func(m rpctest.Message) bool { p.requests <- m; return true },
+	}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(p.Close)
+	await.True(t, "the client is registered", func() bool { p.conn = s.Conn(p.ConnectionID); return p.conn != nil })
+	return s, p
+}
+
+func (p *sdkClient) succeeds(typ, body string) bool {
+	p.t.Helper()
+	m, err := p.Call(p.t.Context(), typ, []byte(body))
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return m.Int("resultCode") == 200
+}
+
+func (p *sdkClient) listen(on bool, dataID string) bool {
+	p.t.Helper()
+	return p.succeeds("ConfigBatchListenRequest", fmt.Sprintf(`{"listen":%t,"configListenContexts":[{"dataId":%q,"group":"g","md5":""}]}`, on, dataID))
+}
+
+func (p *sdkClient) read(dataID string) {
+	p.t.Helper()
+	p.succeeds("ConfigQueryRequest", fmt.Sprintf(`{"dataId":%q,"group":"g"}`, dataID))
+}
+
+// notifiedOf returns the data IDs of the notifications that the server has sent since the last call.
+func (p *sdkClient) notifiedOf() (ids []string) {
+	p.t.Helper()
+	p.conn.Reset("", "", nil) // a marker
+	for {
+		switch m := await.Receive(p.t, "the marker", p.requests); m.Type {
+		case "ConnectResetRequest":
+			return ids
+		case "ConfigChangeNotifyRequest":
+			ids = append(ids, m.Text("dataId"))
+		}
+	}
+}
+
+func TestShutdownDoesNotResetGoConfigClients(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		version, module string
+		closes          bool
+	}{{goVersion, "config", true}, {pythonVersion, "config", true}, {goVersion, "naming", false}, {javaVersion, "config", false}} {
+		s, p := connectSDK(t, tt.version, tt.module)
+		if err := s.Shutdown(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		await.Receive(t, "the end of the stream", p.Ended())
+		if closes := len(p.requests) == 0; closes != tt.closes {
+			t.Errorf("%s, %s: closed without a request: %t, want %t", tt.version, tt.module, closes, tt.closes)
+		}
+	}
+}
+
+func TestListenFailsWhileClientMoves(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		version, ip string
+		paused      bool
+	}{{goVersion, "127.0.0.2", true}, {javaVersion, "127.0.0.2", true}, {javaVersion, "", true}, {goVersion, "", false}, {pythonVersion, "127.0.0.2", false}} {
+		s, p := connectSDK(t, tt.version, "config")
+		p.conn.Redirect(tt.ip, "8848")
+		if paused := p.conn.listenPausedUntil.Load() != 0; paused != tt.paused {
+			t.Errorf("%s, address %q: paused: %t, want %t", tt.version, tt.ip, paused, tt.paused)
+		}
+		if !tt.paused {
+			continue
+		}
+		p.conn.listenPausedUntil.Add(int64(await.Limit))
+		if p.listen(true, "a") {
+			t.Errorf("%s: a listen request succeeded during the move", tt.version)
+		}
+		if !p.listen(false, "a") {
+			t.Errorf("%s: the client can't stop listening during the move", tt.version)
+		}
+		p.conn.listenPausedUntil.Store(s.mono())
+		if !p.listen(true, "a") {
+			t.Errorf("%s: a listen request failed after the pause", tt.version)
+		}
+	}
+}
+
+func TestPythonClientIsRemindedOfWhatItReadsWithoutListening(t *testing.T) {
+	t.Parallel()
+	s, p := connectSDK(t, pythonVersion, "config")
+	p.listen(true, "listened")
+	p.read("listened")
+	p.read("forgotten")
+	if m := await.Receive(t, "the reminder", p.requests); m.Type != "ConfigChangeNotifyRequest" || m.Text("dataId") != "forgotten" || m.Text("group") != "g" {
+		t.Fatalf("got %s, want a notification for forgotten", m)
+	}
+	p.listen(true, "forgotten")
+	p.notifiedOf() // those that were sent before it listened
+	p.conn.sendReminders(s.mono() + int64(reminderWindow))
+	if ids := p.notifiedOf(); len(ids) > 0 {
+		t.Errorf("reminders after the client has listened: %q", ids)
+	}
+}
+
+func TestRemindersAreLimited(t *testing.T) {
+	t.Parallel()
+	s := inMemory(t)
+	_, c := attachClient(s, "127.0.0.1")
+	c.reminders = &reminders{until: s.mono()}
+	name := configName{dataID: "late", group: "g"}
+	if c.recordRead(name.key()); len(c.reminders.due) > 0 {
+		t.Error("a read after the window needs no reminder")
+	}
+	c.reminders.until += int64(await.Limit)
+	for i := range maxReminders + 1 {
+		name.dataID = fmt.Sprint(i)
+		c.recordRead(name.key())
+	}
+	if c.sendReminders(0); len(c.reminders.due) != maxReminders {
+		t.Errorf("%d reminders wait, want %d", len(c.reminders.due), maxReminders)
+	}
+	// The client acknowledges nothing, so only some fit.
+	if c.sendReminders(s.mono() + int64(reminderDelay)); len(c.questions) == 0 || len(c.questions) == maxReminders || len(c.reminders.due) != maxReminders {
+		t.Errorf("%d reminders were sent and %d wait, want only some sent and all kept", len(c.questions), len(c.reminders.due))
+	}
+}
+
+func TestOnlyPythonClientsAreReminded(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[string][]string{pythonVersion: {"a", "a", "a"}, goVersion: nil, javaVersion: nil} {
+		s, p := connectSDK(t, version, "config")
+		p.read("a")
+		for i := range int64(reminderAttempts + 1) {
+			p.conn.sendReminders(s.mono() + (i+1)*int64(reminderWindow))
+		}
+		if got := p.notifiedOf(); !slices.Equal(got, want) {
+			t.Errorf("%s was reminded of %q, want %q", version, got, want)
+		}
+	}
+}
