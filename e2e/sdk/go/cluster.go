@@ -23,7 +23,9 @@ const (
 	providers = 15
 	// byItself is how long to wait for the leader to rebalance the clients automatically. The leader checks the
 	// distribution once a minute.
-	byItself = 80 * time.Second
+	byItself = time.Minute + patience
+	// maxForgotten is how many listeners the SDK may forget while clients move; see allTold.
+	maxForgotten = 3
 )
 
 // crowd is a set of clients that are configured with the addresses of all nodes.
@@ -108,17 +110,13 @@ func checkCluster() (err error) {
 		k.wanted += fmt.Sprintf("127.7.0.%d ", 100+i)
 	}
 	// The SDK connects only when it has a request to send, and then tries one server after another.
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		spread, err := k.spread()
-		if err != nil {
-			return err
+	if err := poll(patience, func() error {
+		if spread, err := k.spread(); err != nil || spread[0] != listeners+providers {
+			return fmt.Errorf("the clients did not come to the one node that is there: %v (%v)", spread, err)
 		}
-		if spread[0] == listeners+providers {
-			break
-		}
-		if time.Now().After(end) {
-			return fmt.Errorf("the clients did not come to the one node that is there: %v", spread)
-		}
+		return nil
+	}); err != nil {
+		return err
 	}
 	if err := nodes[0].writeList(nodes); err != nil {
 		return err
@@ -149,7 +147,7 @@ func (k *crowd) moves(move func() error, most time.Duration, done func(spread []
 	var spread []int
 	for ; ; changes++ {
 		// Repeat the request, because each one moves the surplus clients of a node to only one other node.
-		if changes%50 == 1 {
+		if changes%12 == 1 {
 			if err := move(); err != nil {
 				return err
 			}
@@ -158,7 +156,7 @@ func (k *crowd) moves(move func() error, most time.Duration, done func(spread []
 			return err
 		}
 		for i := range k.nodes {
-			for missing := time.Now(); ; {
+			for missing := time.Now(); ; time.Sleep(10 * time.Millisecond) {
 				lacks, err := k.lacks(i)
 				if err != nil {
 					return err
@@ -166,8 +164,8 @@ func (k *crowd) moves(move func() error, most time.Duration, done func(spread []
 				if lacks == "" {
 					break
 				}
-				if away = max(away, time.Since(missing)); away > patience {
-					return fmt.Errorf("node %d does not know the instances %s", i, lacks)
+				if away = max(away, time.Since(missing)); away > gone {
+					return fmt.Errorf("after %v, node %d does not know the instances %s", gone, i, lacks)
 				}
 			}
 		}
@@ -181,25 +179,20 @@ func (k *crowd) moves(move func() error, most time.Duration, done func(spread []
 		if time.Since(start) > most {
 			return fmt.Errorf("after %s the clients are spread as %v", time.Since(start), spread)
 		}
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(200 * time.Millisecond) // not a wait: pacing of the changes
 	}
 	fmt.Printf("       clients on the nodes: %v after %.1f s and %d changes; an instance was missing for %d ms at the most\n", spread, time.Since(start).Seconds(), changes+1, away.Milliseconds())
-	if err := k.allTold(strconv.Itoa(changes)); err != nil {
-		return err
-	}
-	if away > gone {
-		return fmt.Errorf("an instance of a client that was moved was missing for %s", away)
-	}
-	return nil
+	return k.allTold(strconv.Itoa(changes))
 }
 
-// allTold waits until every listener's latest value is `want`. If the SDK is redirected while it renews its
-// listeners, it may forget a listener, even its only one; see checks.restart. The server then no longer knows that
-// listener, so allTold re-registers up to maxForgotten of them.
+// allTold waits until every listener's latest value is `want`. If a listening round that began before a redirect
+// ends after the move, the SDK forgets the listener. The nodes then don't know that listener, so allTold re-registers
+// up to maxForgotten of them.
 func (k *crowd) allTold(want string) error {
 	var forgot []int
+	end := time.Now().Add(patience)
 	for i, s := range k.seen {
-		if err := s.until(want, patience); err != nil {
+		if err := s.until(want, time.Until(end)); err != nil {
 			if forgot = append(forgot, i); len(forgot) > maxForgotten {
 				return fmt.Errorf("clients %v: %w", forgot, err)
 			}

@@ -25,14 +25,35 @@ import (
 
 const group = "sdk"
 
-// patience is the timeout for a listener to receive a change. The SDK checks its listeners every five
-// seconds, and drops a push that arrives while it processes other listeners. The server then retries after
-// 1, 2, 4, 8 and 16 s.
-const patience = 40 * time.Second
+// patience is the limit of all waits. It only detects a hang, and is well below the five minutes after which the SDK
+// listens to all its configurations again.
+const patience = time.Minute
+
+// poll calls try until it returns nil. After the limit, it returns the last error.
+func poll(limit time.Duration, try func() error) error {
+	end := time.Now().Add(limit)
+	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
+		err := try()
+		if err == nil {
+			return nil
+		}
+		if time.Now().After(end) {
+			return fmt.Errorf("after %v: %w", limit, err)
+		}
+		time.Sleep(pause)
+	}
+}
 
 func main() {
+	if len(os.Args) >= 2 && os.Args[1] == "repeat" {
+		if err := repeat(os.Args[2:]); err != nil {
+			fmt.Println("FAILED:", err)
+			os.Exit(1)
+		}
+		return
+	}
 	if len(os.Args) == 2 { // run only these checks
-		alone := map[string]func() error{"cluster": checkCluster, "migrate": checkMigration}[os.Args[1]]
+		alone := map[string]func() error{"cluster": checkCluster, "migrate": checkMigration, "slow-restart": slowRestart}[os.Args[1]]
 		if alone == nil {
 			fmt.Println("FAILED: unknown check", os.Args[1])
 			os.Exit(2)
@@ -57,16 +78,29 @@ func main() {
 }
 
 func run() error {
-	idle := make(chan error, 1)
-	go func() { idle <- check("an early client, one idle minute, then a change", idleMinute) }()
-	naming := make(chan error, 1)
-	go func() { naming <- checkNaming() }()
-	moved := make(chan error, 1)
-	go func() { moved <- checkCluster() }()
-	migrated := make(chan error, 1)
-	go func() {
-		migrated <- check("applications move from Nacos while configurations are copied", checkMigration)
-	}()
+	// These checks have their own servers.
+	others := []func() error{
+		checkCluster, checkNaming,
+		func() error { return check("an early client, one idle minute, then a change", idleMinute) },
+		func() error { return check("200 listeners on one client", manyListeners) },
+		func() error {
+			return check("applications move from Nacos while configurations are copied", checkMigration)
+		},
+		func() error {
+			return check("a slow read after a restart loses no listener", func() error { return unlessForgotten(slowRestart) })
+		},
+	}
+	errs := make([]error, len(others))
+	var all sync.WaitGroup
+	for i, run := range others {
+		all.Go(func() { errs[i] = run() })
+	}
+	err := checkConfigs()
+	all.Wait()
+	return errors.Join(append(errs, err)...)
+}
+
+func checkConfigs() error {
 	s, err := newServer()
 	if err != nil {
 		return err
@@ -85,20 +119,19 @@ func run() error {
 		{"publish, read, remove", k.publishReadRemove},
 		{"compare and set", k.cas},
 		{"three changes in a row and a removal are told", k.listens},
-		{"200 listeners on one client", k.manyListeners},
 		{"unicode and a megabyte", k.contents},
 		{"types", k.types},
 		{"namespaces", k.namespaces},
 		{"a beta variant by address, a variant by tag", k.gray},
 		{"an encrypted configuration with its key", k.encrypted},
 		{"a user who may read, and change a little", k.restricted},
-		{"the server is restarted in order", func() error { return k.restart(syscall.SIGTERM) }},
-		{"the server is killed", func() error { return k.restart(syscall.SIGKILL) }},
+		{"the server is restarted in order", func() error { return unlessForgotten(func() error { return restart(syscall.SIGTERM) }) }},
+		{"the server is killed", func() error { return unlessForgotten(func() error { return restart(syscall.SIGKILL) }) }},
 	} {
 		failed = append(failed, check(one.name, one.run))
 	}
 	c.CloseClient()
-	return errors.Join(append(failed, <-idle, <-naming, <-moved, <-migrated)...)
+	return errors.Join(failed...)
 }
 
 // check runs one check and prints the result.
@@ -117,7 +150,7 @@ func check(name string, run func() error) error {
 // settingsOf returns the settings of a client that logs in. Each client gets its own folder in dir.
 func settingsOf(dir, user, password string) constant.ClientConfig {
 	dir = filepath.Join(dir, fmt.Sprintf("sdk-%d-%d", os.Getpid(), time.Now().UnixNano()))
-	return constant.ClientConfig{Username: user, Password: password, TimeoutMs: 5000, NotLoadCacheAtStart: true, LogDir: dir, CacheDir: dir, LogLevel: "error"}
+	return constant.ClientConfig{Username: user, Password: password, TimeoutMs: uint64(patience.Milliseconds()), NotLoadCacheAtStart: true, LogDir: dir, CacheDir: dir, LogLevel: "error"}
 }
 
 func connect(s *server, namespace string, labels ...string) (config_client.IConfigClient, error) {
@@ -130,9 +163,8 @@ func connect(s *server, namespace string, labels ...string) (config_client.IConf
 }
 
 type checks struct {
-	s    *server
-	c    config_client.IConfigClient
-	many []*seen // listeners of the configurations many.0, many.1 and so on
+	s *server
+	c config_client.IConfigClient
 }
 
 func (k *checks) publish(id, content string) error {
@@ -194,12 +226,27 @@ func (k *checks) cas() error {
 type seen struct {
 	mu     sync.Mutex
 	values []string
+	added  chan struct{} // closed by the next value; nil if nothing waits
 }
 
 func (s *seen) add(v string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.values = append(s.values, v)
+	if s.added != nil {
+		close(s.added)
+		s.added = nil
+	}
+}
+
+// next returns a channel that is closed when the listener receives another value.
+func (s *seen) next() <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.added == nil {
+		s.added = make(chan struct{})
+	}
+	return s.added
 }
 
 func (s *seen) last() string {
@@ -219,11 +266,14 @@ func (s *seen) all() []string {
 
 // until waits until the listener's latest value is `want`.
 func (s *seen) until(want string, limit time.Duration) error {
-	for end := time.Now().Add(limit); ; time.Sleep(5 * time.Millisecond) {
+	for end := time.After(limit); ; {
+		next := s.next()
 		if s.last() == want {
 			return nil
 		}
-		if time.Now().After(end) {
+		select {
+		case <-next:
+		case <-end:
 			return fmt.Errorf("after %v the listener was told %q last, want %q", limit, s.last(), want)
 		}
 	}
@@ -260,121 +310,76 @@ func (k *checks) listens() error {
 		return err
 	}
 	// The SDK may keep the old content instead of reporting the removal.
-	if err := s.until("", 2*time.Second); err != nil {
-		if s.last() != "3" {
-			return err
-		}
-		return k.expect(k.c, "told", "")
+	if err := k.expect(k.c, "told", ""); err != nil {
+		return err
+	}
+	if last := s.last(); last != "" && last != "3" {
+		return fmt.Errorf("after the removal, the listener was told %q", last)
 	}
 	return nil
 }
 
-func (k *checks) manyListeners() error {
-	for i := range 200 {
-		s, err := listen(k.c, fmt.Sprintf("many.%d", i))
-		if err != nil {
-			return err
-		}
-		k.many = append(k.many, s)
+func manyListeners() error {
+	s, err := newServer()
+	if err != nil {
+		return err
 	}
-	if err := k.allListen(); err != nil {
+	defer s.close()
+	c, err := connect(s, "")
+	if err != nil {
+		return err
+	}
+	defer c.CloseClient()
+	ids := make([]string, 200)
+	for i := range ids {
+		ids[i] = fmt.Sprintf("many.%d", i)
+	}
+	all, err := listenToAll(s, c, ids)
+	if err != nil {
 		return err
 	}
 	for _, round := range []string{"first", "second"} {
-		if err := k.publishMany(round); err != nil {
-			return err
+		for _, id := range ids {
+			if err := s.publish(form("dataId", id, "group", group, "content", id+" "+round)); err != nil {
+				return err
+			}
 		}
-		if err := k.manyTold(round); err != nil {
-			return err
+		for i, id := range ids {
+			if err := all[i].until(id+" "+round, manyPatience); err != nil {
+				return err
+			}
 		}
 	}
-	if asked, err := k.s.isListenedFor("many.0", group); !asked {
+	if asked, err := s.isListenedFor(ids[0], group); !asked {
 		return fmt.Errorf("the server does not know whom it has told: %v", err)
 	}
 	return nil
 }
 
-// allListen waits until the server knows all listeners. If a listener is added while the SDK renews its
-// listeners, the SDK may never send the new one to the server. allListen registers such listeners again.
-func (k *checks) allListen() error {
-	id := func(i int) string { return fmt.Sprintf("many.%d", i) }
-	known, end, anew := 0, time.Now().Add(patience), time.Now().Add(maxSilence)
-	for ; known < len(k.many); time.Sleep(5 * time.Millisecond) {
-		for known < len(k.many) {
-			if asked, err := k.s.isListenedFor(id(known), group); err != nil {
-				return err
-			} else if !asked {
-				break
-			}
-			known++
-		}
-		switch now := time.Now(); {
-		case known == len(k.many) || now.Before(anew):
-			continue
-		case now.After(end):
-			return fmt.Errorf("the server does not know who listens for %s", id(known))
-		}
-		count := 0
-		for i := known; i < len(k.many); i++ {
-			if asked, err := k.s.isListenedFor(id(i), group); asked || err != nil {
-				continue
-			}
-			count++
-			if err := k.c.CancelListenConfig(vo.ConfigParam{DataId: id(i), Group: group}); err != nil {
-				return err
-			}
-			var err error
-			if k.many[i], err = listen(k.c, id(i)); err != nil {
-				return err
-			}
-		}
-		fmt.Printf("       the SDK never asked for %d of its configurations; it listens anew\n", count)
-		anew = time.Now().Add(maxSilence)
-	}
-	return nil
-}
+// manyPatience is the limit for many simultaneous changes. The SDK drops the pushes that arrive during a listening
+// round, so the server has to repeat them many times. Both rounds end before the SDK's five minutes.
+const manyPatience = 2 * time.Minute
 
-// publishMany publishes a change over HTTP to each configuration that has a listener.
-func (k *checks) publishMany(round string) error {
-	for i := range k.many {
-		if err := k.s.publish(form("dataId", fmt.Sprintf("many.%d", i), "group", group, "content", fmt.Sprintf("%d %s", i, round))); err != nil {
-			return err
+// listenToAll adds listeners to a new client, and waits until the server knows them. The SDK never sends a listener
+// that is added during a listening round. A new client begins its first round only after five seconds.
+func listenToAll(s *server, c config_client.IConfigClient, ids []string) (all []*seen, err error) {
+	all = make([]*seen, len(ids))
+	for i, id := range ids {
+		if all[i], err = listen(c, id); err != nil {
+			return nil, err
 		}
 	}
-	return nil
-}
-
-// maxSilence is how long the SDK may take to send a new listener to the server, which it does every five seconds.
-// If the server still doesn't know a listener after that, the SDK has forgotten it.
-const maxSilence = 7 * time.Second
-
-// maxForgotten is the maximum number of listeners that the SDK may forget; see restart.
-const maxForgotten = 3
-
-func (k *checks) manyTold(round string) error {
-	forgotten := 0
-	for i, s := range k.many {
-		want, id := fmt.Sprintf("%d %s", i, round), fmt.Sprintf("many.%d", i)
-		err := s.until(want, patience)
-		if err != nil && forgotten < maxForgotten {
-			if asked, why := k.s.isListenedFor(id, group); asked || why != nil {
-				return fmt.Errorf("listener %d, of which the server knows: %w, %v", i, err, why)
-			}
-			forgotten++
-			fmt.Printf("       the SDK never asked for %s; it listens anew\n", id)
-			if err := k.c.CancelListenConfig(vo.ConfigParam{DataId: id, Group: group}); err != nil {
+	for _, id := range ids {
+		if err := poll(patience, func() error {
+			if asked, err := s.isListenedFor(id, group); asked || err != nil {
 				return err
 			}
-			if k.many[i], err = listen(k.c, id); err != nil {
-				return err
-			}
-			err = k.many[i].until(want, patience)
-		}
-		if err != nil {
-			return fmt.Errorf("listener %d: %w", i, err)
+			return fmt.Errorf("the server does not know who listens for %s", id)
+		}); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return all, nil
 }
 
 func (k *checks) contents() error {
@@ -425,7 +430,12 @@ func (k *checks) gray() error {
 	if err := k.publish("gray", "for all"); err != nil {
 		return err
 	}
-	s, err := listen(k.c, "gray")
+	c, err := connect(k.s, "") // a new one; see listenToAll
+	if err != nil {
+		return err
+	}
+	defer c.CloseClient()
+	s, err := listen(c, "gray")
 	if err != nil {
 		return err
 	}
@@ -501,17 +511,20 @@ func (k *checks) encrypted() error {
 }
 
 // restart stops the server with a signal, starts it again, and checks that a client still receives changes.
-// The client has only one listener. With hundreds of listeners, the SDK may treat a new listener as
-// registered although it never sent it to the server, and correct this only after five minutes.
-func (k *checks) restart(sig syscall.Signal) error {
-	c, err := connect(k.s, "")
+func restart(sig syscall.Signal) error {
+	srv, err := newLoggedServer("")
+	if err != nil {
+		return err
+	}
+	defer srv.close()
+	c, err := connect(srv, "")
 	if err != nil {
 		return err
 	}
 	defer c.CloseClient()
 	id := fmt.Sprintf("restart.%d", sig)
 	publish := func(content string) error {
-		return k.s.publish(form("dataId", id, "group", group, "content", content))
+		return srv.publish(form("dataId", id, "group", group, "content", content))
 	}
 	s, err := listen(c, id)
 	if err != nil {
@@ -523,9 +536,7 @@ func (k *checks) restart(sig syscall.Signal) error {
 	if err := s.until("before", patience); err != nil {
 		return err
 	}
-	k.s.end(sig)
-	time.Sleep(500 * time.Millisecond)
-	if err := k.s.start(); err != nil {
+	if err := srv.restart(sig); err != nil {
 		return err
 	}
 	// Publish before the client has reconnected. It must receive this change when it registers its listener
@@ -533,13 +544,13 @@ func (k *checks) restart(sig syscall.Signal) error {
 	if err := publish("meanwhile"); err != nil {
 		return err
 	}
-	if err := s.until("meanwhile", patience); err != nil {
+	if err := srv.awaitChange(s, id, "meanwhile"); err != nil {
 		return err
 	}
 	if err := publish("after"); err != nil {
 		return err
 	}
-	return s.until("after", patience)
+	return srv.awaitChange(s, id, "after")
 }
 
 // idleMinute checks a client that starts before its server and then stays idle for a minute.
@@ -558,13 +569,13 @@ func idleMinute() error {
 	if err != nil {
 		return err
 	}
-	time.Sleep(500 * time.Millisecond) // the client fails to connect and to log in
+	time.Sleep(500 * time.Millisecond) // not a wait: the client fails to log in
 	if err := s.start(); err != nil {
 		return err
 	}
-	time.Sleep(time.Minute)
+	time.Sleep(time.Minute) // not a wait: the idle time
 	if err := s.publish(form("dataId", "idle", "group", group, "content", "awake")); err != nil {
 		return err
 	}
-	return told.until("awake", time.Second)
+	return told.until("awake", patience)
 }

@@ -24,6 +24,8 @@ type entrance struct {
 	mu    sync.Mutex
 	to    *server // nil to refuse connections
 	conns []net.Conn
+	// inspect, if not nil, is called with the data of a client before it is forwarded.
+	inspect func(data []byte)
 }
 
 func newEntrance(to *server) (*entrance, error) {
@@ -65,12 +67,29 @@ func (e *entrance) forward(c net.Conn, step int) {
 		return
 	}
 	e.conns = append(e.conns, c, up)
-	for _, pair := range [][2]net.Conn{{c, up}, {up, c}} {
-		go func() {
-			_, _ = io.Copy(pair[0], pair[1])
-			_ = pair[0].Close()
-		}()
+	relay := func(to net.Conn, from io.Reader) {
+		_, _ = io.Copy(to, from)
+		_ = to.Close()
 	}
+	go relay(c, up)
+	go relay(up, io.TeeReader(c, inspector(e.inspect)))
+}
+
+// inspector is a writer that passes its data to a function, unless that is nil.
+type inspector func(data []byte)
+
+func (f inspector) Write(data []byte) (int, error) {
+	if f != nil {
+		f(data)
+	}
+	return len(data), nil
+}
+
+// open forwards new connections to the server `to`, or refuses them if it is nil. Open connections stay.
+func (e *entrance) open(to *server, inspect func(data []byte)) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.to, e.inspect = to, inspect
 }
 
 // move closes all connections and forwards new ones to the server `to`. If `to` is nil, it refuses new connections.
@@ -153,7 +172,7 @@ func checkMigration() error {
 		if err := from.publish(form("dataId", "app", "group", group, "content", fmt.Sprint(i))); err != nil {
 			return err
 		}
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(50 * time.Millisecond) // not a wait: changes while the copy runs
 	}
 	if err := told.until("19", patience); err != nil {
 		return fmt.Errorf("before the switch: %w", err)

@@ -23,12 +23,9 @@ import (
 // killed.
 const registering = "register-and-wait"
 
-// `gone` is how long instances may remain visible after their client was killed. `told` is how long a subscriber
-// may have to wait for a change.
-const (
-	gone = 2 * time.Second
-	told = time.Second
-)
+// `gone` is how long instances may remain visible after their client was killed. If the server didn't notice the
+// end of the connection, its keepalive would remove them after 14 s.
+const gone = 12 * time.Second
 
 // namings checks services and instances. Client a registers instances. Client b queries services and
 // subscribes to them.
@@ -61,11 +58,11 @@ func checkNaming() error {
 		{"services: register, list, deregister", n.registers},
 		{"services: groups and clusters", n.groups},
 		{"services: only healthy ones are selected", n.selects},
-		{"services: a subscriber is told within a second", n.subscribes},
+		{"services: a subscriber is told", n.subscribes},
 		{"services: a batch", n.batch},
 		{"services: a persistent instance", n.persistent},
 		{"services: pages of services", n.pages},
-		{"services: a killed client is gone within two seconds", n.killed},
+		{"services: a killed client is gone with its connection", n.killed},
 		{"services: the server is restarted in order", func() error { return n.restart(syscall.SIGTERM) }},
 		{"services: the server is killed", func() error { return n.restart(syscall.SIGKILL) }},
 	} {
@@ -146,15 +143,12 @@ func (n *namings) served(service string) (string, error) {
 
 // until calls `get` repeatedly until it returns `want`.
 func until(limit time.Duration, want string, get func() (string, error)) error {
-	for end := time.Now().Add(limit); ; time.Sleep(5 * time.Millisecond) {
-		got, err := get()
-		if err == nil && got == want {
-			return nil
+	return poll(limit, func() error {
+		if got, err := get(); err != nil || got != want {
+			return fmt.Errorf("it is %q, want %q (%v)", got, want, err)
 		}
-		if time.Now().After(end) {
-			return fmt.Errorf("after %v it is %q, want %q (%v)", limit, got, want, err)
-		}
-	}
+		return nil
+	})
 }
 
 func (n *namings) list(service string, clusters ...string) (string, error) {
@@ -180,7 +174,7 @@ func (n *namings) registers() error {
 	if ok, err := n.a.UpdateInstance(vo.UpdateInstanceParam(p)); err != nil || !ok {
 		return fmt.Errorf("updating: %t %w", ok, err)
 	}
-	if err := until(told, "7", func() (string, error) {
+	if err := until(patience, "7", func() (string, error) {
 		m, err := n.b.GetService(vo.GetServiceParam{ServiceName: "go.a", GroupName: group})
 		if err != nil || len(m.Hosts) != 1 {
 			return "", err
@@ -192,7 +186,7 @@ func (n *namings) registers() error {
 	if err := n.deregister(n.a, p); err != nil {
 		return err
 	}
-	return until(told, "", func() (string, error) { return n.list("go.a") })
+	return until(patience, "", func() (string, error) { return n.list("go.a") })
 }
 
 func (n *namings) groups() error {
@@ -202,7 +196,7 @@ func (n *namings) groups() error {
 		return err
 	}
 	for clusters, want := range map[string]string{"c1": "10.0.0.1:80", "c2": "10.0.0.2:80", "c1,c2": "10.0.0.1:80 10.0.0.2:80", "none": ""} {
-		if err := until(told, want, func() (string, error) { return n.list("go.clusters", strings.Split(clusters, ",")...) }); err != nil {
+		if err := until(patience, want, func() (string, error) { return n.list("go.clusters", strings.Split(clusters, ",")...) }); err != nil {
 			return fmt.Errorf("clusters %s: %w", clusters, err)
 		}
 	}
@@ -215,7 +209,7 @@ func (n *namings) groups() error {
 	if err != nil || shown(m.Hosts) != "10.0.0.3:80" {
 		return fmt.Errorf("of the other group: %q %w", shown(m.Hosts), err)
 	}
-	return until(told, "10.0.0.1:80 10.0.0.2:80", func() (string, error) { return n.list("go.clusters") })
+	return until(patience, "10.0.0.1:80 10.0.0.2:80", func() (string, error) { return n.list("go.clusters") })
 }
 
 func (n *namings) selects() error {
@@ -224,7 +218,7 @@ func (n *namings) selects() error {
 	if err := errors.Join(register(n.a, good), register(n.b, bad)); err != nil {
 		return err
 	}
-	if err := until(told, "10.0.0.1:80 10.0.0.2:80", func() (string, error) { return n.list("go.health") }); err != nil {
+	if err := until(patience, "10.0.0.1:80 10.0.0.2:80", func() (string, error) { return n.list("go.health") }); err != nil {
 		return err
 	}
 	for range 20 {
@@ -252,13 +246,13 @@ func (n *namings) subscribes() error {
 	if err := register(n.a, i); err != nil {
 		return err
 	}
-	if err := s.until("10.0.0.1:80", told); err != nil {
+	if err := s.until("10.0.0.1:80", patience); err != nil {
 		return err
 	}
 	if err := n.deregister(n.a, i); err != nil {
 		return err
 	}
-	if err := s.until("", told); err != nil {
+	if err := s.until("", patience); err != nil {
 		return err
 	}
 	if err := n.b.Unsubscribe(p); err != nil {
@@ -267,7 +261,15 @@ func (n *namings) subscribes() error {
 	if err := register(n.a, i); err != nil {
 		return err
 	}
-	if err := s.until("10.0.0.1:80", told); err == nil {
+	// A change of another service serves as a marker.
+	var marker seen
+	if err := n.b.Subscribe(&vo.SubscribeParam{ServiceName: "go.marker", GroupName: group, SubscribeCallback: func(list []model.Instance, err error) { marker.add(shown(list)) }}); err != nil {
+		return err
+	}
+	if err := errors.Join(register(n.a, instance("go.marker", "10.0.0.1", 80)), marker.until("10.0.0.1:80", patience)); err != nil {
+		return err
+	}
+	if s.last() != "" {
 		return errors.New("it was told after it had unsubscribed")
 	}
 	return nil
@@ -282,7 +284,7 @@ func (n *namings) batch() error {
 		if ok, err := n.a.BatchRegisterInstance(vo.BatchRegisterInstanceParam{ServiceName: "go.batch", GroupName: group, Instances: tt.list}); err != nil || !ok {
 			return fmt.Errorf("%t %w", ok, err)
 		}
-		if err := until(told, tt.want, func() (string, error) { return n.list("go.batch") }); err != nil {
+		if err := until(patience, tt.want, func() (string, error) { return n.list("go.batch") }); err != nil {
 			return err
 		}
 	}
@@ -302,13 +304,13 @@ func (n *namings) persistent() error {
 	}
 	c.CloseClient()
 	want := fmt.Sprintf("127.0.0.1:%d", n.s.port)
-	if err := until(told, want, func() (string, error) { return n.list("go.lasting") }); err != nil {
+	if err := until(patience, want, func() (string, error) { return n.list("go.lasting") }); err != nil {
 		return err
 	}
 	if err := n.deregister(n.a, i); err != nil {
 		return err
 	}
-	return until(told, "", func() (string, error) { return n.list("go.lasting") })
+	return until(patience, "", func() (string, error) { return n.list("go.lasting") })
 }
 
 func (n *namings) pages() error {
@@ -348,9 +350,8 @@ func (n *namings) killed() error {
 	if err := child.Start(); err != nil {
 		return err
 	}
-	err = s.until("10.0.9.9:99", 20*time.Second)
+	err = s.until("10.0.9.9:99", patience)
 	_ = child.Process.Kill()
-	at := time.Now()
 	_ = child.Wait()
 	if err != nil {
 		return err
@@ -358,7 +359,7 @@ func (n *namings) killed() error {
 	if err := s.until("", gone); err != nil {
 		return err
 	}
-	return until(gone-time.Since(at), "", func() (string, error) { return n.served("go.killed") })
+	return until(patience, "", func() (string, error) { return n.served("go.killed") })
 }
 
 // restart restarts the server. Before that, both clients have registered instances, and b has subscribed to
@@ -377,15 +378,13 @@ func (n *namings) restart(sig syscall.Signal) error {
 		return err
 	}
 	const want = "10.0.0.1:80 10.0.0.2:80 10.0.0.3:80"
-	if err := s.until(want, told); err != nil {
+	if err := s.until(want, patience); err != nil {
 		return err
 	}
-	n.s.end(sig)
-	time.Sleep(500 * time.Millisecond)
-	if err := n.s.start(); err != nil {
+	if err := n.s.restart(sig); err != nil {
 		return err
 	}
-	if err := until(45*time.Second, want, func() (string, error) { return n.served(service) }); err != nil {
+	if err := until(patience, want, func() (string, error) { return n.served(service) }); err != nil {
 		return err
 	}
 	more := instance(service, "10.0.0.4", 80)

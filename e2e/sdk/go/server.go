@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -31,6 +32,7 @@ type server struct {
 	others []string
 	dir    string
 	args   []string // additional arguments
+	log    *os.File // nil for standard error
 	cmd    *exec.Cmd
 }
 
@@ -91,22 +93,30 @@ func (s *server) start() error {
 
 func (s *server) launch() error {
 	s.cmd = exec.Command(os.Getenv("NACRE"), append([]string{"serve", "--data-dir", s.dir, "--http-addr", s.address(), "--auth", "on", "--access-log", "off", "--log-level", "warn"}, s.args...)...)
-	s.cmd.Stderr = os.Stderr
+	s.cmd.Stderr = cmp.Or(s.log, os.Stderr)
 	return s.cmd.Start()
 }
 
 // ready waits until the server is ready.
 func (s *server) ready() error {
-	for range 1000 {
-		if res, err := http.Get(s.url() + "/readyz"); err == nil {
-			res.Body.Close()
-			if res.StatusCode == http.StatusOK {
-				return nil
-			}
+	return poll(patience, func() error {
+		res, err := http.Get(s.url() + "/readyz")
+		if err != nil {
+			return err
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	return fmt.Errorf("the server at %s was not ready in time", s.url())
+		res.Body.Close()
+		if res.StatusCode != http.StatusOK {
+			return fmt.Errorf("the server at %s is not ready", s.url())
+		}
+		return nil
+	})
+}
+
+// restart ends the server with a signal and starts it again.
+func (s *server) restart(sig syscall.Signal) error {
+	s.end(sig)
+	time.Sleep(500 * time.Millisecond) // not a wait: downtime, in which clients fail to reconnect
+	return s.start()
 }
 
 // end sends sig to the server and waits until the process has exited.
@@ -118,6 +128,9 @@ func (s *server) end(sig syscall.Signal) {
 func (s *server) close() {
 	if s.cmd != nil {
 		s.end(syscall.SIGKILL)
+	}
+	if s.log != nil {
+		_ = s.log.Close()
 	}
 	_ = os.RemoveAll(s.dir)
 }
