@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks bin/nacre with the SDKs that applications use, each in a process of its own with servers of its own.
-# Usage: sdk.sh [go|python|python-http|node|java|spring|spring-cloud|dubbo ...]; without names all of them. Three run at a time, as they mostly wait.
+# Usage: sdk.sh [go|python|python-http|node|java|spring|spring-cloud|dubbo ...]; without names all of them. SDK_AT_ONCE (4) run at a time, as they mostly wait.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 root=$PWD
@@ -12,8 +12,10 @@ export NACRE_ADMIN_PASSWORD='mother+of pearl & 100 %41 = ü' NACRE_CLUSTER_KEY='
 export PYTHONDONTWRITEBYTECODE=1
 # The SDKs register addresses that they made up: no probe may leave the machine.
 export NACRE_PROBE_NETWORKS=127.0.0.0/8,::1
+# These JVMs, Maven and javac too, are short-lived: optimizing and parallel garbage collection cost more than they save.
+export JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto -XX:-UsePerfData ${JAVA_TOOL_OPTIONS:-}"
 names=("$@")
-[ ${#names[@]} -gt 0 ] || names=(go python python-http node java spring spring-cloud dubbo)
+[ ${#names[@]} -gt 0 ] || names=(java go python python-http node spring-cloud dubbo spring) # longest first
 : >"$root/.cache/sdk-skipped.txt"
 failed=0
 for name in "${names[@]}"; do
@@ -47,7 +49,7 @@ prepare() {
 	python) venv python e2e/sdk/python/grpc.txt ;;
 	python-http) venv python-http e2e/sdk/python/http.txt ;;
 	node) (cd e2e/sdk/node && { [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci --ignore-scripts --no-audit --no-fund --loglevel=error; }) ;;
-	java | spring | spring-cloud | dubbo) (cd "e2e/sdk/$1" && ./prepare.sh) ;;
+	java | spring | spring-cloud | dubbo) (cd "e2e/sdk/$1" && flock "$cache/maven.lock" ./prepare.sh) ;; # they share Maven's repository
 	esac
 }
 
@@ -74,35 +76,32 @@ one() {
 	return $code
 }
 
+# job NAME prepares and runs a test. A test that is skipped doesn't fail.
+job() {
+	prepare "$1" >"$cache/$1.prepare.log" 2>&1
+	case $? in
+	0) one "$1" || { echo "FAILED SDK test $1"; return 1; } ;;
+	2)
+		tail -n 20 "$cache/$1.prepare.log"
+		echo "FAILED SDK test $1: it does not compile"
+		echo "$1: does not compile" >>"$cache/summary"
+		return 1
+		;;
+	*)
+		tail -n 5 "$cache/$1.prepare.log"
+		skip "$1" "its SDK or toolchain could not be installed, see above"
+		;;
+	esac
+}
+
 : >"$cache/summary"
 pids=()
-running=()
-collect() {
-	wait "${pids[0]}" || { failed=1; echo "FAILED SDK test ${running[0]}"; }
-	pids=("${pids[@]:1}")
-	running=("${running[@]:1}")
-}
 for name in "${names[@]}"; do
-	prepare "$name" >"$cache/$name.prepare.log" 2>&1
-	prepared=$?
-	if [ $prepared -eq 2 ]; then
-		tail -n 20 "$cache/$name.prepare.log"
-		echo "FAILED SDK test $name: it does not compile"
-		echo "$name: does not compile" >>"$cache/summary"
-		failed=1
-		continue
-	fi
-	if [ $prepared -ne 0 ]; then
-		tail -n 5 "$cache/$name.prepare.log"
-		skip "$name" "its SDK or toolchain could not be installed, see above"
-		continue
-	fi
-	[ ${#pids[@]} -lt ${SDK_AT_ONCE:-3} ] || collect
-	one "$name" &
+	while [ "$(jobs -rp | wc -l)" -ge "${SDK_AT_ONCE:-4}" ]; do sleep 0.5; done
+	job "$name" &
 	pids+=($!)
-	running+=("$name")
 done
-while [ ${#pids[@]} -gt 0 ]; do collect; done
+for pid in "${pids[@]}"; do wait "$pid" || failed=1; done
 echo
 cat "$cache/summary" "$root/.cache/sdk-skipped.txt"
 exit $failed

@@ -17,6 +17,8 @@ const { default: nacos } = await import('nacos')
 const group = 'sdk'
 /** Whom the servers make at their first start, and clients log in as. */
 const login = { username: 'nacos', password: process.env.NACRE_ADMIN_PASSWORD }
+/** The limit of waits, in ms. It only detects a hang. */
+const LIMIT = 60_000
 const failed = []
 const digest = (text) => createHash('md5').update(text).digest('hex')
 const pause = (ms) => new Promise((done) => setTimeout(done, ms))
@@ -48,11 +50,11 @@ class Server {
   async start() {
     this.process = spawn(process.env.NACRE, ['serve', '--data-dir', join(this.dir, 'data'), '--http-addr', `127.0.0.1:${this.port}`, '--auth', 'on', '--access-log', 'off', '--log-level', 'warn'], { stdio: 'inherit' })
     this.ended = new Promise((done) => this.process.once('exit', done))
-    for (let i = 0; i < 1000; i++) {
+    for (const end = Date.now() + LIMIT; Date.now() < end; ) {
       try {
         if ((await fetch(this.url + '/readyz')).ok) return
       } catch {}
-      await pause(10)
+      await pause(50)
     }
     throw new Error('the server was not ready in time')
   }
@@ -91,8 +93,8 @@ function listen(client, dataId) {
   const last = () => (values.length ? values[values.length - 1] : '<nothing>')
   return {
     values,
-    async until(want, limit) {
-      for (const end = Date.now() + limit; last() !== want; await pause(5)) {
+    async until(want, limit = LIMIT) {
+      for (const end = Date.now() + limit; last() !== want; await pause(20)) {
         if (Date.now() > end) throw new Error(`after ${limit} ms the listener was told ${JSON.stringify(last())} last, want ${JSON.stringify(want)}`)
       }
     },
@@ -101,7 +103,7 @@ function listen(client, dataId) {
 
 async function connect(server, namespace = '') {
   const client = new nacos.NacosConfigClient({
-    ...login, serverAddr: `127.0.0.1:${server.port}`, namespace, requestTimeout: 5000, cacheDir: join(server.dir, 'cache' + namespace),
+    ...login, serverAddr: `127.0.0.1:${server.port}`, namespace, requestTimeout: LIMIT, cacheDir: join(server.dir, 'cache' + namespace),
     logger: { ...console, info() {}, warn() {}, debug() {}, error() {} },
   })
   client.on('error', () => {})
@@ -129,9 +131,9 @@ async function idle() {
   const server = await Server.create()
   const client = await connect(server)
   const told = listen(client, 'idle')
-  await pause(60_000)
+  await pause(60_000) // not a wait: the idle time
   await server.publish('idle', 'awake')
-  await told.until('awake', 2000)
+  await told.until('awake', 25_000) // a poll ends after 30 s
   client.close()
   await server.close()
 }
@@ -175,13 +177,13 @@ async function main() {
   await check('three changes in a row and a removal are told', async () => {
     const told = listen(client, 'told')
     await publish('told', '0')
-    await told.until('0', 40_000)
+    await told.until('0')
     for (const value of ['1', '2', '3']) await publish('told', value)
-    await told.until('3', 40_000)
+    await told.until('3')
     const values = told.values.filter(Boolean) // at first it is told that there is nothing
     same(values.join(), [...values].sort().join())
     await client.remove('told', group)
-    for (const end = Date.now() + 10_000; told.values.at(-1); await pause(5)) {
+    for (const end = Date.now() + 25_000; told.values.at(-1); await pause(20)) { // a poll ends after 30 s
       if (Date.now() > end) throw new Error('the removal was not told')
     }
   })
@@ -189,7 +191,7 @@ async function main() {
     const all = Array.from({ length: 200 }, (_, i) => listen(client, `many.${i}`))
     for (let turn = 0; turn < 2; turn++) {
       for (let i = 0; i < 200; i++) await publish(`many.${i}`, `${i}/${turn}`)
-      for (let i = 0; i < 200; i++) await all[i].until(`${i}/${turn}`, 40_000)
+      for (let i = 0; i < 200; i++) await all[i].until(`${i}/${turn}`)
     }
   })
   await check('unicode and a megabyte', async () => {
@@ -224,15 +226,15 @@ async function main() {
       const dataId = 'restart.' + signal
       await publish(dataId, 'before')
       const told = listen(client, dataId)
-      await told.until('before', 40_000)
+      await told.until('before')
       await server.end(signal)
-      await pause(500)
+      await pause(500) // not a wait: downtime
       await server.start()
       // Published before the client is back: its next poll must tell it.
       await server.publish(dataId, 'meanwhile')
-      await told.until('meanwhile', 40_000)
+      await told.until('meanwhile')
       await publish(dataId, 'after')
-      await told.until('after', 40_000)
+      await told.until('after')
     })
   }
   await idling
@@ -245,7 +247,7 @@ switch (process.argv[2]) {
     await check('one idle minute, then a change', idle)
     process.exit(failed.length ? 1 : 0)
   case 'naming':
-    await naming({ nacos, login, Server, check, pause, same, elsewhere: (...args) => spawn(process.execPath, [process.argv[1], ...args], { stdio: 'inherit' }) })
+    await naming({ nacos, login, LIMIT, Server, check, pause, same, elsewhere: (...args) => spawn(process.execPath, [process.argv[1], ...args], { stdio: 'inherit' }) })
     process.exit(failed.length ? 1 : 0)
   case 'register':
     await registerAndWait(nacos, login, Number(process.argv[3]))

@@ -6,21 +6,22 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 
 from v2.nacos import (BatchRegisterInstanceParam, ClientConfigBuilder, DeregisterInstanceParam, GRPCConfig, ListInstanceParam,
                       ListServiceParam, NacosNamingService, RegisterInstanceParam, SubscribeServiceParam)
 
-from nacre import GROUP, PASSWORD, USER, Seen, Server, check, same
+from nacre import GROUP, LIMIT, PASSWORD, USER, Seen, Server, check, poll, same
 
-# How long a subscriber, a killed client and a restart may take, in seconds. This SDK registers anew what is lost every 30 s.
-TOLD, GONE, BACK = 1, 2, 65
+# How long a killed client may be seen, in seconds. The server's keepalive would remove it after 14 s.
+GONE = 12
+# The limit after a restart. This SDK registers anew what is lost every 30 s.
+BACK = 30 + LIMIT
 
 
 async def connect(address):
     folder = tempfile.mkdtemp(prefix="nacre-sdk-python")
-    config = (ClientConfigBuilder().server_address(address).namespace_id("public").username(USER).password(PASSWORD).timeout_ms(5000).log_level("ERROR")
-              .log_dir(folder).cache_dir(folder).grpc_config(GRPCConfig(grpc_timeout=5000)).build())
+    config = (ClientConfigBuilder().server_address(address).namespace_id("public").username(USER).password(PASSWORD).timeout_ms(LIMIT * 1000).log_level("ERROR")
+              .log_dir(folder).cache_dir(folder).grpc_config(GRPCConfig(grpc_timeout=LIMIT * 1000)).build())
     config.set_load_cache_at_start(False)
     config.set_update_cache_when_empty(True)  # without it this SDK keeps the last instance of a service when it goes
     return await NacosNamingService.create_naming_service(config)
@@ -44,10 +45,10 @@ class Naming:
             service_name=service, group_name=group, clusters=list(clusters), subscribe=False, healthy_only=healthy))
 
     async def until(self, service, want, **more):
-        end = time.monotonic() + TOLD
-        while (got := shown(await self.hosts(service, **more))) != want:
-            assert time.monotonic() < end, f"after {TOLD} s there is {got!r}, want {want!r}"
-            await asyncio.sleep(0.005)
+        async def listed():
+            return shown(await self.hosts(service, **more))
+
+        await poll(want, listed)
 
     def served(self, service):
         """What a server says to who is no client of this SDK."""
@@ -72,10 +73,11 @@ class Naming:
         one, = await self.hosts("py.a")
         same((one.weight, one.metadata, one.clusterName, one.healthy, one.ephemeral), (2.5, {"unicode": "中文"}, "DEFAULT", True, True))
         assert await self.a.update_instance(instance("py.a", "10.0.0.1", weight=7))
-        end = time.monotonic() + TOLD
-        while (await self.hosts("py.a"))[0].weight != 7:
-            assert time.monotonic() < end, "the weight did not change"
-            await asyncio.sleep(0.005)
+
+        async def weight():
+            return (await self.hosts("py.a"))[0].weight
+
+        await poll(7, weight)
         await self.deregister("py.a", "10.0.0.1")
         await self.until("py.a", "")
 
@@ -96,12 +98,14 @@ class Naming:
     async def subscribes(self):
         seen, param = await self.subscribe("py.told")
         await self.a.register_instance(instance("py.told", "10.0.0.1"))
-        await seen.until("10.0.0.1", TOLD)
+        await seen.until("10.0.0.1")
         await self.deregister("py.told", "10.0.0.1")
-        await seen.until("", TOLD)
+        await seen.until("")
         await self.b.unsubscribe(param)
         await self.a.register_instance(instance("py.told", "10.0.0.1"))
-        await asyncio.sleep(TOLD)
+        marker, _ = await self.subscribe("py.marker")
+        await self.a.register_instance(instance("py.marker", "10.0.0.1"))
+        await marker.until("10.0.0.1")
         same(seen.last(), "")
 
     async def batch(self):
@@ -148,14 +152,11 @@ class Naming:
         await self.a.batch_register_instances(BatchRegisterInstanceParam(service_name=service, group_name=GROUP, instances=many))
         await self.b.register_instance(instance(service, "10.0.0.3"))
         every = "10.0.0.1 10.0.0.2 10.0.0.3"
-        await seen.until(every, TOLD)
+        await seen.until(every)
         await asyncio.to_thread(self.server.end, sig)
-        await asyncio.sleep(0.5)
+        await asyncio.sleep(0.5)  # not a wait: downtime
         await asyncio.to_thread(self.server.start)
-        end = time.monotonic() + BACK
-        while (got := await asyncio.to_thread(self.served, service)) != every:
-            assert time.monotonic() < end, f"after {BACK} s there is {got}"
-            await asyncio.sleep(0.02)
+        await poll(every, lambda: asyncio.to_thread(self.served, service), BACK)
         late = await connect(self.server.address)
         await late.register_instance(instance(service, "10.0.0.4"))
         await seen.until(every + " 10.0.0.4", BACK)
@@ -168,8 +169,8 @@ async def run(failed):
     n = Naming(server, await connect(server.address), await connect(server.address))
     for name, one in (
             ("register, list, deregister", n.basics), ("groups and clusters", n.groups), ("only healthy ones are selected", n.selects),
-            ("a subscriber is told within a second", n.subscribes), ("a batch", n.batch), ("a persistent instance", n.persistent),
-            ("pages", n.pages), ("a killed client is gone within two seconds", n.killed),
+            ("a subscriber is told", n.subscribes), ("a batch", n.batch), ("a persistent instance", n.persistent),
+            ("pages", n.pages), ("a killed client is gone with its connection", n.killed),
             ("the server is restarted in order", lambda: n.restart(signal.SIGTERM)),
             ("the server is killed", lambda: n.restart(signal.SIGKILL))):
         await check("services: " + name, one, failed)

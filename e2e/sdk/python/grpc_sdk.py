@@ -1,20 +1,22 @@
 """Checks Nacre with Nacos' SDK for Python of version 3, which speaks gRPC. NACRE names the binary of the server,
 NACRE_ADMIN_PASSWORD is for logins."""
 import asyncio
+import json
 import signal
 import socket
 import tempfile
 
+import psutil
 from v2.nacos import ClientConfigBuilder, ConfigParam, GRPCConfig, NacosConfigService
 
 import grpc_naming
-from nacre import GROUP, PASSWORD, USER, Seen, Server, check, digest, finish, same
+from nacre import GROUP, LIMIT, PASSWORD, USER, Seen, Server, check, digest, finish, poll, same
 
 
 async def connect(server, namespace="", labels=None):
     folder = tempfile.mkdtemp(prefix="sdk", dir=server.dir)
-    config = (ClientConfigBuilder().server_address(server.address).namespace_id(namespace).username(USER).password(PASSWORD).timeout_ms(5000)
-              .log_level("ERROR").log_dir(folder).cache_dir(folder).grpc_config(GRPCConfig(grpc_timeout=5000))
+    config = (ClientConfigBuilder().server_address(server.address).namespace_id(namespace).username(USER).password(PASSWORD).timeout_ms(LIMIT * 1000)
+              .log_level("ERROR").log_dir(folder).cache_dir(folder).grpc_config(GRPCConfig(grpc_timeout=LIMIT * 1000))
               .app_conn_labels(labels or {}).build())
     return await NacosConfigService.create_config_service(config)
 
@@ -60,32 +62,28 @@ class Checks:
     async def listens(self):
         seen = await listen(self.client, "told")
         await self.publish("told", "0")
-        await seen.until("0", 15)
+        await seen.until("0")
         for value in "123":
             await self.publish("told", value)
-        await seen.until("3", 15)
+        await seen.until("3")
         same(seen.values, sorted(seen.values))
         await self.client.remove_config(ConfigParam(data_id="told", group=GROUP))
-        try:
-            await seen.until("", 3)
-        except AssertionError:
-            if seen.last() not in ("3", None):
-                raise
+        await seen.until("")
         same(await self.read("told") or "", "")
 
     async def many(self):
         self.many_seen = [await listen(self.client, f"many.{i}") for i in range(200)]
         for turn in ("first", "second"):
             await self.publish_many(turn)
-            await self.many_told(turn, 15)
+            await self.many_told(turn)
 
     async def publish_many(self, turn):
         for i in range(len(self.many_seen)):
             await asyncio.to_thread(self.server.publish, f"many.{i}", f"{i} {turn}")
 
-    async def many_told(self, turn, limit):
+    async def many_told(self, turn):
         for i, seen in enumerate(self.many_seen):
-            await seen.until(f"{i} {turn}", limit)
+            await seen.until(f"{i} {turn}")
 
     async def contents(self):
         for data_id, content in (("unicode", "grün, 中文, 🐚, \x01 and a tab\t\r\n"), ("large", "0123456789abcde\n" * (1 << 16))):
@@ -108,15 +106,9 @@ class Checks:
     async def gray(self):
         await self.publish("gray", "for all")
         seen = await listen(self.client, "gray")
-        addresses = {"127.0.0.1", socket.gethostbyname(socket.gethostname())}
-        probe = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        try:
-            probe.connect(("10.255.255.255", 1))
-            addresses.add(probe.getsockname()[0])
-        except OSError:
-            pass
+        addresses = {a.address for some in psutil.net_if_addrs().values() for a in some if a.family == socket.AF_INET}
         await self.publish("gray", "for this address", beta_ips=",".join(addresses))
-        await seen.until("for this address", 15)
+        await seen.until("for this address")
         same(await self.read("gray"), "for this address")
         await self.publish("tagged", "for all")
         await self.publish("tagged", "for the tag", tag="blue")
@@ -125,7 +117,7 @@ class Checks:
         same(await self.read("tagged", blue), "for the tag")
         seen = await listen(blue, "tagged")
         await self.publish("tagged", "again for the tag", tag="blue")
-        await seen.until("again for the tag", 15)
+        await seen.until("again for the tag")
         await blue.shutdown()
 
     async def encrypted(self):
@@ -139,26 +131,56 @@ class Checks:
         data_id = f"restart.{sig}"
         seen = await listen(self.client, data_id)
         await self.publish(data_id, "before")
-        await seen.until("before", 15)
+        await seen.until("before")
         await asyncio.to_thread(self.server.end, sig)
-        await asyncio.sleep(0.5)
+        await asyncio.sleep(0.5)  # not a wait: downtime
         await asyncio.to_thread(self.server.start)
         # Published before the client is back: it must learn of it when it listens again.
         self.server.publish(data_id, "meanwhile")
         await self.publish_many(data_id)
-        await seen.until("meanwhile", 30)
-        await self.many_told(data_id, 15)
+        await seen.until("meanwhile")
+        await self.many_told(data_id)
         await self.publish(data_id, "after")
-        await seen.until("after", 15)
+        await seen.until("after")
+
+
+async def restart_during_round():
+    """The SDK reads the second configuration on its new connection, and doesn't listen to it there unless it is reminded."""
+    server = await asyncio.to_thread(Server)
+    try:
+        client = await connect(server)
+        seen, restarted = {"one": Seen(), "two": Seen()}, []
+
+        async def told(tenant, group, data_id, content):
+            if not restarted:  # the round waits for this listener
+                restarted.append(True)
+                await asyncio.to_thread(server.end, signal.SIGKILL)
+                await asyncio.to_thread(server.start)
+                await poll(1, lambda: len(json.load(server.ask("/nacos/v2/core/loader/current", {}))))
+                await poll(True, client.server_health)
+            seen[data_id].values.append(content)
+
+        for data_id in seen:
+            server.publish(data_id, "before")
+        for data_id in seen:
+            await client.add_listener(data_id, GROUP, told)
+        for one in seen.values():
+            await one.until("before", 2 * LIMIT)
+        for data_id, one in seen.items():
+            server.publish(data_id, "after")
+            await one.until("after")
+        await client.shutdown()
+    finally:
+        server.close()
 
 
 async def idle():
     server = Server()
     client = await connect(server)
     seen = await listen(client, "idle")
-    await asyncio.sleep(60)
+    await asyncio.sleep(60)  # not a wait: the idle time
     server.publish("idle", "awake")
-    await seen.until("awake", 1)
+    await seen.until("awake")
     await client.shutdown()
     server.close()
 
@@ -166,6 +188,7 @@ async def idle():
 async def main():
     failed = []
     idling = asyncio.create_task(check("one idle minute, then a change", idle, failed))
+    naming = asyncio.create_task(grpc_naming.run(failed))
     server = Server()
     checks = Checks(server, await connect(server))
     for name, run in (
@@ -174,13 +197,15 @@ async def main():
             ("unicode and a megabyte", checks.contents), ("types", checks.types), ("namespaces", checks.namespaces),
             ("a beta variant by address, a variant by tag", checks.gray), ("an encrypted configuration with its key", checks.encrypted),
             ("the server is restarted in order", lambda: checks.restart(signal.SIGTERM)),
-            ("the server is killed", lambda: checks.restart(signal.SIGKILL))):
+            ("the server is killed", lambda: checks.restart(signal.SIGKILL)),
+            ("a restart during a listening round loses no listener", restart_during_round)):
         await check(name, run, failed)
     await checks.client.shutdown()
     server.close()
-    await grpc_naming.run(failed)
+    await naming
     await idling
     finish(failed)
 
 
-asyncio.run(main())
+if __name__ == "__main__":
+    asyncio.run(main())

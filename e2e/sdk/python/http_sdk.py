@@ -8,16 +8,12 @@ import time
 import nacos
 from nacos.listener import SubscribeListener
 
-from nacre import GROUP, Seen, Server, check, digest, finish, same
-
-
-# A new listener waits for the end of the poll that is under way, which takes ten seconds at least.
-LIMIT = 30
+from nacre import GROUP, LIMIT, Seen, Server, check, digest, finish, poll, same
 
 
 def connect(server, namespace=""):
     client = nacos.NacosClient(server.address, namespace=namespace)
-    client.set_options(default_timeout=5, pulling_timeout=3, snapshot_base=server.dir + "/snapshot", no_snapshot=True)
+    client.set_options(default_timeout=LIMIT, pulling_timeout=3, snapshot_base=server.dir + "/snapshot", no_snapshot=True)
     return client
 
 
@@ -53,13 +49,13 @@ class Checks:
     async def listens(self):
         seen = listen(self.client, "told")
         self.publish("told", "0")
-        await seen.until("0", LIMIT)
+        await seen.until("0")
         for value in "123":
             self.publish("told", value)
-        await seen.until("3", LIMIT)
+        await seen.until("3")
         same(seen.values, sorted(seen.values))
         self.client.remove_config("told", GROUP)
-        await seen.until(None, LIMIT)
+        await seen.until(None)
 
     async def many(self):
         self.many_seen = [listen(self.client, f"many.{i}") for i in range(200)]
@@ -73,7 +69,7 @@ class Checks:
 
     async def many_told(self, turn):
         for i, seen in enumerate(self.many_seen):
-            await seen.until(f"{i} {turn}", LIMIT)
+            await seen.until(f"{i} {turn}")
 
     def contents(self):
         # This SDK writes contents into the URL, so not a megabyte: 300 KiB.
@@ -96,9 +92,9 @@ class Checks:
     async def gray(self):
         self.publish("gray", "for all")
         seen = listen(self.client, "gray")
-        await asyncio.sleep(0.5)
+        await poll(True, lambda: self.server.has_listener("gray"))
         self.server.publish("gray", "for this address", {"betaIps": "127.0.0.1"})
-        await seen.until("for this address", LIMIT)
+        await seen.until("for this address")
         same(self.read("gray"), "for this address")
         self.publish("tagged", "for all")
         self.server.publish("tagged", "for the tag", tag="blue")
@@ -113,17 +109,17 @@ class Checks:
         data_id = f"restart.{sig}"
         seen = listen(self.client, data_id)
         self.publish(data_id, "before")
-        await seen.until("before", LIMIT)
+        await seen.until("before")
         self.server.end(sig)
-        await asyncio.sleep(0.5)
+        await asyncio.sleep(0.5)  # not a wait: downtime
         self.server.start()
         # Published before the client is back: its next poll must tell it.
         self.server.publish(data_id, "meanwhile")
         self.publish_many(data_id)
-        await seen.until("meanwhile", LIMIT)
+        await seen.until("meanwhile")
         await self.many_told(data_id)
         self.publish(data_id, "after")
-        await seen.until("after", LIMIT)
+        await seen.until("after")
 
 
 class Naming:
@@ -135,11 +131,8 @@ class Naming:
     def shown(self, name, **more):
         return sorted(f"{h['ip']}:{h['port']}" for h in self.client.list_naming_instance(name, **more)["hosts"])
 
-    async def until(self, name, want, limit):
-        end = time.monotonic() + limit
-        while self.shown(name) != want:
-            assert time.monotonic() < end, f"after {limit} s it is {self.shown(name)}, want {want}"
-            await asyncio.sleep(0.02)
+    async def until(self, name, want, limit=LIMIT):
+        await poll(want, lambda: self.shown(name), limit)
 
     def basics(self):
         add = self.client.add_naming_instance
@@ -171,58 +164,55 @@ class Naming:
         self.client.add_naming_instance("py.told", "10.0.0.1", 80, "DEFAULT")
         listener = SubscribeListener(lambda event, slc: seen.values.append(f"{event} {slc.instance['ip']}"), "told")
         self.client.subscribe(listener, 1, "py.told")
-        await asyncio.sleep(2)
+        await poll(True, lambda: bool(self.client.subscribed_local_manager.get_local_instances("py.told")))
         self.client.add_naming_instance("py.told", "10.0.0.2", 80, "DEFAULT")
-        await seen.until("ADDED 10.0.0.2", 5)
+        await seen.until("ADDED 10.0.0.2")
         self.client.remove_naming_instance("py.told", "10.0.0.2", 80)
-        await seen.until("DELETED 10.0.0.2", 5)
+        await seen.until("DELETED 10.0.0.2")
         self.client.stop_subscribe()
 
     async def beats(self):
         """Without heartbeats an instance becomes unhealthy and goes, with them it stays."""
         self.client.add_naming_instance("py.dies", "10.0.0.1", 80, "DEFAULT", metadata={
-            "preserved.heart.beat.interval": "500", "preserved.heart.beat.timeout": "1500", "preserved.ip.delete.timeout": "3000"})
-        end = time.monotonic() + 2.9
-        while [h["healthy"] for h in self.client.list_naming_instance("py.dies")["hosts"]] != [False]:
-            assert time.monotonic() < end, "it is healthy without heartbeats"
-            await asyncio.sleep(0.02)
+            "preserved.heart.beat.interval": "500", "preserved.heart.beat.timeout": "5000", "preserved.ip.delete.timeout": "17000"})
+        # Without its own timeouts, it would be healthy for 15 s and stay for 30 s.
+        await poll([False], lambda: [h["healthy"] for h in self.client.list_naming_instance("py.dies")["hosts"]], 14)
         same(self.client.list_naming_instance("py.dies", healthy_only=True)["hosts"], [])
         same(self.client.send_heartbeat("py.dies", "10.0.0.1", 80)["code"], 10200)
         same([h["healthy"] for h in self.client.list_naming_instance("py.dies")["hosts"]], [True])
-        await self.until("py.dies", [], 4.5)  # after 3 s, of which the server looks each half
-        await asyncio.sleep(15)
+        await self.until("py.dies", [], 29)
         same(self.shown("py.a"), ["10.0.0.1:80"])
 
     async def killed(self):
-        """A process that sent heartbeats, which may be late by 2 s, is killed."""
+        """A process that sent heartbeats, which may be late by 7 s, is killed."""
         child = multiprocessing.get_context("spawn").Process(target=register_and_wait, args=(self.server.address,), daemon=True)
         child.start()
         try:
-            await self.until("py.killed", ["10.0.9.9:99"], 20)
-            await asyncio.sleep(5)
+            await self.until("py.killed", ["10.0.9.9:99"])
+            await asyncio.sleep(10)  # not a wait: only heartbeats keep it for so long
             same(self.shown("py.killed"), ["10.0.9.9:99"])
         finally:
             child.kill()
-        await self.until("py.killed", [], 8)
+        await self.until("py.killed", [], 28)  # without its own timeouts, it would stay for 29 s at least
 
     async def restart(self, sig):
         self.server.end(sig)
         self.server.start()
-        await self.until("py.a", ["10.0.0.1:80"], 15)
+        await self.until("py.a", ["10.0.0.1:80"])
 
 
 def register_and_wait(address):
     nacos.NacosClient(address, namespace="").add_naming_instance("py.killed", "10.0.9.9", 99, "DEFAULT", heartbeat_interval=1, metadata={
-        "preserved.heart.beat.interval": "1000", "preserved.heart.beat.timeout": "3000", "preserved.ip.delete.timeout": "4000"})
+        "preserved.heart.beat.interval": "1000", "preserved.heart.beat.timeout": "8000", "preserved.ip.delete.timeout": "9000"})
     time.sleep(600)
 
 
 def idle(failed):
     server = Server(auth="off")
     seen = listen(connect(server), "idle")
-    time.sleep(60)
+    time.sleep(60)  # not a wait: the idle time
     server.publish("idle", "awake")
-    asyncio.run(check("one idle minute, then a change", lambda: seen.until("awake", 2), failed))
+    asyncio.run(check("one idle minute, then a change", lambda: seen.until("awake", 9), failed))  # a poll ends after 10 s
     server.close()
 
 

@@ -3,6 +3,7 @@ import asyncio
 import base64
 import hashlib
 import inspect
+import json
 import multiprocessing
 import os
 import random
@@ -20,6 +21,23 @@ import urllib.request
 GROUP = "sdk"
 # Whom the servers make at their first start, and clients log in as.
 USER, PASSWORD = "nacos", os.environ["NACRE_ADMIN_PASSWORD"]
+# The limit of waits, in seconds. It only detects a hang, and is below the five minutes after which the gRPC SDK renews
+# all listeners.
+LIMIT = 60
+
+
+async def poll(want, get, limit=LIMIT):
+    """Waits until get, which may be a coroutine function, returns want."""
+    end, pause = time.monotonic() + limit, 0.005
+    while True:
+        got = get()
+        if inspect.isawaitable(got):
+            got = await got
+        if got == want:
+            return
+        assert time.monotonic() < end, f"after {limit} s it is {got!r:.80}, want {want!r:.80}"
+        await asyncio.sleep(pause)
+        pause = min(2 * pause, 0.1)
 
 
 def digest(text):
@@ -55,17 +73,18 @@ class Server:
         self.process = subprocess.Popen([
             os.environ["NACRE"], "serve", "--data-dir", self.dir + "/data", "--http-addr", self.address,
             "--auth", self.auth, "--access-log", "off", "--log-level", "warn"])
-        for _ in range(1000):
+        end = time.monotonic() + LIMIT
+        while time.monotonic() < end:
             try:
-                if urllib.request.urlopen(f"http://{self.address}/readyz", timeout=1).status == 200:
+                if urllib.request.urlopen(f"http://{self.address}/readyz", timeout=LIMIT).status == 200:
                     return
             except (OSError, urllib.error.URLError):
-                time.sleep(0.01)
+                time.sleep(0.05)
         raise RuntimeError("the server was not ready in time")
 
     def end(self, sig):
         self.process.send_signal(sig)
-        self.process.wait(20)
+        self.process.wait(LIMIT)
 
     def close(self):
         self.end(signal.SIGKILL)
@@ -77,7 +96,7 @@ class Server:
             f"http://{self.address}{path}?{urllib.parse.urlencode(query)}", form and urllib.parse.urlencode(form).encode(), headers or {})
         if self.auth == "on":
             req.add_header("Authorization", "Basic " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode())
-        return urllib.request.urlopen(req, timeout=5)
+        return urllib.request.urlopen(req, timeout=LIMIT)
 
     def publish(self, data_id, content, headers=None, **form):
         form.update(dataId=data_id, group=GROUP, content=content)
@@ -92,6 +111,9 @@ class Server:
             return False
         return True
 
+    def has_listener(self, data_id):
+        return bool(json.load(self.ask("/nacos/v1/cs/configs/listener", {"dataId": data_id, "group": GROUP}))["lisentersGroupkeyStatus"])
+
     def header(self, data_id, name):
         return self.ask("/nacos/v1/cs/configs", {"dataId": data_id, "group": GROUP}).headers[name]
 
@@ -105,12 +127,8 @@ class Seen:
     def last(self):
         return self.values[-1] if self.values else "<nothing>"
 
-    async def until(self, want, limit):
-        end = time.monotonic() + limit
-        while self.last() != want:
-            if time.monotonic() > end:
-                raise AssertionError(f"after {limit} s the listener was told {self.last()!r:.60} last, want {want!r:.60}")
-            await asyncio.sleep(0.005)
+    async def until(self, want, limit=LIMIT):
+        await poll(want, self.last, limit)
 
 
 async def check(name, run, failed):

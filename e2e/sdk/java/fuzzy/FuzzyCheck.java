@@ -20,7 +20,7 @@ public final class FuzzyCheck {
                 seen.add(e.getChangedType() + " " + e.getDataId());
             }
         };
-        Set<String> keys = client.fuzzyWatchWithGroupKeys("fuzzy.*", Check.GROUP, watcher).get(10, TimeUnit.SECONDS);
+        Set<String> keys = client.fuzzyWatchWithGroupKeys("fuzzy.*", Check.GROUP, watcher).get(Checks.LIMIT, TimeUnit.MILLISECONDS);
         Checks.same(keys.size(), 1);
         until(seen, "ADD_CONFIG fuzzy.one");
         client.publishConfig("fuzzy.two", Check.GROUP, "2");
@@ -35,7 +35,7 @@ public final class FuzzyCheck {
     }
 
     private static void until(Set<String> seen, String want) throws Exception {
-        for (long end = System.currentTimeMillis() + 20000; !seen.contains(want); Thread.sleep(5)) {
+        for (long end = System.currentTimeMillis() + Checks.LIMIT; !seen.contains(want); Thread.sleep(20)) {
             if (System.currentTimeMillis() > end) {
                 throw new AssertionError("not told of " + want + " but of " + seen);
             }

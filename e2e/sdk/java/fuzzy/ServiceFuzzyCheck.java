@@ -27,25 +27,25 @@ public final class ServiceFuzzyCheck {
                     }
                 }
             };
-            Checks.same(b.fuzzyWatchWithServiceKeys("fuzzy.*", Check.GROUP, watcher).get(10, TimeUnit.SECONDS).getCount(), 1);
-            until(services, 2, "[fuzzy.one]");
+            Checks.same(b.fuzzyWatchWithServiceKeys("fuzzy.*", Check.GROUP, watcher).get(Checks.LIMIT, TimeUnit.MILLISECONDS).getCount(), 1);
+            until(services, "[fuzzy.one]");
             a.registerInstance("fuzzy.two", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
-            until(services, 2, "[fuzzy.one, fuzzy.two]");
+            until(services, "[fuzzy.one, fuzzy.two]");
             a.deregisterInstance("fuzzy.one", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
-            until(services, 2, "[fuzzy.two]");
+            until(services, "[fuzzy.two]");
             server.end(true);
             a.shutDown();
             server.start();
             NamingService c = GrpcNaming.connect(server.address());
             c.registerInstance("fuzzy.three", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
-            until(services, 30, "[fuzzy.three]");
+            until(services, "[fuzzy.three]");
             b.cancelFuzzyWatch("fuzzy.*", Check.GROUP, watcher);
             b.shutDown();
             c.shutDown();
         }
     }
 
-    private static void until(Set<String> services, int seconds, String want) throws Exception {
-        Checks.until(seconds * 1000L, want, () -> new TreeSet<>(services).toString());
+    private static void until(Set<String> services, String want) throws Exception {
+        Checks.until(Checks.LIMIT, want, () -> new TreeSet<>(services).toString());
     }
 }

@@ -1,5 +1,7 @@
 package nacre.sdk;
 
+import static nacre.sdk.Checks.LIMIT;
+
 import com.alibaba.nacos.api.NacosFactory;
 import com.alibaba.nacos.api.config.ConfigService;
 import com.alibaba.nacos.api.config.listener.AbstractListener;
@@ -57,7 +59,7 @@ public final class GrpcMoves {
                 namings.add(n);
                 n.registerInstance("moved", Server.GROUP, GrpcNaming.instance("127.7.0." + (100 + i), 80));
             }
-            Checks.until(30000, (long) 2 * EACH, () -> first.number("/nacos/v2/core/loader/cluster", "total"));
+            Checks.until(LIMIT, (long) 2 * EACH, () -> first.number("/nacos/v2/core/loader/cluster", "total"));
             Files.write(list.toPath(), (first.address() + "\n" + other + "\n").getBytes());
             try (Server second = new Server("127.0.0.2", port, more)) {
                 first.get("/nacos/v2/core/loader/smartReloadCluster?loaderFactor=0.1");
@@ -69,17 +71,18 @@ public final class GrpcMoves {
                         long since = System.currentTimeMillis();
                         while (instances(s) < EACH) {
                             missing = Math.max(missing, System.currentTimeMillis() - since);
-                            if (missing > 20000) {
+                            if (missing > LIMIT) {
                                 throw new IllegalStateException("instances are missing at " + s.address());
                             }
+                            Thread.sleep(10);
                         }
                     }
-                    Thread.sleep(50);
+                    Thread.sleep(200); // not a wait: pacing of the changes
                 }
                 String last = String.valueOf(value - 1);
+                Checks.until(LIMIT, 2, () -> first.get("/nacos/v2/core/loader/cluster").split("\"sdkConCount\":\"" + EACH + "\"", -1).length - 1);
                 allTold(first, configs, told, last);
-                Checks.same(first.get("/nacos/v2/core/loader/cluster").split("\"sdkConCount\":\"" + EACH + "\"", -1).length - 1, 2);
-                if (missing > 1000) {
+                if (missing > 2500) { // if the old node didn't keep them, they would be missing for up to 3 s
                     throw new IllegalStateException("an instance of a client that was moved was missing for " + missing + " ms");
                 }
             } finally {
@@ -102,7 +105,7 @@ public final class GrpcMoves {
         for (int i = 0; i < EACH; i++) {
             Last l = told.get(i);
             try {
-                Checks.until(20000, want, () -> l.value);
+                Checks.until(LIMIT, want, () -> l.value);
             } catch (AssertionError e) {
                 forgot.add(i);
             }
@@ -117,7 +120,7 @@ public final class GrpcMoves {
         System.out.println("       the SDK does not listen any more in client " + forgot + "; it listens anew");
         Last l = told.get(forgot.get(0));
         configs.get(forgot.get(0)).addListener("moved", Server.GROUP, l);
-        Checks.until(20000, want, () -> l.value);
+        Checks.until(LIMIT, want, () -> l.value);
     }
 
     private static int instances(Server s) throws Exception {

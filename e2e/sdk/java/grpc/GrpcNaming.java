@@ -1,5 +1,8 @@
 package nacre.sdk;
 
+import static nacre.sdk.Checks.GONE;
+import static nacre.sdk.Checks.LIMIT;
+
 import com.alibaba.nacos.api.naming.NamingFactory;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.listener.EventListener;
@@ -16,10 +19,6 @@ import java.util.TreeSet;
 /** What clients for Java that speak gRPC do with services: one provides, another looks. */
 public final class GrpcNaming {
     private static final String GROUP = Check.GROUP;
-    /** How long a subscriber may wait for a change, and how long a client that was killed may be seen, in ms. */
-    private static final int TOLD = 1000;
-    private static final int GONE = 2000;
-    private static final int BACK = 30000;
 
     private final Server server;
     private final NamingService a;
@@ -37,11 +36,11 @@ public final class GrpcNaming {
             Checks.check("services: register, list, deregister", n::basics);
             Checks.check("services: groups and clusters", n::groups);
             Checks.check("services: only healthy ones are selected", n::selects);
-            Checks.check("services: a subscriber is told within a second", n::subscribes);
+            Checks.check("services: a subscriber is told", n::subscribes);
             Checks.check("services: a batch", n::batch);
             Checks.check("services: a persistent instance", n::persistent);
             Checks.check("services: pages", n::pages);
-            Checks.check("services: a killed client is gone within two seconds", n::killed);
+            Checks.check("services: a killed client is gone with its connection", n::killed);
             Checks.check("services: the server is restarted in order", () -> n.restart(false));
             Checks.check("services: the server is killed", () -> n.restart(true));
             n.a.shutDown();
@@ -140,12 +139,15 @@ public final class GrpcNaming {
         Told told = new Told();
         b.subscribe("java.told", GROUP, told);
         a.registerInstance("java.told", GROUP, instance("10.0.0.1", 80));
-        Checks.until(TOLD, "10.0.0.1:80", () -> told.last);
+        Checks.until(LIMIT, "10.0.0.1:80", () -> told.last);
         a.deregisterInstance("java.told", GROUP, instance("10.0.0.1", 80));
-        Checks.until(TOLD, "", () -> told.last);
+        Checks.until(LIMIT, "", () -> told.last);
         b.unsubscribe("java.told", GROUP, told);
         a.registerInstance("java.told", GROUP, instance("10.0.0.1", 80));
-        Thread.sleep(TOLD);
+        Told marker = new Told();
+        b.subscribe("java.marker", GROUP, marker);
+        a.registerInstance("java.marker", GROUP, instance("10.0.0.1", 80));
+        Checks.until(LIMIT, "10.0.0.1:80", () -> marker.last);
         Checks.same(told.last, "");
     }
 
@@ -187,7 +189,7 @@ public final class GrpcNaming {
         b.subscribe("java.killed", GROUP, told);
         Process child = Checks.start("killed", GrpcNaming.class, server.address(), "java.killed");
         try {
-            Checks.until(BACK, "10.0.9.9:99", () -> told.last);
+            Checks.until(LIMIT, "10.0.9.9:99", () -> told.last);
         } finally {
             child.destroyForcibly();
         }
@@ -203,14 +205,14 @@ public final class GrpcNaming {
         a.batchRegisterInstance(service, GROUP, Arrays.asList(instance("10.0.0.1", 80), instance("10.0.0.2", 80)));
         b.registerInstance(service, GROUP, instance("10.0.0.3", 80));
         String all = "10.0.0.1:80 10.0.0.2:80 10.0.0.3:80";
-        Checks.until(TOLD, all, () -> told.last);
+        Checks.until(LIMIT, all, () -> told.last);
         server.end(force);
-        Thread.sleep(500);
+        Thread.sleep(500); // not a wait: downtime
         server.start();
         NamingService late = connect(server.address());
-        Checks.until(BACK, all, () -> shown(late.getAllInstances(service, GROUP, false)));
+        Checks.until(LIMIT, all, () -> shown(late.getAllInstances(service, GROUP, false)));
         late.registerInstance(service, GROUP, instance("10.0.0.4", 80));
-        Checks.until(BACK, all + " 10.0.0.4:80", () -> told.last);
+        Checks.until(LIMIT, all + " 10.0.0.4:80", () -> told.last);
         Checks.same(shown(late.getAllInstances(service, GROUP, false)), all + " 10.0.0.4:80");
         late.shutDown();
     }

@@ -1,5 +1,6 @@
 package nacre.sdk;
 
+import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.same;
 import static nacre.sdk.Checks.until;
 
@@ -15,26 +16,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Checks locks, which clients of version 3 have: with two clients, as locks are for those who don't know each other. */
 public final class LockCheck {
-    private static final long MINUTE = 60_000;
+    private static final long LEASE = 600_000;
 
     public static void run(Check check) throws Exception {
         Properties p = Server.properties(check.server.address());
         LockService one = NacosLockFactory.createLockService(p);
         LockService two = NacosLockFactory.createLockService(p);
         try {
-            same(one.lock(lock("a", MINUTE)), true);
-            same(two.lock(lock("a", MINUTE)), false);
-            same(one.remoteTryLock(lock("a", MINUTE)), false); // not reentrant
-            same(two.lock(lock("b", MINUTE)), true);
-            same(one.unLock(lock("a", MINUTE)), true);
-            same(one.unLock(lock("a", MINUTE)), false);
-            same(two.remoteTryLock(lock("a", MINUTE)), true);
-            same(two.remoteReleaseLock(lock("a", MINUTE)), true);
+            same(one.lock(lock("a", LEASE)), true);
+            same(two.lock(lock("a", LEASE)), false);
+            same(one.remoteTryLock(lock("a", LEASE)), false); // not reentrant
+            same(two.lock(lock("b", LEASE)), true);
+            same(one.unLock(lock("a", LEASE)), true);
+            same(one.unLock(lock("a", LEASE)), false);
+            same(two.remoteTryLock(lock("a", LEASE)), true);
+            same(two.remoteReleaseLock(lock("a", LEASE)), true);
 
             // A lease ends by itself, and not before.
             long start = System.nanoTime();
             same(one.lock(lock("short", 1500)), true);
-            until(10_000, true, () -> two.lock(lock("short", MINUTE)));
+            until(LIMIT, true, () -> two.lock(lock("short", LEASE)));
             long held = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             if (held < 1500) {
                 throw new AssertionError("a lease of 1500 ms ended after " + held + " ms");
@@ -46,9 +47,9 @@ public final class LockCheck {
             // Locks outlive the server.
             check.server.end(true);
             check.server.start();
-            until(20_000, false, () -> one.lock(lock("b", MINUTE)));
-            until(20_000, true, () -> two.unLock(lock("b", MINUTE)));
-            same(one.lock(lock("b", MINUTE)), true);
+            until(LIMIT, false, () -> one.lock(lock("b", LEASE)));
+            until(LIMIT, true, () -> two.unLock(lock("b", LEASE)));
+            same(one.lock(lock("b", LEASE)), true);
         } finally {
             one.shutdown();
             two.shutdown();
@@ -69,7 +70,7 @@ public final class LockCheck {
             LockService mine = i % 2 == 0 ? one : two;
             threads.submit(() -> {
                 for (int n = 0; n < 20;) {
-                    if (!mine.lock(lock("work", MINUTE))) {
+                    if (!mine.lock(lock("work", LEASE))) {
                         Thread.sleep(1);
                         continue;
                     }
@@ -78,7 +79,7 @@ public final class LockCheck {
                     }
                     Thread.sleep(1);
                     inside.decrementAndGet();
-                    same(mine.unLock(lock("work", MINUTE)), true);
+                    same(mine.unLock(lock("work", LEASE)), true);
                     done.incrementAndGet();
                     n++;
                 }

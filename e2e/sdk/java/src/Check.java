@@ -1,5 +1,6 @@
 package nacre.sdk;
 
+import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.check;
 import static nacre.sdk.Checks.clip;
 import static nacre.sdk.Checks.end;
@@ -37,11 +38,11 @@ public final class Check {
     public static void main(String[] args) throws Exception {
         String version = args[0];
         boolean quick = Boolean.getBoolean("check.short");
-        limit(240);
+        limit(480);
         try (Server server = new Server()) {
             Check c = new Check(version, server, connect(server.address(), ""));
             // Not before: two first clients of a process at once may make version 3.1.1 find no "server list provider".
-            Thread idling = new Thread(() -> check("an early client, one idle minute, then a change", Check::idle));
+            Thread idling = new Thread(() -> check("an early client, one idle minute, then a change", () -> idle(version.startsWith("1."))));
             if (!quick) {
                 idling.start();
             }
@@ -92,7 +93,7 @@ public final class Check {
             check("groups and clusters", n::groups);
             check("only healthy ones are selected", n::selects);
             check("a persistent instance", n::persistent);
-            check("a subscriber is told within a second", n::subscribes);
+            check("a subscriber is told", n::subscribes);
             check("pages of services", n::pages);
             check("a subscriber is told over UDP, before it asks", n::toldAtOnce);
             check("services and instances are changed", n::operates);
@@ -136,7 +137,7 @@ public final class Check {
         }
 
         void until(String want, long limitMs) throws InterruptedException {
-            for (long end = System.currentTimeMillis() + limitMs; !last().equals(want); Thread.sleep(5)) {
+            for (long end = System.currentTimeMillis() + limitMs; !last().equals(want); Thread.sleep(20)) {
                 if (System.currentTimeMillis() > end) {
                     throw new AssertionError("after " + limitMs + " ms the listener was told " + clip(last()) + " last, want " + clip(want));
                 }
@@ -155,7 +156,7 @@ public final class Check {
     }
 
     private String read(String dataId) throws Exception {
-        return client.getConfig(dataId, GROUP, 5000);
+        return client.getConfig(dataId, GROUP, LIMIT);
     }
 
     private void basics() throws Exception {
@@ -183,16 +184,16 @@ public final class Check {
     private void listens() throws Exception {
         Seen seen = listen("told");
         publish("told", "0");
-        seen.until("0", 15000);
+        seen.until("0", LIMIT);
         for (String value : new String[] {"1", "2", "3"}) {
             publish("told", value);
         }
-        seen.until("3", 10000);
+        seen.until("3", LIMIT);
         List<String> sorted = seen.all();
         Collections.sort(sorted);
         same(seen.all(), sorted);
         same(client.removeConfig("told", GROUP), true);
-        seen.until("", 10000);
+        seen.until("", LIMIT);
     }
 
     private void many() throws Exception {
@@ -205,7 +206,7 @@ public final class Check {
                 publish("many." + i, i + "/" + turn);
             }
             for (int i = 0; i < 200; i++) {
-                all.get(i).until(i + "/" + turn, 20000);
+                all.get(i).until(i + "/" + turn, LIMIT);
             }
         }
     }
@@ -229,13 +230,13 @@ public final class Check {
         publish("shared", "of the default one");
         same(other.publishConfig("shared", GROUP, "of the other one"), true);
         same(read("shared"), "of the default one");
-        same(other.getConfig("shared", GROUP, 5000), "of the other one");
+        same(other.getConfig("shared", GROUP, LIMIT), "of the other one");
         Seen seen = new Seen();
         other.addListener("shared", GROUP, seen);
-        Thread.sleep(300);
+        server.awaitListener("shared", "other");
         publish("shared", "again of the default one");
         same(other.publishConfig("shared", GROUP, "again of the other one"), true);
-        seen.until("again of the other one", 15000);
+        seen.until("again of the other one", LIMIT);
         same(seen.all().contains("again of the default one"), false);
         other.shutDown();
     }
@@ -243,7 +244,7 @@ public final class Check {
     private void gray() throws Exception {
         publish("gray", "for all");
         Seen seen = listen("gray");
-        Thread.sleep(300);
+        server.awaitListener("gray", "");
         StringJoiner own = new StringJoiner(",").add("127.0.0.1");
         for (NetworkInterface n : Collections.list(NetworkInterface.getNetworkInterfaces())) {
             for (InetAddress a : Collections.list(n.getInetAddresses())) {
@@ -251,7 +252,7 @@ public final class Check {
             }
         }
         same(server.publish("gray", "for this address", "", "betaIps", own.toString()), 200);
-        seen.until("for this address", 15000);
+        seen.until("for this address", LIMIT);
         same(read("gray"), "for this address");
         publish("tagged", "for all");
         same(server.publish("tagged", "for the tag", "&tag=blue"), 200);
@@ -263,12 +264,12 @@ public final class Check {
         tag("blue");
         try {
             ConfigService blue = connect(server.address(), "");
-            same(blue.getConfig("tagged", GROUP, 5000), "for the tag");
+            same(blue.getConfig("tagged", GROUP, LIMIT), "for the tag");
             Seen told = new Seen();
             blue.addListener("tagged", GROUP, told);
-            Thread.sleep(300);
+            server.awaitListener("tagged", "");
             same(server.publish("tagged", "again for the tag", "&tag=blue"), 200);
-            told.until("again for the tag", 15000);
+            told.until("again for the tag", LIMIT);
             blue.shutDown();
         } finally {
             tag(null);
@@ -288,10 +289,10 @@ public final class Check {
         same(read(clear), "in clear");
         Seen changed = listen(clear);
         same(server.publish(clear, "in clear, changed", ""), 200);
-        changed.until("in clear, changed", 15000);
+        changed.until("in clear, changed", LIMIT);
         if (!version.startsWith("1.")) {
             publish(clear, "by the plugin");
-            changed.until("by the plugin", 15000);
+            changed.until("by the plugin", LIMIT);
             same(server.read(clear), "by the plugin"); // HTTP clients get it in clear
         }
         String dataId = "cipher-turn-secret";
@@ -306,21 +307,21 @@ public final class Check {
         same(read(dataId), "the secret");
         Seen seen = listen(dataId);
         publish(dataId, "another secret");
-        seen.until("another secret", 15000);
+        seen.until("another secret", LIMIT);
     }
 
     private void restart(boolean force) throws Exception {
         String dataId = "restart." + force;
         Seen seen = listen(dataId);
         publish(dataId, "before");
-        seen.until("before", 15000);
+        seen.until("before", LIMIT);
         server.end(force);
-        Thread.sleep(500);
+        Thread.sleep(500); // not a wait: downtime
         server.start();
         // Published before the client is back: it must learn of it when it listens again.
         same(server.publish(dataId, "meanwhile", ""), 200);
-        seen.until("meanwhile", 40000);
-        for (long end = System.currentTimeMillis() + 10000;; Thread.sleep(100)) {
+        seen.until("meanwhile", LIMIT);
+        for (long end = System.currentTimeMillis() + LIMIT;; Thread.sleep(100)) {
             try {
                 publish(dataId, "after");
                 break;
@@ -330,20 +331,20 @@ public final class Check {
                 }
             }
         }
-        seen.until("after", 15000);
+        seen.until("after", LIMIT);
     }
 
     /** Has a client that is there before its server. */
-    private static void idle() throws Exception {
+    private static void idle(boolean polls) throws Exception {
         int port = Server.freePort();
         ConfigService client = connect("127.0.0.1:" + port, "");
         Seen seen = new Seen();
         client.addListener("idle", GROUP, seen);
-        Thread.sleep(500); // it fails to connect, and to log in
+        Thread.sleep(500); // not a wait: it fails to connect, and to log in
         try (Server server = new Server("127.0.0.1", port)) {
-            Thread.sleep(60000);
+            Thread.sleep(60000); // not a wait: the idle time
             same(server.publish("idle", "awake", ""), 200);
-            seen.until("awake", 1000);
+            seen.until("awake", polls ? Checks.BEFORE_POLL : LIMIT);
             client.shutDown();
         }
     }

@@ -9,6 +9,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** What checks are made of: each is run, timed and printed. */
 public final class Checks {
+    /** The limit of waits, in ms. It only detects a hang, and is below the three minutes after which gRPC clients renew all listeners. */
+    public static final int LIMIT = 60_000;
+    /** How long a killed gRPC client may be seen, in ms. The server's keepalive would remove it after 14 s. */
+    public static final int GONE = 12_000;
+    /** The limit for what an HTTP client is notified of, in ms. It would ask by itself after ten seconds. */
+    public static final int BEFORE_POLL = 9_000;
+
     private static volatile boolean failed;
     private static final List<Process> children = new CopyOnWriteArrayList<>();
 
@@ -68,7 +75,7 @@ public final class Checks {
 
     /** Waits until it is as wanted; while it can't be had it is the text of the exception. */
     public static void until(long limitMs, Object want, Value value) throws Exception {
-        for (long end = System.nanoTime() + limitMs * 1_000_000;; Thread.sleep(5)) {
+        for (long end = System.nanoTime() + limitMs * 1_000_000, pause = 5;; Thread.sleep(pause), pause = Math.min(2 * pause, 100)) {
             Object got;
             try {
                 got = value.get();
@@ -93,7 +100,7 @@ public final class Checks {
     public static Process start(String log, Class<?> main, String... args) throws IOException {
         String home = System.getProperty("user.home") + File.separator + log;
         List<String> command = new ArrayList<>(Arrays.asList(
-                System.getProperty("java.home") + File.separator + "bin" + File.separator + "java", "-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+                System.getProperty("java.home") + File.separator + "bin" + File.separator + "java", "-Xmx192m",
                 "-Duser.home=" + home, "-DJM.LOG.PATH=" + home, "-DJM.SNAPSHOT.PATH=" + home, "-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(Arrays.asList(args));
         Process child = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(new File(home + ".log")).start();

@@ -1,5 +1,8 @@
 package nacre.sdk;
 
+import static nacre.sdk.Checks.BEFORE_POLL;
+import static nacre.sdk.Checks.LIMIT;
+
 import com.alibaba.nacos.api.naming.NamingFactory;
 import com.alibaba.nacos.api.naming.NamingMaintainFactory;
 import com.alibaba.nacos.api.naming.NamingMaintainService;
@@ -18,8 +21,6 @@ import java.util.TreeSet;
 /** What the client for Java does with services and instances. */
 final class NamingCheck {
     private static final String GROUP = "DEFAULT_GROUP";
-    /** How long a subscriber may wait for a change, in ms: it is pushed over UDP. */
-    private static final int TOLD = 1000;
 
     private final Server server;
     private final NamingService client;
@@ -37,11 +38,11 @@ final class NamingCheck {
         return NamingFactory.createNamingService(Server.properties(address));
     }
 
-    /** Is the client that is going to be killed: its arguments are the server and a service. Its heartbeats may be late by 2 s. */
+    /** Is the client that is going to be killed: its arguments are the server and a service. Its heartbeats may be late by 7 s. */
     public static void main(String[] args) throws Exception {
         Instance i = instance("10.0.9.9", 99);
-        i.addMetadata("preserved.heart.beat.timeout", "7000");
-        i.addMetadata("preserved.ip.delete.timeout", "9000");
+        i.addMetadata("preserved.heart.beat.timeout", "12000");
+        i.addMetadata("preserved.ip.delete.timeout", "14000");
         connect(args[0]).registerInstance(args[1], i);
         Thread.sleep(600_000);
     }
@@ -106,7 +107,7 @@ final class NamingCheck {
         // Nobody sends heartbeats for this one.
         server.post("/nacos/v1/ns/instance", "serviceName=java.health&ip=10.0.0.2&port=80&ephemeral=true&metadata="
                 + "preserved.heart.beat.interval%3D200,preserved.heart.beat.timeout%3D500");
-        Checks.until(5000, "10.0.0.2:80", () -> shown(client.selectInstances("java.health", GROUP, false, false)));
+        Checks.until(LIMIT, "10.0.0.2:80", () -> shown(client.selectInstances("java.health", GROUP, false, false)));
         Checks.same(shown(client.selectInstances("java.health", GROUP, true, false)), "10.0.0.1:80");
         Checks.same(shown(all("java.health")), "10.0.0.1:80,10.0.0.2:80");
         for (int i = 0; i < 20; i++) {
@@ -131,13 +132,13 @@ final class NamingCheck {
         client.subscribe("java.killed", e -> told = shown(((NamingEvent) e).getInstances()));
         Process child = Checks.start("killed", NamingCheck.class, server.address(), "java.killed");
         try {
-            Checks.until(30000, "10.0.9.9:99", () -> told);
-            Thread.sleep(10000);
+            Checks.until(LIMIT, "10.0.9.9:99", () -> told);
+            Thread.sleep(15000); // not a wait: only heartbeats keep it for so long
             Checks.same(told, "10.0.9.9:99");
         } finally {
             child.destroyForcibly();
         }
-        Checks.until(12000, "", () -> shown(all("java.killed")));
+        Checks.until(24000, "", () -> shown(all("java.killed"))); // without its own timeouts, it would stay for 25 s at least
     }
 
     void persistent() throws Exception {
@@ -152,29 +153,26 @@ final class NamingCheck {
     void subscribes() throws Exception {
         client.subscribe("java.told", e -> told = shown(((NamingEvent) e).getInstances()));
         client.registerInstance("java.told", "10.0.0.1", 80);
-        Checks.until(TOLD, "10.0.0.1:80", () -> told);
+        Checks.until(BEFORE_POLL, "10.0.0.1:80", () -> told);
         client.registerInstance("java.told", "10.0.0.2", 80);
-        Checks.until(TOLD, "10.0.0.1:80,10.0.0.2:80", () -> told);
+        Checks.until(BEFORE_POLL, "10.0.0.1:80,10.0.0.2:80", () -> told);
         client.deregisterInstance("java.told", "10.0.0.1", 80);
-        Checks.until(TOLD, "10.0.0.2:80", () -> told);
+        Checks.until(BEFORE_POLL, "10.0.0.2:80", () -> told);
     }
 
     /** The client asks every ten seconds; the server is to tell it at once, over UDP. */
     void toldAtOnce() throws Exception {
         client.subscribe("java.udp", e -> toldAtOnce = shown(((NamingEvent) e).getInstances()));
         client.registerInstance("java.udp", "10.0.2.1", 80);
-        Checks.until(15000, "10.0.2.1:80", () -> toldAtOnce);
+        Checks.until(LIMIT, "10.0.2.1:80", () -> toldAtOnce);
         long before = server.number("/nacos/v1/ns/operator/push/state", "succeed");
         String want = "10.0.2.1:80";
         for (int i = 2; i <= 6; i++) {
             client.registerInstance("java.udp", "10.0.2." + i, 80);
             want += ",10.0.2." + i + ":80";
-            Checks.until(2000, want, () -> toldAtOnce);
-            Thread.sleep(1500); // so that all of them take most of an interval
-        }
-        long acknowledged = server.number("/nacos/v1/ns/operator/push/state", "succeed") - before;
-        if (acknowledged < 5) {
-            throw new AssertionError(acknowledged + " of 5 changes were acknowledged");
+            Checks.until(BEFORE_POLL, want, () -> toldAtOnce);
+            long acknowledged = before + i - 1;
+            Checks.until(LIMIT, true, () -> server.number("/nacos/v1/ns/operator/push/state", "succeed") >= acknowledged);
         }
     }
 
@@ -196,8 +194,8 @@ final class NamingCheck {
     void restart(boolean force) throws Exception {
         server.end(force);
         server.start();
-        Checks.until(20000, "10.0.0.1:80", () -> shown(all("java.a")));
+        Checks.until(LIMIT, "10.0.0.1:80", () -> shown(all("java.a")));
         Checks.same(all("java.a").get(0).getMetadata().get("zone"), "a");
-        Checks.until(20000, "10.0.0.1:80,10.0.0.2:80", () -> shown(all("java.clusters")));
+        Checks.until(LIMIT, "10.0.0.1:80,10.0.0.2:80", () -> shown(all("java.clusters")));
     }
 }

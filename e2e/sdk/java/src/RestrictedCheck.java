@@ -1,5 +1,6 @@
 package nacre.sdk;
 
+import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.same;
 
 import com.alibaba.nacos.api.NacosFactory;
@@ -38,12 +39,12 @@ final class RestrictedCheck {
         NamingService services = NamingFactory.createNamingService(p);
         try {
             same(server.publish("told-all", "one", ""), 200);
-            same(configs.getConfig("told-all", Server.GROUP, 5000), "one");
+            same(configs.getConfig("told-all", Server.GROUP, LIMIT), "one");
             Check.Seen seen = new Check.Seen();
             configs.addListener("told-all", Server.GROUP, seen);
-            Thread.sleep(300);
+            server.awaitListener("told-all", "");
             same(server.publish("told-all", "two", ""), 200);
-            seen.until("two", 15000);
+            seen.until("two", LIMIT);
             same(configs.publishConfig("own-x", "DEFAULT_GROUP", "mine"), true);
             same(refusal(() -> configs.publishConfig("told-all", Server.GROUP, "mine")), configsSay);
             same(refusal(() -> configs.removeConfig("told-all", Server.GROUP)), configsSay);

@@ -85,18 +85,13 @@ public final class Server implements AutoCloseable {
                 "--auth", "on", "--access-log", "off", "--log-level", "warn"));
         command.addAll(Arrays.asList(args));
         process = new ProcessBuilder(command).inheritIO().start();
-        for (int i = 0; i < 2000; i++) {
-            try {
-                HttpURLConnection c = (HttpURLConnection) new URL("http://" + address() + "/readyz").openConnection();
-                if (c.getResponseCode() == 200) {
-                    return;
-                }
-            } catch (IOException e) {
-                // not yet
-            }
-            Thread.sleep(10);
-        }
-        throw new IllegalStateException("the server was not ready in time");
+        Checks.until(Checks.LIMIT, 200, () -> ((HttpURLConnection) new URL("http://" + address() + "/readyz").openConnection()).getResponseCode());
+    }
+
+    /** Waits until a client listens to a configuration. */
+    void awaitListener(String dataId, String namespace) throws Exception {
+        String path = "/nacos/v1/cs/configs/listener?dataId=" + dataId + "&group=" + GROUP + "&tenant=" + namespace;
+        Checks.until(Checks.LIMIT, true, () -> get(path).contains("\"lisentersGroupkeyStatus\":{\""));
     }
 
     /** Stops the server in order, or by force, and waits until it has ended. */
@@ -106,7 +101,7 @@ public final class Server implements AutoCloseable {
         } else {
             process.destroy();
         }
-        if (!process.waitFor(20, TimeUnit.SECONDS)) {
+        if (!process.waitFor(Checks.LIMIT, TimeUnit.MILLISECONDS)) {
             throw new IllegalStateException("the server did not end");
         }
     }

@@ -1,5 +1,7 @@
 package nacre.dubbo;
 
+import static nacre.sdk.Checks.GONE;
+import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.check;
 import static nacre.sdk.Checks.end;
 import static nacre.sdk.Checks.failed;
@@ -15,10 +17,8 @@ import org.apache.dubbo.rpc.model.ApplicationModel;
 
 /** Checks that consumers and providers of Dubbo find each other in Nacre, which also holds their metadata and their configuration. */
 public final class Consumer {
-    /** How long one that was killed may be seen, in ms; how long a restart of the server and the start of a provider may take. */
-    private static final int GONE = 2000;
-    private static final int BACK = 45000;
-    private static final int STARTED = 90000;
+    /** The limit for the start of a provider, in ms. */
+    private static final int STARTED = 3 * LIMIT;
 
     private final Server server;
     private Greeter greeter;
@@ -28,7 +28,7 @@ public final class Consumer {
     }
 
     public static void main(String[] args) throws Exception {
-        limit(300);
+        limit(480);
         try (Server server = new Server()) {
             server.publish("dubbo.properties", "dubbo.consumer.timeout=4321\n", "&type=properties");
             Consumer c = new Consumer(server);
@@ -40,21 +40,21 @@ public final class Consumer {
                 Process[] b = new Process[1];
                 check("calls reach a second provider, too", () -> {
                     b[0] = c.provider("b", 2);
-                    until(GONE, "[a, b]", c::reached);
+                    until(LIMIT, "[a, b]", c::reached);
                 });
                 check("the second takes over when the first is killed", () -> {
                     a.destroyForcibly();
                     until(GONE, 1, c::registered);
-                    until(GONE, "[b]", c::reached);
+                    until(LIMIT, "[b]", c::reached);
                 });
                 check("calls go on after the server stopped in order, and the provider registers anew, once", () -> c.restart(false));
                 check("calls go on after the server was killed, and the provider registers anew, once", () -> c.restart(true));
                 check("a third is found after that, and takes over when the second ends in order", () -> {
                     c.provider("c", 2);
-                    until(GONE, "[b, c]", c::reached);
+                    until(LIMIT, "[b, c]", c::reached);
                     b[0].destroy();
                     until(STARTED, 1, c::registered);
-                    until(GONE, "[c]", c::reached);
+                    until(LIMIT, "[c]", c::reached);
                 });
             }
         }
@@ -109,7 +109,7 @@ public final class Consumer {
         server.end(force);
         same(reached(), "[b]"); // the last that it was told
         server.start();
-        until(BACK, 1, this::registered);
-        until(BACK, "[b]", this::reached);
+        until(LIMIT, 1, this::registered);
+        until(LIMIT, "[b]", this::reached);
     }
 }

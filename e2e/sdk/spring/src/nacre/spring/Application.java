@@ -1,5 +1,6 @@
 package nacre.spring;
 
+import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.check;
 import static nacre.sdk.Checks.end;
 import static nacre.sdk.Checks.failed;
@@ -57,7 +58,7 @@ public class Application {
     }
 
     public static void main(String[] args) throws Exception {
-        limit(180);
+        limit(480);
         try (Server server = new Server()) {
             server.publish("shop.properties", "shop.currency=EUR\nshop.limit=5\n", "&type=properties");
             server.publish("shop.yml", "greeting: gr\u00fcezi\n", "&type=yaml");
@@ -74,20 +75,20 @@ public class Application {
             }
             check("binds changed properties anew", () -> {
                 server.publish("shop.properties", "shop.currency=CHF\nshop.limit=7\n", "&type=properties");
-                until(10000, "CHF", () -> app[0].getBean(Shop.class).getCurrency());
-                until(10000, 7, () -> app[0].getBean(Shop.class).getLimit());
+                until(LIMIT, "CHF", () -> app[0].getBean(Shop.class).getCurrency());
+                until(LIMIT, 7, () -> app[0].getBean(Shop.class).getLimit());
             });
             check("makes a bean of the refresh scope anew", () -> {
                 server.publish("shop.yml", "greeting: bonjour\n", "&type=yaml");
-                until(10000, "bonjour", () -> app[0].getBean(Greeting.class).text());
+                until(LIMIT, "bonjour", () -> app[0].getBean(Greeting.class).text());
             });
             for (boolean force : new boolean[] {false, true}) {
                 check(force ? "learns what was published after the server was killed" : "learns what was published after a restart", () -> {
                     server.end(force);
-                    Thread.sleep(500);
+                    Thread.sleep(500); // not a wait: downtime
                     server.start();
                     server.publish("shop.properties", "shop.currency=" + (force ? "USD" : "SEK") + "\n", "&type=properties");
-                    until(30000, force ? "USD" : "SEK", () -> app[0].getBean(Shop.class).getCurrency());
+                    until(LIMIT, force ? "USD" : "SEK", () -> app[0].getBean(Shop.class).getCurrency());
                 });
             }
             app[0].close();

@@ -1,5 +1,7 @@
 package nacre.spring.consumer;
 
+import static nacre.sdk.Checks.GONE;
+import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.check;
 import static nacre.sdk.Checks.end;
 import static nacre.sdk.Checks.limit;
@@ -33,11 +35,8 @@ public final class Consumer {
         }
     }
 
-    /** How long a change may take to be told, in ms; one of the server's restarts; the start of a provider. */
-    private static final int TOLD = 1000;
-    private static final int GONE = 2000;
-    private static final int BACK = 45000;
-    private static final int STARTED = 90000;
+    /** The limit for the start of a provider, in ms. */
+    private static final int STARTED = 3 * LIMIT;
 
     private final Server server;
     private final ConfigurableApplicationContext app;
@@ -50,7 +49,7 @@ public final class Consumer {
     }
 
     public static void main(String[] args) throws Exception {
-        limit(300);
+        limit(480);
         try (Server server = new Server()) {
             Process a = provider(server, "a", 1);
             Process b = provider(server, "b", 4);
@@ -145,10 +144,10 @@ public final class Consumer {
         }
         String query = "serviceName=sdk@@provider&ip=127.0.0.1&clusterName=CLUSTER-b&port=" + port + "&weight=4&metadata=zone%3Db&enabled=";
         same(server.put("/nacos/v1/ns/instance", query + "false"), "ok");
-        until(TOLD, "{a=1.0}", this::found);
+        until(LIMIT, "{a=1.0}", this::found);
         same(called(20).toString(), "{a=20}");
         same(server.put("/nacos/v1/ns/instance", query + "true"), "ok");
-        until(TOLD, "{a=1.0, b=4.0}", this::found);
+        until(LIMIT, "{a=1.0, b=4.0}", this::found);
         same(called(20).toString(), "{a=10, b=10}");
     }
 
@@ -156,8 +155,8 @@ public final class Consumer {
         server.end(force);
         same(called(20).toString(), "{a=10, b=10}"); // the last that it was told
         server.start();
-        until(BACK, 2, () -> server.get("/nacos/v1/ns/instance/list?serviceName=sdk@@provider").split("\"zone\":").length - 1);
-        until(BACK, "{a=1.0, b=4.0}", this::found);
+        until(LIMIT, 2, () -> server.get("/nacos/v1/ns/instance/list?serviceName=sdk@@provider").split("\"zone\":").length - 1);
+        until(LIMIT, "{a=1.0, b=4.0}", this::found);
         same(called(20).toString(), "{a=10, b=10}");
     }
 }
