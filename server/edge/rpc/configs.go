@@ -303,9 +303,6 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		c.Session.Unlisten(keys)
 		return unknownWatch
 	}
-	if c.listeningPaused() {
-		return s.fail(typedFailure(typ, codeFail, "the client is moving to another server, retry there"))
-	}
 	requested := len(watches)
 	if names, watches = s.readableConfigs(ctx, names, watches); len(watches) == 0 && requested > 0 {
 		return s.fail(typedFailure(typ, codeDenied, auth.NotAuthorized))

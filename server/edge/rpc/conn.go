@@ -47,9 +47,7 @@ type Conn struct {
 	// server only when its connection is closed.
 	ignoresReset bool
 	goSDK        bool
-
-	listenPausedUntil atomic.Int64 // see pauseListening; in ns of Server.mono, 0 for never
-	reminders         *reminders   // nil for SDKs that need none
+	reminders    *reminders // nil for SDKs that need none
 
 	stream pushStream
 	limit  *rate.Limiter             // nil when requests are not limited

@@ -21,7 +21,6 @@ const (
 // Redirect asks a client to move to another server, like Reset. The difference is that the client's registrations
 // stay here for a while after it disconnects, so that it can register on the other server first.
 func (c *Conn) Redirect(ip, port string) {
-	c.pauseListening(ip != "")
 	c.Reset(ip, port, func(ok bool) {
 		if ok {
 			c.agreedToMoveAt.Store(c.srv.mono())

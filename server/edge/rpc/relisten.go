@@ -12,9 +12,6 @@ import (
 // minutes later. The code in this file keeps rounds from spanning two connections, or repairs the result.
 
 const (
-	// moveListenPause is how long listen requests are refused after a redirect. It ends in case the client can't
-	// reach the other server.
-	moveListenPause = 5 * time.Second
 	// reminderWindow is how long after its setup the reads of a connection may belong to an earlier round.
 	reminderWindow = time.Minute
 	// reminderDelay gives the SDK time to finish a read. It drops a reminder that arrives earlier, so there are
@@ -29,19 +26,6 @@ const (
 // The Go SDK would reconnect twice: for the request, and for the end of the connection. Its first listening round
 // would then begin on a connection that it abandons 100 ms later.
 func (c *Conn) closesAtShutdown() bool { return c.ignoresReset || c.goSDK && c.naming == nil }
-
-// pauseListening makes listen requests fail while a redirected client moves. SDKs repeat a failed request on their new
-// connection. The Go SDK stays on a healthy server unless it is given an address.
-func (c *Conn) pauseListening(hasAddress bool) {
-	if !c.ignoresReset && (hasAddress || !c.goSDK) {
-		c.listenPausedUntil.Store(c.srv.mono() + int64(moveListenPause))
-	}
-}
-
-func (c *Conn) listeningPaused() bool {
-	until := c.listenPausedUntil.Load()
-	return until != 0 && c.srv.mono() < until
-}
 
 // reminders holds the configurations that the Python SDK has read on a new connection without listening to them.
 // That SDK marks a configuration as in sync when it has read it, even if the listen request went to its previous

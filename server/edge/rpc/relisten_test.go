@@ -1,11 +1,13 @@
 package rpc
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -25,10 +27,13 @@ type sdkClient struct {
 
 func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
 	t.Helper()
-	s, addr := startServer(t)
+	registry, _ := naming.New(naming.Config{Node: "n1"})
+	s, addr := startServer(t, func(cfg *Config) { cfg.Naming = registry })
+	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
+	defer cancel()
 	p := &sdkClient{t: t, requests: make(chan rpctest.Message, 100)}
 	var err error
-	if p.Client, err = rpctest.Dial(t.Context(), addr, rpctest.Options{
+	if p.Client, err = rpctest.Dial(ctx, addr, rpctest.Options{
 		Setup: map[string]any{"clientVersion": version, "labels": map[string]string{"source": "sdk", "module": module}},
 		Push:  func(m rpctest.Message) bool { p.requests <- m; return true },
 	}); err != nil {
@@ -39,23 +44,21 @@ func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
 	return s, p
 }
 
-func (p *sdkClient) succeeds(typ, body string) bool {
+func (p *sdkClient) send(typ, body string) {
 	p.t.Helper()
-	m, err := p.Call(p.t.Context(), typ, []byte(body))
-	if err != nil {
+	if _, err := p.Call(p.t.Context(), typ, []byte(body)); err != nil {
 		p.t.Fatal(err)
 	}
-	return m.Int("resultCode") == 200
 }
 
-func (p *sdkClient) listen(on bool, dataID string) bool {
+func (p *sdkClient) listen(dataID string) {
 	p.t.Helper()
-	return p.succeeds("ConfigBatchListenRequest", fmt.Sprintf(`{"listen":%t,"configListenContexts":[{"dataId":%q,"group":"g","md5":""}]}`, on, dataID))
+	p.send("ConfigBatchListenRequest", fmt.Sprintf(`{"configListenContexts":[{"dataId":%q,"group":"g","md5":""}]}`, dataID))
 }
 
 func (p *sdkClient) read(dataID string) {
 	p.t.Helper()
-	p.succeeds("ConfigQueryRequest", fmt.Sprintf(`{"dataId":%q,"group":"g"}`, dataID))
+	p.send("ConfigQueryRequest", fmt.Sprintf(`{"dataId":%q,"group":"g"}`, dataID))
 }
 
 // notifiedOf returns the data IDs of the notifications that the server has sent since the last call.
@@ -89,44 +92,16 @@ func TestShutdownDoesNotResetGoConfigClients(t *testing.T) {
 	}
 }
 
-func TestListenFailsWhileClientMoves(t *testing.T) {
-	t.Parallel()
-	for _, tt := range []struct {
-		version, ip string
-		paused      bool
-	}{{goVersion, "127.0.0.2", true}, {javaVersion, "127.0.0.2", true}, {javaVersion, "", true}, {goVersion, "", false}, {pythonVersion, "127.0.0.2", false}} {
-		s, p := connectSDK(t, tt.version, "config")
-		p.conn.Redirect(tt.ip, "8848")
-		if paused := p.conn.listenPausedUntil.Load() != 0; paused != tt.paused {
-			t.Errorf("%s, address %q: paused: %t, want %t", tt.version, tt.ip, paused, tt.paused)
-		}
-		if !tt.paused {
-			continue
-		}
-		p.conn.listenPausedUntil.Add(int64(await.Limit))
-		if p.listen(true, "a") {
-			t.Errorf("%s: a listen request succeeded during the move", tt.version)
-		}
-		if !p.listen(false, "a") {
-			t.Errorf("%s: the client can't stop listening during the move", tt.version)
-		}
-		p.conn.listenPausedUntil.Store(s.mono())
-		if !p.listen(true, "a") {
-			t.Errorf("%s: a listen request failed after the pause", tt.version)
-		}
-	}
-}
-
 func TestPythonClientIsRemindedOfWhatItReadsWithoutListening(t *testing.T) {
 	t.Parallel()
 	s, p := connectSDK(t, pythonVersion, "config")
-	p.listen(true, "listened")
+	p.listen("listened")
 	p.read("listened")
 	p.read("forgotten")
 	if m := await.Receive(t, "the reminder", p.requests); m.Type != "ConfigChangeNotifyRequest" || m.Text("dataId") != "forgotten" || m.Text("group") != "g" {
 		t.Fatalf("got %s, want a notification for forgotten", m)
 	}
-	p.listen(true, "forgotten")
+	p.listen("forgotten")
 	p.notifiedOf() // those that were sent before it listened
 	p.conn.sendReminders(s.mono() + int64(reminderWindow))
 	if ids := p.notifiedOf(); len(ids) > 0 {
