@@ -161,9 +161,10 @@ async def restart_during_round():
             seen[data_id].values.append(content)
 
         for data_id in seen:
-            server.publish(data_id, "before")
-        for data_id in seen:
             await client.add_listener(data_id, GROUP, told)
+        await poll(True, lambda: all(map(server.has_listener, seen)))
+        for data_id in seen:  # this blocks the SDK, so that one round finds both changes
+            server.publish(data_id, "before")
         for one in seen.values():
             await one.until("before", 2 * LIMIT)
         for data_id, one in seen.items():

@@ -86,6 +86,7 @@ public final class Server implements AutoCloseable {
         command.addAll(Arrays.asList(args));
         process = new ProcessBuilder(command).inheritIO().start();
         Checks.until(Checks.LIMIT, 200, () -> ((HttpURLConnection) new URL("http://" + address() + "/readyz").openConnection()).getResponseCode());
+        get("/nacos/v2/core/loader/current"); // the first password check is slow, and clients give a login only a few seconds
     }
 
     /** Waits until a client listens to a configuration. */
