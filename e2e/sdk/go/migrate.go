@@ -61,7 +61,7 @@ func (e *entrance) forward(c net.Conn, step int) {
 		_ = c.Close()
 		return
 	}
-	up, err := net.Dial("tcp", fmt.Sprintf("%s:%d", e.to.host, e.to.port+step))
+	up, err := net.Dial("tcp", net.JoinHostPort(e.to.host, fmt.Sprint(e.to.port+step)))
 	if err != nil {
 		_ = c.Close()
 		return
