@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 // Cluster is a set of nodes. Each keeps its data folder and ports when it is restarted. Nodes must be started
@@ -91,7 +92,7 @@ func (k *Cluster) Add() int {
 }
 
 func (k *Cluster) add() error {
-	port, err := FreePort(1000, 1001, -1000, -999)
+	port, err := porttest.Free(1000, 1001, -1000, -999)
 	if err != nil {
 		return err
 	}

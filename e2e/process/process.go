@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 // BinaryEnv is an environment variable with the absolute path of a binary with failpoints. The Makefile sets it,
@@ -101,7 +102,7 @@ func Try(c Config) (*Process, error) {
 		return try(c)
 	}
 	for again := 2; ; again-- {
-		port, err := FreePort(1000)
+		port, err := porttest.Free(1000)
 		if err != nil {
 			return nil, err
 		}
@@ -196,3 +197,5 @@ func (p *Process) Terminate(t *testing.T) {
 		t.Fatalf("after SIGTERM the server ended with %v\n%s", err, p.log)
 	}
 }
+
+func loopback(port int) string { return fmt.Sprint("127.0.0.1:", port) }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/bench/etcd"
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
-	"github.com/nacre-server/nacre/e2e/process"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 // etcdFlags are the only settings that differ from etcd's defaults, besides names and addresses. Disk syncs, timeouts,
@@ -35,7 +35,7 @@ func startEtcd(ctx context.Context, binary, dir string, opts Options) (*Server, 
 	case opts.TLS:
 		return nil, fmt.Errorf("-tls is only for Nacre: %w", openapi.ErrUnsupported)
 	}
-	first, err := process.FreePort(1, 2, 3, 4, 5) // three ports for clients, then three for peers
+	first, err := porttest.Free(1, 2, 3, 4, 5) // three ports for clients, then three for peers
 	if err != nil {
 		return nil, err
 	}

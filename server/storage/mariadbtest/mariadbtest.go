@@ -11,7 +11,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,6 +25,7 @@ import (
 	_ "github.com/go-sql-driver/mysql"
 
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 const (
@@ -211,7 +211,7 @@ func (s *Server) Start() error {
 	var last error
 	for range 3 { // another process may have taken the free port meanwhile
 		if s.port == 0 {
-			port, err := freePort()
+			port, err := porttest.Free()
 			if err != nil {
 				return err
 			}
@@ -226,15 +226,6 @@ func (s *Server) Start() error {
 		}
 	}
 	return last
-}
-
-func freePort() (int, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return 0, err
-	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port, nil
 }
 
 func (s *Server) run() error {

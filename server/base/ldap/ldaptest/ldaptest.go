@@ -20,6 +20,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/porttest"
 )
 
 // Base is the root entry. SearchDN and SearchPassword are the only account that may search. Password is the
@@ -285,10 +286,9 @@ func (s *Server) certificate() {
 // free returns a loopback address with a free port.
 func free(t testing.TB) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := porttest.Free()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return fmt.Sprint("127.0.0.1:", port)
 }

@@ -1,4 +1,4 @@
-package process
+package porttest
 
 import (
 	"net"
@@ -7,7 +7,7 @@ import (
 )
 
 func TestFreePortsStayReservedAndCanBeUsed(t *testing.T) {
-	port, err := FreePort(1000)
+	port, err := Free(1000)
 	if err != nil {
 		t.Fatal(err)
 	}

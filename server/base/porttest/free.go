@@ -1,4 +1,4 @@
-package process
+package porttest
 
 import (
 	"errors"
@@ -12,10 +12,10 @@ import (
 // reservations keeps the sockets that reserve ports open until the process exits.
 var reservations sync.Map
 
-// FreePort returns a port P such that P and P+n are free for each offset n in `others`. All of them are outside the
-// ephemeral port range, so outgoing connections can't take them. While this process runs, FreePort doesn't return
+// Free returns a port P such that P and P+n are free for each offset n in `others`. All of them are outside the
+// ephemeral port range, so outgoing connections can't take them. While this process runs, Free doesn't return
 // them again, not even in another process, so a server can be restarted on its ports.
-func FreePort(others ...int) (int, error) {
+func Free(others ...int) (int, error) {
 	for range 1000 {
 		port := 12000 + rand.IntN(18000)
 		ports := []int{port}
