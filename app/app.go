@@ -86,8 +86,8 @@ type Options struct {
 	// ReadyTimeout is how long the server waits for the journal before it serves requests. After that, a node
 	// without a leader serves the data it has. Default 10 s.
 	ReadyTimeout time.Duration
-	// WriteTimeout is how long a write waits for raft to accept it, and how long for its confirmation. Default:
-	// see consensus.Config.
+	// WriteTimeout is how long a write waits for raft to accept it, and how long for its confirmation or for
+	// MySQL. Default: see consensus.Config and package follow.
 	WriteTimeout time.Duration
 	// RejectPeriod is how long a partitioned node rejects new gRPC clients. Default 10 s.
 	RejectPeriod time.Duration

@@ -75,7 +75,8 @@ const StorageEnv = "NACRE_TEST_STORAGE"
 // databases maps the data folders of servers to their databases.
 var databases sync.Map
 
-func onMySQL(t testing.TB, s *settings.Settings) {
+func onMySQL(t testing.TB, o *options) {
+	s := &o.settings
 	if os.Getenv(StorageEnv) != settings.StorageMySQL || s.Storage == settings.StorageMySQL || s.Mode == settings.ModeCluster {
 		return
 	}
@@ -85,6 +86,7 @@ func onMySQL(t testing.TB, s *settings.Settings) {
 		databases.Store(s.DataDir, dsn)
 	}
 	s.Storage, s.MySQLDSN = settings.StorageMySQL, dsn.(string)
+	o.server.WriteTimeout = await.Limit // the shared database may be slow, but never fails
 }
 
 // AdminPassword creates the first administrator, nacos, with this password.
@@ -162,7 +164,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	if o.settings.DataDir == settings.Default().DataDir {
 		o.settings.DataDir = t.TempDir()
 	}
-	onMySQL(t, &o.settings)
+	onMySQL(t, &o)
 	var trimmed chan struct{}
 	if o.settings.Mode != settings.ModeCluster {
 		trimmed = make(chan struct{})

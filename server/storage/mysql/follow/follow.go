@@ -6,6 +6,7 @@
 package follow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,6 +60,8 @@ type Config struct {
 	// ReconcileEvery is the interval of scans for changes by programs that don't increment the database's
 	// revision, such as Nacos. Default 15 s.
 	ReconcileEvery time.Duration
+	// Timeout, if not 0, replaces the limits for a transaction and for reading the revision. Only tests set it.
+	Timeout time.Duration
 	// OnCommit, if set, is called with the duration of each transaction.
 	OnCommit func(time.Duration)
 }
@@ -195,7 +198,7 @@ func (n *Node) open(ctx context.Context) error {
 		return nil
 	}
 	db, err := mysql.Open(ctx, n.cfg.DSN, mysql.Options{
-		Node: n.cfg.Node, Database: n.known, WriteTimeout: commitTimeout, Committed: n.committed, Clock: n.cfg.Clock, Log: n.cfg.Log,
+		Node: n.cfg.Node, Database: n.known, WriteTimeout: n.limit(commitTimeout), Committed: n.committed, Clock: n.cfg.Clock, Log: n.cfg.Log,
 	})
 	if err != nil {
 		return err
@@ -310,7 +313,7 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 	if err := n.Ready(); err != nil || db == nil {
 		return nil, fault.Wrap(fault.Unavailable, err, "%s; nothing was written, try again later", strings.TrimSuffix(n.State().Why, "."))
 	}
-	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
+	ctx, cancel := context.WithTimeout(ctx, n.limit(commitTimeout))
 	defer cancel()
 	begun := clock.Mono()
 	results, err := db.Commit(ctx, group)
@@ -427,7 +430,7 @@ func (n *Node) Strong(ctx context.Context) error {
 	if failpoint.Inject("bug/stale-strong-read") != nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
+	ctx, cancel := context.WithTimeout(ctx, n.limit(commitTimeout))
 	defer cancel()
 	return n.look(ctx)
 }
@@ -471,11 +474,11 @@ func (n *Node) look(ctx context.Context) error {
 
 // ask reads the position of the database's last change.
 func (n *Node) ask(ctx context.Context) (is mysql.Place, err error) {
-	ask, cancel := context.WithTimeout(ctx, askTimeout)
+	ask, cancel := context.WithTimeout(ctx, n.limit(askTimeout))
 	defer cancel()
 	is, err = n.db.Load().Place(ask)
 	if err != nil && ask.Err() != nil && ctx.Err() == nil {
-		err = fault.Wrap(fault.Unavailable, err, "the database %s did not respond within %s", n.db.Load().Name(), askTimeout)
+		err = fault.Wrap(fault.Unavailable, err, "the database %s did not respond within %s", n.db.Load().Name(), n.limit(askTimeout))
 	}
 	return is, err
 }
@@ -554,3 +557,6 @@ func UsesDatabase(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, databaseFile))
 	return err == nil
 }
+
+// limit returns Config.Timeout if it is set, otherwise d.
+func (n *Node) limit(d time.Duration) time.Duration { return cmp.Or(n.cfg.Timeout, d) }
