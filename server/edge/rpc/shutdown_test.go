@@ -17,7 +17,7 @@ func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
 		clients := []*testClient{
 			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial}),
 			connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial}),
-			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: setupWith(nil, sdk)}),
+			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: map[string]any{"clientVersion": "Nacos-Java-Client:v2.1.0", "labels": sdk}}),
 		}
 		began := clock.Mono()
 		shutDown(t, s.Server)
