@@ -82,7 +82,7 @@ test("the cluster page tells what the node is and what one node can't tolerate",
 });
 
 test("it is said that a server stands still, and that it is back", async ({ page, watch }) => {
-  watch.allow(/ERR_|Failed to load|timed out|signal/);
+  watch.allow(/ERR_|Failed to (load|fetch)|timed out|signal/);
   await page.goto("/console/cluster");
   server.freeze(true);
   const from = Date.now();

@@ -261,7 +261,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
 });
 
 test("the server is restarted while one types: a banner, then all goes on, and the draft is there", async ({ page, watch }) => {
-  watch.allow(/ERR_|Failed to load|50\d|signal|aborted/);
+  watch.allow(/ERR_|Failed to (load|fetch)|50\d|signal|aborted/);
   await server.publish("restart.yaml", "a: 1\n", { type: "yaml" });
   await page.goto(configPath("restart.yaml", "edit"));
   await text(page).click();

@@ -99,7 +99,7 @@ test("a node that stands still, and is back, is said without a reload", async ({
 });
 
 test("a node without a majority says that it is read-only, and still shows what it has", async ({ page, context, watch }) => {
-  watch.allow(/ERR_|Failed to load|503/);
+  watch.allow(/ERR_|Failed to (load|fetch)|503/);
   await cluster.publish("kept.yaml", "a: 1");
   const list = await context.newPage();
   await list.goto("/console/configs");
