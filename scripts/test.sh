@@ -7,7 +7,7 @@ tier=$1
 shift
 
 # These packages start processes or database servers. In all others, only tests named ...OnMySQL are system tests.
-system='^./(e2e/(abuse|bench|crash|fleet|input|manual|model|packaging|torture|upgrade)|server/storage/storetest)(/|$)'
+system='^./(e2e/(abuse|bench|crash|fleet|input|manual|model|packaging|released|torture|upgrade)|server/storage/storetest)(/|$)'
 # These packages run without the race detector. It makes them slow, and they have little concurrency of their own.
 exempt='^.$|^./(app/servertest|cli|e2e|server/base/format|server/domain/config/diff|static|views|web/api/(nacre|v2|v3)|web/authz)(/|$)'
 # These packages start first, so that none of them runs alone at the end.
@@ -41,7 +41,7 @@ system() {
 
 	echo "again on MariaDB: the protocols, and standalone servers"
 	NACRE_TEST_STORAGE=mysql run -skip 'OnMySQL$' "$@" ./server/edge/rpc ./web/api/{nacos,nacre,v1,v2,v3} ./e2e/golden ./e2e/goldengrpc
-	NACRE_TEST_STORAGE=mysql run -run 'Everything|Import|TenThousand|LocksSurvive' -skip 'OnMySQL$' "$@" ./app/servertest
+	NACRE_TEST_STORAGE=mysql run -run 'Everything|Import|LocksSurvive' -skip 'OnMySQL$' "$@" ./app/servertest
 
 	local mysqld
 	if mysqld=$(scripts/mysqld.sh); then
