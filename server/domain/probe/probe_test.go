@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -44,18 +43,19 @@ func listen(t *testing.T) net.Listener {
 	return ln
 }
 
-// listenOnStablePort listens on a port below the ephemeral range, so that the system doesn't hand it out
-// again after it is closed. The port is random, so that concurrent test processes use different ones.
+// listenOnStablePort listens on a port that nobody else gets after it is closed.
 func listenOnStablePort(t *testing.T) net.Listener {
 	t.Helper()
-	for range 1000 {
-		if ln, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(12000+rand.IntN(18000))); err == nil {
-			t.Cleanup(func() { ln.Close() })
-			return ln
-		}
+	port, err := porttest.Free()
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Fatal("no free port was found")
-	return nil
+	ln, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { ln.Close() })
+	return ln
 }
 
 // prober returns a prober that doesn't time out on a busy machine.

@@ -98,6 +98,7 @@ func TestPythonClientIsRemindedOfWhatItReadsWithoutListening(t *testing.T) {
 	p.listen("listened")
 	p.read("listened")
 	p.read("forgotten")
+	s.checkLinks(s.appendLinks(nil), s.mono()+int64(reminderDelay))
 	if m := await.Receive(t, "the reminder", p.requests); m.Type != "ConfigChangeNotifyRequest" || m.Text("dataId") != "forgotten" || m.Text("group") != "g" {
 		t.Fatalf("got %s, want a notification for forgotten", m)
 	}
