@@ -37,9 +37,9 @@ type Conn struct {
 	// labels are the client's own labels, sorted.
 	labels naming.Metadata
 
-	link           *link
-	srv            *Server
-	agreedToMoveAt atomic.Int64 // when the client agreed to move to another server, in ns of Server.mono; 0 for never
+	link          *link
+	srv           *Server
+	askedToMoveAt atomic.Int64 // when the client was asked to move to another server, in ns of Server.mono; 0 for never
 	// sdk reports whether the client identifies as an SDK. Connection limits and redirects apply only to SDKs.
 	sdk   bool
 	noTag bool // the SDK parses the tag in a response as a boolean and fails on a string

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// moveTimeout is the maximum time between a client's agreement to move and its disconnect. If the
+	// moveTimeout is the maximum time between asking a client to move and its disconnect. If the
 	// client disconnects later, its instances are removed immediately.
 	moveTimeout = 30 * time.Second
 	// movedRetention is how long the instances of a moved client stay registered here. Java clients register
@@ -21,11 +21,8 @@ const (
 // Redirect asks a client to move to another server, like Reset. The difference is that the client's registrations
 // stay here for a while after it disconnects, so that it can register on the other server first.
 func (c *Conn) Redirect(ip, port string) {
-	c.Reset(ip, port, func(ok bool) {
-		if ok {
-			c.agreedToMoveAt.Store(c.srv.mono())
-		}
-	})
+	c.askedToMoveAt.Store(c.srv.mono()) // not on its answer, which may be lost when it closes the connection
+	c.Reset(ip, port, nil)
 }
 
 // movedClients holds the registrations of clients that moved to another server.
@@ -42,8 +39,8 @@ type movedClient struct {
 // retain keeps the registrations of c for a while if the client disconnected because it was
 // asked to move. Otherwise it returns false, and the caller must remove the registrations.
 func (m *movedClients) retain(c *Conn) bool {
-	now, agreed := c.srv.mono(), c.agreedToMoveAt.Load()
-	if agreed == 0 || now-agreed > int64(moveTimeout) {
+	now, asked := c.srv.mono(), c.askedToMoveAt.Load()
+	if asked == 0 || now-asked > int64(moveTimeout) {
 		return false
 	}
 	c.naming.MarkMoving()

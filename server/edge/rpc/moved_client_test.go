@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -30,6 +31,28 @@ func TestInstancesOfMovedClientAreKeptTemporarily(t *testing.T) {
 		moved.closeExpired(int64(at.after))
 		if n := len(r.Instances(k, "")); n != at.left {
 			t.Errorf("after %s there are %d instances, want %d", at.after, n, at.left)
+		}
+	}
+}
+
+func TestInstancesOfARedirectedClientStayWithoutItsAnswer(t *testing.T) {
+	t.Parallel()
+	for _, redirected := range []bool{true, false} {
+		s, p := connectSDK(t, goVersion, "naming")
+		p.send("InstanceRequest", `{"type":"registerInstance","namespace":"public","groupName":"g","serviceName":"s","instance":{"ip":"127.0.0.1","port":1}}`)
+		if redirected {
+			p.mute.Store(true)
+			p.conn.Redirect("", "")
+			await.Receive(t, "the request to move", p.requests)
+		}
+		p.Close()
+		await.True(t, "the server has kept or removed the instance", func() bool {
+			s.moved.mu.Lock()
+			defer s.moved.mu.Unlock()
+			return len(s.moved.clients) == 1 || len(s.cfg.Naming.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "")) == 0
+		})
+		if kept := len(s.cfg.Naming.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "")) == 1; kept != redirected {
+			t.Errorf("redirected: %t, the instance was kept: %t", redirected, kept)
 		}
 	}
 }

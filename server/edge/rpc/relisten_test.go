@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/await"
@@ -17,12 +18,13 @@ const (
 	pythonVersion = "Nacos-Python-Client:v3.2.0"
 )
 
-// sdkClient is a client with the version of an SDK. It acknowledges all requests of the server.
+// sdkClient is a client with the version of an SDK. It acknowledges all requests of the server, unless it is mute.
 type sdkClient struct {
 	*rpctest.Client
 	t        *testing.T
 	conn     *Conn
 	requests chan rpctest.Message
+	mute     atomic.Bool
 }
 
 func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
@@ -35,7 +37,7 @@ func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
 	var err error
 	if p.Client, err = rpctest.Dial(ctx, addr, rpctest.Options{
 		Setup: map[string]any{"clientVersion": version, "labels": map[string]string{"source": "sdk", "module": module}},
-		Push:  func(m rpctest.Message) bool { p.requests <- m; return true },
+		Push:  func(m rpctest.Message) bool { p.requests <- m; return !p.mute.Load() },
 	}); err != nil {
 		t.Fatal(err)
 	}
