@@ -128,6 +128,7 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 		Load:   status.load, KeepClients: func(keep int, ip, port string) { s.rpc.Reload(keep, ip, port) }, Report: status.supportFiles, MasterKeys: s.encryption.masterIDs, RootKeys: s.encryption.rootKeys,
 		Audit: s.audit,
 	})
+	n.MinTimeout = s.opts.QueryTimeout
 	n.Self = func() clusterquery.Member { return clusterquery.Member{ID: s.backend.ID(), Name: s.Addr()} }
 	return n
 }

@@ -104,6 +104,11 @@ func NotifyInterval(d time.Duration) Option {
 	return func(o *options) { o.server.NotifyInterval = d }
 }
 
+// AwaitNodes makes queries to other nodes wait for their answers, however slow the machine is.
+func AwaitNodes() Option {
+	return func(o *options) { o.server.QueryTimeout = await.Limit }
+}
+
 // LogTo sends the server's log to h.
 func LogTo(h slog.Handler) Option {
 	return func(o *options) { o.server.Log = slog.New(h) }

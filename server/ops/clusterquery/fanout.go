@@ -39,6 +39,8 @@ const (
 
 // Fanout sends requests to all nodes. The zero value knows only the local node.
 type Fanout struct {
+	// MinTimeout raises all shorter timeouts for responses. Only tests set it.
+	MinTimeout time.Duration
 	// Self returns this node. Others returns the other members to ask and must not block. Others is nil on a
 	// standalone node.
 	Self   func() Member
@@ -171,7 +173,7 @@ func AskOneWithin[Q, A any](ctx context.Context, f *Fanout, q *Question[Q, A], i
 }
 
 func call[A any](ctx context.Context, f *Fanout, id, method string, body []byte, timeout time.Duration) (a A, err error) {
-	wait, cancel := context.WithTimeout(ctx, timeout)
+	wait, cancel := context.WithTimeout(ctx, max(timeout, f.MinTimeout))
 	defer cancel()
 	answer, err := f.Peers.Call(wait, id, method, body)
 	if ctx.Err() == nil {
