@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/race"
 )
 
 // withTeams starts a server with configurations in the namespaces dev and prod, and signs the administrator in. It
@@ -111,6 +112,9 @@ func TestListFollowsPermissionsForDataIDs(t *testing.T) {
 
 func TestListCapsCountForPerNamePermissions(t *testing.T) {
 	t.Parallel()
+	if race.Enabled(t) {
+		t.Skip("too many pages or rows for the race detector")
+	}
 	s, user := withTeams(t)
 	var publishers sync.WaitGroup
 	for p := range 110 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -18,6 +19,9 @@ var absolutePathAttr = regexp.MustCompile(`([a-z-]+)="(/[^"/][^"]*|/)"`)
 // TestAllLinksUsePathPrefix crawls the console while it is served under a path prefix.
 func TestAllLinksUsePathPrefix(t *testing.T) {
 	t.Parallel()
+	if race.Enabled(t) {
+		t.Skip("too many pages or rows for the race detector")
+	}
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.PathPrefix = "/tools/nacre" }))
 	s.publish("public", "g", "app.yml", "a: 1", "anna")
 	s.url += "/tools/nacre"

@@ -2,7 +2,6 @@ package console_test
 
 import (
 	"fmt"
-	"net/http"
 	"net/url"
 	"regexp"
 	"strings"
@@ -35,15 +34,6 @@ var fragmentStarts = func() (starts [256][256]bool) {
 	}
 	return starts
 }()
-
-// signedInUncompressed is like signedIn, but saves the time for compression in tests that load thousands of pages.
-func signedInUncompressed(t *testing.T) *site {
-	t.Helper()
-	s := newSite(t)
-	s.client.Transport.(*http.Transport).DisableCompression = true
-	s.login()
-	return s
-}
 
 // wantNoInjection fails the test if the response is a server error or contains injected markup.
 func (a answer) wantNoInjection() {
@@ -107,7 +97,7 @@ func eachHostileQuery(names []string, brief bool, with func() url.Values, use fu
 
 func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 	t.Parallel()
-	s := signedInUncompressed(t)
+	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	first := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
 	s.publish(k.Namespace, k.Group, k.DataID, "a: 2", admin)
@@ -141,7 +131,7 @@ func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 
 func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 	t.Parallel()
-	s := signedInUncompressed(t)
+	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yaml"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)
 	names := []string{"content", "type", "desc", "tags", "app", "comment", "typed", "others", "ip", "by", "percent", "other-apps", "other-labels", "draft", "version", "eol", "do", "for", "canary", "now", "revision", "target", "step", "back", "name", "policy", "client", "old", "new", "again"}
@@ -168,7 +158,7 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 
 func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 	t.Parallel()
-	s := signedInUncompressed(t)
+	s := signedIn(t)
 	paths, payloads := append(routes(t, "GET"), "/"), markupPayloads
 	if race.Enabled(t) {
 		payloads = payloads[:1]

@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -20,6 +21,9 @@ import (
 // console page and form actually grants.
 func TestPermissionCheckAgreesWithConsole(t *testing.T) {
 	t.Parallel()
+	if race.Enabled(t) {
+		t.Skip("too many pages or rows for the race detector")
+	}
 	all := console.Register(fiber.New(), page.Deps{Settings: settings.Default()})
 	if len(all) < 60 {
 		t.Fatalf("only %d routes", len(all))

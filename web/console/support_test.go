@@ -91,7 +91,7 @@ func (s *site) newBrowser(t *testing.T) *browser {
 	if err != nil {
 		t.Fatal(err)
 	}
-	transport := &http.Transport{}
+	transport := &http.Transport{DisableCompression: true} // it is slow, and has a test of its own
 	t.Cleanup(transport.CloseIdleConnections)
 	return &browser{t: t, url: s.URL, client: &http.Client{
 		Jar: jar, Transport: transport, Timeout: await.Limit,

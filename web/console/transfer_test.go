@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -173,6 +174,9 @@ func TestInvalidImportFilesShowError(t *testing.T) {
 
 func TestLargeImport(t *testing.T) {
 	t.Parallel()
+	if race.Enabled(t) {
+		t.Skip("too many pages or rows for the race detector")
+	}
 	s := signedIn(t)
 	var entries [][2]string
 	for i := range 2500 {
