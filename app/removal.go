@@ -36,7 +36,9 @@ func (e *embedded) WatchMembership(ctx context.Context, n *clusterNode) {
 		}
 		for _, id := range n.others() {
 			if member, err := askIsMember(ctx, n, id); err == nil { // nodes without a quorum and older versions don't answer
-				e.missedRemoval.Store(!member)
+				if known := e.missedRemoval.Swap(!member); !member && !known {
+					e.log.Error(errRemoved.Text)
+				}
 				break
 			}
 		}
