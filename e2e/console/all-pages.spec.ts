@@ -259,7 +259,7 @@ async function inTab(browser: Browser, watch: Watch, locale: string, signedIn: b
   await page.setViewportSize({ width: 1280, height: 900 });
   watch.of(page);
   await use(page);
-  await page.goto("/healthz"); // the page's scripts end, but its storage stays within reach
+  await page.goto("/readyz"); // the page's scripts end, but its storage stays within reach
   await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
   await page.removeAllListeners(undefined, { behavior: "wait" });
 }

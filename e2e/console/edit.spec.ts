@@ -147,7 +147,7 @@ test("the draft isn't called saved after a further change, nor saved beside the 
   await page.route("**/config/review*", (route) => route.fulfill({ status: 204 })); // the page stays, as while a slow server answers
   await Promise.all([page.waitForResponse(/review/), page.locator("form#edit").evaluate((form: HTMLFormElement) => form.requestSubmit())]);
   await page.clock.runFor(2_000);
-  await page.evaluate(() => fetch("/healthz").then(() => null)); // a save would have been sent before this
+  await page.evaluate(() => fetch("/readyz").then(() => null)); // a save would have been sent before this
   expect(saves).toEqual([]);
 });
 

@@ -16,13 +16,6 @@ async function publish(count: number, ns = "public", group = "g"): Promise<void>
   await server.seed(ns, count, (i) => ({ group, dataId: `c-${from + i}`, content: "x" }));
 }
 
-/** Waits until the page shows everything that has happened so far. */
-async function caughtUp(page: Page): Promise<void> {
-  const id = `marker-${made++}`;
-  await server.addNamespace(id); // unlike a publish, it isn't counted together with earlier ones
-  await expect(page.locator("[data-rows]")).toContainText(id);
-}
-
 /** Returns the sequence numbers of the rows, newest first. */
 const numbers = (page: Page) => rows(page).evaluateAll((list) => list.map((row) => Number((row as HTMLElement).dataset.seq)));
 /** Returns the heap size in bytes after garbage collection. */
@@ -171,8 +164,9 @@ test("a page that nobody sees keeps nothing growing", async ({ page }) => {
       Object.defineProperty(document, "hidden", { value: is, configurable: true });
       document.dispatchEvent(new Event("visibilitychange"));
     }, hidden);
-  await caughtUp(page);
   await hide(true);
+  // The server counts events as soon as it holds them back.
+  await expect.poll(() => publish(1).then(() => page.locator("#feed [data-new]").textContent())).toMatch(/\d/);
   const [count, used] = [await rows(page).count(), await heap(page)];
   for (let i = 0; i < 5; i++) await publish(1_000);
   expect(await rows(page).count()).toBe(count);
@@ -192,7 +186,8 @@ test("20 events per second don't make the page grow", async ({ page }) => {
   await page.goto("/console/feed");
   await live(page);
   await publish(1_000); // fills the page to its row limit
-  await caughtUp(page);
+  await server.addNamespace("marker");
+  await expect(rows(page).first()).toContainText("namespace");
   const used = await heap(page);
   for (let i = 0; i < seconds; i++) {
     const next = pause(1_000); // not a wait: sets the rate
