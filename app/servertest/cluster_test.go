@@ -17,7 +17,8 @@ var client = &http.Client{Timeout: await.Limit, Transport: &http.Transport{Disab
 
 // patient makes writes outlast the elections on a busy machine. Tests that lose the quorum don't use it, because they
 // would wait for the timeout.
-func patient(o *options) { o.server.WriteTimeout = await.Limit }
+// The timeout stays below the limit of Stop, because a node waits for a write that began before the others stopped.
+func patient(o *options) { o.server.WriteTimeout = await.Limit / 3 }
 
 func readyTimeout(d time.Duration) Option { return func(o *options) { o.server.ReadyTimeout = d } }
 
