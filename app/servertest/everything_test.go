@@ -451,7 +451,7 @@ func TestImportEverythingExplainsErrors(t *testing.T) {
 func TestEverythingMovesInSeveralRequests(t *testing.T) {
 	t.Parallel()
 	if testing.Short() || race.Enabled(t) {
-		t.Skip("it takes seconds")
+		t.Skip("too slow for -short and the race detector")
 	}
 	moveConfigs(t, 2_100, 2)
 }

@@ -207,6 +207,6 @@ func checkPollResponse(t *testing.T, told <-chan string, changed []string, layou
 		t.Fatalf("the poll was answered %q", answer)
 	}
 	if p := layout.Path(importexport.Name{Group: words[1], DataID: words[0]}); !slices.Contains(changed, p) {
-		t.Errorf("the poll was told of %q, which did not change", p)
+		t.Errorf("the poll returned %q, which did not change", p)
 	}
 }

@@ -351,7 +351,7 @@ func manyListeners() error {
 		}
 	}
 	if asked, err := s.isListenedFor(ids[0], group); !asked {
-		return fmt.Errorf("the server does not know whom it has told: %v", err)
+		return fmt.Errorf("the server has no record of the notified clients: %v", err)
 	}
 	return nil
 }

@@ -58,11 +58,11 @@ func checkNaming() error {
 		{"services: register, list, deregister", n.registers},
 		{"services: groups and clusters", n.groups},
 		{"services: only healthy ones are selected", n.selects},
-		{"services: a subscriber is told", n.subscribes},
+		{"services: a subscriber is notified", n.subscribes},
 		{"services: a batch", n.batch},
 		{"services: a persistent instance", n.persistent},
 		{"services: pages of services", n.pages},
-		{"services: a killed client is gone with its connection", n.killed},
+		{"services: a killed client is removed when its connection closes", n.killed},
 		{"services: the server is restarted in order", func() error { return n.restart(syscall.SIGTERM) }},
 		{"services: the server is killed", func() error { return n.restart(syscall.SIGKILL) }},
 	} {

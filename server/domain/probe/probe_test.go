@@ -43,7 +43,7 @@ func listen(t *testing.T) net.Listener {
 	return ln
 }
 
-// listenOnStablePort listens on a port that nobody else gets after it is closed.
+// listenOnStablePort listens on a port that stays reserved after the listener is closed.
 func listenOnStablePort(t *testing.T) net.Listener {
 	t.Helper()
 	port, err := porttest.Free()

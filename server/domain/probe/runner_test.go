@@ -182,9 +182,9 @@ func TestOnlyAssignedNodeProbesInstance(t *testing.T) {
 	}
 	mine.Store(true)
 	r.Reassign()
-	await.True(t, "it is asked once it is to be", func() bool { return len(reg.healths()) > 0 })
+	await.True(t, "the instance is checked", func() bool { return len(reg.healths()) > 0 })
 	mine.Store(false)
-	await.True(t, "and no longer, once it is not", func() bool { return r.Len() == 0 })
+	await.True(t, "the instance is no longer checked", func() bool { return r.Len() == 0 })
 	r.Changed(p, nil)
 	if len(r.targets) != 0 || len(r.unassigned) != 0 || len(r.queue) != 0 {
 		t.Errorf("%d targets, %d of others, %d in the queue after it went", len(r.targets), len(r.unassigned), len(r.queue))

@@ -125,7 +125,7 @@ func TestManyLargePushesArriveWithoutResends(t *testing.T) {
 					current[i.Name] = true
 				}
 			case <-limit:
-				t.Fatalf("only %d are told", len(current))
+				t.Fatalf("only %d were notified", len(current))
 			}
 		}
 		if n := s.Registry.Stats().Resent; n != 0 {

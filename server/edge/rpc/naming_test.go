@@ -238,7 +238,7 @@ func TestUnacknowledgedServicePushIsResent(t *testing.T) {
 		first := waitForPorts(t, told, "80 ")
 		again := waitForPorts(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
 		if again.LastRefTime != first.LastRefTime {
-			t.Errorf("told of another state: %d, then %d", first.LastRefTime, again.LastRefTime)
+			t.Errorf("the second push has another state: %d, then %d", first.LastRefTime, again.LastRefTime)
 		}
 	})
 }

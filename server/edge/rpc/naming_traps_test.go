@@ -131,7 +131,7 @@ func TestQueryAndSubscriptionFilters(t *testing.T) {
 	register(t, pub, "s", instanceAt(87, fields{"clusterName": "c2"}))
 	mustCall(t, sub, "SubscribeServiceRequest", service("other", fields{"subscribe": true}))
 	if i := await.Receive(t, "a push", told); i.Name != "other" { // any unwanted push would arrive before this one
-		t.Errorf("told of %s after the subscription ended: %q", i.Name, i.ports())
+		t.Errorf("received a push for %s after the subscription ended: %q", i.Name, i.ports())
 	}
 	if m := call(t, sub, "SubscribeServiceRequest", service("never", fields{"subscribe": false})); m.Int("resultCode") != 200 {
 		t.Errorf("unsubscribing without a subscription: %s", m)

@@ -36,11 +36,11 @@ public final class GrpcNaming {
             Checks.check("services: register, list, deregister", n::basics);
             Checks.check("services: groups and clusters", n::groups);
             Checks.check("services: only healthy ones are selected", n::selects);
-            Checks.check("services: a subscriber is told", n::subscribes);
+            Checks.check("services: a subscriber is notified", n::subscribes);
             Checks.check("services: a batch", n::batch);
             Checks.check("services: a persistent instance", n::persistent);
             Checks.check("services: pages", n::pages);
-            Checks.check("services: a killed client is gone with its connection", n::killed);
+            Checks.check("services: a killed client is removed when its connection closes", n::killed);
             Checks.check("services: the server is restarted in order", () -> n.restart(false));
             Checks.check("services: the server is killed", () -> n.restart(true));
             n.a.shutDown();
