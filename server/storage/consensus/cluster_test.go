@@ -106,7 +106,7 @@ func (c *testCluster) start(dir string) *member {
 			c.t.Errorf("Close: %v", err)
 		}
 	})
-	c.t.Cleanup(m.stop)
+	c.t.Cleanup(func() { m.awaitStop(c.t) })
 	<-n.started
 	return m
 }

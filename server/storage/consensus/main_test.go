@@ -281,7 +281,7 @@ func start(t testing.TB, dir string, adjust func(*Config)) *running {
 			t.Errorf("Close: %v", err)
 		}
 	})
-	t.Cleanup(r.stop)
+	t.Cleanup(func() { r.awaitStop(t) })
 	wait, done := context.WithTimeout(context.Background(), await.Limit)
 	defer done()
 	if err := n.WaitReady(wait); err != nil {
@@ -305,7 +305,7 @@ func seed() uint64 {
 }
 
 // awaitStop stops the node and fails the test if that hangs.
-func (r *running) awaitStop(t *testing.T) {
+func (r *running) awaitStop(t testing.TB) {
 	t.Helper()
 	ended := make(chan struct{})
 	go func() { defer close(ended); r.stop() }()

@@ -196,11 +196,12 @@ func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	c := newCluster(t, 3, useProductionTimeouts)
 	old := c.leader(c.members...)
 	rest := c.followers(old)
-	held := make(chan struct{})
+	held, release := context.WithCancel(t.Context())
+	defer release()
 	c.network.mu.Lock()
 	c.network.on = func(from, _, method string, answered bool) error {
 		if from == old.id && method == methodTerm && answered {
-			<-held // delay the response until it is stale
+			<-held.Done() // delay the response until it is stale
 		}
 		return nil
 	}
@@ -217,7 +218,7 @@ func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 	leader := c.leader(rest...)
 	leader.publish(t, 1, 2, 10)
 	go func() { read <- old.Strong(context.Background()) }() // starts after the new leader's write
-	close(held)
+	release()
 	for range 2 {
 		if err := <-read; err == nil && len(old.ledger.applied()) == 0 {
 			t.Error("a strong read on the old leader did not see what was acknowledged")

@@ -143,20 +143,19 @@ func TestNodeJoinsUnderWriteLoad(t *testing.T) {
 	t.Parallel()
 	c, out := newTrimmedCluster(t)
 	leader := c.members[0]
-	stop, written := make(chan struct{}), make(chan uint64, 1)
-	go func() {
-		for id := uint64(trimmedCount); ; id++ {
-			select {
-			case <-stop:
-				written <- id
+	load, stop := context.WithCancel(t.Context())
+	var writer sync.WaitGroup
+	next := uint64(trimmedCount)
+	writer.Go(func() {
+		for ; load.Err() == nil; next++ {
+			if _, err := leader.group.Submit(context.Background(), command(next, largeCommand)); err != nil {
+				t.Error(err)
 				return
-			default:
-				leader.publish(t, id, id+1, largeCommand)
-				time.Sleep(3 * time.Millisecond) // not a wait: pacing of load
 			}
+			time.Sleep(3 * time.Millisecond) // not a wait: pacing of load
 		}
-	}()
-	end := sync.OnceValue(func() uint64 { close(stop); return <-written })
+	})
+	end := func() uint64 { stop(); writer.Wait(); return next }
 	defer end()
 	fresh := c.start(fastDir(t))
 	for l, slow := range map[*ledger]time.Duration{fresh.ledger: 2 * time.Second, leader.ledger: 700 * time.Millisecond} {
