@@ -29,7 +29,7 @@ func poll(t *testing.T, s *Server, content string) (status int, body string) {
 // would never learn of changes.
 func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, hasty)
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
 	held := make(chan string, 1)
@@ -142,7 +142,7 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 	_, rest, _ := strings.Cut(dsn, "@tcp(")
 	addr, _, _ := strings.Cut(rest, ")")
 	cable := newDBProxy(t, addr)
-	c := Cluster(t, 1, OnMySQL(dsn))
+	c := Cluster(t, 1, hasty, OnMySQL(dsn))
 	well := c.Nodes[0]
 	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)), rejectPeriod(time.Hour))
 	c.Nodes = append(c.Nodes, cut)

@@ -43,9 +43,13 @@ func Cluster(t testing.TB, n int, opts ...Option) *Nodes {
 	return c
 }
 
+// patient makes writes outlast the elections on a busy machine. The timeout stays below the limit of Stop, because a
+// node waits for a write that began before the others stopped.
+func patient(o *options) { o.server.WriteTimeout = await.Limit / 3 }
+
 func (c *Nodes) start(opts ...Option) *Server {
 	c.t.Helper()
-	base := []Option{With(func(s *settings.Settings) {
+	base := []Option{patient, With(func(s *settings.Settings) {
 		s.Mode, s.ClusterConf, s.ClusterKey, s.ClusterSize = settings.ModeCluster, c.conf, c.key, c.size
 	})}
 	return start(c.t, append(append(base, c.opts...), opts...)...)

@@ -15,10 +15,8 @@ import (
 // client keeps no connections, so that parallel tests share none.
 var client = &http.Client{Timeout: await.Limit, Transport: &http.Transport{DisableKeepAlives: true}}
 
-// patient makes writes outlast the elections on a busy machine. Tests that lose the quorum don't use it, because they
-// would wait for the timeout.
-// The timeout stays below the limit of Stop, because a node waits for a write that began before the others stopped.
-func patient(o *options) { o.server.WriteTimeout = await.Limit / 3 }
+// hasty restores the default timeouts of writes, for tests that wait for a refusal.
+func hasty(o *options) { o.server.WriteTimeout = 0 }
 
 func readyTimeout(d time.Duration) Option { return func(o *options) { o.server.ReadyTimeout = d } }
 
@@ -74,7 +72,7 @@ func waitContent(t *testing.T, c *Nodes, dataID, content string) {
 
 func TestClusterServesWritesAcrossRestarts(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient)
+	c := Cluster(t, 3)
 	for i, s := range c.Nodes {
 		id := fmt.Sprintf("by-%d", i)
 		if err := publish(s, id, "v1"); err != nil {

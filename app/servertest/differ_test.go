@@ -56,7 +56,7 @@ func TestConfigChecksumsMatchOnMySQL(t *testing.T) {
 }
 
 func checkChecksums(t *testing.T, opts ...Option) {
-	c := Cluster(t, 3, append(opts, patient)...)
+	c := Cluster(t, 3, opts...)
 	for i := range 60 {
 		c.Nodes[i%3].mustPublish(t, fmt.Sprint("c", i%20), fmt.Sprint("value ", i))
 	}
@@ -80,7 +80,7 @@ func checkChecksums(t *testing.T, opts ...Option) {
 
 func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient)
+	c := Cluster(t, 3)
 	await.Until(t, c.allUp)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	var acknowledge []func()

@@ -70,7 +70,7 @@ func instanceRequest(s *Server, method, path string, port int) (string, error) {
 
 func TestInstancesReplicateToAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient)
+	c := Cluster(t, 3)
 	first := connect(t, c.Nodes[0], "first", 1)
 	connect(t, c.Nodes[1], "second", 2)
 	for port := 3; port < 9; port++ { // any node forwards the request to the owner

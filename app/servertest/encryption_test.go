@@ -339,7 +339,7 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 	t.Parallel()
 	files, first := make([]string, 3), masterA
 	n := 0
-	c := Cluster(t, 3, patient, With(func(s *settings.Settings) {
+	c := Cluster(t, 3, With(func(s *settings.Settings) {
 		files[n%3] = filepath.Join(t.TempDir(), "master.key")
 		if err := os.WriteFile(files[n%3], []byte(first), 0o600); err != nil {
 			t.Fatal(err)

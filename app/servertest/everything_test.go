@@ -342,7 +342,7 @@ func TestEverythingMovesToAllClusterNodes(t *testing.T) {
 	t.Parallel()
 	path := export(t, startWithData(t), admin)
 	log := &setupLog{}
-	c := Cluster(t, 3, patient, AdminPassword("another horse battery"), LogTo(log))
+	c := Cluster(t, 3, AdminPassword("another horse battery"), LogTo(log))
 	c.WaitReady()
 	log.await(t)
 	c.Nodes[1].waitAdmin(t) // another node may have created it

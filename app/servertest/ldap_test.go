@@ -254,7 +254,7 @@ func TestLDAPUsersOfNacosKeepRolesAndTokensOnMySQL(t *testing.T) {
 
 func TestLDAPTokensWorkOnAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient, AdminPassword(loginPassword), withLDAP(ldaptest.Start(t)))
+	c := Cluster(t, 3, AdminPassword(loginPassword), withLDAP(ldaptest.Start(t)))
 	for i, s := range c.Nodes {
 		name := []string{"anna", "ben", "carl"}[i]
 		status, body, token := s.loginAs(t, "/nacos/v1/auth/login", name, ldapPassword)

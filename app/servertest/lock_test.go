@@ -66,7 +66,7 @@ func TestLocksSurviveRestart(t *testing.T) {
 
 func TestLocksAreClusterWideAndSurviveLeaderChange(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient)
+	c := Cluster(t, 3)
 	led := c.Leader()
 	at := func(i int) *Server { return c.Nodes[(led+i)%3] }
 	held := at(0).lock(t, "job", "w1", lock.MaxLease, 0)

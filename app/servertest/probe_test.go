@@ -37,7 +37,7 @@ func (c *Nodes) allUp() error {
 }
 
 func shareProbes(t *testing.T, opts ...Option) {
-	c := Cluster(t, 3, append(opts, patient)...)
+	c := Cluster(t, 3, opts...)
 	await.Until(t, c.allUp) // probe ownership changes until all nodes are up
 	const count = 60
 	host := ownHost() // so that closed ports stay closed
@@ -120,7 +120,7 @@ func shareProbes(t *testing.T, opts ...Option) {
 
 func TestClientDetailsAreAvailableFromAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient)
+	c := Cluster(t, 3)
 	sub := connect(t, c.Nodes[0], "shop", 1)
 	payments := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: "payments"}
 	if _, err := sub.Subscribe(payments, ""); err != nil {

@@ -128,7 +128,7 @@ func TestResetPasswordRestoresTheAdministrator(t *testing.T) {
 
 func TestResetPasswordOfAClusterMemberReachesAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient, AdminPassword(loginPassword))
+	c := Cluster(t, 3, AdminPassword(loginPassword))
 	stopped := c.Leader()
 	if err := c.Nodes[stopped].Stop(); err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ import (
 func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	t.Parallel()
 	now := clock.NewFixed(time.Now())
-	c := Cluster(t, 3, patient, OnClock(now))
+	c := Cluster(t, 3, OnClock(now))
 	leader := c.Leader()
 	s, k := c.Nodes[leader], config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	ctx, by := t.Context(), config.Actor{User: "alice"}

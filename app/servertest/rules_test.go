@@ -12,7 +12,7 @@ import (
 // TestRulesApplyOnAllNodes saves a rule on one node, and publishes on the others, also after a restart.
 func TestRulesApplyOnAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient)
+	c := Cluster(t, 3)
 	rule := `{"namespaces":["*"],"dataId":"*.yml","schema":"{\"properties\":{\"port\":{\"type\":\"integer\"}}}","enforced":true}`
 	if status, body := httpDo(t, http.MethodPut, c.Nodes[1].URL+"/nacre/v1/schemas/ports", rule, "Content-Type", "application/json"); status != http.StatusOK {
 		t.Fatalf("%d %s", status, body)

@@ -119,7 +119,7 @@ func TestTLSOnlyRejectsPlaintext(t *testing.T) {
 		{secure + "/nacos/v1/cs/configs?dataId=a&group=g", http.StatusNotFound, "config data not exist"},
 		{s.URL + "/nacos/v1/cs/configs?dataId=a&group=g", http.StatusBadRequest, "use https://"},
 		{s.URL + "/nacre/v1/configs", http.StatusBadRequest, "use https://"},
-		{s.URL + "/console/?lang=en", http.StatusFound, ""},
+		{s.URL + "/console?lang=en", http.StatusFound, ""},
 		{s.URL + "/livez", http.StatusOK, "ok"},
 		{s.URL + "/readyz", http.StatusOK, "ready"},
 	} {
@@ -132,7 +132,7 @@ func TestTLSOnlyRejectsPlaintext(t *testing.T) {
 		if res.StatusCode != c.status || !strings.Contains(string(body), c.want) {
 			t.Errorf("%s is answered %d %s, want %d %s", c.url, res.StatusCode, body, c.status, c.want)
 		}
-		if to := res.Header.Get("Location"); c.status == http.StatusFound && to != secure+"/console/?lang=en" {
+		if to := res.Header.Get("Location"); c.status == http.StatusFound && to != secure+"/console?lang=en" {
 			t.Errorf("%s leads to %s", c.url, to)
 		}
 	}

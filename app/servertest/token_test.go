@@ -18,7 +18,7 @@ import (
 // another node.
 func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, patient, With(func(s *settings.Settings) { s.Auth = true }))
+	c := Cluster(t, 3, With(func(s *settings.Settings) { s.Auth = true }))
 	users, ctx := c.Nodes[0].Users(), t.Context()
 	if _, err := users.Setup.AddFirst(ctx, "nacos", "correct horse battery staple"); err != nil {
 		t.Fatal(err)
