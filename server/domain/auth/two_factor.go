@@ -183,10 +183,12 @@ func NewFactorSecret() string {
 }
 
 // FactorURL returns the URL that an authenticator app reads from a QR code. issuer identifies the server in
-// the app.
+// the app. The Key Uri Format allows no colon in either name, and apps don't read '+' as a space.
 func FactorURL(issuer, user, secret string) string {
-	u := url.URL{Scheme: "otpauth", Host: "totp", Path: "/" + issuer + ":" + user}
-	return u.String() + "?secret=" + secret + "&issuer=" + url.QueryEscape(issuer)
+	escape := func(name string) string {
+		return strings.ReplaceAll(url.QueryEscape(strings.ReplaceAll(name, ":", " ")), "+", "%20")
+	}
+	return "otpauth://totp/" + escape(issuer) + ":" + escape(user) + "?secret=" + secret + "&issuer=" + escape(issuer)
 }
 
 // enable stores a new secret for the actor if the code matches it, and returns new recovery codes.

@@ -192,3 +192,14 @@ func TestTwoFactorCodesAreSingleUseAndCountTowardLockout(t *testing.T) {
 		}
 	}
 }
+
+func TestFactorURLHasOneColonAndNoPlus(t *testing.T) {
+	for _, tc := range []struct{ issuer, user, want string }{
+		{"Nacre host:8848", "nacos", "Nacre%20host%208848:nacos?secret=S&issuer=Nacre%20host%208848"},
+		{"Nacre [::1]", "a:b+c/d", "Nacre%20%5B%20%201%5D:a%20b%2Bc%2Fd?secret=S&issuer=Nacre%20%5B%20%201%5D"},
+	} {
+		if got := FactorURL(tc.issuer, tc.user, "S"); got != "otpauth://totp/"+tc.want {
+			t.Errorf("got %s, want %s", got, tc.want)
+		}
+	}
+}
