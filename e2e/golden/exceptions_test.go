@@ -62,8 +62,9 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "config-gray", row: "tag after delete tag=blue", reason: "the variant was taken away", status: 404, body: "config data not exist\n"},
 	{file: "config-gray", row: "beta survives formal delete", reason: "the variant is gone with the formal content, not just unserved", status: 404,
 		body: "config data not exist\n"},
-	{file: "config-gray", row: "beta stop after formal delete", reason: "the variant is gone with the formal content, there is nothing to stop", status: 200,
-		body: `{"code":500,"message":"remove beta data error","data":false,"noRight":false}`},
+	{file: "config-gray", row: "beta stop again", reason: "the recorded 500 is a fault of the embedded database; on MySQL it succeeds", status: 200,
+		body: `{"code":200,"message":"stop beta ok","data":true,"noRight":false}`},
+	{file: "errors", row: "trailing slash", reason: "2.5 ignores the slash", status: 404, body: "config data not exist\n"},
 
 	{file: "config-search", row: "accurate two tags", reason: "a configuration is found once, not once for each of its tags", edit: dropDuplicateItem},
 	{file: "config-search", row: "blur two tags", reason: "a configuration is found once, not once for each of its tags", edit: dropDuplicateItem},

@@ -2,6 +2,7 @@ package golden
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -77,6 +78,10 @@ var loginExceptions = slices.Concat([]exception{
 		o["datasource_platform"] = os.Getenv(servertest.StorageEnv)
 		return v
 	}},
+	{file: "auth", row: "no identity: trailing slash", reason: "2.5 ignores the slash", edit: func(v any) any {
+		v.(map[string]any)["path"] = "/nacos/v1/cs/configs"
+		return v
+	}},
 	{file: "auth", row: "first admin", reason: "the first administrator is not whoever comes first", status: 200,
 		body: `{"code":409,"message":null,"data":"have admin user cannot use it","noRight":false}`},
 	{file: "auth", row: "login v3 nothing", reason: "as in v1", status: 400, body: badArgument},
@@ -131,4 +136,31 @@ func withoutHashes(v any) any {
 		one.(map[string]any)["password"] = ""
 	}
 	return v
+}
+
+// Tools that delete a user first and its roles afterwards work with Nacos.
+func TestRoleOfDeletedUserCanBeRemoved(t *testing.T) {
+	t.Parallel()
+	srv := servertest.Start(t, servertest.AdminPassword("correct horse battery"))
+	token, err := srv.Users().AccessTokens.Issue(srv.Users().User("nacos"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range []string{"/nacos/v1/auth/roles", "/nacos/v3/auth/role"} {
+		for method, want := range map[string]int{http.MethodDelete: 200, http.MethodPost: 400} {
+			req, err := http.NewRequestWithContext(t.Context(), method, srv.URL+path+"?role=editors&username=gone&accessToken="+token, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			req.Close = true
+			res, err := http.DefaultClient.Do(req)
+			if err != nil {
+				t.Fatal(err)
+			}
+			res.Body.Close()
+			if res.StatusCode != want {
+				t.Errorf("%s %s: got %d, want %d", method, path, res.StatusCode, want)
+			}
+		}
+	}
 }

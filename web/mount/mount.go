@@ -83,6 +83,7 @@ func (p Paths) RewriteRequest(ctx *fasthttp.RequestCtx) {
 		return
 	}
 	path, at := p.resolve(string(original), prefix)
+	path = trimSlash(path)
 	if at != (location{}) {
 		ctx.SetUserValue(placeKey{}, at)
 		trimReferer(&ctx.Request.Header, at.base)
@@ -98,8 +99,21 @@ func (p Paths) RewriteRequest(ctx *fasthttp.RequestCtx) {
 // plain reports whether a path needs no translation in the default configuration. This is an optimization, because
 // most requests go to Nacos' APIs.
 func plain(path []byte) bool {
+	if bytes.HasSuffix(path, []byte("/")) {
+		return false
+	}
 	rest, ok := bytes.CutPrefix(path, []byte(Context+"/v"))
 	return ok && len(rest) > 1 && rest[1] == '/' || !ok && !bytes.HasPrefix(path, []byte(Context)) && !bytes.HasPrefix(path, []byte("/v")) && !bytes.HasPrefix(path, []byte("/a"))
+}
+
+// trimSlash removes a slash from the end of a path of the console or of the APIs v1 and v2, as Nacos 2 does.
+func trimSlash(path string) string {
+	for _, dir := range []string{Context + "/v1/", Context + "/v2/", "/console/"} {
+		if strings.HasPrefix(path, dir) {
+			return strings.TrimSuffix(path, "/")
+		}
+	}
+	return path
 }
 
 // rootSegments contains the first segments of paths that exist at the root. These paths also work under the context

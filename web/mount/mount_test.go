@@ -15,6 +15,13 @@ func TestRequestPathsMapToRoutes(t *testing.T) {
 		{name: "a version that does not exist", asked: "/v1/cs/configs", route: "/v1/cs/configs"},
 		{name: "a path that only looks like one of Nacos", asked: "/nacosx/console/a", route: "/nacosx/console/a"},
 
+		{name: "a slash at the end in v1", asked: "/nacos/v1/cs/configs/?dataId=a/", route: "/nacos/v1/cs/configs?dataId=a/"},
+		{name: "a slash at the end in v2", context: "/conf", asked: "/conf/v2/cs/config/", route: "/nacos/v2/cs/config"},
+		{name: "a slash at the end in v3", asked: "/nacos/v3/admin/cs/config/", route: "/nacos/v3/admin/cs/config/"},
+		{name: "a slash at the end of the console", asked: "/console/", route: "/console"},
+		{name: "a slash at the end of a page", asked: "/nacos/console/configs/", route: "/console/configs", base: "/nacos"},
+		{name: "the first page", asked: "/", route: "/"},
+
 		{name: "the console at Nacos' address", asked: "/nacos/", route: "/", base: "/nacos"},
 		{name: "the same without a slash", asked: "/nacos", route: "/", base: "/nacos"},
 		{name: "the page that Nacos redirects to", asked: "/nacos/index.html?a=1", route: "/?a=1", base: "/nacos"},

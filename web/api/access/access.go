@@ -259,7 +259,7 @@ func (a *api) addRole(c *fiber.Ctx, p *nacos.Params) error {
 	return send(c, a.envelope("add role ok!"))
 }
 
-// removeRole removes a role from a user, or from all users if none is named.
+// removeRole removes a role from a user, or from all users if none is named. A deleted user has lost its roles already.
 func (a *api) removeRole(c *fiber.Ctx, p *nacos.Params) error {
 	values, err := requireParams(p, "role")
 	if err != nil {
@@ -275,7 +275,8 @@ func (a *api) removeRole(c *fiber.Ctx, p *nacos.Params) error {
 			}
 		}
 	}
-	if _, err := a.Users.Accounts.SetRole(c.UserContext(), a.by(c), values[0], true, from...); err != nil {
+	_, err = a.Users.Accounts.SetRole(c.UserContext(), a.by(c), values[0], true, from...)
+	if deleted := !nacos.Blank(name) && fault.KindOf(err) == fault.NotFound; err != nil && !deleted {
 		return err
 	}
 	return send(c, a.envelope("delete role of user "+name+" ok!"))

@@ -2,6 +2,7 @@ package nacos
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,21 +11,29 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-// CheckContent rejects a publish whose content would be stored corrupted because it was sent twice or without URL
-// encoding. Unencoded content is truncated at an '&', its '+' characters become spaces, and its own escape
-// sequences are decoded. Content without these characters is accepted either way.
-//
-// Encoded content is recognized by two properties of encoders: they escape either all or none of the occurrences of
-// a byte, and they always escape certain bytes. If the content is encoded, unknown parameters after it are
-// accepted.
-func (p *Params) CheckContent() error {
-	if err := checkEncoding(p.origin.query, false); err != nil {
-		return err
-	}
+// HeaderWarning is the response header for a request that succeeded but looks like a mistake.
+const HeaderWarning = "Nacre-Warning"
+
+// CheckContent rejects a publish with two contents. If the content seems to lack URL encoding, it warns in
+// HeaderWarning and in the log. That is only a guess, so such content is stored as any form decoder reads it.
+func (d *Deps) CheckContent(c *fiber.Ctx, p *Params, k config.Key) error {
 	if err := p.RequireUnique("content"); err != nil {
 		return err
 	}
-	return checkEncoding(p.origin.form, true)
+	if effect := p.encodingSlip(); effect != "" {
+		c.Set(HeaderWarning, "The parameter 'content' may not be URL-encoded: "+effect+". Encode it, for example with curl --data-urlencode 'content@app.yaml'")
+		d.Log.Warn("published content may not be URL-encoded", "namespace", k.Namespace, "group", k.Group, "dataId", k.DataID, "client", d.ClientIP(c), "effect", effect)
+	}
+	return nil
+}
+
+// encodingSlip says how decoding changes the content if it was sent without URL encoding. It returns "" if the
+// content looks encoded or doesn't change. The text never quotes the content, which may contain secrets.
+//
+// Encoded content is recognized by two properties of encoders: they escape either all or none of the occurrences of
+// a byte, and they always escape certain bytes.
+func (p *Params) encodingSlip() string {
+	return cmp.Or(slipIn(p.origin.query, false), slipIn(p.origin.form, true))
 }
 
 const (
@@ -96,13 +105,13 @@ func (s *spelling) ownEscapes(form bool) bool {
 	return false
 }
 
-// checkEncoding implements CheckContent for one source of parameters: the query string or the form body.
-func checkEncoding(source []byte, form bool) error {
+// slipIn implements encodingSlip for one source of parameters: the query string or the form body.
+func slipIn(source []byte, form bool) string {
 	const name = "content="
 	at := 0
 	if !bytes.HasPrefix(source, []byte(name)) {
 		if at = bytes.Index(source, []byte("&"+name)) + 1; at == 0 {
-			return nil
+			return ""
 		}
 	}
 	value, after, _ := bytes.Cut(source[at+len(name):], []byte{'&'})
@@ -115,29 +124,23 @@ func checkEncoding(source []byte, form bool) error {
 	unencoded = unencoded || reserved && (own || !s.hasEscapes())
 	switch {
 	case s.raw['+'] && (s.escaped[' '] || unencoded && (s.raw[' '] || !s.escaped['+'])):
-		return notEncoded("each '+' in it would become a space")
+		return "each '+' in it is read as a space"
 	case own:
-		return notEncoded("escapes like %20 in it would be decoded")
+		return "escapes like %20 in it are decoded"
 	case s.escaped['&']: // all '&' in the content are escaped, so nothing is cut off
 	case unencoded || form && !s.hasEscapes() && !s.raw['+']:
-		if lost := cutOff(source[:at], value, after, unencoded); lost != "" {
-			return notEncoded("it would end before \"&" + lost + "\"")
+		if cutOff(source[:at], value, after, unencoded) {
+			return "it ends at its first '&'"
 		}
 	}
-	return nil
+	return ""
 }
 
-func notEncoded(effect string) error {
-	return Refuse(fiber.StatusBadRequest, ParameterInvalid,
-		"The parameter 'content' is not URL-encoded: "+effect+". Encode it, for example with curl --data-urlencode 'content@app.yaml'")
-}
-
-// cutOff returns the first piece of content that an unescaped '&' split off from the value, or "" if only
-// parameters follow the value. Unless `unencoded` is set, a piece counts as content only if it looks unencoded
-// itself.
-func cutOff(before, value, after []byte, unencoded bool) string {
+// cutOff reports whether an unescaped '&' split off a piece of the content, rather than parameters. Unless
+// `unencoded` is set, a piece counts as content only if it looks unencoded itself.
+func cutOff(before, value, after []byte, unencoded bool) bool {
 	if len(after) == 0 {
-		return ""
+		return false
 	}
 	inLink, sent := unencoded && endsInQuery(value), parametersIn(before)
 	login := (sent|parametersIn(after))&parameter([]byte("username")) != 0
@@ -148,14 +151,14 @@ func cutOff(before, value, after []byte, unencoded bool) string {
 		name, rest, assigned := bytes.Cut(one, []byte{'='})
 		known := parameter(name)
 		if known&^sent != 0 && (string(name) != "password" || login) && !(inLink && isCommonInURLs(textOf(name), textOf(rest))) {
-			return "" // the remaining parts are parameters, too
+			return false // the remaining parts are parameters, too
 		}
 		s := spellingOf(one[len(name):])
 		if n := spellingOf(name); unencoded || !assigned || n.isText() || s.isText() {
-			return truncate(string(one), maxShown)
+			return true
 		}
 	}
-	return ""
+	return false
 }
 
 // publishParameters are the publish parameters of all API versions, under their canonical names (see synonym).

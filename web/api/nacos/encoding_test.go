@@ -63,7 +63,12 @@ func encoderKeeping(chars, space string) func(string) string {
 	}
 }
 
-// publishedContent returns the content that a publish with these parameters would store, or the error.
+type warning string
+
+func (w warning) Error() string { return string(w) }
+
+// publishedContent returns the content that a publish with these parameters would store, and its error or
+// warning.
 func publishedContent(t *testing.T, parameters string, form bool) (string, error) {
 	t.Helper()
 	var p Params
@@ -75,12 +80,12 @@ func publishedContent(t *testing.T, parameters string, form bool) (string, error
 	} else {
 		p.origin.query = []byte(parameters)
 	}
-	if err := p.CheckContent(); err != nil {
-		return "", err
-	}
 	content, ok := p.Get("content")
 	if !ok {
 		return "", Missing(p.Explain("Required parameter 'content' is not present."))
+	}
+	if slip := p.encodingSlip(); slip != "" {
+		return content, warning(slip)
 	}
 	return content, nil
 }
@@ -108,9 +113,9 @@ func TestEncodedContentIsAccepted(t *testing.T) {
 	}
 }
 
-// Unencoded content is either stored intact or rejected with a hint on how to encode it. It is never corrupted.
-func TestUnencodedContentIsStoredIntactOrRejected(t *testing.T) {
-	refused := 0
+// Unencoded content is never changed silently.
+func TestUnencodedContentIsIntactOrReported(t *testing.T) {
+	reported := 0
 	for what, content := range sampleContents {
 		for _, parameters := range []string{
 			"dataId=a&group=g&content=" + content, "content=" + content + "&dataId=a&group=g", "dataId=a&group=g&content=" + content + "&type=yaml&tenant=dev",
@@ -119,26 +124,24 @@ func TestUnencodedContentIsStoredIntactOrRejected(t *testing.T) {
 			switch {
 			case err == nil && got != content:
 				t.Errorf("%s became %q; sent %s", what, got, parameters)
-			case err != nil && !strings.Contains(err.Error(), "--data-urlencode"):
-				t.Errorf("%s: the refusal does not say how to encode it: %v", what, err)
 			case err != nil:
-				refused++
+				reported++
 				if !strings.ContainsAny(content, "&+%") {
-					t.Errorf("%s is refused without need: %v", what, err)
+					t.Errorf("%s is reported without need: %v", what, err)
 				}
 			}
 		}
 	}
-	if refused == 0 {
-		t.Error("nothing was refused")
+	if reported == 0 {
+		t.Error("nothing was reported")
 	}
 }
 
 func TestUnencodedContentErrorNamesCause(t *testing.T) {
 	for _, tc := range []struct{ parameters, want string }{
-		{"dataId=u&group=g&content=jdbc:mysql://db/x?a=1&rewriteBatchedStatements=true", `it would end before "&rewriteBatchedStatements=true"`},
-		{"content=from: 2026-01-02T03:04:05+08:00&dataId=a&group=g", "each '+' in it would become a space"},
-		{"dataId=a&group=g&content=to: http%3A%2F%2Fy", "escapes like %20 in it would be decoded"},
+		{"dataId=u&group=g&content=jdbc:mysql://db/x?a=1&rewriteBatchedStatements=true", "it ends at its first '&'"},
+		{"content=from: 2026-01-02T03:04:05+08:00&dataId=a&group=g", "each '+' in it is read as a space"},
+		{"dataId=a&group=g&content=to: http%3A%2F%2Fy", "escapes like %20 in it are decoded"},
 		{"dataId=a&group=g&content=rate: 100%", "'%' that is not followed by two hexadecimal digits"},
 	} {
 		for _, form := range []bool{true, false} {
@@ -164,6 +167,19 @@ func TestPartiallyEncodedContentIsAccepted(t *testing.T) {
 	} {
 		if got, err := publishedContent(t, tc.sent, tc.form); err != nil || got != tc.want {
 			t.Errorf("%s: got %q, %v, want %q", what, got, err, tc.want)
+		}
+	}
+}
+
+func TestValidFormsAreDecodedAsByOtherDecoders(t *testing.T) {
+	for _, value := range []string{"apple:+1", "hello,+world", "hosts:+[a,+b]", "name%3A+订单+服务", "url%3Dhttp://db:3306/shop%3Fa=1", "time%3A%2012:30", "a=1&b=2", "to: http%3A%2F%2Fy"} {
+		sent := "dataId=a&group=g&content=" + value
+		want, err := url.ParseQuery(sent)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := publishedContent(t, sent, true); got != want.Get("content") {
+			t.Errorf("%s: got %q, want %q", value, got, want.Get("content"))
 		}
 	}
 }

@@ -66,7 +66,8 @@ func EveryMethod(h fiber.Handler) []Method {
 }
 
 // Router registers paths and handles methods and slashes as Nacos' framework does: unsupported methods get 405 with
-// an Allow header, OPTIONS is supported, and paths with a trailing slash get 404.
+// an Allow header, OPTIONS is supported, and paths with a trailing slash get 404. Package mount removes that
+// slash in v1 and v2.
 type Router struct {
 	Fiber fiber.Router
 	Clock clock.Clock

@@ -92,7 +92,7 @@ func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
 	if _, err := checkedTag(p, nacos.CheckTag); err != nil {
 		return err
 	}
-	if err := p.CheckContent(); err != nil {
+	if err := a.CheckContent(c, p, k); err != nil {
 		return err
 	}
 	_, err = a.Configs.Publish(nacos.Context(c), a.Actor(c, p), p.PublishRequest(c, k))
@@ -244,18 +244,14 @@ func (a *api) queryBeta(c *fiber.Ctx, p *nacos.Params) error {
 	}))
 }
 
-// stopBeta removes the beta release of a configuration.
+// stopBeta removes the beta release of a configuration, if it has one.
 func (a *api) stopBeta(c *fiber.Ctx, p *nacos.Params) error {
 	k, err := checkedKey(p)
 	if err != nil {
 		return err
 	}
-	out, err := a.Configs.Remove(nacos.Context(c), a.Actor(c, p), k, canary.GrayBeta, config.Note{})
-	if err != nil {
+	if _, err := a.Configs.Remove(nacos.Context(c), a.Actor(c, p), k, canary.GrayBeta, config.Note{}); err != nil {
 		return err
-	}
-	if !out.Existed {
-		return sendJSON(c, fiber.StatusOK, nacos.RestOf(500, "remove beta data error", false))
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("stop beta ok", true))
 }

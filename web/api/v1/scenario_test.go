@@ -99,7 +99,6 @@ func TestReading(t *testing.T) {
 		{Name: "HEAD", Method: "HEAD", Path: configs + name, WantHeader: map[string]string{"Config-Type": "yaml"}},
 		{Name: "OPTIONS", Method: "OPTIONS", Path: configs, WantHeader: map[string]string{"Allow": "GET,HEAD,POST,DELETE,OPTIONS"}},
 		{Name: "a method that the path does not have", Method: "PUT", Path: configs, Form: content("x"), Status: 405, WantHeader: map[string]string{"Allow": "GET, POST, DELETE"}, Has: []string{"Method 'PUT' is not supported."}},
-		{Name: "a slash at the end is another path", Method: "GET", Path: configs + "/" + name, Status: 404, Has: []string{`No endpoint GET /nacos/v1/cs/configs/.`}},
 	})
 }
 
@@ -219,7 +218,7 @@ func TestGray(t *testing.T) {
 		{Name: "delete by gray name", Method: "DELETE", Path: configs + name + "&tag=tag_sixteen-letters.", Want: "true", Published: []string{"-public/g/a.yaml#tag_sixteen-letters."}},
 		{Name: "too long a gray name", Method: "DELETE", Path: configs + name + "&tag=tag_seventeen-letters", Status: 400, Want: "caused: too long tag, over 16;"},
 		{Name: "stop beta", Method: "DELETE", Path: configs + name + "&beta=true", Want: `{"code":200,"message":"stop beta ok","data":true,"noRight":false}`, Published: []string{"-public/g/a.yaml#beta"}},
-		{Name: "stop beta again", Method: "DELETE", Path: configs + name + "&beta=true", Want: `{"code":500,"message":"remove beta data error","data":false,"noRight":false}`},
+		{Name: "stop beta again", Method: "DELETE", Path: configs + name + "&beta=true", Want: `{"code":200,"message":"stop beta ok","data":true,"noRight":false}`},
 		post("a tag called beta", content("tagged", "tag", "beta"), "true", "+public/g/a.yaml#tag_beta"),
 		{Name: "beta is the name of another variant", Method: "DELETE", Path: configs + name + "&tag=beta", Want: "true"},
 	})

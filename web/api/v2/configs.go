@@ -50,7 +50,7 @@ func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
 	if _, err := checkedTag(p, nacos.CheckTag); err != nil {
 		return err
 	}
-	if err := p.CheckContent(); err != nil {
+	if err := a.CheckContent(c, p, k); err != nil {
 		return err
 	}
 	if _, err := a.Configs.Publish(nacos.Context(c), a.Actor(c, p), p.PublishRequest(c, k)); err != nil {

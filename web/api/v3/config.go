@@ -85,7 +85,7 @@ func (a *api) publishConfig(c *fiber.Ctx, p *nacos.Params) error {
 	if text := nacos.CheckTag(p.Text("tag")); text != "" {
 		return nacos.Refuse(400, nacos.ParameterInvalid, text)
 	}
-	if err := p.CheckContent(); err != nil {
+	if err := a.CheckContent(c, p, k); err != nil {
 		return err
 	}
 	if _, err := a.Configs.Publish(c.UserContext(), a.Actor(c, p), p.PublishRequest(c, k)); err != nil {
