@@ -6,6 +6,7 @@ package cli
 
 import (
 	"context"
+	"reflect"
 
 	"github.com/alecthomas/kong"
 
@@ -100,6 +101,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		kong.Description("Nacre is a configuration and service-discovery server that is compatible with Nacos."),
 		kong.Writers(env.Stdout, env.Stderr),
 		kong.ExplicitGroups(groups),
+		kong.KindMapper(reflect.Bool, switchMapper{}),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(func(code int) { panic(kongExit(code)) }),
 	)

@@ -32,10 +32,23 @@ func (g *boolFlagValue) IsBool() bool { return true }
 // Decode implements kong.MapperValue.
 func (g *boolFlagValue) Decode(ctx *kong.DecodeContext) error {
 	g.set, g.value = true, "on"
-	if ctx.Scan.Peek().Type == kong.FlagValueToken {
+	next := ctx.Scan.Peek()
+	if _, isSwitch := settings.ParseSwitch(fmt.Sprint(next.Value)); isSwitch || next.Type == kong.FlagValueToken {
 		g.value = fmt.Sprint(ctx.Scan.Pop().Value)
 	}
 	return nil
+}
+
+// switchFlagValue is like flagValue, but for the other switches, whose help shows a value. Without one, they are on.
+type switchFlagValue flagValue
+
+// Decode implements kong.MapperValue.
+func (g *switchFlagValue) Decode(ctx *kong.DecodeContext) error {
+	if !ctx.Scan.Peek().IsValue() {
+		g.set, g.value = true, "on"
+		return nil
+	}
+	return (*flagValue)(g).Decode(ctx)
 }
 
 // settingFlags adds a flag for each setting to a command. kong requires a struct, so one is built from the list in
@@ -56,6 +69,8 @@ func (f *settingFlags) Init() {
 		kind, values := reflect.TypeFor[flagValue](), l.Values
 		if l.Bare {
 			kind = reflect.TypeFor[boolFlagValue]()
+		} else if values == "on|off" {
+			kind = reflect.TypeFor[switchFlagValue]()
 		}
 		help := l.Help
 		if l.Default != "" && !l.Bare {
@@ -76,15 +91,8 @@ func (f *settingFlags) Init() {
 func (f *settingFlags) load(environ []string) (settings.Settings, []string, error) {
 	flags := make(map[string]string)
 	for i, l := range f.lines {
-		switch g := f.target.Elem().Field(i).Interface().(type) {
-		case flagValue:
-			if g.set {
-				flags[l.Name] = g.value
-			}
-		case boolFlagValue:
-			if g.set {
-				flags[l.Name] = g.value
-			}
+		if g := f.target.Elem().Field(i).Convert(reflect.TypeFor[flagValue]()).Interface().(flagValue); g.set {
+			flags[l.Name] = g.value
 		}
 	}
 	return settings.Load(settings.Input{Flags: flags, Environ: environ})

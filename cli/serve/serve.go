@@ -27,12 +27,15 @@ func (*Cmd) Help() string {
 func (c *Cmd) Run(env *command.Env) error {
 	s, warnings, err := c.load(env.Environ)
 	env.LogJSON = env.LogJSON || s.LogFormat == settings.LogJSON // the settings file can also select JSON
-	if err != nil {
-		return err
-	}
 	level := &slog.LevelVar{}
 	level.Set(s.LogLevel)
 	log := command.NewLogger(s.LogFormat, level, env.Stderr)
+	if err != nil {
+		for _, w := range warnings { // they may explain the error
+			log.Warn(w)
+		}
+		return err
+	}
 	slog.SetDefault(log)
 	dataDir, err := filepath.Abs(s.DataDir)
 	if err != nil {

@@ -1,9 +1,11 @@
 package settings
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -70,10 +72,14 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	}
 	var file map[string]string
 	if path != "" {
-		if file, err = readFile(path); err != nil {
+		var ignored bool
+		if file, ignored, err = readFile(path); err != nil {
 			e := wrong("config", path, "%s", err)
 			e.From = from
 			return s, nil, e
+		}
+		if ignored {
+			warnings = append(warnings, fmt.Sprintf("no effect of the text after --- in %s: only the first YAML document is read; remove that line", path))
 		}
 	}
 	for _, r := range removed {
@@ -89,6 +95,8 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	if on := own("nacos-env"); on != "" && find("nacos-env").set(&s, on) == nil && s.NacosEnv {
 		nacos = readNacosEnv(in.Environ, own)
 		errs, warnings = nacos.errs, append(warnings, nacos.notes...)
+	} else if on == "" {
+		warnings = append(warnings, imageWarnings(in.Environ)...)
 	}
 	for _, o := range options {
 		value, src, ok := "", Source(""), false
@@ -117,7 +125,7 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	if len(errs) > 0 {
 		return s, nil, errors.Join(errs...)
 	}
-	return s, slices.Concat(warnings, s.directoryWarnings(), unknownEnv(env)), s.Validate()
+	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), unknownEnv(env)), s.Validate()
 }
 
 func environ(list []string) map[string]string {
@@ -165,19 +173,38 @@ func unknownEnv(env map[string]string) []string {
 	return warnings
 }
 
-func readFile(path string) (map[string]string, error) {
+// readFile reads a settings file. `ignored` reports whether there is text after its first document.
+func readFile(path string) (values map[string]string, ignored bool, err error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		var pe *os.PathError
 		if errors.As(err, &pe) {
 			err = pe.Err
 		}
-		return nil, fmt.Errorf("must be a readable YAML file: %w", err)
+		return nil, false, fmt.Errorf("must be a readable YAML file: %w", err)
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(b, &doc); err != nil {
-		return nil, fmt.Errorf("must be YAML: %w", err)
+		return nil, false, fmt.Errorf("must be YAML: %w", err)
 	}
+	values, err = readDocument(&doc)
+	return values, hasLaterDocument(b), err
+}
+
+// hasLaterDocument reports whether anything but comments follows the first YAML document.
+func hasLaterDocument(b []byte) bool {
+	for documents, first := yaml.NewDecoder(bytes.NewReader(b)), true; ; first = false {
+		var doc yaml.Node
+		if err := documents.Decode(&doc); err != nil {
+			return !errors.Is(err, io.EOF)
+		}
+		if !first && len(doc.Content) > 0 && doc.Content[0].Tag != "!!null" {
+			return true
+		}
+	}
+}
+
+func readDocument(doc *yaml.Node) (map[string]string, error) {
 	values := make(map[string]string)
 	if len(doc.Content) == 0 {
 		return values, nil // an empty file sets nothing

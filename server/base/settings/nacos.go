@@ -45,10 +45,11 @@ func readNacosEnv(environ []string, own func(name string) string) *nacosEnv {
 	n.readStorage()
 	n.readLogin()
 	n.readLDAP()
-	if enabled, variable := n.first("TOMCAT_ACCESSLOG_ENABLED"); strings.EqualFold(enabled, "true") {
+	if enabled, variable := n.first("TOMCAT_ACCESSLOG_ENABLED"); choice(onOff, enabled) == "on" {
 		n.set("access-log", AccessOn, variable)
 	}
 	n.noteUnused()
+	n.noteSkipped(environ)
 	return n
 }
 
@@ -218,7 +219,7 @@ var tokenKeys = []string{"NACOS_AUTH_TOKEN", "NACOS_CORE_AUTH_PLUGIN_NACOS_TOKEN
 func (n *nacosEnv) readLogin() {
 	if on, variable := n.first("NACOS_AUTH_ENABLE"); on != "" {
 		n.set("auth", on, variable)
-		if strings.EqualFold(on, "false") && n.own("auth") == "" {
+		if choice(onOff, on) == "off" && n.own("auth") == "" {
 			n.set("insecure", "on", variable)
 		}
 	} else if n.own("auth") == "" && n.own("insecure") == "" {

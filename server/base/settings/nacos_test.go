@@ -122,7 +122,7 @@ func TestNacosEnvironmentVariables(t *testing.T) {
 		},
 		{
 			name: "settings of Nacre win", env: "MODE=cluster\nNACRE_MODE=standalone\nNACOS_SERVERS=a b\nNACRE_HTTP_ADDR=127.0.0.1:9000\nSPRING_DATASOURCE_PLATFORM=mysql\nMYSQL_SERVICE_HOST=db\nMYSQL_SERVICE_DB_NAME=n\nNACRE_STORAGE=sqlite\nNACOS_AUTH_ENABLE=true",
-			want: map[string]string{"mode": "standalone", "members": "", "http-addr": "127.0.0.1:9000", "storage": "sqlite", "mysql-dsn": ""},
+			want: map[string]string{"mode": "standalone", "members": "", "http-addr": "127.0.0.1:9000", "storage": "sqlite", "mysql-dsn": ""}, note: "no effect of MODE: the setting mode takes precedence",
 		},
 		{
 			name: "a service called mysql, as Kubernetes describes it", env: "NACOS_SERVERS=a:8848 b:8848\nMYSQL_SERVICE_HOST=10.0.0.2\nMYSQL_SERVICE_PORT=3306\nNACOS_AUTH_ENABLE=true\n" + goodToken,

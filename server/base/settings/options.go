@@ -223,7 +223,7 @@ var options = []option{
 
 func text(name, values, def, help string, at func(*Settings) *string) option {
 	return option{name: name, values: values, def: def, help: help,
-		set: func(s *Settings, v string) error { *at(s) = v; return nil },
+		set: func(s *Settings, v string) error { *at(s) = choice(values, v); return nil },
 		get: func(s *Settings) string { return *at(s) }}
 }
 
@@ -296,14 +296,11 @@ func duration(name, def, help string, at func(*Settings) *time.Duration) option 
 func boolean(name, def, help string, at func(*Settings) *bool) option {
 	return option{name: name, values: onOff, def: def, help: help,
 		set: func(s *Settings, v string) error {
-			switch strings.ToLower(v) {
-			case "on", "true", "yes", "1":
-				*at(s) = true
-			case "off", "false", "no", "0":
-				*at(s) = false
-			default:
+			on, ok := ParseSwitch(v)
+			if !ok {
 				return wrong(name, v, "must be on or off")
 			}
+			*at(s) = on
 			return nil
 		},
 		get: func(s *Settings) string {
