@@ -188,6 +188,9 @@ func (m *DB) migrate(ctx context.Context) error {
 	if err := errors.Join(c.check(), m.checkVersion(ctx, c), m.checkIdentity(ctx, c)); err != nil {
 		return err
 	}
+	if err := m.checkTables(ctx, c); err != nil {
+		return err
+	}
 	steps, err := missingSteps(ctx, m.pool, c)
 	if err != nil || len(steps) == 0 {
 		return err
@@ -307,6 +310,45 @@ func (m *DB) checkVersion(ctx context.Context, c *catalog) error {
 		return &storage.NewerError{Path: "the database " + m.name, Has: has, Supports: last}
 	}
 	return nil
+}
+
+// checkTables refuses a database that has lost tables. They would be created again, and served empty.
+func (m *DB) checkTables(ctx context.Context, c *catalog) error {
+	applied, err := appliedSteps(ctx, m.pool, c)
+	if err != nil {
+		return err
+	}
+	used := false // a database gets its id after the first migration, which may have lost its record
+	if c.columns[[2]string{"nacre_revision", "database_id"}] {
+		if used, err = hasRows(ctx, m.pool, "SELECT 1 FROM nacre_revision WHERE database_id IS NOT NULL"); err != nil {
+			return err
+		}
+	}
+	lostIn := func(c *catalog) (lost []string, err error) {
+		steps, err := c.steps(ctx, m.pool)
+		for _, s := range steps {
+			if s.createsRootKeys() || !slices.Contains(applied, s.version) && (!used || s.version > takeOverVersion) {
+				continue
+			}
+			for _, statement := range s.statements {
+				if t := creates.FindStringSubmatch(statement); t != nil {
+					lost = append(lost, t[1])
+				}
+			}
+		}
+		return lost, err
+	}
+	lost, err := lostIn(c)
+	if err == nil && len(lost) > 0 { // another node may have created them since c was read
+		if c, err = readCatalog(ctx, m.pool); err == nil {
+			lost, err = lostIn(c)
+		}
+	}
+	if err != nil || len(lost) == 0 {
+		return err
+	}
+	return fault.New(fault.Invalid, "the database %s was used before, but has lost the tables %s; nothing was changed there. "+
+		"Restore the whole database, or start with an empty database and an empty data folder, and run `nacre restore`", m.name, strings.Join(lost, ", "))
 }
 
 func appliedSteps(ctx context.Context, db querier, c *catalog) (versions []int64, err error) {

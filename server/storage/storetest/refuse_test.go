@@ -200,3 +200,14 @@ func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
 	mustExec(t, db, "SET GLOBAL read_only = 0")
 	mustCommit(t, m, publish(t, public("a"), "2", digest("1")))
 }
+
+func TestDatabaseWithDroppedTablesIsRejected(t *testing.T) {
+	t.Parallel()
+	dsn := mariadbtest.Shared(t).Database(t)
+	db := openSQL(t, dsn)
+	open(t, dsn, mysql.Options{})
+	mustExec(t, db, "DROP TABLE nacre_lock")
+	mustRefuse(t, dsn, mysql.Options{}, fault.Invalid, "has lost the tables nacre_lock;")
+	mustExec(t, db, "DROP TABLE config_info, nacre_schema")
+	mustRefuse(t, dsn, mysql.Options{}, fault.Invalid, "has lost the tables config_info;")
+}
