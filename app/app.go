@@ -11,13 +11,13 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/nacre-server/nacre/app/adminsetup"
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/app/memory"
 	"github.com/nacre-server/nacre/app/redirect"
 	"github.com/nacre-server/nacre/app/systemd"
@@ -106,6 +106,7 @@ type Server struct {
 	requestLog        *slog.Logger
 
 	lock        *consensus.Lock
+	folder      *datadir.Folder
 	backend     backend
 	readiness   *readiness
 	redirector  *redirect.Redirector
@@ -191,7 +192,7 @@ func New(ctx context.Context, s settings.Settings, o Options) (*Server, error) {
 	srv.requestLog = slog.New(srv.requestLogs.Tee(o.Log.Handler()))
 	srv.opts.Log = slog.New(srv.logs.Tee(o.Log.Handler()))
 	if err := srv.build(ctx); err != nil {
-		return nil, errors.Join(err, srv.Close())
+		return nil, errors.Join(srv.folder.Explain(err), srv.Close())
 	}
 	return srv, nil
 }
@@ -204,10 +205,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 	if err = s.listen(); err != nil {
 		return err
 	}
-	if s.lock, err = consensus.LockDir(s.settings.DataDir); err != nil {
-		return err
-	}
-	if err = ensureTempDir(s.settings.DataDir); err != nil {
+	if err = s.openFolder(); err != nil {
 		return err
 	}
 	if s.tokenKeys, err = tokenkeys.New(s.settings, func() []byte { return s.backend.TokenKey() }); err != nil {
@@ -236,13 +234,16 @@ func (s *Server) build(ctx context.Context) (err error) {
 	if err = open(ctx, states); err != nil {
 		return err
 	}
+	if err = s.folder.Watch(s.backend.Files()); err != nil {
+		return err
+	}
 	if s.cluster != nil {
 		if err = s.cluster.join(s); err != nil {
 			return err
 		}
 	}
 	s.connectJournal()
-	s.readiness = &readiness{backend: s.backend, cluster: s.cluster, admin: s.admin}
+	s.readiness = &readiness{backend: s.backend, cluster: s.cluster, admin: s.admin, folder: s.folder, unchanged: s.folder.LastReady() == releaseOf(s.settings)}
 	if s.backend.Shared() {
 		s.fresh = newFreshness(s.backend.Strong)
 	}
@@ -286,7 +287,7 @@ func (s *Server) listen() (err error) {
 // connectJournal connects all domains to the journal. The journal groups and audits their commands, and
 // measures how long configuration changes take.
 func (s *Server) connectJournal() {
-	s.group = journal.NewGroup(s.backend, journal.GroupConfig{OnGroup: func(n int) { s.metrics.GroupSize().Observe(float64(n)) }})
+	s.group = journal.NewGroup(guardedCommitter{s.backend, s.folder}, journal.GroupConfig{OnGroup: func(n int) { s.metrics.GroupSize().Observe(float64(n)) }})
 	audited := s.audit.Around(s.group)
 	s.configs.Use(journal.Mixed{Journal: timedJournal{audited, s.observeChange}, Older: s.cluster.olderNodes}, s.backend.Queries())
 	audited = journal.Mixed{Journal: audited, Older: s.cluster.olderNodes}
@@ -299,19 +300,6 @@ func (s *Server) connectJournal() {
 	s.rules.Use(audited)
 	s.encryption.journal = audited
 	s.requests.Use(audited, s.backend)
-}
-
-// ensureTempDir ensures that there is a writable temporary folder for data that doesn't fit into memory, such
-// as large uploads. Containers may have no writable folder outside the data folder.
-func ensureTempDir(dataDir string) error {
-	if f, err := os.CreateTemp("", "nacre-"); err == nil {
-		return errors.Join(f.Close(), os.Remove(f.Name()))
-	}
-	dir := filepath.Join(dataDir, "tmp")
-	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
-		return err
-	}
-	return os.Setenv("TMPDIR", dir)
 }
 
 const (
@@ -348,6 +336,7 @@ func (s *Server) Run(ctx context.Context) error {
 	stopAudit := s.runAudit(ctx)
 	run.Go(func() error { return s.serve(runCtx, serving) })
 	run.Go(func() error { return s.backend.Verify(runCtx) })
+	run.Go(func() error { return s.watchFolder(runCtx) })
 	run.Go(func() error { return memory.Tune(runCtx) })
 	run.Go(func() error { return s.ledger.Run(runCtx) })
 	run.Go(func() error { return s.naming.Run(runCtx) })
@@ -546,7 +535,7 @@ func (s *Server) Close() (err error) {
 			err = errors.Join(err, s.audit.Close())
 		}
 		if s.lock != nil {
-			err = errors.Join(err, s.lock.Unlock())
+			err = errors.Join(err, s.folder.Close(), s.lock.Unlock())
 		}
 	})
 	return err

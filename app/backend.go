@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -48,6 +49,8 @@ type backend interface {
 	CanServe() (can, settled bool)
 	// Partitioned reports whether other nodes may be making changes that this node does not receive.
 	Partitioned() bool
+	// Outdated reports whether a node that is not ready knows of another node that accepts writes.
+	Outdated() bool
 	// Current reports whether this node applies commands as soon as they are submitted. It returns false while the
 	// node is catching up on older commands.
 	Current() bool
@@ -58,6 +61,8 @@ type backend interface {
 	Written() (index, behind uint64)
 	// Database returns the state of an external database, or nil if there is none.
 	Database() *database
+	// Files returns the databases in the data folder, or nil if there are none.
+	Files() datadir.Databases
 	// TokenKey returns the key for client tokens that is stored in the database, or nil if there is none.
 	TokenKey() []byte
 	// Verify verifies the checksums of data that is not read at start. Failed returns a channel that is

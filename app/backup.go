@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -65,6 +66,9 @@ func withStoppedNode(ctx context.Context, set settings.Settings, log *slog.Logge
 		return &settings.Error{Setting: "data-dir", Value: set.DataDir, Want: "must be the data folder of a node: " + err.Error()}
 	}
 	if s.lock, err = consensus.LockDir(set.DataDir); err != nil {
+		return err
+	}
+	if err := datadir.Verify(set.DataDir, settings.StorageSQLite); err != nil {
 		return err
 	}
 	image, err := sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(set.DataDir, databaseFile), Log: log})

@@ -97,12 +97,12 @@ func (n *clusterNode) listen(httpPort int) (err error) {
 }
 
 // raftCluster returns the connections to other nodes that raft uses, or nil for a standalone server.
-func (n *clusterNode) raftCluster() *consensus.Cluster {
+func (n *clusterNode) raftCluster(lost func() error) *consensus.Cluster {
 	if n == nil {
 		return nil
 	}
 	return &consensus.Cluster{
-		Stream: n.raftTransport, Peers: n.peers,
+		Stream: n.raftTransport, Peers: n.peers, Lost: lost,
 		AddressOf: func(id string) (string, bool) { return n.members.RaftAddr(id) },
 		Moved: func(id string) bool {
 			m, _ := n.members.Get(id)

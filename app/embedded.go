@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/app/datadir"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -27,6 +29,7 @@ import (
 type embedded struct {
 	*consensus.Node // nil until the log is open
 	database        *sqlite.DB
+	folder          *datadir.Folder
 	log             *slog.Logger
 	size            int // expected size of a new cluster
 	readyTimeout    time.Duration
@@ -44,7 +47,7 @@ func (s *Server) openEmbedded(ctx context.Context, m *domainStates) error {
 	if err != nil {
 		return err
 	}
-	e := &embedded{database: image, log: s.opts.Log, size: s.settings.ClusterSize, readyTimeout: s.opts.ReadyTimeout, clustered: s.cluster != nil}
+	e := &embedded{database: image, folder: s.folder, log: s.opts.Log, size: s.settings.ClusterSize, readyTimeout: s.opts.ReadyTimeout, clustered: s.cluster != nil}
 	s.backend = e
 	if _, err = image.Load(ctx, m.Load); err != nil {
 		return err
@@ -58,7 +61,7 @@ func (s *Server) openEmbedded(ctx context.Context, m *domainStates) error {
 	e.Node, err = consensus.New(consensus.Config{
 		Dir: s.settings.DataDir, Lock: s.lock, Database: image, Applier: m,
 		Reload: func() error { return m.reload(context.Background(), image) },
-		Clock:  s.opts.Clock, Logger: s.opts.Log, Fatal: s.opts.Fatal, OnFsync: s.observeFsync, Cluster: s.cluster.raftCluster(),
+		Clock:  s.opts.Clock, Logger: s.opts.Log, Fatal: s.opts.Fatal, OnFsync: s.observeFsync, Cluster: s.cluster.raftCluster(s.folder.Lost),
 		EnqueueTimeout: s.opts.WriteTimeout, ConfirmTimeout: s.opts.WriteTimeout,
 	})
 	if err == nil {
@@ -73,7 +76,33 @@ func (e *embedded) Close() error {
 	if e.Node != nil {
 		err = e.Node.Close()
 	}
-	return errors.Join(err, e.database.Close())
+	closed := e.database.Close()
+	if sqlite.IsFull(closed) {
+		e.log.Warn("database disk full, the next start writes the latest changes from the journal")
+		closed = nil
+	}
+	return errors.Join(err, closed)
+}
+
+// Files implements backend.
+func (e *embedded) Files() datadir.Databases { return e }
+
+// Moved implements datadir.Databases.
+func (e *embedded) Moved() error { return e.database.Moved() }
+
+// Full implements datadir.Databases.
+func (e *embedded) Full() bool { return e.database.Full() || e.LogFull() }
+
+// Strong implements backend.
+func (e *embedded) Strong(ctx context.Context) error {
+	err := e.Node.Strong(ctx)
+	if err == nil {
+		return nil
+	}
+	if cause := e.folder.Err(); cause != nil {
+		return fault.Wrap(fault.Unavailable, err, "this node may be out of date, try another one: %s", fault.TextOf(cause))
+	}
+	return err
 }
 
 // Queries implements backend.
@@ -92,9 +121,6 @@ func (e *embedded) RequestContent(ctx context.Context, name string) ([]byte, err
 // LoadAll implements backend.
 func (e *embedded) LoadAll(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
 	if err := e.Strong(ctx); err != nil {
-		return storage.Loaded{}, err
-	}
-	if err := e.database.WaitFor(ctx, e.AppliedIndex()); err != nil {
 		return storage.Loaded{}, err
 	}
 	return e.database.LoadAll(ctx, visit)
@@ -122,6 +148,12 @@ func (e *embedded) CanServe() (can, settled bool) { return e.hadState && e.Leade
 
 // Partitioned implements backend.
 func (e *embedded) Partitioned() bool { return e.Ready() != nil }
+
+// Outdated implements backend.
+func (e *embedded) Outdated() bool {
+	leader := e.Leader()
+	return leader != "" && leader != e.ID()
+}
 
 // Current implements backend.
 func (e *embedded) Current() bool { return e.Node != nil && e.Ready() == nil }

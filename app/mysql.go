@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/secret"
@@ -64,6 +65,12 @@ func (b *mysqlBackend) CanServe() (can, settled bool) { return b.Loaded(), true 
 // Partitioned implements backend. It returns true only if another node has made changes. If the database is
 // down for all nodes, no node can change anything.
 func (b *mysqlBackend) Partitioned() bool { return b.Behind() }
+
+// Outdated implements backend.
+func (b *mysqlBackend) Outdated() bool { return b.Behind() }
+
+// Files implements backend.
+func (*mysqlBackend) Files() datadir.Databases { return nil }
 
 // Current implements backend. It returns false, so that drains use this node's clock. That is accurate enough,
 // because a node is rejected if its clock differs too much from the database's.

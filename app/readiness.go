@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/adminsetup"
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -15,18 +16,25 @@ type readiness struct {
 	backend backend
 	cluster *clusterNode // nil for a standalone server
 	admin   *adminsetup.Setup
+	folder  *datadir.Folder
+	// `unchanged` is set if the node was ready with the same version and settings before it started.
+	unchanged bool
 	// `loaded` is set once all data is in memory. From then on, clients are served even if the node isn't ready.
 	loaded atomic.Bool
 }
 
 // ready returns nil if this node accepts requests, and otherwise an Unavailable fault with the reason.
 func (r *readiness) ready() error {
+	if err := r.folder.Err(); err != nil {
+		return err
+	}
 	if err := r.cluster.waiting(); err != nil {
 		return err
 	}
 	if err := r.backend.Ready(); err != nil {
 		return err
 	}
+	r.loaded.Store(true)
 	if r.admin.Pending() {
 		return adminsetup.ErrNoAdministrator
 	}
@@ -63,6 +71,22 @@ func (r *readiness) canServe() error {
 		return nil // r.loaded isn't set, so a later call may still fail
 	}
 	return err
+}
+
+// readyForReads returns nil if a load balancer should send clients to this node, even if it refuses writes. After an
+// update, the node must have caught up once. Otherwise, a rolling update would go on to stop the next node.
+func (r *readiness) readyForReads() error {
+	if err := r.canServe(); err != nil {
+		return err
+	}
+	err := r.backend.Ready()
+	switch {
+	case err == nil && r.admin.Pending():
+		return adminsetup.ErrNoAdministrator
+	case err != nil && (r.backend.Outdated() || !r.loaded.Load() && !r.unchanged):
+		return err
+	}
+	return nil
 }
 
 // freshnessInterval is how often a node confirms that it is up to date.

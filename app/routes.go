@@ -50,7 +50,7 @@ func (s *Server) buildServers() (err error) {
 		TLS: s.certificate.tlsConfig(), TLSOnly: set.TLSOnly,
 		Limits: rpc.Limits{Message: int(set.GRPCMaxMessage), Connections: set.GRPCMaxConnections, PerIP: set.GRPCMaxConnectionsPerIP, Rate: set.GRPCMaxRate},
 	})
-	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Requests: s.requestLog, Ready: s.readiness.reasons, CanServe: s.readiness.canServe, Storage: s.storage(),
+	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Requests: s.requestLog, Ready: s.readiness.reasons, CanServe: s.readiness.canServe, ReadyForReads: s.readiness.readyForReads, Storage: s.storage(),
 		TLS: s.certificate.tlsConfig(), HTTP2: s.rpc.Handle,
 		OnShutdown: s.feed.Drained,
 		PollHeader: v1.PollHeader, Count: s.metrics.Requests().Count}

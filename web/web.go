@@ -47,6 +47,8 @@ type Config struct {
 	// rejected, because some clients never check the readiness endpoint. It is called for each request, and
 	// may be nil.
 	CanServe func() error
+	// ReadyForReads answers /readyz?for=reads. It must not block, and may be nil.
+	ReadyForReads func() error
 	// Storage is the name of the storage backend, for /readyz.
 	Storage string
 	// Count is called for each response, with the kind of path ("v1", "v2", "v3", "nacos", "nacre", "other")
@@ -368,6 +370,15 @@ func (s *Server) health() {
 	s.app.Get("/readyz", func(c *fiber.Ctx) error {
 		c.Set(fiber.HeaderCacheControl, "no-store")
 		reasons := s.NotReady()
+		switch purpose := c.Query("for"); {
+		case purpose != "" && purpose != "reads":
+			return c.Status(fiber.StatusBadRequest).SendString("the parameter for must be reads, or left out\n")
+		case purpose == "reads" && s.cfg.ReadyForReads != nil && s.draining.Err() == nil:
+			reasons = nil
+			if err := s.cfg.ReadyForReads(); err != nil {
+				reasons = []string{fault.TextOf(err)}
+			}
+		}
 		if len(reasons) == 0 {
 			return c.SendString("ready\n" + storage)
 		}

@@ -333,7 +333,13 @@ func TestHealthEndpointsReturnStatusText(t *testing.T) {
 	reasons.Store(&[]string{"no leader is known", "configurations are being loaded"})
 	r := start(t, func(c *Config) {
 		c.Ready = func() []string { return *reasons.Load() }
+		c.ReadyForReads = func() error { return nil }
 	})
+	for path, want := range map[string]int{"/readyz?for=reads": 200, "/readyz?for=raeds": 400} {
+		if resp, body := r.do(t, "GET", path, nil); resp.StatusCode != want {
+			t.Errorf("%s: %d %q", path, resp.StatusCode, body)
+		}
+	}
 	if resp, body := r.do(t, "GET", "/readyz", nil); resp.StatusCode != 503 || body != "not ready\n- no leader is known\n- configurations are being loaded\n" {
 		t.Errorf("%d %q", resp.StatusCode, body)
 	}

@@ -122,7 +122,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 		"warning cluster 10.0.0.3:8848 is DOWN (it does not answer). Of 3 voters, 2 are up",
 		"warning versions different versions: 1.0 and 1.1",
 		"warning clocks the clock of " + name + " is 1h30m ahead of",
-		"error disk " + name + " has only 5.0 MiB free and stops when the disk is full; 10.0.0.1:8848 has 500.0 MiB free",
+		"error disk " + name + " has only 5.0 MiB free and refuses writes when the disk is full; 10.0.0.1:8848 has 500.0 MiB free",
 		"error file descriptors " + name + " uses 900 of 1000 file descriptors",
 		"error LDAP " + name + ": search account invalid credentials; 10.0.0.1:8848: not checked: permission denied",
 		"error consistency 10.0.0.1:8848 reports a node with different configurations",

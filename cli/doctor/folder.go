@@ -62,7 +62,7 @@ func (e *checker) folder(dir string) {
 	fsName, isRemote := networkFileSystems[int64(uint32(st.Type))]
 	switch {
 	case free < criticalDisk:
-		e.add(stateError, check, "%s: free up disk space; the node stops when the disk is full", text)
+		e.add(stateError, check, "%s: free up disk space; the node refuses writes when the disk is full", text)
 	case isRemote:
 		e.add(stateWarning, check, "%s, on %s: use a local disk, because network file systems do not guarantee fsync", text, fsName)
 	case free < lowDisk:

@@ -94,7 +94,7 @@ func (e *checker) checkNodes(nodes []node) {
 		free := e.diskFree(n.client)
 		switch lowest = min(lowest, free); {
 		case free < criticalDisk:
-			full = append(full, fmt.Sprintf("%s has only %s free and stops when the disk is full", n.name, output.Bytes(int64(free))))
+			full = append(full, fmt.Sprintf("%s has only %s free and refuses writes when the disk is full", n.name, output.Bytes(int64(free))))
 		case free < lowDisk:
 			filling = append(filling, fmt.Sprintf("%s has %s free", n.name, output.Bytes(int64(free))))
 		}

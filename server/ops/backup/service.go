@@ -1,10 +1,13 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"sync"
 	"time"
@@ -153,17 +156,32 @@ func (s *Service) Revoke(text string) {
 type tempArchive struct{ *os.File }
 
 // Create creates an archive and returns it with its size in bytes. The caller must close it. Create writes it
-// to a temporary file first, so that slow clients don't block the database. It returns a Limited fault while
-// another archive is being written, and an Unavailable fault if the database can't be read or the disk is
-// full.
+// to a temporary file first, so that slow clients don't block the database. If Config.Dir is full or gone, it uses
+// the system's temporary folder, and as a last resort memory. It returns a Limited fault while another archive is
+// being written, and an Unavailable fault if the database can't be read.
 func (s *Service) Create(ctx context.Context) (_ io.ReadCloser, size int64, err error) {
 	if !s.createMu.TryLock() {
 		return nil, 0, fault.New(fault.Limited, "another full export is in progress; try again when it has finished")
 	}
 	defer s.createMu.Unlock()
-	f, err := os.CreateTemp(s.cfg.Dir, ".nacre-export-*")
+	for _, dir := range []string{s.cfg.Dir, os.TempDir()} {
+		f, size, err := s.createIn(ctx, dir)
+		if _, ofFile := errors.AsType[*fs.PathError](err); !ofFile {
+			return f, size, err
+		}
+	}
+	var b bytes.Buffer
+	if err := s.write(ctx, &b); err != nil {
+		return nil, 0, err
+	}
+	return io.NopCloser(&b), int64(b.Len()), nil
+}
+
+// createIn creates an archive in a temporary file in dir.
+func (s *Service) createIn(ctx context.Context, dir string) (_ io.ReadCloser, size int64, err error) {
+	f, err := os.CreateTemp(dir, ".nacre-export-*")
 	if err != nil {
-		return nil, 0, fault.Wrap(fault.Unavailable, err, "write export: %v", err)
+		return nil, 0, err
 	}
 	defer func() {
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// Cluster connects a node to the other members. All fields are required.
+// Cluster connects a node to the other members. All fields but Lost are required.
 type Cluster struct {
 	// Stream carries raft's own connections. Run closes it.
 	Stream Stream
@@ -24,6 +24,9 @@ type Cluster struct {
 	Moved func(id string) bool
 	// Peers calls the Handlers of other nodes.
 	Peers Peers
+	// Lost returns an error while the files are no longer in the data folder. The node then stores no entries, so
+	// that it doesn't count toward a majority.
+	Lost func() error
 }
 
 func (c *Cluster) validate() error {
@@ -92,7 +95,7 @@ func (n *Node) openCluster() error {
 	_, _ = rand.Read(run[:]) // never fails
 	n.pendingGroups = newPendingGroups(n.id, binary.LittleEndian.Uint64(run[:]))
 	n.fsm.pendingGroups = n.pendingGroups
-	n.log.recent.limit = recentBytes
+	n.log.recent.limit, n.log.lost = recentBytes, n.cfg.Cluster.Lost
 	n.proposals = make(chan proposal)
 	n.forwarded = make(chan struct{}, maxForwarded)
 	n.started = make(chan struct{})

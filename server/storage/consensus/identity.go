@@ -42,12 +42,15 @@ func LockDir(dir string) (*Lock, error) {
 		return nil, fault.Wrap(fault.Unavailable, err,
 			"the data folder %s is in use by another process%s; stop that process, or set another data-dir", dir, holder(f))
 	}
-	if err := errors.Join(f.Truncate(0), writeAt(f, fmt.Sprintln(os.Getpid()))); err != nil {
+	if err := errors.Join(f.Truncate(0), writeAt(f, fmt.Sprintln(os.Getpid()))); err != nil && !isFull(err) { // the number is only for messages
 		f.Close()
 		return nil, err
 	}
 	return &Lock{f}, nil
 }
+
+// isFull reports whether a write failed because the disk or quota is full.
+func isFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
 // Unlock releases the folder.
 func (l *Lock) Unlock() error { return l.f.Close() }

@@ -9,7 +9,6 @@ import (
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 	"unsafe"
 
@@ -57,6 +56,8 @@ type logStore struct {
 	commit func(*bbolt.Tx) error
 	// extend grows the file to size bytes. Tests inject faults here.
 	extend func(f *os.File, from, size int64) error
+	// lost is Cluster.Lost, or nil.
+	lost func() error
 
 	mu     sync.Mutex // held during a write transaction
 	closed bool
@@ -67,6 +68,7 @@ type logStore struct {
 
 	tail               atomic.Pointer[tail] // as of the last durable write
 	failure            atomic.Pointer[error]
+	full               atomic.Bool   // the last entries were refused for lack of space
 	durable            atomic.Uint64 // the database is durable up to this index and doesn't need older log entries
 	bytesSinceSnapshot atomic.Uint64 // bytes of records stored since the last snapshot
 	growth             chan struct{} // signals that bytesSinceSnapshot grew; capacity 1
@@ -90,6 +92,7 @@ var (
 
 var (
 	errNoRoom = errors.New("no disk space left for the log")
+	errLost   = errors.New("the log is no longer in the data folder")
 	errClosed = errors.New("the log is closed")
 )
 
@@ -200,19 +203,6 @@ func createLog(path string) (err error) {
 		return err
 	}
 	return atomicfile.SyncDir(filepath.Dir(path))
-}
-
-// writeZeros fills f with zeros in the range [from, size) and syncs it.
-func writeZeros(f *os.File, from, size int64) error {
-	zeros := make([]byte, 64<<10) // Linux caches larger writes in huge units, which slows down later small ones
-	for from < size {
-		n, err := f.WriteAt(zeros[:min(size-from, int64(len(zeros)))], from)
-		if err != nil {
-			return err
-		}
-		from += int64(n)
-	}
-	return f.Sync()
 }
 
 // guard runs f, which uses bbolt. It converts panics of bbolt and read errors of the mapped file into errors.
@@ -329,7 +319,9 @@ func (s *logStore) update(space int, change func(tx *bbolt.Tx, t *tail) error) e
 			return err
 		}
 		defer func() { _ = tx.Rollback() }() // does nothing after a commit
-		t.tx = uint64(tx.ID())
+		if t.tx++; t.tx != uint64(tx.ID()) {
+			return errors.New("another program has overwritten the file")
+		}
 		tx.Bucket(logBucket).FillPercent = 1 // entries are only added at the end
 		if err := change(tx, &t); err != nil {
 			return err
@@ -356,40 +348,6 @@ func (s *logStore) update(space int, change func(tx *bbolt.Tx, t *tail) error) e
 	return nil
 }
 
-// makeRoom ensures that a transaction fits into the allocated file, even if bbolt can't reuse any free pages.
-// If it fails, nothing has changed.
-func (s *logStore) makeRoom(need int64) error {
-	page := int64(s.db.Info().PageSize)
-	var used int64
-	if err := s.db.View(func(tx *bbolt.Tx) error { used = tx.Size(); return nil }); err != nil {
-		return err
-	}
-	if used+need <= s.size {
-		return nil
-	}
-	info, err := s.file.Stat() // bbolt may have grown the file and used the new part, which must not be zeroed
-	if err != nil {
-		return err
-	}
-	s.size = info.Size()
-	for _, more := range [...]int64{growthStep, 0} {
-		size := (used + need + more + page - 1) / page * page
-		if size <= s.size {
-			return nil
-		}
-		if err = s.extend(s.file, s.size, size); err == nil {
-			s.size = size
-			s.syncs.Add(1)
-			return nil
-		}
-		if !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) {
-			s.failWith(fmt.Errorf("write %s: %w", s.path, err))
-			return err
-		}
-	}
-	return fmt.Errorf("%w: %w", errNoRoom, err)
-}
-
 // StoreLog stores one entry.
 func (s *logStore) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
@@ -402,8 +360,12 @@ func (s *logStore) StoreLogs(logs []*raft.Log) error {
 		s.failWith(err)
 		return err
 	}
+	if s.lost != nil && s.lost() != nil {
+		return errLost
+	}
 	s.mu.Lock()
 	err := s.storeLogs(logs)
+	s.full.Store(errors.Is(err, errNoRoom))
 	s.mu.Unlock()
 	if err != nil {
 		return err

@@ -42,7 +42,7 @@ func (n *Node) propose(entry []byte) (index uint64, err error) {
 		return future.Index(), err
 	}
 	if errors.Is(err, errNoRoom) || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) ||
-		errors.Is(err, raft.ErrEnqueueTimeout) {
+		errors.Is(err, raft.ErrEnqueueTimeout) || errors.Is(err, errLost) {
 		return 0, &notWrittenError{err}
 	}
 	return 0, err

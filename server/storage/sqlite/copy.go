@@ -13,6 +13,9 @@ import (
 func (i *DB) Copy(ctx context.Context, path string) (uint64, error) {
 	i.gate.RLock()
 	defer i.gate.RUnlock()
+	if i.Moved() != nil {
+		return 0, errMoved
+	}
 	// SQLite requires a writable connection for this, although it only reads the database.
 	c, err := openConn(connector{i.cfg.Path, i.cfg.VFS, modeWrite})
 	if err != nil {
@@ -65,6 +68,7 @@ func (i *DB) Replace(ctx context.Context, path string) error {
 
 // swap replaces the files. It runs on the writing goroutine, with the `gate` and `checkpoints` locks held.
 func (i *DB) swap(ctx context.Context, path string) error {
+	i.opened.Store(nil)
 	// Closing the last connection moves the write-ahead log into the old file and removes the log.
 	if err := i.files.close(); err != nil {
 		return err
@@ -78,6 +82,7 @@ func (i *DB) swap(ctx context.Context, path string) error {
 		return err
 	}
 	i.files = f
+	i.noteOpened()
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.handed, i.written = f.writer.meta.index, f.writer.meta.index

@@ -7,7 +7,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"gorm.io/gorm"
@@ -45,16 +47,18 @@ type DB struct {
 	failed      chan struct{} // closed when err is set
 	stop        chan struct{}
 	done        sync.WaitGroup
+	opened      atomic.Pointer[map[string]os.FileInfo] // the open files by path; nil during Replace
 
 	mu       sync.Mutex // guards the fields below; held only briefly
 	space    sync.Cond
 	queue    []group
+	stalled  []group     // the groups before `queue` that don't fit on the disk; nil if it has space
 	behind   int         // bytes not yet written, including the current transaction
 	oldest   time.Time   // when the oldest unwritten change was queued; zero if there is none
 	came     []time.Time // when each group in queue was queued
 	handed   uint64      // last index passed to Write
 	written  uint64
-	advanced chan struct{} // closed and replaced when `written` increases
+	advanced chan struct{} // closed and replaced when `written` increases or `stalled` is set
 	err      error
 	closed   bool
 	failFast bool // set by FailFast: Write returns an error instead of waiting
@@ -92,6 +96,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	}
 	i.Queries = storage.Queries{Session: i.session}
 	i.space.L = &i.mu
+	i.noteOpened()
 	i.done.Go(i.write)
 	i.done.Go(i.checkpointWhenDue)
 	return i, nil
@@ -177,6 +182,9 @@ func (i *DB) late() bool {
 	if i.oldest.IsZero() {
 		return false
 	}
+	if i.stalled != nil {
+		return i.behind >= fullBacklog*i.cfg.MaxBehindBytes
+	}
 	return i.behind >= i.cfg.MaxBehindBytes || clock.Since(clock.System{}, i.oldest) > i.cfg.MaxBehind
 }
 
@@ -216,10 +224,13 @@ func (i *DB) Stats() Stats {
 
 // WaitFor implements consensus.Database: it blocks until queries can see the changes of the group at index, and
 // makes the writer start at once.
-func (i *DB) WaitFor(ctx context.Context, index uint64) error {
+func (i *DB) WaitFor(ctx context.Context, index uint64) error { return i.waitFor(ctx, index, true) }
+
+// waitFor is WaitFor. Unless `forSpace` is set, it returns errFull instead of waiting for disk space.
+func (i *DB) waitFor(ctx context.Context, index uint64, forSpace bool) error {
 	for {
 		i.mu.Lock()
-		written, err, advanced, closed := i.written, i.err, i.advanced, i.closed
+		written, err, advanced, closed, full := i.written, i.err, i.advanced, i.closed, i.stalled != nil
 		i.mu.Unlock()
 		switch {
 		case written >= index:
@@ -228,6 +239,8 @@ func (i *DB) WaitFor(ctx context.Context, index uint64) error {
 			return err
 		case closed:
 			return errClosed
+		case full && !forSpace:
+			return errFull
 		}
 		signal(i.hurry)
 		select {
@@ -242,12 +255,16 @@ func (i *DB) WaitFor(ctx context.Context, index uint64) error {
 	}
 }
 
-// waitForHanded blocks until queries can see all changes that were queued before the call.
+// waitForHanded blocks until queries can see all changes that were queued before the call. It returns errFull
+// or errMoved at once if they can't.
 func (i *DB) waitForHanded(ctx context.Context) error {
+	if i.Moved() != nil {
+		return errMoved
+	}
 	i.mu.Lock()
 	handed := i.handed
 	i.mu.Unlock()
-	return i.WaitFor(ctx, handed)
+	return i.waitFor(ctx, handed, false)
 }
 
 func (i *DB) fail(err error) {
@@ -373,42 +390,6 @@ func (i *DB) writeNext() bool {
 	return true
 }
 
-// roomEvery is the retry interval for writes while the disk is full.
-const roomEvery = 250 * time.Millisecond
-
-// writeWhenRoom writes groups in one transaction. While the disk is full, it retries until there is space or the
-// database is closed. Meanwhile, Write blocks once the backlog reaches its limit. Unwritten changes are still in
-// the log.
-func (i *DB) writeWhenRoom(groups []group) error {
-	for full := false; ; full = true {
-		err := i.files.writer.write(groups)
-		if !isFull(err) {
-			if full && err == nil {
-				i.cfg.Log.Info("database disk has space again, writing resumed")
-			}
-			return err
-		}
-		if !full {
-			i.cfg.Log.Error("database disk full, writing paused until there is space", "file", i.cfg.Path)
-		}
-		if !i.later() {
-			return err
-		}
-	}
-}
-
-// later waits for roomEvery and reports whether the database is still open.
-func (i *DB) later() bool {
-	t := time.NewTimer(roomEvery)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-i.stop:
-		return false
-	}
-}
-
 // onWriter runs the given function on the writing goroutine, between transactions.
 func (i *DB) onWriter(ctx context.Context, do func(*writer) error) error {
 	j := job{do: do, done: make(chan error, 1)}
@@ -432,7 +413,7 @@ func (i *DB) checkpointWhenDue() {
 		}
 		_, _, err := i.checkpoint(context.Background())
 		switch {
-		case isFull(err):
+		case IsFull(err):
 			if i.later() {
 				signal(i.due)
 			}
@@ -480,7 +461,7 @@ func (i *DB) Sync(ctx context.Context, index uint64) (uint64, error) {
 	for {
 		durable, done, err := i.checkpoint(ctx)
 		switch {
-		case isFull(err): // retry, because there may be space later
+		case IsFull(err): // retry, because there may be space later
 		case err != nil && fault.KindOf(err) == fault.Internal:
 			i.fail(err)
 			return 0, i.Err()

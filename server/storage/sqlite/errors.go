@@ -77,17 +77,20 @@ func readFault(ctx context.Context, err error) error {
 	return fault.Wrap(fault.Unavailable, err, "reading the database failed")
 }
 
+// errIndexSize is SQLITE_IOERR_SHMSIZE: the index of the write-ahead log can't grow.
+const errIndexSize sqlite3.ErrNoExtended = 10 | 19<<8
+
 // isCorrupt reports whether SQLite found the file damaged.
 func isCorrupt(err error) bool {
 	var e sqlite3.Error
 	return errors.As(err, &e) && (e.Code == sqlite3.ErrCorrupt || e.Code == sqlite3.ErrNotADB)
 }
 
-// isFull reports whether a write failed because the disk or quota is full. SQLite has then rolled back the
+// IsFull reports whether a write failed because the disk or quota is full. SQLite has then rolled back the
 // whole transaction.
-func isFull(err error) bool {
+func IsFull(err error) bool {
 	var e sqlite3.Error
-	return errors.As(err, &e) && (e.Code == sqlite3.ErrFull || e.ExtendedCode == sqlite3.ErrIoErrWrite && e.SystemErrno == syscall.EDQUOT)
+	return errors.As(err, &e) && (e.Code == sqlite3.ErrFull || e.ExtendedCode == errIndexSize || e.ExtendedCode == sqlite3.ErrIoErrWrite && e.SystemErrno == syscall.EDQUOT)
 }
 
 func isDamage(err error) bool {

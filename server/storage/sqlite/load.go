@@ -7,6 +7,7 @@ import (
 	"crypto/md5"
 	"database/sql/driver"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,8 +24,15 @@ func (i *DB) Load(ctx context.Context, visit func(journal.Change)) (storage.Load
 	return load(ctx, i.cfg, forMemory, visit)
 }
 
-// LoadAll is Load including the history.
+// LoadAll is Load including the history and all changes that were passed to Write. It also works while the disk is
+// full, and after the files were deleted.
 func (i *DB) LoadAll(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
+	switch err := i.waitForHanded(ctx); {
+	case errors.Is(err, errFull), errors.Is(err, errMoved):
+		return i.loadOnWriter(ctx, visit)
+	case err != nil:
+		return storage.Loaded{}, err
+	}
 	return load(ctx, i.cfg, forBackup, visit)
 }
 
@@ -74,23 +82,28 @@ func load(ctx context.Context, cfg Config, p purpose, visit func(journal.Change)
 		return storage.Loaded{}, err
 	}
 	defer func() { _ = c.Close() }()
-	l := &loader{
-		conn: c, ctx: ctx, path: cfg.Path, purpose: p, totals: make(map[string]*total), words: make(map[string]string), tagged: make(map[int64][]string),
-	}
-	l.visit = l.column
 	// A transaction gives a consistent view while the writer continues.
 	if err := c.exec("BEGIN"); err != nil {
 		return storage.Loaded{}, damage(cfg.Path, err)
 	}
-	m, err := readMeta(cfg.Path, c)
+	return readTables(ctx, c, cfg.Path, p, visit)
+}
+
+// readTables reads the database in the open transaction of c.
+func readTables(ctx context.Context, c *conn, path string, p purpose, visit func(journal.Change)) (storage.Loaded, error) {
+	l := &loader{
+		conn: c, ctx: ctx, path: path, purpose: p, totals: make(map[string]*total), words: make(map[string]string), tagged: make(map[int64][]string),
+	}
+	l.visit = l.column
+	m, err := readMeta(path, c)
 	if err != nil {
 		return storage.Loaded{}, err
 	}
 	if err := l.tables(&m, visit); err != nil {
 		if ctx.Err() != nil {
-			return storage.Loaded{}, fmt.Errorf("read %s: %w", cfg.Path, ctx.Err())
+			return storage.Loaded{}, fmt.Errorf("read %s: %w", path, ctx.Err())
 		}
-		return storage.Loaded{}, damage(cfg.Path, err)
+		return storage.Loaded{}, damage(path, err)
 	}
 	visit(m.counters)
 	return storage.Loaded{Index: m.index, Counters: m.counters}, nil

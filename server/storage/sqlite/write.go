@@ -20,6 +20,28 @@ type writer struct {
 
 // write writes the groups in one transaction. After an error, none of them is written.
 func (w *writer) write(groups []group) error {
+	err := w.stage(groups)
+	if err == nil {
+		err = w.exec("COMMIT")
+	}
+	if err != nil {
+		return w.rollback(err)
+	}
+	w.meta = w.next
+	w.reset()
+	return nil
+}
+
+// rollback ends the transaction, if there is one, and returns err together with its own error.
+func (w *writer) rollback(err error) error {
+	if rollback := w.exec("ROLLBACK"); rollback != nil && !w.db.AutoCommit() {
+		return errors.Join(err, rollback)
+	}
+	return err
+}
+
+// stage begins a transaction and writes the groups in it. The caller must end it.
+func (w *writer) stage(groups []group) error {
 	w.next, w.rows = w.meta, 0
 	w.reset()
 	for _, g := range groups {
@@ -33,19 +55,7 @@ func (w *writer) write(groups []group) error {
 	if err := w.exec("BEGIN IMMEDIATE"); err != nil {
 		return err
 	}
-	err := w.writeBatch()
-	if err == nil {
-		err = w.exec("COMMIT")
-	}
-	if err != nil {
-		if rollback := w.exec("ROLLBACK"); rollback != nil && !w.db.AutoCommit() {
-			return errors.Join(err, rollback)
-		}
-		return err
-	}
-	w.meta = w.next
-	w.reset()
-	return nil
+	return w.writeBatch()
 }
 
 // add passes a change to its table. It returns false if no table handles the change.

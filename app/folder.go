@@ -1,0 +1,106 @@
+package app
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/nacre-server/nacre/app/datadir"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/version"
+	"github.com/nacre-server/nacre/server/storage/consensus"
+)
+
+// openFolder locks the data folder, and checks that it has the data of the configured storage.
+func (s *Server) openFolder() (err error) {
+	if s.lock, err = consensus.LockDir(s.settings.DataDir); err != nil {
+		return err
+	}
+	if s.folder, err = datadir.Open(s.settings.DataDir, s.settings.Storage, s.opts.Log); err != nil {
+		return err
+	}
+	return ensureTempDir(s.settings.DataDir)
+}
+
+// ensureTempDir ensures that there is a writable temporary folder for data that doesn't fit into memory, such
+// as large uploads. Containers may have no writable folder outside the data folder.
+func ensureTempDir(dataDir string) error {
+	if f, err := os.CreateTemp("", "nacre-"); err == nil {
+		return errors.Join(f.Close(), os.Remove(f.Name()))
+	}
+	dir := filepath.Join(dataDir, "tmp")
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
+		return err
+	}
+	return os.Setenv("TMPDIR", dir)
+}
+
+// guardedCommitter refuses commands while the data folder is lost or its disk is full.
+type guardedCommitter struct {
+	journal.Committer
+	folder *datadir.Folder
+}
+
+// Commit implements journal.Committer.
+func (g guardedCommitter) Commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
+	if err := g.folder.Check(); err != nil {
+		return nil, fault.New(fault.Unavailable, "nothing was written: %s", fault.TextOf(err))
+	}
+	return g.Committer.Commit(ctx, group)
+}
+
+// folderInterval is how often the data folder is checked if there are no writes.
+const folderInterval = time.Second
+
+// watchFolder checks the data folder until ctx ends.
+func (s *Server) watchFolder(ctx context.Context) error {
+	tick := time.NewTicker(folderInterval)
+	defer tick.Stop()
+	for release := releaseOf(s.settings); ; {
+		ready := ""
+		if s.Ready() == nil {
+			ready = release
+		}
+		s.folder.Maintain(ready)
+		if ctx.Err() != nil {
+			return nil
+		}
+		if s.folder.Err() != nil {
+			s.handOverLeadership(ctx)
+		}
+		select {
+		case <-ctx.Done():
+		case <-tick.C:
+		}
+	}
+}
+
+// handOverLeadership makes a ready node the raft leader, if this node leads. If no node is ready, for example
+// because all share the full disk, this node stays the leader, so that backups remain possible.
+func (s *Server) handOverLeadership(ctx context.Context) {
+	if s.cluster == nil || !s.Leads() || len(s.backend.Voters()) < 2 {
+		return
+	}
+	for _, a := range s.nodes.States(ctx) {
+		if !a.Local && a.Err == nil && a.Value.NotReady == "" && s.backend.Transfer(ctx, a.ID) == nil {
+			return
+		}
+	}
+}
+
+// releaseOf returns a digest of what a rolling update changes: the version and the settings, except for secrets.
+func releaseOf(set settings.Settings) string {
+	b := []byte(version.String())
+	for _, l := range set.Describe() {
+		b = fmt.Appendf(b, " %s=%q", l.Name, l.Value)
+	}
+	sum := sha256.Sum256(b)
+	return hex.EncodeToString(sum[:8])
+}

@@ -1,0 +1,25 @@
+package backup
+
+import (
+	"context"
+	"io"
+	"path/filepath"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+)
+
+func TestCreateNeedsNoWritableFolder(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing")
+	t.Setenv("TMPDIR", missing)
+	s := New(Config{Clock: clock.System{}, Dir: missing, Read: func(context.Context, func(journal.Change)) (uint64, error) { return 1, nil }})
+	archive, size, err := s.Create(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer archive.Close()
+	if n, err := io.Copy(io.Discard, archive); err != nil || n != size || n == 0 {
+		t.Errorf("read %d of %d bytes: %v", n, size, err)
+	}
+}

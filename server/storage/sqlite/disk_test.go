@@ -1,0 +1,78 @@
+package sqlite
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+// publishEach writes one group for each of n new configurations.
+func publishEach(t *testing.T, i *DB, m *machine, n int) {
+	t.Helper()
+	for range n {
+		if err := i.Write(m.apply(t, []journal.Command{command(config.KindPublish, publish(nthKey(int(m.index)), kib(1), 1))})); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func checkLoadAll(t *testing.T, i *DB, want int) {
+	t.Helper()
+	got := 0
+	_, err := i.LoadAll(testCtx(t), func(c journal.Change) {
+		if _, ok := c.(config.EntryChange); ok {
+			got++
+		}
+	})
+	if err != nil || got != want {
+		t.Fatalf("loaded %d of %d configurations: %v", got, want, err)
+	}
+}
+
+func TestFullDiskRefusesQueriesAndAllowsBackups(t *testing.T) {
+	t.Parallel()
+	i, d := openFaulty(t, Config{MaxBehind: time.Nanosecond})
+	m := newMachine()
+	publishEach(t, i, m, 2)
+	checkLoadAll(t, i, 2)
+	d.Fill(0)
+	publishEach(t, i, m, 3)
+	if _, err := i.List(testCtx(t), config.Filter{PageSize: 10}); !errors.Is(err, errFull) || !i.Full() {
+		t.Errorf("a list: %v", err)
+	}
+	checkLoadAll(t, i, 5)
+	d.Free()
+	if err := errors.Join(i.WaitFor(testCtx(t), m.index), i.VerifyHistory(testCtx(t))); err != nil || i.Full() {
+		t.Fatal(err)
+	}
+	checkLoadAll(t, i, 5)
+}
+
+func TestReplacedFilesAreNotRead(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(fastDir(t), "data")
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	i, err := Open(testCtx(t), Config{Path: filepath.Join(dir, "nacre.db")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer i.Close()
+	if err := errors.Join(i.Moved(), os.Rename(dir, dir+".old"), os.CopyFS(dir, os.DirFS(dir+".old")), os.RemoveAll(dir+".old")); err != nil {
+		t.Fatal(err)
+	}
+	publishEach(t, i, newMachine(), 3)
+	if _, err := i.List(testCtx(t), config.Filter{PageSize: 10}); !errors.Is(err, errMoved) {
+		t.Errorf("a list: %v", err)
+	}
+	if _, err := i.Copy(testCtx(t), filepath.Join(dir, "copy")); !errors.Is(err, errMoved) {
+		t.Errorf("a copy for another node: %v", err)
+	}
+	checkLoadAll(t, i, 3)
+}
