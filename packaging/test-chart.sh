@@ -86,12 +86,22 @@ service: {type: LoadBalancer, annotations: {team: shop}}
 ingress: {enabled: true, className: nginx, annotations: {team: shop}, host: nacre.example.com, tlsSecret: tls}
 resources: {limits: {memory: 4Gi, cpu: 2}}
 podAnnotations: {team: shop}
+podLabels: {team: shop}
+podSecurityContext: {runAsUser: 1000680000}
+extraEnv: [{name: NACRE_SMTP_PASSWORD, valueFrom: {secretKeyRef: {name: smtp, key: password}}}]
+extraEnvFrom: [{secretRef: {name: ldap}}]
+extraVolumes: [{name: tls, secret: {secretName: tls}}]
+extraVolumeMounts: [{name: tls, mountPath: /tls, readOnly: true}]
 nodeSelector: {disk: ssd}
 tolerations: [{key: dedicated, operator: Exists}]
 affinity: {nodeAffinity: {}}
 VALUES
 install all -f "$work/values.yaml"
 expect statefulset/all-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_MAX_CONFIG_SIZE")].value' 10000000
+expect statefulset/all-nacre .spec.template.metadata.labels.team shop
+expect statefulset/all-nacre .spec.template.spec.securityContext.runAsUser 1000680000
+expect statefulset/three-nacre .spec.template.spec.securityContext.runAsUser 65532
+expect statefulset/all-nacre '.spec.template.spec.containers[0].volumeMounts[1].mountPath' /tls
 expect ingress/all-nacre '.spec.rules[0].host' nacre.example.com
 ok "an API server accepts the chart with one node, three nodes, and all values set"
 

@@ -139,7 +139,7 @@ func TestHelmChartUsesExistingSettingsAndProbes(t *testing.T) {
 				t.Errorf("%s: unknown variable %s", file, m[1])
 			}
 		}
-		for _, m := range regexp.MustCompile(`httpGet: \{path: ([^,]+),`).FindAllSubmatch(text, -1) {
+		for _, m := range regexp.MustCompile(`httpGet:\s+\{?path: ([^,\s]+)`).FindAllSubmatch(text, -1) {
 			probes++
 			res, err := http.Get(s.URL + string(m[1]))
 			if err != nil {

@@ -2,6 +2,23 @@
 groups:
   - name: nacre
     rules:
+      # A target counts as Nacre if its job has "nacre" in its name, or if it had Nacre's metrics in the last day.
+      - alert: NacreDown
+        expr: >-
+          up{job=~".*nacre.*"} == 0
+          or (up == 0 and on (instance, job) last_over_time(nacre_build_info[1d]))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is down or can't be scraped"
+          description: "Start the server. If it runs, the Targets page of Prometheus has the reason, such as an expired API token."
+      - alert: NacreAbsent
+        expr: absent(up{job=~".*nacre.*"}) unless on () nacre_build_info
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no Nacre server"
+          description: "All servers are gone from service discovery, or no job scrapes them."
       - alert: NacreNotReady
         expr: nacre_ready == 0
         for: 1m

@@ -2,6 +2,27 @@
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
+  - interval: 1m # a dead server, one in a job with another name, one that runs, and another dead application
+    input_series:
+      - {series: 'up{instance="a",job="nacre"}', values: '0x20'}
+      - {series: 'up{instance="b",job="pods"}', values: '1 0x20'}
+      - {series: 'nacre_build_info{instance="b",job="pods"}', values: '1 stale'}
+      - {series: 'up{instance="c",job="nacre"}', values: '1x20'}
+      - {series: 'up{instance="d",job="pods"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="NacreDown",instance="a"}', value: 1}
+          - {labels: '{alertname="NacreDown",instance="b"}', value: 1}
+  - interval: 1m # the last server leaves service discovery
+    input_series:
+      - {series: 'nacre_build_info{instance="a",job="pods"}', values: '1x9 stale'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="NacreAbsent"})', eval_time: 9m, exp_samples: []}
+      - expr: count(ALERTS{alertname="NacreAbsent",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'nacre_ready{instance="a"}', values: '1 0x10'}

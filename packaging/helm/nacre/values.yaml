@@ -9,6 +9,13 @@ imagePullSecrets: []
 
 # Further settings of the server, by the names in docs/configuration.md, such as history-retention: 60.
 settings: {}
+# Variables of the container. Use them for passwords, such as
+# - {name: NACRE_SMTP_PASSWORD, valueFrom: {secretKeyRef: {name: smtp, key: password}}}
+extraEnv: []
+extraEnvFrom: []
+# Files for settings such as tls-cert-file and ldap-ca-file
+extraVolumes: []
+extraVolumeMounts: []
 
 cluster:
   # Secret with the cluster key under the name "key". Without it, the chart creates a key and keeps it.
@@ -47,6 +54,9 @@ resources:
 
 # Prometheus needs an API token for /metrics, which annotations can't provide: see docs/monitoring.md#metrics
 podAnnotations: {}
+podLabels: {}
+# Default: runAsUser, runAsGroup and fsGroup 65532. With {runAsNonRoot: true}, the platform chooses them, as OpenShift requires.
+podSecurityContext: {}
 nodeSelector: {}
 tolerations: []
 # Default: nodes on different machines if possible
