@@ -9,7 +9,7 @@ import (
 
 // Level is the compatibility level that this node announces to other nodes. The node understands all commands up to
 // this level. The first command or field that is added after a release increases it by one.
-const Level = 1
+const Level = 2
 
 // addition describes a command or a field that was added after level 0, the first release.
 type addition struct {
@@ -52,6 +52,9 @@ var laterFields = additions{
 	"nacre.review.Act":         {1, "requests for approval"},
 	"nacre.review.Sweep":       {1, "requests for approval"},
 	"nacre.review.Reserve":     {1, "requests for approval"},
+	"nacre.lock.Enter":         {2, "the locks of Java SDK 3.3"},
+	"nacre.lock.Extend":        {2, "the locks of Java SDK 3.3"},
+	"nacre.lock.Leave":         {2, "the locks of Java SDK 3.3"},
 
 	// Fields of older commands
 	"nacre.config.Attributes.owner":   {1, "owners of configurations"},

@@ -10,7 +10,7 @@ import (
 var _ journal.Domain = (*State)(nil)
 
 // Owns implements journal.Domain.
-func (*State) Owns(kind journal.Kind) bool { return kind >= KindAcquire && kind <= KindExpire }
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindAcquire && kind <= KindLeave }
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {

@@ -22,6 +22,9 @@ const (
 	KindRenew   = firstKind + 1
 	KindRelease = firstKind + 2
 	KindExpire  = firstKind + 3
+	KindEnter   = firstKind + 4
+	KindExtend  = firstKind + 5
+	KindLeave   = firstKind + 6
 )
 
 // Lock is an acquired lock. It is immutable.
@@ -42,6 +45,15 @@ type Lock struct {
 	// number of renewals.
 	LeaseMs  int64  `json:"leaseMs,omitzero"`
 	Renewals uint64 `json:"renewals,omitzero"`
+
+	// The remaining fields are set only for locks acquired through a Claim with an owner.
+
+	// Holds is how often the owner has acquired the lock and not released it. It can exceed 1 only if Reentrant is set.
+	Holds     int  `json:"holds,omitzero"`
+	Reentrant bool `json:"reentrant,omitzero"`
+	// Session is the session that last acquired or renewed the lock. LeftIn is the session of the first release.
+	Session string `json:"session,omitzero"`
+	LeftIn  string `json:"leftIn,omitzero"`
 }
 
 // Change is a change of a lock's row. Before is nil for a new lock. After is nil for a released lock. The row
@@ -78,7 +90,7 @@ const (
 type Outcome struct {
 	// Fault is the reason why the command was rejected, nil if it wasn't.
 	Fault *fault.Error
-	// Lock is the acquired or renewed lock.
+	// Lock is the acquired, renewed or partly released lock.
 	Lock *Lock
 	// Released is the number of released locks.
 	Released int
@@ -96,7 +108,7 @@ func (o Outcome) Err() error {
 const (
 	// CodeHeld means that another client holds the lock.
 	CodeHeld fault.Code = "lockHeld"
-	// CodeLost means that the lock is no longer held with this token.
+	// CodeLost means that the lock is no longer held with this token, or by this owner.
 	CodeLost fault.Code = "lockLost"
 )
 
@@ -184,6 +196,9 @@ var messages = journal.Messages{
 	KindRenew:   &lockpb.Renew{},
 	KindRelease: &lockpb.Release{},
 	KindExpire:  &lockpb.Expire{},
+	KindEnter:   &lockpb.Enter{},
+	KindExtend:  &lockpb.Extend{},
+	KindLeave:   &lockpb.Leave{},
 }
 
 // Touches returns the keys of the rows needed to decide cmd. Storage types that load data on demand use it.
@@ -195,10 +210,10 @@ func Touches(cmd journal.Command) ([]string, error) {
 	switch m := m.(type) {
 	case *lockpb.Acquire:
 		return []string{"", m.Key}, nil
-	case *lockpb.Renew:
-		return []string{m.Key}, nil
-	case *lockpb.Release:
-		return []string{m.Key}, nil
+	case *lockpb.Enter:
+		return []string{"", m.Acquire.GetKey()}, nil
+	case interface{ GetKey() string }:
+		return []string{m.GetKey()}, nil
 	}
 	var keys []string
 	for _, l := range m.(*lockpb.Expire).Lapsed {
@@ -215,7 +230,16 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	}
 	switch m := m.(type) {
 	case *lockpb.Acquire:
-		out, changes := s.acquire(m)
+		out, changes := s.acquire(m, Lock{})
+		return out, changes, nil
+	case *lockpb.Enter:
+		out, changes := s.enter(m)
+		return out, changes, nil
+	case *lockpb.Extend:
+		out, changes := s.extend(m)
+		return out, changes, nil
+	case *lockpb.Leave:
+		out, changes := s.leave(m)
 		return out, changes, nil
 	case *lockpb.Renew:
 		out, changes := s.renew(m)
@@ -245,7 +269,8 @@ func matchesLease(current *Lock, l *lockpb.Lapsed) bool {
 	return current != nil && l != nil && current.Token == l.Token && current.Renewals == l.Renewals
 }
 
-func (s *State) acquire(m *lockpb.Acquire) (Outcome, []journal.Change) {
+// acquire acquires a lock that is free or has lapsed. The fields that only claims use are taken from `claimed`.
+func (s *State) acquire(m *lockpb.Acquire, claimed Lock) (Outcome, []journal.Change) {
 	current := s.Get(m.Key)
 	if current != nil && !matchesLease(current, m.Lapsed) {
 		return Outcome{Fault: alreadyHeld(current)}, nil
@@ -253,6 +278,7 @@ func (s *State) acquire(m *lockpb.Acquire) (Outcome, []journal.Change) {
 	counter := s.Row("")
 	l := &Lock{
 		Key: m.Key, Owner: m.Owner, Client: m.Client, User: m.Actor.GetUser(), IP: m.Actor.GetIp(), SinceMs: m.AtMs, LeaseMs: m.LeaseMs,
+		Holds: claimed.Holds, Reentrant: claimed.Reentrant, Session: claimed.Session,
 		// Starting from the current time keeps tokens increasing even if the last token is unknown: on a new
 		// server, or after restoring an older backup.
 		Token: uint64(max(m.AtMs, 1)),

@@ -97,11 +97,14 @@ func anyCommand(t *rapid.T, tokens []uint64) journal.Command {
 	key := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "key")
 	token := rapid.SampledFrom(tokens).Draw(t, "token")
 	lapsed := &lockpb.Lapsed{Key: key, Token: token, Renewals: rapid.Uint64Range(0, 1).Draw(t, "renewals")}
-	kind := rapid.SampledFrom([]journal.Kind{KindAcquire, KindRenew, KindRelease, KindExpire}).Draw(t, "kind")
+	kind := rapid.SampledFrom([]journal.Kind{KindAcquire, KindRenew, KindRelease, KindExpire, KindEnter, KindEnter, KindExtend, KindLeave}).Draw(t, "kind")
+	session := rapid.SampledFrom([]string{"s", "t"}).Draw(t, "session")
 	m := map[journal.Kind]proto.Message{
 		KindAcquire: &lockpb.Acquire{Key: key, Owner: rapid.SampledFrom([]string{"", "o"}).Draw(t, "owner"), AtMs: rapid.Int64Range(0, 50).Draw(t, "at"), LeaseMs: 5, Lapsed: lapsed},
 		KindRenew:   &lockpb.Renew{Key: key, Token: token, LeaseMs: 6}, KindRelease: &lockpb.Release{Key: key, Token: token},
 		KindExpire: &lockpb.Expire{Lapsed: []*lockpb.Lapsed{lapsed}},
+		KindEnter:  &lockpb.Enter{Acquire: &lockpb.Acquire{Key: key, Owner: "o", LeaseMs: 5, Lapsed: lapsed}, Session: session, Reentrant: true},
+		KindExtend: &lockpb.Extend{Key: key, Owner: "o", Session: session, LeaseMs: 6}, KindLeave: &lockpb.Leave{Key: key, Owner: "o", Session: session},
 	}[kind]
 	return command(t, kind, m)
 }

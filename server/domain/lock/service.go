@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -106,7 +107,8 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	if o.Leads == nil {
 		o.Leads = func() bool { return true }
 	}
-	s := &Service{state: NewState(), leases: newLeases(), queue: &queue{maxWaiting: o.MaxWaiting, byKey: make(map[string][]*waiter)}, clock: c, opts: o}
+	s := &Service{state: NewState(), leases: newLeases(), clock: c, opts: o}
+	s.queue = &queue{maxWaiting: o.MaxWaiting, joined: make(chan struct{}, 1), byKey: make(map[string][]*waiter)}
 	s.state.onEvent = o.OnEvent
 	s.state.changed = func(before, after *Lock) {
 		s.leases.changed(before, after)
@@ -232,15 +234,24 @@ func (s *Service) wakeNext(key string) {
 }
 
 func (s *Service) try(ctx context.Context, by Actor, r Request) (*Lock, error) {
+	m, err := s.acquireCommand(by, r)
+	if err != nil {
+		return nil, err
+	}
+	// Finish the request even if the caller stops waiting now.
+	out, err := s.submit(context.WithoutCancel(ctx), KindAcquire, m)
+	return out.Lock, err
+}
+
+// acquireCommand returns the command for a request, or a Limited fault if there are too many locks.
+func (s *Service) acquireCommand(by Actor, r Request) (*lockpb.Acquire, error) {
 	current := s.state.Get(r.Key)
 	if n := s.state.Len(); current == nil && n >= s.opts.MaxCount {
 		return nil, fault.New(fault.Limited, "limit of %d locks reached", n)
 	}
-	// Finish the request even if the caller stops waiting now.
-	out, err := s.submit(context.WithoutCancel(ctx), KindAcquire, &lockpb.Acquire{
+	return &lockpb.Acquire{
 		Key: r.Key, Owner: r.Owner, Client: r.Client, Actor: by.pb(), LeaseMs: r.Lease.Milliseconds(), AtMs: clock.Millis(s.clock), Lapsed: s.leases.expiredLease(current),
-	})
-	return out.Lock, err
+	}, nil
 }
 
 // Renew restarts a lease with a new length. The holder must measure the lease from the time when it sent the
@@ -264,8 +275,12 @@ func (s *Service) Release(ctx context.Context, by Actor, key string, token uint6
 	return out.Released > 0, err
 }
 
-// Run ends expired leases until ctx ends. It reports write errors to the `failed` callback and retries.
+// Run ends expired leases and reminds waiting clients until ctx ends. It reports write errors to the `failed`
+// callback and retries.
 func (s *Service) Run(ctx context.Context, failed func(error)) error {
+	var reminding sync.WaitGroup
+	defer reminding.Wait()
+	reminding.Go(func() { s.remindWaiters(ctx) })
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {

@@ -59,6 +59,7 @@ type Conn struct {
 	// `configs` and `services` are the client's fuzzy watches.
 	configs  patterns[config.Key]
 	services patterns[naming.Key]
+	locks    atomic.Pointer[lockClient] // nil until the first lock request
 
 	mu               sync.Mutex // guards the fields below
 	ended            bool
@@ -325,6 +326,9 @@ func (c *Conn) end() {
 	c.srv.removeClient(c)
 	c.configs.end()
 	c.services.end()
+	if c.locks.Load() != nil {
+		c.srv.cfg.Locks.CancelWaits(c.link.id)
+	}
 	if c.naming != nil && !c.srv.moved.retain(c) {
 		c.naming.Close("the connection ended")
 	}

@@ -1,10 +1,14 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -15,20 +19,35 @@ import (
 
 func registerLocks(s *Server) { s.handlers["LockOperationRequest"] = s.lockOperation }
 
-// Values in lock requests of the Nacos SDK. lockDefaultLease replaces a negative lease.
+// Lock types. Locks of the first have no owner; the others were added in Java SDK 3.3.
 const (
-	lockType         = "NACOS_LOCK"
-	lockAcquire      = "ACQUIRE"
-	lockRelease      = "RELEASE"
-	lockExpire       = "EXPIRE" // decoded, but rejected
+	lockPlain        = "NACOS_LOCK"
+	lockReentrant    = "REENTRANT"
+	lockNonReentrant = "NON_REENTRANT"
+)
+
+// Lock operations. lockExpire and lockCleanup are internal to Nacos: they are decoded, but rejected.
+const (
+	lockAcquire    = "ACQUIRE"
+	lockRelease    = "RELEASE"
+	lockRenew      = "RENEW"
+	lockCancelWait = "CANCEL_WAIT"
+	lockExpire     = "EXPIRE"
+	lockCleanup    = "CLEANUP_CONNECTION"
+)
+
+const (
+	// lockDefaultLease replaces a negative lease.
 	lockDefaultLease = 30 * time.Second
+	// lockMaxWait limits how long a client stays queued without a request. The SDK repeats it when that time expires.
+	lockMaxWait = time.Hour
 )
 
 // lockRequest is a decoded LockOperationRequest.
 type lockRequest struct {
-	operation, key, kind         string
+	operation, key, kind, owner  string
 	hasKey, hasType, hasInstance bool
-	leaseMs                      int64
+	leaseMs, waitMs              int64
 	hasLease                     bool
 }
 
@@ -39,10 +58,11 @@ func readLock(body []byte) (r lockRequest, err error) {
 			if err := v.Text(&r.operation, nil); err != nil {
 				return err
 			}
-			if r.operation != "" && r.operation != lockAcquire && r.operation != lockRelease && r.operation != lockExpire {
-				return fastjson.ErrBody // Nacos fails to decode other values, too
+			switch r.operation {
+			case "", lockAcquire, lockRelease, lockRenew, lockCancelWait, lockExpire, lockCleanup:
+				return nil
 			}
-			return nil
+			return fastjson.ErrBody // Nacos fails to decode other values, too
 		case "lockInstance":
 			if r.hasInstance = !v.IsNull(); !r.hasInstance {
 				return nil
@@ -53,6 +73,10 @@ func readLock(body []byte) (r lockRequest, err error) {
 					return v.Text(&r.key, &r.hasKey)
 				case "lockType":
 					return v.Text(&r.kind, &r.hasType)
+				case "owner":
+					return v.Text(&r.owner, nil)
+				case "waitTime":
+					return v.Int(&r.waitMs)
 				case "expiredTime":
 					r.hasLease = !v.IsNull()
 					return v.Int(&r.leaseMs)
@@ -75,13 +99,29 @@ func (r *lockRequest) lease() time.Duration {
 	return time.Duration(min(max(r.leaseMs, 1), lock.MaxLease.Milliseconds())) * time.Millisecond
 }
 
-// lockResponse returns the success response. result tells whether the lock was acquired or released.
-func lockResponse(result bool) reply {
-	text := `{"resultCode":200,"errorCode":0,"result":false,"success":true}`
-	if result {
-		text = `{"resultCode":200,"errorCode":0,"result":true,"success":true}`
+// lockResult is the result of a lock operation.
+type lockResult struct {
+	Success bool
+	Holds   int // how often the owner holds the lock
+	// Position is the client's place in the queue, from 0, or notWaiting.
+	Position int
+	Message  string
+}
+
+const notWaiting = -1
+
+// lockResponse returns the response to a request that was executed. For the lock type of older SDKs, it only says
+// whether the operation succeeded.
+func lockResponse(kind string, r lockResult) reply {
+	b := fmt.Appendf(nil, `{"resultCode":200,"errorCode":0,"result":%t`, r.Success)
+	if kind != lockPlain {
+		b = fmt.Appendf(b, `,"lockResult":{"success":%t,"reentrantCount":%d,"waitPosition":%d,"waiting":%t`, r.Success, r.Holds, r.Position, r.Position != notWaiting)
+		if r.Message != "" {
+			b = fastjson.AppendString(append(b, `,"errorMessage":`...), r.Message)
+		}
+		b = append(b, '}')
 	}
-	return reply{payload.Encode("LockOperationResponse", "", []byte(text))}
+	return reply{payload.Encode("LockOperationResponse", "", append(b, `,"success":true}`...))}
 }
 
 // lockFailure returns a failure response with errorCode 0, as Nacos does.
@@ -90,45 +130,93 @@ func (s *Server) lockFailure(message string) reply {
 	return s.fail(reply{payload.Encode("LockOperationResponse", "", append(body[:len(body)-1], `,"result":false}`...))})
 }
 
-// lockOperation handles LockOperationRequest on connections of any module. The protocol has no lock owners:
-// any client may release a lock, and the lock outlives the connection that acquired it.
+// lockOperation handles LockOperationRequest on connections of any module. Locks outlive the connection that
+// acquired them.
 func (s *Server) lockOperation(ctx context.Context, c *Conn, m *payload.Message) reply {
 	r, err := readLock(m.Body)
 	switch {
 	case err != nil:
 		return s.fail(unparsable(err))
-	case r.operation != lockAcquire && r.operation != lockRelease:
+	case r.operation == "" || r.operation == lockExpire || r.operation == lockCleanup:
 		return s.lockFailure("There is no Handler of such operations!")
 	case !r.hasInstance:
 		return s.fail(handlerFailure(codeFail, "lockInstance is required"))
-	case r.operation == lockAcquire && !r.hasLease:
+	case (r.operation == lockAcquire || r.operation == lockRenew) && !r.hasLease:
 		return s.fail(handlerFailure(codeFail, "expiredTime is required"))
 	case !r.hasKey || !r.hasType:
 		return s.lockFailure("lockType or lockKey is null.")
-	case r.kind != lockType:
+	case r.kind != lockPlain && r.kind != lockReentrant && r.kind != lockNonReentrant:
 		return s.lockFailure("lockType: " + r.kind + " is not exist.")
+	case utf8.RuneCountInString(r.owner) > lock.MaxName:
+		return s.lockFailure(fmt.Sprintf("the lock owner must have at most %d characters", lock.MaxName))
 	}
-	by, done := lock.Actor{User: operatorName(ctx, ""), IP: c.Client.IP}, false
-	if r.operation == lockRelease {
-		done, err = s.release(ctx, c, by, r.key)
-	} else {
-		_, err = s.cfg.Locks.Acquire(ctx, by, lock.Request{Key: r.key, Client: c.clientProgram(), Lease: r.lease()})
-		done = err == nil
-	}
+	result, err := s.changeLock(ctx, c, &r)
 	var f *fault.Error
-	switch {
-	case err == nil || fault.CodeOf(err) == lock.CodeHeld:
-		return lockResponse(done)
-	case fault.CodeOf(err) == auth.CodeMayNot:
+	switch code := fault.CodeOf(err); {
+	case err == nil:
+		return lockResponse(r.kind, result)
+	case code == lock.CodeHeld || code == lock.CodeLost:
+		return lockResponse(r.kind, lockResult{Position: notWaiting, Message: fault.TextOf(err)})
+	case code == auth.CodeMayNot:
 		return s.authFailure("LockOperationRequest", err)
 	case !errors.As(err, &f) || f.Kind == fault.Internal:
 		s.cfg.Log.Error("gRPC request failed", "type", "LockOperationRequest", "error", err)
+		c.lockClient().failures.Add(1)
 		return s.lockFailure("internal error")
+	case f.Kind == fault.Invalid || f.Kind == fault.Limited && r.operation == lockAcquire:
+	case r.operation == lockRenew: // SDKs retry after an ErrorResponse
+		return s.fail(handlerFailure(codeFail, f.Text))
+	default:
+		c.lockClient().failures.Add(1)
 	}
 	return s.lockFailure(f.Text)
 }
 
-// release releases a lock, no matter which client acquired it. If authentication is on, the user must have
+// changeLock executes a valid request.
+func (s *Server) changeLock(ctx context.Context, c *Conn, r *lockRequest) (result lockResult, err error) {
+	locks, client := s.cfg.Locks, c.lockClient()
+	by, id := lock.Actor{User: operatorName(ctx, ""), IP: c.Client.IP}, lock.WaiterID{Conn: c.link.id, Name: r.owner}
+	claim := lock.Claim{
+		Key: r.key, Client: c.clientProgram(), Session: c.link.id + "/" + strconv.FormatUint(client.failures.Load(), 10),
+		Reentrant: r.kind == lockReentrant, AutoRenewed: r.leaseMs < 0, Lease: r.lease(),
+	}
+	plain, name := r.kind == lockPlain, lockName{key: r.key, kind: r.kind, owner: r.owner}
+	if !plain {
+		claim.Owner = cmp.Or(r.owner, c.link.id) // as in Nacos
+	}
+	result = lockResult{Success: true, Position: notWaiting}
+	switch {
+	case r.operation == lockCancelWait:
+		locks.CancelWait(r.key, id)
+	case r.operation == lockRelease && plain:
+		result.Success, err = s.release(ctx, c, by, r.key)
+	case r.operation == lockRelease:
+		result.Holds, err = locks.Leave(ctx, by, claim)
+	case r.operation == lockRenew && plain:
+		_, err = locks.Renew(ctx, r.key, client.token(name), claim.Lease)
+	case r.operation == lockRenew:
+		err = locks.Extend(ctx, by, claim)
+	default:
+		var w *lock.Waiter
+		if r.waitMs > 0 {
+			timeout := time.Duration(min(r.waitMs, lockMaxWait.Milliseconds())) * time.Millisecond
+			w = &lock.Waiter{ID: id, Timeout: timeout, Notify: func(available bool) { c.notifyLock(name, available) }}
+		}
+		l, position, err := locks.Enter(ctx, by, claim, w)
+		if l == nil {
+			if !c.Open() { // it ended before the client was queued
+				locks.CancelWait(r.key, id)
+			}
+			return lockResult{Position: position}, err
+		}
+		if result.Holds = l.Holds; plain {
+			client.remember(name, l.Token, locks)
+		}
+	}
+	return result, err
+}
+
+// release releases a lock without an owner, no matter which client acquired it. If authentication is on, the user must have
 // acquired the lock or have write permission for it.
 func (s *Server) release(ctx context.Context, c *Conn, by lock.Actor, key string) (bool, error) {
 	if s.cfg.Users == nil {

@@ -48,7 +48,10 @@ func TestLockOperations(t *testing.T) {
 		{"a free lock can't be released", 0, "RELEASE", lockOf(""), no, 0, ""},
 		{"a free lock is acquired", 0, "ACQUIRE", lockOf(`,"expiredTime":60000,"params":{"x":1}`), yes, time.Minute, "shop"},
 		{"nobody else gets it", 1, "ACQUIRE", lockOf(`,"expiredTime":60000`), no, time.Minute, "shop"},
-		{"nor the same one again", 0, "ACQUIRE", lockOf(`,"expiredTime":60000`), no, time.Minute, "shop"},
+		{"nobody else renews it", 1, "RENEW", lockOf(`,"expiredTime":1`), no, time.Minute, "shop"},
+		{"its holder does", 0, "RENEW", lockOf(`,"expiredTime":60000`), yes, time.Minute, "shop"},
+		{"SDK 3.3 cancels each failed attempt", 1, "CANCEL_WAIT", lockOf(`,"owner":null`), yes, time.Minute, "shop"},
+		{"its holder doesn't get it again", 0, "ACQUIRE", lockOf(`,"expiredTime":60000`), no, time.Minute, "shop"},
 		{"anybody releases it", 1, "RELEASE", lockOf(`,"expiredTime":-1`), yes, 0, ""},
 		{"without a time it is held for 30 s, by an SDK that names no application", 1, "ACQUIRE", lockOf(`,"expiredTime":-1`), yes, 30 * time.Second, "Nacos-Java-Client:v3.1.1"},
 		{"it is released", 1, "RELEASE", lockOf(""), yes, 0, ""},
@@ -86,6 +89,48 @@ func TestLockOperations(t *testing.T) {
 	if _, held := s.Locks().Get("a"); err != nil || fmt.Sprint(m.Field("result")) != "false" || !held {
 		t.Errorf("answered %s, %v; held is %v", m, err, held)
 	}
+}
+
+func TestOwnedLocksAndWaiting(t *testing.T) {
+	t.Parallel()
+	s := servertest.Start(t)
+	pushes := make(chan rpctest.Message, 1)
+	holder := dial(t, s.GRPC, rpctest.Options{Setup: lockSetup("shop")})
+	waiter := dial(t, s.GRPC, rpctest.Options{Setup: lockSetup("shop"), Push: func(m rpctest.Message) bool {
+		if m.Type == "LockNotificationRequest" && len(pushes) == 0 {
+			pushes <- m
+		}
+		return true
+	}})
+	expect := func(c *rpctest.Client, operation, fields, want string) {
+		t.Helper()
+		m := call(t, c, "LockOperationRequest", []byte(`{"lockInstance":{"key":"a","expiredTime":600000,`+fields+`},"lockOperationEnum":"`+operation+`"}`))
+		if !strings.Contains(string(m.Body), `"lockResult":{"success":`+want) {
+			t.Fatalf("%s %s: got %s, want %s", operation, fields, m, want)
+		}
+	}
+	const first, second = `"lockType":"REENTRANT","owner":"c:1"`, `"lockType":"NON_REENTRANT","owner":"d:1","waitTime":600000`
+	expect(holder, "ACQUIRE", first, `true,"reentrantCount":1`)
+	expect(holder, "ACQUIRE", first, `true,"reentrantCount":2`)
+	expect(holder, "RENEW", first, `true`)
+	expect(waiter, "RENEW", second, `false`)
+	expect(waiter, "RELEASE", second, `false,"reentrantCount":0,"waitPosition":-1,"waiting":false,"errorMessage":"lock a is not held by d:1"`)
+	expect(waiter, "ACQUIRE", `"lockType":"REENTRANT"`, `false,"reentrantCount":0,"waitPosition":-1`)
+	expect(holder, "ACQUIRE", second, `false,"reentrantCount":0,"waitPosition":0`)
+	expect(holder, "CANCEL_WAIT", second, `true`)
+	expect(waiter, "ACQUIRE", second, `false,"reentrantCount":0,"waitPosition":0`)
+	expect(holder, "RELEASE", first, `true,"reentrantCount":1`)
+	expect(holder, "RELEASE", first, `true,"reentrantCount":0`)
+	if m := await.Receive(t, "the notification", pushes); !strings.Contains(string(m.Body), `"lockKey":"a","lockType":"NON_REENTRANT","owner":"d:1","notificationType":"AVAILABLE"`) {
+		t.Errorf("pushed %s", m)
+	}
+	expect(waiter, "ACQUIRE", second, `true,"reentrantCount":1`)
+
+	// A closed connection leaves the queue, but keeps its lock.
+	expect(waiter, "ACQUIRE", second, `false,"reentrantCount":0,"waitPosition":0`)
+	waiter.Close()
+	await.True(t, "the client has left the queue", func() bool { return s.Locks().Waiting() == 0 })
+	expect(holder, "ACQUIRE", first, `false`)
 }
 
 func TestReleasingAnotherUsersLockRequiresPermission(t *testing.T) {

@@ -118,6 +118,7 @@ func (w *worker) push(c *Conn) (more bool) {
 	}
 	w.srv.configFuzzy.push(w.srv, c)
 	w.srv.serviceFuzzy.push(w.srv, c)
+	c.pushLocks()
 	w.batch = c.Session.TakePending(w.batch[:0], pushBatch)
 	for _, p := range w.batch {
 		n := w.encodedConfig(p)

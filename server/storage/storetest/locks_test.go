@@ -22,7 +22,8 @@ func drawLock(rt *rapid.T) journal.Command {
 	lapsed := &lockpb.Lapsed{Key: key, Token: token(), Renewals: rapid.Uint64Range(0, 1).Draw(rt, "renewals")}
 	var kind journal.Kind
 	var m proto.Message
-	switch rapid.IntRange(0, 5).Draw(rt, "kind") {
+	session := rapid.SampledFrom([]string{"s", "t"}).Draw(rt, "session")
+	switch rapid.IntRange(0, 9).Draw(rt, "kind") {
 	case 0, 1:
 		kind, m = lock.KindAcquire, &lockpb.Acquire{Key: key, Owner: rapid.SampledFrom([]string{"", "<ä>"}).Draw(rt, "owner"), Client: "shop", Actor: &lockpb.Actor{User: "alice", Ip: "::1"},
 			AtMs: rapid.Int64Range(1, 5).Draw(rt, "at"), LeaseMs: 5, Lapsed: lapsed}
@@ -30,6 +31,12 @@ func drawLock(rt *rapid.T) journal.Command {
 		kind, m = lock.KindRenew, &lockpb.Renew{Key: key, Token: token(), LeaseMs: 6}
 	case 3, 4:
 		kind, m = lock.KindRelease, &lockpb.Release{Key: key, Token: token(), Actor: &lockpb.Actor{User: "bob"}}
+	case 5, 6:
+		kind, m = lock.KindEnter, &lockpb.Enter{Acquire: &lockpb.Acquire{Key: key, Owner: "o", AtMs: 1, LeaseMs: 5, Lapsed: lapsed}, Session: session, Reentrant: true}
+	case 7:
+		kind, m = lock.KindExtend, &lockpb.Extend{Key: key, Owner: "o", Session: session, LeaseMs: 6}
+	case 8:
+		kind, m = lock.KindLeave, &lockpb.Leave{Key: key, Owner: "o", Session: session}
 	default:
 		kind, m = lock.KindExpire, &lockpb.Expire{Lapsed: []*lockpb.Lapsed{lapsed, lapsed}}
 	}

@@ -392,6 +392,221 @@ func (x *Expire) GetLapsed() []*Lapsed {
 	return nil
 }
 
+// Enter acquires a lock, or acquires it once more for its holder.
+type Enter struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Acquire       *Acquire               `protobuf:"bytes,1,opt,name=acquire,proto3" json:"acquire,omitempty"`
+	Session       string                 `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
+	Reentrant     bool                   `protobuf:"varint,3,opt,name=reentrant,proto3" json:"reentrant,omitempty"`
+	SameSession   bool                   `protobuf:"varint,4,opt,name=same_session,json=sameSession,proto3" json:"same_session,omitempty"` // the holder can acquire the lock again only in the session that last used it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Enter) Reset() {
+	*x = Enter{}
+	mi := &file_server_domain_lock_lockpb_lock_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Enter) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Enter) ProtoMessage() {}
+
+func (x *Enter) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_lock_lockpb_lock_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Enter.ProtoReflect.Descriptor instead.
+func (*Enter) Descriptor() ([]byte, []int) {
+	return file_server_domain_lock_lockpb_lock_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Enter) GetAcquire() *Acquire {
+	if x != nil {
+		return x.Acquire
+	}
+	return nil
+}
+
+func (x *Enter) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *Enter) GetReentrant() bool {
+	if x != nil {
+		return x.Reentrant
+	}
+	return false
+}
+
+func (x *Enter) GetSameSession() bool {
+	if x != nil {
+		return x.SameSession
+	}
+	return false
+}
+
+// Extend renews the lease of a lock.
+type Extend struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Owner         string                 `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
+	Session       string                 `protobuf:"bytes,3,opt,name=session,proto3" json:"session,omitempty"`
+	Actor         *Actor                 `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
+	LeaseMs       int64                  `protobuf:"varint,5,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Extend) Reset() {
+	*x = Extend{}
+	mi := &file_server_domain_lock_lockpb_lock_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Extend) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Extend) ProtoMessage() {}
+
+func (x *Extend) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_lock_lockpb_lock_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Extend.ProtoReflect.Descriptor instead.
+func (*Extend) Descriptor() ([]byte, []int) {
+	return file_server_domain_lock_lockpb_lock_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Extend) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Extend) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *Extend) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *Extend) GetActor() *Actor {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
+func (x *Extend) GetLeaseMs() int64 {
+	if x != nil {
+		return x.LeaseMs
+	}
+	return 0
+}
+
+// Leave undoes one Enter.
+type Leave struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Owner         string                 `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
+	Session       string                 `protobuf:"bytes,3,opt,name=session,proto3" json:"session,omitempty"`
+	Actor         *Actor                 `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Leave) Reset() {
+	*x = Leave{}
+	mi := &file_server_domain_lock_lockpb_lock_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Leave) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Leave) ProtoMessage() {}
+
+func (x *Leave) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_lock_lockpb_lock_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Leave.ProtoReflect.Descriptor instead.
+func (*Leave) Descriptor() ([]byte, []int) {
+	return file_server_domain_lock_lockpb_lock_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Leave) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Leave) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *Leave) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *Leave) GetActor() *Actor {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
 var File_server_domain_lock_lockpb_lock_proto protoreflect.FileDescriptor
 
 const file_server_domain_lock_lockpb_lock_proto_rawDesc = "" +
@@ -422,7 +637,23 @@ const file_server_domain_lock_lockpb_lock_proto_rawDesc = "" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x12'\n" +
 	"\x05actor\x18\x03 \x01(\v2\x11.nacre.lock.ActorR\x05actor\"4\n" +
 	"\x06Expire\x12*\n" +
-	"\x06lapsed\x18\x01 \x03(\v2\x12.nacre.lock.LapsedR\x06lapsedB9Z7github.com/nacre-server/nacre/server/domain/lock/lockpbb\x06proto3"
+	"\x06lapsed\x18\x01 \x03(\v2\x12.nacre.lock.LapsedR\x06lapsed\"\x91\x01\n" +
+	"\x05Enter\x12-\n" +
+	"\aacquire\x18\x01 \x01(\v2\x13.nacre.lock.AcquireR\aacquire\x12\x18\n" +
+	"\asession\x18\x02 \x01(\tR\asession\x12\x1c\n" +
+	"\treentrant\x18\x03 \x01(\bR\treentrant\x12!\n" +
+	"\fsame_session\x18\x04 \x01(\bR\vsameSession\"\x8e\x01\n" +
+	"\x06Extend\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05owner\x18\x02 \x01(\tR\x05owner\x12\x18\n" +
+	"\asession\x18\x03 \x01(\tR\asession\x12'\n" +
+	"\x05actor\x18\x04 \x01(\v2\x11.nacre.lock.ActorR\x05actor\x12\x19\n" +
+	"\blease_ms\x18\x05 \x01(\x03R\aleaseMs\"r\n" +
+	"\x05Leave\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05owner\x18\x02 \x01(\tR\x05owner\x12\x18\n" +
+	"\asession\x18\x03 \x01(\tR\asession\x12'\n" +
+	"\x05actor\x18\x04 \x01(\v2\x11.nacre.lock.ActorR\x05actorB9Z7github.com/nacre-server/nacre/server/domain/lock/lockpbb\x06proto3"
 
 var (
 	file_server_domain_lock_lockpb_lock_proto_rawDescOnce sync.Once
@@ -436,7 +667,7 @@ func file_server_domain_lock_lockpb_lock_proto_rawDescGZIP() []byte {
 	return file_server_domain_lock_lockpb_lock_proto_rawDescData
 }
 
-var file_server_domain_lock_lockpb_lock_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_server_domain_lock_lockpb_lock_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_server_domain_lock_lockpb_lock_proto_goTypes = []any{
 	(*Actor)(nil),   // 0: nacre.lock.Actor
 	(*Lapsed)(nil),  // 1: nacre.lock.Lapsed
@@ -444,17 +675,23 @@ var file_server_domain_lock_lockpb_lock_proto_goTypes = []any{
 	(*Renew)(nil),   // 3: nacre.lock.Renew
 	(*Release)(nil), // 4: nacre.lock.Release
 	(*Expire)(nil),  // 5: nacre.lock.Expire
+	(*Enter)(nil),   // 6: nacre.lock.Enter
+	(*Extend)(nil),  // 7: nacre.lock.Extend
+	(*Leave)(nil),   // 8: nacre.lock.Leave
 }
 var file_server_domain_lock_lockpb_lock_proto_depIdxs = []int32{
 	0, // 0: nacre.lock.Acquire.actor:type_name -> nacre.lock.Actor
 	1, // 1: nacre.lock.Acquire.lapsed:type_name -> nacre.lock.Lapsed
 	0, // 2: nacre.lock.Release.actor:type_name -> nacre.lock.Actor
 	1, // 3: nacre.lock.Expire.lapsed:type_name -> nacre.lock.Lapsed
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	2, // 4: nacre.lock.Enter.acquire:type_name -> nacre.lock.Acquire
+	0, // 5: nacre.lock.Extend.actor:type_name -> nacre.lock.Actor
+	0, // 6: nacre.lock.Leave.actor:type_name -> nacre.lock.Actor
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_lock_lockpb_lock_proto_init() }
@@ -468,7 +705,7 @@ func file_server_domain_lock_lockpb_lock_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_lock_lockpb_lock_proto_rawDesc), len(file_server_domain_lock_lockpb_lock_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
