@@ -80,7 +80,11 @@ func (s *Server) buildServers() (err error) {
 	if s.console != nil {
 		console.Separate(app, pages)
 	}
-	authz.Add(app, set.Auth, authz.Config{Users: s.users, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.users)})
+	guard := authz.Config{Users: s.users, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.users)}
+	authz.Add(app, set.Auth, guard)
+	if set.ConsoleShared && !set.Auth {
+		authz.AddToConsolePort(app, guard)
+	}
 	if s.settings.Metrics {
 		s.web.ServeMetrics(http.HandlerFunc(s.serveMetrics))
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/mount"
 )
 
 // Config configures a Guard. All fields except Person are required.
@@ -56,6 +57,18 @@ func Add(r fiber.Router, on bool, cfg Config) {
 	r.Use("/nacos/", g.serve)
 	r.Use("/nacre/", g.serve)
 	r.Use("/metrics", g.serve)
+}
+
+// AddToConsolePort installs the guard for the API of Nacos 3's console port at console-addr. It is needed in addition
+// to Add if authentication is off: Nacos requires a login there regardless of its setting for applications.
+func AddToConsolePort(r fiber.Router, cfg Config) {
+	g := &Guard{cfg}
+	r.Use(func(c *fiber.Ctx) error {
+		if mount.IsConsole(c.Context()) && mount.IsConsoleAPI(c.Path()) && !strings.HasPrefix(c.Path()[len("/nacos/v3"):], "/auth/") {
+			return g.serve(c)
+		}
+		return c.Next() // Add guards /auth
+	})
 }
 
 func (g *Guard) serve(c *fiber.Ctx) error {

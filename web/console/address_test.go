@@ -69,6 +69,7 @@ func TestConsoleOnSeparateAddress(t *testing.T) {
 	const api = "the API is available at http-addr"
 	s.get("/metrics").is(http.StatusNotFound, api)
 	s.get("/nacos/v1/cs/configs?dataId=a&group=g").is(http.StatusNotFound, api)
+	s.get("/v3/console/core/namespace/list").is(http.StatusNotFound, api)
 	s.get("/v3/console/health/readiness").is(http.StatusOK)
 	s.get("/readyz").is(http.StatusOK)
 	s.login()

@@ -16,6 +16,8 @@ import (
 //
 // Console pages link to some read-only API operations, so signed-in users can call those at console-addr. A session
 // is required even if authentication is off, because console-addr may be accessible to more clients than the API.
+//
+// With Settings.ConsoleShared, console-addr replaces the console port of Nacos 3, so it serves that port's API, too.
 func Separate(r fiber.Router, d page.Deps) {
 	user, at := page.SignedInUser(d.Auth), d.Settings.ConsoleAddr
 	r.Use(func(c *fiber.Ctx) error {
@@ -31,6 +33,7 @@ func Separate(r fiber.Router, d page.Deps) {
 				return fiber.NewError(fiber.StatusNotFound, "the console is available at "+at+" (console-addr)")
 			}
 		case ofConsole, path == page.PathFeedSocket, strings.Contains(path, "/console/health/"), path == mount.Context+"/actuator/health":
+		case d.Settings.ConsoleShared && mount.IsConsoleAPI(path): // see authz.AddToConsolePort
 		case !reads || user(c) == nil:
 			return fiber.NewError(fiber.StatusNotFound, "this address serves only the console; the API is available at http-addr")
 		}

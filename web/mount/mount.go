@@ -162,7 +162,7 @@ func (p Paths) resolve(path, prefix string) (string, location) {
 	if route, ok := aliases[path]; ok {
 		return route, at
 	}
-	if version(path) && (bare || isHealth(path)) {
+	if version(path) && (bare || isHealth(path) || isConsoleAPI(path)) {
 		return Context + path, at
 	}
 	return path, at
@@ -197,6 +197,18 @@ func version(path string) bool {
 // serves these paths on the separate port of its console.
 func isHealth(path string) bool {
 	return strings.HasPrefix(path[3:], "/console/health/") || strings.HasPrefix(path[3:], "/admin/core/state/")
+}
+
+// IsConsoleAPI reports whether the path of a route belongs to the APIs that Nacos 3 serves on the port of its
+// console. Their clients send no context path.
+func IsConsoleAPI(route string) bool {
+	path, ok := strings.CutPrefix(route, Context)
+	return ok && version(path) && isConsoleAPI(path)
+}
+
+// isConsoleAPI is like IsConsoleAPI, for a path that starts with its version.
+func isConsoleAPI(path string) bool {
+	return strings.HasPrefix(path[3:], "/console/") || strings.HasPrefix(path[3:], "/auth/")
 }
 
 // Clean normalizes a path prefix: it has a leading slash and no trailing one, and is "" for the root. It

@@ -30,6 +30,8 @@ func TestRequestPathsMapToRoutes(t *testing.T) {
 		{name: "an API to which a page links, by the same", asked: "/nacos/nacos/v3/console/server/state", route: "/nacos/v3/console/server/state", base: "/nacos"},
 		{name: "the feed, by the same", asked: "/nacos/ws/feed", route: "/ws/feed", base: "/nacos"},
 
+		{name: "the API of Nacos 3's console port", asked: "/v3/console/cs/config?a=1", route: "/nacos/v3/console/cs/config?a=1"},
+		{name: "its login", asked: "/v3/auth/user/login", route: "/nacos/v3/auth/user/login"},
 		{name: "a probe without the context path", asked: "/v3/console/health/readiness", route: "/nacos/v3/console/health/readiness"},
 
 		{name: "a probe of Spring's deployments", asked: "/actuator/health", route: "/nacos/actuator/health"},

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/gofiber/fiber/v2"
+
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
@@ -33,6 +35,23 @@ func LegacyTenant(id string) string {
 		return ""
 	}
 	return id
+}
+
+// AsRequested returns the spelling of a namespace ID for a response, given the spelling of the API version.
+//
+// Tools for both Nacos 2 and 3, such as the Terraform provider, send `tenant` and `namespaceId` together. They get
+// the default namespace as they spelled it, "" or "public", because they take another spelling for another namespace.
+func AsRequested(c *fiber.Ctx, shown string) string {
+	args := c.Context().QueryArgs()
+	if shown != "" && shown != resource.DefaultNamespace || !args.Has("tenant") || !args.Has("namespaceId") {
+		return shown
+	}
+	for _, spelling := range []string{"", resource.DefaultNamespace} {
+		if string(args.Peek("tenant")) == spelling && string(args.Peek("namespaceId")) == spelling {
+			return spelling
+		}
+	}
+	return shown
 }
 
 // GroupKey returns a configuration's key as listener queries show it: dataId+group, plus +tenant unless the

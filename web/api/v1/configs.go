@@ -201,9 +201,10 @@ func (a *api) show(c *fiber.Ctx, p *nacos.Params) error {
 	if e == nil {
 		return nacos.SendText(c, fiber.StatusOK, nacos.JSONUTF8, "")
 	}
-	x := advanceOf(e)
+	info, x := nacos.ConfigInfoOf(e), advanceOf(e)
+	info.Tenant = nacos.AsRequested(c, info.Tenant)
 	return sendJSON(c, fiber.StatusOK, allInfo{
-		ConfigInfo: nacos.ConfigInfoOf(e), CreateTime: x.CreateTime, ModifyTime: x.ModifyTime, CreateUser: x.CreateUser, CreateIP: x.CreateIP,
+		ConfigInfo: info, CreateTime: x.CreateTime, ModifyTime: x.ModifyTime, CreateUser: x.CreateUser, CreateIP: x.CreateIP,
 		Desc: x.Desc, Use: x.Use, Effect: x.Effect, Schema: x.Schema, ConfigTags: x.ConfigTags,
 	})
 }

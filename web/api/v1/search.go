@@ -72,7 +72,11 @@ func (a *api) search(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return sendJSON(c, fiber.StatusOK, nacos.PageOf(page, func(e *config.Entry) nacos.ConfigInfo { return searchResult(e, blur, len(f.Tags) > 0) }))
+	return sendJSON(c, fiber.StatusOK, nacos.PageOf(page, func(e *config.Entry) nacos.ConfigInfo {
+		info := searchResult(e, blur, len(f.Tags) > 0)
+		info.Tenant = nacos.AsRequested(c, info.Tenant)
+		return info
+	}))
 }
 
 // searchResult converts e for search results. As in Nacos, some fields are null, depending on the kind of search.

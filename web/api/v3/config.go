@@ -66,7 +66,9 @@ func (a *api) getConfig(c *fiber.Ctx, p *nacos.Params, s side) error {
 	it := a.Configs.Item(k)
 	switch {
 	case it != nil && it.Formal != nil:
-		return nacos.OK(c, detailOf(it.Formal))
+		detail := detailOf(it.Formal)
+		detail.NamespaceID = nacos.AsRequested(c, detail.NamespaceID)
+		return nacos.OK(c, detail)
 	case s == console:
 		return nacos.OK(c, nil)
 	}
@@ -167,6 +169,7 @@ func (a *api) listConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 	}
 	return nacos.OK(c, nacos.PageOf(found, func(e *config.Entry) basicInfo {
 		b := listed(e)
+		b.NamespaceID = nacos.AsRequested(c, b.NamespaceID)
 		b.MD5 = nacos.NullText(a.ShownMD5(c, e.Key, e.MD5))
 		return b
 	}))
