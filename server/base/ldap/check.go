@@ -23,32 +23,44 @@ func (d *Directory) Check(ctx context.Context, name, password string) (found []F
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
 	defer cancel()
 	var c *conn
+	var rejected error // why c didn't accept the service account
 	for i, server := range d.cfg.URLs {
-		opened, err := d.dial(ctx, server, len(d.cfg.URLs)-i)
+		shares := len(d.cfg.URLs) - i
+		if c != nil {
+			shares++ // for the steps below
+		}
+		opened, err := d.dial(ctx, server, shares)
 		if err != nil {
 			add(false, "connection", "%v", err)
 			continue
 		}
 		defer opened.Close()
+		if err = opened.greet(ctx); !isResponse(err) {
+			add(false, "connection", "%v", err)
+			continue
+		}
 		if _, encrypted := opened.TLSConnectionState(); encrypted {
 			add(true, "connection", "%s, encrypted", server)
 		} else {
 			add(true, "connection", "%s, not encrypted: set ldap-start-tls, or use an ldaps:// URL", server)
 		}
 		if c == nil {
-			c = opened
+			c, rejected = opened, err
 		}
 	}
 	if c == nil {
 		return found
 	}
-	if err := c.bindService(); err != nil {
+	hidden, err := c.hiddenGroups()
+	switch err = errors.Join(rejected, err); {
+	case err != nil:
 		add(false, "search account", "%v", err)
 		return found
-	}
-	if d.cfg.BindDN == "" {
+	case len(hidden) > 0:
+		add(true, "search account", "none: %s", hiddenText(hidden))
+	case d.cfg.BindDN == "":
 		add(true, "search account", "none, searching anonymously")
-	} else {
+	default:
 		add(true, "search account", "%s", d.cfg.BindDN)
 	}
 	if name == "" {
@@ -81,6 +93,10 @@ func (d *Directory) Check(ctx context.Context, name, password string) (found []F
 	switch c.addGroups(&a, e); {
 	case a.GroupsMissing != "":
 		add(false, "groups", "%s", a.GroupsMissing)
+	case a.WhyUnknown != "":
+		add(false, "groups", "%s", a.WhyUnknown)
+	case len(a.Groups) == 0 && len(hidden) > 0:
+		add(true, "groups", "unknown without ldap-bind-dn; a login reads them as the user")
 	case len(a.Groups) == 0:
 		add(true, "groups", "none below %s", d.cfg.GroupBaseDN)
 	default:
@@ -88,7 +104,7 @@ func (d *Directory) Check(ctx context.Context, name, password string) (found []F
 	}
 	if len(a.Roles) > 0 {
 		add(true, "roles", "%s", strings.Join(a.Roles, ", "))
-	} else if a.GroupsMissing == "" {
+	} else if a.GroupsMissing == "" && a.WhyUnknown == "" && len(hidden) == 0 {
 		add(true, "roles", "none from groups (ldap-roles); administrators can assign roles in the console")
 	}
 	if password != "" {

@@ -2,6 +2,9 @@ package ldap
 
 import (
 	"encoding/binary"
+	"errors"
+	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,12 +33,17 @@ func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 	}
 	seen := make(map[string]bool)
 	var next []string // DNs of groups whose parents aren't known yet
+	var partial error // why groups may be missing
 	add := func(dn string) {
 		parsed, err := goldap.ParseDN(dn)
 		if err != nil || len(parsed.RDNs) == 0 || !base.EqualFold(parsed) && !base.AncestorOfFold(parsed) {
 			return
 		}
-		if key := strings.ToLower(parsed.String()); !seen[key] && len(seen) < maxGroups {
+		switch key := strings.ToLower(parsed.String()); {
+		case seen[key]:
+		case len(seen) == maxGroups:
+			partial = fmt.Errorf("the user is in more than %d groups", maxGroups)
+		default:
 			seen[key] = true
 			next = append(next, dn)
 			a.Groups = append(a.Groups, parsed.RDNs[0].Attributes[0].Value)
@@ -63,7 +71,9 @@ func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 	for range levels {
 		for _, filter := range filters {
 			found, err := c.search(c.d.cfg.GroupBaseDN, filter, 0, []string{"1.1"}) // 1.1: no attributes
-			if err != nil {
+			if errors.Is(err, errCutOff) {
+				partial = err
+			} else if err != nil {
 				a.Groups, a.GroupsMissing = nil, "search for groups: "+err.Error()
 				return
 			}
@@ -93,6 +103,55 @@ func (c *conn) addGroups(a *Account, e *goldap.Entry) {
 			a.Roles = append(a.Roles, role)
 		}
 	}
+	if partial != nil {
+		c.d.markUnknown(a, c.d.mappedGroups(), partial.Error()+"; narrow ldap-group-base-dn or ldap-group-filter")
+	}
+}
+
+// mappedGroups returns the names of the groups that have roles.
+func (d *Directory) mappedGroups() (groups []string) {
+	for _, pair := range d.cfg.Roles {
+		if group, _, _ := strings.Cut(pair, "="); !containsName(groups, group) {
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}
+
+// markUnknown records that the user may be in groups in which the search didn't find the user.
+func (d *Directory) markUnknown(a *Account, groups []string, why string) {
+	for _, pair := range d.cfg.Roles {
+		if group, role, _ := strings.Cut(pair, "="); containsName(groups, group) && !slices.Contains(a.Roles, role) {
+			a.UnknownRoles, a.WhyUnknown = append(a.UnknownRoles, role), why
+		}
+	}
+}
+
+// memberCondition matches the conditions of a group filter that name a member. Its group is the attribute.
+var memberCondition = regexp.MustCompile(`\(([A-Za-z][\w-]*)[^()]*\{(?:dn|name)\}[^()]*\)`)
+
+// hiddenGroups returns the groups with roles of which anonymous searches see no member, or none if there is a service
+// account. FreeIPA shows members only after a login, and reports no error before.
+func (c *conn) hiddenGroups() (hidden []string, err error) {
+	cfg := &c.d.cfg
+	if cfg.BindDN != "" {
+		return nil, nil
+	}
+	anyMember := memberCondition.ReplaceAllString(cfg.GroupFilter, "($1=*)")
+	for _, group := range c.d.mappedGroups() {
+		found, err := c.search(cfg.GroupBaseDN, "(&(cn="+goldap.EscapeFilter(group)+")"+anyMember+")", 1, []string{"1.1"})
+		if err != nil && c.IsClosing() {
+			return nil, fmt.Errorf("search for groups: %w", err)
+		}
+		if len(found) == 0 {
+			hidden = append(hidden, group)
+		}
+	}
+	return hidden, nil
+}
+
+func hiddenText(groups []string) string {
+	return "anonymous searches show no members of " + strings.Join(groups, ", ") + ", so these roles change only at a login; set ldap-bind-dn and ldap-bind-password"
 }
 
 // primaryGroup returns the DN of a user's primary group in Active Directory, usually Domain Users, or "" if there

@@ -58,6 +58,10 @@ type Account struct {
 	Groups, Roles []string
 	// GroupsMissing is the reason why the groups couldn't be read, "" if they could. Roles are unknown then.
 	GroupsMissing string
+	// UnknownRoles are the roles that the user may have besides Roles, because the directory showed only a part of
+	// the memberships. WhyUnknown is the reason.
+	UnknownRoles []string
+	WhyUnknown   string
 }
 
 var (
@@ -85,7 +89,7 @@ type Directory struct {
 	slots      chan struct{}
 
 	mu    sync.Mutex
-	first int // index of the server that responded last
+	first int // index of the server to try first
 	// problem is the last error that prevented a login, or nil if the directory has worked since. problemAt is when
 	// it occurred.
 	problem   error
@@ -229,6 +233,11 @@ func (d *Directory) Each(ctx context.Context, names []string, visit func(name st
 		return err
 	}
 	defer c.Close()
+	c.extend()
+	hidden, err := c.hiddenGroups()
+	if err != nil {
+		return err
+	}
 	for _, name := range names {
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -247,6 +256,9 @@ func (d *Directory) Each(ctx context.Context, names []string, visit func(name st
 			}
 			if len(d.cfg.Roles) > 0 && a.Disabled == "" {
 				c.addGroups(&a, e)
+				if len(hidden) > 0 {
+					d.markUnknown(&a, hidden, hiddenText(hidden))
+				}
 			}
 			visit(name, a, true)
 		}
@@ -299,6 +311,8 @@ type conn struct {
 	d   *Directory
 	url string
 	raw net.Conn
+	// deadline is when requests time out, as clock.Mono.
+	deadline time.Time
 }
 
 // connect connects to the first server that responds, and logs in with the service account.
@@ -336,14 +350,35 @@ func (d *Directory) open(ctx context.Context, server string, remaining int) (*co
 	if err != nil {
 		return nil, err
 	}
-	if err := c.bindService(); err != nil {
+	if err := c.greet(ctx); err != nil {
 		c.Close()
 		return nil, err
 	}
 	return c, nil
 }
 
-// dial opens an encrypted connection, or an unencrypted one if that is configured.
+// greet logs in with the service account, and then extends the deadline to that of ctx. A frozen server still accepts
+// connections, so only a response shows that it works.
+func (c *conn) greet(ctx context.Context) error {
+	err := c.bindService()
+	if c.d.cfg.BindDN == "" && len(c.d.cfg.URLs) > 1 {
+		if failed := c.UnauthenticatedBind(""); !isResponse(failed) { // a refusal is a response, too
+			err = fmt.Errorf("connect to %s: %w", c.url, c.explain(failed))
+		}
+	}
+	end, _ := ctx.Deadline()
+	c.setDeadline(end)
+	return err
+}
+
+// isResponse reports whether the result of a request came from the server, as opposed to a failed connection.
+func isResponse(err error) bool {
+	result, ok := errors.AsType[*goldap.Error](err)
+	return err == nil || ok && (result.ResultCode < goldap.ErrorNetwork || result.ResultCode > goldap.ErrorEmptyPassword)
+}
+
+// dial opens an encrypted connection, or an unencrypted one if that is configured. Its deadline is the server's share
+// of the time, which leaves time for the remaining servers.
 func (d *Directory) dial(ctx context.Context, server string, remaining int) (*conn, error) {
 	u, err := url.Parse(server)
 	if err != nil {
@@ -366,7 +401,7 @@ func (d *Directory) dial(ctx context.Context, server string, remaining int) (*co
 		return nil, err
 	}
 	until, _ := trying.Deadline()
-	_ = raw.SetDeadline(until)
+	c.setDeadline(until)
 	var options *tls.Config
 	if secure || d.cfg.StartTLS {
 		if options, err = d.tlsOptions(u.Hostname()); err != nil {
@@ -389,7 +424,6 @@ func (d *Directory) dial(ctx context.Context, server string, remaining int) (*co
 			return nil, fmt.Errorf("start TLS with %s: %w", server, c.explain(err))
 		}
 	}
-	_ = raw.SetDeadline(end)
 	return c, nil
 }
 
@@ -408,7 +442,12 @@ func (d *Directory) tlsOptions(host string) (*tls.Config, error) {
 }
 
 // extend resets the deadline, so that the next requests get the full timeout.
-func (c *conn) extend() { _ = c.raw.SetDeadline(clock.Mono().Add(c.d.cfg.Timeout)) }
+func (c *conn) extend() { c.setDeadline(clock.Mono().Add(c.d.cfg.Timeout)) }
+
+func (c *conn) setDeadline(t time.Time) {
+	c.deadline = t
+	_ = c.raw.SetDeadline(t)
+}
 
 // bindService logs in with the service account, if there is one.
 func (c *conn) bindService() error {
@@ -425,11 +464,19 @@ func (c *conn) bindService() error {
 	return fmt.Errorf("log in to %s: %w", c.url, c.explain(err))
 }
 
-// explain returns a clear timeout error if the connection timed out, because the library's error doesn't mention
-// the timeout. Otherwise it returns err.
+// explain returns the error of a request, or a clear timeout error, because the library's doesn't mention the timeout.
+// If the server didn't respond, the next connection starts with another one.
 func (c *conn) explain(err error) error {
-	var timeout net.Error
-	if last := c.GetLastError(); errors.As(last, &timeout) && timeout.Timeout() {
+	if isResponse(err) {
+		return err
+	}
+	d := c.d
+	d.mu.Lock()
+	if d.cfg.URLs[d.first] == c.url {
+		d.first = (d.first + 1) % len(d.cfg.URLs)
+	}
+	d.mu.Unlock()
+	if !clock.Mono().Before(c.deadline) {
 		return fmt.Errorf("no response from %s in time", c.url)
 	}
 	return err
@@ -456,9 +503,23 @@ func (c *conn) find(name string) (*goldap.Entry, error) {
 	return nil, fmt.Errorf("several entries match the user name %q, such as %s and %s; narrow ldap-base-dn or ldap-user-filter", name, found[0].DN, found[1].DN)
 }
 
-// search returns up to `limit` entries below base, or all of them if `limit` is 0.
+// errCutOff comes with the entries of a search that the server ended at its size limit.
+var errCutOff = errors.New("the search for groups exceeds the size limit of the directory")
+
+// pageSize is the number of entries per page. Active Directory allows 1,000.
+const pageSize = 500
+
+// search returns up to `limit` entries below base. If `limit` is 0, it returns all of them, or some and errCutOff.
 func (c *conn) search(base, filter string, limit int, attributes []string) ([]*goldap.Entry, error) {
-	res, err := c.Search(goldap.NewSearchRequest(base, goldap.ScopeWholeSubtree, goldap.NeverDerefAliases, limit, 0, false, filter, attributes, nil))
+	request := goldap.NewSearchRequest(base, goldap.ScopeWholeSubtree, goldap.NeverDerefAliases, limit, 0, false, filter, attributes, nil)
+	res, err := c.Search(request)
+	if limit == 0 && res != nil && goldap.IsErrorWithCode(err, goldap.LDAPResultSizeLimitExceeded) {
+		paged, err := c.SearchWithPaging(request, pageSize) // only now, because some servers refuse pages
+		if err != nil {
+			return res.Entries, errCutOff
+		}
+		return paged.Entries, nil
+	}
 	anonymous := ""
 	if c.d.cfg.BindDN == "" {
 		anonymous = "; the directory may not allow anonymous searches: set ldap-bind-dn and ldap-bind-password"

@@ -137,3 +137,44 @@ func TestUnresponsiveDirectoryTimesOut(t *testing.T) {
 		}
 	}
 }
+
+func TestFrozenServerIsSkipped(t *testing.T) {
+	t.Parallel()
+	frozen, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts connections
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer frozen.Close()
+	s := ldaptest.Start(t, "access to * by * read")
+	for _, account := range []string{ldaptest.SearchDN, ""} {
+		cfg := configOf(s)
+		cfg.StartTLS, cfg.BindDN = false, account
+		// So many servers that the share of the first is short, while the timeout is long.
+		cfg.URLs = append([]string{"ldap://" + frozen.Addr().String()}, slices.Repeat([]string{s.URL}, 500)...)
+		if _, err := New(cfg, clock.System{}).Authenticate(t.Context(), "anna", ldaptest.Password); err != nil {
+			t.Errorf("search account %q: %v", account, err)
+		}
+	}
+}
+
+func TestGroupsBeyondSizeLimit(t *testing.T) {
+	t.Parallel()
+	s := ldaptest.Start(t, "access to * by * read", "limits anonymous size=2", `limits dn.exact="`+ldaptest.SearchDN+`" size=2 size.prtotal=unlimited`)
+	var groups strings.Builder
+	for i := range 3 {
+		fmt.Fprintf(&groups, "dn: cn=g%d,ou=groups,%s\nobjectClass: posixGroup\ncn: g%[1]d\ngidNumber: 1\nmemberUid: carl\n\n", i, ldaptest.Base)
+	}
+	s.Modify(groups.String())
+	for account, paged := range map[string]bool{ldaptest.SearchDN: true, "": false} {
+		cfg := configOf(s)
+		cfg.BindDN, cfg.Roles = account, []string{"g0=a", "g1=b", "g2=c"}
+		err := New(cfg, clock.System{}).Each(t.Context(), []string{"carl"}, func(_ string, a Account, _ bool) {
+			if len(a.Roles) == 0 || len(a.Roles)+len(a.UnknownRoles) != 3 || (a.WhyUnknown == "") != paged {
+				t.Errorf("search account %q: %+v", account, a)
+			}
+		})
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}

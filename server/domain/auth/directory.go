@@ -202,6 +202,14 @@ func (d *Directory) syncUser(ctx context.Context, name string, a ldap.Account) (
 			return before, err
 		}
 	}
+	for _, role := range before.groupRoles() {
+		if slices.Contains(a.UnknownRoles, role) {
+			a.Roles = append(a.Roles, role)
+		}
+	}
+	if a.WhyUnknown != "" && d.log.logLimit.due("LDAP groups\x00"+a.WhyUnknown, d.clock.Now()) {
+		d.log.logger.Warn("LDAP groups incomplete, unconfirmed roles unchanged", "user", name, "error", a.WhyUnknown)
+	}
 	if len(a.Roles) > maxGroupRoles {
 		a.GroupsMissing = fmt.Sprintf("%d roles, more than %d", len(a.Roles), maxGroupRoles)
 	}

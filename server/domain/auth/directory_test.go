@@ -1,6 +1,9 @@
 package auth
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/pquerna/otp/totp"
@@ -76,5 +79,31 @@ userPassword: ` + ldaptest.Password + `
 		if u, _, ok := s.Sessions.Find(token); !ok || u.Name != c[1] {
 			t.Errorf("%s logs in as %+v, want %s", c[0], u, c[1])
 		}
+	}
+}
+
+// TestAnonymousSyncKeepsRolesOfHiddenGroups uses a directory that, like FreeIPA, shows the members of a group only
+// after a login.
+func TestAnonymousSyncKeepsRolesOfHiddenGroups(t *testing.T) {
+	d := ldaptest.Start(t, "access to attrs=member,memberOf by users read by * none", "access to * by * read")
+	const change = "dn: cn=unix,ou=groups," + ldaptest.Base + "\nchangetype: modify\n%s: memberUid\nmemberUid: anna\n"
+	d.Modify(fmt.Sprintf(change, "add"))
+	s, _, _ := withAdmin(t)
+	s.Directory.ldap = ldap.New(ldap.Config{
+		URLs: []string{d.URL}, BaseDN: ldaptest.Base, UserFilter: "(uid={name})", GroupFilter: "(|(member={dn})(memberUid={name}))",
+		Roles: []string{"shop=hidden", "unix=visible"}, Timeout: await.Limit,
+	}, clock.System{})
+	if u, err := s.Directory.login(t.Context(), "anna", ldaptest.Password); err != nil || len(u.Roles) != 2 {
+		t.Fatalf("login: %+v, %v", u, err)
+	}
+	d.Modify(fmt.Sprintf(change, "delete"))
+	if err := s.Directory.SyncUsers(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if roles := s.Directory.state.User("LDAP_anna").Roles; !slices.Equal(roles, []string{"hidden"}) {
+		t.Errorf("roles after the sync: %q", roles)
+	}
+	if report := fmt.Sprint(s.Directory.Check(t.Context())); !strings.Contains(report, "no members of shop, so") {
+		t.Errorf("the check reports %s", report)
 	}
 }

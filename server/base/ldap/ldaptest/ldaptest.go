@@ -175,7 +175,8 @@ func find(program string) string {
 }
 
 // Start starts a server with Entries, which stops with the test. It skips the test if slapd isn't installed.
-func Start(t testing.TB) *Server {
+// directives are further lines of slapd.conf, such as limits. Their access rules come first.
+func Start(t testing.TB, directives ...string) *Server {
 	t.Helper()
 	if find("slapd") == "" || find("ldapmodify") == "" {
 		t.Skip("slapd or ldap-utils is not installed; scripts/setup.sh test installs them")
@@ -203,9 +204,10 @@ rootdn "%[3]s"
 rootpw %[4]s
 directory %[1]s/data
 access to attrs=userPassword by anonymous auth by * none
+%[7]s
 access to * by dn.base="%[5]s" read by anonymous auth by * none
 overlay memberof
-`, s.dir, Base, rootDN, rootPassword, SearchDN, activeDirectory))
+`, s.dir, Base, rootDN, rootPassword, SearchDN, activeDirectory, strings.Join(directives, "\n")))
 	s.URL, s.SecureURL = "ldap://"+free(t), "ldaps://"+free(t)
 	t.Cleanup(s.Stop)
 	s.Restart()
