@@ -122,6 +122,9 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	if _, said := s.from["auth"]; !said && !s.Insecure && s.reachable() {
 		s.Auth, s.from["auth"] = true, "default for non-loopback addresses"
 	}
+	if _, said := s.from["smtp-tls"]; !said && strings.HasSuffix(s.SMTPAddr, ":465") { // RFC 8314, 3.3
+		s.SMTPTLS, s.from["smtp-tls"] = "on", "default for port 465"
+	}
 	if len(errs) > 0 {
 		return s, nil, errors.Join(errs...)
 	}

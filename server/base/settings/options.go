@@ -121,7 +121,7 @@ var options = []option{
 		func(s *Settings) *string { return &s.SMTPAddr }),
 	text("smtp-from", "ADDRESS", "", "Sender address of notifications by mail.",
 		func(s *Settings) *string { return &s.SMTPFrom }),
-	text("smtp-tls", "starttls|on|off", "starttls", "Encryption of the connection to the SMTP server: upgraded with STARTTLS, from the start (usually port 465), or none.",
+	text("smtp-tls", "starttls|on|off", "starttls", "Encryption of the connection to the SMTP server: upgraded with STARTTLS, from the start (the default for port 465), or none.",
 		func(s *Settings) *string { return &s.SMTPTLS }),
 	text("smtp-username", "NAME", "", "User name for the SMTP server; empty for no login.",
 		func(s *Settings) *string { return &s.SMTPUsername }),

@@ -28,6 +28,8 @@ type Delivery struct {
 	// Reason is why the last attempt failed, or "" if it succeeded. It is also set if a mail failed for only some
 	// recipients.
 	Reason string `json:"reason,omitempty"`
+	// Remaining are the recipients that haven't got a mail that the others have. Retries go only to them.
+	Remaining []string `json:"remaining,omitempty"`
 }
 
 // Limits of the deliveries that are stored for each target.

@@ -297,7 +297,7 @@ func (s *Service) Retry(ctx context.Context, by Actor, target, id string) error 
 	if d.Status != Failed {
 		return fault.New(fault.Conflict, "only failed deliveries can be retried; this one is %s", d.Status)
 	}
-	again := &Delivery{Target: d.Target, ID: d.ID, Message: d.Message, Status: Pending}
+	again := &Delivery{Target: d.Target, ID: d.ID, Message: d.Message, Status: Pending, Remaining: d.Remaining}
 	row, err := rowOf(again.rowName(), again)
 	if err != nil {
 		return err

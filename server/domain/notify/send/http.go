@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -78,11 +79,21 @@ func (s *Sender) post(ctx context.Context, t *notify.Target, d *notify.Delivery,
 	case slices.Contains(refusals, res.StatusCode):
 		return res.StatusCode, &finalError{fault.New(fault.Invalid, "the receiver refused the message with status %d", res.StatusCode)}
 	case res.StatusCode < 200 || res.StatusCode >= 300:
-		return res.StatusCode, fault.New(fault.Unavailable, "the receiver returned status %d", res.StatusCode)
+		return res.StatusCode, &laterError{fault.New(fault.Unavailable, "the receiver returned status %d", res.StatusCode), retryAfter(res.Header, now)}
 	case err != nil:
 		return res.StatusCode, fault.Wrap(fault.Unavailable, err, "read response: %s", err)
 	}
 	return res.StatusCode, chatError(t.Kind, answer)
+}
+
+// retryAfter returns how long a response asks to wait, in seconds or until a date; 0 if it doesn't.
+func retryAfter(h http.Header, now time.Time) time.Duration {
+	value := h.Get("Retry-After")
+	if at, err := http.ParseTime(value); err == nil {
+		return at.Sub(now)
+	}
+	seconds, _ := strconv.ParseUint(value, 10, 31) // 0 if malformed, the maximum if too large
+	return time.Duration(seconds) * time.Second
 }
 
 // signDingTalk adds the parameters that DingTalk requires of robots with a signing key.

@@ -1,13 +1,20 @@
 package send
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
+	"net/textproto"
+	"os"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/notify"
@@ -27,37 +34,22 @@ type MailConfig struct {
 // errNoServer is the error for mail without an SMTP server.
 var errNoServer = &finalError{fault.New(fault.Invalid, "no SMTP server is configured; set smtp-addr")}
 
-// partialError is the error for mail that the server refused for some recipients and accepted for others.
-type partialError struct{ error }
+// partialError is the error for mail that the server refused for some recipients and accepted for others, in this
+// attempt or an earlier one.
+type partialError struct {
+	error
+	// retry lists the refused recipients. It is empty if all refusals are permanent.
+	retry []string
+}
 
-// mail sends a message by email, with the same Message-ID in all attempts. If the server rejects a recipient, the
-// message is sent to each recipient separately. It returns a partialError if only some recipients were accepted.
+// mail sends a message by email to the recipients that haven't got it, with the same Message-ID in all attempts. It
+// returns a partialError if only some recipients have it afterwards.
 func (s *Sender) mail(ctx context.Context, t *notify.Target, d *notify.Delivery, text format.Text) (code int, err error) {
 	if s.cfg.Mail.Addr == "" {
 		return 0, errNoServer
 	}
-	code, err = s.sendMail(ctx, d, text, t.Recipients)
-	var refused *mail.SendError
-	if len(t.Recipients) == 1 || !errors.As(err, &refused) || refused.Reason != mail.ErrSMTPRcptTo || refused.IsTemp() {
-		return code, err
-	}
-	delivered, problems := false, []error(nil)
-	for _, to := range t.Recipients {
-		if _, err := s.sendMail(ctx, d, text, []string{to}); err != nil {
-			problems = append(problems, err)
-		} else {
-			delivered = true
-		}
-	}
-	if !delivered {
-		return code, err
-	}
-	return 250, &partialError{errors.Join(problems...)}
-}
-
-func (s *Sender) sendMail(ctx context.Context, d *notify.Delivery, text format.Text, to []string) (code int, err error) {
 	m := mail.NewMsg()
-	if err := errors.Join(m.From(s.cfg.Mail.From), m.To(to...)); err != nil {
+	if err := errors.Join(m.From(s.cfg.Mail.From), m.To(t.Recipients...)); err != nil {
 		return 0, &finalError{err}
 	}
 	m.SetMessageIDWithValue(d.ID + "@nacre")
@@ -66,25 +58,131 @@ func (s *Sender) sendMail(ctx context.Context, d *notify.Delivery, text format.T
 	m.Subject("[Nacre] " + text.Title)
 	m.SetBodyString(mail.TypeTextPlain, format.Plain(text))
 	m.AddAlternativeString(mail.TypeTextHTML, format.HTML(text))
-	client, err := s.mailClient()
+	if code, err = s.transmit(ctx, m, t.Recipients, d.Remaining); code == 0 && ctx.Err() != nil && fault.KindOf(err) != fault.Invalid {
+		err = ctx.Err()
+	}
+	return code, err
+}
+
+// transmit sends m to the recipients that the server accepts; the library would send it to all or none. `to` are the
+// recipients of m. If `only` isn't empty, the others already have the mail.
+func (s *Sender) transmit(ctx context.Context, m *mail.Msg, to, only []string) (code int, err error) {
+	from, err := m.GetSender(false)
+	if err != nil {
+		return 0, &finalError{err}
+	}
+	paths, err := m.GetRecipients()
+	if err != nil {
+		return 0, &finalError{err}
+	}
+	c, err := s.connect(ctx)
 	if err != nil {
 		return 0, err
 	}
-	// After the server has accepted the mail, an error only means that it closed the connection without a reply.
-	if err = client.DialAndSendWithContext(ctx, m); err == nil || m.IsDelivered() {
-		return 250, nil
+	defer func() { _ = c.Quit() }() // an error doesn't undo a delivery
+	if err := c.Mail(from); err != nil {
+		return replyOf(fmt.Errorf("sender %s: %w", from, err))
 	}
-	var refused *mail.SendError
-	if errors.As(err, &refused) && refused.ErrorCode() > 0 {
-		if !refused.IsTemp() {
-			err = &finalError{err}
+	var refused []string
+	var reasons []error
+	accepted, temporary := 0, false
+	for i, address := range to {
+		if len(only) > 0 && !slices.Contains(only, address) {
+			continue
 		}
-		return refused.ErrorCode(), err
+		err := c.Rcpt(paths[i])
+		if err == nil {
+			accepted++
+			continue
+		}
+		if code, _ = replyOf(err); code == 0 {
+			return 0, err
+		}
+		refused, reasons, temporary = append(refused, address), append(reasons, fmt.Errorf("recipient %s: %w", address, err)), temporary || code < 500
 	}
-	return 0, err
+	if accepted > 0 {
+		if err := writeMail(c, m); err != nil {
+			return replyOf(err)
+		}
+	}
+	switch err = errors.Join(reasons...); {
+	case err == nil:
+		return 250, nil
+	case accepted == 0 && len(only) == 0 && temporary:
+		return code, err
+	case accepted == 0 && len(only) == 0:
+		return code, &finalError{err}
+	case temporary:
+		return code, &partialError{err, refused}
+	}
+	return 250, &partialError{error: err}
 }
 
-func (s *Sender) mailClient() (*mail.Client, error) {
+func writeMail(c *smtp.Client, m *mail.Msg) error {
+	w, err := c.Data()
+	if err != nil {
+		return err
+	}
+	if _, err := m.WriteTo(w); err != nil {
+		return err
+	}
+	return w.Close()
+}
+
+// replyOf returns the SMTP status of an error, 0 for none, and the error, which is final if the refusal is permanent.
+func replyOf(err error) (int, error) {
+	reply, ok := errors.AsType[*textproto.Error](err)
+	switch {
+	case !ok:
+		return 0, err
+	case reply.Code >= 500:
+		return reply.Code, &finalError{err}
+	}
+	return reply.Code, err
+}
+
+// mechanisms are the ways to log in, in the order of the attempts. Servers offer mechanisms that don't work for all
+// accounts, so the strongest one isn't enough. The library uses PLAIN and LOGIN only with TLS.
+var mechanisms = []mail.SMTPAuthType{mail.SMTPAuthAutoDiscover, mail.SMTPAuthPlain, mail.SMTPAuthLogin}
+
+// connect connects to the SMTP server and logs in. The connection is closed when ctx ends.
+func (s *Sender) connect(ctx context.Context) (*smtp.Client, error) {
+	connected := false
+	dial := func(dialing context.Context, network, address string) (net.Conn, error) {
+		conn, err := s.cfg.Dial(dialing, network, address)
+		if connected = err == nil; connected {
+			context.AfterFunc(ctx, func() { conn.Close() })
+		}
+		return conn, err
+	}
+	var rejected error
+	first := int(s.mechanism.Load())
+	for i := range mechanisms {
+		at := (first + i) % len(mechanisms)
+		client, err := s.mailClient(dial, mechanisms[at])
+		if err != nil {
+			return nil, err
+		}
+		c, err := client.DialToSMTPClientWithContext(ctx)
+		switch {
+		case err == nil:
+			s.mechanism.Store(int32(at))
+			return c, nil
+		case errors.Is(err, mail.ErrNoSupportedAuthDiscovered):
+			return nil, errors.New("the SMTP server offers no login with a password; for OAuth, send through a relay")
+		case errors.Is(err, mail.ErrPlainAuthNotSupported), errors.Is(err, mail.ErrLoginAuthNotSupported):
+		case strings.HasPrefix(err.Error(), "SMTP AUTH failed"):
+			rejected = cmp.Or(rejected, err)
+		case rejected == nil && connected && s.cfg.Mail.TLS != "on" && (ctx.Err() != nil || errors.Is(err, os.ErrDeadlineExceeded)):
+			return nil, fault.New(fault.Invalid, "no response within %s; if the SMTP server expects TLS from the start, set smtp-tls to on", s.cfg.Timeout)
+		default:
+			return nil, cmp.Or(rejected, err)
+		}
+	}
+	return nil, cmp.Or(rejected, errors.New("the SMTP server offers no usable login"))
+}
+
+func (s *Sender) mailClient(open mail.DialContextFunc, mechanism mail.SMTPAuthType) (*mail.Client, error) {
 	c := s.cfg.Mail
 	host, port, err := net.SplitHostPort(c.Addr)
 	if err != nil {
@@ -95,7 +193,7 @@ func (s *Sender) mailClient() (*mail.Client, error) {
 		return nil, err
 	}
 	config := &tls.Config{ServerName: host, RootCAs: s.cfg.Roots, MinVersion: tls.VersionTLS12}
-	policy, dial := mail.TLSMandatory, s.cfg.Dial
+	policy, dial := mail.TLSMandatory, open
 	switch c.TLS {
 	case "off":
 		policy = mail.NoTLS
@@ -103,7 +201,7 @@ func (s *Sender) mailClient() (*mail.Client, error) {
 		// Dial TLS here, because the library's own TLS option ignores the custom dialer and then refuses to log in.
 		policy = mail.TLSOpportunistic
 		dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-			conn, err := s.cfg.Dial(ctx, network, address)
+			conn, err := open(ctx, network, address)
 			if err != nil {
 				return nil, err
 			}
@@ -112,7 +210,7 @@ func (s *Sender) mailClient() (*mail.Client, error) {
 	}
 	options := []mail.Option{mail.WithPort(number), mail.WithTimeout(s.cfg.Timeout), mail.WithTLSConfig(config), mail.WithTLSPolicy(policy), mail.WithDialContextFunc(dial)}
 	if c.Username != "" {
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(c.Username), mail.WithPassword(c.Password))
+		options = append(options, mail.WithSMTPAuth(mechanism), mail.WithUsername(c.Username), mail.WithPassword(c.Password))
 	}
 	return mail.NewClient(host, options...)
 }

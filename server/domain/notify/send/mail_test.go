@@ -1,6 +1,7 @@
 package send_test
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -14,10 +15,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
+	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/notifytest"
 	"github.com/nacre-server/nacre/server/domain/notify/send"
@@ -29,6 +32,8 @@ type mailbox struct {
 	attempts int
 	to       []string
 	mails    []string
+	all      []string // recipients of all mails
+	deferred string   // recipient that gets status 450
 }
 
 func (b *mailbox) NewSession(*smtp.Conn) (smtp.Session, error) { return &session{box: b}, nil }
@@ -39,9 +44,12 @@ type session struct {
 	to       []string
 }
 
-func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
+func (*session) AuthMechanisms() []string { return []string{"CRAM-MD5", sasl.Plain} }
 
-func (s *session) Auth(string) (sasl.Server, error) {
+func (s *session) Auth(mechanism string) (sasl.Server, error) {
+	if mechanism != sasl.Plain { // offered, but the account has a hashed password
+		return nil, smtp.ErrAuthFailed
+	}
 	return sasl.NewPlainServer(func(_, user, password string) error {
 		if user != "nacre" || password != "mail-password" {
 			return smtp.ErrAuthFailed
@@ -70,6 +78,11 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	if strings.HasPrefix(to, "unknown@") {
 		return &smtp.SMTPError{Code: 550, EnhancedCode: smtp.EnhancedCode{5, 1, 1}, Message: "no such mailbox"}
 	}
+	s.box.mu.Lock()
+	defer s.box.mu.Unlock()
+	if to == s.box.deferred {
+		return &smtp.SMTPError{Code: 450, EnhancedCode: smtp.EnhancedCode{4, 1, 2}, Message: "domain not found"}
+	}
 	s.to = append(s.to, to)
 	return nil
 }
@@ -79,6 +92,7 @@ func (s *session) Data(r io.Reader) error {
 	s.box.mu.Lock()
 	defer s.box.mu.Unlock()
 	s.box.mails, s.box.to = append(s.box.mails, string(b)), s.to
+	s.box.all = append(s.box.all, s.to...)
 	return err
 }
 
@@ -141,6 +155,61 @@ func TestMailIsSentOverTLS(t *testing.T) {
 			checkMail(t, box.mails[0], d.ID)
 		})
 	}
+}
+
+func TestDeferredRecipientDoesNotStopOthers(t *testing.T) {
+	t.Parallel()
+	box := &mailbox{attempts: 1, deferred: "late@example.com"}
+	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{box: box, loggedIn: true}, nil }))
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	served := make(chan error, 1)
+	go func() { served <- server.Serve(ln) }()
+	t.Cleanup(func() {
+		server.Close()
+		<-served
+	})
+	s, _ := notifytest.New(nil)
+	notifytest.Save(t, s, "a", notify.Mail, notify.Secrets{}, func(t *notify.Target) {
+		t.Recipients = []string{"late@example.com", "ann@example.com", "unknown@example.com"}
+	})
+	queue(t, s, "a", hostile(), hostile())
+	run(t, s, send.Config{FirstRetry: time.Hour, Mail: send.MailConfig{Addr: ln.Addr().String(), TLS: "off", From: "nacre@example.com"}})
+	await.True(t, "the second mail was sent", func() bool { return s.Deliveries("a")[1].Attempts > 0 })
+	due := *s.Deliveries("a")[1]
+	if due.Status != notify.Pending || !strings.Contains(due.Reason, "late@example.com") {
+		t.Errorf("deferred: %+v", due)
+	}
+	box.mu.Lock()
+	box.deferred = ""
+	box.mu.Unlock()
+	due.NextMs = 0
+	if err := s.Record(t.Context(), notify.Update{Deliveries: []*notify.Delivery{&due}}); err != nil {
+		t.Fatal(err)
+	}
+	if d := finished(t, s, "a", 1)[1]; d.Status != notify.Delivered || !strings.Contains(d.Reason, "no such mailbox") {
+		t.Errorf("after the retry: %+v", d)
+	}
+	box.mu.Lock()
+	defer box.mu.Unlock()
+	if got := strings.Join(box.all, " "); got != "ann@example.com ann@example.com late@example.com" {
+		t.Errorf("mail went to %s", got)
+	}
+}
+
+func TestSilentMailServerNamesTLSSetting(t *testing.T) {
+	t.Parallel()
+	s, _ := notifytest.New(nil)
+	notifytest.Save(t, s, "a", notify.Mail, notify.Secrets{}, func(t *notify.Target) { t.Recipients = []string{"ann@example.com"} })
+	queue(t, s, "a", hostile())
+	silent := func(context.Context, string, string) (net.Conn, error) {
+		conn, _ := net.Pipe()
+		return conn, nil
+	}
+	run(t, s, send.Config{Timeout: 10 * time.Millisecond, Dial: silent, Mail: send.MailConfig{Addr: "127.0.0.1:2465", TLS: "starttls", From: "nacre@example.com"}})
+	await.True(t, "the reason names the setting", func() bool { return strings.Contains(s.Deliveries("a")[0].Reason, "smtp-tls") })
 }
 
 func checkMail(t *testing.T, text, id string) {

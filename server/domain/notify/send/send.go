@@ -1,7 +1,8 @@
 // Package send delivers notifications to their targets. Only the leader runs it.
 //
 // Each target gets its messages in order, and a slow one doesn't delay the others. A message that fails is retried at
-// increasing intervals with the same ID, so that receivers can recognize duplicates.
+// increasing intervals with the same ID, so that receivers can recognize duplicates. Chats get no more requests than
+// they accept, and the messages that wait for one are combined.
 package send
 
 import (
@@ -11,6 +12,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -43,6 +45,8 @@ type Config struct {
 	Timeout time.Duration
 	// FirstRetry is the delay before the first retry. It doubles with each further one. Default 5 s.
 	FirstRetry time.Duration
+	// Pause returns the minimum time between two requests to a target. Default: what the chat of this kind accepts.
+	Pause func(notify.Kind) time.Duration
 }
 
 const (
@@ -62,6 +66,7 @@ type Sender struct {
 	http *http.Client
 
 	delivered, failed atomic.Uint64
+	mechanism         atomic.Int32 // index of the SMTP mechanism that worked last
 }
 
 // New returns a sender.
@@ -71,6 +76,9 @@ func New(c Config) *Sender {
 	}
 	if c.FirstRetry <= 0 {
 		c.FirstRetry = 5 * time.Second
+	}
+	if c.Pause == nil {
+		c.Pause = pauseOf
 	}
 	return &Sender{cfg: c, http: newClient(&c)}
 }
@@ -83,33 +91,32 @@ func (s *Sender) Run(ctx context.Context) error {
 	defer s.http.CloseIdleConnections()
 	var workers sync.WaitGroup
 	defer workers.Wait()
-	var mu sync.Mutex
-	busy := make(map[string]bool) // names of targets with a running delivery
+	lanes := lanes{busy: make(map[string]bool), free: make(map[string]int64)}
 	finished := make(chan struct{}, 1)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
 		next := time.Minute // only a safeguard, as changes wake this loop
 		for _, t := range s.cfg.Service.Targets() {
-			d := nextPending(t, s.cfg.Service.Deliveries(t.Name))
-			mu.Lock()
-			running := busy[t.Name]
-			mu.Unlock()
-			if d == nil || running {
+			if lanes.isBusy(t.Name) { // before reading the deliveries, which a running attempt changes
 				continue
 			}
-			if wait := time.Duration(d.NextMs-clock.Millis(s.cfg.Clock)) * time.Millisecond; wait > 0 {
-				next = min(next, wait)
+			list := s.cfg.Service.Deliveries(t.Name)
+			d := nextPending(t, list)
+			if d == nil {
 				continue
 			}
-			mu.Lock()
-			busy[t.Name] = true
-			mu.Unlock()
+			pauseMs, robot, now := s.cfg.Pause(t.Kind).Milliseconds(), s.robotOf(t), clock.Millis(s.cfg.Clock)
+			if due := max(d.NextMs, lanes.freeAt(robot, list, pauseMs, now)); due > now {
+				next = min(next, time.Duration(due-now)*time.Millisecond)
+				continue
+			}
+			if !lanes.acquire(t.Name, robot, now) {
+				continue
+			}
 			workers.Go(func() {
-				s.deliver(ctx, t, d)
-				mu.Lock()
-				delete(busy, t.Name)
-				mu.Unlock()
+				s.deliver(ctx, t, d, list)
+				lanes.release(t.Name, robot, clock.Millis(s.cfg.Clock), pauseMs)
 				select {
 				case finished <- struct{}{}:
 				default:
@@ -128,53 +135,44 @@ func (s *Sender) Run(ctx context.Context) error {
 }
 
 // nextPending returns the next delivery to a target, or nil if there is none. A new test message goes ahead of
-// deliveries that are being retried. Disabled targets only get test messages.
+// deliveries that are being retried. Mail that only some recipients lack doesn't hold up later mail. Disabled targets
+// only get test messages.
 func nextPending(t *notify.Target, list []*notify.Delivery) (next *notify.Delivery) {
+	queued := false // whether the first delivery for all recipients was seen
 	for _, d := range list {
-		isTest := d.Message.Type == notify.TestMessage
+		isTest, forAll := d.Message.Type == notify.TestMessage, len(d.Remaining) == 0
 		switch {
 		case d.Status != notify.Pending || t.Disabled && !isTest:
 		case isTest && d.Attempts == 0:
 			return d
-		case next == nil:
-			next = d
+		case forAll && queued:
+		default:
+			if queued = queued || forAll; next == nil || d.NextMs < next.NextMs {
+				next = d
+			}
 		}
 	}
 	return next
 }
 
-// deliver makes one attempt and stores its result.
-func (s *Sender) deliver(ctx context.Context, t *notify.Target, d *notify.Delivery) {
+// deliver makes one attempt for d, one of the target's deliveries in list, and stores its result.
+func (s *Sender) deliver(ctx context.Context, t *notify.Target, d *notify.Delivery, list []*notify.Delivery) {
 	start, startMs := clock.Mono(), clock.Millis(s.cfg.Clock)
-	code, err := s.attempt(ctx, t, d)
+	batch, text := s.combine(t, d, list)
+	code, failure := s.attempt(ctx, t, d, text)
 	if ctx.Err() != nil {
 		return // the next leader delivers it
 	}
-	result := *d
-	result.Attempts++
-	result.LastMs, result.TookMs, result.Code, result.NextMs, result.Reason = startMs, clock.Mono().Sub(start).Milliseconds(), code, 0, ""
-	var partial *partialError
-	if err == nil || errors.As(err, &partial) {
-		result.Status = notify.Delivered
-		s.delivered.Add(1)
-		if err != nil {
-			result.Reason = reasonOf(err, s.cfg.Timeout)
-			s.cfg.Log.Warn("notification refused for some recipients", "target", t.Name, "id", d.ID, "error", result.Reason)
-		}
-	} else {
-		s.failed.Add(1)
-		result.Reason = reasonOf(err, s.cfg.Timeout)
-		var final *finalError
-		if result.Attempts >= maxAttempts || errors.As(err, &final) || errors.Is(err, ErrNotPermitted) {
-			result.Status = notify.Failed
-		} else {
-			delay := min(s.cfg.FirstRetry<<(result.Attempts-1), maxDelay)
-			result.NextMs = clock.Millis(s.cfg.Clock) + delay.Milliseconds()
-		}
-		s.cfg.Log.Warn("notification failed", "target", t.Name, "id", d.ID, "attempt", result.Attempts, "status", result.Status, "error", result.Reason)
+	var update notify.Update
+	for _, d := range batch {
+		result := *d
+		result.Attempts++
+		result.LastMs, result.TookMs, result.Code, result.NextMs, result.Reason = startMs, clock.Mono().Sub(start).Milliseconds(), code, 0, ""
+		s.settle(&result, failure, list)
+		update.Deliveries = append(update.Deliveries, &result)
 	}
 	for {
-		err := s.cfg.Service.Record(ctx, notify.Update{Deliveries: []*notify.Delivery{&result}})
+		err := s.cfg.Service.Record(ctx, update)
 		if err == nil || ctx.Err() != nil {
 			return
 		}
@@ -188,15 +186,48 @@ func (s *Sender) deliver(ctx context.Context, t *notify.Target, d *notify.Delive
 	}
 }
 
+// settle sets the status of d after an attempt that ended with err. list has the deliveries of its target.
+func (s *Sender) settle(d *notify.Delivery, err error, list []*notify.Delivery) {
+	partial, isPartial := errors.AsType[*partialError](err)
+	if err != nil {
+		d.Reason = reasonOf(err, s.cfg.Timeout)
+	}
+	if err == nil || isPartial && len(partial.retry) == 0 {
+		d.Status, d.Remaining = notify.Delivered, nil
+		s.delivered.Add(1)
+		if err != nil {
+			s.cfg.Log.Warn("notification refused for some recipients", "target", d.Target, "id", d.ID, "error", d.Reason)
+		}
+		return
+	}
+	s.failed.Add(1)
+	_, final := errors.AsType[*finalError](err)
+	if isPartial {
+		d.Remaining = partial.retry
+		// Retries for single recipients must leave room for new mail.
+		pending := slices.DeleteFunc(slices.Clone(list), func(x *notify.Delivery) bool { return x.Status != notify.Pending })
+		final = len(pending) > notify.MaxPending/2
+	}
+	if d.Attempts >= maxAttempts || final || errors.Is(err, ErrNotPermitted) {
+		d.Status = notify.Failed
+	} else {
+		delay := s.cfg.FirstRetry << (d.Attempts - 1)
+		if later, ok := errors.AsType[*laterError](err); ok {
+			delay = max(delay, later.wait)
+		}
+		d.NextMs = clock.Millis(s.cfg.Clock) + min(delay, maxDelay).Milliseconds()
+	}
+	s.cfg.Log.Warn("notification failed", "target", d.Target, "id", d.ID, "attempt", d.Attempts, "status", d.Status, "error", d.Reason)
+}
+
 // attempt delivers a message and returns the status code of the response, 0 for none.
-func (s *Sender) attempt(ctx context.Context, t *notify.Target, d *notify.Delivery) (code int, err error) {
+func (s *Sender) attempt(ctx context.Context, t *notify.Target, d *notify.Delivery, text format.Text) (code int, err error) {
 	secrets, err := s.cfg.Service.Secrets(t)
 	if err != nil {
 		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout)
 	defer cancel()
-	text := format.Of(&d.Message, t.Language, s.cfg.Link(&d.Message))
 	if t.Kind == notify.Mail {
 		return s.mail(ctx, t, d, text)
 	}
@@ -207,6 +238,14 @@ func (s *Sender) attempt(ctx context.Context, t *notify.Target, d *notify.Delive
 type finalError struct{ error }
 
 func (e *finalError) Unwrap() error { return e.error }
+
+// laterError is an error of a receiver that may have asked to wait before the next attempt.
+type laterError struct {
+	error
+	wait time.Duration
+}
+
+func (e *laterError) Unwrap() error { return e.error }
 
 // maxReason is the maximum length of a reason in bytes.
 const maxReason = 300

@@ -87,6 +87,9 @@ func run(t *testing.T, s *notify.Service, c send.Config) *send.Sender {
 	if c.FirstRetry == 0 {
 		c.FirstRetry = time.Millisecond
 	}
+	if c.Pause == nil {
+		c.Pause = func(notify.Kind) time.Duration { return 0 }
+	}
 	sender := send.New(c)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -386,5 +389,57 @@ func TestResultsAreStoredBeforeTheNextMessage(t *testing.T) {
 	j.Fail(nil)
 	if d := finished(t, s, "a", 1)[0]; d.Status != notify.Delivered || len(v.requests()) != 1 {
 		t.Errorf("%d requests, %+v", len(v.requests()), d)
+	}
+}
+
+func TestChatsArePacedAndGetBacklogCombined(t *testing.T) {
+	t.Parallel()
+	s, _ := notifytest.New(nil)
+	chat, marker := receive(t, reply(`{"errcode":0}`)), receive(t, reply(""))
+	for _, name := range []string{"a", "same robot"} {
+		notifytest.Save(t, s, name, notify.WeCom, notify.Secrets{URL: chat.URL}, nil)
+	}
+	notifytest.Save(t, s, "webhook", notify.Webhook, notify.Secrets{URL: marker.URL}, nil)
+	const backlog = 100
+	for i := range backlog {
+		queue(t, s, "a", notify.Message{Type: notify.NodeDown, Phase: notify.Started, Total: 1, Items: []notify.Item{{Node: fmt.Sprintf("node-%d.example.com", i)}}})
+	}
+	queue(t, s, "same robot", hostile())
+	run(t, s, send.Config{Pause: func(k notify.Kind) time.Duration { return map[notify.Kind]time.Duration{notify.WeCom: time.Hour}[k] }})
+	await.True(t, "the first request has ended", func() bool { return s.Deliveries("a")[0].Status == notify.Delivered })
+	if _, err := s.Test(t.Context(), notify.Actor{}, "a"); err != nil {
+		t.Fatal(err)
+	}
+	queue(t, s, "webhook", hostile(), hostile())
+	finished(t, s, "webhook", 2)
+	got, list := chat.requests(), s.Deliveries("a")
+	if len(got) != 1 || list[1].Status != notify.Delivered || list[backlog-1].Status != notify.Pending {
+		t.Fatalf("requests %v, deliveries %+v and %+v", got, list[1], list[backlog-1])
+	}
+	for _, d := range list[:backlog] {
+		if strings.Contains(got[0].body, d.Message.Items[0].Node) != (d.Status == notify.Delivered) {
+			t.Errorf("%+v doesn't match the message %s", d, got[0].body)
+		}
+	}
+}
+
+func TestRetryAfterDelaysRetry(t *testing.T) {
+	t.Parallel()
+	s, _ := notifytest.New(nil)
+	waits := map[string]time.Duration{"600": 10 * time.Minute, "99999999999": time.Hour, "Fri, 01 Jan 2100 00:00:00 GMT": time.Hour}
+	for value := range waits {
+		v := receive(t, func(_ int, w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", value)
+			w.WriteHeader(http.StatusTooManyRequests)
+		})
+		notifytest.Save(t, s, value, notify.Webhook, notify.Secrets{URL: v.URL}, nil)
+		queue(t, s, value, hostile())
+	}
+	run(t, s, send.Config{})
+	for value, want := range waits {
+		await.True(t, "the first attempt has ended", func() bool { return s.Deliveries(value)[0].Attempts > 0 })
+		if d := s.Deliveries(value)[0]; time.Duration(d.NextMs-d.LastMs-d.TookMs).Round(60_000)*time.Millisecond != want {
+			t.Errorf("Retry-After %s: %+v", value, d)
+		}
 	}
 }
