@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -38,7 +39,7 @@ func (s *Server) openMySQL(ctx context.Context, m *domainStates) error {
 		return err
 	}
 	node, err := follow.New(ctx, follow.Config{
-		Dir: s.settings.DataDir, Node: id, DSN: s.settings.MySQLDSN, Memory: mysqlMemory{m}, Clock: s.opts.Clock, Log: s.opts.Log, Duties: s.Leads,
+		Dir: s.settings.DataDir, Node: id, DSN: s.settings.MySQLDSN, Memory: mysqlMemory{m, s.opts.Log}, Clock: s.opts.Clock, Log: s.opts.Log, Duties: s.Leads,
 		Timeout: s.opts.WriteTimeout,
 		Held:    mysql.Held{Config: m.configs.Get, EachConfig: m.configs.Each, Namespaces: m.namespaces.All, Users: m.users.Users, Permissions: m.users.Permissions},
 	})
@@ -218,7 +219,10 @@ func (s *Server) bootstrapMySQLAdmin(ctx context.Context, serving <-chan struct{
 }
 
 // mysqlMemory is the in-memory state that follow.Node keeps in sync with a MySQL database.
-type mysqlMemory struct{ *domainStates }
+type mysqlMemory struct {
+	*domainStates
+	log *slog.Logger
+}
 
 var _ follow.Memory = mysqlMemory{}
 
@@ -232,7 +236,12 @@ func (f mysqlMemory) Load(ctx context.Context, db *mysql.DB) (apply func(), at m
 	if err != nil {
 		return nil, at, err
 	}
-	return func() { f.Replace(fresh) }, mysql.Place{Revision: loaded.Index, Change: loaded.Change}, nil
+	return func() {
+		f.Replace(fresh)
+		if n, first := f.configs.InvalidNames(); n > 0 {
+			f.log.Warn("configurations with invalid names can't be changed", "count", n, "first", first.String())
+		}
+	}, mysql.Place{Revision: loaded.Index, Change: loaded.Change}, nil
 }
 
 // Reach implements follow.Memory.

@@ -8,7 +8,7 @@ test.beforeAll(async () => {
   await server.seed("public", 100_000, (i) => ({ group: `team-${i % 50}`, dataId: `service-${i}.yaml`, content: `port: ${i}\n` }));
   await server.addNamespace("staging", "Staging 预发");
   await server.publish({ ns: "staging", group: "pay", dataId: "zebra-crossing.yaml" }, "x: 1");
-  await server.publish({ group: "中文", dataId: "quagga.yaml" }, "标题: 数据库").catch(() => server.publish({ group: "zh", dataId: "quagga.yaml" }, "标题: 数据库"));
+  await server.publish({ group: "订单", dataId: "quagga.yaml" }, "标题: 数据库");
 });
 
 test("three letters and Enter lead to a configuration of any namespace", async ({ page }) => {

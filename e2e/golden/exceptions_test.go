@@ -46,6 +46,7 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 		body["pageItems"] = slices.DeleteFunc(body["pageItems"].([]any), func(one any) bool { return one.(map[string]any)["dataId"] != "gs_four" })
 		return body
 	}},
+	{file: "errors", row: "get dataId Chinese", reason: "Nacos stored such names up to 2.2", status: 404, body: "config data not exist\n"},
 	{file: "errors", row: "publish betaIps illegal", reason: "it would be for nobody", status: 400, body: "caused: <text>;"},
 	{file: "naming-instance-v1", row: "detail with old name cluster", reason: "parameters have the names of all versions", status: 200, body: "<any>"},
 	{file: "config-history", row: "v2 list", reason: grayHistory, edit: totals(7, 4)},

@@ -149,7 +149,7 @@ func TestEditorShowsFieldErrorsAndKeepsInput(t *testing.T) {
 		{"no name", []string{"dataId", ""}, "Enter a name."},
 		{"a name with an invalid character", []string{"dataId", "a b"}, "Only letters, digits"},
 		{"a name that is too long", []string{"dataId", strings.Repeat("a", 257)}, "Must not exceed 256 characters"},
-		{"a group with an invalid character", []string{"group", "组"}, "Only letters, digits"},
+		{"a group with an invalid character", []string{"group", "组。"}, "Only letters, digits"},
 		{"a namespace that can't be", []string{"ns", "a b"}, "Namespace: Only letters"},
 		{"a long description", []string{"desc", strings.Repeat("é", 129)}, "Must not exceed 128 characters"},
 		{"a long application", []string{"app", strings.Repeat("a", 129)}, "Must not exceed 128 characters"},

@@ -1,11 +1,14 @@
 // Package resource defines the names of configurations and services and the rules for them.
 //
-// The limits and allowed characters are those that Nacos checks. Each API has its own error messages.
+// The limits and allowed characters are those that Nacos checks. Groups and data IDs of configurations may also have
+// letters and digits of other scripts, such as Chinese, because Nacos stored such names up to version 2.2. Each API has its own error messages.
 package resource
 
 import (
 	"fmt"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // DefaultNamespace is the internal id of the default namespace. Clients also send "" for it, which the APIs
@@ -40,7 +43,7 @@ func (k ConfigKey) Less(o ConfigKey) bool {
 	return k.DataID < o.DataID
 }
 
-// Maximum lengths of names in characters. All allowed characters are ASCII, so these are bytes, too.
+// Maximum lengths of names in characters.
 const (
 	MaxNamespace = 64
 	MaxGroup     = 128
@@ -76,7 +79,7 @@ func (v *Violation) Error() string {
 	case v.Max == 0 && (v.Field == FieldService || v.Field == FieldIP):
 		return fmt.Sprintf("%s %.100q must not contain blanks, Chinese or control characters, or the separator @@", v.Field, v.Value)
 	case v.Max > 0:
-		return fmt.Sprintf("%s has %d characters, at most %d are allowed", v.Field, len(v.Value), v.Max)
+		return fmt.Sprintf("%s has %d characters, at most %d are allowed", v.Field, utf8.RuneCountInString(v.Value), v.Max)
 	default:
 		return fmt.Sprintf("%s %q contains an invalid character; allowed are letters, digits, '_', '-'%s", v.Field, v.Value, extra(v.Field))
 	}
@@ -106,19 +109,36 @@ func CheckKey(k ConfigKey) error {
 	if err := CheckNamespace(k.Namespace); err != nil {
 		return err
 	}
-	if err := check(FieldDataID, k.DataID, MaxDataID, isNameByte); err != nil {
+	if err := CheckName(FieldDataID, k.DataID); err != nil {
 		return err
 	}
-	return check(FieldGroup, k.Group, MaxGroup, isNameByte)
+	return CheckName(FieldGroup, k.Group)
 }
 
 // CheckName returns a *Violation if value isn't a valid group (FieldGroup) or dataId (FieldDataID). "" is
 // valid.
 func CheckName(f Field, value string) error {
+	most := MaxDataID
 	if f == FieldGroup {
-		return check(f, value, MaxGroup, isNameByte)
+		most = MaxGroup
 	}
-	return check(f, value, MaxDataID, isNameByte)
+	if len(value) > most && utf8.RuneCountInString(value) > most {
+		return &Violation{Field: f, Value: value, Max: most}
+	}
+	for _, r := range value {
+		if !IsNameRune(r) {
+			return &Violation{Field: f, Value: value}
+		}
+	}
+	return nil
+}
+
+// IsNameRune reports whether the group and the data ID of a configuration may contain r.
+func IsNameRune(r rune) bool {
+	if r < utf8.RuneSelf {
+		return isNameByte(byte(r))
+	}
+	return r <= 0xffff && (unicode.IsLetter(r) || unicode.IsDigit(r)) // Nacos' tables can't store higher ones
 }
 
 func check(f Field, value string, most int, ok func(byte) bool) error {

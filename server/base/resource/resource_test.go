@@ -28,7 +28,9 @@ func TestCheckKey(t *testing.T) {
 		{"no group", key("", "", "d"), FieldGroup, true, 0},
 		{"a slash", key("", "g", "a/b"), FieldDataID, false, 0},
 		{"a space in the group", key("", "g g", "d"), FieldGroup, false, 0},
-		{"Chinese letters", key("", "g", "配置"), FieldDataID, false, 0},
+		{"Chinese letters", key("", "订单", strings.Repeat("配", 256)), "", false, 0},
+		{"Chinese punctuation", key("", "g", "配置。"), FieldDataID, false, 0},
+		{"invalid UTF-8", key("", "g", "a\xe9"), FieldDataID, false, 0},
 		{"a dot in the namespace", key("a.b", "g", "d"), FieldNamespace, false, 0},
 	} {
 		err := CheckKey(tt.key)

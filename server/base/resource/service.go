@@ -67,8 +67,11 @@ func CheckServiceKey(k ServiceKey) error {
 	if err := CheckServiceName(k.Name); err != nil {
 		return err
 	}
-	return check(FieldGroup, k.Group, MaxGroup, isNameByte)
+	return CheckServiceGroup(k.Group)
 }
+
+// CheckServiceGroup returns a *Violation if name isn't a valid group of services. "" is valid.
+func CheckServiceGroup(name string) error { return check(FieldGroup, name, MaxGroup, isNameByte) }
 
 // CheckServiceName returns a *Violation if name isn't a valid service name. It must not contain white space,
 // CJK or control characters or the group separator @@, and must not start with @. "" is valid.

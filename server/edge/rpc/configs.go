@@ -77,6 +77,14 @@ func (n *configName) check(typ string) (reply, bool) {
 	return reply{}, true
 }
 
+// checkRead is like check, for reading and listening.
+func (n *configName) checkRead(configs *config.Service, typ string) (reply, bool) {
+	if configs.CheckRead(n.tenant, n.dataID, n.group) == "" {
+		return reply{}, true
+	}
+	return n.check(typ)
+}
+
 // checkRequired is like check, but also rejects a blank dataId or group.
 func (n *configName) checkRequired(typ string) (reply, bool) {
 	switch {
@@ -107,7 +115,7 @@ func (s *Server) query(_ context.Context, c *Conn, m *payload.Message) reply {
 	if err != nil {
 		return s.fail(unparsable(err))
 	}
-	if r, ok := n.check(typ); !ok {
+	if r, ok := n.checkRead(s.cfg.Configs, typ); !ok {
 		return s.fail(r)
 	}
 	if strings.TrimSpace(n.dataID) == "" || strings.TrimSpace(n.group) == "" {
@@ -290,7 +298,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		return s.fail(unparsable(err))
 	}
 	for i := range names {
-		if r, ok := names[i].check(typ); !ok {
+		if r, ok := names[i].checkRead(s.cfg.Configs, typ); !ok {
 			return s.fail(r)
 		}
 	}

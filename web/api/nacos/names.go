@@ -68,11 +68,18 @@ func GroupKey(dataID, group, tenant string) string {
 // CheckConfig is Nacos' parameter check for the configuration handlers. It checks the first value of
 // namespace, dataId, group and ip, and accepts blank values. It returns an error message, or "" if the
 // parameters are valid.
-func (p *Params) CheckConfig() string {
+func (p *Params) CheckConfig() string { return p.checkConfig(resource.CheckNames) }
+
+// CheckedRead is like CheckedConfig, for handlers that return a content to clients.
+func (d *Deps) CheckedRead(h Handler) Handler {
+	return checked(func(p *Params) string { return p.checkConfig(d.Configs.CheckRead) }, h)
+}
+
+func (p *Params) checkConfig(checkNames func(namespace, dataID, group string) string) string {
 	namespace, _ := p.First("namespaceId")
 	dataID, _ := p.First("dataId")
 	group, _ := p.First("groupName")
-	if text := resource.CheckNames(namespace, dataID, group); text != "" {
+	if text := checkNames(namespace, dataID, group); text != "" {
 		return text
 	}
 	ip, _ := p.First("ip")

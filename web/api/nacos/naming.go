@@ -31,7 +31,7 @@ func (p *Params) CheckNaming() string {
 	if text, bad := refusal(service, resource.CheckServiceName); bad {
 		return text
 	}
-	if text := resource.CheckNames("", "", group); text != "" {
+	if text, bad := refusal(group, resource.CheckServiceGroup); bad {
 		return text
 	}
 	for clusters := p.firstOf("clusterName"); clusters != ""; {

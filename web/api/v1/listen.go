@@ -46,7 +46,7 @@ func (a *api) listen(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok || nacos.Blank(text) {
 		return caused(fiber.StatusBadRequest, errListening.Error())
 	}
-	set, refused, err := parseListening(text)
+	set, refused, err := parseListening(text, a.Configs.CheckRead)
 	switch {
 	case err != nil:
 		return caused(fiber.StatusBadRequest, err.Error())

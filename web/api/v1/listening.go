@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -29,10 +28,13 @@ type listeningSet struct {
 	spelling map[config.Key]string
 }
 
+// nameCheck returns the error message for invalid names, or "".
+type nameCheck func(namespace, dataID, group string) string
+
 // parseListening parses the Listening-Configs parameter. Each entry consists of dataId, group, md5 and an optional
 // tenant, separated by \x02, and ends with \x01. Text after the last entry is ignored. For duplicate entries, the
 // last one wins. If the parameter check rejects a name, `refused` contains the error message.
-func parseListening(text string) (set listeningSet, refused string, err error) {
+func parseListening(text string, check nameCheck) (set listeningSet, refused string, err error) {
 	if strings.ContainsAny(text, "%+") { // decoded a second time, as in Nacos
 		if text, err = url.QueryUnescape(text); err != nil {
 			return set, "", errListening
@@ -52,7 +54,7 @@ func parseListening(text string) (set listeningSet, refused string, err error) {
 			return set.unique(), "", nil
 		}
 		text = rest
-		refused, err = set.add(line)
+		refused, err = set.add(line, check)
 		if err != nil || refused != "" {
 			return listeningSet{}, refused, err
 		}
@@ -60,7 +62,7 @@ func parseListening(text string) (set listeningSet, refused string, err error) {
 }
 
 // add parses an entry.
-func (s *listeningSet) add(line string) (refused string, err error) {
+func (s *listeningSet) add(line string, check nameCheck) (refused string, err error) {
 	dataID, rest, ok1 := strings.Cut(line, string(wordEnd))
 	group, rest, ok2 := strings.Cut(rest, string(wordEnd))
 	if !ok1 || !ok2 {
@@ -70,7 +72,7 @@ func (s *listeningSet) add(line string) (refused string, err error) {
 	if strings.IndexByte(tenant, wordEnd) >= 0 {
 		return "", errListening
 	}
-	if refused = resource.CheckNames(tenant, dataID, group); refused != "" {
+	if refused = check(tenant, dataID, group); refused != "" {
 		return refused, nil
 	}
 	k := config.Key{Namespace: nacos.LegacyNamespace(tenant), Group: group, DataID: dataID}

@@ -47,7 +47,7 @@ func FuzzListening(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		set, refused, err := parseListening(text)
+		set, refused, err := parseListening(text, resource.CheckNames)
 		if err != nil || refused != "" {
 			if len(set.watches) > 0 {
 				t.Fatalf("refused, but %d entries were read", len(set.watches))

@@ -74,7 +74,7 @@ func (a *api) registerConfigs(rt nacos.Router) {
 	open := func(use string, h nacos.Handler) nacos.Handler { return gate(rt, nacos.ForClients, use, h) }
 	console := func(use string, h nacos.Handler) nacos.Handler { return gate(rt, nacos.ForConsole, use, h) }
 	rt.Add("/nacos/v1/cs/configs",
-		nacos.Get(a.serve(choose(open("GET /v3/client/cs/config", nacos.CheckedConfig(a.get)),
+		nacos.Get(a.serve(choose(open("GET /v3/client/cs/config", a.CheckedRead(a.get)),
 			form{"search", "accurate", console("GET /v3/console/cs/config/list", a.search)},
 			form{"search", "blur", console("GET /v3/console/cs/config/list", a.search)},
 			form{"show", "all", console("GET /v3/console/cs/config", nacos.CheckedConfig(a.show))},

@@ -41,7 +41,7 @@ func Register(r fiber.Router, d Deps) {
 	rt.Add("/nacos/v2/cs/config",
 		nacos.Post(admin("POST /v3/admin/cs/config", a.publish)),
 		nacos.Delete(admin("DELETE /v3/admin/cs/config", a.remove)),
-		nacos.Get(admin("GET /v3/admin/cs/config", a.get)))
+		nacos.Get(rt.Gate(nacos.ForAdmins, "GET /v3/admin/cs/config", a.serve(a.CheckedRead(a.get)))))
 	rt.Add("/nacos/v2/cs/config/searchDetail",
 		nacos.Get(rt.Gate(nacos.ForAdmins, "GET /v3/admin/cs/config/list", a.serve(a.search))))
 	for path, h := range map[string]nacos.Handler{

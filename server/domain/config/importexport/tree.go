@@ -112,12 +112,7 @@ func (r names) clean(p string) bool {
 }
 
 func legal(name string) bool {
-	for i := range len(name) {
-		if !plainByte(name[i]) && name[i] != ':' {
-			return false
-		}
-	}
-	return true
+	return !strings.ContainsFunc(name, func(r rune) bool { return !resource.IsNameRune(r) })
 }
 
 func plainByte(c byte) bool {

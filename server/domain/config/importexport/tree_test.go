@@ -29,6 +29,7 @@ func TestLayoutMapsPathsAndNames(t *testing.T) {
 		{"a name that would lead out", "", "=../=..", "..", ".."},
 		{"a name that would lead out below", "", "g/=a:..:b", "g", "a:..:b"},
 		{"a name that ends with a colon", "", "g/=a:", "g", "a:"},
+		{"names with other letters", "", "=订单/=配置.yaml", "订单", "配置.yaml"},
 		{"a group with a colon", "", "=a:b/c", "a:b", "c"},
 		{"lower-case digits", "", "g/=a::3ab", "g", "a::3ab"},
 		{"an escape that is not needed", "", "g/=a::41", "g", "a::41"},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -196,6 +197,9 @@ func boundary(name []byte, i int) bool {
 func spread(name, word []byte, marks *[]Mark) int {
 	end, j := 0, 0
 	for ; end < len(name) && j < len(word); end++ {
+		if word[j] >= utf8.RuneSelf {
+			return 0 // the bytes of such a letter could be in different letters
+		}
 		if lower(name[end]) == word[j] {
 			j++
 		}
