@@ -1,12 +1,10 @@
 package migrate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -32,6 +30,8 @@ const (
 	// settleTime is the delay before a changed configuration is read a second time. Nacos timestamps have a
 	// resolution of one second, so another change within the same second would otherwise be missed.
 	settleTime = 2 * time.Second
+	// recheckBatch is how many configurations of a namespace a pass reads only to compare their attributes.
+	recheckBatch = 10
 	// maxFollowBackoff is the maximum pause after a failure.
 	maxFollowBackoff = time.Minute
 )
@@ -60,7 +60,7 @@ Configurations that were changed on this server are not overwritten but listed a
 
 Never copied: the history of deleted configurations, quotas, and ephemeral instances: applications register them again when they connect to the new server.
 
-Each check costs Nacos one request per namespace. Only changed configurations are read.`
+Each check lists all namespaces, and reads the changed configurations. Where Nacos lists no times, it also reads a few others to compare their attributes; Nacos up to 2.x then returns all contents with each list.`
 }
 
 // Run implements the command.
@@ -154,6 +154,8 @@ type comparison struct {
 	// every pass.
 	first   time.Time
 	settled bool
+	// `read` is the clock.Mono time when the attributes were last compared, zero if they weren't.
+	read time.Time
 }
 
 // follower copies changes from a source to a server. It recognizes its own copies by their comment in the server's
@@ -164,6 +166,7 @@ type follower struct {
 	source *nacosSource
 	server *client.Client
 	extras *extraCopier // nil without --everything
+	census census
 
 	mu       sync.Mutex
 	compared map[resource.ConfigKey]comparison
@@ -194,7 +197,7 @@ func (f *follower) run() error {
 		case err != nil:
 			fmt.Fprintf(f.env.Stderr, "nacre: %s, retrying\n", strings.ReplaceAll(err.Error(), "\n", " "))
 			backoff = min(2*backoff, maxFollowBackoff)
-			wait = backoff
+			wait, first = backoff, true // print the state again afterwards
 		case first || len(report.Changes) > 0 || !slices.Equal(report.Differences, f.shown):
 			if err := f.show(f.env.Stdout, report); err != nil {
 				return err
@@ -239,7 +242,9 @@ func (f *follower) show(out io.Writer, report *followReport) error {
 		state := "in sync with Nacos"
 		if n := len(report.Differences); n > 0 {
 			state = output.Plural(n, "difference remains", "differences remain")
-		} else if f.DryRun && len(report.Changes) > 0 {
+		} else if f.extras != nil && f.extras.Count(backup.StateRefused) > 0 {
+			state = "other data was refused, see below"
+		} else if f.wouldChange(report) {
 			state = "nothing was changed"
 		}
 		_, err := fmt.Fprintf(out, "%s %s in %s: %s\n", clock.System{}.Now().Format(time.TimeOnly),
@@ -263,16 +268,21 @@ func (f *follower) remaining(report *followReport) error {
 			return command.Exit(command.ExitDiffers, fmt.Errorf("%s not copied, see above", output.Plural(n, "row was", "rows were")))
 		}
 	}
-	if f.DryRun && len(report.Changes) > 0 {
+	if f.wouldChange(report) {
 		return command.Exit(command.ExitDiffers, nil)
 	}
 	return nil
 }
 
+// wouldChange reports whether a dry run found something to copy.
+func (f *follower) wouldChange(report *followReport) bool {
+	return f.DryRun && (len(report.Changes) > 0 || f.extras != nil && f.extras.Count(backup.StateNew)+f.extras.Count(backup.StateReplaced) > 0)
+}
+
 // pass compares all namespaces once and copies what has changed.
 func (f *follower) pass(ctx context.Context) (*followReport, error) {
 	f.report = &followReport{Source: f.source.base, Server: f.server.URL, DryRun: f.DryRun, Changes: []followChange{}, Differences: []followDifference{}}
-	namespaces, err := f.source.namespaces(ctx)
+	namespaces, err := f.sourceNamespaces(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -282,6 +292,9 @@ func (f *follower) pass(ctx context.Context) (*followReport, error) {
 		return nil, err
 	}
 	f.started = true
+	for _, k := range f.census.shadowed {
+		f.differs(k, `Nacos has it under the namespace ID "public", apart from its default namespace; here, both are the same`)
+	}
 	for _, id := range here {
 		exists := slices.ContainsFunc(namespaces, func(n sourceNamespace) bool { return n.ID == id })
 		if err := f.followNamespace(ctx, id, exists); err != nil {
@@ -295,27 +308,6 @@ func (f *follower) pass(ctx context.Context) (*followReport, error) {
 		return strings.Compare(a.Namespace+"/"+a.Group+"/"+a.DataID, b.Namespace+"/"+b.Group+"/"+b.DataID)
 	})
 	return f.report, nil
-}
-
-// createNamespaces creates the namespaces that this server lacks, and returns the IDs of all its namespaces.
-func (f *follower) createNamespaces(ctx context.Context, namespaces []sourceNamespace) ([]string, error) {
-	own, err := f.server.Namespaces(ctx)
-	if err != nil {
-		return nil, err
-	}
-	ids := make(map[string]bool)
-	for _, n := range own {
-		ids[n.ID] = true
-	}
-	for _, n := range namespaces {
-		if !ids[n.ID] && !f.DryRun {
-			if err := f.server.CreateNamespace(ctx, n.ID, cmp.Or(n.Name, n.ID), n.Desc); err != nil {
-				return nil, fmt.Errorf("create namespace %s: %w", n.ID, err)
-			}
-		}
-		ids[n.ID] = true
-	}
-	return slices.Sorted(maps.Keys(ids)), nil
 }
 
 // followNamespace copies the changes in one namespace. If the namespace doesn't exist at the source, it only
@@ -343,7 +335,7 @@ func (f *follower) followNamespace(ctx context.Context, namespace string, exists
 	// A configuration is settled if its last change is at least settleTime older than the newest change at the
 	// source. Its next change is then certain to get a different timestamp.
 	isSettled := func(s sourceStamp) bool {
-		return s.ModifiedMs+settleTime.Milliseconds() <= newest || s.ModifiedMs == 0
+		return s.ModifiedMs != 0 && s.ModifiedMs+settleTime.Milliseconds() <= newest
 	}
 	if !f.Once && !f.DryRun && !f.resumed[namespace] && len(here) > 0 && len(there) > 0 {
 		if err := f.resume(ctx, namespace, there, here, isSettled); err != nil {
@@ -351,6 +343,7 @@ func (f *follower) followNamespace(ctx context.Context, namespace string, exists
 		}
 	}
 	f.resumed[namespace] = true
+	f.expireAttributes(there)
 	work, ctx := errgroup.WithContext(ctx)
 	work.SetLimit(followWorkers)
 	for k, stamp := range there {
@@ -374,11 +367,29 @@ func (f *follower) resume(ctx context.Context, namespace string, there map[resou
 	}
 	for k, from := range digests {
 		own, stamp := here[k], there[k]
-		if own != nil && stamp != (sourceStamp{}) && strings.EqualFold(from.MD5, own.MD5) && (from.Type == "" || from.Type == own.Type) && from.AppName == own.AppName {
-			f.compared[k] = comparison{stamp: stamp, revision: own.Revision, settled: isSettled(stamp), first: clock.Mono()}
+		byMD5 := stamp.ModifiedMs == 0 && stamp.MD5 != "" && stamp.MD5 == from.MD5
+		if own != nil && (stamp.ModifiedMs != 0 || byMD5) && strings.EqualFold(from.MD5, own.MD5) && (from.Type == "" || from.Type == own.Type) && from.AppName == own.AppName {
+			f.compared[k] = comparison{stamp: stamp, revision: own.Revision, settled: byMD5 || isSettled(stamp), first: clock.Mono()}
 		}
 	}
 	return nil
+}
+
+// expireAttributes has a few configurations read again whose attributes may differ although their stamp is unchanged,
+// beginning with those that were read longest ago.
+func (f *follower) expireAttributes(there map[resource.ConfigKey]sourceStamp) {
+	var unsure []resource.ConfigKey
+	for k, stamp := range there {
+		if c := f.compared[k]; c.settled && (stamp.ModifiedMs == 0 || c.read.IsZero()) {
+			unsure = append(unsure, k)
+		}
+	}
+	slices.SortFunc(unsure, func(a, b resource.ConfigKey) int { return f.compared[a].read.Compare(f.compared[b].read) })
+	for _, k := range unsure[:min(len(unsure), recheckBatch)] {
+		c := f.compared[k]
+		c.settled = false
+		f.compared[k] = c
+	}
 }
 
 // isCurrent reports whether the last comparison of a configuration still holds, so that the source need not be
@@ -404,9 +415,20 @@ func (f *follower) isCurrent(k resource.ConfigKey, stamp sourceStamp, own *clien
 // configuration on this server, or nil. For `settled`, see the comparison type.
 func (f *follower) copy(ctx context.Context, k resource.ConfigKey, stamp sourceStamp, settled bool, own *client.ConfigRow) error {
 	read := clock.Mono()
+	if err := resource.CheckKey(k); err != nil {
+		f.differs(k, err.Error())
+		return nil
+	}
 	from, err := f.source.config(ctx, k)
-	if err != nil || from == nil { // deleted since it was listed: the next pass notices
+	switch text, refused := refusalOf(err); {
+	case refused:
+		f.differs(k, text)
+		return nil
+	case err != nil:
 		return err
+	case from == nil:
+		f.differs(k, "Nacos lists it but doesn't return it; it may just have been deleted")
+		return nil
 	}
 	var to *client.Config
 	if own != nil {
@@ -415,8 +437,10 @@ func (f *follower) copy(ctx context.Context, k resource.ConfigKey, stamp sourceS
 		}
 	}
 	f.mu.Lock()
-	done := comparison{stamp: stamp, settled: settled, first: read}
-	if before, ok := f.compared[k]; ok && before.stamp == stamp {
+	done := comparison{stamp: stamp, settled: settled, first: read, read: read}
+	if stamp.ModifiedMs == 0 {
+		done.settled = from.hasMD5(stamp.MD5)
+	} else if before, ok := f.compared[k]; ok && before.stamp == stamp {
 		done.first, done.settled = before.first, settled || read.Sub(before.first) >= settleTime
 	}
 	f.mu.Unlock()
@@ -455,7 +479,7 @@ func (f *follower) replace(ctx context.Context, k resource.ConfigKey, from *sour
 	}
 	if !f.DryRun {
 		revision, err := f.publish(ctx, k, from, to)
-		if code := client.StatusCode(err); code != 0 && code != http.StatusServiceUnavailable && code != http.StatusUnauthorized {
+		if code := client.StatusCode(err); code != 0 && code < http.StatusInternalServerError && code != http.StatusUnauthorized && code != http.StatusTooManyRequests {
 			done.reason = err.Error()
 			return nil
 		}
@@ -471,6 +495,7 @@ func (f *follower) replace(ctx context.Context, k resource.ConfigKey, from *sour
 // equals reports whether a configuration has the same content and attributes on both servers.
 func (s *sourceConfig) equals(to *client.Config) bool {
 	return (s.Type == "" || s.Type == to.Type) && s.Content == to.Content && s.AppName == to.AppName && s.Desc == to.Desc && s.EncryptedDataKey == to.EncryptedDataKey &&
+		(s.Use == "" || s.Use == to.Use) && (s.Effect == "" || s.Effect == to.Effect) && (s.Schema == "" || s.Schema == to.Schema) && // not in the v3 API
 		slices.Equal(slices.Sorted(slices.Values(s.tags())), slices.Sorted(slices.Values(to.Tags)))
 }
 

@@ -50,9 +50,11 @@ func (f *follower) copyHistory(ctx context.Context, server *client.Client) (*ext
 		canaries: make(map[canaryName]*sourceCanary), changed: make(map[canaryName]*sourceVersion),
 	}
 	var err error
-	if r.namespaces, err = f.source.namespaces(ctx); err != nil {
+	if r.namespaces, err = f.sourceNamespaces(ctx); err != nil {
 		return nil, err
 	}
+	// The follower reports these namespaces.
+	r.namespaces = slices.DeleteFunc(r.namespaces, func(n sourceNamespace) bool { return resource.CheckNamespace(n.ID) != nil })
 	for _, n := range r.namespaces {
 		if err := r.readConfigs(ctx, n.ID); err != nil {
 			return nil, err
@@ -71,7 +73,7 @@ func (r *extraCopier) copyOthers(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.copyTags(ctx); err != nil {
+	if err := r.copyCanaries(ctx); err != nil {
 		return err
 	}
 	for _, n := range r.namespaces {
@@ -89,10 +91,14 @@ func (r *extraCopier) copyOthers(ctx context.Context) error {
 func (r *extraCopier) showResult(out io.Writer) {
 	fmt.Fprintln(out)
 	r.Show()
+	if more := r.Count(backup.StateConflict) + r.Count(backup.StateRefused) - int64(len(r.Problems())); more > 0 {
+		fmt.Fprintf(out, "… and %d more; use --verbose to list all\n", more)
+	}
 	if r.Count(backup.StateConflict) > 0 {
 		fmt.Fprintln(out, "\nconflict: exists on this server with other values, which were kept; --overwrite replaces them")
 	}
-	fmt.Fprintln(out, "\nNot copied: the history of deleted configurations, quotas, and ephemeral instances, which applications register again.")
+	fmt.Fprintln(out, "\nNot copied: the history of deleted configurations, quotas, and ephemeral instances with their overrides; applications register them again.")
+	fmt.Fprintln(out, "Nacos doesn't list canary releases. Beta releases were found by their configurations, others only if the history of Nacos 2.5 or later has them.")
 }
 
 // add sends a row. modifiedMs is 0 except for history.
@@ -113,6 +119,15 @@ func (r *extraCopier) fail(kind backup.Kind, name, reason string) {
 	r.Refuse(kind, name, reason)
 }
 
+// skip records something as not copied if err is a response of the source. It returns other errors.
+func (r *extraCopier) skip(kind backup.Kind, name string, err error) error {
+	if refused, ok := errors.AsType[*sourceError](err); ok {
+		r.fail(kind, name, refused.Text)
+		return nil
+	}
+	return err
+}
+
 func rowOfKey(k resource.ConfigKey) map[string]any {
 	return map[string]any{"namespace": k.Namespace, "group": k.Group, "dataId": k.DataID}
 }
@@ -130,22 +145,23 @@ func (r *extraCopier) readConfigs(ctx context.Context, namespace string) error {
 	for k := range all {
 		work.Go(func() error {
 			beta, err := r.source.beta(ctx, k)
-			if err != nil {
+			if err := r.skip(backup.Grays, k.String()+" beta", err); err != nil {
 				return err
 			}
 			versions, err := r.source.versions(ctx, k)
-			if err != nil {
+			if err := r.skip(backup.History, k.String(), err); err != nil {
 				return err
 			}
-			deleted := make(map[string]bool) // by canary, "" for the configuration itself
+			deleted := make(map[string]bool) // by type and canary; Nacos 3 lists no names of canaries
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			if beta != nil {
 				r.canaries[canaryName{k, "beta"}] = beta
 			}
 			for _, v := range versions { // newest first
-				v.key, v.current = k, v.op() == "U" && !deleted[v.GrayName]
-				deleted[v.GrayName] = deleted[v.GrayName] || v.op() == "D"
+				of := cmp.Or(v.PublishType, "formal") + v.GrayName
+				v.key, v.current = k, v.op() == "U" && !deleted[of]
+				deleted[of] = deleted[of] || v.op() == "D"
 			}
 			r.versions = append(r.versions, versions...)
 			progress.Add(1)
@@ -159,6 +175,13 @@ func (r *extraCopier) addCanary(c canaryName, from *sourceCanary) error {
 	if from.EncryptedDataKey != "" && !strings.EqualFold(from.MD5, source.MD5([]byte(from.Content))) {
 		r.fail(backup.Grays, c.String()+" "+c.name, "Nacos returns it decrypted")
 		return nil
+	}
+	if from.GrayRule != "" || c.name != "beta" {
+		var rule struct{ Type string }
+		if json.Unmarshal([]byte(from.GrayRule), &rule) != nil || !slices.Contains([]string{"beta", "tag", "tagv2", "nacre-percent"}, rule.Type) {
+			r.fail(backup.Grays, c.String()+" "+c.name, fmt.Sprintf("its rule %.100q is unknown and would match no client", from.GrayRule))
+			return nil
+		}
 	}
 	row := rowOfKey(c.ConfigKey)
 	row["name"], row["content"], row["md5"], row["appName"], row["encryptedDataKey"] = c.name, from.Content, source.MD5([]byte(from.Content)), from.AppName, from.EncryptedDataKey
@@ -186,7 +209,7 @@ func (r *extraCopier) copyVersions(ctx context.Context) error {
 		for i, v := range part {
 			work.Go(func() (err error) {
 				full[i], err = r.source.version(ctx, v)
-				return err
+				return r.skip(backup.History, v.key.String()+" "+v.ID.String(), err)
 			})
 		}
 		if err := work.Wait(); err != nil {
@@ -194,7 +217,7 @@ func (r *extraCopier) copyVersions(ctx context.Context) error {
 		}
 		for _, v := range full {
 			if v == nil {
-				continue // expired meanwhile
+				continue // refused, or expired meanwhile
 			}
 			if v.PublishType == "gray" {
 				r.changed[canaryName{v.key, v.GrayName}] = v
@@ -213,35 +236,18 @@ func (r *extraCopier) copyVersions(ctx context.Context) error {
 	return r.batch.Flush()
 }
 
-// copyTags copies the canary releases that select clients by tag. Nacos has no API that lists them, so their names
-// come from the history.
-func (r *extraCopier) copyTags(ctx context.Context) error {
+// copyCanaries copies the canary releases other than beta. Nacos has no API that lists them, so their names come from
+// the history.
+func (r *extraCopier) copyCanaries(ctx context.Context) error {
 	for c, last := range r.changed {
 		if last.op() == "D" || c.name == "beta" {
 			continue
 		}
-		tag, isTag := strings.CutPrefix(c.name, "tag_")
-		if !isTag {
-			r.fail(backup.Grays, c.String()+" "+c.name, "Nacos' API doesn't return canary releases of this type")
-			continue
+		from, err := r.source.canary(ctx, last)
+		if err == nil && from != nil {
+			err = r.addCanary(c, from)
 		}
-		if strings.HasPrefix(c.DataID, "cipher-") {
-			r.fail(backup.Grays, c.String()+" "+c.name, "encrypted, and Nacos doesn't return the data key: publish it here again")
-			continue
-		}
-		content, found, err := r.source.tagged(ctx, c.ConfigKey, tag)
-		if refused, ok := errors.AsType[*sourceError](err); ok {
-			r.fail(backup.Grays, c.String()+" "+c.name, refused.Text)
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		rule, err := json.Marshal(map[string]any{"type": "tag", "version": "1.0.0", "expr": tag, "priority": 1<<31 - 2})
-		if err == nil && found {
-			err = r.addCanary(c, &sourceCanary{Content: content, GrayRule: string(rule), AppName: last.AppName, CreateUser: last.SrcUser, CreateIP: last.SrcIP, ModifyTime: last.at()})
-		}
-		if err != nil {
+		if err := r.skip(backup.Grays, c.String()+" "+c.name, err); err != nil {
 			return err
 		}
 	}
@@ -288,18 +294,52 @@ func (r *extraCopier) copyAccounts(ctx context.Context) error {
 	return nil
 }
 
+// readServices returns the services of a namespace with their details, and records those that Nacos doesn't return
+// completely. These are listed and read twice, because services and clusters come and go with their clients.
+func (r *extraCopier) readServices(ctx context.Context, namespace string) (all []*sourceService, err error) {
+	done := make(map[[2]string]bool) // by group and name
+	for _, isLast := range []bool{false, true} {
+		services, err := r.source.services(ctx, namespace)
+		if err != nil {
+			return all, r.skip(backup.Services, namespace+"/*", err)
+		}
+		services = slices.DeleteFunc(services, func(v *sourceService) bool { return done[[2]string{v.GroupName, v.Name}] })
+		errs := make([]error, len(services))
+		var work errgroup.Group
+		work.SetLimit(followWorkers)
+		for i, v := range services {
+			work.Go(func() error {
+				if errs[i] = r.source.describe(ctx, namespace, v); errs[i] == nil && !v.ephemeral && len(v.instances) < v.IPCount {
+					errs[i] = &sourceError{Text: fmt.Sprintf("Nacos returned %d of %d instances", len(v.instances), v.IPCount)}
+				}
+				if _, refused := errors.AsType[*sourceError](errs[i]); refused {
+					return nil
+				}
+				return errs[i]
+			})
+		}
+		if err := work.Wait(); err != nil {
+			return nil, err
+		}
+		for i, v := range services {
+			if errs[i] == nil || isLast {
+				all, done[[2]string{v.GroupName, v.Name}] = append(all, v), true
+			}
+			if errs[i] != nil && isLast {
+				r.fail(backup.Services, namespace+"/"+v.GroupName+"/"+v.Name, errs[i].Error())
+			}
+		}
+		if errors.Join(errs...) == nil {
+			break
+		}
+	}
+	return all, nil
+}
+
 // copyServices copies persistent instances, and settings that differ from the defaults.
 func (r *extraCopier) copyServices(ctx context.Context, namespace string) error {
-	services, err := r.source.services(ctx, namespace)
+	services, err := r.readServices(ctx, namespace)
 	if err != nil {
-		return err
-	}
-	work, limited := errgroup.WithContext(ctx)
-	work.SetLimit(followWorkers)
-	for _, v := range services {
-		work.Go(func() error { return r.source.describe(limited, namespace, v) })
-	}
-	if err := work.Wait(); err != nil {
 		return err
 	}
 	for _, v := range services {

@@ -102,19 +102,15 @@ func (f *follower) remove(ctx context.Context, k resource.ConfigKey, own *client
 	if err != nil {
 		return err
 	}
-	keep := last == nil || last.Comment != f.comment()
-	if !keep { // the list may be incomplete, for example because the user lost permissions
-		from, err := f.source.config(ctx, k)
-		if err != nil {
-			return err
-		}
-		keep = from != nil
-	}
-	if keep {
+	if last == nil || last.Comment != f.comment() {
 		f.mu.Lock()
 		f.foreign[k] = own.Revision
 		f.mu.Unlock()
 		return nil
+	}
+	// The list may be incomplete, for example because the user lost permissions.
+	if from, err := f.source.config(ctx, k); err != nil || from != nil {
+		return f.copy(ctx, k, sourceStamp{}, false, own)
 	}
 	if !f.DryRun {
 		query := url.Values{"namespace": {k.Namespace}, "comment": {f.comment()}, "operator": {"nacre migrate"}}
@@ -123,9 +119,7 @@ func (f *follower) remove(ctx context.Context, k resource.ConfigKey, own *client
 		var resp struct{}
 		err := f.server.CallOnce(ctx, nil, http.MethodPost, "/changes", query, map[string]any{"changes": []any{change}}, &resp)
 		if client.HasKind(err, fault.Conflict) {
-			f.mu.Lock()
-			defer f.mu.Unlock()
-			f.report.Differences = append(f.report.Differences, followDifference{k.Namespace, k.Group, k.DataID, err.Error()})
+			f.differs(k, err.Error())
 			return nil
 		}
 		if err != nil {
@@ -137,6 +131,12 @@ func (f *follower) remove(ctx context.Context, k resource.ConfigKey, own *client
 	delete(f.compared, k)
 	f.mu.Unlock()
 	return nil
+}
+
+func (f *follower) differs(k resource.ConfigKey, reason string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.report.Differences = append(f.report.Differences, followDifference{k.Namespace, k.Group, k.DataID, reason})
 }
 
 func (f *follower) changed(result string, k resource.ConfigKey) {

@@ -1,10 +1,10 @@
 package migrate
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -16,20 +16,32 @@ import (
 )
 
 // nacosPages returns the rows of all pages of a list.
-func nacosPages[T any](ctx context.Context, s *nacosSource, path string, query url.Values) ([]T, error) {
-	var all []T
+func nacosPages[T any](ctx context.Context, s *nacosSource, path string, query url.Values) (all []T, err error) {
+	err = eachRow(ctx, s, path, query, func(row T) { all = append(all, row) })
+	return all, err
+}
+
+// eachRow calls visit for the rows of all pages of a list. It returns an error if there are fewer than Nacos counts.
+func eachRow[T any](ctx context.Context, s *nacosSource, path string, query url.Values, visit func(T)) error {
+	rows, total := 0, 0
 	for number, pages := 1, 1; number <= pages; number++ {
 		var page struct {
-			PagesAvailable int
-			PageItems      []T
+			PagesAvailable, TotalCount int
+			PageItems                  []T
 		}
 		query.Set("pageNo", strconv.Itoa(number))
 		if _, err := s.get(ctx, path, query, &page); err != nil {
-			return nil, err
+			return err
 		}
-		all, pages = append(all, page.PageItems...), page.PagesAvailable
+		for _, row := range page.PageItems {
+			visit(row)
+		}
+		rows, total, pages = rows+len(page.PageItems), page.TotalCount, page.PagesAvailable
 	}
-	return all, nil
+	if rows < total {
+		return &sourceError{http.StatusOK, fmt.Sprintf("Nacos at %s: GET %s returned %d of %d rows", s.base, path, rows, total)}
+	}
+	return nil
 }
 
 // path returns v3 if the source has the v3 API, otherwise v1.
@@ -131,39 +143,65 @@ func (s *nacosSource) beta(ctx context.Context, k resource.ConfigKey) (*sourceCa
 	query, c := s.ofConfig(k), &sourceCanary{}
 	query.Set("beta", "true")
 	found, err := s.get(ctx, s.path("/v1/cs/configs", "/v3/admin/cs/config/beta"), query, c)
-	if refused, ok := errors.AsType[*sourceError](err); ok && (refused.Status == http.StatusOK || refused.Status == http.StatusNotFound) {
-		return nil, nil // Nacos up to 2.x sends the code 500 with status 200
-	}
 	if err != nil || !found {
 		return nil, err
 	}
 	return c, nil
 }
 
-// tagged returns the canary release that clients with a tag receive. found is false if there is none.
-func (s *nacosSource) tagged(ctx context.Context, k resource.ConfigKey, tag string) (content string, found bool, err error) {
-	if err := s.logIn(ctx); err != nil {
-		return "", false, err
+// canary returns the canary release that `last` is the latest history entry of, or nil if there is none. It returns a
+// sourceError if this version of Nacos can't tell.
+func (s *nacosSource) canary(ctx context.Context, last *sourceVersion) (*sourceCanary, error) {
+	if s.v3 {
+		query, c := s.ofConfig(last.key), &sourceCanary{}
+		query.Set("grayName", last.GrayName)
+		found, err := s.get(ctx, "/v3/admin/cs/config/gray", query, c)
+		if found {
+			return c, nil
+		}
+		if !hasStatus(err, http.StatusNotFound) && !hasStatus(err, http.StatusMethodNotAllowed) { // older versions lack this request
+			return nil, err
+		}
 	}
-	tenant := k.Namespace
+	tag, isTag := strings.CutPrefix(last.GrayName, "tag_")
+	switch {
+	case !isTag:
+		return nil, &sourceError{http.StatusOK, "Nacos' API doesn't return canary releases of this type"}
+	case strings.HasPrefix(last.key.DataID, "cipher-"):
+		return nil, &sourceError{http.StatusOK, "encrypted, and Nacos doesn't return the data key: publish it here again"}
+	}
+	return s.tagged(ctx, last, tag)
+}
+
+// tagged is canary for the v1 API, which Nacos has up to 3.1. It asks as a client with the tag.
+func (s *nacosSource) tagged(ctx context.Context, last *sourceVersion, tag string) (*sourceCanary, error) {
+	if err := s.logIn(ctx); err != nil {
+		return nil, err
+	}
+	k, tenant := last.key, last.key.Namespace
 	if tenant == resource.DefaultNamespace {
 		tenant = ""
 	}
-	status, body, err := s.send(ctx, http.MethodGet, "/v1/cs/configs", url.Values{"dataId": {k.DataID}, "group": {k.Group}, "tenant": {tenant}, "tag": {tag}}, nil)
+	resp, body, err := s.exchange(ctx, http.MethodGet, "/v1/cs/configs", url.Values{"dataId": {k.DataID}, "group": {k.Group}, "tenant": {tenant}, "tag": {tag}}, nil)
 	switch {
 	case err != nil:
-		return "", false, err
-	case status == http.StatusNotFound:
-		return "", false, nil
-	case status != http.StatusOK:
-		return "", false, &sourceError{status, fmt.Sprintf("Nacos returned status %d for the tag %s", status, tag)}
+		return nil, err
+	case resp.StatusCode == http.StatusNotFound && bytes.Contains(body, []byte("config data not exist")):
+		return nil, nil
+	case resp.StatusCode != http.StatusOK:
+		return nil, &sourceError{resp.StatusCode, fmt.Sprintf("Nacos returned status %d for the tag %s: publish it here again", resp.StatusCode, tag)}
+	case resp.Header.Get("isBeta") == "true":
+		return nil, &sourceError{http.StatusOK, "Nacos returns the beta release to this machine: run the command on another one"}
 	}
-	return string(body), true, nil
+	rule, err := json.Marshal(map[string]any{"type": "tag", "version": "1.0.0", "expr": tag, "priority": 1<<31 - 2})
+	return &sourceCanary{Content: string(body), GrayRule: string(rule), AppName: last.AppName, CreateUser: last.SrcUser, CreateIP: last.SrcIP, ModifyTime: last.at()}, err
 }
 
 // sourceService is a service with its settings and its persistent instances.
 type sourceService struct {
-	Name, GroupName string // from the list
+	// The list has these three fields.
+	Name, GroupName string
+	IPCount         int
 
 	ProtectThreshold float64
 	Metadata         map[string]string
@@ -171,6 +209,15 @@ type sourceService struct {
 	ephemeral        bool
 	clusters         []sourceCluster
 	instances        []sourceInstance
+}
+
+// add keeps the persistent ones of some instances.
+func (v *sourceService) add(instances []sourceInstance) {
+	for _, i := range instances {
+		if v.ephemeral = v.ephemeral || i.Ephemeral; !i.Ephemeral {
+			v.instances = append(v.instances, i)
+		}
+	}
 }
 
 type sourceCluster struct {
@@ -242,8 +289,16 @@ func (s *nacosSource) describe(ctx context.Context, namespace string, v *sourceS
 		if v.ephemeral {
 			return nil
 		}
-		_, err := s.get(ctx, "/v3/admin/ns/instance/list", query(), &v.instances)
-		return err
+		for _, c := range v.clusters { // without a cluster, Nacos 3.0 and 3.1 list only DEFAULT
+			q := query()
+			q.Set("clusterName", c.Name)
+			var list []sourceInstance
+			if _, err := s.get(ctx, "/v3/admin/ns/instance/list", q, &list); err != nil {
+				return err
+			}
+			v.add(list)
+		}
+		return nil
 	}
 	detail := struct {
 		Service  *sourceService
@@ -264,11 +319,7 @@ func (s *nacosSource) describe(ctx context.Context, namespace string, v *sourceS
 			if _, err := s.get(ctx, "/v1/ns/catalog/instances", q, &page); err != nil {
 				return err
 			}
-			for _, i := range page.List {
-				if v.ephemeral = v.ephemeral || i.Ephemeral; !i.Ephemeral {
-					v.instances = append(v.instances, i)
-				}
-			}
+			v.add(page.List)
 			if len(page.List) < 500 {
 				break
 			}

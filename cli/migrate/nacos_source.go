@@ -10,7 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strconv"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -38,7 +38,8 @@ type nacosSource struct {
 type sourceNamespace struct{ ID, Name, Desc string }
 
 // sourceStamp is a fingerprint for detecting changes at the source. Its time is only as precise as the source's
-// database, which may store whole seconds. Nacos 1.x lists no times, so attribute-only changes go unnoticed there.
+// database, which may store whole seconds. Nacos lists times only on Derby, from 2.3; without one, changes of
+// attributes leave the stamp unchanged. The zero stamp proves nothing.
 type sourceStamp struct {
 	ModifiedMs int64
 	MD5        string
@@ -46,12 +47,18 @@ type sourceStamp struct {
 
 // sourceConfig is a configuration of the source.
 type sourceConfig struct {
-	Content, MD5, EncryptedDataKey      string
-	Type, AppName, Desc                 string
-	Use, Effect, Schema                 string
-	ConfigTags                          string
-	Group, GroupName, DataID, Namespace string
-	LastModified, ModifyTime            int64
+	Content, MD5, EncryptedDataKey string
+	Type, AppName, Desc            string
+	Use, Effect, Schema            string
+	ConfigTags                     string
+	Group, GroupName, DataID       string
+	Tenant, NamespaceID            string
+	LastModified, ModifyTime       int64
+}
+
+// hasMD5 reports whether the configuration has the MD5 from a list, which may be that of the encrypted text.
+func (s *sourceConfig) hasMD5(md5 string) bool {
+	return md5 != "" && (strings.EqualFold(md5, s.MD5) || strings.EqualFold(md5, source.MD5([]byte(s.Content))))
 }
 
 func (s *sourceConfig) tags() []string {
@@ -72,6 +79,22 @@ type sourceError struct {
 
 // Error implements error.
 func (e *sourceError) Error() string { return e.Text }
+
+// refusalOf returns the text of err if the source refused or failed one request, so that others may still work. It
+// returns false for a missing login and for an unavailable server.
+func refusalOf(err error) (text string, ok bool) {
+	e, ok := errors.AsType[*sourceError](err)
+	if !ok || e.Status > http.StatusInternalServerError || slices.Contains([]int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}, e.Status) {
+		return "", false
+	}
+	return e.Text, true
+}
+
+// hasStatus reports whether err is a response of the source with this status.
+func hasStatus(err error, status int) bool {
+	e, ok := errors.AsType[*sourceError](err)
+	return ok && e.Status == status
+}
 
 // openNacos connects to a Nacos server and detects which API it has. address can be the server address from an
 // application's settings, with or without http:// and the context path, or the address of the console.
@@ -104,13 +127,22 @@ func openNacos(ctx context.Context, address, user, password string, t http.Round
 
 // send sends a request and returns the status and the body.
 func (s *nacosSource) send(ctx context.Context, method, path string, query, form url.Values) (int, []byte, error) {
+	resp, body, err := s.exchange(ctx, method, path, query, form)
+	if err != nil {
+		return 0, nil, err
+	}
+	return resp.StatusCode, body, nil
+}
+
+// exchange is like send, but returns the whole response.
+func (s *nacosSource) exchange(ctx context.Context, method, path string, query, form url.Values) (*http.Response, []byte, error) {
 	address := s.base + path
 	if len(query) > 0 {
 		address += "?" + query.Encode()
 	}
 	req, err := http.NewRequestWithContext(ctx, method, address, strings.NewReader(form.Encode()))
 	if err != nil {
-		return 0, nil, err
+		return nil, nil, err
 	}
 	if form != nil {
 		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -125,14 +157,14 @@ func (s *nacosSource) send(ctx context.Context, method, path string, query, form
 		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err
 		}
-		return 0, nil, fmt.Errorf("cannot reach Nacos at %s: %w", s.base, err)
+		return nil, nil, fmt.Errorf("cannot reach Nacos at %s: %w", s.base, err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return 0, nil, fmt.Errorf("response of Nacos at %s interrupted: %w", s.base, err)
+		return nil, nil, fmt.Errorf("response of Nacos at %s interrupted: %w", s.base, err)
 	}
-	return resp.StatusCode, body, nil
+	return resp, body, nil
 }
 
 // logIn requests a token if there is a password and no valid token.
@@ -202,6 +234,10 @@ func (s *nacosSource) decode(status int, body []byte, path string, out any) (fou
 		return false, &sourceError{status, fmt.Sprintf("Nacos at %s refused access: %s", s.base, hint)}
 	case status != http.StatusOK || enveloped && *envelope.Code != 0 && *envelope.Code != http.StatusOK:
 		text := cmp.Or(envelope.Message, strings.TrimSpace(string(body[:min(len(body), 200)])))
+		var detail string // Nacos 3 has the cause here
+		if json.Unmarshal(envelope.Data, &detail) == nil && detail != "" {
+			text += ": " + detail
+		}
 		return false, &sourceError{status, fmt.Sprintf("Nacos at %s: GET %s returned status %d: %s", s.base, path, status, text)}
 	case enveloped:
 		body = envelope.Data
@@ -219,7 +255,10 @@ func (s *nacosSource) decode(status int, body []byte, path string, out any) (fou
 func (s *nacosSource) namespaces(ctx context.Context) ([]sourceNamespace, error) {
 	var rows []struct{ Namespace, NamespaceShowName, NamespaceDesc string }
 	path := s.path("/v1/console/namespaces", "/v3/admin/core/namespace/list")
-	_, err := s.get(ctx, path, nil, &rows)
+	found, err := s.get(ctx, path, nil, &rows)
+	if err == nil && !found {
+		return nil, fmt.Errorf("empty response of %s to GET %s, is it a Nacos server?", s.base, path)
+	}
 	if refused, ok := errors.AsType[*sourceError](err); ok && !s.v3 && refused.Status != http.StatusForbidden && refused.Status != http.StatusUnauthorized {
 		return nil, fmt.Errorf("%w\nUse the address that applications connect to, usually with port 8848, not that of the console", err)
 	}
@@ -246,67 +285,6 @@ func (s *nacosSource) in(namespace string, query url.Values) url.Values {
 		query.Set("tenant", namespace)
 	}
 	return query
-}
-
-// list returns the configurations of a namespace. One request returns all of them, without their contents.
-func (s *nacosSource) list(ctx context.Context, namespace string) (map[resource.ConfigKey]sourceStamp, error) {
-	path := s.path("/v1/cs/history/configs", "/v3/admin/cs/history/configs")
-	var rows []sourceConfig
-	_, err := s.get(ctx, path, s.in(namespace, url.Values{}), &rows)
-	if refused, ok := errors.AsType[*sourceError](err); ok && !s.v3 && refused.Status != http.StatusForbidden && refused.Status < http.StatusInternalServerError {
-		return s.search(ctx, namespace) // Nacos 1.x
-	}
-	if err != nil {
-		return nil, err
-	}
-	all := make(map[resource.ConfigKey]sourceStamp, len(rows))
-	for _, r := range rows {
-		all[r.key(namespace)] = sourceStamp{max(r.LastModified, r.ModifyTime), r.MD5}
-	}
-	return all, nil
-}
-
-func (s *sourceConfig) key(namespace string) resource.ConfigKey {
-	return resource.ConfigKey{Namespace: namespace, Group: cmp.Or(s.GroupName, s.Group), DataID: s.DataID}
-}
-
-// search is like list, for servers whose list responses always include the contents.
-func (s *nacosSource) search(ctx context.Context, namespace string) (map[resource.ConfigKey]sourceStamp, error) {
-	found, err := s.digests(ctx, namespace)
-	all := make(map[resource.ConfigKey]sourceStamp, len(found))
-	for k, r := range found {
-		all[k] = sourceStamp{MD5: r.MD5}
-	}
-	return all, err
-}
-
-// digests returns the configurations of a namespace with MD5, type and application, but without contents. It is
-// expensive with the v1 API, whose responses contain all contents.
-func (s *nacosSource) digests(ctx context.Context, namespace string) (map[resource.ConfigKey]*sourceConfig, error) {
-	path, query := "/v1/cs/configs", url.Values{"search": {"accurate"}, "dataId": {""}, "group": {""}, "pageSize": {"200"}}
-	if s.v3 {
-		path, query = "/v3/admin/cs/config/list", url.Values{"search": {"accurate"}, "dataId": {""}, "groupName": {""}, "pageSize": {"500"}}
-	}
-	all := make(map[resource.ConfigKey]*sourceConfig)
-	for number, pages := 1, 1; number <= pages; number++ {
-		var page struct {
-			PagesAvailable int
-			PageItems      []*sourceConfig
-		}
-		query.Set("pageNo", strconv.Itoa(number))
-		if _, err := s.get(ctx, path, s.in(namespace, query), &page); err != nil {
-			return nil, err
-		}
-		for _, r := range page.PageItems {
-			if r.MD5 == "" {
-				r.MD5 = source.MD5([]byte(r.Content))
-			}
-			r.Content = ""
-			all[r.key(namespace)] = r
-		}
-		pages = page.PagesAvailable
-	}
-	return all, nil
 }
 
 // config returns a configuration, or nil if it doesn't exist.
