@@ -5,6 +5,7 @@ type Faults struct {
 	Title, NotFoundTitle, DeniedTitle             string
 	NotFound, Denied, Conflict, Limited           string
 	Invalid, Unavailable, Internal                string
+	Unconfirmed                                   string
 	Forged, Expired                               string
 	PageMissing, ConfigMissing, ConfigMissingText string
 	Home                                          string
@@ -16,10 +17,11 @@ var englishFaults = Faults{
 	NotFound: "Not found. It may have been deleted.", Denied: "Permission denied.",
 	Conflict: "Someone else changed this in the meantime. Reload the page and try again.", Limited: "Limit reached.",
 	Invalid: "Invalid input.", Unavailable: "The server is temporarily unavailable. Nothing was changed. Try again in a few seconds.",
-	Internal: "Internal server error. See the server log for details.",
-	Forged:   "The form has expired or came from another site. Nothing was changed. Reload the page and submit it again.",
-	Expired:  "Your session has expired.",
-	Home:     "Go to overview", PageMissing: "There is no page at this address.",
+	Unconfirmed: "The change was not confirmed and may have taken effect. Check before you try again.",
+	Internal:    "Internal server error. See the server log for details.",
+	Forged:      "The form has expired or came from another site. Nothing was changed. Reload the page and submit it again.",
+	Expired:     "Your session has expired.",
+	Home:        "Go to overview", PageMissing: "There is no page at this address.",
 	ConfigMissing:     "Configuration not found",
 	ConfigMissingText: "It was deleted or never published. Publish it now, or restore a version from its history.",
 	Detail:            "Server response: %s",
@@ -30,10 +32,11 @@ var chineseFaults = Faults{
 	NotFound: "未找到，可能已被删除。", Denied: "权限不足。",
 	Conflict: "内容已被他人修改，请刷新页面后重试。", Limited: "已达到上限。",
 	Invalid: "输入无效。", Unavailable: "服务器暂时不可用，未做任何修改。请几秒后重试。",
-	Internal: "服务器内部错误，详情请查看服务器日志。",
-	Forged:   "表单已失效或来自其他站点，未做任何修改。请刷新页面后重新提交。",
-	Expired:  "会话已过期。",
-	Home:     "返回概览", PageMissing: "该地址没有对应的页面。",
+	Unconfirmed: "修改未得到确认，可能已经生效。请先检查，再重试。",
+	Internal:    "服务器内部错误，详情请查看服务器日志。",
+	Forged:      "表单已失效或来自其他站点，未做任何修改。请刷新页面后重新提交。",
+	Expired:     "会话已过期。",
+	Home:        "返回概览", PageMissing: "该地址没有对应的页面。",
 	ConfigMissing:     "配置不存在",
 	ConfigMissingText: "配置已被删除或从未发布。可以立即发布，或从历史版本中恢复。",
 	Detail:            "服务器返回：%s",

@@ -26,7 +26,8 @@ const (
 	Denied
 	// Limited is an exceeded quota or size limit, or a full queue. The text contains the limit.
 	Limited
-	// Unavailable is a temporary condition, such as a missing leader. The caller may retry.
+	// Unavailable is a temporary condition, such as a missing leader. The caller may retry, unless the fault has
+	// CodeUnconfirmed.
 	Unavailable
 )
 
@@ -52,6 +53,17 @@ type Error struct {
 
 // Code identifies a specific fault, for example one that has its own number in the Nacos APIs.
 type Code string
+
+// CodeUnconfirmed is the code of an Unavailable fault for a write that may have taken effect, or may still do so.
+// Repeating such a write could overwrite what others have written since.
+const CodeUnconfirmed Code = "unconfirmed"
+
+// Unconfirmed returns the fault for a write whose result is unknown. It appends a fixed phrase to the formatted text,
+// by which the clients of Nacos' APIs recognize such a fault.
+func Unconfirmed(err error, format string, args ...any) *Error {
+	text := fmt.Sprintf(format, args...) + "; whether it took effect is unknown, check before retrying"
+	return &Error{Kind: Unavailable, Text: text, Code: CodeUnconfirmed, err: err}
+}
 
 // New returns a fault with a formatted text.
 func New(kind Kind, format string, args ...any) *Error {

@@ -96,8 +96,7 @@ func (g *Group) Submit(ctx context.Context, cmd Command) (Result, error) {
 	case <-w.done:
 		return w.result, w.err
 	case <-ctx.Done():
-		return Result{}, fault.Wrap(fault.Unavailable, ctx.Err(),
-			"the write was not confirmed in time; whether it took effect is unknown, check before retrying")
+		return Result{}, fault.Unconfirmed(ctx.Err(), "the write was not confirmed in time")
 	}
 }
 

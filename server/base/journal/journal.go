@@ -42,9 +42,9 @@ type Change interface {
 
 // Journal makes commands durable.
 type Journal interface {
-	// Submit returns the result of cmd when it is durable and applied on this node. It returns an Unavailable
-	// fault if there is no leader or if ctx ends first; the command may still take effect later. It returns a
-	// Limited fault if the queue is full; the command then has no effect.
+	// Submit returns the result of cmd when it is durable and applied on this node. After a fault with
+	// fault.CodeUnconfirmed, for example because ctx ended first, the command may have taken effect or may still
+	// do so. After any other Unavailable fault (no leader) or a Limited fault (full queue), it has no effect.
 	Submit(ctx context.Context, cmd Command) (Result, error)
 }
 

@@ -29,6 +29,9 @@ import (
 // NotSent is the code of an Unavailable fault for a call that definitely didn't reach the other node.
 const NotSent fault.Code = "notSent"
 
+// NoAnswer is the code of an Unavailable fault for a call that the other node may have received and handled.
+const NoAnswer fault.Code = "noAnswer"
+
 // DefaultMaxMessage is the default of Config.MaxMessage.
 const DefaultMaxMessage = 64 << 20
 
@@ -169,7 +172,7 @@ func (s *Server) Serve(ln *link.Listener) error {
 
 // Call sends a request to the node whose id is `to`. It returns an Unavailable fault if that node is unreachable or
 // doesn't respond before ctx ends. If the node definitely didn't receive the request, the fault has the code
-// NotSent. Faults of the remote handler are returned unchanged.
+// NotSent, otherwise NoAnswer. Faults of the remote handler are returned unchanged.
 func (s *Server) Call(ctx context.Context, to, method string, body []byte) ([]byte, error) {
 	c, err := s.connection(to)
 	if err != nil {
@@ -199,11 +202,11 @@ func decode(err error, addr string) error {
 			return fault.New(w.Kind, "%s", w.Text).WithCode(w.Code)
 		}
 	case codes.Canceled:
-		return fault.Wrap(fault.Unavailable, context.Canceled, "request to node at %s canceled", addr)
+		return fault.Wrap(fault.Unavailable, context.Canceled, "request to node at %s canceled", addr).WithCode(NoAnswer)
 	case codes.DeadlineExceeded:
-		return fault.Wrap(fault.Unavailable, context.DeadlineExceeded, "request to node at %s timed out", addr)
+		return fault.Wrap(fault.Unavailable, context.DeadlineExceeded, "request to node at %s timed out", addr).WithCode(NoAnswer)
 	case codes.Unavailable:
-		return fault.Wrap(fault.Unavailable, err, "node at %s is unreachable", addr)
+		return fault.Wrap(fault.Unavailable, err, "node at %s is unreachable", addr).WithCode(NoAnswer)
 	case codes.ResourceExhausted:
 		return fault.Wrap(fault.Limited, err, "message too large for node at %s", addr)
 	}

@@ -270,8 +270,8 @@ func (n *Node) Close() error {
 // another node is the leader, the group is forwarded to it.
 //
 // It returns an Unavailable fault if the group was not accepted within EnqueueTimeout, for example because
-// there is no leader. Nothing was written then. It also returns an Unavailable fault if the group was not
-// confirmed within ConfirmTimeout. In this case it is unknown whether the group was written.
+// there is no leader. Nothing was written then. If the group was not confirmed within ConfirmTimeout, it
+// is unknown whether it was written, and the fault has fault.CodeUnconfirmed.
 func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
 	r := n.raft.Load()
 	if r == nil {
@@ -279,6 +279,9 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 	}
 	if n.cfg.Cluster != nil {
 		return n.commit(ctx, r, group)
+	}
+	if r.State() == raft.Shutdown {
+		return nil, fault.Wrap(fault.Unavailable, raft.ErrRaftShutdown, "the server is stopping; try another node, or try again later")
 	}
 	future := r.Apply(journal.EncodeEntry(journal.Origin{}, group), n.cfg.EnqueueTimeout)
 	answered := make(chan error, 1)
@@ -308,8 +311,7 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 }
 
 func unknown(err error) error {
-	return fault.Wrap(fault.Unavailable, err,
-		"the write was not confirmed in time; whether it took effect is unknown, check before retrying")
+	return fault.Unconfirmed(err, "the write was not confirmed in time")
 }
 
 // explain converts an error of raft to a fault for the caller of Commit.
@@ -324,8 +326,8 @@ func (n *Node) explain(err error) error {
 	case errors.Is(err, raft.ErrEnqueueTimeout):
 		return fault.Wrap(fault.Unavailable, err,
 			"the disk or the cluster is too slow; nothing was written, try again in a moment")
-	case errors.Is(err, raft.ErrRaftShutdown):
-		return fault.Wrap(fault.Unavailable, err, "the server is stopping; try another node, or try again later")
+	case errors.Is(err, raft.ErrRaftShutdown): // raft also returns this for entries that it has logged but not applied
+		return fault.Unconfirmed(err, "the server is stopping and did not confirm the write")
 	}
 	return unknown(err)
 }

@@ -83,7 +83,7 @@ func TestCommitTimesOutOnSlowDisk(t *testing.T) {
 	n.log.mu.Unlock()
 	refused := func(id uint64, want string) {
 		_, err := n.Commit(context.Background(), []journal.Command{command(id, 10)})
-		if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), want) {
+		if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), want) || (fault.CodeOf(err) == fault.CodeUnconfirmed) != strings.Contains(want, "unknown") {
 			t.Errorf("write %d says %v instead of %q", id, err, want)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	peercall "github.com/nacre-server/nacre/server/cluster/peer"
 )
 
 // ServerState is the leader's view of a member.
@@ -135,6 +137,9 @@ func (m *memberManager) onLeader(ctx context.Context, method string, c memberCha
 				return err
 			}
 			_, err = m.node.cfg.Cluster.Peers.Call(ctx, leader, method, b)
+			if fault.CodeOf(err) == peercall.NoAnswer {
+				return fault.Unconfirmed(err, "the leader did not confirm the membership change: %s", fault.TextOf(err))
+			}
 			return err
 		}
 		select {
@@ -205,12 +210,20 @@ func (m *memberManager) awaitChange(ctx context.Context, future raft.Future) err
 	case err := <-answer:
 		m.node.leaderChanged.notify()
 		if err != nil {
-			return fault.Wrap(fault.Unavailable, err, "membership change failed: %v", err)
+			return membershipFault(err)
 		}
 		return nil
 	case <-ctx.Done():
-		return fault.Wrap(fault.Unavailable, ctx.Err(), "the membership change was not confirmed; check the members before trying again")
+		return fault.Unconfirmed(ctx.Err(), "the membership change was not confirmed")
 	}
+}
+
+// membershipFault converts the error with which raft answered a membership change.
+func membershipFault(err error) error {
+	if errors.Is(err, raft.ErrLeadershipLost) || errors.Is(err, raft.ErrRaftShutdown) { // the next leader may have the entry
+		return fault.Unconfirmed(err, "the membership change was not confirmed: %v", err)
+	}
+	return fault.Wrap(fault.Unavailable, err, "membership change failed: %v", err)
 }
 
 // Remove removes the node with the given ID from the cluster. A leader that removes itself transfers
@@ -302,7 +315,7 @@ func (m *memberManager) transfer(ctx context.Context, r *raft.Raft, c memberChan
 		case <-leaderChange:
 		case <-time.After(watchInterval):
 		case <-ctx.Done():
-			return fault.Wrap(fault.Unavailable, ctx.Err(), "leadership was transferred, but no new leader is known yet")
+			return fault.Wrap(fault.Unavailable, ctx.Err(), "leadership was transferred, but no new leader is known yet").WithCode(fault.CodeUnconfirmed)
 		}
 	}
 }

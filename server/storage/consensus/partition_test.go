@@ -148,7 +148,7 @@ func TestForwardedWriteIsAppliedAtMostOnce(t *testing.T) {
 			switch {
 			case tt.answered && err != nil: // the follower applied the entry, so it knows the write succeeded
 				t.Errorf("it says %v", err)
-			case !tt.answered && (fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), "is unknown")):
+			case !tt.answered && (fault.KindOf(err) != fault.Unavailable || fault.CodeOf(err) != fault.CodeUnconfirmed):
 				t.Errorf("it says %v", err)
 			}
 			from.publish(t, 1000+id, 1001+id, 10)

@@ -29,7 +29,7 @@ const (
 // Commit implements journal.Committer: it executes the group and writes its changes in one transaction. After a
 // deadlock or a lost connection, the rolled-back transaction is retried until the write timeout. If the tables
 // can't store a command's values, only that command fails, and the others are committed. If the transaction fails,
-// Commit returns an Unavailable fault, whose text says whether the group may have taken effect.
+// Commit returns an Unavailable fault, which has fault.CodeUnconfirmed if the group may have taken effect.
 func (m *DB) Commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.WriteTimeout)
 	defer cancel()

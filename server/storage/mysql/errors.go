@@ -109,8 +109,7 @@ func (m *DB) writeFault(err error) error {
 
 // unknown returns the fault for an unconfirmed COMMIT.
 func (m *DB) unknown(err error) error {
-	return fault.Wrap(fault.Unavailable, err,
-		"the database %s did not confirm the write; whether it took effect is unknown, check before retrying", m.name)
+	return fault.Unconfirmed(err, "the database %s did not confirm the write", m.name)
 }
 
 // readFault converts an error from a query or from opening the database to a fault for the caller.

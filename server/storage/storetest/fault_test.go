@@ -179,6 +179,8 @@ func TestKilledConnectionsWriteOnceOrNotAtAll(t *testing.T) {
 		case strings.Contains(fault.TextOf(err), "nothing was written"):
 			refused++
 			want[id] = [2]int{0, 0}
+		case fault.CodeOf(err) != fault.CodeUnconfirmed:
+			t.Errorf("neither refused nor unconfirmed: %v", err)
 		default:
 			unknown++
 			want[id] = [2]int{0, 1}

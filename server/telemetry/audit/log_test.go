@@ -108,7 +108,7 @@ func mustVerify(t testing.TB, dir string) Report {
 func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 	l := open(t, Options{})
 	stop := startLog(t, l)
-	answers := map[string]error{"b": fault.New(fault.Conflict, "somebody was faster"), "c": fault.New(fault.Unavailable, "not confirmed"), "d": fault.New(fault.Limited, "too many wait")}
+	answers := map[string]error{"b": fault.New(fault.Conflict, "somebody was faster"), "c": fault.New(fault.Unavailable, "not confirmed").WithCode(fault.CodeUnconfirmed), "d": fault.New(fault.Unavailable, "no leader")}
 	j := l.Around(journaltest.Func(func(_ context.Context, cmd journal.Command) (journal.Result, error) {
 		err := answers[string(cmd.Body)]
 		if kind := fault.KindOf(err); err != nil && kind != fault.Conflict {
@@ -130,7 +130,7 @@ func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 		{Via: "v3", Action: "config.publish", Name: "a", Result: Done},
 		{Via: "v3", Action: "config.publish", Name: "b", Result: Refused, Why: "somebody was faster"},
 		{Via: "v3", Action: "config.publish", Name: "c", Result: Unknown, Why: "not confirmed"},
-		{Via: "v3", Action: "config.publish", Name: "d", Result: Refused, Why: "too many wait"},
+		{Via: "v3", Action: "config.publish", Name: "d", Result: Refused, Why: "no leader"},
 		{Via: "v3", Action: "config.publish", Name: "<\"&\u2028\x01é>", Result: Done},
 		{Via: "console", Action: "login.failed", User: "eve", IP: "10.0.0.2", Result: Refused, Why: "wrong"},
 	}

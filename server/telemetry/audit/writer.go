@@ -94,12 +94,15 @@ func (w *writer) add(ev *event, d *journal.AuditRecord) {
 func resultOf(ev *event, d *journal.AuditRecord) (result, why string) {
 	err := ev.err
 	switch {
-	case err != nil && ev.deed == nil && fault.KindOf(err) != fault.Limited:
-		return Unknown, fault.TextOf(err) // the command may still take effect; see journal.Journal
+	case err != nil && ev.deed == nil && fault.KindOf(err) == fault.Internal:
+		return Unknown, fault.TextOf(err)
 	case err == nil && ev.out != nil && ev.out.Err() != nil:
 		err = ev.out.Err()
 	case err == nil:
 		err = d.Err
+	}
+	if fault.CodeOf(err) == fault.CodeUnconfirmed {
+		return Unknown, fault.TextOf(err)
 	}
 	if err != nil {
 		return Refused, fault.TextOf(err)

@@ -20,19 +20,20 @@ type errorAnswer struct {
 type errorBody struct {
 	Kind    string `json:"kind" enum:"internal,invalid,notFound,conflict,denied,limited,unavailable" doc:"error type for programs"`
 	Message string `json:"message" doc:"description for people"`
+	Result  string `json:"result,omitempty" enum:"unknown" doc:"unknown: the write may have taken effect, or may still do so; check before you repeat it"`
 }
 
 // errorResponses describes the error responses for the OpenAPI document.
 var errorResponses = map[int]openapi.ErrorResponse{
-	http.StatusBadRequest:            {Text: "The request is invalid.", Example: errorAnswer{errorBody{"invalid", `parameter "page" is "x", must be an integer`}}},
-	http.StatusUnauthorized:          {Text: "Login required.", Example: errorAnswer{errorBody{"denied", "login required: send a user name and password, or an access token"}}},
-	http.StatusForbidden:             {Text: "Permission denied, or quota exceeded.", Example: errorAnswer{errorBody{"limited", "namespace dev has reached its quota of 200 configurations"}}},
-	http.StatusNotFound:              {Text: "Resource not found.", Example: errorAnswer{errorBody{"notFound", "configuration dev/DEFAULT_GROUP/app.yaml not found"}}},
-	http.StatusConflict:              {Text: "A precondition failed; nothing was changed.", Example: errorAnswer{errorBody{"conflict", "dev/DEFAULT_GROUP/app.yaml has the MD5 5eb63bbbe01eeed093cb22bb8f5acdc3, which does not match If-Match"}}},
-	http.StatusRequestEntityTooLarge: {Text: "The content or request is too large.", Example: errorAnswer{errorBody{"limited", "the content of app.yaml has 10485761 bytes, at most 10485760 are allowed (setting max-config-size)"}}},
-	http.StatusTooManyRequests:       {Text: "A limit was reached.", Example: errorAnswer{errorBody{"limited", "limit of 100000 namespaces reached"}}},
-	http.StatusInternalServerError:   {Text: "Internal server error; see the server log.", Example: errorAnswer{errorBody{"internal", "internal error"}}},
-	http.StatusServiceUnavailable:    {Text: "Temporarily unavailable; retry the request.", Example: errorAnswer{errorBody{"unavailable", "the server is stopping"}}},
+	http.StatusBadRequest:            {Text: "The request is invalid.", Example: errorAnswer{errorBody{Kind: "invalid", Message: `parameter "page" is "x", must be an integer`}}},
+	http.StatusUnauthorized:          {Text: "Login required.", Example: errorAnswer{errorBody{Kind: "denied", Message: "login required: send a user name and password, or an access token"}}},
+	http.StatusForbidden:             {Text: "Permission denied, or quota exceeded.", Example: errorAnswer{errorBody{Kind: "limited", Message: "namespace dev has reached its quota of 200 configurations"}}},
+	http.StatusNotFound:              {Text: "Resource not found.", Example: errorAnswer{errorBody{Kind: "notFound", Message: "configuration dev/DEFAULT_GROUP/app.yaml not found"}}},
+	http.StatusConflict:              {Text: "A precondition failed; nothing was changed.", Example: errorAnswer{errorBody{Kind: "conflict", Message: "dev/DEFAULT_GROUP/app.yaml has the MD5 5eb63bbbe01eeed093cb22bb8f5acdc3, which does not match If-Match"}}},
+	http.StatusRequestEntityTooLarge: {Text: "The content or request is too large.", Example: errorAnswer{errorBody{Kind: "limited", Message: "the content of app.yaml has 10485761 bytes, at most 10485760 are allowed (setting max-config-size)"}}},
+	http.StatusTooManyRequests:       {Text: "A limit was reached.", Example: errorAnswer{errorBody{Kind: "limited", Message: "limit of 100000 namespaces reached"}}},
+	http.StatusInternalServerError:   {Text: "Internal server error; see the server log.", Example: errorAnswer{errorBody{Kind: "internal", Message: "internal error"}}},
+	http.StatusServiceUnavailable:    {Text: "Temporarily unavailable; retry the request, unless result is unknown.", Example: errorAnswer{errorBody{Kind: "unavailable", Message: "the server is stopping"}}},
 }
 
 // statusOf returns the HTTP status of a fault.
@@ -67,6 +68,9 @@ func (a *api) fail(c *fiber.Ctx, err error) error {
 		return sendError(c, routing.Code, fault.Invalid, routing.Message)
 	}
 	status := statusOf(err)
+	if fault.CodeOf(err) == fault.CodeUnconfirmed { // without Retry-After, which clients take as a request to repeat the write
+		return c.Status(status).JSON(errorAnswer{errorBody{Kind: fault.KindOf(err).String(), Message: fault.TextOf(err), Result: "unknown"}})
+	}
 	switch status {
 	case http.StatusInternalServerError:
 		a.Log.Error("API request failed", "method", c.Method(), "path", c.Path(), "err", err)
@@ -77,5 +81,5 @@ func (a *api) fail(c *fiber.Ctx, err error) error {
 }
 
 func sendError(c *fiber.Ctx, status int, kind fault.Kind, message string) error {
-	return c.Status(status).JSON(errorAnswer{errorBody{kind.String(), message}})
+	return c.Status(status).JSON(errorAnswer{errorBody{Kind: kind.String(), Message: message}})
 }

@@ -214,10 +214,14 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
 	rows := make([]importRow, len(items))
 	seen := make(map[config.Key]bool, len(items))
 	var b batch
+	var flushed bool
 	aborted, access := false, a.AccessOf(c)
 	flush := func() error {
 		stop, err := a.publishBatch(c, by, &b, policies[in.Policy], rows)
-		aborted = aborted || stop
+		if flushed && fault.KindOf(err) == fault.Unavailable { // repeating the request would repeat the earlier batches
+			return fault.Wrap(fault.Unavailable, err, "the import stopped (%s), but an earlier part took effect; check before retrying", fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
+		}
+		aborted, flushed = aborted || stop, flushed || len(b.drafts) > 0
 		b = batch{}
 		return err
 	}

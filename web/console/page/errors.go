@@ -94,6 +94,9 @@ func (r *Request) ErrorText(err error) string {
 		fault.Invalid: w.Invalid, fault.NotFound: w.NotFound, fault.Conflict: w.Conflict,
 		fault.Denied: w.Denied, fault.Limited: w.Limited, fault.Unavailable: w.Unavailable,
 	}[fault.KindOf(err)]
+	if fault.CodeOf(err) == fault.CodeUnconfirmed {
+		kind = w.Unconfirmed
+	}
 	if kind == "" {
 		return w.Internal
 	}

@@ -306,7 +306,7 @@ func (n *Node) judge(err error) {
 }
 
 // Commit implements journal.Committer. The group is one transaction, which memory reflects when Commit
-// returns. If the commit fails, Commit returns an Unavailable fault, whose text says whether the group may
+// returns. If the commit fails, Commit returns an Unavailable fault, with fault.CodeUnconfirmed if the group may
 // have taken effect. While the database is known to be down, Commit fails immediately.
 func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
 	db := n.db.Load()
@@ -336,7 +336,7 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 	if behind {
 		if err := n.follow(ctx, mysql.Place{Revision: reached}); err != nil {
 			return nil, fault.Wrap(fault.Unavailable, err, "the write took effect, but this node failed to read earlier changes: %s; "+
-				"check before retrying", fault.TextOf(err))
+				"check before retrying", fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
 		}
 	}
 	return results, nil
