@@ -15,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/web/httpconn"
+	"github.com/nacre-server/nacre/web/mount"
 )
 
 // page is the JSON error that Nacos' servlet container returns for requests without a handler.
@@ -101,6 +102,9 @@ func (s *Server) onError(c *fiber.Ctx, err error) error {
 	case fe.Code == fiber.StatusMethodNotAllowed:
 		c.Set(fiber.HeaderAllow, strings.Join(allowed(c, false), ", "))
 		s.sendContainerError(ctx, fe.Code, "Method '"+c.Method()+"' is not supported.")
+	case strings.HasPrefix(path, "/v1/") || strings.HasPrefix(path, "/v2/") || strings.HasPrefix(path, "/v3/"):
+		s.sendContainerError(ctx, fe.Code, "No endpoint "+c.Method()+" "+path+". The paths of Nacos' APIs start with "+mount.Context+
+			": use "+mount.Root(ctx)+mount.Context+path+", or change the setting context-path.")
 	default:
 		s.sendContainerError(ctx, fe.Code, "No endpoint "+c.Method()+" "+path+".")
 	}

@@ -165,6 +165,7 @@ func TestUnhandledRequestsGetNacosErrorPage(t *testing.T) {
 		{"PUT", "/nacos/v1/cs/configs", 405, "Method 'PUT' is not supported.", "GET, POST, DELETE", "application/json;charset=UTF-8"},
 		{"GET", "/nacos/v1/ns/nope", 501, "no such api:GET:/nacos/v1/ns/nope", "", "application/json"},
 		{"POST", "/nacos/v1/ns/instance/list", 501, "no such api:POST:/nacos/v1/ns/instance/list", "", "application/json"},
+		{"GET", "/v1/cs/configs", 404, "No endpoint GET /v1/cs/configs. The paths of Nacos' APIs start with /nacos: use /nacos/v1/cs/configs, or change the setting context-path.", "", "application/json"},
 		{"GET", "/fault/notFound", 404, "it is not there", "", "application/json"},
 		{"GET", "/fault/limited", 429, "enough", "", "application/json"},
 		{"GET", "/fault/fiber", 410, "gone for good", "", "application/json"},
