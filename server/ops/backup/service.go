@@ -83,20 +83,33 @@ func New(c Config) *Service { return &Service{cfg: c, tickets: make(map[string]*
 // ID returns the ID of the source of archives, which is the same for all nodes of a cluster.
 func (s *Service) ID() string { return s.cfg.ID() }
 
-// Open returns a ticket for an export or import. It requires an administrator's password or, if there are no users
-// yet, the token of the setup link. The ticket is valid only on this node, is lost on restart, and expires when
+// Credentials are a name with a password, an API or access token, or the token of the setup link.
+type Credentials struct{ User, Password, Token, SetUp string }
+
+// Open returns a ticket for an export or import. It requires an administrator's password or token or, if there are no
+// users yet, the token of the setup link. The ticket is valid only on this node, is lost on restart, and expires when
 // unused. Open returns a Denied fault if the user is not an administrator, a Limited fault if there are too many
 // tickets, or the fault of a failed login.
-func (s *Service) Open(ctx context.Context, name, password, setUp, ip string) (string, error) {
-	if setUp != "" {
-		if err := s.cfg.Users.Setup.CheckToken(setUp); err != nil {
+func (s *Service) Open(ctx context.Context, c Credentials, ip string) (_ string, err error) {
+	var u *auth.User
+	switch {
+	case c.SetUp != "":
+		if err := s.cfg.Users.Setup.CheckToken(c.SetUp); err != nil {
 			return "", err
 		}
 		return s.issue("set-up", nil)
+	case c.Token != "":
+		u, err = s.cfg.Users.AccessTokens.Verify(c.Token)
+	default:
+		u, err = s.cfg.Users.Logins.Check(ctx, c.User, c.Password, ip)
 	}
-	u, err := s.cfg.Users.Logins.Check(ctx, name, password, ip)
 	if err != nil {
 		return "", err
+	}
+	if u.Token != nil { // this fault names the token and its scope
+		if err := s.cfg.Users.RequireAdmin(u); err != nil {
+			return "", err
+		}
 	}
 	if !u.HasRole(auth.RoleAdmin) {
 		return "", fault.New(fault.Denied, "permission denied for user %q: only administrators can export or import everything", u.Name)
@@ -137,10 +150,12 @@ func (s *Service) Holder(text string) (string, error) {
 // administers reports whether u is still an administrator and, if u used an API token, whether the token is still
 // valid. It looks the user up by name, because an import can replace the user who started it.
 func (s *Service) administers(u *auth.User) bool {
-	now := s.cfg.Users.User(u.Name)
 	if u.Token != nil {
-		now = s.cfg.Users.Current(u)
+		if t := s.cfg.Users.APITokens.Get(u.Token.ID); t == nil || t.Expired(clock.Millis(s.cfg.Clock)) {
+			return false
+		}
 	}
+	now := s.cfg.Users.User(u.Name)
 	return now != nil && !now.Disabled() && now.HasRole(auth.RoleAdmin)
 }
 

@@ -18,6 +18,7 @@ type ticketIn struct {
 type ticketBody struct {
 	User     string `json:"user" optional:"true" doc:"name of an administrator"`
 	Password string `json:"password" optional:"true"`
+	Token    string `json:"token" optional:"true" doc:"API token with the access admin, or access token of an administrator, instead of user and password"`
 	SetUp    string `json:"setUp" optional:"true" doc:"secret of the setup link in the server log, instead of a login while no administrator exists"`
 }
 
@@ -27,7 +28,7 @@ type ticketAnswer struct {
 }
 
 func (a *api) openArchive(c *fiber.Ctx, in *ticketIn) (*ticketAnswer, error) {
-	text, err := a.Archives.Open(c.UserContext(), in.Body.User, in.Body.Password, in.Body.SetUp, a.ClientIP(c))
+	text, err := a.Archives.Open(c.UserContext(), backup.Credentials(in.Body), a.ClientIP(c))
 	if err != nil {
 		return nil, err
 	}
