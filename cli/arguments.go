@@ -47,6 +47,39 @@ func normalize(args []string) []string {
 	return args
 }
 
+// foreignFlags maps flags of consul kv and nacos-cli to what nacre has instead.
+var foreignFlags = map[string]string{
+	"recurse":      "nacre ls GROUP/ lists a group, nacre export writes it to files, and nacre rm deletes the names that nacre ls -q prints",
+	"keys":         "nacre ls -q GROUP/ lists the names",
+	"detailed":     "-o json prints the attributes",
+	"cas":          "--if-revision N publishes only over that revision, and --create only if there is none",
+	"modify-index": "--if-revision N publishes only over that revision, and --create only if there is none",
+	"base64":       "contents are text; use base64 in a pipe",
+	"http-addr":    "use --server http://HOST:PORT",
+	"host":         "use --server http://HOST:PORT",
+	"port":         "use --server http://HOST:PORT",
+	"token":        "set NACRE_TOKEN, or run nacre login --token",
+	"username":     "use --user NAME",
+	"password":     "set NACRE_PASSWORD, or run nacre login",
+	"ca-file":      "use --ca-cert FILE",
+}
+
+// foreignFlagHint returns advice if err is about an unknown flag and args have a flag of another tool, otherwise "".
+func foreignFlagHint(args []string, err error) string {
+	if len(args) == 0 || args[0] == "serve" || strings.HasPrefix(args[0], "-") {
+		return ""
+	}
+	for _, arg := range args {
+		flag, _, _ := strings.Cut(arg, "=")
+		advice := foreignFlags[strings.TrimLeft(flag, "-")]
+		// kong reads -recurse as a list of short flags, so its error doesn't have the name.
+		if advice != "" && flag[0] == '-' && (flag[1] != '-' || strings.Contains(err.Error(), "unknown flag "+flag)) {
+			return fmt.Sprintf("\nInstead of %s: %s.", flag, advice)
+		}
+	}
+	return ""
+}
+
 // flagOrderHint returns advice if args have flags in front of the command, otherwise "". kong parses them as
 // flags of the default command, serve.
 func flagOrderHint(commands *kong.Node, args []string) string {

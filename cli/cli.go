@@ -5,6 +5,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 
@@ -36,7 +37,7 @@ const (
 	ExitConflict = command.ExitConflict
 )
 
-// kongExit is the panic value that passes kong's exit code to Main, for example after --help.
+// root lists the commands.
 type root struct {
 	PrintVersion versionFlag `name:"version" help:"Print the version."`
 
@@ -92,6 +93,7 @@ type kongExit int
 func Main(ctx context.Context, args []string, env Env) (code int) {
 	args = normalize(args)
 	env.Start(ctx)
+	env.CheckStdout()
 	env.LogJSON = serve.LogsJSON(args, &env)
 	commands := &root{}
 	commands.Serve.Init()
@@ -114,7 +116,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 			if !ok {
 				panic(r)
 			}
-			code = int(s)
+			code = cmp.Or(int(s), env.Report(nil))
 		}
 	}()
 	defer env.Close()
@@ -128,7 +130,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		call, err = parser.Parse(args)
 	}
 	if err != nil {
-		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + "\n" + usageHint(tree, args)
+		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + foreignFlagHint(args, err) + "\n" + usageHint(tree, args)
 		return env.Report(command.Usage("%w%s", clarifyError(err), hints))
 	}
 	return env.Report(call.Run(&env))

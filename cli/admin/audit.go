@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
@@ -17,7 +18,7 @@ type AuditCmd struct {
 // VerifyCmd verifies the hash chain of an audit log.
 type VerifyCmd struct {
 	DataDir string   `name:"data-dir" env:"NACRE_DATA_DIR" default:"./data" placeholder:"DIR" help:"Data folder of the node. The node may be running."`
-	Files   []string `arg:"" optional:"" name:"file" type:"path" help:"Consecutive audit log files to verify instead of those in the data folder."`
+	Files   []string `arg:"" optional:"" name:"file" type:"path" help:"Consecutive audit log files to verify instead of those in the data folder; - for standard input."`
 }
 
 // Help implements kong.HelpProvider.
@@ -30,7 +31,14 @@ func (*VerifyCmd) Help() string {
 func (c *VerifyCmd) Run(env *command.Env) error {
 	var found audit.Report
 	var err error
+	where := c.DataDir
 	if len(c.Files) > 0 {
+		where = strings.Join(c.Files, ", ")
+		for i := range c.Files {
+			if c.Files[i], err = env.InputFile(c.Files[i]); err != nil {
+				return err
+			}
+		}
 		found, err = audit.VerifyFiles(c.Files...)
 	} else {
 		found, err = audit.VerifyDir(filepath.Join(c.DataDir, audit.Folder))
@@ -41,7 +49,7 @@ func (c *VerifyCmd) Run(env *command.Env) error {
 	case found.Wrong != nil:
 		return errors.New(found.Wrong.String())
 	case found.Lines == 0:
-		return fmt.Errorf("no audit log in %s", c.DataDir)
+		return fmt.Errorf("no audit log in %s", where)
 	}
 	_, err = fmt.Fprintf(env.Stdout, "Verified %d lines in %d files, sequence %d to %d.\nHash of the last line: %s\n", found.Lines, found.Files, found.First, found.Last, found.Chain)
 	return err

@@ -79,6 +79,7 @@ func (f *storageFlags) load(env *command.Env) (settings.Settings, error) {
 // setting is invalid.
 func loadSettings(env *command.Env, flags map[string]string, required func(string) bool) (settings.Settings, error) {
 	maps.DeleteFunc(flags, func(_, value string) bool { return value == "" })
+	command.ResolveSettingsFile(flags)
 	set, _, err := settings.Load(settings.Input{Flags: flags, Environ: env.Environ})
 	all := []error{err}
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {

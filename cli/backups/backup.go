@@ -25,7 +25,7 @@ const backupTime = "20060102T150405Z"
 
 // BackupCmd backs up all data of a server to a file.
 type BackupCmd struct {
-	File string `arg:"" optional:"" help:"File to write (default: nacre_backup_<server>_<time>.gz)."`
+	File string `arg:"" optional:"" help:"File to write; - for standard output (default: nacre_backup_<server>_<time>.gz)."`
 	Dir  string `placeholder:"DIR" help:"Folder for an automatically named file (default: current folder)."`
 	Keep int    `placeholder:"N" help:"Keep the last N backups of this server in the folder and delete older ones. Only files with automatic names are deleted."`
 	client.ServerFlags
@@ -35,7 +35,9 @@ type BackupCmd struct {
 func (*BackupCmd) Help() string {
 	return `The file contains all persistent data at one revision, taken while the server runs. Its format is that of nacre export --everything; nacre restore reads it. It gets its final name only after it has been read back and verified. It contains password hashes, so only its owner can read it.
 
-Requires an administrator: set --user, and the password in NACRE_PASSWORD. To back up every night with cron:
+With -, it is verified on its way to standard output; check the exit code, for example with set -o pipefail.
+
+Requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. To back up every night with cron:
 
   0 3 * * *  NACRE_PASSWORD="$(cat /etc/nacre/password)" nacre backup --dir /var/backups/nacre --keep 14
 
@@ -54,15 +56,14 @@ func (c *BackupCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	dir := cmp.Or(c.Dir, ".")
-	if c.File != "" {
-		dir = filepath.Dir(c.File)
+	dir, report := cmp.Or(c.Dir, "."), env.Stdout
+	if command.IsStdout(c.File) {
+		report, err = env.Stderr, env.CheckBinaryOutput()
+	} else {
+		err = c.checkTarget(dir)
 	}
-	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return command.Usage("folder %s not found; create it first", dir)
-	}
-	if _, err := os.Lstat(c.File); c.File != "" && !errors.Is(err, fs.ErrNotExist) {
-		return command.Usage("%s", existsMessage(c.File))
+	if err != nil {
+		return err
 	}
 	if err := server.OpenTicket(env); err != nil {
 		return err
@@ -74,11 +75,28 @@ func (c *BackupCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Stdout, "%s: %s, %s of %s at revision %d\n", out, output.Bytes(size), output.Plural(int(summary.Counts.Total()), "row", "rows"), server.URL, summary.Revision)
+	if command.IsStdout(out) {
+		out = "standard output"
+	}
+	fmt.Fprintf(report, "%s: %s, %s of %s at revision %d\n", out, output.Bytes(size), output.Plural(int(summary.Counts.Total()), "row", "rows"), server.URL, summary.Revision)
 	if c.Keep == 0 {
 		return nil
 	}
 	return removeOlder(env, out, prefix, c.Keep)
+}
+
+// checkTarget returns an error if the file exists or its folder doesn't. dir is the folder for automatic names.
+func (c *BackupCmd) checkTarget(dir string) error {
+	if c.File != "" {
+		dir = filepath.Dir(c.File)
+	}
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return command.Usage("folder %s not found; create it first", dir)
+	}
+	if _, err := os.Lstat(c.File); c.File != "" && !errors.Is(err, fs.ErrNotExist) {
+		return command.Usage("%s", existsMessage(c.File))
+	}
+	return nil
 }
 
 func existsMessage(path string) string { return path + " exists; backups never overwrite files" }

@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
@@ -20,7 +20,7 @@ import (
 
 // RestoreCmd restores a server to the state of a backup.
 type RestoreCmd struct {
-	File    string `arg:"" help:"File written by nacre backup, by nacre export --everything or on the cluster page of the console."`
+	File    string `arg:"" help:"File written by nacre backup, by nacre export --everything or on the cluster page of the console; - for standard input."`
 	DryRun  bool   `help:"Preview the changes without writing them."`
 	Yes     bool   `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
 	Verbose bool   `short:"v" help:"List all entries."`
@@ -35,7 +35,7 @@ To add a backup to existing data without deleting anything, use nacre import --e
 
 The file is verified before anything changes; a truncated or damaged file, or one written by a newer version, is refused. If a restore is interrupted, run it again. In a cluster, connect to any node.
 
-It requires an administrator: set --user and the password in NACRE_PASSWORD. On a new server without an administrator, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log. Passwords are restored from the backup, too.
+It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. On a new server without an administrator, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log. Passwords are restored from the backup, too.
 
 Exit codes: 0 restored (or --dry-run), 1 failed completely or in part, 2 invalid usage.`
 }
@@ -45,12 +45,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if !c.Yes && !c.DryRun && !(output.IsTerminal(env.Stdin) && output.IsTerminal(env.Stderr)) {
 		return command.Usage("cannot ask for confirmation without a terminal: preview with --dry-run, then run with --yes")
 	}
-	f, err := os.Open(c.File)
-	if err != nil {
-		return command.Usage("%v", err)
-	}
-	defer f.Close()
-	all, err := archive.Verify(f)
+	f, all, err := archive.Open(env, c.File)
 	if err != nil {
 		return err
 	}
@@ -160,19 +155,6 @@ func (k configName) String() string {
 
 // extraConfigs returns the configurations and canary releases on the server that are missing from the archive.
 func (m restorer) extraConfigs() ([]configName, error) {
-	export, err := archive.CreateTemp("")
-	if err != nil {
-		return nil, err
-	}
-	defer export.Close()
-	// Delete the file now. It remains usable while it is open, and nothing is left behind if the command is
-	// killed.
-	if err := os.Remove(export.Name()); err != nil {
-		return nil, err
-	}
-	if _, err := archive.Download(m.Env, m.Server, export); err != nil {
-		return nil, err
-	}
 	archived := make(map[configName]bool)
 	var list []configName
 	each := func(f func(configName)) func(backup.Line, journal.Change) error {
@@ -192,7 +174,7 @@ func (m restorer) extraConfigs() ([]configName, error) {
 	if _, err := archive.Read(m.File, each(func(k configName) { archived[k] = true })); err != nil {
 		return nil, err
 	}
-	_, err = archive.Read(export, each(func(k configName) {
+	_, _, err := archive.Stream(m.Env, m.Server, io.Discard, each(func(k configName) {
 		if !archived[k] {
 			list = append(list, k)
 		}

@@ -117,7 +117,7 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 		return command.Usage("--name is %q, must have 1 to 64 characters without commas and blanks", c.Name)
 	}
 	var err error
-	if r.src, err = source.Open(c.Dir, c.RootGroup); err != nil {
+	if r.src, err = source.OpenInput(env, c.Dir, c.RootGroup); err != nil {
 		return err
 	}
 	defer r.src.Close()

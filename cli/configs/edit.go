@@ -7,10 +7,12 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
@@ -26,7 +28,7 @@ type EditCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*EditCmd) Help() string {
-	return `Opens VISUAL, EDITOR or vi. Then it validates the text, shows the changes and asks before it publishes them. If someone else changed the configuration in the meantime, both changes are merged. Whenever your text is not published, it is kept in a file, whose name is printed.
+	return `Opens VISUAL, EDITOR or vi. Then it validates the text, shows the changes and asks before it publishes them. A syntax error that was already published is only a warning. If someone else changed the configuration in the meantime, both changes are merged. Whenever your text is not published, it is kept in a file, whose name is printed.
 
 To cancel, leave the text unchanged or empty.
 
@@ -62,7 +64,7 @@ func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	// The extension lets editors recognize the type. File names have at most 255 bytes.
 	name := e.key.DataID
-	f, err := os.CreateTemp("", "nacre-*-"+name[max(0, len(name)-100):])
+	f, err := os.CreateTemp(env.TempDir(), "nacre-*-"+name[max(0, len(name)-100):])
 	if err != nil {
 		return err
 	}
@@ -124,7 +126,7 @@ func (e *editSession) text() (string, error) {
 // finish validates and publishes the text. `again` is true if the user wants to continue editing.
 func (e *editSession) finish(text string) (again bool, err error) {
 	for {
-		p := &publication{key: e.key, content: text, before: e.before, attributes: map[string]any{}, changeFlags: e.changeFlags}
+		p := &publication{key: e.key, content: text, before: e.before, attributes: map[string]any{}, keepFaults: true, changeFlags: e.changeFlags}
 		if e.before == nil {
 			p.attributes["type"], p.create = importexport.TypeOf(e.key.DataID), true
 		} else {
@@ -155,10 +157,30 @@ func (e *editSession) check(p *publication) error {
 	if reason := importexport.CheckText([]byte(p.content)); reason != "" {
 		return errors.New(reason)
 	}
-	if strings.Contains("\n"+p.content, "\n"+diff.MarkMine+"\n") {
+	if mark := "\n" + diff.MarkMine + "\n"; strings.Count("\n"+p.content, mark) > strings.Count("\n"+e.base(), mark) {
 		return fmt.Errorf("the text has a conflict: choose one of the versions below %s, and remove the markers", diff.MarkMine)
 	}
 	return p.validate(e.env.Stderr)
+}
+
+// wasPublished reports whether a syntax error of the new content was not caused by the edit: the published content is
+// invalid too, and has the same line, or has the same error on a line that was edited. A check stops at the first
+// error, so comparing the lists of errors would block the repair of the first of two.
+func (p *publication) wasPublished(problem format.Problem) bool {
+	if p.before == nil {
+		return false
+	}
+	before, after := splitLines(p.before.Content), splitLines(p.content)
+	lineOf := func(lines []string, number int) string { return lines[min(max(number, 1), len(lines))-1] }
+	return slices.ContainsFunc(format.Check(p.contentType(), []byte(p.before.Content)), func(old format.Problem) bool {
+		return old.Severity == format.Error && (slices.Contains(before, lineOf(after, problem.Line)) ||
+			old.Code == problem.Code && !slices.Contains(after, lineOf(before, old.Line)))
+	})
+}
+
+// splitLines splits a text at LF, CR and CRLF, as format.Problem counts lines.
+func splitLines(text string) []string {
+	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
 }
 
 // confirm shows the changes and asks whether to publish them.
@@ -229,7 +251,7 @@ func (e *editSession) openEditor() error {
 	// The editor variables may contain arguments, so run the editor through a shell. The trap keeps Ctrl+C in the
 	// editor from killing the shell.
 	cmd := exec.Command("sh", "-c", "trap : INT; "+editor+` "$@"`, "sh", e.path)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.Stdout, e.env.Stderr, e.env.Environ
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.ChildStdout(), e.env.Stderr, e.env.Environ
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt)
 	defer signal.Stop(interrupts)

@@ -46,6 +46,8 @@ func TestEditShowsDiffAndPublishes(t *testing.T) {
 		t.Errorf("published %q", got)
 	}
 	s.Want(0, clitest.Words("edit app.yaml"), "Nothing was changed.")
+	s.Want(0, []string{"put", "faulty.app.yaml", "--no-validate", "--content", "port: 80\nname: @name@\n"})
+	s.Want(0, clitest.Words("edit faulty.app.yaml"), "Updated", "warning", "line 2")
 }
 
 func TestEditKeepsTextOnFailure(t *testing.T) {
@@ -77,6 +79,10 @@ func TestEditKeepsTextOnFailure(t *testing.T) {
 	x.Await("Edit again?", "n")
 	x.Await("Your text is in ", "")
 	x.Exit(1)
+
+	s.Want(0, []string{"put", "faulty.yaml", "--no-validate", "--content", "a: 1\nb: @b@\n"})
+	s.Environ = append(plain, editor(t, `sed -i s/1/@a@/ "$1"`)...)
+	s.Want(1, clitest.Words("edit faulty.yaml"), "not valid yaml", "line 1")
 
 	s.Environ = append(plain, editor(t, `echo "e: 1" >>"$1"; exit 1`)...)
 	s.Want(1, clitest.Words("edit app.yaml"), "nothing was published", "Your text is in ")

@@ -7,20 +7,21 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // HistoryCmd lists the changes of a configuration.
 type HistoryCmd struct {
 	Name  string `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. It may be deleted."`
-	Limit int    `default:"20" placeholder:"N" help:"Maximum number of changes, up to 500."`
+	Limit *int   `placeholder:"N" help:"Maximum number of changes, up to 500 (default: all)."`
 	output.Flags
 	client.ConfigFlags
 }
 
 // Run implements the command.
 func (c *HistoryCmd) Run(env *command.Env) error {
-	if c.Limit < 1 || c.Limit > client.MaxPageSize {
-		return command.Usage("--limit is %d, must be 1 to %d", c.Limit, client.MaxPageSize)
+	if err := checkLimit(c.Limit); err != nil {
+		return err
 	}
 	server, err := c.ProvideClient(env)
 	if err != nil {
@@ -30,7 +31,7 @@ func (c *HistoryCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	list, err := server.Versions(env.Context(), k, 0, c.Limit)
+	list, err := c.versions(env, server, k)
 	if err != nil {
 		return err
 	}
@@ -48,6 +49,33 @@ func (c *HistoryCmd) Run(env *command.Env) error {
 		}
 		return t.Flush()
 	})
+}
+
+// checkLimit checks the flag --limit, which is nil if it isn't set.
+func checkLimit(limit *int) error {
+	if limit != nil && (*limit < 1 || *limit > client.MaxPageSize) {
+		return command.Usage("--limit is %d, must be 1 to %d", *limit, client.MaxPageSize)
+	}
+	return nil
+}
+
+// versions returns all changes of a configuration, or the newest up to --limit.
+func (c *HistoryCmd) versions(env *command.Env, server *client.Client, k resource.ConfigKey) ([]client.VersionRow, error) {
+	if c.Limit != nil {
+		return server.Versions(env.Context(), k, 0, *c.Limit)
+	}
+	var all []client.VersionRow
+	for before := uint64(0); ; {
+		page, err := server.Versions(env.Context(), k, before, client.MaxPageSize)
+		if all = append(all, page...); err != nil || len(page) < client.MaxPageSize {
+			return all, err
+		}
+		last := page[len(page)-1].Revision
+		if last == before || last == 0 {
+			return nil, fmt.Errorf("cannot read the history of %s before revision %d; use --limit", k, last)
+		}
+		before = last
+	}
 }
 
 // describeChange describes a change, such as "created" or "updated (restore of 41)".

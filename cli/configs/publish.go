@@ -2,6 +2,7 @@ package configs
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -37,6 +38,8 @@ type publication struct {
 	ifRevision uint64
 	ifMD5      string
 	create     bool
+	// keepFaults makes the syntax errors that the published content already has warnings.
+	keepFaults bool
 	changeFlags
 }
 
@@ -67,7 +70,9 @@ func (p *publication) validate(w io.Writer) error {
 	var wrong []string
 	for _, problem := range format.Check(p.contentType(), []byte(p.content)) {
 		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
-		if problem.Severity == format.Error {
+		if problem.Severity == format.Error && p.keepFaults && p.wasPublished(problem) {
+			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it were not checked.\n", p.key, output.Printable(line))
+		} else if problem.Severity == format.Error {
 			wrong = append(wrong, line)
 		} else {
 			fmt.Fprintf(w, "nacre: warning: %s: %s\n", p.key, output.Printable(line))
@@ -139,11 +144,10 @@ func (p *publication) publish(env *command.Env, server *client.Client) (*changeR
 		Revision          uint64
 		InSync, Listeners *int
 	}
-	var err error
-	if len(conditions) == 0 && p.ifRevision == 0 {
-		err = server.Call(env.Context(), http.MethodPut, "/config", query, body, &resp)
-	} else {
-		err = server.CallOnce(env.Context(), conditions, http.MethodPut, "/config", query, body, &resp)
+	err := server.CallWith(env.Context(), conditions, http.MethodPut, "/config", query, body, &resp)
+	// A condition is also a claim to be the only writer, which an equal content doesn't prove.
+	if client.IsUnknown(err) && len(conditions) == 0 && p.ifRevision == 0 {
+		return p.findOut(env, server, done, err)
 	}
 	if err != nil {
 		return nil, client.AsConflict(err)
@@ -152,6 +156,30 @@ func (p *publication) publish(env *command.Env, server *client.Client) (*changeR
 		done.Result = resultCreated
 	}
 	done.MD5, done.Revision, done.InSync, done.Listeners = resp.MD5, resp.Revision, resp.InSync, resp.Listeners
+	return done, nil
+}
+
+// findOutTimeout limits how long a command tries to find out the result of an unconfirmed publish.
+const findOutTimeout = 10 * time.Second
+
+// findOut completes done if the server now has what was published. Otherwise it returns the error `unknown`: the
+// change may have been replaced already, or may still arrive.
+func (p *publication) findOut(env *command.Env, server *client.Client, done *changeResult, unknown error) (*changeResult, error) {
+	ctx, cancel := context.WithTimeout(env.Context(), cmp.Or(env.HintTimeout, findOutTimeout))
+	defer cancel()
+	query, now := client.KeyQuery(p.key), *p
+	query.Set("consistency", "strong")
+	now.before = &client.Config{}
+	if server.Get(ctx, "/config", query, now.before) != nil || !now.before.Published || len(now.changes()) > 0 {
+		return nil, unknown
+	}
+	if p.Wait > 0 {
+		return nil, fmt.Errorf("%s is published, but the answer was lost: it is unknown whether the subscribed clients have the change", p.key)
+	}
+	if done.Result = resultUpdated; p.before == nil {
+		done.Result = resultCreated
+	}
+	done.MD5, done.Revision = now.before.MD5, now.before.Revision
 	return done, nil
 }
 

@@ -87,6 +87,9 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 		return "", command.Usage("name one file, not %s and %s", c.Path, c.File)
 	}
 	c.File = cmp.Or(c.Path, c.File)
+	if _, err := os.Lstat(c.File); err != nil && len(c.File) > 1 {
+		c.File = strings.TrimPrefix(c.File, "@") // as in consul kv put
+	}
 	switch {
 	case c.Content != nil && c.File != "":
 		return "", command.Usage("--content cannot be combined with a file")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -47,8 +48,8 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 		return errors.New("nothing was deleted")
 	}
 	all, missing := []*changeResult{}, []error{}
-	var late error
-	for _, k := range keys {
+	var late, failed error
+	for i, k := range keys {
 		query := c.query(k, env)
 		if c.Canary != "" {
 			query.Set("gray", c.Canary)
@@ -59,7 +60,11 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 			InSync, Listeners *int
 		}
 		if err := server.Call(env.Context(), http.MethodDelete, "/config", query, nil, &resp); err != nil {
-			return errors.Join(append(missing, fmt.Errorf("delete %s: %w", k, err))...)
+			failed = fmt.Errorf("delete %s: %w", k, err)
+			if rest := c.Names[i+1:]; len(rest) > 0 {
+				failed = fmt.Errorf("%w\nNot deleted: %s", failed, strings.Join(rest, ", "))
+			}
+			break
 		}
 		if !resp.Existed {
 			missing = append(missing, fmt.Errorf("configuration %s not found", k))
@@ -76,8 +81,11 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 			}
 		}
 	}
-	if err := c.PrintData(env.Stdout, all); err != nil {
-		return err
+	if failed == nil || len(all) > 0 {
+		failed = errors.Join(failed, c.PrintData(env.Stdout, all))
+	}
+	if failed != nil {
+		return errors.Join(append(missing, failed)...)
 	}
 	if len(missing) > 0 && !c.Force {
 		return command.Exit(command.ExitNotFound, errors.Join(missing...))

@@ -68,10 +68,15 @@ func (c *RollbackCmd) Run(env *command.Env, server *client.Client) error {
 		MD5               string
 		Revision          uint64
 		InSync, Listeners *int
+		NotRestored       []struct{ Gray, Reason string }
 	}
-	if err := server.CallOnce(env.Context(), nil, http.MethodPost, "/restore", query, nil, &resp); err != nil {
+	if err := server.Call(env.Context(), http.MethodPost, "/restore", query, nil, &resp); err != nil {
 		return client.AsConflict(err)
 	}
 	done.MD5, done.Revision, done.InSync, done.Listeners = resp.MD5, resp.Revision, resp.InSync, resp.Listeners
-	return done.report(env, &c.Flags)
+	problems := []error{done.report(env, &c.Flags)}
+	for _, canary := range resp.NotRestored {
+		problems = append(problems, fmt.Errorf("canary %s was not restored: %s", output.Printable(canary.Gray), output.Printable(canary.Reason)))
+	}
+	return errors.Join(problems...)
 }

@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -18,7 +19,7 @@ type SearchCmd struct {
 	Query     []string `arg:"" help:"Words, \"quoted text\", and operators such as key:spring.redis.host, type:yaml, group:, app:, owner: or changed:<7d. A minus excludes a term."`
 	Namespace string   `short:"n" placeholder:"ID" help:"Only this namespace (default: all)."`
 	Group     string   `short:"g" placeholder:"GROUP" help:"Only groups whose names contain this text."`
-	Limit     int      `default:"100" placeholder:"N" help:"Maximum number of configurations, up to 500."`
+	Limit     *int     `placeholder:"N" help:"Maximum number of configurations, up to 500 (default: all)."`
 	output.Flags
 	client.ServerFlags
 }
@@ -27,7 +28,7 @@ type SearchCmd struct {
 func (*SearchCmd) Help() string {
 	return `Searches names, descriptions, contents and key paths, ignoring case. Prints one line per match: NAMESPACE/GROUP/DATAID:LINE: TEXT. Put -- in front of terms that start with a minus.
 
-Exit codes: 0 found, 3 nothing found, 1 failed, 2 invalid usage.`
+Exit codes: 0 found, 3 nothing found, 1 failed or incomplete, 2 invalid usage.`
 }
 
 // searchResult is a configuration in the search results.
@@ -46,8 +47,8 @@ type searchResult struct {
 
 // Run implements the command.
 func (c *SearchCmd) Run(env *command.Env, server *client.Client) error {
-	if c.Limit < 1 || c.Limit > 500 {
-		return command.Usage("--limit is %d, must be 1 to 500", c.Limit)
+	if err := checkLimit(c.Limit); err != nil {
+		return err
 	}
 	text := strings.Join(c.Query, " ")
 	if c.Group != "" {
@@ -56,32 +57,69 @@ func (c *SearchCmd) Run(env *command.Env, server *client.Client) error {
 		}
 		text = "group:" + c.Group + " " + text
 	}
-	query := url.Values{"q": {text}, "size": {strconv.Itoa(c.Limit)}}
+	query := url.Values{"q": {text}}
 	if c.Namespace != "" {
 		query.Set("namespace", c.Namespace)
 	}
-	page := struct {
-		Total   int
-		Configs []searchResult
-	}{Configs: []searchResult{}}
-	if err := server.Get(env.Context(), "/search", query, &page); err != nil {
+	page, err := c.find(env, server, query)
+	if err != nil {
 		return err
 	}
-	err := c.Print(env.Stdout, page.Configs, func() error {
+	err = c.Print(env.Stdout, page.Configs, func() error {
 		for i := range page.Configs {
 			if _, err := fmt.Fprint(env.Stdout, page.Configs[i].lines()); err != nil {
 				return err
 			}
 		}
-		if more := page.Total - len(page.Configs); more > 0 {
-			fmt.Fprintf(env.Stderr, "%s not shown; use --limit or a more specific search\n", output.Plural(more, "more configuration is", "more configurations are"))
-		}
 		return nil
 	})
-	if err == nil && page.Total == 0 {
+	if err = cmp.Or(err, page.incomplete(c.Limit != nil)); err != nil {
+		return err
+	}
+	if more := page.Total - len(page.Configs); more > 0 {
+		fmt.Fprintf(env.Stderr, "%s not shown because of --limit\n", output.Plural(more, "more configuration is", "more configurations are"))
+	}
+	if page.Total == 0 {
 		return command.Exit(command.ExitNotFound, errors.New("nothing found"))
 	}
-	return err
+	return nil
+}
+
+// searchPage is the server's response to a search.
+type searchPage struct {
+	Total, Pages int
+	More         bool
+	Unreached    []struct{ Node, Address string }
+	Configs      []searchResult
+}
+
+// find returns the results of all pages, or the first ones up to --limit.
+func (c *SearchCmd) find(env *command.Env, server *client.Client, query url.Values) (*searchPage, error) {
+	all := &searchPage{Configs: []searchResult{}}
+	query.Set("size", strconv.Itoa(*cmp.Or(c.Limit, new(client.MaxPageSize))))
+	for number := 1; ; number++ {
+		query.Set("page", strconv.Itoa(number))
+		var page searchPage
+		if err := server.Get(env.Context(), "/search", query, &page); err != nil {
+			return nil, err
+		}
+		all.Total, all.More = max(all.Total, page.Total), page.More
+		all.Configs, all.Unreached = append(all.Configs, page.Configs...), append(all.Unreached, page.Unreached...)
+		if c.Limit != nil || number >= page.Pages {
+			return all, nil
+		}
+	}
+}
+
+// incomplete returns an error if results are missing, other than those beyond a limit that the user has set.
+func (p *searchPage) incomplete(limited bool) error {
+	switch {
+	case len(p.Unreached) > 0:
+		return fmt.Errorf("the results are incomplete: node %s did not respond", cmp.Or(p.Unreached[0].Address, p.Unreached[0].Node))
+	case !limited && (p.More || len(p.Configs) < p.Total):
+		return errors.New("the results are incomplete: there are too many, or they changed during the search; use a more specific search")
+	}
+	return nil
 }
 
 // lines returns one line for each match in the content. If only other fields match, it returns just the

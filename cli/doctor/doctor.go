@@ -50,7 +50,7 @@ type Cmd struct {
 func (*Cmd) Help() string {
 	return `Prints one line per check: ok, warning or error, with a suggested fix. It changes nothing. In a cluster it checks every node at its advertised address, as SDKs do, so run it where your applications run.
 
-If the server requires a login, set --user and the password in NACRE_PASSWORD. The user needs read access to everything.
+If the server requires a login, run nacre login, set NACRE_TOKEN, or set --user and the password in NACRE_PASSWORD. The user needs read access to everything.
 
 Exit codes: 0 no errors, 1 errors found, 2 invalid usage.`
 }
@@ -183,7 +183,7 @@ func (e *checker) reachable() bool {
 		e.add(stateOK, "ready", "accepting requests")
 		return true
 	case status != http.StatusServiceUnavailable:
-		e.add(stateError, "ready", "the server is not Nacre: /readyz returned status %d", status)
+		e.add(stateError, "ready", "the server is not Nacre: /readyz returned status %d%s", status, strings.ReplaceAll(e.server.PathHint(), "\n", ". "))
 		return false
 	}
 	var reasons []string
@@ -234,7 +234,7 @@ func (e *checker) login() bool {
 	case e.server.Token != "":
 		return e.canReadAll()
 	case e.server.Password == "":
-		e.add(stateError, "login", "login required: set --user and the password in NACRE_PASSWORD; the remaining checks were skipped")
+		e.add(stateError, "login", "login required: set --user and the password in NACRE_PASSWORD, or NACRE_TOKEN; the remaining checks were skipped")
 		return false
 	}
 	ctx, cancel := context.WithTimeout(e.ctx, requestTimeout)
@@ -255,16 +255,22 @@ func (e *checker) login() bool {
 // canReadAll checks whether the login is valid and allows the remaining checks.
 func (e *checker) canReadAll() bool {
 	status, _, err := e.get(e.server, "/nacre/v1/status")
-	if err == nil && status == http.StatusUnauthorized {
-		e.add(stateError, "login", "login expired: run nacre login again; the remaining checks were skipped")
-		return false
+	who, rejected := e.server.User, "login expired: run nacre login again"
+	if e.server.UsesEnvToken() {
+		who, rejected = "the user of NACRE_TOKEN", "the token in NACRE_TOKEN is invalid, expired or revoked"
 	}
-	if err != nil || status != http.StatusOK {
-		e.add(stateError, "login", "%s lacks read access to everything; the remaining checks were skipped. Use an administrator or a role with the permission *:*:*", e.server.User)
-		return false
+	switch {
+	case err != nil:
+		e.add(stateError, "login", "%s", firstLine(e.server.ConnectionError(e.ctx, err)))
+	case status == http.StatusUnauthorized:
+		e.add(stateError, "login", "%s; the remaining checks were skipped", rejected)
+	case status != http.StatusOK:
+		e.add(stateError, "login", "%s lacks read access to everything; the remaining checks were skipped. Use an administrator or a role with the permission *:*:*, and give a token the namespace '*'", who)
+	default:
+		e.add(stateOK, "login", "logged in as %s", who)
+		return true
 	}
-	e.add(stateOK, "login", "logged in as %s", e.server.User)
-	return true
+	return false
 }
 
 // openAccess checks whether other machines can access a server that requires no login.

@@ -35,7 +35,7 @@ func TestLoginSavesTokenForLaterCommands(t *testing.T) {
 	s.Want(0, clitest.Words("put a --content 1"))
 	s.Want(0, clitest.Words("get a -o json"), `"modifiedBy": "nacos"`)
 	s.Want(0, []string{"ls", "--server", closed.URL}, "a")
-	s.Want(2, clitest.Words("export --everything"), "set --user and the password in NACRE_PASSWORD")
+	s.Want(0, clitest.Words("export --everything --out -"), "exported all data")
 	if err := closed.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password, "guests"); err != nil {
 		t.Fatal(err)
 	}

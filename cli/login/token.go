@@ -84,7 +84,7 @@ func (c *TokenCreateCmd) Run(env *command.Env) error {
 		in["owner"] = c.Owner
 	}
 	var t apiToken
-	if err := server.CallOnce(env.Context(), nil, http.MethodPost, "/tokens", nil, in, &t); err != nil {
+	if err := server.Call(env.Context(), http.MethodPost, "/tokens", nil, in, &t); err != nil {
 		return err
 	}
 	return c.Print(env.Stdout, t, func() error {

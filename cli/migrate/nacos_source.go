@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -156,6 +157,9 @@ func (s *nacosSource) exchange(ctx context.Context, method, path string, query, 
 	if err != nil {
 		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err
+		}
+		if mistake := client.AddressMistake(s.base, err); mistake != "" {
+			return nil, nil, errors.New("cannot reach Nacos: " + mistake)
 		}
 		return nil, nil, fmt.Errorf("cannot reach Nacos at %s: %w", s.base, err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -95,5 +96,6 @@ func (f *settingFlags) load(environ []string) (settings.Settings, []string, erro
 			flags[l.Name] = g.value
 		}
 	}
+	command.ResolveSettingsFile(flags)
 	return settings.Load(settings.Input{Flags: flags, Environ: environ})
 }

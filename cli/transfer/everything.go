@@ -18,7 +18,7 @@ type everythingFlags struct {
 	Everything bool `help:"Move all data of all namespaces: see above."`
 }
 
-const everythingHelp = `--everything moves all data of a server in one archive, between any storage types: configurations with canaries, attributes and tags, history, quotas, namespaces, validation rules, users with password hashes, second factors and API tokens, role permissions, persistent instances, overrides, service and cluster settings, switches, notification targets, and which namespaces require an approval. Not included: requests for approval, sessions, drafts, locks, audit logs, and instances that depend on connections or heartbeats. It requires an administrator: set --user and the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log.`
+const everythingHelp = `--everything moves all data of a server in one archive, between any storage types: configurations with canaries, attributes and tags, history, quotas, namespaces, validation rules, users with password hashes, second factors and API tokens, role permissions, persistent instances, overrides, service and cluster settings, switches, notification targets, and which namespaces require an approval. Not included: requests for approval, sessions, drafts, locks, audit logs, and instances that depend on connections or heartbeats. It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log.`
 
 // everything exports all data of a server.
 func (c *ExportCmd) everything(env *command.Env) error {
@@ -26,7 +26,10 @@ func (c *ExportCmd) everything(env *command.Env) error {
 		return command.Usage("--everything exports all data and cannot be combined with --namespace, --group, --data-id or --format")
 	}
 	out := cmp.Or(c.Out, "nacre_everything_"+clock.System{}.Now().Format("20060102150405")+".gz")
-	if info, err := os.Lstat(out); err == nil && (!c.Force || info.IsDir()) {
+	report := env.Stdout
+	if command.IsStdout(out) {
+		report = env.Stderr
+	} else if info, err := os.Lstat(out); err == nil && (!c.Force || info.IsDir()) {
 		return command.Usage("%s exists; use --force to overwrite it", out)
 	}
 	server, err := c.ProvideClient(env)
@@ -41,8 +44,8 @@ func (c *ExportCmd) everything(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Stdout, "exported all data of %s at revision %d to %s\nThe file contains password hashes and other secrets: keep it secure.\n\n", server.URL, summary.Revision, out)
-	t := output.NewTable(env.Stdout)
+	fmt.Fprintf(report, "exported all data of %s at revision %d to %s\nThe file contains password hashes and other secrets: keep it secure.\n\n", server.URL, summary.Revision, out)
+	t := output.NewTable(report)
 	for _, k := range backup.Kinds {
 		t.Row(k, summary.Counts[k].Rows, summary.Counts[k].Digest)
 	}
@@ -55,12 +58,8 @@ func (c *ImportCmd) everything(env *command.Env) error {
 	if c.Namespace != "" || c.RootGroup != nil || c.CreateNamespace || c.Operator != "" {
 		return command.Usage("--everything imports all data unchanged and cannot be combined with --namespace, --root-group, --create-namespace or --operator")
 	}
-	f, err := os.Open(c.Path)
+	f, _, err := archive.Open(env, c.Path)
 	if err != nil {
-		return command.Usage("%v", err)
-	}
-	defer f.Close()
-	if _, err := archive.Verify(f); err != nil {
 		return err
 	}
 	server, err := c.ProvideClient(env)

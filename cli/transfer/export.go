@@ -23,7 +23,7 @@ import (
 // ExportCmd exports the configurations of a namespace to a ZIP file or a folder.
 type ExportCmd struct {
 	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID (default: that of the context, or public)."`
-	Out       string `placeholder:"PATH" help:"ZIP file or folder to write (default: nacos_config_export_<time>.zip in the current folder)."`
+	Out       string `placeholder:"PATH" help:"ZIP file or folder to write; - for standard output (default: nacos_config_export_<time>.zip in the current folder)."`
 	Format    string `enum:"zip,folder,auto" default:"auto" help:"zip or folder (default: folder if --out is a folder or ends with a slash)."`
 	Group     string `help:"Export only this group."`
 	DataID    string `name:"data-id" help:"Export only this data ID; * is a wildcard."`
@@ -43,6 +43,9 @@ Exit codes: 0 done, 1 failed completely or in part, 2 invalid usage.`
 
 // Run implements the command.
 func (c *ExportCmd) Run(env *command.Env) error {
+	if err := c.checkStdout(env); err != nil {
+		return err
+	}
 	if c.Everything {
 		return c.everything(env)
 	}
@@ -84,7 +87,7 @@ func (c *ExportCmd) Run(env *command.Env) error {
 
 func (c *ExportCmd) isFolder() (bool, error) {
 	info, err := os.Stat(c.Out)
-	isDir := err == nil && info.IsDir()
+	isDir := err == nil && info.IsDir() && !command.IsStdout(c.Out)
 	switch {
 	case c.Format == "zip" && isDir:
 		return false, command.Usage("--out %s is a folder; --format zip requires a file name", c.Out)
@@ -161,6 +164,9 @@ func (r *exporter) missing(a *importexport.Archive) error {
 
 func (r *exporter) zip() error {
 	out := r.Out
+	if command.IsStdout(out) {
+		return r.zipToStdout()
+	}
 	if _, err := os.Lstat(out); err == nil && !r.Force {
 		return command.Usage("%s exists; use --force to overwrite it", out)
 	}
@@ -183,7 +189,7 @@ func (r *exporter) zip() error {
 }
 
 func (r *exporter) folder() error {
-	f, a, err := r.fetch("")
+	f, a, err := r.fetch(r.env.TempDir())
 	if err != nil {
 		return err
 	}

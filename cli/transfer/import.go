@@ -68,7 +68,7 @@ func (c *ImportCmd) Run(env *command.Env) error {
 		return err
 	}
 	c.Operator = cmp.Or(c.Operator, env.Getenv("USER"))
-	src, err := source.Open(c.Path, c.RootGroup)
+	src, err := source.OpenInput(env, c.Path, c.RootGroup)
 	if err != nil {
 		return err
 	}

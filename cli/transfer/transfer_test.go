@@ -425,7 +425,7 @@ func TestImportAndExportUsage(t *testing.T) {
 		{"a file that is no ZIP", []string{"import", text, "--namespace", "dev"}, command.ExitFail, "not a ZIP"},
 		{"a device", []string{"import", "/dev/null", "--namespace", "dev"}, command.ExitUsage, "neither an archive nor a folder"},
 		{"a namespace that is not there", []string{"import", dir, "--namespace", "nope"}, command.ExitFail, "--create-namespace"},
-		{"a server that is none", []string{"import", dir, "--namespace", "dev", "--server", "localhost:8848"}, command.ExitUsage, "http://127.0.0.1:8848"},
+		{"a server that is none", []string{"import", dir, "--namespace", "dev", "--server", "localhost:8848"}, command.ExitUsage, "http://localhost:8848"},
 		{"a server that is not there", []string{"import", dir, "--namespace", "dev", "--server", "http://" + porttest.Refusing(t)}, command.ExitFail, "cannot connect"},
 		{"a group that is illegal", []string{"import", dir, "--namespace", "dev", "--root-group", "a b"}, command.ExitUsage, "--root-group"},
 		{"export of a namespace that is not there", []string{"export", "--namespace", "nope", "--out", dir}, command.ExitFail, "namespace nope not found"},

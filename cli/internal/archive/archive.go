@@ -17,17 +17,29 @@ import (
 )
 
 // Save exports all data of a server to a temporary file and verifies it. Then it calls move, which must move the file
-// from its temporary path to out. It returns a summary of the data and the file size in bytes.
+// from its temporary path to out. It returns a summary of the data and the file size in bytes. If out means standard
+// output, the data is verified on its way there and never touches the disk.
 func Save(env *command.Env, server *client.Client, out string, move func(from, to string) error) (*Summary, int64, error) {
+	if command.IsStdout(out) {
+		return Stream(env, server, env.Stdout, nil)
+	}
 	f, err := CreateTemp(filepath.Dir(filepath.Clean(out)))
 	if err != nil {
 		return nil, 0, err
 	}
 	defer os.Remove(f.Name())
 	defer f.Close()
-	summary, err := Download(env, server, f)
+	body, err := open(env, server)
 	if err != nil {
 		return nil, 0, err
+	}
+	defer body.Close()
+	if _, err := io.Copy(f, body); err != nil {
+		return nil, 0, fmt.Errorf("export from %s interrupted: %w", server.URL, err)
+	}
+	summary, err := Read(f, nil)
+	if err != nil {
+		return nil, 0, fmt.Errorf("incomplete export from %s: %s", server.URL, fault.TextOf(err))
 	}
 	size, err := f.Seek(0, io.SeekEnd)
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
@@ -51,18 +63,49 @@ func CreateTemp(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// Download writes all data of a server to a file and verifies it.
-func Download(env *command.Env, server *client.Client, f *os.File) (*Summary, error) {
+// open requests all data of a server. The caller must close the result.
+func open(env *command.Env, server *client.Client) (io.ReadCloser, error) {
 	// The server prepares the whole archive before it responds, which can take longer than any timeout.
 	server.Transport.ResponseHeaderTimeout = 0
-	if err := server.Download(env.Context(), "/archive", nil, f); err != nil {
-		return nil, err
-	}
-	summary, err := Read(f, nil)
+	return server.Open(env.Context(), "/archive", nil)
+}
+
+// Stream copies all data of a server to w while it verifies it, and calls f, unless it is nil, for each row. It
+// returns a summary and the size in bytes.
+func Stream(env *command.Env, server *client.Client, w io.Writer, f func(backup.Line, journal.Change) error) (*Summary, int64, error) {
+	body, err := open(env, server)
 	if err != nil {
-		return nil, fmt.Errorf("incomplete export from %s: %s", server.URL, fault.TextOf(err))
+		return nil, 0, err
 	}
-	return summary, nil
+	defer body.Close()
+	in := &copier{from: io.TeeReader(body, w)}
+	summary, err := readRows(in, f)
+	if err == nil {
+		_, err = io.Copy(io.Discard, in) // what follows the last row
+	}
+	switch {
+	case in.err != nil:
+		return nil, 0, fmt.Errorf("export from %s interrupted: %w", server.URL, in.err)
+	case err != nil:
+		return nil, 0, fmt.Errorf("incomplete export from %s: %s", server.URL, fault.TextOf(err))
+	}
+	return summary, in.size, nil
+}
+
+// copier counts the bytes that are read and keeps the error, which the reader of archives would report as damage.
+type copier struct {
+	from io.Reader
+	size int64
+	err  error
+}
+
+// Read implements io.Reader.
+func (c *copier) Read(b []byte) (int, error) {
+	n, err := c.from.Read(b)
+	if c.size += int64(n); err != nil && err != io.EOF {
+		c.err = err
+	}
+	return n, err
 }
 
 // Summary summarizes an archive.
@@ -78,6 +121,10 @@ func Read(in io.ReadSeeker, f func(backup.Line, journal.Change) error) (*Summary
 	if _, err := in.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
+	return readRows(in, f)
+}
+
+func readRows(in io.Reader, f func(backup.Line, journal.Change) error) (*Summary, error) {
 	r, err := backup.NewReader(in)
 	if err != nil {
 		return nil, err
@@ -101,14 +148,28 @@ func Read(in io.ReadSeeker, f func(backup.Line, journal.Change) error) (*Summary
 	}
 }
 
-// Verify verifies an archive that the user specified.
-func Verify(f *os.File) (*Summary, error) {
+// Open opens and verifies an archive that the user specified; - is standard input. The file stays open until the
+// command ends.
+func Open(env *command.Env, path string) (*os.File, *Summary, error) {
+	local, err := env.InputFile(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	f, err := os.Open(local)
+	if err != nil {
+		return nil, nil, command.Usage("%v", err)
+	}
+	env.OnClose(func() { _ = f.Close() })
+	if local != path {
+		_ = os.RemoveAll(filepath.Dir(local)) // now, so that no secrets are left behind if the command is killed
+		path = filepath.Base(local)
+	}
 	if info, err := f.Stat(); err != nil || info.IsDir() {
-		return nil, command.Usage("%s is a folder, not an archive written by --everything", f.Name())
+		return nil, nil, command.Usage("%s is a folder, not an archive written by --everything", path)
 	}
 	all, err := Read(f, nil)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %s", f.Name(), fault.TextOf(err))
+		return nil, nil, fmt.Errorf("%s: %s", path, fault.TextOf(err))
 	}
-	return all, nil
+	return f, all, nil
 }

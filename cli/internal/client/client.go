@@ -9,7 +9,9 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
+	"sync/atomic"
 	"time"
 )
 
@@ -45,7 +47,15 @@ func (c *Client) Anonymous() *Client {
 }
 
 func (c *Client) do(req *http.Request) (*http.Response, error) {
-	return (&http.Client{Transport: c.Transport}).Do(req)
+	return (&http.Client{Transport: c.Transport, CheckRedirect: checkRedirect}).Do(req)
+}
+
+// checkRedirect follows only redirects that keep the method. Others would turn a write into a read that succeeds.
+func checkRedirect(next *http.Request, via []*http.Request) error {
+	if next.Method != via[0].Method || len(via) >= 10 {
+		return http.ErrUseLastResponse
+	}
+	return nil
 }
 
 // authorize adds the credentials to a request.
@@ -58,11 +68,16 @@ func (c *Client) authorize(req *http.Request) {
 	}
 }
 
-// Call sends a request and decodes the JSON response into out. It retries up to three times when the server
-// is temporarily unavailable, so every request must be safe to repeat.
+// Call sends a request and decodes the JSON response into out. If the server is temporarily unavailable and has not
+// written anything, Call retries up to three times. It never repeats a write that may have taken effect: see IsUnknown.
 func (c *Client) Call(ctx context.Context, method, path string, query url.Values, in, out any) error {
+	return c.CallWith(ctx, nil, method, path, query, in, out)
+}
+
+// CallWith is like Call, with additional headers.
+func (c *Client) CallWith(ctx context.Context, header http.Header, method, path string, query url.Values, in, out any) error {
 	for try := 1; ; try++ {
-		err := c.CallOnce(ctx, nil, method, path, query, in, out)
+		err := c.CallOnce(ctx, header, method, path, query, in, out)
 		if try > 3 || StatusCode(err) != http.StatusServiceUnavailable {
 			return err
 		}
@@ -79,9 +94,7 @@ func (c *Client) Get(ctx context.Context, path string, query url.Values, out any
 	return c.Call(ctx, http.MethodGet, path, query, nil, out)
 }
 
-// CallOnce is like Call, but never repeats the request. Use it for conditional changes: if the server made a change but
-// returned an error, a second attempt would fail, because its condition is no longer met. header has additional headers,
-// and may be nil.
+// CallOnce is like CallWith, but never repeats the request. header may be nil.
 func (c *Client) CallOnce(ctx context.Context, header http.Header, method, path string, query url.Values, in, out any) error {
 	var body []byte
 	if in != nil {
@@ -99,7 +112,11 @@ func (c *Client) CallOnce(ctx context.Context, header http.Header, method, path 
 	}
 	defer resp.Close()
 	if err := json.NewDecoder(resp).Decode(out); err != nil {
-		return fmt.Errorf("unexpected response from %s to %s %s: %w", c.URL, method, path, err)
+		err = fmt.Errorf("unexpected response from %s to %s %s: %w", c.URL, method, path, err)
+		if isWrite(method, path, query) {
+			return unknownResult(err)
+		}
+		return err
 	}
 	return nil
 }
@@ -146,7 +163,12 @@ func (c *Client) send(
 	if len(query) > 0 {
 		address += "?" + query.Encode()
 	}
-	req, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	var connected atomic.Bool // until then, the server has received nothing
+	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GetConn: func(string) { connected.Store(false) }, // another attempt means that the previous one had no effect
+		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },
+	})
+	req, err := http.NewRequestWithContext(traced, method, address, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -158,29 +180,16 @@ func (c *Client) send(
 	if c.ticket != "" {
 		req.Header.Set("Nacre-Ticket", c.ticket)
 	}
+	write := isWrite(method, path, query)
 	resp, err := c.do(req)
-	if err != nil {
+	switch {
+	case err != nil && write && connected.Load() && AddressMistake(c.URL, err) == "":
+		return nil, unknownResult(c.noAnswer(ctx, err))
+	case err != nil:
 		return nil, c.ConnectionError(ctx, err)
-	}
-	if resp.StatusCode == http.StatusOK {
+	case resp.StatusCode == http.StatusOK:
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
-	if err != nil {
-		return nil, c.ConnectionError(ctx, err)
-	}
-	var apiErr struct {
-		Error struct{ Kind, Message string }
-	}
-	if json.Unmarshal(text, &apiErr) != nil || apiErr.Error.Message == "" {
-		// A request that is rejected before it reaches the API, for example because TLS is required, gets an
-		// error in this format.
-		var early struct{ Message string }
-		if json.Unmarshal(text, &early) == nil && early.Message != "" {
-			return nil, &apiError{Status: resp.StatusCode, Message: early.Message}
-		}
-		return nil, fmt.Errorf("the server at %s is not Nacre: %s %s returned status %d", c.URL, method, path, resp.StatusCode)
-	}
-	return nil, &apiError{resp.StatusCode, apiErr.Error.Kind, apiErr.Error.Message + c.loginHint(resp.StatusCode)}
+	return nil, c.responseError(resp, method+" "+path, write)
 }

@@ -137,6 +137,9 @@ func findContext(env *command.Env, from, server string) (name string, c Context,
 		if c, ok := all.Servers[server]; ok {
 			return server, c, nil
 		}
+		if strings.ContainsAny(server, ".:") || server == "localhost" {
+			return "", Context{}, command.Usage("%s is %q, must be a server address with a scheme, such as http://%[2]s, or the name of a context%[3]s", from, server, all.NamesHint())
+		}
 		return "", Context{}, command.Usage("%s is %q, must be a server address such as %s, or the name of a context%s", from, server, DefaultServer, all.NamesHint())
 	}
 	if name := all.FindURL(server); name != "" {

@@ -1,16 +1,20 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -38,6 +42,56 @@ func HasKind(err error, kind fault.Kind) bool {
 	return ok && e.Kind == kind.String()
 }
 
+// responseError returns the error for a response whose status is not 200. request is its method and path.
+func (c *Client) responseError(resp *http.Response, request string, write bool) error {
+	var body struct {
+		Error json.RawMessage
+		// A request that Nacre rejects before it reaches the API, for example because TLS is required, gets these.
+		Message, Timestamp string
+	}
+	var api struct{ Kind, Message, Result string }
+	_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&body) // a proxy may send anything
+	_ = json.Unmarshal(body.Error, &api)
+	status := resp.StatusCode
+	fromNacre := api.Message != "" && api.Kind != "" || body.Message != "" && body.Timestamp != ""
+	message := output.EscapeControl(cmp.Or(api.Message, body.Message))
+	switch {
+	case status >= 500 && !fromNacre:
+		message = fmt.Sprintf("%s returned status %d: a proxy got no answer from the server, or the server is not Nacre", c.URL, status)
+		if write {
+			return unknownResult(errors.New(message))
+		}
+	case write && status == http.StatusServiceUnavailable && (api.Result == "unknown" || saysUnconfirmed(message)):
+		return &unknownError{message}
+	case write && status >= 500 && status != http.StatusServiceUnavailable:
+		return unknownResult(errors.New(message))
+	case status >= 300 && status < 400:
+		return fmt.Errorf("%s redirects %s to %s; use the address that it redirects to", c.URL, request, output.Printable(resp.Header.Get("Location")))
+	case status == http.StatusRequestEntityTooLarge && !fromNacre:
+		return fmt.Errorf("a proxy at %s refused %s as too large (status 413); raise its limit for request bodies", c.URL, request)
+	case message == "":
+		return fmt.Errorf("the server at %s is not Nacre: %s returned status %d%s", c.URL, request, status, c.PathHint())
+	case status == http.StatusNotFound && (strings.HasPrefix(message, "No endpoint") || strings.HasPrefix(message, "No static resource")):
+		message = fmt.Sprintf("the server at %s is not Nacre, or has another path: %s%s", c.URL, message, c.PathHint())
+	case status == http.StatusNotFound && strings.HasPrefix(message, "unknown path"):
+		message += c.PathHint()
+	case status == http.StatusNotFound && strings.Contains(message, "serves only the console"):
+		message += "\nUse the port that applications connect to, usually 8848."
+	case api.Message != "":
+		message += c.loginHint(status)
+	}
+	return &apiError{Status: status, Kind: api.Kind, Message: message}
+}
+
+// PathHint returns a line with advice for an address at which the API was not found, or "".
+func (c *Client) PathHint() string {
+	u, err := url.Parse(c.URL)
+	if err != nil || u.Path == "" {
+		return ""
+	}
+	return fmt.Sprintf("\nThe address has the path %s. Unless a proxy serves Nacre there, use %s://%s.", u.Path, u.Scheme, u.Host)
+}
+
 // loginHint returns a line with advice when the server rejected the login.
 func (c *Client) loginHint(status int) string {
 	switch {
@@ -46,9 +100,9 @@ func (c *Client) loginHint(status int) string {
 	case c.Password != "":
 		return fmt.Sprintf("\nTried to log in as --user %s with the password in NACRE_PASSWORD.", c.User)
 	case c.Token == "":
-		return fmt.Sprintf("\nLog in with `nacre login %s`. Scripts: Set the user with --user and the password in NACRE_PASSWORD.", c.URL)
+		return fmt.Sprintf("\nLog in with `nacre login %s`. Scripts: Set the user with --user and the password in NACRE_PASSWORD. Or set NACRE_TOKEN to an API token.", c.URL)
 	case c.context == "":
-		return "\nThe access token in NACRE_TOKEN was used."
+		return "\nThe token in NACRE_TOKEN was used."
 	case status == http.StatusForbidden:
 		return fmt.Sprintf("\nYou are logged in to %s as %s.", c.context, c.User)
 	}
@@ -66,10 +120,42 @@ func (c *Client) ConnectionError(ctx context.Context, err error) error {
 	if untrusted, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return c.certificateError(untrusted.Err)
 	}
-	if strings.Contains(err.Error(), "malformed HTTP response") {
-		return fmt.Errorf("%s is not an HTTP address; the ports for gRPC are 1000 and 1001 above that for HTTP, usually 8848", c.URL)
+	if mistake := AddressMistake(c.URL, err); mistake != "" {
+		return errors.New(mistake)
 	}
-	return fmt.Errorf("cannot connect to the server at %s: %w\nStart a server with `nacre serve`, or set another address with --server or NACRE_SERVER.", c.URL, err)
+	return fmt.Errorf("cannot connect to the server at %s: %w%s\nStart a server with `nacre serve`, or set another address with --server or NACRE_SERVER.", c.URL, err, portHint(c.URL))
+}
+
+// AddressMistake describes the mistake in a server's address that caused a connection error, or returns "".
+func AddressMistake(address string, err error) string {
+	const grpcPorts = "the ports for gRPC are 1000 and 1001 above that for HTTP, usually 8848"
+	switch text := err.Error(); {
+	case errors.Is(err, http.ErrSchemeMismatch):
+		return fmt.Sprintf("%s does not use TLS: use %s", address, strings.Replace(address, "https://", "http://", 1))
+	case strings.Contains(text, "does not look like a TLS handshake"):
+		return fmt.Sprintf("%s answers with neither HTTPS nor HTTP: check the port and the scheme; %s", address, grpcPorts)
+	case strings.Contains(text, `malformed HTTP response "\x15\x03`): // a TLS alert
+		return fmt.Sprintf("%s requires TLS: use %s", address, strings.Replace(address, "http://", "https://", 1))
+	// The gRPC server speaks first. The error of net/http depends on whether that happens before the request is sent.
+	case strings.Contains(text, "malformed HTTP"), strings.Contains(text, "readLoopPeekFailLocked") && strings.Contains(text, "<nil>"):
+		return fmt.Sprintf("%s is not an HTTP address; %s", address, grpcPorts)
+	}
+	return ""
+}
+
+// portHint returns advice if an unreachable address has no port, or one that a server uses for something else.
+func portHint(address string) string {
+	u, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	switch u.Port() {
+	case "":
+		return "; the address has no port, and the default port of Nacre is 8848"
+	case "7848", "7849", "9848", "9849":
+		return "; port " + u.Port() + " is for gRPC or other nodes, and the default port for HTTP is 8848"
+	}
+	return ""
 }
 
 // certificateError converts a certificate error to a message with advice for the user.

@@ -52,7 +52,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	switch {
 	case c.Password != "":
 	case env.Getenv("NACRE_TOKEN") != "":
-		c.Token = env.Getenv("NACRE_TOKEN")
+		c.Token = strings.TrimSpace(env.Getenv("NACRE_TOKEN")) // secrets from files often end with a newline
 	case name != "" && (f.User == DefaultUser || f.User == found.User):
 		c.context, c.User, c.Token = name, found.User, found.Token
 	}
@@ -66,7 +66,7 @@ func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, e
 		return nil, command.Usage("%s is %q, must be a server address such as %s", from, server, DefaultServer)
 	}
 	u.Path, u.RawQuery, u.Fragment = strings.TrimRight(u.Path, "/"), "", ""
-	trusted, err := f.rootCAs()
+	trusted, err := f.rootCAs(env)
 	if err != nil {
 		return nil, err
 	}
@@ -83,11 +83,15 @@ func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, e
 }
 
 // rootCAs returns the CA certificates to trust. nil means the certificates of the system.
-func (f *ServerFlags) rootCAs() (*x509.CertPool, error) {
+func (f *ServerFlags) rootCAs(env *command.Env) (*x509.CertPool, error) {
 	if f.CACert == "" {
 		return nil, nil
 	}
-	pem, err := os.ReadFile(f.CACert)
+	path, err := env.InputFile(f.CACert)
+	if err != nil {
+		return nil, err
+	}
+	pem, err := os.ReadFile(path)
 	if err != nil {
 		return nil, command.Usage("cannot read --ca-cert %s: %v", f.CACert, command.Cause(err))
 	}

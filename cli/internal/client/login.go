@@ -14,6 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // IsOpen reports whether the server requires no login.
@@ -68,21 +69,51 @@ func (c *Client) LogIn(ctx context.Context, user, password, code string) (token 
 	return "", 0, fmt.Errorf("login of %s failed: %s returned status %d %s", user, c.URL, resp.StatusCode, output.Printable(out.Message))
 }
 
+// apiTokenPrefix is the start of every API token.
+const apiTokenPrefix = "nacre_"
+
 // OpenTicket requests a ticket for exporting and importing all data.
 func (c *Client) OpenTicket(env *command.Env) error {
 	in := map[string]string{"user": c.User, "password": c.Password}
-	if token := env.Getenv("NACRE_SETUP_TOKEN"); token != "" {
-		in = map[string]string{"setUp": token}
-	} else if in["password"] == "" {
-		return command.Usage("this requires an administrator: set --user and the password in NACRE_PASSWORD, also after nacre login. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in the server log")
+	switch setUp := env.Getenv("NACRE_SETUP_TOKEN"); {
+	case setUp != "":
+		in = map[string]string{"setUp": setUp}
+	case c.Password == "" && c.Token != "":
+		in = map[string]string{"token": c.Token}
+	case c.Password == "":
+		return command.Usage("this requires an administrator: run nacre login, set NACRE_TOKEN to an API token with the access admin, or set --user and the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in the server log")
 	}
 	var resp struct{ Ticket, Server string }
-	if err := c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, in, &resp); err != nil {
+	err := c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, in, &resp)
+	if in["token"] != "" && HasKind(err, fault.Invalid) { // earlier releases accept only an API token, as its owner's password
+		if !strings.HasPrefix(c.Token, apiTokenPrefix) {
+			return command.Usage("the version of this server requires a password here: set --user and the password in NACRE_PASSWORD")
+		}
+		err = c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, map[string]string{"user": c.tokenOwner(env.Context()), "password": c.Token}, &resp)
+	}
+	if err != nil {
 		return err
 	}
 	c.ticket, c.ServerID = resp.Ticket, resp.Server
 	return nil
 }
+
+// tokenOwner returns the owner of the API token in use, or User if the server doesn't name one.
+func (c *Client) tokenOwner(ctx context.Context) string {
+	all, _ := AllPages[struct {
+		Owner   string
+		Current bool
+	}](ctx, c, "/tokens", url.Values{}, "tokens") // the next request reports an invalid token
+	for _, t := range all {
+		if t.Current {
+			return t.Owner
+		}
+	}
+	return c.User
+}
+
+// UsesEnvToken reports whether requests carry the token in NACRE_TOKEN, whose user is not known.
+func (c *Client) UsesEnvToken() bool { return c.Password == "" && c.Token != "" && c.context == "" }
 
 // CloseTicket deletes the ticket. If that fails, the ticket expires on its own.
 func (c *Client) CloseTicket() {

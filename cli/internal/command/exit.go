@@ -46,7 +46,7 @@ func (e *exitError) Unwrap() error { return e.Err }
 
 // Report prints the error that ends the process and returns the exit code.
 func (e *Env) Report(err error) int {
-	if err == nil {
+	if err = e.withOutputError(err); err == nil {
 		return ExitOK
 	}
 	text := strings.TrimRight(err.Error(), "\n")

@@ -2,6 +2,7 @@ package output
 
 import (
 	"bytes"
+	"os"
 	"strings"
 	"testing"
 )
@@ -30,5 +31,16 @@ func TestProgressBarRequiresTerminal(t *testing.T) {
 func TestNamesAreShownWithoutControlCharacters(t *testing.T) {
 	if got := Printable("a\x1b[31m\xff\nb"); got != "a\uFFFD[31m\uFFFD\uFFFDb" {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestOtherDevicesAreNotTerminals(t *testing.T) {
+	f, err := os.Open("/dev/zero")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	if IsTerminal(f) {
+		t.Error("/dev/zero is a terminal")
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"os"
 	"strings"
+
+	"golang.org/x/term"
 )
 
 // WriteContent writes content unchanged, unless out is a terminal: there, control characters are escaped, so that
@@ -62,8 +64,12 @@ func IsTerminal(f any) bool {
 	if !ok {
 		return false
 	}
-	info, err := file.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0 && file.Name() != os.DevNull
+	raw, err := file.SyscallConn() // unlike Fd, it doesn't switch the file to blocking mode
+	if err != nil {
+		return false
+	}
+	is := false
+	return raw.Control(func(fd uintptr) { is = term.IsTerminal(int(fd)) }) == nil && is
 }
 
 // Bytes formats a number of bytes with a suitable unit.
