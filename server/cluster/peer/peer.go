@@ -185,10 +185,14 @@ func (s *Server) Call(ctx context.Context, to, method string, body []byte) ([]by
 }
 
 func (s *Server) invoke(ctx context.Context, c *grpc.ClientConn, addr, method string, body []byte) (out []byte, err error) {
-	if err := c.Invoke(ctx, "/"+method, &body, &out); err != nil {
-		return nil, decode(err, addr)
+	var reached grpcpeer.Peer // set once the request is on a connection
+	if err = c.Invoke(ctx, "/"+method, &body, &out, grpc.Peer(&reached)); err == nil {
+		return out, nil
 	}
-	return out, nil
+	if status.Code(err) == codes.Unavailable && reached.Addr == nil {
+		return nil, fault.Wrap(fault.Unavailable, err, "node at %s is unreachable", addr).WithCode(NotSent)
+	}
+	return nil, decode(err, addr)
 }
 
 // decode converts a gRPC error to the fault of the remote handler, or to a fault that describes why the call

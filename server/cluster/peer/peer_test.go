@@ -125,7 +125,7 @@ func TestCallPropagatesFaultsAndHidesInternalErrors(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := a.Call(ctx, "b", "test/slow", nil); fault.KindOf(err) != fault.Unavailable || !errors.Is(err, context.DeadlineExceeded) || fault.CodeOf(err) == NotSent {
+	if _, err := a.Call(ctx, "b", "test/slow", nil); fault.KindOf(err) != fault.Unavailable || !errors.Is(err, context.DeadlineExceeded) || fault.CodeOf(err) != NoAnswer {
 		t.Errorf("a slow call ended with %v", err)
 	}
 }
