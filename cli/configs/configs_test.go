@@ -45,6 +45,8 @@ func TestConfigCommands(t *testing.T) {
 	s.Want(4, clitest.Words("diff orders/app.yaml --revision 1 --to 2 -o json"), `"from": "public/orders/app.yaml@1"`, `-  port: 80\n+  port: 81\n`)
 	s.Want(0, clitest.Words("diff orders/app.yaml -"))
 	s.Want(0, clitest.Words("diff orders/app.yaml - -o json"), "[]")
+	s.Want(0, clitest.Words("history orders/app.yaml --limit 1"), "older changes are not shown")
+	s.Want(0, clitest.Words("history orders/app.yaml --limit 0"), "created")
 	s.Want(0, clitest.Words("search key:server.port"), "public/orders/app.yaml:2: port: 81")
 	s.Want(3, clitest.Words("search nowhere"), "nothing found")
 	s.Want(0, clitest.Words("search port -g orders"), "public/orders/app.yaml:2: port: 81")

@@ -13,7 +13,7 @@ import (
 // HistoryCmd lists the changes of a configuration.
 type HistoryCmd struct {
 	Name  string `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. It may be deleted."`
-	Limit *int   `placeholder:"N" help:"Maximum number of changes, up to 500 (default: all)."`
+	Limit int    `default:"20" placeholder:"N" help:"Maximum number of changes, up to 500, or 0 for all."`
 	output.Flags
 	client.ConfigFlags
 }
@@ -51,23 +51,25 @@ func (c *HistoryCmd) Run(env *command.Env) error {
 	})
 }
 
-// checkLimit checks the flag --limit, which is nil if it isn't set.
-func checkLimit(limit *int) error {
-	if limit != nil && (*limit < 1 || *limit > client.MaxPageSize) {
-		return command.Usage("--limit is %d, must be 1 to %d", *limit, client.MaxPageSize)
+// checkLimit checks the flag --limit, which is 0 for all.
+func checkLimit(limit int) error {
+	if limit < 0 || limit > client.MaxPageSize {
+		return command.Usage("--limit is %d, must be 1 to %d, or 0 for all", limit, client.MaxPageSize)
 	}
 	return nil
 }
 
 // versions returns all changes of a configuration, or the newest up to --limit.
 func (c *HistoryCmd) versions(env *command.Env, server *client.Client, k resource.ConfigKey) ([]client.VersionRow, error) {
-	if c.Limit != nil {
-		return server.Versions(env.Context(), k, 0, *c.Limit)
-	}
 	var all []client.VersionRow
+	size := min(cmp.Or(c.Limit, client.MaxPageSize)+1, client.MaxPageSize) // one more shows whether there are older ones
 	for before := uint64(0); ; {
-		page, err := server.Versions(env.Context(), k, before, client.MaxPageSize)
-		if all = append(all, page...); err != nil || len(page) < client.MaxPageSize {
+		page, err := server.Versions(env.Context(), k, before, size)
+		if all = append(all, page...); c.Limit > 0 && len(all) > c.Limit {
+			fmt.Fprintln(env.Stderr, "older changes are not shown; --limit 0 shows all")
+			return all[:c.Limit], nil
+		}
+		if err != nil || len(page) < size {
 			return all, err
 		}
 		last := page[len(page)-1].Revision

@@ -19,7 +19,7 @@ type SearchCmd struct {
 	Query     []string `arg:"" help:"Words, \"quoted text\", and operators such as key:spring.redis.host, type:yaml, group:, app:, owner: or changed:<7d. A minus excludes a term."`
 	Namespace string   `short:"n" placeholder:"ID" help:"Only this namespace (default: all)."`
 	Group     string   `short:"g" placeholder:"GROUP" help:"Only groups whose names contain this text."`
-	Limit     *int     `placeholder:"N" help:"Maximum number of configurations, up to 500 (default: all)."`
+	Limit     int      `default:"100" placeholder:"N" help:"Maximum number of configurations, up to 500, or 0 for all."`
 	output.Flags
 	client.ServerFlags
 }
@@ -73,11 +73,11 @@ func (c *SearchCmd) Run(env *command.Env, server *client.Client) error {
 		}
 		return nil
 	})
-	if err = cmp.Or(err, page.incomplete(c.Limit != nil)); err != nil {
+	if err = cmp.Or(err, page.incomplete(c.Limit > 0)); err != nil {
 		return err
 	}
 	if more := page.Total - len(page.Configs); more > 0 {
-		fmt.Fprintf(env.Stderr, "%s not shown because of --limit\n", output.Plural(more, "more configuration is", "more configurations are"))
+		fmt.Fprintf(env.Stderr, "%s not shown; --limit 0 shows all\n", output.Plural(more, "more configuration is", "more configurations are"))
 	}
 	if page.Total == 0 {
 		return command.Exit(command.ExitNotFound, errors.New("nothing found"))
@@ -96,7 +96,7 @@ type searchPage struct {
 // find returns the results of all pages, or the first ones up to --limit.
 func (c *SearchCmd) find(env *command.Env, server *client.Client, query url.Values) (*searchPage, error) {
 	all := &searchPage{Configs: []searchResult{}}
-	query.Set("size", strconv.Itoa(*cmp.Or(c.Limit, new(client.MaxPageSize))))
+	query.Set("size", strconv.Itoa(cmp.Or(c.Limit, client.MaxPageSize)))
 	for number := 1; ; number++ {
 		query.Set("page", strconv.Itoa(number))
 		var page searchPage
@@ -105,13 +105,13 @@ func (c *SearchCmd) find(env *command.Env, server *client.Client, query url.Valu
 		}
 		all.Total, all.More = max(all.Total, page.Total), page.More
 		all.Configs, all.Unreached = append(all.Configs, page.Configs...), append(all.Unreached, page.Unreached...)
-		if c.Limit != nil || number >= page.Pages {
+		if c.Limit > 0 || number >= page.Pages {
 			return all, nil
 		}
 	}
 }
 
-// incomplete returns an error if results are missing, other than those beyond a limit that the user has set.
+// incomplete returns an error if results are missing, other than those beyond --limit.
 func (p *searchPage) incomplete(limited bool) error {
 	switch {
 	case len(p.Unreached) > 0:

@@ -118,11 +118,11 @@ func TestListsAreComplete(t *testing.T) {
 		}
 		fmt.Fprintf(w, `{"total":%d,"pages":%[1]d,"more":%t,"configs":[{"dataId":%q}]}`, len(names), r.FormValue("q") == "many", names[page-1])
 	})
-	for _, command := range []string{"ls -q", "search x"} {
+	for _, command := range []string{"ls -q", "search x --limit 0"} {
 		if got := strings.Fields(strings.ReplaceAll(s.Want(0, clitest.Words(command)), "/", "")); !slices.Equal(got, []string{"b", "c"}) {
 			t.Errorf("%s printed %q", command, got)
 		}
 	}
 	s.Want(0, clitest.Words("search x --limit 1 -o json"), "1 more configuration is not shown")
-	s.Want(1, clitest.Words("search many"), "incomplete")
+	s.Want(1, clitest.Words("search many --limit 0"), "incomplete")
 }
