@@ -17,7 +17,9 @@ type Item struct {
 	// Size is the length of the content in bytes, MD5 its digest in lowercase hex.
 	Size int64
 	MD5  string
-	file *packedFile
+	// Encoding is the encoding from which the content is converted to UTF-8, "" if it is UTF-8.
+	Encoding string
+	file     *packedFile
 }
 
 // Archive is an exported archive that has been fully read and checked once. Contents stay compressed.
@@ -27,8 +29,10 @@ type Archive struct {
 	Unrecognized []Unrecognized
 	// Version is the format version of the metadata: 1, 2, or 0 for an archive without metadata.
 	Version int
-	// SystemFiles are files that macOS or Windows added. They are ignored.
-	SystemFiles []string
+	// Ignored is what was left out by a rule.
+	Ignored []Ignored
+	// Root is the folder that contains the group folders: "" or a path that ends with '/'.
+	Root string
 }
 
 // Open reads a ZIP, tar or tar.gz archive of the given size from r. It unpacks every entry once, through a small
@@ -44,11 +48,17 @@ func Open(r io.ReaderAt, size int64, limits Limits) (*Archive, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := opening{limits: limits, buf: make([]byte, 32<<10), left: limits.MaxUnpacked, sequential: c.sequential}
+	if limits.Loose {
+		c.followLinks(limits)
+	}
+	o := opening{limits: limits, buf: make([]byte, 32<<10), left: limits.MaxUnpacked, sequential: c.sequential, ignored: make(map[string]bool)}
 	if err := o.read(c.files); err != nil {
 		return nil, err
 	}
 	if len(o.Items) == 0 && len(o.Unrecognized) == 0 {
+		if limits.Loose && len(o.Ignored) > 0 {
+			return nil, emptyFault("all files of the archive are left out, such as %s (%s)", o.Ignored[0].Path, o.Ignored[0].Rule)
+		}
 		return nil, emptyFault("the archive is empty")
 	}
 	return &o.Archive, nil
@@ -62,9 +72,12 @@ func (a *Archive) Content(i int) ([]byte, error) {
 		return nil, broken(err, "cannot unpack entry %s", it.Name)
 	}
 	defer in.Close()
-	content := make([]byte, it.Size)
+	content := make([]byte, it.file.size)
 	if _, err := io.ReadFull(in, content); err != nil {
 		return nil, broken(err, "cannot unpack entry %s", it.Name)
+	}
+	if it.Encoding != "" {
+		content, _ = ToUTF8(content)
 	}
 	return content, nil
 }
@@ -74,21 +87,24 @@ type opening struct {
 	Archive
 	limits     Limits
 	buf        []byte
+	whole      []byte // the content of the current entry, if limits.Loose is set
 	left       int64
 	sequential bool
-	root       string
+	ignored    map[string]bool // the paths in Ignored
 }
 
 func (o *opening) read(files []packedFile) error {
-	paths := make([]string, len(files))
+	paths := make([]string, 0, len(files))
 	for i := range files {
-		paths[i] = files[i].path
+		if _, ignored := o.ignoreRule(files[i].path); !ignored {
+			paths = append(paths, files[i].path)
+		}
 	}
 	root, err := FindRoot(paths)
 	if err != nil {
 		return err
 	}
-	o.root = root
+	o.Root = root
 	var metadata *packedFile
 	for i := range files {
 		if p := files[i].path; p == root+metadataV1 || p == root+metadataV2 {
@@ -176,22 +192,29 @@ type entry struct {
 }
 
 // entries returns the files whose path below the root is group/dataId. If several have the same name, the
-// last one wins, as when unpacking. Files listed in the metadata are never treated as system files.
+// last one wins, as when unpacking. Files listed in the metadata are never left out by a rule.
 func (o *opening) entries(files []packedFile, metadata *packedFile, listed map[Name]bool) []entry {
 	last := make(map[Name]*packedFile, len(files))
 	out := make([]entry, 0, len(files))
 	for i := range files {
 		f := &files[i]
-		rest, within := strings.CutPrefix(f.path, o.root)
+		rest, within := strings.CutPrefix(f.path, o.Root)
 		group, dataID, inGroup := strings.Cut(rest, "/")
 		inGroup = inGroup && !strings.Contains(dataID, "/")
 		n := Name{group, dataID}
+		rule, ignored := o.ignoreRule(f.path)
 		switch {
 		case f == metadata:
+		case ignored && (!within || !listed[n]):
+			o.ignore(rule)
 		case !listed[n] && (IsSystemFile(f.path) || (listed != nil || !inGroup) && isHiddenByMac(f.path)):
-			o.SystemFiles = append(o.SystemFiles, shown(f.path))
+			o.ignore(Ignored{f.path, RuleSystem})
+		case o.limits.Loose && (!within || !strings.Contains(rest, "/")) && IsReadme(f.path):
+			o.ignore(Ignored{f.path, RuleReadme})
 		case IsMetadata(f.path):
 			o.leave(f.path, OtherMetadata, "")
+		case o.limits.Loose && f.link != "":
+			o.leave(f.path, Illegal, "cannot follow the link: it leads outside the archive, nowhere or in a circle, or there are too many")
 		case !within:
 			o.leave(f.path, Outside, "")
 		case !inGroup:
@@ -212,6 +235,21 @@ func (o *opening) entries(files []packedFile, metadata *packedFile, listed map[N
 		kept = append(kept, e)
 	}
 	return kept
+}
+
+// ignoreRule is Ignore for loose archives. For others, it returns false.
+func (o *opening) ignoreRule(p string) (Ignored, bool) {
+	if !o.limits.Loose {
+		return Ignored{}, false
+	}
+	return Ignore(p)
+}
+
+func (o *opening) ignore(i Ignored) {
+	if i.Path = shown(i.Path); !o.ignored[i.Path] {
+		o.ignored[i.Path] = true
+		o.Ignored = append(o.Ignored, i)
+	}
 }
 
 func (o *opening) leave(item string, why Reason, text string) {
@@ -259,15 +297,19 @@ func (o *opening) add(it Item) error {
 	defer in.Close()
 	sum := md5.New()
 	var text textCheck
+	o.whole = o.whole[:0]
 	for {
 		n, err := in.Read(o.buf)
 		if it.Size == 0 && IsAppleDouble(it.file.path, o.buf[:n]) {
-			o.SystemFiles = append(o.SystemFiles, shown(it.file.path))
+			o.ignore(Ignored{it.file.path, RuleSystem})
 			return nil
 		}
 		it.Size += int64(n)
 		sum.Write(o.buf[:n])
 		text.write(o.buf[:n])
+		if o.limits.Loose {
+			o.whole = append(o.whole, o.buf[:n]...)
+		}
 		if err == io.EOF {
 			break
 		}
@@ -278,7 +320,13 @@ func (o *opening) add(it Item) error {
 	if it.Size != it.file.size {
 		return o.readFault(errors.New("the size differs from the archive directory"), it.file)
 	}
-	if why := text.end(); why != "" {
+	why := text.end()
+	if converted, from := ToUTF8(o.whole); from != "" {
+		it.Encoding, it.Size, why = from, int64(len(converted)), CheckText(converted)
+		sum.Reset()
+		sum.Write(converted)
+	}
+	if why != "" {
 		o.leave(it.file.path, Illegal, why)
 		return nil
 	}

@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -20,7 +22,9 @@ type packedFile struct {
 	size int64
 	// regular is false for links, devices and similar entries.
 	regular bool
-	open    func() (io.ReadCloser, error)
+	// link is the target of a link, relative to the link's folder. It is "" for other entries.
+	link string
+	open func() (io.ReadCloser, error)
 }
 
 // container is an archive of any supported format.
@@ -85,6 +89,9 @@ func openZIP(r io.ReaderAt, size int64, limits Limits) (*container, error) {
 			return nil, broken(nil, "the ZIP file is protected by a password; create one without a password")
 		}
 		c.files = append(c.files, packedFile{path: cleanPath(name), size: int64(min(f.UncompressedSize64, 1<<62)), regular: f.Mode().IsRegular(), open: f.Open})
+		if last := &c.files[len(c.files)-1]; limits.Loose && f.Mode()&fs.ModeSymlink != 0 {
+			last.link = readLink(last)
+		}
 	}
 	return c, nil
 }
@@ -144,11 +151,23 @@ func openTar(limits Limits, start func() (io.Reader, error)) (*container, error)
 			continue
 		}
 		regular := h.Typeflag == tar.TypeReg || h.Typeflag == tar.TypeGNUSparse || h.Typeflag == tar.TypeCont
-		c.files = append(c.files, packedFile{path: cleanPath(decodeName(h.Name)), size: h.Size, regular: regular, open: func() (io.ReadCloser, error) {
+		c.files = append(c.files, packedFile{path: cleanPath(decodeName(h.Name)), size: h.Size, regular: regular, link: linkOf(h), open: func() (io.ReadCloser, error) {
 			_, err := t.header(i)
 			return io.NopCloser(t.in), err
 		}})
 	}
+}
+
+// linkOf returns the target of a link in a tar archive, relative to the link's folder. It is "" for other entries.
+func linkOf(h *tar.Header) string {
+	target := decodeName(h.Linkname[:min(len(h.Linkname), maxTarget+1)])
+	switch {
+	case h.Typeflag == tar.TypeSymlink:
+		return target
+	case h.Typeflag == tar.TypeLink && len(h.Name) <= maxTarget: // relative to the top of the archive
+		return strings.Repeat("../", strings.Count(cleanPath(decodeName(h.Name)), "/")) + cleanPath(target)
+	}
+	return ""
 }
 
 // header advances t.in to entry i.

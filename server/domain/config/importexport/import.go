@@ -30,6 +30,8 @@ type ImportRequest struct {
 	// AllowMissingKeys replaces encrypted configurations even if the archive has no data key for the new
 	// content.
 	AllowMissingKeys bool
+	// Loose is Limits.Loose for this archive.
+	Loose bool
 	// Choose decides what happens to each valid configuration of the archive. `place` is the configuration's index
 	// in Items. If Choose is nil, all are imported.
 	Choose func(place int, it *Item) Choice
@@ -61,11 +63,16 @@ func (s *Service) Import(ctx context.Context, by config.Actor, req ImportRequest
 	if most := s.limits.MaxZIP; most > 0 && req.Size > most {
 		return Report{}, fault.New(fault.Invalid, "the ZIP has %d bytes, at most %d are allowed (setting import-max-zip)", req.Size, most)
 	}
-	a, err := Open(req.File, req.Size, s.limits)
+	limits := s.limits
+	limits.Loose = req.Loose
+	a, err := Open(req.File, req.Size, limits)
 	if err != nil {
 		return Report{}, err
 	}
 	w := &writer{service: s, ctx: ctx, by: by, policy: req.Policy, report: Report{Unrecognized: a.Unrecognized}}
+	if req.Loose {
+		w.report.Ignored = a.Ignored
+	}
 	var places []int
 	for place := range a.Items {
 		it := &a.Items[place]

@@ -51,6 +51,9 @@ type Limits struct {
 	MaxUnpacked int64
 	// MaxContent is the maximum size of one configuration in bytes. Default 10 MiB.
 	MaxContent int
+	// Loose reads an archive like a folder that people work in: links within it are followed, UTF-16 and GBK are
+	// converted, and hidden files and editor backups are left out. Nacos' APIs read archives without it.
+	Loose bool
 }
 
 func (l Limits) withDefaults() Limits {
@@ -176,6 +179,8 @@ type Report struct {
 	// configuration at which the import stopped.
 	Failed       []Failure
 	Unrecognized []Unrecognized
+	// Ignored lists what was left out by a rule. It is only set for a loose import; see Limits.Loose.
+	Ignored []Ignored
 	// WithoutKey lists imported configurations that look encrypted but have no data key, so that applications
 	// can't decrypt them. Succeeded includes them.
 	WithoutKey []Name

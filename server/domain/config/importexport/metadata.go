@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"bytes"
 	"io"
+	"iter"
+	"maps"
 	"net/url"
 	"strings"
 
@@ -335,6 +337,9 @@ func (m *Metadata) Has(n Name) bool {
 	_, ok := m.items[n]
 	return ok
 }
+
+// Names returns the configurations that the metadata lists, in no particular order.
+func (m *Metadata) Names() iter.Seq[Name] { return maps.Keys(m.items) }
 
 // HasGroup reports whether the metadata lists a configuration of this group.
 func (m *Metadata) HasGroup(group string) bool {
