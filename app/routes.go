@@ -80,7 +80,8 @@ func (s *Server) buildServers() (err error) {
 	if s.console != nil {
 		console.Separate(app, pages)
 	}
-	guard := authz.Config{Users: s.users, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.users)}
+	own := s.deps("nacre")
+	guard := authz.Config{Users: s.users, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.users), Namespace: own.ResolveNamespace}
 	authz.Add(app, set.Auth, guard)
 	if set.ConsoleShared && !set.Auth {
 		authz.AddToConsolePort(app, guard)
@@ -93,7 +94,7 @@ func (s *Server) buildServers() (err error) {
 	v2.Register(app, v2.Deps{Deps: s.deps("v2")})
 	v3.Register(app, v3.Deps{Deps: s.deps("v3")})
 	readers := consolefeed.Readers(pages)
-	nacreDeps := nacre.Deps{Deps: s.deps("nacre"), Notify: s.notify, Version: version.String(), Node: nodeStatus{s}.apiNode, Feed: s.feed, Draining: s.web.Draining(), Readers: readers,
+	nacreDeps := nacre.Deps{Deps: own, Notify: s.notify, Version: version.String(), Node: nodeStatus{s}.apiNode, Feed: s.feed, Draining: s.web.Draining(), Readers: readers,
 		Search: s.search, Archives: archives, Locks: s.locks, Encryption: s.encryption, Rules: s.rules, Requests: s.requests}
 	if s.cluster != nil {
 		nacreDeps.Members = clusterOperator{s}

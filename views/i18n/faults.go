@@ -10,6 +10,7 @@ type Faults struct {
 	PageMissing, ConfigMissing, ConfigMissingText string
 	Home                                          string
 	Detail                                        string // the server's own error text
+	NamespaceUnknown, DidYouMean                  string // namespace
 }
 
 var englishFaults = Faults{
@@ -25,6 +26,7 @@ var englishFaults = Faults{
 	ConfigMissing:     "Configuration not found",
 	ConfigMissingText: "It was deleted or never published. Publish it now, or restore a version from its history.",
 	Detail:            "Server response: %s",
+	NamespaceUnknown:  "Namespace %s not found.", DidYouMean: "Did you mean %s?",
 }
 
 var chineseFaults = Faults{
@@ -40,4 +42,5 @@ var chineseFaults = Faults{
 	ConfigMissing:     "配置不存在",
 	ConfigMissingText: "配置已被删除或从未发布。可以立即发布，或从历史版本中恢复。",
 	Detail:            "服务器返回：%s",
+	NamespaceUnknown:  "未找到命名空间 %s。", DidYouMean: "是否要找 %s？",
 }

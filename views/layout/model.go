@@ -32,7 +32,9 @@ type Page struct {
 	// Insecure warns that the server doesn't require a login. NotReady warns that the server isn't ready.
 	// Each is "" if there is nothing to warn about.
 	Insecure, NotReady string
-	Toast              *Toast
+	// UnknownNamespace warns that the user typed a namespace that doesn't exist.
+	UnknownNamespace string
+	Toast            *Toast
 }
 
 // Group is a group in the navigation.

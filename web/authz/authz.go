@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/mount"
 )
@@ -33,6 +34,8 @@ type Config struct {
 	// console pages send. Changes require other credentials, because browsers also send the session cookie with
 	// cross-site form submissions.
 	Person func(*fiber.Ctx) *auth.User
+	// Namespace is nacos.Deps.ResolveNamespace.
+	Namespace func(*fiber.Ctx) (namespace.Match, error)
 }
 
 // Guard checks requests.
@@ -110,10 +113,23 @@ func (g *Guard) check(c *fiber.Ctx, p *nacos.Params, need requirement) error {
 	if nacos.HidesSecrets(c.Path()) {
 		access = access.Masked()
 	}
-	if err := g.allow(u, access, need); err != nil {
-		return g.Users.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path(), Resource: need.resource}, err)
+	var ns namespace.Match
+	if !strings.HasPrefix(c.Path(), "/nacos/") { // permissions apply to the ID, so resolve a name first
+		if ns, err = g.Namespace(c); err != nil {
+			return err
+		}
+		if need, err = requirementOf(c, p); err != nil {
+			return err
+		}
 	}
-	return nil
+	if err = g.allow(u, access, need); err == nil {
+		return nil
+	}
+	err = g.Users.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path(), Resource: need.resource}, err)
+	if ns.Nearest != "" {
+		return fault.Wrap(fault.KindOf(err), err, "%s; %s", fault.TextOf(err), ns.Problem()).WithCode(fault.CodeOf(err))
+	}
+	return err
 }
 
 func (g *Guard) allow(u *auth.User, access auth.Access, need requirement) error {

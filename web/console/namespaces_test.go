@@ -98,3 +98,14 @@ func TestNamespaceLimitIsReported(t *testing.T) {
 	s.namespace("one", "one")
 	s.post("/console/namespaces", url.Values{"id": {"two"}, "name": {"two"}}).is(429, "Raise the setting max-namespaces")
 }
+
+func TestNamespaceIsAcceptedByName(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.namespace("a1", "staging")
+	s.publish("a1", "g", "app.yaml", "a: 1", "")
+	s.get("/console/configs?ns=staging").is(200, "app.yaml").hides("not found")
+	s.get("/console/configs?ns=stagin").is(200, "Namespace stagin not found. Did you mean staging (ID a1)?")
+	s.namespace("a2", "staging")
+	s.get("/console/configs?ns=staging").is(400, "a1, a2")
+}

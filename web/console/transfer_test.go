@@ -68,9 +68,10 @@ func TestImportShowsPreview(t *testing.T) {
 	s := signedIn(t)
 	same := s.publish("public", "g", "same", "x", "")
 	other := s.publish("public", "g", "other", "old=1\n", "alice")
-	file := zipOf(t, [2]string{"g/same", "x"}, [2]string{"g/other", "new=1\n"}, [2]string{"g/new<1>", "x"}, [2]string{"g/new", "y"}, [2]string{"g/left", "z"}, [2]string{"top", "x"}, [2]string{"g/blank", " "})
+	file := zipOf(t, [2]string{"g/same", "x"}, [2]string{"g/other", "new=1\n"}, [2]string{"g/new<1>", "x"}, [2]string{"g/new", "y"}, [2]string{"g/left", "z"}, [2]string{"top", "x"}, [2]string{"g/blank", " "},
+		[2]string{"g/other~", "x"})
 	sent := s.upload("public", file).is(303)
-	dry := s.follow(sent).is(200, "New 2 Imported if selected", "Conflicts 1 Overwritten if selected", "Overwrite other g", "Import new g", "Unchanged 1", "Invalid 3", "alice", "Not in a group folder")
+	dry := s.follow(sent).is(200, "Editor backup", "New 2 Imported if selected", "Conflicts 1 Overwritten if selected", "Overwrite other g", "Import new g", "Unchanged 1", "Invalid 3", "alice", "Not in a group folder")
 	if s.Configs().Revision() != other {
 		t.Fatal("looking changed something")
 	}

@@ -122,6 +122,27 @@ func (s *Service) Exists(id string) bool { return s.Created(id) || s.Get(id) != 
 // Conflict fault (CodeExists) if the id exists or is that of the default namespace, and a Limited fault
 // (CodeTooMany) if there are too many namespaces.
 func (s *Service) Create(ctx context.Context, by Actor, id, name, desc string) error {
+	if err := checkNew(id, name, desc); err != nil {
+		return err
+	}
+	_, err := s.submit(ctx, KindCreate, &namespacepb.Create{Id: id, Name: name, Desc: desc, AtMs: clock.Millis(s.clock), MaxCount: s.opts.MaxCount, Actor: by.pb()})
+	return err
+}
+
+// CheckNew returns the fault that Create would return now, or nil.
+func (s *Service) CheckNew(id, name, desc string) error {
+	switch err := checkNew(id, name, desc); {
+	case err != nil:
+		return err
+	case s.Created(id):
+		return fault.New(fault.Conflict, "namespace %s already exists", id).WithCode(CodeExists)
+	case int64(s.Len()) >= s.opts.MaxCount:
+		return fault.New(fault.Limited, "limit of %d namespaces reached", s.opts.MaxCount).WithCode(CodeTooMany)
+	}
+	return nil
+}
+
+func checkNew(id, name, desc string) error {
 	if id == "" {
 		return fault.New(fault.Invalid, "the namespace ID must not be blank").WithCode(CodeIllegal)
 	}
@@ -134,8 +155,7 @@ func (s *Service) Create(ctx context.Context, by Actor, id, name, desc string) e
 	if id == resource.DefaultNamespace {
 		return fault.New(fault.Conflict, "namespaceId [%s] already exist.", id).WithCode(CodeExists)
 	}
-	_, err := s.submit(ctx, KindCreate, &namespacepb.Create{Id: id, Name: name, Desc: desc, AtMs: clock.Millis(s.clock), MaxCount: s.opts.MaxCount, Actor: by.pb()})
-	return err
+	return nil
 }
 
 // Update changes the name and description of a namespace. If the namespace is in use but was never created,

@@ -27,7 +27,7 @@ import (
 type auditIn struct {
 	Actor     string `query:"actor" doc:"part of the user name or address, ignoring case" example:"alice"`
 	Action    string `query:"action" doc:"action such as config.publish, or its prefix before the dot" example:"config"`
-	Namespace string `query:"namespace" doc:"namespace ID"`
+	Namespace string `query:"namespace" doc:"namespace ID or name"`
 	Text      string `query:"text" doc:"part of the group or resource name, ignoring case" example:"app.yaml"`
 	Result    string `query:"result" enum:"done,refused,unknown" doc:"result of the action"`
 	From      int64  `query:"from" doc:"start time (inclusive), in ms since 1970"`

@@ -27,7 +27,14 @@ type changeBody struct {
 type changesIn struct {
 	Namespace string `query:"namespace" doc:"namespace of all changes (default: public)" example:"dev"`
 	noteIn
-	Body changesBody `body:"true"`
+	dryRunIn
+	Approved bool    `query:"approved" doc:"with dryRun: assume that the changes were approved"`
+	Body     setBody `body:"true"`
+}
+
+type setBody struct {
+	changesBody
+	dryRunBody
 }
 
 type changesBody struct {
@@ -40,11 +47,13 @@ type changeRow struct {
 	Existed  bool   `json:"existed" doc:"true if it existed before"`
 	MD5      string `json:"md5" doc:"MD5 of the new content, empty after a deletion"`
 	Revision uint64 `json:"revision" doc:"revision of the change, 0 if nothing was there to delete"`
+	Refused  string `json:"refused,omitempty" doc:"with dryRun: why the change would be refused"`
 }
 
 type changesAnswer struct {
 	Set     string      `json:"set" doc:"ID of the changes as a whole, for /changes and /changes/revert"`
 	Changes []changeRow `json:"changes" doc:"in the order of the request"`
+	warningAnswer
 }
 
 // maxChanges is the maximum number of changes in a request.
@@ -55,6 +64,9 @@ func (a *api) change(c *fiber.Ctx, in *changesIn) (*changesAnswer, error) {
 	list := in.Body.Changes
 	if n := len(list); n == 0 || n > maxChanges {
 		return nil, fault.New(fault.Invalid, "the list has %d changes, must have 1 to %d", n, maxChanges)
+	}
+	if in.DryRun {
+		return a.checkChanges(c, in)
 	}
 	access, items := a.AccessOf(c), make([]config.SetItem, len(list))
 	for i := range list {

@@ -12,7 +12,7 @@ import (
 
 // keyIn are the parameters that identify a configuration.
 type keyIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID (default: public)" example:"dev"`
+	Namespace string `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
 	Group     string `query:"group" default:"DEFAULT_GROUP" doc:"group name" example:"DEFAULT_GROUP"`
 	DataID    string `query:"dataId" required:"true" doc:"data ID" example:"app.yaml"`
 }
@@ -22,7 +22,7 @@ func (in *keyIn) key() config.Key {
 }
 
 type listIn struct {
-	Namespace string   `query:"namespace" doc:"namespace ID (default: public); * for all" example:"dev"`
+	Namespace string   `query:"namespace" doc:"namespace ID or name (default: public); * for all" example:"dev"`
 	Group     string   `query:"group" doc:"group name; * is a wildcard" example:"DEFAULT_GROUP"`
 	DataID    string   `query:"dataId" doc:"data ID; * is a wildcard" example:"*.yaml"`
 	Content   string   `query:"content" doc:"part of the content; * is a wildcard" example:"jdbc:mysql"`

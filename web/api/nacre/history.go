@@ -192,7 +192,7 @@ func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
 }
 
 type deletedIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID (default: public); * for all" example:"dev"`
+	Namespace string `query:"namespace" doc:"namespace ID or name (default: public); * for all" example:"dev"`
 	Text      string `query:"text" doc:"part of the group or data ID, ignoring case" example:"shop"`
 	pageIn
 	readIn

@@ -20,7 +20,7 @@ const (
 
 // planIn is a request to preview an import.
 type planIn struct {
-	Namespace string   `query:"namespace" doc:"namespace ID (default: public)" example:"dev"`
+	Namespace string   `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
 	Body      planBody `body:"true"`
 }
 
@@ -127,16 +127,18 @@ func (a *api) planOne(c *fiber.Ctx, k config.Key, it planItem, seen map[config.K
 
 // importIn is a request to publish several configurations.
 type importIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID (default: public)" example:"dev"`
+	Namespace string `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
 	Policy    string `query:"policy" default:"abort" enum:"abort,skip,overwrite" doc:"how to handle existing configurations with different content"`
 	// AllowMissingKeys has the same parameter name as in Nacos' API for importing ZIP files.
 	AllowMissingKeys bool `query:"allowMissingKeys" doc:"also replace encrypted configurations if encryptedDataKey is missing; applications cannot decrypt the new content"`
 	noteIn
+	dryRunIn
 	Body importBody `body:"true"`
 }
 
 type importBody struct {
 	Configs []importItem `json:"configs" max:"1000" doc:"up to 1000 configurations, published in this order"`
+	dryRunBody
 }
 
 type importItem struct {
@@ -193,6 +195,7 @@ type importAnswer struct {
 	Aborted  int         `json:"aborted"`
 	Refused  int         `json:"refused"`
 	Configs  []importRow `json:"configs" doc:"in the order of the request"`
+	warningAnswer
 }
 
 var policies = map[string]config.IfPresent{"abort": config.Abort, "skip": config.Skip, "overwrite": config.Overwrite}
@@ -216,12 +219,16 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
 	var b batch
 	var flushed bool
 	aborted, access := false, a.AccessOf(c)
+	var dry *config.DryRun
+	if in.DryRun {
+		dry = a.newDryRun(ns, &in.Body.dryRunBody)
+	}
 	flush := func() error {
-		stop, err := a.publishBatch(c, by, &b, policies[in.Policy], rows)
+		stop, err := a.publishBatch(c, by, dry, &b, policies[in.Policy], rows)
 		if flushed && fault.KindOf(err) == fault.Unavailable { // repeating the request would repeat the earlier batches
 			return fault.Wrap(fault.Unavailable, err, "the import stopped (%s), but an earlier part took effect; check before retrying", fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
 		}
-		aborted, flushed = aborted || stop, flushed || len(b.drafts) > 0
+		aborted, flushed = aborted || stop, flushed || dry == nil && len(b.drafts) > 0
 		b = batch{}
 		return err
 	}
@@ -283,11 +290,17 @@ type batch struct {
 	bytes  int
 }
 
-func (a *api) publishBatch(c *fiber.Ctx, by config.Actor, b *batch, policy config.IfPresent, rows []importRow) (aborted bool, err error) {
+// publishBatch publishes b or, if dry is not nil, only checks it.
+func (a *api) publishBatch(c *fiber.Ctx, by config.Actor, dry *config.DryRun, b *batch, policy config.IfPresent, rows []importRow) (aborted bool, err error) {
 	if len(b.drafts) == 0 {
 		return false, nil
 	}
-	outs, err := a.Configs.PublishEach(c.UserContext(), by, b.drafts, policy)
+	var outs []config.Outcome
+	if dry != nil {
+		outs, err = a.checkEach(c, dry, b.drafts, policy)
+	} else {
+		outs, err = a.Configs.PublishEach(c.UserContext(), by, b.drafts, policy)
+	}
 	if err != nil {
 		return false, err
 	}
@@ -351,7 +364,7 @@ func (a *api) importAnswer(rows []importRow) *importAnswer {
 
 // exportIn selects the configurations to export.
 type exportIn struct {
-	Namespace string  `query:"namespace" doc:"namespace ID (default: public)" example:"dev"`
+	Namespace string  `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
 	Group     string  `query:"group" doc:"group name" example:"DEFAULT_GROUP"`
 	DataID    string  `query:"dataId" doc:"data ID; * is a wildcard" example:"*.yaml"`
 	AppName   string  `query:"appName" doc:"application name"`

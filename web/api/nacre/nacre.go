@@ -111,6 +111,7 @@ func methodsByPath(ops []endpoint) map[string][]string {
 const apiText = "The API of Nacre, with JSON requests and responses. Failed requests return an object `error` with a `kind` " +
 	"for programs and a `message` for people. Every change of a configuration has a `revision`; " +
 	"revisions increase with each change on the server. Times are in milliseconds since 1970. " +
+	"Namespaces are accepted by ID or name; reads in an unknown one return 404, and changes the header Nacre-Warning. " +
 	"If the server requires a login, send a user name and password (Basic) or an access token (Bearer). Requests without a login return 401, and requests without permission return 403."
 
 // Document returns the OpenAPI document of this API for a server of the given version.
@@ -131,6 +132,10 @@ func Document(version string) []byte {
 
 // serve parses a request, ensures the consistency that it asks for, and calls the handler.
 func (a *api) serve(c *fiber.Ctx, o *endpoint) error {
+	ns, err := a.ResolveNamespace(c)
+	if err != nil {
+		return err
+	}
 	in := reflect.New(o.In).Interface()
 	if err := openapi.Decode(c, in); err != nil {
 		return err
@@ -140,7 +145,7 @@ func (a *api) serve(c *fiber.Ctx, o *endpoint) error {
 			return err
 		}
 	}
-	out, err := o.Call(c, in)
+	out, err := callIn(c, ns, o, in)
 	if err != nil || out == nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/namespace"
-	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
 // namespacesAPI are the operations on namespaces.
@@ -62,14 +61,18 @@ func (a namespacesAPI) namespaceBody(n *namespace.Namespace) namespaceBody {
 }
 
 type namespaceIn struct {
-	ID string `path:"id" doc:"namespace ID; public is the default namespace" example:"dev"`
+	ID string `path:"id" doc:"namespace ID or name; public is the default namespace" example:"dev"`
 }
 
 func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*namespaceBody, error) {
-	id := nacos.Namespace(in.ID)
-	if !a.SeesNamespace(c, id) {
-		return nil, fault.New(fault.NotFound, "namespace %s not found", id)
+	ns, err := a.FindNamespace(c, in.ID)
+	if err != nil {
+		return nil, err
 	}
+	if ns.Unknown {
+		return nil, unknownNamespace(ns)
+	}
+	id := ns.ID
 	if id == resource.DefaultNamespace {
 		b := a.defaultNamespace()
 		return &b, nil
@@ -83,6 +86,7 @@ func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*namespaceBody,
 }
 
 type createNamespaceIn struct {
+	dryRunIn
 	operatorIn
 	Body createNamespaceBody `body:"true"`
 }
@@ -97,6 +101,9 @@ func (a namespacesAPI) createNamespace(c *fiber.Ctx, in *createNamespaceIn) (*na
 	id := in.Body.ID
 	if id == "" {
 		id = uuid.NewString()
+	}
+	if in.DryRun {
+		return &namespaceBody{ID: id, Name: in.Body.Name, Desc: in.Body.Desc}, a.Namespaces.CheckNew(id, in.Body.Name, in.Body.Desc)
 	}
 	if err := a.Namespaces.Create(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), id, in.Body.Name, in.Body.Desc); err != nil {
 		return nil, err
@@ -116,7 +123,11 @@ type updateNamespaceBody struct {
 }
 
 func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*namespaceBody, error) {
-	if nacos.Namespace(in.ID) == resource.DefaultNamespace {
+	ns, err := a.FindNamespace(c, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	if in.ID = ns.ID; ns.ID == resource.DefaultNamespace {
 		return nil, fault.New(fault.Invalid, "the default namespace cannot be changed")
 	}
 	existed, err := a.Namespaces.Update(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), in.ID, in.Body.Name, in.Body.Desc)
@@ -124,7 +135,8 @@ func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*na
 		return nil, err
 	}
 	if !existed {
-		return nil, fault.New(fault.NotFound, "namespace %s not found", in.ID)
+		ns.Unknown = true
+		return nil, unknownNamespace(ns)
 	}
 	return a.namespace(c, &in.namespaceIn)
 }
@@ -136,8 +148,15 @@ type removeNamespaceIn struct {
 
 // removeNamespace removes a namespace, but not its configurations.
 func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*existedAnswer, error) {
-	if nacos.Namespace(in.ID) == resource.DefaultNamespace {
+	ns, err := a.FindNamespace(c, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	if in.ID = ns.ID; ns.ID == resource.DefaultNamespace {
 		return nil, fault.New(fault.Invalid, "the default namespace cannot be deleted")
+	}
+	if ns.Unknown {
+		warnUnknown(c, ns)
 	}
 	existed, err := a.RemoveNamespace(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), in.ID)
 	return &existedAnswer{Existed: existed}, err

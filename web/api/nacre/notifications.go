@@ -108,6 +108,9 @@ type savedNotifyTarget struct {
 
 func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*savedNotifyTarget, error) {
 	b := &in.Body
+	if err := a.resolveAll(c, b.Namespaces); err != nil {
+		return nil, err
+	}
 	t := notify.Target{
 		Name: in.Name, Kind: notify.Kind(b.Kind), Disabled: b.Disabled, Namespaces: b.Namespaces, Groups: b.Groups, Owner: b.Owner, StaleMs: b.StaleMs,
 		Language: b.Language, Recipients: b.Recipients,

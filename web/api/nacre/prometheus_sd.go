@@ -18,7 +18,7 @@ import (
 
 // targetsIn selects instances. All conditions must match.
 type targetsIn struct {
-	Namespaces  []string `query:"namespace" max:"100" doc:"namespace IDs (default: all)" example:"dev"`
+	Namespaces  []string `query:"namespace" max:"100" doc:"namespace IDs or names (default: all)" example:"dev"`
 	Groups      []string `query:"group" max:"100" doc:"only these groups" example:"DEFAULT_GROUP"`
 	Services    []string `query:"service" max:"1000" doc:"only these services" example:"orders"`
 	Clusters    []string `query:"cluster" max:"100" doc:"only these clusters" example:"DEFAULT"`
@@ -36,6 +36,10 @@ type targetGroup struct {
 func (a servicesAPI) targets(c *fiber.Ctx, in *targetsIn) error {
 	filters, err := pairsOf(in.Metadata)
 	if err != nil {
+		return err
+	}
+	// An unknown namespace is no error: Prometheus would keep the last targets of a namespace that has emptied.
+	if err := a.resolveAll(c, in.Namespaces); err != nil {
 		return err
 	}
 	for i, n := range in.Namespaces {

@@ -57,6 +57,7 @@ type publishAnswer struct {
 	// NotRestored is only set after restoring a deleted configuration.
 	NotRestored []config.NotRestored `json:"notRestored,omitempty" doc:"canaries that could not be restored, with the reason"`
 	syncAnswer
+	warningAnswer
 }
 
 func (a *api) publish(c *fiber.Ctx, in *publishIn) (*publishAnswer, error) {

@@ -71,7 +71,7 @@ func approvalBodyOf(r *review.Request) *approvalBody {
 }
 
 type requestsIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID (default: all)" example:"dev"`
+	Namespace string `query:"namespace" doc:"namespace ID or name (default: all)" example:"dev"`
 	Open      bool   `query:"open" doc:"only requests that are open, approved or scheduled"`
 	pageIn
 	readIn
@@ -227,7 +227,7 @@ func (a requestsAPI) approvals(c *fiber.Ctx, _ *readIn) (*approvalsAnswer, error
 }
 
 type setApprovalIn struct {
-	Namespace string `query:"namespace" required:"true" doc:"namespace ID" example:"prod"`
+	Namespace string `query:"namespace" required:"true" doc:"namespace ID or name" example:"prod"`
 	Required  bool   `query:"required" doc:"whether changes in the namespace require an approval"`
 }
 

@@ -124,6 +124,9 @@ type savedRule struct {
 const scanTime = 2 * time.Second
 
 func (a rulesAPI) putRule(c *fiber.Ctx, in *putRuleIn) (*savedRule, error) {
+	if err := a.resolveAll(c, in.Body.Namespaces); err != nil {
+		return nil, err
+	}
 	r := in.Body.rule(in.Name)
 	if err := r.Check(); err != nil {
 		return nil, err
@@ -221,7 +224,14 @@ func (a rulesAPI) tryRule(c *fiber.Ctx, in *tryRuleIn) (*reportBody, error) {
 
 // applyRules adds the problems that validation rules find.
 func (a *api) applyRules(c *fiber.Ctx, in *validateIn, out *validateAnswer) error {
-	k := config.Key{Namespace: in.Body.Namespace, Group: cmp.Or(in.Body.Group, resource.DefaultGroup), DataID: in.Body.DataID}
+	ns, err := a.FindNamespace(c, in.Body.Namespace)
+	if err != nil {
+		return err
+	}
+	if ns.Unknown {
+		warnUnknown(c, ns)
+	}
+	k := config.Key{Namespace: ns.ID, Group: cmp.Or(in.Body.Group, resource.DefaultGroup), DataID: in.Body.DataID}
 	if !a.AccessOf(c).May(auth.Read, auth.OfConfig(k)) {
 		return a.Denied(c, auth.OfConfig(k), a.AccessOf(c).Allow(auth.Read, auth.OfConfig(k)))
 	}

@@ -24,7 +24,7 @@ const (
 
 type searchIn struct {
 	Q         string `query:"q" doc:"search terms (default: all configurations)" example:"ns:dev type:yaml spring.redis.host"`
-	Namespace string `query:"namespace" doc:"namespace ID (default: all)" example:"dev"`
+	Namespace string `query:"namespace" doc:"namespace ID or name (default: all)" example:"dev"`
 	pageIn
 	readIn
 }

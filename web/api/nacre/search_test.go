@@ -28,7 +28,7 @@ func TestSearches(t *testing.T) {
 		{Name: "operators", Method: "GET", Path: at + "?q=ns:dev+-type:json+key:host+value:cache+changed:%3C1h", Has: []string{`"total":1,`, `"match":"Cache"`}},
 		{Name: "of a namespace", Method: "GET", Path: at + "?namespace=prod", Has: []string{`"total":1,`, `"namespace":"prod"`}},
 		{Name: "of the default namespace", Method: "GET", Path: at + "?namespace=public&q=redis", Has: []string{`"total":1,`, `"dataId":"c"`}},
-		{Name: "of a namespace that is not there", Method: "GET", Path: at + "?namespace=none", Has: []string{`"total":0,`, `"configs":[]`}},
+		{Name: "of a namespace that is not there", Method: "GET", Path: at + "?namespace=none", Status: 404, Has: []string{"namespace none not found"}},
 		{Name: "a namespace has a name, too", Method: "POST", Path: "/nacre/v1/namespaces", Body: `{"id":"prod","name":"Production","desc":""}`, Has: []string{`"id":"prod"`}},
 		{Name: "which is found in any case", Method: "GET", Path: at + "?q=ns:production", Has: []string{`"total":1,`, `"namespace":"prod"`}},
 		{Name: "a page", Method: "GET", Path: at + "?size=3&page=2", Has: []string{`"total":4,"page":2,"pages":2,"more":false`, `"dataId":"c"`}, HasNot: []string{"app.yaml"}},

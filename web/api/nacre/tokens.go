@@ -99,6 +99,9 @@ func (a tokensAPI) createToken(c *fiber.Ctx, in *createTokenIn) (*createdToken, 
 	if b.ExpiresMs != nil {
 		r.ExpiresMs = *b.ExpiresMs
 	}
+	if err := a.resolveAll(c, b.Namespaces); err != nil {
+		return nil, err
+	}
 	for _, id := range b.Namespaces {
 		if id != apitoken.AllNamespaces {
 			id = nacos.Namespace(strings.TrimSpace(id))

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -152,7 +153,9 @@ func (v *view) upload() error {
 }
 
 func (v *view) open(content []byte) (*importexport.Archive, error) {
-	return importexport.Open(bytes.NewReader(content), int64(len(content)), v.Transfer.Limits())
+	limits := v.Transfer.Limits()
+	limits.Loose = true
+	return importexport.Open(bytes.NewReader(content), int64(len(content)), limits)
 }
 
 // fileError explains why a file can't be imported. It returns "" if the error isn't caused by the file.
@@ -256,6 +259,7 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 			unlisted++
 		}
 	}
+	dry := v.Configs.NewDryRun()
 	for i := range archive.Items {
 		it := &archive.Items[i]
 		id := strconv.Itoa(i)
@@ -279,6 +283,11 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 		if r.ID != "" && importexport.IsEncrypted(it.DataID) && it.EncryptedDataKey == "" || importexport.LosesKey(held, it.MD5, it.EncryptedDataKey) {
 			r.Reason, m.AllowKeys = w.NoKey, m.AllowKeys || importexport.LosesKey(held, it.MD5, it.EncryptedDataKey)
 		}
+		if r.ID != "" && i < maxRows {
+			if err := v.checkRow(dry, archive, i, it.Request(u.ns, nil, held), &r); err != nil {
+				return err
+			}
+		}
 		if r.ID != "" {
 			r.Action, r.Selected = w.Import, chosen == nil && st == isNew || chosen[i]
 			if st == isOther {
@@ -292,7 +301,10 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 	for _, x := range archive.Unrecognized {
 		add(isIllegal, views.Row{DataID: x.Item, State: components.State{Kind: "bad", Text: w.Invalid}, Reason: v.unrecognized(x)})
 	}
-	if all := len(archive.Items) + len(archive.Unrecognized); all > len(m.Rows) {
+	for _, x := range archive.Ignored[:min(len(archive.Ignored), maxRows-len(m.Rows))] {
+		m.Rows = append(m.Rows, v.ignoredRow(x))
+	}
+	if all := len(archive.Items) + len(archive.Unrecognized) + len(archive.Ignored); all > len(m.Rows) {
 		m.More = i18n.Fill(w.MoreRows, v.Count(all-len(m.Rows)))
 	}
 	figure := func(st comparison, label, note string) components.Figure {
@@ -312,6 +324,31 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 		m.Confirm = confirm.Field(v.Request, u.ns)
 	}
 	return v.RenderStatus(status, views.PreviewPage(m))
+}
+
+// checkRow adds to the row of item i whether its content is converted, and why the server would refuse it. d is the
+// request for the item, without the content.
+func (v *view) checkRow(dry *config.DryRun, archive *importexport.Archive, i int, d config.PublishRequest, r *views.Row) (err error) {
+	w := views.TextsIn(v.Words)
+	if d.Content, err = archive.Content(i); err != nil {
+		return err
+	}
+	d.Note.Comment = "preview" // stands in for the reason that an emergency change needs
+	refused, err := dry.Check(auth.WithUser(v.Ctx.UserContext(), v.User), config.SetItem{Publish: &d})
+	if from := archive.Items[i].Encoding; refused != nil {
+		r.State, r.Reason = components.State{Kind: "bad", Text: w.Refused}, v.ErrorText(refused)
+	} else if from != "" {
+		r.Reason = strings.TrimSuffix(i18n.Fill(w.Converted, from)+" · "+r.Reason, " · ")
+	}
+	return err
+}
+
+func (v *view) ignoredRow(x importexport.Ignored) views.Row {
+	w := views.TextsIn(v.Words)
+	reasons := map[importexport.Rule]string{
+		importexport.RuleSystem: w.SystemFile, importexport.RuleHidden: w.HiddenFile, importexport.RuleBackup: w.BackupFile, importexport.RuleReadme: w.Readme,
+	}
+	return views.Row{DataID: x.Path, State: components.State{Kind: "off", Text: w.Ignored}, Reason: reasons[x.Rule]}
 }
 
 // selectedRows returns the indexes of the ticked rows, nil if no form was submitted.
@@ -399,7 +436,7 @@ func (v *view) run() error {
 		return v.Redirect(page.PathImportExport)
 	}
 	report, err := v.Transfer.Import(v.Ctx.UserContext(), v.Actor(), importexport.ImportRequest{
-		Namespace: u.ns, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Policy: config.Overwrite, Choose: v.choice(u.ns), AllowMissingKeys: v.Ctx.FormValue("keys") == "allow",
+		Namespace: u.ns, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true, Policy: config.Overwrite, Choose: v.choice(u.ns), AllowMissingKeys: v.Ctx.FormValue("keys") == "allow",
 	})
 	v.uploads.finish(u, report, err)
 	return v.Redirect(importURL(u))
@@ -457,6 +494,9 @@ func (v *view) showResult(u *upload) error {
 	}
 	for _, n := range u.report.Skipped {
 		m.Skipped = append(m.Skipped, v.nameRow(u.ns, n, ""))
+	}
+	for _, x := range u.report.Ignored {
+		m.Skipped = append(m.Skipped, v.ignoredRow(x))
 	}
 	m.Failed, m.MoreFailed = v.limit(m.Failed)
 	m.Skipped, m.MoreSkipped = v.limit(m.Skipped)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -121,6 +122,8 @@ func (v *view) addError(f *views.Form, err error) bool {
 		f.EventsError = w.EventsBad
 	case notify.CodeStale:
 		f.Stale.Error = w.StaleBad
+	case namespace.CodeAmbiguous:
+		f.Namespaces.Error = v.ErrorText(err)
 	case notify.CodeFilter:
 		f.Namespaces.Error = w.FilterBad
 	default:
@@ -140,9 +143,17 @@ func (v *view) submitted(t *notify.Target) views.Form {
 	return f
 }
 
+// store saves a target whose namespaces may be given by name.
+func (v *view) store(t *notify.Target, x notify.Secrets, isNew bool) (key string, err error) {
+	if err := v.ResolveNamespaces(t.Namespaces); err != nil {
+		return "", err
+	}
+	return v.Notify.Save(v.Ctx.UserContext(), v.actor(), *t, x, isNew)
+}
+
 func (v *view) create() error {
 	t, x := v.typed(strings.TrimSpace(v.Ctx.FormValue("name")))
-	key, err := v.Notify.Save(v.Ctx.UserContext(), v.actor(), t, x, true)
+	key, err := v.store(&t, x, true)
 	if err != nil {
 		if f := v.submitted(&t); v.addError(&f, err) {
 			return v.showNew(t.Kind, f)
@@ -162,7 +173,7 @@ func (v *view) create() error {
 func (v *view) save(before *notify.Target) error {
 	t, x := v.typed(before.Name)
 	t.Kind = before.Kind
-	if _, err := v.Notify.Save(v.Ctx.UserContext(), v.actor(), t, x, false); err != nil {
+	if _, err := v.store(&t, x, false); err != nil {
 		if f := v.submitted(&t); v.addError(&f, err) {
 			return v.showTarget(before, f, "")
 		}

@@ -131,6 +131,7 @@ func (v *view) language() string {
 
 // showTarget shows a target with its deliveries and the form f. newKey is a signing key to show, "" for none.
 func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
+	_ = v.ResolveNamespaces(slices.Clone(t.Namespaces)) // only for the warning about unknown ones
 	w := views.TextsIn(v.Words)
 	here := targetURL(t.Name)
 	m := views.Target{

@@ -63,6 +63,10 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 			}
 			return r.Redirect(PathTwoFactor)
 		}
+		if r.ambiguous != nil {
+			r.Namespace = resource.DefaultNamespace
+			return r.answer(r.ambiguous)
+		}
 		if err := resource.CheckNamespace(r.Namespace); err != nil { // checked because pages show shell commands that contain it
 			r.Namespace = resource.DefaultNamespace
 			return r.answer(fault.Wrap(fault.Invalid, err, "%s", err.Error()))

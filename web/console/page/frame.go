@@ -43,6 +43,7 @@ func (r *Request) Frame(title, section string) layout.Page {
 		return p
 	}
 	p.Namespaces, p.Namespace = r.NamespaceMenu(section)
+	p.UnknownNamespace = r.unknownNamespace
 	p.Nav = r.navigation(section)
 	p.Help = helpURL(r.Ctx.Path(), section)
 	r.Search.Prepare() // each page has the command palette

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/feed"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/views/namespaces"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
@@ -30,6 +31,7 @@ const (
 // the user selected, and otherwise the first one that the user may see.
 func (r *Request) chooseNamespace() {
 	r.Namespace = resource.DefaultNamespace
+	r.resolveNames()
 	if id := cmp.Or(r.Ctx.Query("ns"), r.Ctx.Query(contextParam)); id != "" || r.User == nil {
 		r.Namespace = cmp.Or(id, r.Namespace)
 		if id != "" && r.User != nil && id != cookie.Get(r.Ctx, cookieNamespace) && r.isVisible(id) {
@@ -51,6 +53,46 @@ func (r *Request) chooseNamespace() {
 			return
 		}
 	}
+}
+
+// resolveNames replaces the names of namespaces in the URL with their IDs, before any permission is checked.
+func (r *Request) resolveNames() {
+	if r.User == nil {
+		return
+	}
+	params := []string{"ns", contextParam}
+	switch path := r.Ctx.Path(); {
+	case strings.HasPrefix(path, PathCompare):
+		params = append(params, "from")
+	case path == PathClone:
+		params = append(params, "target")
+	}
+	args := r.Ctx.Context().QueryArgs()
+	for _, param := range params {
+		list := []string{string(args.Peek(param))}
+		if list[0] == "" {
+			continue
+		}
+		if err := r.ResolveNamespaces(list); err != nil {
+			r.ambiguous = err
+			return
+		}
+		args.Set(param, list[0])
+	}
+}
+
+// ResolveNamespaces replaces the names in a list of namespaces with IDs. Unknown namespaces stay in the list, and the
+// page warns about them. It returns an Invalid fault if a name is ambiguous.
+func (r *Request) ResolveNamespaces(list []string) error {
+	unknown, err := r.Namespaces.ResolveAll(list, r.Access().SeesNamespace)
+	if len(unknown) == 0 || r.unknownNamespace != "" {
+		return err
+	}
+	w := &r.Words.Faults
+	if r.unknownNamespace = i18n.Fill(w.NamespaceUnknown, unknown[0].ID); unknown[0].Nearest != "" {
+		r.unknownNamespace += " " + i18n.Fill(w.DidYouMean, unknown[0].Nearest)
+	}
+	return err
 }
 
 // isVisible reports whether the namespace exists and the user may read or write anything in it.

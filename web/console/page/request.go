@@ -34,6 +34,9 @@ type Request struct {
 
 	nonce     string // for the content security policy
 	formToken string // cached result of the CSRF method
+
+	unknownNamespace string // warning about a namespace that the user typed, "" for none
+	ambiguous        error  // the URL has a name that several namespaces share
 }
 
 func (s *Server) newRequest(c *fiber.Ctx) *Request {

@@ -162,6 +162,7 @@ const example = `{
 // nil.
 func (v *view) show(status int, r *schema.Rule, problem string, report *schema.Report) error {
 	w, parts := views.TextsIn(v.Words), v.Words.Parts
+	_ = v.ResolveNamespaces(slices.Clone(r.Namespaces)) // only for the warning about unknown ones
 	heading, saved := w.NewTitle, v.Rules.Get(r.Name)
 	if r.Version > 0 {
 		heading = r.Name
@@ -266,6 +267,9 @@ func (v *view) typed() schema.Rule {
 
 func (v *view) save() error {
 	w, r := views.TextsIn(v.Words), v.typed()
+	if err := v.ResolveNamespaces(r.Namespaces); err != nil {
+		return v.show(fiber.StatusBadRequest, &r, v.ErrorText(err), nil)
+	}
 	if err := r.Check(); err != nil {
 		text := fault.TextOf(err)
 		switch fault.CodeOf(err) {

@@ -1,0 +1,120 @@
+package namespace
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/suggest"
+)
+
+// CodeAmbiguous is the fault code for a name that several namespaces have.
+const CodeAmbiguous fault.Code = "namespaceAmbiguous"
+
+// Match is the result of looking up a namespace by its ID or name.
+type Match struct {
+	// ID is the ID of the namespace. If none was found, it is the text that was looked up.
+	ID string
+	// Unknown means that the namespace doesn't exist, or that the user may not see it.
+	Unknown bool
+	// Nearest describes the visible namespace that is most similar to an unknown one, "" if none is similar.
+	Nearest string
+	denied  bool // the user could not see a namespace with this ID, whether it exists or not
+}
+
+// Problem returns a sentence that names an unknown namespace and the nearest match, "" if the namespace is known.
+func (m Match) Problem() string {
+	if !m.Unknown {
+		return ""
+	}
+	text := "namespace " + quoted(m.ID) + " not found"
+	if m.denied {
+		text += " or not permitted"
+	}
+	if m.Nearest != "" {
+		text += ", did you mean " + m.Nearest + "?"
+	}
+	return text
+}
+
+// Resolve looks up the namespace that a user typed. An ID takes precedence over a name, even if the user may not see
+// it, so that a text never means different namespaces for different users. Names and suggestions are limited to the
+// namespaces that `sees` accepts. Resolve returns an Invalid fault if several of them have the name.
+func (s *Service) Resolve(text string, sees func(id string) bool) (Match, error) {
+	exists, permitted := s.Exists(text), sees(text)
+	if exists && permitted {
+		return Match{ID: text}, nil
+	}
+	visible := append([]*Namespace{{ID: resource.DefaultNamespace, Name: resource.DefaultNamespace}}, s.All()...)
+	visible = slices.DeleteFunc(visible, func(n *Namespace) bool { return !sees(n.ID) })
+	var named []string
+	for _, n := range visible {
+		if !exists && strings.TrimSpace(n.Name) == text {
+			named = append(named, n.ID)
+		}
+	}
+	switch len(named) {
+	case 0:
+		return Match{ID: text, Unknown: true, Nearest: nearest(text, visible), denied: !permitted}, nil
+	case 1:
+		return Match{ID: named[0]}, nil
+	}
+	return Match{}, fault.New(fault.Invalid, "%d namespaces have the name %s; use one of their IDs: %s",
+		len(named), quoted(text), strings.Join(named[:min(len(named), 10)], ", ")).WithCode(CodeAmbiguous)
+}
+
+// ResolveAll replaces the names in a list of namespaces with IDs, and returns the unknown namespaces, which stay in
+// the list. Patterns with '*' are left as they are.
+func (s *Service) ResolveAll(list []string, sees func(id string) bool) (unknown []Match, err error) {
+	for i, text := range list {
+		if text = strings.TrimSpace(text); text == "" || strings.Contains(text, "*") {
+			continue
+		}
+		m, err := s.Resolve(text, sees)
+		if err != nil {
+			return nil, err
+		}
+		if list[i] = m.ID; m.Unknown {
+			unknown = append(unknown, m)
+		}
+	}
+	return unknown, nil
+}
+
+// nearest describes the namespace whose ID or name is most similar to text, or else starts with it. It ignores case.
+func nearest(text string, all []*Namespace) string {
+	if len(text) > 4*MaxName {
+		return ""
+	}
+	byWord := make(map[string]*Namespace, 2*len(all))
+	for _, n := range all {
+		byWord[strings.ToLower(n.Name)] = n
+	}
+	for _, n := range all {
+		byWord[strings.ToLower(n.ID)] = n
+	}
+	text, words := strings.ToLower(text), slices.Sorted(maps.Keys(byWord))
+	word := suggest.Nearest(text, slices.Values(words))
+	if i, _ := slices.BinarySearch(words, text); word == "" && len(text) >= 3 && i < len(words) && strings.HasPrefix(words[i], text) {
+		word = words[i]
+	}
+	switch n := byWord[word]; {
+	case word == "":
+		return ""
+	case word == strings.ToLower(n.ID):
+		return n.ID
+	default:
+		return quoted(n.Name) + " (ID " + n.ID + ")"
+	}
+}
+
+// quoted returns text for a message: unchanged if it is a valid ID, otherwise shortened and in quotes.
+func quoted(text string) string {
+	if resource.CheckNamespace(text) == nil {
+		return text
+	}
+	return strconv.Quote(text[:min(len(text), 4*MaxName)])
+}

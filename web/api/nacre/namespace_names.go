@@ -1,0 +1,97 @@
+package nacre
+
+import (
+	"reflect"
+	"strings"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+)
+
+// headerWarning is the response header that names an unknown namespace.
+const headerWarning = "Nacre-Warning"
+
+// warningAnswer is part of the responses to changes that create an unknown namespace.
+type warningAnswer struct {
+	Warning string `json:"warning,omitempty" doc:"set if the namespace did not exist"`
+}
+
+// callIn calls the handler of a request for the namespace ns. If ns is unknown, a read that finds nothing fails, and
+// all other responses have a warning. Reads can still find something, because the history, clients and requests for
+// approval outlive a namespace.
+func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) {
+	if _, isList := in.(*targetsIn); !ns.Unknown || isList {
+		return o.Call(c, in)
+	}
+	read := c.Method() == fiber.MethodGet
+	query, _ := in.(*exportIn)
+	switch {
+	case ns.Nearest != "" && resource.CheckNamespace(ns.ID) != nil && !read:
+		return nil, fault.New(fault.Invalid, "%s", ns.Problem())
+	case query != nil && len(query.IDs) == 0:
+		return nil, unknownNamespace(ns)
+	}
+	warnUnknown(c, ns)
+	out, err := o.Call(c, in)
+	if fault.KindOf(err) == fault.NotFound {
+		return nil, unknownNamespace(ns)
+	}
+	if err != nil || out == nil {
+		return nil, err
+	}
+	answer := reflect.Indirect(reflect.ValueOf(out).Elem())
+	if answer.Kind() != reflect.Struct {
+		return out, nil
+	}
+	if read && isEmptyList(answer) && !isOldCount(c, o) {
+		return nil, unknownNamespace(ns)
+	}
+	if f := answer.FieldByName("Warning"); f.Kind() == reflect.String && f.String() == "" {
+		f.SetString(ns.Problem())
+	}
+	return out, nil
+}
+
+func isEmptyList(answer reflect.Value) bool {
+	total, versions := answer.FieldByName("Total"), answer.FieldByName("Versions")
+	return total.IsValid() && total.IsZero() || versions.Kind() == reflect.Slice && versions.Len() == 0
+}
+
+// isOldCount reports whether a request is the one with which released versions of nacre import --create-namespace
+// test their permission. It must succeed for a namespace that doesn't exist yet.
+func isOldCount(c *fiber.Ctx, o *endpoint) bool {
+	return o.ID == "listConfigs" && c.Query("size") == "1" && c.Context().QueryArgs().Len() == 2
+}
+
+func unknownNamespace(ns namespace.Match) error { return fault.New(fault.NotFound, "%s", ns.Problem()) }
+
+func warnUnknown(c *fiber.Ctx, ns namespace.Match) {
+	c.Response().Header.Add(headerWarning, ns.Problem())
+}
+
+// resolveAll replaces the names in a list of namespaces with IDs. Unknown namespaces stay in the list, because they
+// may be created later, and get a warning.
+func (a *api) resolveAll(c *fiber.Ctx, list []string) error {
+	const maxLength, maxWarnings = 1000, 5
+	if len(list) > maxLength {
+		return fault.New(fault.Invalid, "the list has %d namespaces, at most %d are allowed", len(list), maxLength)
+	}
+	warnings := 0
+	for i, text := range list {
+		if strings.TrimSpace(text) == "" || strings.Contains(text, "*") {
+			continue
+		}
+		ns, err := a.FindNamespace(c, text)
+		if err != nil {
+			return err
+		}
+		if list[i] = ns.ID; ns.Unknown && warnings < maxWarnings {
+			warnUnknown(c, ns)
+			warnings++
+		}
+	}
+	return nil
+}
