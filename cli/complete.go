@@ -221,7 +221,12 @@ func (c *completion) names(kind, current string) []string {
 	}
 	ctx, cancel := context.WithTimeout(c.env.Context(), cmp.Or(c.env.HintTimeout, completionTimeout))
 	defer cancel()
-	namespace := cmp.Or(c.flags["namespace"], server.Namespace)
+	namespace := ""
+	if kind != "namespace" {
+		if namespace, err = server.FindNamespace(ctx, c.flags["namespace"]); err != nil {
+			return nil
+		}
+	}
 	switch kind {
 	case "namespace":
 		all, _ := server.Namespaces(ctx)

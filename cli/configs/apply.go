@@ -1,13 +1,11 @@
 package configs
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strings"
 
@@ -22,7 +20,7 @@ import (
 // ApplyCmd makes a namespace match a folder.
 type ApplyCmd struct {
 	Dir        string  `arg:"" help:"Folder with a file for each configuration, in the layout of nacre import and nacre export --format folder."`
-	Namespace  string  `short:"n" placeholder:"ID" help:"Namespace ID (default: that of the context, or public). It must exist."`
+	Namespace  string  `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public). It must exist."`
 	Request    bool    `help:"Request an approval instead of applying the changes; another user must approve them."`
 	DryRun     bool    `help:"Show the changes without making them; exits with 4 if there are any."`
 	Prune      bool    `help:"Delete configurations that an earlier apply --prune published and whose files are gone."`
@@ -42,6 +40,8 @@ func (*ApplyCmd) Help() string {
 	return `Shows what would change, asks in a terminal, and makes all changes together or none of them. Up to 1,000 changes with 8 MiB fit into one step; more need several, and if one fails, another run completes the rest.
 
 A file .metadata.yml in the folder, as nacre export --metadata writes it, sets types, descriptions, applications, tags and owners. Attributes that it doesn't list stay as they are on the server.
+
+Links are followed, and UTF-16 and GBK are converted to UTF-8. Hidden files and editor backups are ignored. Any other file that can't be published stops the command before it changes anything; --dry-run also fails for changes that the server would refuse.
 
 --prune marks the configurations with a tag, and deletes only those with the tag. A folder that is empty, or that misses more than half of them, is refused.
 
@@ -82,19 +82,19 @@ type pendingRequest struct{ ID uint64 }
 
 // applyReport is the result of nacre apply as JSON.
 type applyReport struct {
-	Server    string               `json:"server"`
-	Namespace string               `json:"namespace"`
-	DryRun    bool                 `json:"dryRun"`
-	Applied   bool                 `json:"applied"`
-	Requests  []uint64             `json:"requests,omitempty"`
-	Changes   []*plannedChange     `json:"changes"`
-	Unchanged int                  `json:"unchanged"`
-	Skipped   []source.SkippedFile `json:"skipped"`
+	Server    string                 `json:"server"`
+	Namespace string                 `json:"namespace"`
+	DryRun    bool                   `json:"dryRun"`
+	Applied   bool                   `json:"applied"`
+	Requests  []uint64               `json:"requests,omitempty"`
+	Changes   []*plannedChange       `json:"changes"`
+	Unchanged int                    `json:"unchanged"`
+	Skipped   []source.SkippedFile   `json:"skipped"`
+	Ignored   []importexport.Ignored `json:"ignored"`
 }
 
-// applier is the state of one run of nacre apply. `existing` holds the configurations on the server, `invalid`
-// holds the syntax errors in the files, and `reused` holds the IDs of approval requests that were already open
-// before this run.
+// applier is the state of one run of nacre apply. `existing` holds the configurations on the server, and `reused`
+// holds the IDs of approval requests that were already open before this run.
 type applier struct {
 	*ApplyCmd
 	env       *command.Env
@@ -103,16 +103,12 @@ type applier struct {
 	namespace string
 	existing  map[importexport.Name]*client.ConfigRow
 	report    applyReport
-	invalid   []string
 	reused    []uint64
 }
 
 // Run implements the command.
 func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
-	r := &applier{ApplyCmd: c, env: env, server: server, namespace: cmp.Or(c.Namespace, server.Namespace)}
-	if err := resource.CheckNamespace(r.namespace); err != nil {
-		return command.Usage("--namespace: %v", err)
-	}
+	r := &applier{ApplyCmd: c, env: env, server: server}
 	if strings.ContainsAny(c.Name, ", ") || c.Name == "" || len(c.Name) > 64 {
 		return command.Usage("--name is %q, must have 1 to 64 characters without commas and blanks", c.Name)
 	}
@@ -121,10 +117,14 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 		return err
 	}
 	defer r.src.Close()
-	if len(r.src.Items) == 0 {
+	if len(r.src.Items)+len(r.src.Skipped) == 0 {
+		r.src.WriteNotes(env.Stderr, false)
 		return fmt.Errorf("%s has no configurations; nothing was changed", c.Dir)
 	}
 	if err := r.plan(); err != nil {
+		return err
+	}
+	if err := r.check(); err != nil {
 		return err
 	}
 	return r.finish()
@@ -132,12 +132,9 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 
 // plan compares the folder with the server and adds the necessary changes to the report.
 func (r *applier) plan() error {
-	exists, err := r.server.NamespaceExists(r.env.Context(), r.namespace)
-	if err != nil {
+	var err error
+	if r.namespace, err = r.server.ExistingNamespace(r.env.Context(), r.Namespace); err != nil {
 		return err
-	}
-	if !exists {
-		return fmt.Errorf("namespace %s not found at %s", r.namespace, r.server.URL)
 	}
 	all, err := r.server.ListConfigs(r.env.Context(), url.Values{"namespace": {r.namespace}, "consistency": {"strong"}})
 	if err != nil {
@@ -150,16 +147,14 @@ func (r *applier) plan() error {
 	r.report = applyReport{
 		Server: r.server.URL, Namespace: r.namespace, DryRun: r.DryRun,
 		Changes: []*plannedChange{}, Skipped: append([]source.SkippedFile{}, r.src.Skipped...),
+		Ignored: append([]importexport.Ignored{}, r.src.Ignored...),
 	}
 	for i := range r.src.Items {
 		if err := r.compare(i); err != nil {
 			return err
 		}
 	}
-	if len(r.invalid) > 0 {
-		return fmt.Errorf("%s\nNothing was changed. --no-validate publishes these anyway.", strings.Join(r.invalid, "\n"))
-	}
-	if r.Prune {
+	if r.Prune && len(r.src.Skipped) == 0 { // a skipped file may belong to any configuration
 		return r.prune(all)
 	}
 	return nil
@@ -205,18 +200,20 @@ func (r *applier) compare(i int) error {
 			}
 		case hasKey:
 		case p.before.EncryptedDataKey != "":
-			return fmt.Errorf("%s is encrypted: applications cannot decrypt new content without its key; publish it with nacre put --data-key", p.key)
+			r.refuse(it.Path, "encrypted", "%s is encrypted: applications cannot decrypt new content without its key; publish it with nacre put --data-key", p.key)
+			return nil
 		}
 	}
 	if !r.NoValidate {
 		if err := p.validate(r.env.Stderr); err != nil {
-			r.invalid = append(r.invalid, err.Error())
+			r.refuse(it.Path, kindSyntax, "%v", err)
 		}
 	}
 	if r.Prune && !marked && !slices.Contains(p.tags(), r.Name) {
 		tags := p.tags()
 		if len(tags) >= maxTags {
-			return fmt.Errorf("%s has %d tags, so there is no room for the tag %s that --prune needs", p.key, len(tags), r.Name)
+			r.refuse(it.Path, "too many tags", "%s has %d tags, so there is no room for the tag %s that --prune needs", p.key, len(tags), r.Name)
+			return nil
 		}
 		p.attributes["tags"] = append(slices.Clone(tags), r.Name)
 	}
@@ -291,23 +288,11 @@ func (r *applier) stepError(err error, done int) error {
 }
 
 // prune plans to delete the tagged configurations whose files no longer exist. A configuration is kept if its file
-// exists but was skipped, for example because it is empty.
+// is ignored, or would be in an ignored folder.
 func (r *applier) prune(all []client.ConfigRow) error {
 	present := make(map[importexport.Name]bool, len(r.src.Items))
 	for i := range r.src.Items {
 		present[r.src.Items[i].Name] = true
-	}
-	for _, f := range r.src.Skipped {
-		if r.src.NameOf == nil || f.Kind == "unreadable" {
-			return fmt.Errorf("%s was skipped: %s\n--prune requires that all files can be read; nothing was changed", output.Printable(f.Path), f.Text)
-		}
-		name, err := r.src.NameOf(f.Path)
-		if err != nil { // outside any folder; without .metadata.yml, such files belong to DEFAULT_GROUP
-			name, err = importexport.Layout{RootGroup: resource.DefaultGroup}.Key(path.Base(f.Path))
-		}
-		if err == nil {
-			present[name] = true
-		}
 	}
 	marked, gone := 0, 0
 	for i := range all {
@@ -315,7 +300,8 @@ func (r *applier) prune(all []client.ConfigRow) error {
 		if !slices.Contains(current.Tags, r.Name) {
 			continue
 		}
-		if marked++; present[importexport.Name{Group: current.Group, DataID: current.DataID}] {
+		marked++
+		if name := (importexport.Name{Group: current.Group, DataID: current.DataID}); present[name] || r.src.Ignores(name) {
 			continue
 		}
 		gone++
@@ -338,9 +324,9 @@ func (r *applier) finish() error {
 			return err
 		}
 	}
-	var err error
+	err := r.refusal()
 	switch {
-	case len(changes) == 0:
+	case err != nil, len(changes) == 0:
 	case r.DryRun:
 		err = command.Exit(command.ExitDiffers, nil)
 	case !r.Yes && !r.env.Confirm(fmt.Sprintf("%s %s to namespace %s?", r.verb(), output.Plural(len(changes), "change", "changes"), r.namespace)):
@@ -385,7 +371,7 @@ func (r *applier) show(w io.Writer) error {
 			}
 		}
 	}
-	r.src.WarnSkipped(r.env.Stderr)
+	r.src.WriteNotes(w, false)
 	_, err := fmt.Fprintf(w, "%s unchanged.\n", output.Plural(r.report.Unchanged, "configuration is", "configurations are"))
 	return err
 }
@@ -395,6 +381,15 @@ func (r *applier) verb() string {
 		return "Request an approval of"
 	}
 	return "Apply"
+}
+
+// query returns the parameters of a step.
+func (r *applier) query() url.Values {
+	query := url.Values{"namespace": {r.namespace}, "operator": {r.env.Getenv("USER")}}
+	if r.Comment != "" {
+		query.Set("comment", r.Comment)
+	}
+	return query
 }
 
 // apply sends the changes, in as few steps as possible.
@@ -407,19 +402,9 @@ func (r *applier) apply() error {
 			return err
 		}
 	}
-	for done := 0; done < len(r.report.Changes); {
-		n, size := 0, 0
-		var bodies []map[string]any
-		for _, c := range r.report.Changes[done:] {
-			if n == stepChanges || n > 0 && size+c.size > stepBytes {
-				break
-			}
-			bodies, n, size = append(bodies, c.body), n+1, size+c.size
-		}
-		query := url.Values{"namespace": {r.namespace}, "operator": {r.env.Getenv("USER")}}
-		if r.Comment != "" {
-			query.Set("comment", r.Comment)
-		}
+	done := 0
+	for _, step := range r.steps() {
+		n, bodies, query := len(step), bodiesOf(step), r.query()
 		path := "/changes"
 		if r.Request {
 			path = "/requests"

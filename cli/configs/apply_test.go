@@ -129,17 +129,17 @@ func TestPruneKeepsSkippedFiles(t *testing.T) {
 	s.Want(1, []string{"apply", other, "--prune"}, "--prune would delete 3 of the 3 configurations", "right folder?")
 	s.Want(2, []string{"apply", filepath.Join(dir, "typo"), "--prune"}, "cannot read")
 	s.Want(3, clitest.Words("get x"))
-	write(t, dir, map[string]string{"b": " \n"}) // blank files are skipped, and not deleted
-	s.Want(0, []string{"apply", dir, "--prune"}, "1 file was skipped")
+	write(t, dir, map[string]string{"b": " \n"}) // a blank file is no deletion
+	s.Want(1, []string{"apply", dir, "--prune"}, "b: blank content")
 	s.Want(0, clitest.Words("get b"), "b")
 	s.Want(0, []string{"apply", other, "--prune", "--force"})
 	s.Want(0, clitest.Words("ls -q"), "public/DEFAULT_GROUP/x\n")
 
-	// If the metadata lists only files in folders, top-level files are skipped but not deleted.
+	// If the metadata lists only files in folders, top-level files are refused, not deleted.
 	write(t, other, map[string]string{"g/a": "1", "g/b": "1"})
 	s.Want(0, []string{"apply", other, "--prune"}, "Applied 2 changes.")
 	write(t, other, map[string]string{".metadata.yml": "metadata:\n- {dataId: a, group: g, type: text, desc: d}\n"})
-	s.Want(0, []string{"apply", other, "--prune"}, "Applied 1 change.", "1 file was skipped")
+	s.Want(1, []string{"apply", other, "--prune"}, "x: not in a group folder")
 	s.Want(0, clitest.Words("get x"), "x")
 }
 

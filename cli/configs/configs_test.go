@@ -99,7 +99,9 @@ func TestConfigCommandErrors(t *testing.T) {
 		s.Want(tt.code, clitest.Words(tt.args), tt.text)
 	}
 	s.Stdin = "\xff\xfea\x00"
-	s.Want(1, clitest.Words("put app.yaml"), "UTF-16")
+	s.Want(0, clitest.Words("put app.yaml"), "converted the content from UTF-16")
+	s.Stdin = "caf\xe9s"
+	s.Want(1, clitest.Words("put app.yaml"), "not UTF-8")
 }
 
 func TestReadsFollowWritesOnOtherNodes(t *testing.T) {

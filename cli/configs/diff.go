@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // DiffCmd compares configurations.
@@ -83,7 +83,7 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 	case c.Name == "":
 		return c.namespaces(env, server)
 	}
-	k, err := c.Key(server, c.Name)
+	k, err := c.Key(env.Context(), server, c.Name)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,9 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 		a, b, err = c.withFile(env, server, k)
 	case c.With != "":
 		other := k
-		other.Namespace = c.With
+		if other.Namespace, err = server.FindNamespace(env.Context(), c.With); err != nil {
+			return err
+		}
 		if a, err = currentSide(env.Context(), server, k); err == nil {
 			b, err = currentSide(env.Context(), server, other)
 		}
@@ -144,6 +146,7 @@ func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.C
 	if err != nil {
 		return a, b, err
 	}
+	text, _ = importexport.ToUTF8(text) // as nacre put does
 	a, err = currentSide(env.Context(), server, k)
 	return a, diffSide{c.File, string(text)}, err
 }
@@ -198,7 +201,13 @@ func (c *DiffCmd) revisions(ctx context.Context, server *client.Client, k resour
 
 // namespaces compares all configurations of two namespaces.
 func (c *DiffCmd) namespaces(env *command.Env, server *client.Client) error {
-	from := cmp.Or(c.Namespace, server.Namespace)
+	from, err := server.ExistingNamespace(env.Context(), c.Namespace)
+	if err == nil {
+		c.With, err = server.ExistingNamespace(env.Context(), c.With)
+	}
+	if err != nil {
+		return client.AsNotFound(err)
+	}
 	if from == c.With {
 		return command.Usage("--with is %s, the namespace itself", from)
 	}
@@ -206,13 +215,6 @@ func (c *DiffCmd) namespaces(env *command.Env, server *client.Client) error {
 	pairs := make(map[resource.ConfigKey]*pair)
 	var order []resource.ConfigKey
 	for i, namespace := range []string{from, c.With} {
-		exists, err := server.NamespaceExists(env.Context(), namespace)
-		if err == nil && !exists {
-			err = command.Exit(command.ExitNotFound, fmt.Errorf("namespace %s not found", namespace))
-		}
-		if err != nil {
-			return err
-		}
 		query := url.Values{"namespace": {namespace}}
 		if c.Group != "" {
 			query.Set("group", c.Group)

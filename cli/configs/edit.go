@@ -53,7 +53,7 @@ type editSession struct {
 func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 	e := &editSession{EditCmd: c, env: env, server: server}
 	var err error
-	if e.key, err = c.Key(server, c.Name); err != nil {
+	if e.key, err = c.Key(env.Context(), server, c.Name); err != nil {
 		return err
 	}
 	if e.before, err = server.Config(env.Context(), e.key); err != nil {

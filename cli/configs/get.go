@@ -29,7 +29,7 @@ Exit codes: 0 printed, 3 not found, 1 failed, 2 invalid usage.`
 
 // Run implements the command.
 func (c *GetCmd) Run(env *command.Env, server *client.Client) error {
-	k, err := c.Key(server, c.Name)
+	k, err := c.Key(env.Context(), server, c.Name)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func (c *HistoryCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	k, err := c.Key(server, c.Name)
+	k, err := c.Key(env.Context(), server, c.Name)
 	if err != nil {
 		return err
 	}

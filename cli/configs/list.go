@@ -24,7 +24,7 @@ type LsCmd struct {
 
 // Run implements the command.
 func (c *LsCmd) Run(env *command.Env, server *client.Client) error {
-	query, err := c.query(server)
+	query, err := c.query(env, server)
 	if err != nil {
 		return err
 	}
@@ -42,11 +42,7 @@ func (c *LsCmd) Run(env *command.Env, server *client.Client) error {
 			return nil
 		}
 		if len(all) == 0 {
-			text := "No configurations found in namespace %s.\n"
-			if exists, err := server.NamespaceExists(env.Context(), query.Get("namespace")); err == nil && !exists && query.Get("namespace") != "*" {
-				text = "Namespace %s not found; nacre namespaces lists all.\n"
-			}
-			fmt.Fprintf(env.Stderr, text, query.Get("namespace"))
+			fmt.Fprintf(env.Stderr, "No configurations found in namespace %s.\n", query.Get("namespace"))
 			return nil
 		}
 		t := output.NewColumns(env.Stdout, "NAMESPACE", "GROUP", "DATA ID", "TYPE", "MODIFIED", "BY", "DESCRIPTION")
@@ -58,7 +54,7 @@ func (c *LsCmd) Run(env *command.Env, server *client.Client) error {
 }
 
 // query returns the parameters of the list.
-func (c *LsCmd) query(server *client.Client) (url.Values, error) {
+func (c *LsCmd) query(env *command.Env, server *client.Client) (url.Values, error) {
 	group, pattern, hasGroup := strings.Cut(c.Pattern, "/")
 	switch {
 	case !hasGroup:
@@ -75,8 +71,11 @@ func (c *LsCmd) query(server *client.Client) (url.Values, error) {
 		return nil, command.Usage("--all-namespaces contradicts --namespace=%s", namespace)
 	case c.AllNamespaces:
 		namespace = "*"
-	case namespace == "":
-		namespace = server.Namespace
+	case namespace != "*":
+		var err error
+		if namespace, err = server.ExistingNamespace(env.Context(), namespace); err != nil {
+			return nil, client.AsNotFound(err)
+		}
 	}
 	query := url.Values{"namespace": {namespace}}
 	for name, value := range map[string]string{"group": group, "dataId": pattern, "type": c.Type, "appName": c.App, "tag": c.Tag} {

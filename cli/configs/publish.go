@@ -152,6 +152,7 @@ func (p *publication) publish(env *command.Env, server *client.Client) (*changeR
 	if err != nil {
 		return nil, client.AsConflict(err)
 	}
+	server.WarnIfUnknown(p.key.Namespace, "publishing created the namespace "+p.key.Namespace)
 	if done.Result = resultUpdated; resp.Created {
 		done.Result = resultCreated
 	}

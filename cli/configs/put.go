@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -39,7 +38,7 @@ type PutCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*PutCmd) Help() string {
-	return `Publishes the exact bytes of the file. Attributes that you don't set keep their values. If nothing would change, nothing is written, not even to the history.
+	return `Publishes the exact bytes of the file; only UTF-16 and GBK are converted to UTF-8. Attributes that you don't set keep their values. If nothing would change, nothing is written, not even to the history.
 
 ` + client.NameHelp + `
 
@@ -48,7 +47,7 @@ Exit codes: 0 published or unchanged, 5 a condition (--if-md5, --if-revision, --
 
 // Run implements the command.
 func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
-	k, err := c.Key(server, c.Name)
+	k, err := c.Key(env.Context(), server, c.Name)
 	if err != nil {
 		return err
 	}
@@ -109,8 +108,9 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 			return "", fmt.Errorf("read standard input: %w", err)
 		}
 	}
-	if bytes.HasPrefix(b, []byte{0xff, 0xfe}) || bytes.HasPrefix(b, []byte{0xfe, 0xff}) {
-		return "", fmt.Errorf("%s is UTF-16; save it as UTF-8", cmp.Or(strings.Trim(c.File, "-"), "the content"))
+	b, from := importexport.ToUTF8(b)
+	if from != "" {
+		fmt.Fprintf(env.Stderr, "nacre: converted %s from %s to UTF-8\n", cmp.Or(strings.Trim(c.File, "-"), "the content"), from)
 	}
 	if reason := importexport.CheckText(b); reason != "" {
 		return "", fmt.Errorf("%s: %s", cmp.Or(strings.Trim(c.File, "-"), "the content"), reason)

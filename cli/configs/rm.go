@@ -36,7 +36,7 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 	var err error
 	keys := make([]resource.ConfigKey, len(c.Names))
 	for i, name := range c.Names {
-		if keys[i], err = c.Key(server, name); err != nil {
+		if keys[i], err = c.Key(env.Context(), server, name); err != nil {
 			return err
 		}
 	}
@@ -67,6 +67,7 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 			break
 		}
 		if !resp.Existed {
+			server.WarnIfUnknown(k.Namespace, k.String()+" was not deleted")
 			missing = append(missing, fmt.Errorf("configuration %s not found", k))
 			continue
 		}

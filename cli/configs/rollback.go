@@ -24,7 +24,7 @@ type RollbackCmd struct {
 
 // Run implements the command.
 func (c *RollbackCmd) Run(env *command.Env, server *client.Client) error {
-	k, err := c.Key(server, c.Name)
+	k, err := c.Key(env.Context(), server, c.Name)
 	if err != nil {
 		return err
 	}
@@ -73,6 +73,7 @@ func (c *RollbackCmd) Run(env *command.Env, server *client.Client) error {
 	if err := server.Call(env.Context(), http.MethodPost, "/restore", query, nil, &resp); err != nil {
 		return client.AsConflict(err)
 	}
+	server.WarnIfUnknown(k.Namespace, "restoring created the namespace "+k.Namespace)
 	done.MD5, done.Revision, done.InSync, done.Listeners = resp.MD5, resp.Revision, resp.InSync, resp.Listeners
 	problems := []error{done.report(env, &c.Flags)}
 	for _, canary := range resp.NotRestored {

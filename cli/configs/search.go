@@ -59,7 +59,11 @@ func (c *SearchCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	query := url.Values{"q": {text}}
 	if c.Namespace != "" {
-		query.Set("namespace", c.Namespace)
+		namespace, err := server.ExistingNamespace(env.Context(), c.Namespace)
+		if err != nil {
+			return client.AsNotFound(err)
+		}
+		query.Set("namespace", namespace)
 	}
 	page, err := c.find(env, server, query)
 	if err != nil {

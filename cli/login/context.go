@@ -88,6 +88,21 @@ func (c *ContextUseCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
+	if c.Namespace != "" {
+		c.checkNamespace(env)
+	}
 	_, err = fmt.Fprintf(env.Stdout, "Context %s is now the current one.\n", c.Name)
 	return err
+}
+
+// checkNamespace warns if the server doesn't know the new default namespace. Contexts also work without a
+// connection, so it is no error.
+func (c *ContextUseCmd) checkNamespace(env *command.Env) {
+	server, err := (&client.ServerFlags{Server: c.Name, User: client.DefaultUser}).ProvideClient(env)
+	if err == nil {
+		_, err = server.ExistingNamespace(env.Context(), c.Namespace)
+	}
+	if client.StatusCode(err) != 0 {
+		fmt.Fprintf(env.Stderr, "nacre: warning: %v\n", err)
+	}
 }

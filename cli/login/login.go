@@ -16,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Cmd logs in to a server and saves it as a context.
@@ -67,6 +66,15 @@ func (c *Cmd) Run(env *command.Env) error {
 			return err
 		}
 	}
+	if c.Namespace != "" {
+		server.Password, server.Token = "", saved.Token
+		if saved.Namespace, err = server.FindNamespace(env.Context(), c.Namespace); err != nil {
+			return err
+		}
+		if err := server.UnknownNamespace(saved.Namespace); err != nil {
+			fmt.Fprintf(env.Stderr, "nacre: warning: %v\n", err)
+		}
+	}
 	err = client.UpdateContexts(env, func(all *client.Contexts) error {
 		all.Servers[name], all.Current = saved, name
 		return nil
@@ -110,12 +118,6 @@ func (c *Cmd) target(all *client.Contexts) (name string, saved client.Context, e
 	}
 	if strings.Contains(name, "://") {
 		return "", saved, command.Usage("--name is %q, must not be an address", name)
-	}
-	if c.Namespace != "" {
-		if err := resource.CheckNamespace(c.Namespace); err != nil {
-			return "", saved, command.Usage("--namespace: %v", err)
-		}
-		saved.Namespace = c.Namespace
 	}
 	if c.CACert != "" {
 		if saved.CACert, err = filepath.Abs(c.CACert); err != nil {

@@ -79,6 +79,15 @@ func (c *TokenCreateCmd) Run(env *command.Env) error {
 	if c.Days > 0 {
 		expires = clock.Millis(clock.System{}) + int64(c.Days)*(24*time.Hour).Milliseconds()
 	}
+	for i, text := range c.Namespace {
+		if text == "*" || text == "" {
+			continue
+		}
+		if c.Namespace[i], err = server.FindNamespace(env.Context(), text); err != nil {
+			return err
+		}
+		server.WarnIfUnknown(c.Namespace[i], "the token will apply to it once it exists")
+	}
 	in := map[string]any{"name": c.Name, "access": c.Access, "namespaces": append([]string{}, c.Namespace...), "expiresMs": expires}
 	if c.Owner != "" {
 		in["owner"] = c.Owner

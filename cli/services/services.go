@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
@@ -29,11 +30,17 @@ type Cmd struct {
 func (*Cmd) Help() string {
 	return `Without NAME, lists the services of a namespace. With NAME, lists its instances.
 
-Exit codes: 0 listed, 3 the service does not exist, 1 failed, 2 invalid usage.`
+Exit codes: 0 listed, 3 the service or namespace does not exist, 1 failed, 2 invalid usage.`
 }
 
 // Run implements the command.
 func (c *Cmd) Run(env *command.Env, server *client.Client) error {
+	var err error
+	if c.Namespace != "*" {
+		if c.Namespace, err = server.FindNamespace(env.Context(), c.Namespace); err != nil {
+			return err
+		}
+	}
 	if c.Name != "" {
 		return c.instances(env, server)
 	}
@@ -47,10 +54,13 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 		Subscribers int    `json:"subscribers"`
 		Protected   bool   `json:"protected"`
 	}
-	query := url.Values{"namespace": {cmp.Or(c.Namespace, server.Namespace)}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}}
+	query := url.Values{"namespace": {c.Namespace}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}}
 	all, err := client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
+	if err == nil && len(all) == 0 { // services without instances don't make a namespace known
+		err = server.UnknownNamespace(c.Namespace)
+	}
 	if err != nil {
-		return err
+		return client.AsNotFound(err)
 	}
 	return c.Print(env.Stdout, all, func() error {
 		if len(all) == 0 {
@@ -89,10 +99,13 @@ func (c *Cmd) instances(env *command.Env, server *client.Client) error {
 		group, name = before, after
 	}
 	query := url.Values{
-		"namespace": {cmp.Or(c.Namespace, server.Namespace)}, "group": {cmp.Or(group, resource.DefaultGroup)}, "service": {name},
+		"namespace": {c.Namespace}, "group": {cmp.Or(group, resource.DefaultGroup)}, "service": {name},
 		"healthy": {strconv.FormatBool(c.Healthy)},
 	}
 	all, err := client.AllPages[instance](env.Context(), server, "/naming/instances", query, "instances")
+	if client.HasKind(err, fault.NotFound) {
+		err = cmp.Or(server.UnknownNamespace(c.Namespace), err)
+	}
 	if err != nil {
 		return client.AsNotFound(err)
 	}

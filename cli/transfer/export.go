@@ -1,7 +1,6 @@
 package transfer
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -22,7 +21,7 @@ import (
 
 // ExportCmd exports the configurations of a namespace to a ZIP file or a folder.
 type ExportCmd struct {
-	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID (default: that of the context, or public)."`
+	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public)."`
 	Out       string `placeholder:"PATH" help:"ZIP file or folder to write; - for standard output (default: nacos_config_export_<time>.zip in the current folder)."`
 	Format    string `enum:"zip,folder,auto" default:"auto" help:"zip or folder (default: folder if --out is a folder or ends with a slash)."`
 	Group     string `help:"Export only this group."`
@@ -49,9 +48,6 @@ func (c *ExportCmd) Run(env *command.Env) error {
 	if c.Everything {
 		return c.everything(env)
 	}
-	if err := resource.CheckNamespace(c.Namespace); err != nil {
-		return command.Usage("--namespace is %q, must have 1 to %d letters, digits, '_' or '-'", c.Namespace, resource.MaxNamespace)
-	}
 	if err := resource.CheckName(resource.FieldGroup, c.RootGroup); err != nil {
 		return command.Usage("--root-group: %v", err)
 	}
@@ -66,16 +62,12 @@ func (c *ExportCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	c.Namespace = cmp.Or(c.Namespace, server.Namespace)
-	exists, err := server.NamespaceExists(env.Context(), c.Namespace)
-	if err != nil {
+	if c.Namespace, err = server.ExistingNamespace(env.Context(), c.Namespace); err != nil {
 		return err
 	}
 	run := &exporter{ExportCmd: c, env: env, server: server}
 	if n, err := server.CountConfigs(env.Context(), c.Namespace); err != nil {
 		return err
-	} else if n == 0 && !exists {
-		return fmt.Errorf("namespace %s not found at %s", c.Namespace, server.URL)
 	} else if c.Group == "" && c.DataID == "" {
 		run.expected = n
 	}
@@ -156,7 +148,7 @@ func (r *exporter) fetchInto(f *os.File) (*importexport.Archive, error) {
 
 // missing returns an error if the ZIP file has fewer configurations than expected.
 func (r *exporter) missing(a *importexport.Archive) error {
-	if n := r.expected - len(a.Items); n > 0 {
+	if n := max(r.expected-len(a.Items), len(a.Unrecognized)); n > 0 {
 		return fmt.Errorf("%s not exported: deleted meanwhile, or the name contains '.' or '..' as a path element, which a ZIP file cannot contain", output.Plural(n, "configuration was", "configurations were"))
 	}
 	return nil
@@ -259,6 +251,11 @@ func (r *exporter) showFolder(w *folderWriter) {
 	}
 	if r.Metadata {
 		return
+	}
+	for _, p := range w.paths {
+		if rule, ignored := importexport.Ignore(p); ignored {
+			fmt.Fprintf(r.env.Stderr, "nacre: warning: import and apply will ignore %s (%s); export with --metadata to include it\n", output.Printable(p), rule.Rule)
+		}
 	}
 	if n := w.encrypted(); n > 0 {
 		fmt.Fprintf(r.env.Stderr, "nacre: %s exported without a data key and cannot be decrypted from the files; use --format zip to include the keys\n",

@@ -12,19 +12,19 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
-	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // ImportCmd imports configurations from a ZIP file or a folder.
 type ImportCmd struct {
 	Path             string  `arg:"" help:"ZIP file exported by Nacos or Nacre, a tar or tar.gz file with the same contents, a folder, or with --everything an archive written by nacre export --everything."`
-	Namespace        string  `placeholder:"ID" help:"Target namespace ID; public is the default namespace. Required, except with --everything."`
+	Namespace        string  `placeholder:"ID" help:"Target namespace ID or name; public is the default namespace. Required, except with --everything."`
 	Policy           string  `enum:"abort,skip,overwrite" default:"abort" help:"How to handle existing configurations with different content: abort (change nothing), skip or overwrite."`
 	DryRun           bool    `help:"Preview the changes without writing them."`
 	RootGroup        *string `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
 	CreateNamespace  bool    `help:"Create the namespace if it does not exist."`
-	Strict           bool    `help:"Fail without changes if a file must be skipped."`
+	Strict           bool    `help:"Import nothing if a file must be skipped."`
 	AllowMissingKeys bool    `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
 	Operator         string  `placeholder:"NAME" help:"User recorded in the history (default: your user name)."`
 	Yes              bool    `short:"y" help:"Overwrite without confirmation."`
@@ -45,11 +45,11 @@ func (*ImportCmd) Help() string {
 
 Letters, digits, '_', '-' and '.' are kept; '/' becomes ':', and any other byte becomes "::" with two hex digits. A name that no path maps to (x::y, ..) is stored in a file that starts with '='. The mapping is reversible: nacre export --format folder writes the same tree. A folder that contains a DEFAULT_GROUP folder with files, or .metadata.yml, is treated as an unpacked ZIP (--root-group ""). The type follows from the file extension. See docs/import.md for details.
 
-Blank files, files that are not UTF-8 or too large, links and special files are skipped with a reason. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept.
+Links are followed, and UTF-16 and GBK are converted to UTF-8. Hidden files and editor backups are ignored. Any other file that can't be imported is skipped with a reason, and the command fails after importing the rest. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept.
 
 ` + everythingHelp + `
 
-Exit codes: 0 everything was imported or is already up to date (or --dry-run), 1 failed completely or in part, or nothing to import, or a file was skipped with --strict, 2 invalid usage.`
+Exit codes: 0 everything was imported or is already up to date, 1 failed completely or in part, nothing to import, or a file was skipped (also with --dry-run), 2 invalid usage.`
 }
 
 // Run implements the command.
@@ -59,9 +59,6 @@ func (c *ImportCmd) Run(env *command.Env) error {
 		return c.everything(env)
 	case c.Namespace == "":
 		return command.Usage("missing flags: --namespace=ID")
-	}
-	if err := resource.CheckNamespace(c.Namespace); err != nil || c.Namespace == "" {
-		return command.Usage("--namespace is %q, must have 1 to %d letters, digits, '_' or '-'", c.Namespace, resource.MaxNamespace)
 	}
 	server, err := c.ProvideClient(env)
 	if err != nil {
@@ -87,14 +84,26 @@ type importer struct {
 	byState         map[string][]int // indexes of the items in each state
 	done            importResults
 	namespaceExists bool
+	// added counts the new configurations by group during check. Otherwise it is nil.
+	added map[string]int
 }
 
 func (r *importer) run() error {
 	if err := r.loadPlan(); err != nil {
 		return err
 	}
+	if r.DryRun || r.Strict {
+		if err := r.check(); err != nil {
+			return err
+		}
+	}
 	r.showPlan()
 	r.warn()
+	return errors.Join(r.src.SkippedError(), r.finish())
+}
+
+// finish imports the valid files, unless the flags or the user prevent it.
+func (r *importer) finish() error {
 	conflicts := len(r.byState[stateConflict])
 	switch {
 	case conflicts+len(r.byState[stateNew])+len(r.byState[stateSame]) == 0:
@@ -103,6 +112,10 @@ func (r *importer) run() error {
 		return fmt.Errorf("files were skipped and --strict is set; nothing was changed")
 	case r.DryRun:
 		fmt.Fprintln(r.env.Stdout, "\nDry run: nothing was changed.")
+		if conflicts > 0 && r.Policy == "abort" {
+			fmt.Fprintf(r.env.Stderr, "nacre: warning: without --policy skip or overwrite, the import would be refused: %s with different content\n",
+				output.Plural(conflicts, "configuration exists", "configurations exist"))
+		}
 		return nil
 	case conflicts > 0 && r.Policy == "abort":
 		return fmt.Errorf("%s with different content; nothing was changed\nUse --policy skip to keep existing configurations, or --policy overwrite to replace them.", output.Plural(conflicts, "configuration exists", "configurations exist"))
@@ -117,9 +130,8 @@ func (r *importer) run() error {
 	return r.write()
 }
 
-// warn prints warnings about skipped files and missing data keys to standard error.
+// warn prints warnings about missing data keys to standard error.
 func (r *importer) warn() {
-	r.src.WarnSkipped(r.env.Stderr)
 	keyless := 0
 	for _, state := range []string{stateNew, stateConflict} {
 		for _, i := range r.byState[state] {
@@ -136,12 +148,13 @@ func (r *importer) warn() {
 
 // loadPlan requests the state of every item from the server.
 func (r *importer) loadPlan() error {
-	exists, err := r.server.NamespaceExists(r.env.Context(), r.Namespace)
-	if err != nil {
+	id, err := r.server.ExistingNamespace(r.env.Context(), r.Namespace)
+	switch r.Namespace, r.namespaceExists = id, err == nil; {
+	case err == nil:
+	case !client.HasKind(err, fault.NotFound) || id == "":
 		return err
-	}
-	if r.namespaceExists = exists; !exists && !r.CreateNamespace {
-		return fmt.Errorf("namespace %s not found at %s; use --create-namespace to create it", r.Namespace, r.server.URL)
+	case !r.CreateNamespace:
+		return fmt.Errorf("%w\nUse --create-namespace to create it at %s.", err, r.server.URL)
 	}
 	const chunk = 5000
 	for part := range slices.Chunk(r.src.Items, chunk) {
@@ -158,7 +171,7 @@ func (r *importer) loadPlan() error {
 	for i, row := range r.plan {
 		if row.State == stateInvalid {
 			r.src.Skipped = append(r.src.Skipped, source.SkippedFile{
-				Path: r.src.Items[i].Path, Kind: "rejected by the server", Text: row.Reason,
+				Path: r.src.Items[i].Path, Kind: source.KindRefused, Text: row.Reason,
 			})
 			continue
 		}
@@ -185,12 +198,13 @@ func (r *importer) showPlan() {
 	}[r.Policy])
 	t.Row("invalid", len(r.src.Skipped), r.src.Reasons())
 	if n := len(r.src.Ignored); n > 0 {
-		t.Row("ignored", n, "system or version control files")
+		t.Row("ignored", n, "hidden files, system files, editor backups or documentation")
 	}
 	t.Flush()
 	r.list("new", r.byState[stateNew])
 	r.list("conflict", r.byState[stateConflict])
 	r.listSkipped()
+	r.src.WriteNotes(out, r.Verbose)
 }
 
 func (r *importer) list(title string, items []int) {
@@ -266,14 +280,17 @@ type importResults struct {
 	failed  []source.SkippedFile
 }
 
-// write imports the new configurations. With the overwrite policy, it also imports conflicting ones, provided that
-// their content on the server hasn't changed since the preview.
-func (r *importer) write() error {
-	todo := r.byState[stateNew]
+// todo returns the indexes of the items to write: the new ones and, with the overwrite policy, the conflicting ones.
+func (r *importer) todo() []int {
 	if r.Policy == "overwrite" {
-		todo = append(todo, r.byState[stateConflict]...)
-		todo = append(todo, r.withKeys()...)
+		return slices.Concat(r.byState[stateNew], r.byState[stateConflict], r.withKeys())
 	}
+	return r.byState[stateNew]
+}
+
+// write imports the configurations, provided that their content on the server hasn't changed since the preview.
+func (r *importer) write() error {
+	todo := r.todo()
 	done := &r.done
 	done.results, done.rows = make(map[string]int), make(map[string]importRow)
 	bar := output.NewProgressBar(r.env.Stderr, "importing", len(todo))
@@ -310,14 +327,17 @@ func (r *importer) send(todo []int, done *importResults, bar *output.ProgressBar
 			return nil
 		}
 		rows, err := r.publish(policy, batch)
-		if code := client.StatusCode(err); code != 0 && len(batch) == 1 && code != http.StatusServiceUnavailable {
+		if code := client.StatusCode(err); code != 0 && len(batch) == 1 && code != http.StatusServiceUnavailable && !client.LacksDryRun(err) {
 			rows, err = []importRow{{Result: "refused", Reason: err.Error()}}, nil
 		}
 		if err != nil {
 			return err
 		}
 		for j, row := range rows {
-			done.count(r.src.Items[at[j]].Path, row)
+			it := &r.src.Items[at[j]]
+			if done.count(it.Path, row); r.added != nil && row.Result == "created" {
+				r.added[it.Group]++
+			}
 		}
 		bar.Add(len(batch))
 		clear(batch)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/archive"
 	"github.com/nacre-server/nacre/cli/internal/source"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // importReport is the result of nacre import as JSON.
@@ -14,11 +15,12 @@ type importReport struct {
 	Server string `json:"server"`
 	DryRun bool   `json:"dryRun"`
 	// With --everything, Namespace, Configs and Skipped are omitted. Without it, Kinds and Problems are omitted.
-	Namespace string               `json:"namespace,omitempty"`
-	Configs   []importOutcome      `json:"configs,omitempty"`
-	Skipped   []source.SkippedFile `json:"skipped,omitempty"`
-	Kinds     []archive.KindCounts `json:"kinds,omitempty"`
-	Problems  []archive.Problem    `json:"problems,omitempty"`
+	Namespace string                 `json:"namespace,omitempty"`
+	Configs   []importOutcome        `json:"configs,omitempty"`
+	Skipped   []source.SkippedFile   `json:"skipped,omitempty"`
+	Ignored   []importexport.Ignored `json:"ignored,omitempty"`
+	Kinds     []archive.KindCounts   `json:"kinds,omitempty"`
+	Problems  []archive.Problem      `json:"problems,omitempty"`
 }
 
 // importOutcome is one configuration. State is the state before the import: new, same or conflict. Result is
@@ -50,6 +52,6 @@ func (r *importer) report(out io.Writer, err error) error {
 		}
 		all.Configs = append(all.Configs, o)
 	}
-	all.Skipped = r.src.Skipped
+	all.Skipped, all.Ignored = r.src.Skipped, r.src.Ignored
 	return cmp.Or(err, r.PrintData(out, all))
 }

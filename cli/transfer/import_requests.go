@@ -50,14 +50,18 @@ type importRow struct {
 	Reason string `json:"reason"`
 }
 
-// publish imports configurations. The rows are in the order of the items.
+// publish imports configurations or, during check, only tests them. The rows are in the order of the items.
 func (r *importer) publish(policy string, items []importItem) ([]importRow, error) {
 	var resp struct{ Configs []importRow }
 	query := url.Values{"namespace": {r.Namespace}, "policy": {policy}, "operator": {r.Operator}}
 	if r.AllowMissingKeys {
 		query.Set("allowMissingKeys", "true")
 	}
-	in := map[string][]importItem{"configs": items}
+	in := map[string]any{"configs": items}
+	if r.added != nil {
+		query.Set("dryRun", "true")
+		in["added"] = r.added
+	}
 	if err := r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp); err != nil {
 		return nil, err
 	}

@@ -23,10 +23,10 @@ func TestSkippedFilesDetermineExitCode(t *testing.T) {
 		writes bool
 	}{
 		{name: "nothing skipped", files: map[string]string{"g/ok.yml": "a: 1", ".git/config": "x", "g/.DS_Store": "x"}, args: []string{"--strict"}, writes: true},
-		{name: "one skipped", files: map[string]string{"g/ok.yml": "a: 1", "g/gbk.yml": "# \xc5\xe4\xd6\xc3"}, stderr: "1 file was skipped: not UTF-8: 1", writes: true},
-		{name: "one skipped, strict", files: map[string]string{"g/ok.yml": "a: 1", "g/gbk.yml": "# \xc5\xe4\xd6\xc3"}, args: []string{"--strict"}, code: command.ExitFail, stderr: "files were skipped and --strict is set"},
+		{name: "one skipped", files: map[string]string{"g/ok.yml": "a: 1", "g/latin.yml": "# caf\xe9s"}, code: command.ExitFail, stderr: "1 file was skipped: not UTF-8: 1", writes: true},
+		{name: "one skipped, strict", files: map[string]string{"g/ok.yml": "a: 1", "g/latin.yml": "# caf\xe9s"}, args: []string{"--strict"}, code: command.ExitFail, stderr: "files were skipped and --strict is set"},
 		{name: "one skipped, strict, dry run", files: map[string]string{"g/ok.yml": "a: 1", "g/gbk.yml": "# \xc5"}, args: []string{"--strict", "--dry-run"}, code: command.ExitFail, stderr: "1 file was skipped"},
-		{name: "all skipped", files: map[string]string{"g/gbk.yml": "# \xc5\xe4\xd6\xc3"}, code: command.ExitFail, stderr: "nothing to import in"},
+		{name: "all skipped", files: map[string]string{"g/latin.yml": "# caf\xe9s"}, code: command.ExitFail, stderr: "nothing to import in"},
 		{name: "an empty folder", code: command.ExitFail, stderr: "nothing to import in"},
 		{name: "all there already", files: map[string]string{"g/ok.yml": "a: 1"}, there: true, writes: true},
 	} {
@@ -63,7 +63,7 @@ func TestImportAcceptsUnpackedArchiveInWrapperFolder(t *testing.T) {
 			files: map[string]string{"export/DEFAULT_GROUP/a": "a", "export/g/b": "b"}, want: map[string]string{"DEFAULT_GROUP/a": "a", "g/b": "b"}, note: "it contains export/DEFAULT_GROUP/a",
 		},
 		"one among other files": {
-			files: map[string]string{"export/.metadata.yml": metadata, "conf/b": "b"}, want: map[string]string{"conf/b": "b"}, note: "import the folder that contains it separately",
+			files: map[string]string{"export/.metadata.yml": metadata, "conf/b": "b"}, want: map[string]string{"conf/b": "b"}, note: "import the folder that contains it separately", code: command.ExitFail,
 		},
 		"two of them": {files: map[string]string{"dev/.metadata.yml": metadata, "dev/g/b": "b", "prod/.metadata.yml": metadata, "prod/g/b": "b"}, want: map[string]string{}, code: command.ExitFail},
 	} {

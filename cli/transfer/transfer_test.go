@@ -219,7 +219,7 @@ func TestImportConflictsRequirePolicy(t *testing.T) {
 		stderr string
 	}{
 		{"without one", nil, command.ExitFail, map[string]string{"g/a": "theirs", "g/same": "s"}, []string{"new 1", "same 1", "conflict 1"}, "1 configuration exists with different content; nothing was changed"},
-		{"dry run", []string{"--dry-run"}, command.ExitOK, map[string]string{"g/a": "theirs", "g/same": "s"}, []string{"conflict 1"}, ""},
+		{"dry run", []string{"--dry-run"}, command.ExitOK, map[string]string{"g/a": "theirs", "g/same": "s"}, []string{"conflict 1"}, "the import would be refused"},
 		{"skip", []string{"--policy", "skip"}, command.ExitOK, map[string]string{"g/a": "theirs", "g/b": "b", "g/same": "s"}, []string{"created 1", "updated 0", "same 1", "skipped 1"}, ""},
 		{"overwrite", []string{"--policy", "overwrite"}, command.ExitOK, map[string]string{"g/a": "ours", "g/b": "b", "g/same": "s"}, []string{"created 1", "updated 1", "same 1", "skipped 0"}, ""},
 		{"a word that is none", []string{"--policy", "merge"}, command.ExitUsage, map[string]string{"g/a": "theirs", "g/same": "s"}, nil, "--policy"},
@@ -273,18 +273,18 @@ func TestImportListsSkippedFiles(t *testing.T) {
 		"g/ok": "x", "g/blank": " \n", "g/binary": "\x00\xff", "g/empty": "", "g/large": strings.Repeat("x", 1<<20+1),
 		"g/" + strings.Repeat("long", 63): "x", "g/" + strings.Repeat("中", 40): "x", ".git/config": "x",
 	})
-	if err := os.Symlink("ok", filepath.Join(dir, "g/link")); err != nil {
+	if err := os.Symlink("gone", filepath.Join(dir, "g/link")); err != nil {
 		t.Fatal(err)
 	}
 	if err := syscall.Mkfifo(filepath.Join(dir, "g/pipe"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	code, out, stderr := b.run(t, "import", dir, "--namespace", "dev")
-	if code != command.ExitOK || !strings.Contains(stderr, "7 files were skipped: blank: 2, ") {
+	if code != command.ExitFail || !strings.Contains(stderr, "7 files were skipped: blank: 2, ") {
 		t.Errorf("code %d, %s", code, stderr)
 	}
 	contains(t, out, "new 2", "invalid 7", "ignored 1", "blank: 2", "not UTF-8: 1", "symbolic link: 1", "special file: 1", "rejected by the server: 1",
-		"g/blank blank content", "g/binary not UTF-8: invalid byte 1", "g/link symbolic links are not followed", "g/pipe not a regular file: named pipe",
+		"g/blank blank content", "g/binary not UTF-8: invalid byte 1", "g/link cannot follow the link to gone", "g/pipe not a regular file: named pipe",
 		"the data ID would have 480 characters, at most 256 are allowed", "the content has 1048577 bytes, at most 1048576 are allowed")
 	if n := len(b.all("dev")); n != 2 {
 		t.Errorf("%d configurations", n)
@@ -297,7 +297,7 @@ func TestImportZIPKeepsAttributes(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "x.zip")
 	writeZIP(t, file, [][2]string{{"g/a.yaml", "a: 1\n"}, {"g/extra", "x"}, {"top", "x"}, {".metadata.yml", "metadata:\n- {appName: app, configTags: 'x,y', dataId: a.yaml, desc: d, group: g, type: json}\n- {dataId: gone, group: g, type: text}\n"}})
 	code, out, stderr := b.run(t, "import", file, "--namespace", "dev")
-	if code != command.ExitOK || !strings.Contains(stderr, "3 files were skipped") {
+	if code != command.ExitFail || !strings.Contains(stderr, "3 files were skipped") {
 		t.Fatalf("code %d, %s", code, stderr)
 	}
 	contains(t, out, "created 1", "invalid 3", "top the path is not group/dataId", "g/extra missing from the metadata", "g/gone listed in the metadata, but missing from the archive")
@@ -356,7 +356,7 @@ func TestImportDetectsUnpackedZIP(t *testing.T) {
 			b := newBackend(t)
 			dir := writeTree(t, map[string]string{"DEFAULT_GROUP/a": "a", "g/b": "b", "README": "r", extra[0]: extra[1]})
 			_, out, _ := b.run(t, "import", dir, "--namespace", "dev")
-			contains(t, out, "treated as an unpacked Nacos ZIP", "README not in a group folder")
+			contains(t, out, "treated as an unpacked Nacos ZIP", "README (documentation)")
 			want := map[string]string{"DEFAULT_GROUP/a": "a", "g/b": "b"}
 			if !strings.HasPrefix(extra[0], ".") {
 				want[extra[0]] = extra[1]
@@ -420,7 +420,7 @@ func TestImportAndExportUsage(t *testing.T) {
 		want string
 	}{
 		{"not found at", []string{"import", dir}, command.ExitUsage, "--namespace"},
-		{"an illegal namespace", []string{"import", dir, "--namespace", "a b"}, command.ExitUsage, "--namespace is"},
+		{"an illegal namespace", []string{"import", dir, "--namespace", "a b"}, command.ExitUsage, `namespace "a b" not found`},
 		{"a path that is not there", []string{"import", dir + "/none", "--namespace", "dev"}, command.ExitUsage, "no such file"},
 		{"a file that is no ZIP", []string{"import", text, "--namespace", "dev"}, command.ExitFail, "not a ZIP"},
 		{"a device", []string{"import", "/dev/null", "--namespace", "dev"}, command.ExitUsage, "neither an archive nor a folder"},

@@ -63,6 +63,12 @@ func (c *Cmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
+	if c.Namespace != "" {
+		if c.Namespace, err = server.FindNamespace(env.Context(), c.Namespace); err != nil {
+			return err
+		}
+		server.WarnIfUnknown(c.Namespace, "waiting for events of this namespace anyway")
+	}
 	server.Transport.ResponseHeaderTimeout = 30 * time.Second
 	w := &watcher{Cmd: c, env: env, server: server, lastID: c.Since}
 	err = w.run(env.Context())

@@ -23,6 +23,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/nacre"
@@ -47,7 +49,9 @@ func (h *testFeed) serve(t *testing.T) string {
 	t.Helper()
 	draining, drain := context.WithCancel(context.Background())
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true})
-	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{Clock: clock.System{}, Log: slog.New(slog.DiscardHandler)}, Feed: h.Feed, Draining: draining})
+	namespaces, _ := namespace.New(clock.System{}, namespace.Options{Used: func() []string { return []string{"dev"} }})
+	configs, _ := config.New(clock.System{}, config.Options{})
+	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{Namespaces: namespaces, Configs: configs, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler)}, Feed: h.Feed, Draining: draining})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -21,8 +21,9 @@ import (
 // wantedFiles is the number of input files. If /etc has fewer, files of installed packages fill the gap.
 const wantedFiles = 1000
 
-// snapshot copies the machine's configuration files, links included, so that nothing changes under a test.
-func snapshot(t *testing.T) (dir string, links int) {
+// snapshot copies the machine's configuration files, so that nothing changes under a test. It leaves out links,
+// which lead to the live system.
+func snapshot(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	n := 0
@@ -38,12 +39,6 @@ func snapshot(t *testing.T) (dir string, links int) {
 			return nil
 		}
 		to := filepath.Join(dir, strings.TrimPrefix(p, "/etc"))
-		if d.Type()&fs.ModeSymlink != 0 {
-			if target, err := os.Readlink(p); err == nil && os.MkdirAll(filepath.Dir(to), 0o755) == nil && os.Symlink(target, to) == nil {
-				links++
-			}
-			return nil
-		}
 		if d.Type().IsRegular() && copyFile(p, to) {
 			n++
 		}
@@ -71,8 +66,8 @@ func snapshot(t *testing.T) (dir string, links int) {
 			t.Fatal(err)
 		}
 	}
-	t.Logf("%d files and %d links of /etc, %d files of installed packages", etc, links, n-etc)
-	return dir, links
+	t.Logf("%d files of /etc, %d files of installed packages", etc, n-etc)
+	return dir
 }
 
 // oddities are unusual files that not every machine has.
@@ -92,7 +87,7 @@ var oddities = tree{
 	"odd/a:b":                "a colon in the name",
 	"odd/=a:b":               "a name with the mark",
 	"odd/\xff\xfe":           "a name that is no text",
-	"odd/utf-16":             "\xff\xfea\x00",
+	"odd/cut utf-16":         "\xff\xfea",
 	"odd/latin-1":            "caf\xe9",
 	"odd/cut":                "a\xe4\xb8",
 	"odd/surrogate":          "\xed\xa0\x80",
@@ -117,10 +112,11 @@ func md5Hex(s string) string {
 func TestEtcFilesRoundTrip(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
-	dir, links := snapshot(t)
+	dir := snapshot(t)
 	oddities.write(t, dir)
 	layout := importexport.Layout{RootGroup: resource.DefaultGroup}
 	all := readTree(t, dir)
+	all.dropAltered(t, dir)
 	files := importable(all, layout)
 	if len(files) < 100 {
 		t.Fatalf("this machine has only %d text files", len(files))
@@ -135,8 +131,8 @@ func TestEtcFilesRoundTrip(t *testing.T) {
 	if n := number(t, out, "result", "created"); n != len(files) {
 		t.Errorf("%d configurations were created, of %d files", n, len(files))
 	}
-	if n := number(t, out, "result", "invalid"); n != len(all)-len(files)+links {
-		t.Errorf("%d were left out, of %d files and %d links", n, len(all)-len(files), links)
+	if n := number(t, out, "result", "invalid"); n != len(all)-len(files) {
+		t.Errorf("%d were left out, of %d files", n, len(all)-len(files))
 	}
 	checkServed(t, s, "etc", files, layout)
 

@@ -216,6 +216,7 @@ func TestSpringConfigFilesRoundTrip(t *testing.T) {
 	s := servertest.Start(t)
 	dir := t.TempDir()
 	all.write(t, dir)
+	all.dropAltered(t, dir)
 	layout := importexport.Layout{RootGroup: resource.DefaultGroup}
 	files := importable(all, layout)
 

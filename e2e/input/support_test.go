@@ -32,11 +32,12 @@ func nacre(t *testing.T, s *servertest.Server, args ...string) (code int, stdout
 	return code, out.String(), errOut.String()
 }
 
-// must runs a CLI command and fails the test unless it succeeds.
+// must runs a CLI command and fails the test unless it succeeds, or fails only because of skipped files.
 func must(t *testing.T, s *servertest.Server, args ...string) string {
 	t.Helper()
 	code, out, stderr := nacre(t, s, args...)
-	if code != cli.ExitOK || stderr != "" && !strings.Contains(stderr, " were skipped: ") {
+	onlySkipped := code == cli.ExitFail && strings.Contains(stderr, " skipped: ") && strings.Count(stderr, "\n") == 2
+	if !onlySkipped && (code != cli.ExitOK || stderr != "") {
 		t.Fatalf("nacre %s: exit code %d\n%s\n%s", strings.Join(args, " "), code, stderr, out)
 	}
 	return out
@@ -108,6 +109,21 @@ func compare(t *testing.T, want, got tree) {
 	for p := range got {
 		if _, ok := want[p]; !ok {
 			t.Errorf("%q came back, but was not there", p)
+		}
+	}
+}
+
+// dropAltered deletes the files that an import ignores or converts, which can't come back as they are.
+func (f tree) dropAltered(t *testing.T, dir string) {
+	t.Helper()
+	for p, content := range f {
+		_, ignored := importexport.Ignore(p)
+		if _, from := importexport.ToUTF8([]byte(content)); !ignored && from == "" {
+			continue
+		}
+		delete(f, p)
+		if err := os.Remove(filepath.Join(dir, p)); err != nil {
+			t.Fatal(err)
 		}
 	}
 }

@@ -37,6 +37,10 @@ type Client struct {
 	warnings io.Writer
 	// hintTimeout is command.Env.HintTimeout.
 	hintTimeout time.Duration
+
+	// namespaceIDs caches the results of FindNamespace, and `unknown` has the errors for those that it didn't find.
+	namespaceIDs map[string]string
+	unknown      map[string]error
 }
 
 // Anonymous returns a copy of c without credentials.
@@ -173,6 +177,7 @@ func (c *Client) send(
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
+	req.Header.Set("Nacre-Namespace", "id") // see FindNamespace
 	if body != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}

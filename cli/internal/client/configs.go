@@ -89,6 +89,9 @@ func (c *Client) ExistingConfig(ctx context.Context, k resource.ConfigKey) (*Con
 // ID elsewhere, or else a similar data ID.
 func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error {
 	text := fmt.Sprintf("configuration %s not found", k)
+	if err := c.UnknownNamespace(k.Namespace); err != nil {
+		return command.Exit(command.ExitNotFound, fmt.Errorf("%s: %w", text, err))
+	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.hintTimeout, 2*time.Second))
 	defer cancel()
 	elsewhere, _, err := OnePage[ConfigRow](ctx, c, "/configs", url.Values{"namespace": {"*"}, "dataId": {k.DataID}, "size": {"5"}}, "configs")

@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"net"
@@ -107,7 +108,7 @@ func (f *ServerFlags) rootCAs(env *command.Env) (*x509.CertPool, error) {
 
 // ConfigFlags select a server, and the namespace and group of a configuration.
 type ConfigFlags struct {
-	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID (default: that of the context, or public)."`
+	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public)."`
 	Group     string `short:"g" placeholder:"GROUP" help:"Group (default: DEFAULT_GROUP)."`
 	ServerFlags
 }
@@ -115,8 +116,9 @@ type ConfigFlags struct {
 // NameHelp is the help text about the names that ConfigFlags.Key accepts.
 const NameHelp = `NAME is a data ID, with --namespace and --group if needed, or the long form GROUP/DATAID or NAMESPACE/GROUP/DATAID, as other commands print it.`
 
-// Key returns the key of a configuration: a data ID, group/dataId or namespace/group/dataId.
-func (f *ConfigFlags) Key(c *Client, name string) (resource.ConfigKey, error) {
+// Key returns the key of a configuration: a data ID, group/dataId or namespace/group/dataId. It looks up the
+// namespace with Client.FindNamespace.
+func (f *ConfigFlags) Key(ctx context.Context, c *Client, name string) (resource.ConfigKey, error) {
 	k := resource.ConfigKey{Namespace: f.Namespace, Group: f.Group}
 	parts := strings.Split(name, "/")
 	if len(parts) > 3 {
@@ -125,14 +127,16 @@ func (f *ConfigFlags) Key(c *Client, name string) (resource.ConfigKey, error) {
 	k.DataID = parts[len(parts)-1]
 	for i, to := range []*string{&k.Group, &k.Namespace}[:len(parts)-1] {
 		part, flag := parts[len(parts)-2-i], []string{"--group", "--namespace"}[i]
-		if *to != "" && *to != part {
+		if *to != "" && *to != part && (i == 0 || !c.sameNamespace(ctx, *to, part)) {
 			return k, command.Usage("%q contradicts %s=%s", name, flag, *to)
 		}
 		*to = part
 	}
-	k.Namespace, k.Group = cmp.Or(k.Namespace, c.Namespace), cmp.Or(k.Group, resource.DefaultGroup)
-	if err := resource.CheckKey(k); err != nil {
+	k.Group = cmp.Or(k.Group, resource.DefaultGroup)
+	err := resource.CheckKey(resource.ConfigKey{Group: k.Group, DataID: k.DataID})
+	if err != nil {
 		return k, command.Usage("%v", err)
 	}
-	return k, nil
+	k.Namespace, err = c.FindNamespace(ctx, k.Namespace)
+	return k, err
 }

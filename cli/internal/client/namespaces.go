@@ -17,7 +17,7 @@ func (c *Client) NamespaceExists(ctx context.Context, id string) (bool, error) {
 		_, err = c.CountConfigs(ctx, id) // the server also hides namespaces for which the user has no permission
 		return false, err
 	}
-	return err == nil, err
+	return err == nil && ns.ID == id, err // the server also finds a namespace that has id as its name
 }
 
 // CreateNamespace creates a namespace unless it exists.

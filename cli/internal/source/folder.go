@@ -1,12 +1,12 @@
 package source
 
 import (
+	"bytes"
 	"crypto/md5"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -21,14 +21,15 @@ import (
 )
 
 type folderSource struct {
-	root *os.Root
+	root string
 	*Source
 }
 
 // folderScan is a running scan of a folder.
 type folderScan struct {
 	Source
-	root     *os.Root
+	root     string // absolute path of the folder
+	entries  int    // number of files and folders so far
 	layout   importexport.Layout
 	metadata *importexport.Metadata
 	paths    []string
@@ -40,91 +41,35 @@ type folderScan struct {
 }
 
 func readFolder(path string, rootGroup *string) (*Source, error) {
-	root, err := os.OpenRoot(path)
+	root, err := filepath.EvalSymlinks(path)
+	if err == nil && !filepath.IsAbs(root) {
+		var wd string
+		if wd, err = os.Getwd(); err == nil {
+			root, err = filepath.EvalSymlinks(wd + string(filepath.Separator) + root)
+		}
+	}
 	if err != nil {
 		return nil, command.Usage("cannot read %s: %v", path, command.Cause(err))
 	}
 	r := &folderScan{root: root}
-	if err := r.walk(path); err != nil {
-		root.Close()
+	if err := r.walk("", nil); err != nil {
 		return nil, err
 	}
 	if err := r.chooseLayout(rootGroup); err != nil {
-		root.Close()
 		return nil, err
 	}
+	r.addListed()
 	for _, p := range r.paths {
 		r.add(p)
 	}
 	slices.SortStableFunc(r.Skipped, func(a, b SkippedFile) int { return strings.Compare(a.Path, b.Path) })
-	r.NameOf = func(path string) (importexport.Name, error) { return r.layout.Key(strings.TrimPrefix(path, r.top)) }
+	r.pathOf = func(n importexport.Name) string { return r.top + r.layout.Path(n) }
 	r.reader = &folderSource{root, &r.Source}
 	return &r.Source, nil
 }
 
 func (r *folderScan) skip(path, kind, format string, args ...any) {
 	r.Skipped = append(r.Skipped, SkippedFile{path, kind, fmt.Sprintf(format, args...)})
-}
-
-// walk lists the files of the folder. It doesn't use an fs.FS, because that rejects names that aren't valid
-// UTF-8.
-func (r *folderScan) walk(path string) error {
-	top, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		return command.Usage("cannot read %s: %v", path, command.Cause(err))
-	}
-	return filepath.WalkDir(top, func(p string, d fs.DirEntry, err error) error {
-		rel, relErr := filepath.Rel(top, p)
-		if relErr != nil {
-			return relErr
-		}
-		return r.visit(filepath.ToSlash(rel), d, err)
-	})
-}
-
-// visit collects regular files. Everything else is recorded as skipped.
-func (r *folderScan) visit(path string, d fs.DirEntry, err error) error {
-	switch {
-	case err != nil && path == ".":
-		return fmt.Errorf("read folder: %w", command.Cause(err))
-	case err != nil:
-		r.skip(path, "unreadable", "%v", command.Cause(err))
-		if d != nil && d.IsDir() {
-			return fs.SkipDir
-		}
-		return nil
-	case path != "." && isIgnored(d.Name()):
-		r.Ignored = append(r.Ignored, path)
-		if d.IsDir() {
-			return fs.SkipDir
-		}
-		return nil
-	case d.IsDir():
-		return nil
-	case d.Type()&fs.ModeSymlink != 0:
-		r.skip(path, "symbolic link", "symbolic links are not followed")
-	case !d.Type().IsRegular():
-		r.skip(path, "special file", "not a regular file: %s", kindOf(d.Type()))
-	default:
-		r.paths = append(r.paths, path)
-	}
-	return nil
-}
-
-// isIgnored reports whether a file or folder of this name belongs to the operating system or to version
-// control.
-func isIgnored(name string) bool {
-	return name == ".git" || name == ".hg" || name == ".svn" || importexport.IsSystemFile(name)
-}
-
-func kindOf(m fs.FileMode) string {
-	switch {
-	case m&fs.ModeNamedPipe != 0:
-		return "named pipe"
-	case m&fs.ModeSocket != 0:
-		return "socket"
-	}
-	return "device"
 }
 
 // chooseLayout determines how file paths map to groups. An unpacked Nacos archive has a folder for every group. It
@@ -166,12 +111,12 @@ func (r *folderScan) chooseLayout(rootGroup *string) error {
 
 // readMetadata reads the metadata file at p.
 func (r *folderScan) readMetadata(p string) error {
-	f, err := r.root.Open(p)
+	content, err := os.ReadFile(filepath.Join(r.root, p))
 	if err != nil {
 		return fmt.Errorf("cannot read %s: %w", p, command.Cause(err))
 	}
-	defer f.Close()
-	if r.metadata, err = importexport.ParseMetadata(path.Base(p), f); err != nil {
+	content, _ = importexport.ToUTF8(content)
+	if r.metadata, err = importexport.ParseMetadata(path.Base(p), bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("%s: %s", p, fault.TextOf(err))
 	}
 	r.metadataPath = p
@@ -222,21 +167,21 @@ func (r *folderScan) add(p string) {
 		return
 	}
 	name, err := r.layout.Key(strings.TrimPrefix(p, r.top))
-	if err != nil {
+	switch {
+	case err != nil && r.layout.RootGroup == "" && path.Dir(p) == path.Clean(r.top) && importexport.IsReadme(p):
+		r.Ignored = append(r.Ignored, importexport.Ignored{Path: p, Rule: importexport.RuleReadme})
+		return
+	case err != nil:
 		r.skip(p, "empty name", "%v", err)
 		return
 	}
-	content, reason := readText(r.root, p)
-	switch {
-	case reason != nil && reason.Kind == kindSystem:
-		r.Ignored = append(r.Ignored, p)
-		return
-	case reason != nil:
-		r.skip(p, reason.Kind, "%s", reason.Text)
+	content, encoding, reason := readText(r.root, p)
+	if reason != nil {
+		r.Skipped = append(r.Skipped, *reason)
 		return
 	}
 	it := Item{
-		Description: importexport.Describe(name), Path: p, Size: int64(len(content)), MD5: MD5(content),
+		Description: importexport.Describe(name), Path: p, Size: int64(len(content)), MD5: MD5(content), Encoding: encoding,
 	}
 	it.Type = importexport.TypeOf(p)
 	if r.metadata != nil {
@@ -245,45 +190,39 @@ func (r *folderScan) add(p string) {
 	r.Items = append(r.Items, it)
 }
 
-// kindSystem is the kind of files that the operating system created.
-const kindSystem = "system file"
-
-// readText reads a file. It returns a reason if the file is unreadable or its content isn't valid for a
-// configuration.
-func readText(root *os.Root, path string) ([]byte, *SkippedFile) {
+// readText reads a file as UTF-8, and returns the encoding from which it was converted, if any. It returns a reason if
+// the file is unreadable or its content isn't valid for a configuration.
+func readText(root, path string) (content []byte, encoding string, reason *SkippedFile) {
 	// Open without blocking, because the file may have been replaced by a pipe since the scan.
-	f, err := root.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	f, err := os.OpenFile(filepath.Join(root, path), os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
-		return nil, &SkippedFile{path, "unreadable", command.Cause(err).Error()}
+		return nil, "", &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	switch {
 	case err != nil:
-		return nil, &SkippedFile{path, "unreadable", command.Cause(err).Error()}
+		return nil, "", &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	case !info.Mode().IsRegular():
-		return nil, &SkippedFile{path, "special file", "no longer a regular file"}
+		return nil, "", &SkippedFile{path, "special file", "not a regular file"}
 	case info.Size() > maxFileSize:
-		return nil, &SkippedFile{path, "too large", fmt.Sprintf("file has %d bytes, the limit is %d", info.Size(), maxFileSize)}
+		return nil, "", &SkippedFile{path, "too large", fmt.Sprintf("file has %d bytes, the limit is %d", info.Size(), maxFileSize)}
 	}
-	content, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
-	if err != nil {
-		return nil, &SkippedFile{path, "unreadable", command.Cause(err).Error()}
+	if content, err = io.ReadAll(io.LimitReader(f, maxFileSize+1)); err != nil {
+		return nil, "", &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	}
 	if len(content) > maxFileSize {
-		return nil, &SkippedFile{path, "too large", fmt.Sprintf("file exceeds %d bytes", maxFileSize)}
+		return nil, "", &SkippedFile{path, "too large", fmt.Sprintf("file exceeds %d bytes", maxFileSize)}
 	}
-	if importexport.IsAppleDouble(path, content) {
-		return nil, &SkippedFile{path, kindSystem, "macOS resource fork"}
+	content, encoding = importexport.ToUTF8(content)
+	switch text := importexport.CheckText(content); text {
+	case "":
+		return content, encoding, nil
+	case importexport.BlankText:
+		return nil, "", &SkippedFile{path, "blank", text}
+	default:
+		return nil, "", &SkippedFile{path, "not UTF-8", text + "; save the file as UTF-8"}
 	}
-	if reason := importexport.CheckText(content); reason != "" {
-		kind := "not UTF-8"
-		if reason == importexport.BlankText {
-			kind = "blank"
-		}
-		return nil, &SkippedFile{path, kind, reason}
-	}
-	return content, nil
 }
 
 // MD5 returns the checksum of content in the form of the API.
@@ -294,7 +233,7 @@ func MD5(content []byte) string {
 
 func (s *folderSource) Content(i int) ([]byte, error) {
 	it := &s.Items[i]
-	content, reason := readText(s.root, it.Path)
+	content, _, reason := readText(s.root, it.Path)
 	if reason != nil {
 		return nil, errors.New(reason.Text)
 	}
@@ -304,4 +243,4 @@ func (s *folderSource) Content(i int) ([]byte, error) {
 	return content, nil
 }
 
-func (s *folderSource) Close() error { return s.root.Close() }
+func (s *folderSource) Close() error { return nil }

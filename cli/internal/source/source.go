@@ -27,15 +27,25 @@ type Item struct {
 	Path string
 	Size int64
 	MD5  string
+	// Encoding is the encoding from which the content is converted to UTF-8, "" if it is UTF-8.
+	Encoding string
 }
 
-// SkippedFile is a file or entry of a source that is not imported.
+// SkippedFile is a file or entry of a source that can't be imported. It makes the command fail.
 type SkippedFile struct {
 	Path string `json:"path"`
 	// Kind is the short reason for the summary. Text is the full reason.
 	Kind string `json:"kind"`
 	Text string `json:"reason"`
 }
+
+// KindRefused is the SkippedFile.Kind of files that the server refuses.
+const KindRefused = "rejected by the server"
+
+const (
+	kindLink       = "symbolic link"
+	kindUnreadable = "unreadable"
+)
 
 // reader is a folder or an archive to import.
 type reader interface {
@@ -49,12 +59,13 @@ type Source struct {
 	reader
 	Items   []Item
 	Skipped []SkippedFile
-	// Ignored are files of operating systems and version control, which are skipped without a warning.
-	Ignored []string
-	// NameOf returns the configuration name for a path, even if the file was skipped. It is nil for archives.
-	NameOf func(path string) (importexport.Name, error)
+	// Ignored are the files and folders that are left out by a rule.
+	Ignored []importexport.Ignored
 	// Note explains how the source was interpreted, if that needs an explanation.
 	Note string
+
+	// pathOf returns the path that the file of a configuration would have.
+	pathOf func(importexport.Name) string
 }
 
 // Open scans the archive or folder at path. rootGroup is nil when the user didn't set it.
@@ -85,14 +96,14 @@ func readArchiveFile(path string, size int64) (*Source, error) {
 		return nil, command.Usage("cannot read %s: %v", path, command.Cause(err))
 	}
 	// The server's limits don't apply to local files.
-	a, err := importexport.Open(f, size, importexport.Limits{MaxEntries: 1 << 20, MaxUnpacked: 16 << 30, MaxContent: maxFileSize})
+	a, err := importexport.Open(f, size, importexport.Limits{MaxEntries: maxEntries, MaxUnpacked: 16 << 30, MaxContent: maxFileSize, Loose: true})
 	if err != nil {
 		f.Close()
 		return nil, fmt.Errorf("%s: %s", path, fault.TextOf(err))
 	}
-	c := &Source{reader: &archiveSource{f, a}, Ignored: a.SystemFiles}
+	c := &Source{reader: &archiveSource{f, a}, Ignored: a.Ignored, pathOf: func(n importexport.Name) string { return a.Root + n.String() }}
 	for _, it := range a.Items {
-		c.Items = append(c.Items, Item{Description: it.Description, Path: it.Name.String(), Size: it.Size, MD5: it.MD5})
+		c.Items = append(c.Items, Item{Description: it.Description, Path: it.Name.String(), Size: it.Size, MD5: it.MD5, Encoding: it.Encoding})
 	}
 	for _, u := range a.Unrecognized {
 		c.Skipped = append(c.Skipped, unrecognized(u))
@@ -114,11 +125,48 @@ func (z *archiveSource) Content(i int) ([]byte, error) { return z.archive.Conten
 
 func (z *archiveSource) Close() error { return z.file.Close() }
 
-// WarnSkipped prints a warning if files were skipped.
-func (c *Source) WarnSkipped(w io.Writer) {
-	if n := len(c.Skipped); n > 0 {
-		fmt.Fprintf(w, "nacre: %s skipped: %s\n", output.Plural(n, "file was", "files were"), c.Reasons())
+// Ignores reports whether the file for the configuration n is ignored, or would be in an ignored folder.
+func (c *Source) Ignores(n importexport.Name) bool {
+	p := c.pathOf(n)
+	return slices.ContainsFunc(c.Ignored, func(i importexport.Ignored) bool { return i.Covers(p) })
+}
+
+// WriteNotes lists the files that are converted or ignored: all of them, or only the first few of each.
+func (c *Source) WriteNotes(w io.Writer, all bool) {
+	var converted, ignored []string
+	for i := range c.Items {
+		if it := &c.Items[i]; it.Encoding != "" {
+			converted = append(converted, fmt.Sprintf("%s (%s)", output.Printable(it.Path), it.Encoding))
+		}
 	}
+	for _, i := range c.Ignored {
+		ignored = append(ignored, fmt.Sprintf("%s (%s)", output.Printable(i.Path), i.Rule))
+	}
+	write := func(title string, list []string) {
+		if more := len(list) - output.MaxShown; more > 0 && !all {
+			list = append(list[:output.MaxShown], fmt.Sprintf("and %d more", more))
+		}
+		if len(list) > 0 {
+			fmt.Fprintf(w, "%s: %s\n", title, strings.Join(list, ", "))
+		}
+	}
+	write("Converted to UTF-8", converted)
+	write("Ignored", ignored)
+}
+
+// SkippedError returns an error that names the first skipped files, or nil if there are none.
+func (c *Source) SkippedError() error {
+	if len(c.Skipped) == 0 {
+		return nil
+	}
+	var names []string
+	for _, f := range c.Skipped[:min(len(c.Skipped), output.MaxShown)] {
+		names = append(names, output.Printable(f.Path))
+	}
+	if more := len(c.Skipped) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return fmt.Errorf("%s skipped: %s\n%s", output.Plural(len(c.Skipped), "file was", "files were"), c.Reasons(), strings.Join(names, ", "))
 }
 
 // Reasons summarizes the skipped files by reason, the most frequent first.

@@ -1,0 +1,68 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
+)
+
+// FindNamespace returns the ID of the namespace that the user typed, by ID or name. "" is the namespace of the
+// context. If the namespace is unknown, it returns the text as the ID, and UnknownNamespace has the reason: the
+// history outlives a namespace, and publishing creates one.
+//
+// All other requests take a namespace literally, so every text from the user must pass through here.
+func (c *Client) FindNamespace(ctx context.Context, text string) (string, error) {
+	text = cmp.Or(text, c.Namespace, resource.DefaultNamespace)
+	if id, ok := c.namespaceIDs[text]; ok || text == resource.DefaultNamespace {
+		return cmp.Or(id, text), nil
+	}
+	if c.namespaceIDs == nil {
+		c.namespaceIDs, c.unknown = make(map[string]string), make(map[string]error)
+	}
+	ns := struct{ ID string }{text}
+	switch err := c.Get(ctx, "/namespaces/"+url.PathEscape(text), nil, &ns); {
+	case HasKind(err, fault.Invalid), HasKind(err, fault.NotFound) && resource.CheckNamespace(text) != nil:
+		return "", command.Usage("%w", err)
+	case HasKind(err, fault.NotFound):
+		c.unknown[text] = err
+	case err != nil:
+		return "", err
+	}
+	c.namespaceIDs[text] = ns.ID
+	return ns.ID, nil
+}
+
+// UnknownNamespace returns an error that names the nearest match if FindNamespace didn't find id, otherwise nil.
+func (c *Client) UnknownNamespace(id string) error { return c.unknown[id] }
+
+// ExistingNamespace is like FindNamespace, but returns an error of the kind fault.NotFound for an unknown namespace,
+// or the server's refusal if the user has no permission for it. The ID is valid together with the former.
+func (c *Client) ExistingNamespace(ctx context.Context, text string) (string, error) {
+	id, err := c.FindNamespace(ctx, text)
+	if err != nil || c.unknown[id] == nil {
+		return id, err
+	}
+	if _, err := c.CountConfigs(ctx, id); err != nil {
+		return "", err
+	}
+	return id, c.unknown[id]
+}
+
+// WarnIfUnknown prints a warning if FindNamespace didn't find id. `effect` says what the command did anyway.
+func (c *Client) WarnIfUnknown(id, effect string) {
+	if err := c.unknown[id]; err != nil {
+		fmt.Fprintf(c.warnings, "nacre: warning: %v\nnacre: warning: %s\n", err, effect)
+	}
+}
+
+// sameNamespace reports whether two texts, such as an ID and a name, are known to mean the same namespace.
+func (c *Client) sameNamespace(ctx context.Context, a, b string) bool {
+	a, errA := c.FindNamespace(ctx, a)
+	b, errB := c.FindNamespace(ctx, b)
+	return errA == nil && errB == nil && a == b
+}
