@@ -92,6 +92,7 @@ func TestCommandsResolveNamespacesAndDryRunsReportRefusals(t *testing.T) {
 	s.Want(0, clitest.Words("put g/a --content 2 -n staging --user ci"), "Updated a1/g/a")
 	s.Want(0, clitest.Words("get staging/g/a -n a1"), "2")
 	s.Want(1, clitest.Words("ls -n stagin --user ci"), "did you mean staging (ID a1)?")
+	s.Want(1, clitest.Words("get g/a -n stagin --user ci"), "did you mean staging (ID a1)?")
 	for _, command := range []string{"ls -q", "services", "search a", "get g/a", "history g/a", "diff --with staging"} {
 		s.Want(3, clitest.Words(command+" -n stagin"), "namespace stagin not found, did you mean staging (ID a1)?")
 	}
@@ -101,9 +102,9 @@ func TestCommandsResolveNamespacesAndDryRunsReportRefusals(t *testing.T) {
 
 	write(t, dir, map[string]string{"g/b": "b", "g/c": "c", "g/d": "d", "g/big": strings.Repeat("x", 101), "g/r.json": "{}", "other/x": "x"})
 	for _, command := range []string{"apply", "import"} {
-		s.Want(1, []string{command, dir, "--dry-run", "--namespace", "staging", "--user", "ci"}, "the quota is 3", "allows 100", "ports", "may not write")
+		s.Want(1, []string{command, dir, "--dry-run", "--namespace", "staging", "--user", "ci"}, "the quota is 3", "allows 100", "ports", "may not change")
 	}
-	s.Want(1, []string{"import", dir, "--dry-run", "--namespace", "payments", "--create-namespace", "--user", "ci"}, "admin")
+	s.Want(1, []string{"import", dir, "--dry-run", "--namespace", "payments", "--create-namespace", "--user", "ci"}, "ROLE_ADMIN")
 	write(t, dir, map[string]string{"g/d": "", "g/big": "", "g/r.json": "", "other/x": ""})
 	dryRun := []string{"apply", dir, "--dry-run", "-n", "staging", "--user", "ci"}
 	s.Want(4, dryRun)

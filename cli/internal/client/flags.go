@@ -137,6 +137,6 @@ func (f *ConfigFlags) Key(ctx context.Context, c *Client, name string) (resource
 	if err != nil {
 		return k, command.Usage("%v", err)
 	}
-	k.Namespace, err = c.FindNamespace(ctx, k.Namespace)
+	k.Namespace, err = c.permittedNamespace(ctx, k.Namespace)
 	return k, err
 }

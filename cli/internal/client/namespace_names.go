@@ -3,8 +3,10 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -48,9 +50,19 @@ func (c *Client) ExistingNamespace(ctx context.Context, text string) (string, er
 		return id, err
 	}
 	if _, err := c.CountConfigs(ctx, id); err != nil {
-		return "", err
+		return "", errors.Join(err, c.unknown[id])
 	}
 	return id, c.unknown[id]
+}
+
+// permittedNamespace is like FindNamespace, but fails if the user has no permission at all for the namespace. Unlike
+// the refusal of a later request, the error names the nearest match.
+func (c *Client) permittedNamespace(ctx context.Context, text string) (string, error) {
+	id, err := c.FindNamespace(ctx, text)
+	if unknown := c.unknown[id]; unknown != nil && strings.Contains(unknown.Error(), " or not permitted") {
+		return c.ExistingNamespace(ctx, text)
+	}
+	return id, err
 }
 
 // WarnIfUnknown prints a warning if FindNamespace didn't find id. `effect` says what the command did anyway.

@@ -66,7 +66,7 @@ func (a *api) change(c *fiber.Ctx, in *changesIn) (*changesAnswer, error) {
 		return nil, fault.New(fault.Invalid, "the list has %d changes, must have 1 to %d", n, maxChanges)
 	}
 	if in.DryRun {
-		return a.checkChanges(c, in)
+		return a.checkChanges(c, in, in.Approved)
 	}
 	access, items := a.AccessOf(c), make([]config.SetItem, len(list))
 	for i := range list {

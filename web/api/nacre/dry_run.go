@@ -27,11 +27,11 @@ func (a *api) newDryRun(namespace string, b *dryRunBody) *config.DryRun {
 	return run
 }
 
-// checkChanges reports for each change of a request why it would be refused.
-func (a *api) checkChanges(c *fiber.Ctx, in *changesIn) (*changesAnswer, error) {
+// checkChanges reports for each change of a request why it would be refused. `approved` assumes an approval.
+func (a *api) checkChanges(c *fiber.Ctx, in *changesIn, approved bool) (*changesAnswer, error) {
 	ns, list, access := nacos.Namespace(in.Namespace), in.Body.Changes, a.AccessOf(c)
 	run := a.newDryRun(ns, &in.Body.dryRunBody)
-	run.Approved = in.Approved
+	run.Approved = approved
 	out := &changesAnswer{Changes: make([]changeRow, len(list))}
 	seen := make(map[config.Key]bool, len(list))
 	check := func(b *changeBody) (changeRow, error) {

@@ -37,7 +37,7 @@ func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) 
 	warnUnknown(c, ns)
 	out, err := o.Call(c, in)
 	if fault.KindOf(err) == fault.NotFound {
-		return nil, unknownNamespace(ns)
+		return nil, fault.Wrap(fault.NotFound, err, "%s: %s", fault.TextOf(err), ns.Problem())
 	}
 	if err != nil || out == nil {
 		return nil, err

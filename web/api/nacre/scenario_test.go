@@ -29,10 +29,10 @@ func TestConfigurations(t *testing.T) {
 	s := servertest.Start(t)
 	const at = "/nacre/v1/config?namespace=dev&dataId=app.yaml"
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
-		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found"}}`},
+		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found: namespace dev not found"}}`},
 		{Name: "a publish answers id, md5 and revision", Method: "PUT", Path: at + "&operator=alice",
 			Body: `{"content":"hello world","type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d","use":"u","effect":"e","schema":"s","encryptedDataKey":"k","owner":"payments"}`,
-			Want: `{"id":<*>,"md5":"` + helloMD5 + `","revision":1,"created":true}`, Published: []string{"+dev/DEFAULT_GROUP/app.yaml"}},
+			Want: `{"id":<*>,"md5":"` + helloMD5 + `","revision":1,"created":true,"warning":"namespace dev not found"}`, Published: []string{"+dev/DEFAULT_GROUP/app.yaml"}},
 		{Name: "it is there with all its attributes", Method: "GET", Path: at, WantHeader: map[string]string{"Etag": `"` + helloMD5 + `"`},
 			Want: `{"namespace":"dev","group":"DEFAULT_GROUP","dataId":"app.yaml","published":true,"id":<*>,"content":"hello world","md5":"` + helloMD5 +
 				`","type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d","use":"u","effect":"e","schema":"s","encryptedDataKey":"k","owner":"payments","revision":1,"createdMs":<*>,"modifiedMs":<*>,"modifiedBy":"alice","modifiedFrom":"127.0.0.1","grays":[]}`},
