@@ -46,7 +46,7 @@ func (s *Server) loginAs(t *testing.T, path, name, password string) (int, string
 
 func (s *Server) lists(t *testing.T, token, namespace string) int {
 	t.Helper()
-	status, _ := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/configs?namespace="+namespace, "", "accessToken", token)
+	status, _ := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/configs?namespace="+namespace, "", "accessToken", token, "Nacre-Namespace", "id")
 	return status
 }
 

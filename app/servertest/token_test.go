@@ -43,7 +43,9 @@ func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
 		defer res.Body.Close()
 		return res.StatusCode
 	}
-	status := func(s *Server) int { return ask(s, "/nacre/v1/configs?namespace=dev", nil) }
+	status := func(s *Server) int {
+		return ask(s, "/nacre/v1/configs?namespace=dev", http.Header{"Nacre-Namespace": {"id"}}) // dev is empty
+	}
 	feed := func(s *Server) int {
 		return ask(s, "/ws/feed", http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-Websocket-Version": {"13"}, "Sec-Websocket-Key": {"dGhlIHNhbXBsZSBub25jZQ=="}})
 	}
