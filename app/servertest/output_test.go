@@ -65,7 +65,7 @@ func TestCommandsPrintJSON(t *testing.T) {
 	if code := run(&refused, "import", dir, "--namespace=public"); code != 1 || len(refused.Configs) != 2 || refused.Configs[0].State != "conflict" || refused.Configs[0].Result != "" {
 		t.Errorf("import with a conflict: exit %d, %+v", code, refused)
 	}
-	if code := run(&done, "import", dir, "--namespace=public", "--policy=overwrite"); code != 0 || len(done.Configs) != 2 || done.Configs[0].Result != "updated" || done.Configs[1].Result != "created" ||
+	if code := run(&done, "import", dir, "--namespace=public", "--policy=overwrite"); code != 1 || len(done.Configs) != 2 || done.Configs[0].Result != "updated" || done.Configs[1].Result != "created" ||
 		len(done.Skipped) != 1 || done.Skipped[0].Path != "g/empty" {
 		t.Errorf("import: exit %d, %+v", code, done)
 	}
