@@ -8,18 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// NamespaceExists reports whether a namespace exists. The default namespace always does. If the user has no
-// permission for the namespace, it returns the server's error.
-func (c *Client) NamespaceExists(ctx context.Context, id string) (bool, error) {
-	var ns struct{ ID string }
-	err := c.Get(ctx, "/namespaces/"+url.PathEscape(id), nil, &ns)
-	if HasKind(err, fault.NotFound) {
-		_, err = c.CountConfigs(ctx, id) // the server also hides namespaces for which the user has no permission
-		return false, err
-	}
-	return err == nil && ns.ID == id, err // the server also finds a namespace that has id as its name
-}
-
 // CreateNamespace creates a namespace unless it exists.
 func (c *Client) CreateNamespace(ctx context.Context, id, name, desc string) error {
 	var ns struct{ ID string }
