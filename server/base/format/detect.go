@@ -13,13 +13,32 @@ var endings = map[string]Type{
 // detectFrom is how many bytes at the start of the content are examined to detect its type.
 const detectFrom = 64 << 10
 
+// Named returns the format that the stored type of a configuration names or, failing that, the extension of its data
+// ID. The type "text" names none, because it is what clients get that publish without a type.
+func Named(stored, dataID string) (t Type, ok bool) {
+	if t, ok = endings[strings.ToLower(stored)]; ok && t != Text {
+		return t, true
+	}
+	if i := strings.LastIndexByte(dataID, '.'); i >= 0 {
+		t, ok = endings[strings.ToLower(dataID[i+1:])]
+		return t, ok
+	}
+	return "", false
+}
+
+// TypeOf returns the format in which a configuration is read: that of Named, or else that of its content.
+func TypeOf(stored, dataID string, content []byte) Type {
+	if t, ok := Named(stored, dataID); ok {
+		return t
+	}
+	return Detect("", content)
+}
+
 // Detect guesses the format of a content: from its file extension if that is known, otherwise from its first
 // 64 KiB. Content without a recognizable syntax is Text.
 func Detect(dataID string, content []byte) Type {
-	if i := strings.LastIndexByte(dataID, '.'); i >= 0 {
-		if t, ok := endings[strings.ToLower(dataID[i+1:])]; ok {
-			return t
-		}
+	if t, ok := Named("", dataID); ok {
+		return t
 	}
 	text := bytes.TrimSpace(bytes.TrimPrefix(content, bom))
 	if len(text) > detectFrom {

@@ -71,7 +71,7 @@ func TestFlattenErrors(t *testing.T) {
 	}{
 		{"a text", "a", Text, fault.Invalid, `content of type "text" has no keys`},
 		{"an unknown type", "a", "ini", fault.Invalid, "has no keys"},
-		{"syntax error with position", "{\n \"a\": x}", JSON, fault.Invalid, "line 2, column 7: x is not a JSON value"},
+		{"syntax error with position", "{\n \"a\": x}", JSON, fault.Invalid, "line 2, column 7: not a JSON value"},
 		{"a billion laughs", laughs, YAML, fault.Invalid, "expand to more than 1000000 values"},
 		{"aliases that exceed the depth limit", nested, YAML, fault.Limited, "deeper than 1000"},
 		{"too many keys", strings.Repeat("a=1\n", MostPairs+1), Properties, fault.Limited, "more than 100000 keys"},

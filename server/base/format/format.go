@@ -67,7 +67,7 @@ type Problem struct {
 	// Code identifies the problem; it is one of the keys of Texts. Args are the strings and ints in its text.
 	Code string `json:"code"`
 	Args []any  `json:"args"`
-	// Text is the English message, with a suggested fix.
+	// Text is the English message, with a suggested fix. It quotes no values, which may be secret.
 	Text string `json:"text"`
 }
 
@@ -89,15 +89,35 @@ type Pair struct {
 // syntax error.
 func Check(t Type, content []byte) []Problem {
 	r := newReport(content)
+	r.checkConflicts(t)
 	if p := parsers[t]; r.checkBytes(p != nil) && p != nil {
 		p(r, nil)
 	}
 	return r.problems()
 }
 
-// Flatten returns the keys of content in order. Duplicate keys are returned twice. It returns an Invalid
-// fault if the content has an error or if the format is unknown or has no keys, and a Limited fault if
-// MostPairs or MostFlattened is exceeded.
+// CheckConfig is Check in the format of TypeOf. If the stored type doesn't name that format, all problems are
+// warnings. A content that only resembles the detected format is checked as Text.
+func CheckConfig(stored, dataID string, content []byte) []Problem {
+	t := TypeOf(stored, dataID, content)
+	problems := Check(t, content)
+	if t == Text || string(t) == stored {
+		return problems
+	}
+	_, named := Named(stored, dataID)
+	for i := range problems {
+		p := &problems[i]
+		if !named && (p.Severity == Error || p.Code == "propNoValue") {
+			return Check(Text, content)
+		}
+		p.Severity = Warning
+	}
+	return problems
+}
+
+// Flatten returns the keys of content in order, with the DocumentPath before those of later documents. Duplicate
+// keys are returned twice. It returns an Invalid fault if the content has an error or if the format is unknown or
+// has no keys, and a Limited fault if MostPairs or MostFlattened is exceeded.
 func Flatten(t Type, content []byte) ([]Pair, error) {
 	p := parsers[t]
 	if p == nil || t == HTML {

@@ -134,12 +134,12 @@ func (p *jsonParser) bare() (v fastjson.Value, ok bool) {
 	for ; p.At < len(p.text) && isWordByte(p.text[p.At]); p.At++ {
 		ok = false
 	}
-	switch word := p.text[from:p.At]; {
+	switch {
 	case ok:
-	case isLetter(word[0]):
-		p.fail("jsonWord", from, p.At, shown(word))
+	case isLetter(p.text[from]):
+		p.fail("jsonWord", from, p.At)
 	default:
-		p.fail("jsonNumber", from, p.At, shown(word))
+		p.fail("jsonNumber", from, p.At)
 	}
 	return v, ok
 }

@@ -15,7 +15,7 @@ import (
 //
 // Values are visited in the same order as in Flatten. A value that YAML aliases refer to is visited once per alias.
 // The text of an XML element is visited in pieces, split at its child elements. Empty objects and lists are
-// skipped.
+// skipped. The keys of properties have no DocumentPath.
 func Locate(t Type, content []byte, visit func(p Pair, from, to int)) error {
 	p := parsers[t]
 	if p == nil || t == HTML {

@@ -9,9 +9,9 @@ import (
 )
 
 // parseProperties parses the format of Java's Properties class. Each logical line has a key and a value and
-// can span several natural lines.
+// can span several natural lines. As in Spring Boot, #--- starts a new document.
 func parseProperties(r *report, s *pairs) {
-	p := &propParser{report: r, s: s, seen: make(map[string]int)}
+	p := &propParser{report: r, s: s, seen: make(map[string]propKey)}
 	if r.tree != nil {
 		r.tree.Values = []*Value{{Kind: Object}}
 	}
@@ -27,8 +27,17 @@ type propParser struct {
 	*report
 	s                       *pairs
 	at                      int
-	seen                    map[string]int // offsets of keys
-	nonASCII, firstNonASCII int            // number and first offset of lines with non-ASCII characters
+	seen                    map[string]propKey // keys of the current document, by canonical name
+	nonASCII, firstNonASCII int                // number and first offset of lines with non-ASCII characters
+	document                int                // number of the current document
+	// dashes is the end offset of a comment since the last key that resembles a document separator, or 0.
+	dashes int
+}
+
+// propKey is a key as it is written, with its offset.
+type propKey struct {
+	name string
+	at   int
 }
 
 // nextLine returns the next natural line without its line break, and the offset at which it ends.
@@ -57,7 +66,11 @@ func (p *propParser) logical() {
 	var splitter PropertySplitter
 	line, last := p.nextLine()
 	l, ok := splitter.Split(line)
-	if !ok || string(l.Text) == `\` && p.at < len(p.text) {
+	if !ok {
+		p.comment(last-len(line), last)
+		return
+	}
+	if string(l.Text) == `\` && p.at < len(p.text) {
 		return // after only a backslash, the next line is the first part of this logical line
 	}
 	var t propText
@@ -67,7 +80,9 @@ func (p *propParser) logical() {
 			p.warn("propContinuation", last-1, last)
 			break
 		}
+		end := last
 		line, last = p.nextLine()
+		p.checkContinued(end, line)
 		l, _ = splitter.Split(line)
 	}
 	t.separated = splitter.separated
@@ -81,15 +96,27 @@ func (p *propParser) logical() {
 	p.pair(&t, key, last)
 }
 
+// comment processes a comment or blank line between two offsets, which may start a document.
+func (p *propParser) comment(from, to int) {
+	switch {
+	case StartsDocument(p.text, from):
+		p.document, p.dashes, p.seen = p.document+1, 0, make(map[string]propKey)
+		if p.tree != nil {
+			p.tree.Values = append(p.tree.Values, &Value{Kind: Object, From: from})
+		}
+	case len(p.seen) > 0 && bytes.HasPrefix(bytes.TrimLeft(p.text[from:to], " \t#!"), []byte("--")):
+		p.dashes = to
+	}
+}
+
 func (p *propParser) pair(t *propText, key, last int) {
 	name := string(t.key)
 	if !t.separated && len(t.value) == 0 {
 		p.warn("propNoValue", key, last)
 	}
-	if first, twice := p.seen[name]; twice {
-		p.warn("propDuplicate", key, key+len(t.key), shown(name), p.line(first))
-	} else {
-		p.seen[name] = key
+	if !p.errorsOnly {
+		p.checkKey(name, key)
+		p.checkValue(t, key, last)
 	}
 	if at, c := hidden(name, true); at >= 0 {
 		p.warnHidden(key, at, c)
@@ -97,10 +124,14 @@ func (p *propParser) pair(t *propText, key, last int) {
 		p.warnHidden(key, at, c)
 	}
 	if p.s.wanted() {
-		p.s.place(Pair{Key: name, Value: string(t.value), Line: p.line(key)}, t.from, max(t.from, last))
+		path := name
+		if p.s.visit == nil {
+			path = child(DocumentPath(p.document), name)
+		}
+		p.s.place(Pair{Key: path, Value: string(t.value), Line: p.line(key)}, t.from, max(t.from, last))
 	}
 	if p.tree != nil {
-		all := p.tree.Values[0]
+		all := p.tree.Values[p.document]
 		v := &Value{Kind: String, Text: string(t.value), Untyped: true, From: key, To: last}
 		all.Members = append(all.Members, Member{name, key, min(key+len(name), last), v})
 	}

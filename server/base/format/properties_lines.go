@@ -47,6 +47,9 @@ func (s *PropertySplitter) Split(line []byte) (l PropertyLine, ok bool) {
 	return l, true
 }
 
+// Continues reports whether the next line continues the last one.
+func (s *PropertySplitter) Continues() bool { return s.continued }
+
 // propertyKeyEnd returns the offset of the first unescaped blank or separator, or the length of text.
 func propertyKeyEnd(text []byte) int {
 	for i := 0; i < len(text); i++ {

@@ -266,11 +266,11 @@ func (p *tomlParser) value(path string, v *unstable.Node, key, depth int, into *
 		quoted = true
 	case unstable.Integer, unstable.Float:
 		if !tomlNumber.MatchString(text) || !fits(text) {
-			return p.scalar("tomlNumber", v, key, text)
+			return p.scalar("tomlNumber", v, key)
 		}
 	case unstable.LocalDate, unstable.LocalTime, unstable.LocalDateTime, unstable.DateTime:
 		if !isDate(text) {
-			return p.scalar("tomlDate", v, key, text)
+			return p.scalar("tomlDate", v, key)
 		}
 	}
 	if p.s.wanted() {
@@ -305,13 +305,13 @@ func (into *Value) setTOML(p *tomlParser, v *unstable.Node, key int) {
 }
 
 // scalar reports an invalid value and returns false, so that callers can return its result.
-func (p *tomlParser) scalar(code string, v *unstable.Node, key int, text string) bool {
+func (p *tomlParser) scalar(code string, v *unstable.Node, key int) bool {
 	from, to := key, key+1
 	if v.Raw.Length > 0 {
 		from = p.base + int(v.Raw.Offset)
 		to = from + int(v.Raw.Length)
 	}
-	p.fail(code, from, to, shown(text))
+	p.fail(code, from, to)
 	return false
 }
 

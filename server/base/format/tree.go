@@ -28,8 +28,8 @@ type Value struct {
 	Kind Kind
 	// Text is the text of a string, true or false, or a number as JSON writes it.
 	Text string
-	// Untyped marks strings that applications convert to the type that they need: all values in properties, and
-	// yes, no, on and off in YAML.
+	// Untyped marks values that applications convert to the type that they need: all values in properties and YAML,
+	// except for numbers whose text YAML changes, such as 1.10.
 	Untyped bool
 	Items   []*Value
 	Members []Member
@@ -47,7 +47,7 @@ type Member struct {
 // Document is a parsed content.
 type Document struct {
 	Type Type
-	// Values has one value, or several for a YAML content with several documents.
+	// Values has one value, or one for each document of YAML or properties.
 	Values []*Value
 	report *report
 }
@@ -84,6 +84,9 @@ func (d *Document) Problem(severity, code string, from, to int, args ...any) Pro
 	r.add(severity, code, from, to, args)
 	return r.problems()[0]
 }
+
+// Size returns the length of the content in bytes.
+func (d *Document) Size() int { return len(d.report.text) }
 
 // item adds an element to a list. It returns nil if v is nil.
 func (v *Value) item() *Value {

@@ -27,6 +27,7 @@ type yamlParser struct {
 	lines []int // offsets of line starts, with the line breaks of YAML
 	sizes map[*yaml.Node]size
 	trees map[*yaml.Node]*Value // values of anchors
+	used  map[*yaml.Node]bool   // anchors that an alias refers to
 	near  place                 // last result of `offset`; keeps long lines linear to scan
 }
 
@@ -35,7 +36,7 @@ type place struct{ line, column, at int }
 
 func parseYAML(r *report, s *pairs) {
 	text, base := r.body()
-	p := &yamlParser{report: r, s: s, base: base, sizes: make(map[*yaml.Node]size)}
+	p := &yamlParser{report: r, s: s, base: base, sizes: make(map[*yaml.Node]size), used: make(map[*yaml.Node]bool)}
 	if i := bytes.IndexFunc(text, isControl); i >= 0 {
 		_, n := utf8.DecodeRune(text[i:])
 		r.fail("yamlControl", base+i, base+i+n)
@@ -55,11 +56,7 @@ func parseYAML(r *report, s *pairs) {
 			return
 		}
 		if err == nil && len(r.list) == 0 && s.wanted() {
-			prefix := ""
-			if i > 0 {
-				prefix = element("---", i)
-			}
-			p.flatten(prefix, doc, doc.Line, 0)
+			p.flatten(DocumentPath(i), doc, doc.Line, 0)
 		}
 		if r.tree != nil && err == nil {
 			r.tree.Values = append(r.tree.Values, p.tree(doc))
@@ -257,6 +254,7 @@ func (p *yamlParser) size(n *yaml.Node) (size, bool) {
 		alias := c.Kind == yaml.AliasNode
 		if alias {
 			c = c.Alias
+			p.used[c] = true
 		}
 		s, ok := p.size(c)
 		switch {
@@ -332,21 +330,17 @@ func (p *yamlParser) flatten(path string, n *yaml.Node, line, depth int) {
 	}
 }
 
-// members adds the pairs of a mapping, except for the keys in `hidden`. The pairs that the mapping inherits through
-// "<<" come last.
+// members adds the pairs of a mapping, except for the keys in `hidden`, and adds its keys to `hidden` unless that is
+// nil. The pairs that the mapping inherits through "<<" come last.
 func (p *yamlParser) members(path string, n *yaml.Node, hidden map[string]bool, depth int) {
 	var merged []*yaml.Node
-	own := hidden
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		if k := n.Content[i]; isMerge(k) {
 			merged = append(merged, n.Content[i+1])
 		}
 	}
-	if merged != nil {
-		own = make(map[string]bool, len(hidden)+len(n.Content)/2)
-		for k := range hidden {
-			own[k] = true
-		}
+	if merged != nil && hidden == nil {
+		hidden = make(map[string]bool, len(n.Content)/2)
 	}
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		k := n.Content[i]
@@ -354,13 +348,13 @@ func (p *yamlParser) members(path string, n *yaml.Node, hidden map[string]bool, 
 		if isMerge(k) || hidden[name] {
 			continue
 		}
-		if merged != nil {
-			own[name] = true
-		}
 		p.flatten(child(path, name), n.Content[i+1], k.Line, depth+1)
 	}
+	for i := 0; hidden != nil && i+1 < len(n.Content); i += 2 {
+		hidden[keyText(n.Content[i])] = true
+	}
 	for _, m := range merged {
-		p.merge(path, m, own, depth+1)
+		p.merge(path, m, hidden, depth+1)
 	}
 }
 
@@ -380,9 +374,6 @@ func (p *yamlParser) merge(path string, m *yaml.Node, hidden map[string]bool, de
 	switch m.Kind {
 	case yaml.MappingNode:
 		p.members(path, m, hidden, depth)
-		for i := 0; i+1 < len(m.Content); i += 2 {
-			hidden[keyText(m.Content[i])] = true
-		}
 	case yaml.SequenceNode:
 		for _, c := range m.Content {
 			p.merge(path, c, hidden, depth+1)

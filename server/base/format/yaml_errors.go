@@ -40,7 +40,7 @@ func (p *yamlParser) syntax(err error) {
 	case m == "did not find expected alphabetic or numeric character":
 		p.fail("yamlStart", began, began+1, string(p.text[began:min(began+1, len(p.text))]))
 	case m == "did not find expected key", m == "did not find expected '-' indicator", m == "did not find expected <document start>":
-		if !p.afterQuote(at) {
+		if !p.afterQuote(at) && !p.afterBracket(at) {
 			p.fail("yamlIndent", at, end)
 		}
 	case m == "could not find expected ':'":
@@ -60,7 +60,7 @@ func (p *yamlParser) syntax(err error) {
 		p.fail("yamlEscape", at, at+2)
 	case strings.HasPrefix(m, "unknown anchor"):
 		name := strings.TrimSuffix(strings.TrimPrefix(m, "unknown anchor '"), "' referenced")
-		p.fail("yamlAnchor", at, at+1+len(name), shown(name))
+		p.fail("yamlAnchor", at, at+1+len(name))
 	case m == "did not find expected node content":
 		p.fail("yamlEnd", at, at)
 	case m == "found unknown directive name":
@@ -146,5 +146,18 @@ func (p *yamlParser) afterQuote(pos int) bool {
 	default:
 		p.fail("yamlAfterQuote", pos, p.lineEnd(p.line(pos)), escaped)
 	}
+	return true
+}
+
+// afterBracket reports a value that starts with a bracket and goes on after the closing one, such as {cipher}abc. pos
+// is the offset of the text after the closing bracket. It returns false if there is none.
+func (p *yamlParser) afterBracket(pos int) bool {
+	start := p.lineStarts()[p.line(pos)-1]
+	before := bytes.TrimRight(p.text[start:pos], " ")
+	began := bytes.IndexAny(before, "{[")
+	if began < 0 || !bytes.ContainsAny(before[len(before)-1:], "}]") {
+		return false
+	}
+	p.fail("yamlStart", start+began, start+began+1, string(before[began]))
 	return true
 }

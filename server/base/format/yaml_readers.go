@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/big"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -18,8 +19,12 @@ import (
 // differently.
 func (p *yamlParser) checkReaders(docs []*yaml.Node) {
 	p.tabs(docs)
+	valid := !slices.ContainsFunc(p.list, func(f found) bool { return f.severity == Error })
 	for _, doc := range docs {
 		p.readAsJava(doc)
+		if valid { // otherwise, a duplicate key may be reported already
+			p.sameKeys(doc, 0, make(map[uint64]*yaml.Node))
+		}
 	}
 }
 
@@ -94,13 +99,20 @@ func (p *yamlParser) readAsJava(n *yaml.Node) {
 	}
 	if tag := n.Tag; n.Style&yaml.TaggedStyle != 0 && !coreTags[strings.TrimPrefix(tag, "tag:yaml.org,2002:")] && !coreTags[strings.TrimPrefix(tag, "!!")] && tag != "!" {
 		at := p.offset(n.Line, n.Column)
-		p.warn("yamlTag", at, at+len(tag), shown(tag))
+		p.warn("yamlTag", at, at+len(tag))
 	}
 	for i, c := range n.Content {
 		if n.Kind == yaml.MappingNode && i%2 == 0 {
 			p.keyAsJava(c, n.Content[i+1], n.Style&yaml.FlowStyle != 0)
-		} else if isPlain(c) {
-			p.valueAsJava(c)
+		} else {
+			var key *yaml.Node
+			if n.Kind == yaml.MappingNode {
+				key = n.Content[i-1]
+			}
+			p.valueSlips(key, c)
+			if isPlain(c) {
+				p.valueAsJava(c)
+			}
 		}
 		p.readAsJava(c)
 	}
@@ -124,37 +136,40 @@ func (p *yamlParser) keyAsJava(k, v *yaml.Node, inBraces bool) {
 	if !isPlain(k) {
 		return
 	}
-	if text, changed := javaText(k.Value); changed {
+	empty := isPlain(v) && v.Value == ""
+	// In braces, a key without a value may be a password, which no message must quote.
+	if text, changed := javaText(k.Value); changed && (!inBraces || !empty) {
 		at := p.offset(k.Line, k.Column)
 		p.warn("yamlKeyChanged", at, at+len(k.Value), shown(k.Value), text)
 	}
-	if isPlain(v) && v.Value == "" {
+	if empty {
 		if i := strings.IndexByte(k.Value, ':'); inBraces && i > 0 {
 			at := p.offset(k.Line, k.Column) + i
 			p.warn("yamlSpace", at, at+1)
 		}
-		p.commentedOut(min(p.offset(k.Line, k.Column)+len(k.Value), len(p.text)))
+		p.commentedOut(min(p.offset(k.Line, k.Column)+len(k.Value), len(p.text)), isPassword(k))
 	}
 }
 
 // commentedOut warns about a value that is ignored because it starts with "#". `at` is the end offset of the
-// value's key. If white space follows the "#", the comment is probably intended, and there is no warning.
-func (p *yamlParser) commentedOut(at int) {
+// value's key. If white space follows the "#", the comment is probably intended, and there is no warning. The same
+// goes for decorations such as "##", except in a password.
+func (p *yamlParser) commentedOut(at int, password bool) {
 	rest := bytes.TrimLeft(p.text[at:], " ")
 	if len(rest) < 2 || rest[0] != ':' {
 		return
 	}
 	rest = bytes.TrimLeft(rest[1:], " ")
-	if len(rest) > 1 && rest[0] == '#' && bytes.IndexByte([]byte(" \t\r\n#=*-"), rest[1]) < 0 {
+	if len(rest) > 1 && rest[0] == '#' && rest[1] > ' ' && (password || strings.IndexByte("#=*-", rest[1]) < 0) {
 		from := len(p.text) - len(rest)
 		p.warn("yamlCommentedOut", from, p.lineEnd(p.line(from)))
 	}
 }
 
 func (p *yamlParser) valueAsJava(n *yaml.Node) {
-	if text, changed := javaText(n.Value); changed {
+	if _, changed := javaText(n.Value); changed {
 		at := p.offset(n.Line, n.Column)
-		p.warn("yamlChanged", at, at+len(n.Value), shown(n.Value), text)
+		p.warn("yamlChanged", at, at+len(n.Value))
 	}
 	if i, c := hidden(n.Value, false); i >= 0 {
 		p.warnHidden(p.offset(n.Line, n.Column), i, c)

@@ -56,11 +56,13 @@ func (p *yamlParser) scalar(n *yaml.Node, v *Value) {
 	case "!!null":
 		v.Kind = Null
 	case "!!bool":
-		v.Kind, v.Text = Bool, strings.ToLower(n.Value)
+		v.Kind, v.Text, v.Untyped = Bool, strings.ToLower(n.Value), true
 	case "!!int", "!!float":
 		v.setNumber(n.Value)
+		_, changed := javaText(n.Value)
+		v.Untyped = v.Text == n.Value && !changed
 	case "!!str":
-		v.Untyped = n.Style&quotedStyles == 0 && slices.Contains([]string{"yes", "no", "on", "off"}, strings.ToLower(n.Value))
+		v.Untyped = true
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -130,7 +131,7 @@ func (v *comparison) matchProfiles(list []pair, from, into string, bare bool) []
 				continue
 			}
 			k := c.key()
-			stem, profile := splitProfile(k.DataID, own)
+			stem, profile := format.SplitProfile(k.DataID, own)
 			if profile == "" && !bare {
 				continue
 			}
@@ -177,39 +178,4 @@ func (v *comparison) matchProfiles(list []pair, from, into string, bare bool) []
 		list[one[0]] = pair{}
 	}
 	return slices.DeleteFunc(list, func(c pair) bool { return c == pair{} })
-}
-
-// profiles contains common Spring profile names for deployment environments. None of them contains a dash.
-var profiles = []string{
-	"dev", "develop", "development", "local", "test", "testing", "ci", "int", "integration", "sit", "qa", "uat",
-	"stage", "staging", "pre", "preprod", "prod", "prd", "production", "live", "demo",
-}
-
-// splitProfile removes the profile from a data ID: "order-service-test.yml" becomes "order-service.yml" and "test".
-// It only recognizes the names listed in `profiles` or `own`. If it finds no profile, it returns the data ID
-// unchanged.
-func splitProfile(dataID string, own []string) (stem, profile string) {
-	name, extension := dataID, ""
-	if i := strings.LastIndexByte(dataID, '.'); i >= 0 {
-		name, extension = dataID[:i], dataID[i:]
-	}
-	for _, p := range own {
-		if rest, ok := cutSuffixFold(name, "-"+p); ok && rest != "" {
-			return rest + extension, p
-		}
-	}
-	if i := strings.LastIndexByte(name, '-'); i > 0 {
-		if at := slices.IndexFunc(profiles, func(p string) bool { return strings.EqualFold(p, name[i+1:]) }); at >= 0 {
-			return name[:i] + extension, profiles[at]
-		}
-	}
-	return dataID, ""
-}
-
-func cutSuffixFold(s, suffix string) (string, bool) {
-	at := len(s) - len(suffix)
-	if at < 0 || !strings.EqualFold(s[at:], suffix) {
-		return s, false
-	}
-	return s[:at], true
 }
