@@ -24,7 +24,7 @@ type Hit struct {
 	// Gray is the name of the canary whose content matched, "" for the formal content.
 	Gray string
 	// Line (from 1) and Path are only set for contents. Path is the key in that line. It is empty if there is
-	// none or if the content is larger than 1 MiB.
+	// none, and may be if the content is larger than 1 MiB.
 	Line int
 	Path string
 	// Text is the value of the field or the matching line, shortened to 200 bytes around the match.
@@ -42,7 +42,7 @@ const (
 func (m *matcher) hits(k config.Key, it *config.Item) []Hit {
 	var out []Hit
 	var seen *config.Item // the item as the user may see it; nil until needed
-	in := func(mark *needle, find func(syntax, []byte) (place, bool)) (Hit, bool) {
+	in := func(mark *needle, find func(syntax, []byte) place) (Hit, bool) {
 		if seen == nil {
 			if seen = it; m.q.Shown != nil {
 				seen = m.q.Shown(k, it)
@@ -51,7 +51,7 @@ func (m *matcher) hits(k config.Key, it *config.Item) []Hit {
 		if seen == it {
 			return hitIn(k, it, mark, find)
 		}
-		return hitIn(k, seen, mark, func(t syntax, content []byte) (place, bool) { return find(t, mask.Blank(content)) })
+		return hitIn(k, seen, mark, func(t syntax, content []byte) place { return find(t, mask.Blank(content)) })
 	}
 	for i := range m.words {
 		w := &m.words[i]
@@ -92,15 +92,14 @@ func (p *pair) mark() *needle {
 	if p.value != nil {
 		return p.value
 	}
-	return p.key
+	return p.key.needle
 }
 
 // hitIn returns the first match that the function `find` reports in the contents of an item.
-func hitIn(k config.Key, it *config.Item, mark *needle, find func(syntax, []byte) (place, bool)) (h Hit, ok bool) {
+func hitIn(k config.Key, it *config.Item, mark *needle, find func(syntax, []byte) place) (h Hit, ok bool) {
 	contents(k, it, func(gray string, t syntax, content []byte) bool {
-		var p place
-		if p, ok = find(t, content); ok {
-			h = hitAt(t, content, p, mark)
+		if p := find(t, content); p.found {
+			h, ok = hitAt(t, content, p, mark), true
 			h.Gray = gray
 		}
 		return ok
@@ -112,8 +111,8 @@ func hitAt(t syntax, content []byte, p place, mark *needle) Hit {
 	start := bytes.LastIndexByte(content[:p.offset], '\n') + 1
 	line, _, _ := bytes.Cut(content[start:], []byte{'\n'})
 	line = bytes.TrimSuffix(line, []byte{'\r'})
-	h := Hit{Field: FieldContent, Line: bytes.Count(content[:start], []byte{'\n'}) + 1}
-	if len(content) <= maxPathScan {
+	h := Hit{Field: FieldContent, Path: p.path, Line: bytes.Count(content[:start], []byte{'\n'}) + 1}
+	if p.exact && len(content) <= maxPathScan {
 		h.Path = pathAt(t, content, p.offset)
 	}
 	from, length := min(p.offset-start, len(line)), len(mark.lower)

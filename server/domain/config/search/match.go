@@ -48,13 +48,14 @@ func (p parts) fit(s string) bool {
 // word is a search word, which may also be the path of a key.
 type word struct {
 	*needle
-	path []*needle // the parts of the path, nil if the word can't be a path
+	path      *keyName // nil if the word can't be a path
+	escapable bool     // it has characters that contents write as escapes
 }
 
 // pair is a key and a value to search for. One of them may be nil.
 type pair struct {
-	key, value *needle
-	has        []*needle // texts that a content must contain to match
+	key   *keyName
+	value *needle
 }
 
 func newMatcher(q Query) *matcher {
@@ -82,23 +83,13 @@ func newMatcher(q Query) *matcher {
 func newWords(texts []string) []word {
 	var out []word
 	for _, t := range texts {
-		w := word{needle: newNeedle(t)}
+		w := word{needle: newNeedle(t), escapable: strings.ContainsFunc(t, func(r rune) bool {
+			return r > '~' || strings.ContainsRune(` "'\/:=#!<>&`, r)
+		})}
 		if strings.ContainsAny(t, ".[") {
-			w.path = segments(t)
+			w.path = newKeyName(t)
 		}
 		out = append(out, w)
-	}
-	return out
-}
-
-// segments returns the names in a path, without the list indexes. Every content with this path contains all
-// of them.
-func segments(path string) []*needle {
-	var out []*needle
-	for s := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '.' || r == '[' || r == ']' }) {
-		if strings.Trim(s, "0123456789") != "" {
-			out = append(out, newNeedle(s))
-		}
 	}
 	return out
 }
@@ -106,11 +97,10 @@ func segments(path string) []*needle {
 func newPair(key, value string) *pair {
 	p := &pair{}
 	if key != "" {
-		p.key, p.has = newNeedle(key), segments(key)
+		p.key = newKeyName(key)
 	}
 	if value != "" {
 		p.value = newNeedle(value)
-		p.has = append(p.has, p.value)
 	}
 	return p
 }
@@ -172,7 +162,7 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 			return false
 		}
 		if m.q.Shown != nil {
-			check = check || w.mayBeShown(it)
+			check = check || w.mayBeShown(k, it)
 		} else if w.inContents(k, it) {
 			return false
 		}
@@ -227,11 +217,10 @@ func (m *matcher) fitsShown(k config.Key, it *config.Item, names []byte) bool {
 }
 
 // mayBeShown reports whether the word can occur in the contents after their secrets were hidden.
-func (w *word) mayBeShown(it *config.Item) bool {
-	in := func(content []byte) bool {
-		return w.index(content) >= 0 || len(w.path) > 0 && allIn(w.path, content)
-	}
-	return it.Formal != nil && in(it.Formal.Content) || slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return in(g.Content) })
+func (w *word) mayBeShown(k config.Key, it *config.Item) bool {
+	return w.inText(it) || (w.path != nil || w.escapable) && contents(k, it, func(_ string, t syntax, content []byte) bool {
+		return w.path != nil && w.path.mayBeIn(content) || w.findDecoded(t, content).found
+	})
 }
 
 func (m *matcher) fitListeners(k config.Key) bool {
@@ -302,70 +291,72 @@ func contents(k config.Key, it *config.Item, f func(gray string, t syntax, conte
 	return false
 }
 
+// inText reports whether the word occurs in the contents as they are written.
+func (w *word) inText(it *config.Item) bool {
+	return it.Formal != nil && w.index(it.Formal.Content) >= 0 ||
+		slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return w.index(g.Content) >= 0 })
+}
+
 func (w *word) inContents(k config.Key, it *config.Item) bool {
-	if it.Formal != nil && w.index(it.Formal.Content) >= 0 {
-		return true
-	}
-	for _, g := range it.Grays {
-		if w.index(g.Content) >= 0 {
-			return true
-		}
-	}
-	return len(w.path) > 0 && contents(k, it, func(_ string, t syntax, content []byte) bool {
-		_, ok := w.findPath(t, content)
-		return ok
+	return w.inText(it) || (w.path != nil || w.escapable) && contents(k, it, func(_ string, t syntax, content []byte) bool {
+		return w.findDecoded(t, content).found
 	})
 }
 
 // place is the position of a match in a content.
 type place struct {
+	found  bool
 	offset int
-	exact  bool // `offset` is the match itself, not just its line or key
+	exact  bool   // `offset` is the match itself, not just its line or key
+	path   string // of the matching key, unless the place is exact
 }
 
-// find returns the position of the word in a content, either as text or as the path of a key.
-func (w *word) find(t syntax, content []byte) (place, bool) {
+// find returns the position of the word in a content, either as text or in a key or value.
+func (w *word) find(t syntax, content []byte) place {
 	if i := w.index(content); i >= 0 {
-		return place{i, true}, true
+		return place{found: true, offset: i, exact: true}
 	}
-	return w.findPath(t, content)
+	return w.findDecoded(t, content)
 }
 
-// findPath returns the position of the first key whose path contains the word.
-func (w *word) findPath(t syntax, content []byte) (place, bool) {
-	if len(w.path) == 0 || t == plain || t == properties || !allIn(w.path, content) {
-		return place{}, false
+// findDecoded returns the position of the first key whose path contains the word, or that has it in escapes.
+func (w *word) findDecoded(t syntax, content []byte) place {
+	if t == plain {
+		return place{}
 	}
-	return findPair(t, content, w.needle, nil)
-}
-
-func allIn(list []*needle, content []byte) bool {
-	return !slices.ContainsFunc(list, func(n *needle) bool { return n.index(content) < 0 })
+	escaped := w.escapable && hasEscapes(t, content)
+	if !escaped && (w.path == nil || !w.path.mayBeIn(content)) {
+		return place{}
+	}
+	return findKey(t, content, func(path, value []byte) bool {
+		return w.path != nil && w.path.inPath(path) || escaped && (w.index(value) >= 0 || w.index(path) >= 0)
+	})
 }
 
 func (p *pair) inContents(k config.Key, it *config.Item) bool {
-	return contents(k, it, func(_ string, t syntax, content []byte) bool {
-		_, ok := p.find(t, content)
-		return ok
-	})
+	return contents(k, it, func(_ string, t syntax, content []byte) bool { return p.find(t, content).found })
 }
 
-func (p *pair) find(t syntax, content []byte) (place, bool) {
-	if t == plain || !allIn(p.has, content) {
-		return place{}, false
+// find returns the position of the first entry whose path contains the key and whose value contains the value.
+func (p *pair) find(t syntax, content []byte) place {
+	written := func() bool {
+		return (p.value == nil || p.value.index(content) >= 0) && (p.key == nil || p.key.mayBeIn(content))
 	}
-	return findPair(t, content, p.key, p.value)
+	if t == plain || !written() && !hasEscapes(t, content) {
+		return place{}
+	}
+	return findKey(t, content, func(path, value []byte) bool {
+		return (p.value == nil || p.value.index(value) >= 0) && (p.key == nil || p.key.inPath(path))
+	})
 }
 
-// findPair returns the position of the first entry whose path contains `key` and whose value contains `value`. A
-// nil needle matches everything.
-func findPair(t syntax, content []byte, key, value *needle) (at place, ok bool) {
-	walk(t, content, func(path, v []byte, start int) bool {
-		if key != nil && key.index(path) < 0 || value != nil && value.index(v) < 0 {
-			return true
+// findKey returns the position of the first entry that matches.
+func findKey(t syntax, content []byte, matches func(path, value []byte) bool) (at place) {
+	walkAll(t, content, func(path, value []byte, start int) bool {
+		if matches(path, value) {
+			at = place{found: true, offset: start, path: string(path)}
 		}
-		at, ok = place{start, false}, true
-		return false
+		return !at.found
 	})
-	return at, ok
+	return at
 }

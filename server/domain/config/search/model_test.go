@@ -243,11 +243,11 @@ func TestWalkEachSyntax(t *testing.T) {
 		{"yaml: lists at the indent of their key", yaml, "a:\n- x\n- y: 1\n  z: 2\nb: 3\n", "a= a[0]=x a[1].y=1 a[1].z=2 b=3"},
 		{"yaml: lists of lists", yaml, "a:\n  - - 1\n    - 2\n  - - 3\n", "a= a[0][0]=1 a[0][1]=2 a[1][0]=3"},
 		{"yaml: block scalars and following keys", yaml, "a: |\n  b: no\n\n  c\nd: >-\n  e\nf: 1\n", "a=| a=b: no a=c d=>- d=e f=1"},
-		{"yaml: quoted keys, comments, documents", yaml, "%YAML 1.2\n---\n\"a: b\": 1 \n# c: 2\n'd': 'x: y' # z\n---\ne: f # g: h\n", "a: b=1 d=x: y ---[1].e=f # g: h"},
+		{"yaml: quoted keys, comments, documents", yaml, "%YAML 1.2\n---\n\"a: b\": 1 \n# c: 2\n'd': 'x: y' # z\n---\ne: f # g: h\n", "a: b=1 d=x: y ---[1].e=f"},
 		{"yaml: a colon without a space is not a key", yaml, "a:\n  http://x\nb:\n  c:\tx\r\n", "a= a=http://x b= b.c=x"},
-		{"properties", properties, "# a=b\n! c\n a.b = c=d\\\n  e : f\n\nx:y\nz 1\nonly\n k\\=k=v", `a.b=c=d\ a.b=e : f x=y z=1 only= k\=k=v`},
+		{"properties", properties, "# a=b\n! c\n a.b = c=d\\\n  e : f\n\nx:y\nz 1\nonly\n k\\=k=v", `a.b=c=d a.b=e : f a.b=c=de : f x=y z=1 only= k=k=v`},
 		{"toml", toml, "t = 1\n[a.b] # x\nc = \"d\"\ne = '''\n[no]\n'''\n[[l]]\nn = 1\n[l.m]\no = 2\n[[l]]\nn = 3\n", "t=1 a.b= a.b.c=d a.b.e=' a.b.e=[no] a.b.e=''' l[0]= l[0].n=1 l[0].m= l[0].m.o=2 l[1]= l[1].n=3"},
-		{"json", jsonText, `{"a": {"b": [1, {"c": "d\"e"}, [true]]}, "f": null}`, `= a= a.b= a.b[0]=1 a.b[1]= a.b[1].c=d\"e a.b[2]= a.b[2][0]=true f=null`},
+		{"json", jsonText, `{"a": {"b": [1, {"c": "d\"e"}, [true]]}, "f": null}`, `= a= a.b= a.b[0]=1 a.b[1]= a.b[1].c=d"e a.b[2]= a.b[2][0]=true f=null`},
 		{"yaml: flow collections", yaml, "a: {b: 1, \"c\": [x y, {d: http://h:1/p, 'e': }], f: {}}\ng: [1,\n  2]\n- {h: i}\nj: k\n",
 			"a= a.b=1 a.c= a.c[0]=x y a.c[1]= a.c[1].d=http://h:1/p a.f= g= g[0]=1 g[1]=2 g[0]= g[0].h=i j=k"},
 		{"yaml that is json", yaml, "{\n  \"a\": {\"b\": \"c: d\"}\n}\n", "= a= a.b=c: d"},
@@ -332,7 +332,7 @@ func TestWalkFindsFlattenedKeys(t *testing.T) {
 		{format.YAML, yaml, "# of the shop\nspring:\n  redis: {host: cache, port: 6379, nodes: [a, b]}\n  profiles:\n    - name: x\n      on: true\n    -\n      name: 'y'\n  \"quoted key\": >\n    text: no key\n    more\n  empty: {}\nlist:\n- - 1\n  - 2\n- a: b\n---\nsecond: document\n"},
 		{format.JSON, jsonText, `{"a": {"b": [1, {"c d": "e"}, []], "f": {}}, "g": "h"}`},
 		{format.TOML, toml, "title = \"x\"\n[owner]\nname = \"y\"\n[[fruit]]\nname = \"apple\"\n[fruit.size]\nwidth = 1\n[[fruit]]\nname = \"pear\"\n"},
-		{format.Properties, properties, "a.b=c\n# no: key\nd: e\\\n  f=g\nh i\n"},
+		{format.Properties, properties, "a.b=c\n# no: key\nd: e\\\n  f=g\nh i\n#---\nj\\:k=l\n"},
 		{format.XML, xmlText, "<beans>\n <bean id='one'><property name='x'>1</property></bean>\n <bean id='two'/>\n</beans>"},
 	} {
 		pairs, err := format.Flatten(c.as, []byte(c.text))

@@ -33,8 +33,8 @@ type Query struct {
 	// The search may end sooner if it must hide secrets to check the results. See Result.More.
 	Enough int
 	// Key and Value must occur in the same line of a content: Key in the full path of a key
-	// (spring.redis.host, list[0].name) and Value in its value. Only yaml, json, toml, properties and xml
-	// contents have keys.
+	// (spring.redis.host, list[0].name) in any spelling, and Value in its value. Only yaml, json, toml,
+	// properties and xml contents have keys.
 	Key, Value string
 	// ChangedAfterMs and ChangedBeforeMs limit the time of the last change, including canaries. 0 means no
 	// limit.

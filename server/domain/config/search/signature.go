@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -36,14 +37,18 @@ type gram uint64
 // longestGram is the maximum length of a gram in bytes.
 const longestGram = 5
 
-// eachGram calls f for the grams of a folded text.
+// eachGram calls f for the grams of a folded text. It skips dashes, so that all spellings of a key have the same grams.
 func eachGram(folded []byte, f func(gram)) {
 	var window gram
-	for i, b := range folded {
-		if window = window<<8 | gram(b); i >= 2 {
+	length := 0
+	for _, b := range folded {
+		if format.IsDash(b) {
+			continue
+		}
+		if window, length = window<<8|gram(b), length+1; length >= 3 {
 			f(window & 0xff_ffff)
 		}
-		if i >= 4 && folded[i-2] == '.' {
+		if length >= longestGram && byte(window>>16) == '.' {
 			f(window&0xff_ffff_ffff | 1<<40)
 		}
 	}
@@ -181,17 +186,26 @@ func (s *signer) add(text []byte) {
 	})
 }
 
-// addPaths adds the paths of all keys. It skips the prefix that a path shares with the previous one.
+// addPaths adds the paths of all keys and, if the content has escapes, their decoded values. It skips the prefix that a
+// path shares with the previous one.
 func (s *signer) addPaths(t syntax, content []byte) {
 	s.lastPath = s.lastPath[:0]
-	walk(t, content, func(path, _ []byte, _ int) bool {
+	escaped := t != plain && hasEscapes(t, content)
+	walkAll(t, content, func(path, value []byte, _ int) bool {
+		if escaped {
+			s.add(value)
+		}
 		from := 0
 		for from < min(len(path), len(s.lastPath)) && path[from] == s.lastPath[from] {
 			from++
 		}
 		// Back up to the start of the first character that differs, and further to include the grams that overlap
 		// it.
-		from = max(from-(utf8.UTFMax-1)-(longestGram-1), 0)
+		for back := (utf8.UTFMax - 1) + (longestGram - 1); back > 0 && from > 0; {
+			if from--; !format.IsDash(path[from]) {
+				back--
+			}
+		}
 		for from > 0 && !utf8.RuneStart(path[from]) {
 			from--
 		}

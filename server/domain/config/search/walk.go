@@ -2,9 +2,7 @@ package search
 
 import (
 	"bytes"
-	"path"
 	"strconv"
-	"strings"
 	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
@@ -21,28 +19,39 @@ const (
 	toml
 	jsonText
 	xmlText
+	unnamed // walk detects it from the content, which costs too much to do before it is needed
 )
 
-// syntaxOf returns the syntax of a content based on its type or, if that is inconclusive, on its file
-// extension.
+// syntaxOf returns the syntax of the format that format.TypeOf finds for a configuration.
 func syntaxOf(typ, dataID string) syntax {
-	for _, name := range []string{typ, strings.TrimPrefix(path.Ext(dataID), ".")} {
-		switch strings.ToLower(name) {
-		case "yaml", "yml":
-			return yaml
-		case "properties":
-			return properties
-		case "toml":
-			return toml
-		case "json":
-			return jsonText
-		case "xml":
-			return xmlText
-		case "html":
-			return plain
-		}
+	if t, ok := format.Named(typ, dataID); ok {
+		return syntaxOfFormat(t)
+	}
+	return unnamed
+}
+
+func syntaxOfFormat(t format.Type) syntax {
+	switch t {
+	case format.YAML:
+		return yaml
+	case format.Properties:
+		return properties
+	case format.TOML:
+		return toml
+	case format.JSON:
+		return jsonText
+	case format.XML:
+		return xmlText
 	}
 	return plain
+}
+
+// of returns the syntax of a content, which is never `unnamed`.
+func (t syntax) of(content []byte) syntax {
+	if t == unnamed {
+		return syntaxOfFormat(format.Detect("", content))
+	}
+	return t
 }
 
 // visit is called for each key with its full path, the text after it in the same line, and the offset of the
@@ -51,11 +60,11 @@ func syntaxOf(typ, dataID string) syntax {
 type visit func(path, value []byte, start int) bool
 
 // walk finds the keys of a content in one pass, with almost no allocations. It is made for searching, not for
-// validation: it supports the common forms of each syntax, doesn't decode escapes, and tolerates invalid
-// content.
+// validation: it supports the common forms of each syntax and tolerates invalid content. walkAll adds the other
+// forms.
 //
-// It shares the JSON tokenizer and the properties splitter with package format, but uses a full parser only
-// for XML. The parsers stop at the first error and are slower: 40 times for YAML, 15 for TOML and properties,
+// It shares the JSON tokenizer, the properties splitter and the escapes with package format, but uses a full parser
+// only for XML. The parsers stop at the first error and are slower: 40 times for YAML, 15 for TOML and properties,
 // 5 for JSON (BenchmarkKeys). Even if only the prefilter's candidates are parsed, the key searches of
 // BenchmarkFind take 13 to 74 times the CPU time.
 func walk(t syntax, content []byte, f visit) {
@@ -63,9 +72,12 @@ func walk(t syntax, content []byte, f visit) {
 	w.content, w.at, w.start, w.visit, w.path, w.levels = content, 0, 0, f, w.path[:0], w.levels[:0]
 	defer func() {
 		w.content, w.visit = nil, nil
+		if cap(w.decoded) > maxParsed {
+			w.decoded = nil
+		}
 		walkers.Put(w)
 	}()
-	switch t {
+	switch t.of(content) {
 	case yaml:
 		w.yaml()
 	case properties:
@@ -75,8 +87,8 @@ func walk(t syntax, content []byte, f visit) {
 	case jsonText:
 		w.json(&fastjson.Scanner{Text: content}, false)
 	case xmlText:
-		w.xml()
-	case plain:
+		walkParsed(format.XML, content, f)
+	case plain, unnamed:
 	}
 }
 
@@ -90,6 +102,7 @@ type walker struct {
 	visit   visit
 	path    []byte
 	levels  []level
+	decoded []byte // buffer for a text without its escapes
 }
 
 // level is a key or list element that contains the current line.
@@ -170,9 +183,8 @@ func (w *walker) yaml() {
 		}
 		if indent == 0 && bytes.HasPrefix(text, []byte("---")) {
 			w.popTo(0)
-			if documents++; documents > 1 { // the same path as in package format
-				w.path = append(strconv.AppendInt(append(w.path[:0], "---["...), int64(documents-1), 10), ']')
-			}
+			w.path = append(w.path[:0], format.DocumentPath(documents)...)
+			documents++
 			continue
 		}
 		documents = max(documents, 1)
@@ -189,9 +201,15 @@ func (w *walker) yaml() {
 		}
 		value := text
 		if key, after, ok := yamlKey(text); ok {
+			if text[0] == '"' {
+				key = w.unescape(format.YAML, key)
+			}
 			w.popTo(indent)
 			w.pushKey(indent, key)
 			value = after
+		}
+		if len(value) > 0 && value[0] == '&' { // an anchor
+			_, value, _ = bytes.Cut(value, []byte{' '})
 		}
 		if len(value) > 0 && (value[0] == '{' || value[0] == '[') {
 			// `value` is a subslice of `line`, so the difference between their capacities is its offset in the
@@ -201,7 +219,7 @@ func (w *walker) yaml() {
 			}
 			continue
 		}
-		if !w.visit(w.path, unquote(value), w.start) {
+		if !w.visit(w.path, w.scalar(format.YAML, value), w.start) {
 			return
 		}
 		if len(value) > 0 && (value[0] == '|' || value[0] == '>') {
@@ -286,18 +304,63 @@ func unquote(value []byte) []byte {
 	return value
 }
 
+// scalar returns the text of a YAML or TOML value without quotes, escapes and comment. It is valid until the next call.
+func (w *walker) scalar(t format.Type, value []byte) []byte {
+	switch {
+	case len(value) == 0:
+	case value[0] == '"':
+		return w.unescape(t, unquote(value))
+	case value[0] == '\'':
+		if value = unquote(value); t == format.YAML && bytes.Contains(value, twoQuotes) {
+			return bytes.ReplaceAll(value, twoQuotes, twoQuotes[:1])
+		}
+	case value[0] == '#':
+		return nil
+	case value[0] != '[' && value[0] != '{' && bytes.IndexByte(value, '#') > 0:
+		value, _, _ = bytes.Cut(value, []byte(" #"))
+	}
+	return value
+}
+
+// twoQuotes is how YAML escapes a quote in single quotes.
+var twoQuotes = []byte("''")
+
+// unescape returns a text with its escapes decoded. It is valid until the next call.
+func (w *walker) unescape(t format.Type, text []byte) []byte {
+	if bytes.IndexByte(text, '\\') < 0 {
+		return text
+	}
+	w.decoded = format.AppendUnescaped(w.decoded[:0], t, text)
+	return w.decoded
+}
+
+// properties visits each natural line. After the last line of a continued value, it also visits the whole value.
 func (w *walker) properties() {
 	var splitter format.PropertySplitter
+	var whole []byte
+	documents, prefix := 0, ""
 	for line, more := w.next(); more; line, more = w.next() {
 		l, ok := splitter.Split(line)
 		if !ok {
+			if format.StartsDocument(w.content, w.start) {
+				documents++
+				prefix = format.DocumentPath(documents) + "."
+			}
 			continue
 		}
-		value := l.Text
 		if l.First {
-			w.path, value = append(w.path[:0], l.Key[:min(len(l.Key), maxPath)]...), l.Value
+			w.path, whole = append(w.path[:0], prefix...), whole[:0]
 		}
+		key := w.unescape(format.Properties, l.Key)
+		w.path = append(w.path, key[:min(len(key), max(maxPath-len(w.path), 0))]...)
+		value := w.unescape(format.Properties, l.Value)
 		if !w.visit(w.path, value, w.start) {
+			return
+		}
+		if splitter.Continues() || !l.First {
+			whole = append(whole, value...)
+		}
+		if !splitter.Continues() && !l.First && !w.visit(w.path, whole, w.start) {
 			return
 		}
 	}
@@ -357,7 +420,7 @@ func (w *walker) toml() {
 				}
 			}
 		}
-		if !w.visit(w.path, unquote(value), w.start) {
+		if !w.visit(w.path, w.scalar(format.TOML, value), w.start) {
 			return
 		}
 	}
@@ -377,21 +440,4 @@ func tomlTable(text []byte) (name []byte, list, ok bool) {
 	}
 	name = bytes.TrimSpace(name)
 	return name, false, len(name) > 0 && bytes.IndexByte(name, ',') < 0
-}
-
-// xml visits the keys that the parser finds. A content with an error has none.
-func (w *walker) xml() {
-	pairs, err := format.Flatten(format.XML, w.content)
-	if err != nil {
-		return
-	}
-	line := 0
-	for i := range pairs {
-		for more := true; more && line < pairs[i].Line; line++ {
-			_, more = w.next()
-		}
-		if !w.visit([]byte(pairs[i].Key), []byte(pairs[i].Value), w.start) {
-			return
-		}
-	}
 }

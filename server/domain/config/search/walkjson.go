@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // json visits each key and list element. Objects and lists are visited without a value, followed by their members.
@@ -25,7 +26,7 @@ func (w *walker) json(s *fastjson.Scanner, flow bool) {
 			return
 		case ':':
 			if key != nil && len(w.levels) < maxLevels {
-				w.pushKey(0, key)
+				w.pushKey(0, w.unescape(format.JSON, key))
 				named = true
 			}
 			key = nil
@@ -75,6 +76,9 @@ func (w *walker) json(s *fastjson.Scanner, flow bool) {
 			if n := len(w.levels); canBeKey && !named && key == nil && n > 0 && w.levels[n-1].indent == inObject {
 				key = text
 				continue
+			}
+			if kind == fastjson.Quoted {
+				text = w.unescape(format.JSON, text)
 			}
 			w.nextElement(named)
 			if !w.visit(w.path, text, w.start) {
