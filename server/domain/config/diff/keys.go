@@ -2,6 +2,7 @@ package diff
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/format"
 )
@@ -20,28 +21,29 @@ type KeyChanges struct {
 // Empty reports whether the contents have the same keys with the same values.
 func (c *KeyChanges) Empty() bool { return len(c.Added)+len(c.Removed)+len(c.Changed) == 0 }
 
-// Keys compares two contents by their keys. A blank content has no keys. A string differs from another value
-// with the same text, such as "1" and 1; in that case, strings are shown in quotes. If format.Flatten returns
-// an error for a or b, Keys returns that error.
+// Keys compares two contents by their keys, as format.Settings reads them: the spelling of a name and the position of
+// its document don't matter. A blank content has no keys. A string differs from another value with the same text, such
+// as "1" and 1; in that case, strings are shown in quotes. Keys returns the errors of format.Settings.
 func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
+	before, err := settings(t, a)
+	if err != nil {
+		return KeyChanges{}, err
+	}
+	after, err := settings(t, b)
+	if err != nil {
+		return KeyChanges{}, err
+	}
 	var c KeyChanges
-	before, err := flatten(t, a)
-	if err != nil {
-		return c, err
-	}
-	after, err := flatten(t, b)
-	if err != nil {
-		return c, err
-	}
 	old, now := byKey(before), byKey(after)
 	for _, p := range before {
-		if _, stays := now[p.Key]; !stays && len(old[p.Key]) > 0 {
-			c.Removed = append(c.Removed, KeyChange{Key: p.Key, Before: shown(old[p.Key], false)})
-			old[p.Key] = nil
+		id := idOf(p)
+		if _, stays := now[id]; !stays && len(old[id]) > 0 {
+			c.Removed = append(c.Removed, KeyChange{Key: p.Key, Before: shown(old[id], false)})
+			old[id] = nil
 		}
 	}
 	for _, p := range after {
-		was, is := old[p.Key], now[p.Key]
+		was, is := old[idOf(p)], now[idOf(p)]
 		switch {
 		case len(is) == 0: // a duplicate of a key that was already compared
 		case len(was) == 0:
@@ -50,17 +52,22 @@ func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
 			kinds := shown(was, false) == shown(is, false)
 			c.Changed = append(c.Changed, KeyChange{p.Key, shown(was, kinds), shown(is, kinds)})
 		}
-		now[p.Key] = nil
+		now[idOf(p)] = nil
 	}
 	return c, nil
 }
 
-func flatten(t format.Type, content []byte) ([]format.Pair, error) {
+func settings(t format.Type, content []byte) ([]format.Setting, error) {
 	if isBlank(content) {
 		return nil, nil
 	}
-	return format.Flatten(t, content)
+	return format.Settings(t, content)
 }
+
+// keyID identifies a key within a content.
+type keyID struct{ condition, name string }
+
+func idOf(s format.Setting) keyID { return keyID{s.Condition, s.Name} }
 
 func isBlank(content []byte) bool {
 	return !slices.ContainsFunc(content, func(c byte) bool { return c != ' ' && c != '\t' && c != '\r' && c != '\n' })
@@ -72,26 +79,21 @@ type value struct {
 	quoted bool
 }
 
-func byKey(pairs []format.Pair) map[string][]value {
-	m := make(map[string][]value, len(pairs))
-	for _, p := range pairs {
-		m[p.Key] = append(m[p.Key], value{p.Value, p.Quoted})
+func byKey(all []format.Setting) map[keyID][]value {
+	m := make(map[keyID][]value, len(all))
+	for _, p := range all {
+		m[idOf(p)] = append(m[idOf(p)], value{p.Value, p.Quoted})
 	}
 	return m
 }
 
 // shown formats values for display. If `quotes` is true, it puts strings in quotes.
 func shown(values []value, quotes bool) string {
-	out := ""
+	texts := make([]string, len(values))
 	for i, v := range values {
-		if i > 0 {
-			out += ", "
-		}
-		if quotes && v.quoted {
-			out += `"` + v.text + `"`
-		} else {
-			out += v.text
+		if texts[i] = v.text; quotes && v.quoted {
+			texts[i] = `"` + v.text + `"`
 		}
 	}
-	return out
+	return strings.Join(texts, ", ")
 }

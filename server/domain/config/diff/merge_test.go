@@ -108,6 +108,10 @@ func TestKeysReportsChangedValues(t *testing.T) {
 	if len(c.Changed) != 3 || c.Changed[0] != want[0] || c.Changed[1] != want[1] || c.Changed[2] != want[2] {
 		t.Fatalf("got %+v, not %+v", c.Changed, want)
 	}
+	one, two := "---\nspring.profiles: one\na: 1\n", "---\nspring.profiles: two\na: 2\n"
+	if c, err := Keys(format.YAML, []byte("max-size: 1\n"+one+two), []byte("maxSize: 1\n"+two+one)); err != nil || !c.Empty() {
+		t.Fatalf("another spelling and order of profiles: %+v, %v", c, err)
+	}
 	if c, err := Keys(format.JSON, nil, []byte(`{"a": 1}`)); err != nil || len(c.Added) != 1 {
 		t.Fatalf("empty first text: %+v, %v", c, err)
 	}

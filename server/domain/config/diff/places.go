@@ -88,10 +88,41 @@ func alone(out []Place, a, b []Line) []Place {
 	if len(a) > 0 {
 		out = append(out, Place{Left: a})
 	}
-	if len(b) > 0 {
-		out = append(out, Place{Right: b})
+	for len(b) > 0 {
+		n := sameKind(b)
+		out, b = append(out, Place{Right: b[:n]}), b[n:]
 	}
 	return out
+}
+
+// sameKind returns the number of lines at the start that either all add items to a list, or all don't. Items and new
+// keys are different places, so that a user can take the keys and keep the list.
+func sameKind(lines []Line) int {
+	outer := -1    // the least indent so far
+	inKey := false // the last line with that indent is a key, to which further items belong
+	first := ""    // the list of the first line, "" if it is not an item
+	for i := range lines {
+		text := strings.TrimLeft(lines[i].Text, " \t")
+		indent := len(lines[i].Text) - len(text)
+		isItem := text == "-" || strings.HasPrefix(text, "- ")
+		if text == "" || text[0] == '#' || outer >= 0 && (indent > outer || indent == outer && isItem && inKey) {
+			continue
+		}
+		list, _, indexed := strings.Cut(keyOf(text), "[")
+		switch {
+		case isItem:
+			list = "-"
+		case !indexed:
+			list = ""
+		}
+		if outer < 0 {
+			first = list
+		} else if list != first {
+			return i
+		}
+		outer, inKey = indent, !isItem
+	}
+	return len(lines)
 }
 
 func keyless(lines []Line) bool {
@@ -147,7 +178,7 @@ func (p *parents) known(lines []Line) []string {
 		b.Reset()
 		own := p.enter(lines[i].Text)
 		for _, up := range *p {
-			b.WriteString(up.key)
+			b.WriteString(format.Canonical(up.key))
 			b.WriteByte(0)
 		}
 		if own == "" {
@@ -156,51 +187,6 @@ func (p *parents) known(lines []Line) []string {
 		list[i] = b.String()
 	}
 	return list
-}
-
-const (
-	// The function Missing checks each place separately only if there are at most mostTried places and the text is
-	// at most mostTriedBytes long.
-	mostTried      = 64
-	mostTriedBytes = 256 << 10
-)
-
-// Missing returns the indexes of the places that add something to the first text without changing any of its
-// keys. In a text without keys, these are all places that add lines.
-func Missing(t format.Type, first []byte, places []Place) map[int]bool {
-	adds := make(map[int]bool)
-	for i := range places {
-		if places[i].Differs() && len(places[i].Left) == 0 {
-			adds[i] = true
-		}
-	}
-	if _, err := Keys(t, first, first); err != nil || len(bytes.TrimSpace(first)) == 0 {
-		return adds
-	}
-	keeps := func(taken map[int]bool) bool {
-		after := Take(places, func(i int) bool { return taken[i] })
-		if t == format.JSON {
-			after = Commas(after)
-		}
-		d, err := Keys(t, first, after)
-		return err == nil && len(d.Changed)+len(d.Removed) == 0
-	}
-	if keeps(adds) {
-		return adds
-	}
-	chosen := make(map[int]bool)
-	if len(adds) > mostTried || len(first) > mostTriedBytes {
-		return chosen
-	}
-	for i := range places {
-		if !adds[i] {
-			continue
-		}
-		if chosen[i] = true; !keeps(chosen) {
-			delete(chosen, i)
-		}
-	}
-	return chosen
 }
 
 // Take returns the first text with selected places replaced by the lines of the second text. The callback `taken`

@@ -47,8 +47,17 @@ func TestMissingSelectsOnlyAdditions(t *testing.T) {
 		"moved key":                       {"a=1\nx=0\n", "x=0\na=4\n", "a=1\nx=0\n", format.Properties},
 		"another parent of the same keys": {"mysql:\n  host: p\n  port: 1\n", "redis:\n  host: t\n  port: 2\n", "mysql:\n  host: p\n  port: 1\nredis:\n  host: t\n  port: 2\n", format.YAML},
 		"a parent alone is not taken":     {"mysql:\n  host: p\n", "redis:\n  host: p\n", "mysql:\n  host: p\n", format.YAML},
-		"added list element":              {"hosts:\n  - a\n  - b", "hosts:\n  - a\n  - b\n  - c", "hosts:\n  - a\n  - b\n  - c", format.YAML},
-		"added list element in JSON":      {"[\n  \"a\",\n  \"b\"\n]", "[\n  \"a\",\n  \"b\",\n  \"c\"\n]", "[\n  \"a\",\n  \"b\"\n  \"c\"\n]", format.JSON},
+		"added list element":              {"hosts:\n  - a\n  - b", "hosts:\n  - a\n  - b\n  - c", "hosts:\n  - a\n  - b", format.YAML},
+		"added list element in JSON":      {"[\n  \"a\",\n  \"b\"\n]", "[\n  \"a\",\n  \"b\",\n  \"c\"\n]", "[\n  \"a\",\n  \"b\"\n]", format.JSON},
+		"a new key after a list element":  {"hosts:\n- a\n", "hosts:\n- a\n- b: 1\n  c: 2\nnew:\n- d\n", "hosts:\n- a\nnew:\n- d\n", format.YAML},
+		"a new key in a list element":     {"r:\n- id: a\n", "r:\n- id: a\n  ttl: 1\n- id: b\n", "r:\n- id: a\n  ttl: 1\n", format.YAML},
+		"lists in properties":             {"h[0]=a\n", "h[0]=a\nh[1]=b\nnew=1\nm[x.y]=1\n", "h[0]=a\nnew=1\nm[x.y]=1\n", format.Properties},
+		"another form of a list":          {"h=a,b\n", "h[0]=c\n", "h=a,b\n", format.Properties},
+		"another spelling":                {"max-size=1\n", "maxSize=2\nnew=1\n", "max-size=1\nnew=1\n", format.Properties},
+		"another spelling elsewhere":      {"max-size=1\na=1\nb=1\n", "a=1\nb=1\nmaxSize=2\n", "max-size=1\na=1\nb=1\n", format.Properties},
+		"a later document":                {"a: 1\n", "a: 1\n---\na: 2\n", "a: 1\n", format.YAML},
+		"a profile overrides a key":       {"a=1\n#---\nspring.profiles=p\n", "a=1\n#---\nb=1\nspring.profiles=p\na=2\n", "a=1\n#---\nb=1\nspring.profiles=p\n", format.Properties},
+		"a merged key":                    {"b: &b\n  x: 1\nc:\n  <<: *b\n", "b: &b\n  x: 1\nc:\n  <<: *b\n  x: 2\n", "b: &b\n  x: 1\nc:\n  <<: *b\n", format.YAML},
 	} {
 		places := Lines([]byte(c.first), []byte(c.second), Options{}).Places()
 		missing := Missing(c.typ, []byte(c.first), places)
