@@ -99,7 +99,10 @@ func (s *Server) buildDomains() *domainStates {
 		Each: func(f func(config.Key, *config.Item) bool) { m.configs.Each(f) },
 	})
 	var rules *schema.State
-	s.rules, rules = schema.New(s.opts.Clock, schema.Options{Contents: func(f func(*schema.Content) bool) { eachContent(m.configs, f) }})
+	s.rules, rules = schema.New(s.opts.Clock, schema.Options{
+		Contents: func(f func(*schema.Content) bool) { eachContent(m.configs, f) },
+		Content:  func(k config.Key) *schema.Content { return formalContent(m.configs, k) },
+	})
 	readsSecrets := func(ctx context.Context, k config.Key) bool {
 		u := auth.UserOf(ctx) // nil for requests of the server itself
 		return u == nil || !set.Auth && !u.Foreign() || s.users.May(u, auth.Read, auth.OfConfig(k))

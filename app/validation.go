@@ -44,3 +44,12 @@ func eachContent(s *config.State, f func(*schema.Content) bool) {
 		return true
 	})
 }
+
+// formalContent returns the formal content of a configuration, or nil if it has none that the server can read.
+func formalContent(s *config.State, k config.Key) *schema.Content {
+	it := s.Get(k)
+	if it == nil || it.Formal == nil || isEncrypted(k, it.Formal.Opaque()) {
+		return nil
+	}
+	return &schema.Content{Key: k, Type: it.Formal.Type, Text: it.Formal.Content}
+}

@@ -106,6 +106,22 @@ func TestRulesAreReplacedAndCombined(t *testing.T) {
 	}
 }
 
+func TestFileForProfileInheritsRequiredKeys(t *testing.T) {
+	s := service()
+	s.opts.Content = func(k resource.ConfigKey) *Content {
+		return map[resource.ConfigKey]*Content{key("eu/g/app.yml"): {Key: k, Text: []byte("db.url: x\n")}}[k]
+	}
+	r := Rule{Name: "r", Namespaces: []string{"*"}, Group: "*", DataID: "*", Enforced: true, Schema: `{"required": ["db"], "properties": {"db": {"required": ["url"]}}}`}
+	if _, err := s.Save(t.Context(), Actor{}, r, nil); err != nil {
+		t.Fatal(err)
+	}
+	for name, valid := range map[string]bool{"eu/g/app-dev.yml": true, "eu/g/app-eu.yml": true, "eu/g/app.yml": false, "eu/g/app-server.yml": false, "us/g/app-dev.yml": false} {
+		if err := s.Refuse(t.Context(), &Content{Key: key(name), Text: []byte("db: {user: a}\n")}); (err == nil) != valid {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 // BenchmarkRefuse measures what 1,000 rules add to a publish.
 func BenchmarkRefuse(b *testing.B) {
 	s := service()

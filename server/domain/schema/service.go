@@ -43,6 +43,8 @@ type Actor struct{ User, IP string }
 type Options struct {
 	// Contents calls f for each configuration and canary, in no particular order, until f returns false.
 	Contents func(f func(*Content) bool)
+	// Content, if set, returns the formal content of a configuration, or nil if it has none.
+	Content func(resource.ConfigKey) *Content
 }
 
 // Service manages the rules and validates contents. It is safe for concurrent use.

@@ -31,12 +31,22 @@ type Content struct {
 	HidesLines bool
 }
 
-// format returns the format of the content. For plain text it is detected, because clients may publish without a type.
-func (c *Content) format() format.Type {
-	if t := format.Type(c.Type); t.Valid() && t != format.Text {
-		return t
+func (c *Content) format() format.Type { return format.TypeOf(c.Type, c.Key.DataID, c.Text) }
+
+// inherited returns the content that Spring loads before a file for a profile, such as app.yml for app-dev.yml, if
+// that exists and is valid.
+func (s *Service) inherited(k resource.ConfigKey) []*format.Document {
+	stem, profile := format.SplitProfile(k.DataID, []string{k.Namespace})
+	if profile == "" || s.opts.Content == nil {
+		return nil
 	}
-	return format.Detect(c.Key.DataID, c.Text)
+	k.DataID = stem
+	if c := s.opts.Content(k); c != nil && c.format().HasProfiles() {
+		if doc, err := format.Parse(c.format(), c.Text); err == nil {
+			return []*format.Document{doc}
+		}
+	}
+	return nil
 }
 
 // Finding is a violation of a rule in a content.
@@ -57,12 +67,16 @@ func (f Finding) String() string {
 // HideLines maps the line numbers of findings to the lines of `shown`, the masked form of the same content, and
 // removes the column numbers. The original positions would reveal the size of secrets.
 func HideLines(found []Finding, t format.Type, shown []byte) {
-	pairs, _ := format.Flatten(t, shown)
+	pairs, _ := format.Settings(t, shown)
 	for i := range found {
 		f := &found[i]
+		path := f.Path
+		if t.HasProfiles() {
+			path = format.Canonical(path)
+		}
 		f.Line, f.Column, f.EndColumn = 1, 1, 1
 		for _, p := range pairs {
-			if rest, ok := strings.CutPrefix(p.Key, f.Path); ok && f.Path != "" && (rest == "" || rest[0] == '.' || rest[0] == '[') {
+			if rest, ok := strings.CutPrefix(p.Name, path); ok && path != "" && (rest == "" || rest[0] == '.' || rest[0] == '[') {
 				f.Line = p.Line
 				break
 			}
@@ -109,6 +123,10 @@ func (s *Service) find(ctx context.Context, c *Content, rules []active) (all []F
 	if t.HasTree() {
 		doc, err = format.Parse(t, c.Text)
 	}
+	var inherited []*format.Document
+	if t.HasProfiles() {
+		inherited = s.inherited(c.Key)
+	}
 	for _, r := range rules {
 		compiled := r.schema()
 		if r.OwnSchema {
@@ -126,7 +144,7 @@ func (s *Service) find(ctx context.Context, c *Content, rules []active) (all []F
 		default:
 			var late error
 			wait, cancel := context.WithTimeout(ctx, waitTimeout)
-			problems, late = compiled.Check(wait, doc)
+			problems, late = compiled.Check(wait, doc, inherited...)
 			if cancel(); late != nil {
 				return nil, fault.New(fault.Limited, "too many contents are being validated by the rule %s; try again in a moment", r.Name)
 			}

@@ -28,11 +28,12 @@ type Problem struct {
 	Path string
 }
 
-// Check returns the problems of a content in text order, at most format.MostProblems. Each document of a YAML
-// content must match the schema, but documents that Spring activates only for a profile may omit required keys.
+// Check returns the problems of a content in text order, at most format.MostProblems. The documents that apply
+// to all profiles must match the schema together. Each document must also match it when it overrides them, but may
+// omit required keys. Keys that one of the `inherited` contents has for all profiles are never missing.
 //
 // A schema validates one content at a time. Check returns ctx's error if ctx ends while it waits for its turn.
-func (s *Schema) Check(ctx context.Context, doc *format.Document) (out []Problem, err error) {
+func (s *Schema) Check(ctx context.Context, doc *format.Document, inherited ...*format.Document) (out []Problem, err error) {
 	if !s.wait(ctx) {
 		return nil, ctx.Err()
 	}
@@ -44,12 +45,15 @@ func (s *Schema) Check(ctx context.Context, doc *format.Document) (out []Problem
 			out = []Problem{{Problem: format.Problem{Line: 1, Column: 1, EndColumn: 1, Severity: format.Error, Args: []any{}, Text: text}}}
 		}
 	}()
-	for _, v := range doc.Values {
-		if v.Kind == format.Null && len(doc.Values) > 1 {
-			continue // an empty document, such as after a last ---
-		}
-		c := &collector{doc: doc, scope: s.scope(), partial: isProfile(v)}
-		c.root = builderFor(doc.Type).value(v, c.scope, 0)
+	scope := s.scope()
+	var others []*place
+	for _, d := range inherited {
+		_, common := builderFor(d.Type).documents(d, scope)
+		others = append(others, common...)
+	}
+	base := merged(others)
+	for _, v := range builderFor(doc.Type).views(doc, scope) {
+		c := &collector{doc: doc, root: v.root, scope: scope, partial: v.partial, inherited: base}
 		if e, ok := s.root.Validate(c.root.value).(*jsonschema.ValidationError); ok {
 			for _, f := range c.walk(e) {
 				out = append(out, c.problem(f))
@@ -63,38 +67,13 @@ func (s *Schema) Check(ctx context.Context, doc *format.Document) (out []Problem
 	return out[:min(len(out), format.MostProblems)], nil
 }
 
-// isProfile reports whether Spring uses a document only if certain profiles are active.
-func isProfile(v *format.Value) bool {
-	if find(v, "spring.config.activate", true) != nil {
-		return true
-	}
-	legacy := find(v, "spring.profiles", false)
-	return legacy != nil && legacy.Kind == format.String
-}
-
-// find returns the value at a dotted path, whether the content nests the parts or joins them with dots. If `below`
-// is set, find also matches a key that starts with the path.
-func find(v *format.Value, path string, below bool) *format.Value {
-	for i := range v.Members {
-		m := &v.Members[i]
-		if m.Name == path || below && strings.HasPrefix(m.Name, path+".") {
-			return m.Value
-		}
-		if rest, ok := strings.CutPrefix(path, m.Name+"."); ok {
-			if found := find(m.Value, rest, below); found != nil {
-				return found
-			}
-		}
-	}
-	return nil
-}
-
 // collector turns the errors of the library into problems.
 type collector struct {
-	doc     *format.Document
-	root    *place
-	scope   *scope // nil if there are no suggestions for keys
-	partial bool   // keys may be missing
+	doc       *format.Document
+	root      *place
+	scope     *scope // nil if there are no suggestions for keys
+	partial   bool   // keys may be missing, except in lists
+	inherited *place // the keys that another content provides; may be nil
 }
 
 // finding is a problem whose line and column are not computed yet.
@@ -153,14 +132,11 @@ func (c *collector) walk(e *jsonschema.ValidationError) (out []finding) {
 		}
 		return out
 	case *kind.Required:
-		if c.partial {
-			return nil
-		}
-		return c.at(e, p, "schemaMissing", list(k.Missing))
+		return c.missing(e, p, k.Missing, "schemaMissing")
 	case *kind.DependentRequired:
-		return c.at(e, p, "schemaTogether", list(k.Missing), k.Prop)
+		return c.missing(e, p, k.Missing, "schemaTogether", k.Prop)
 	case *kind.Dependency:
-		return c.at(e, p, "schemaTogether", list(k.Missing), k.Prop)
+		return c.missing(e, p, k.Missing, "schemaTogether", k.Prop)
 	case *kind.AdditionalProperties:
 		slices.Sort(k.Properties)
 		for _, name := range k.Properties {
@@ -172,6 +148,21 @@ func (c *collector) walk(e *jsonschema.ValidationError) (out []finding) {
 	}
 	code, args := describe(e.ErrorKind)
 	return c.at(e, p, code, args...)
+}
+
+// missing returns a finding about the keys that the object p lacks, unless applications can get them elsewhere. That is
+// never the case in a list, which replaces other lists as a whole.
+func (c *collector) missing(e *jsonschema.ValidationError, p *place, names []string, code string, args ...any) []finding {
+	if c.partial && code == "schemaMissing" && c.root.member(e.InstanceLocation) != nil {
+		return nil
+	}
+	if other := c.inherited.member(e.InstanceLocation); other != nil {
+		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return other.members[name] != nil })
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return c.at(e, p, code, append([]any{list(names)}, args...)...)
 }
 
 // at returns a finding about a whole value. If an object lacks a key, the finding is positioned at the object's own

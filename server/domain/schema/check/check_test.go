@@ -71,15 +71,15 @@ func TestCheckSpring(t *testing.T) {
 	}{
 		{"valid YAML", format.YAML, validYAML, nil},
 		{"a value above its maximum", format.YAML, strings.Replace(validYAML, "port: 8080", "port: 80800", 1), []string{"2 server.port: must be at most 65535"}},
-		{"a number in quotes", format.YAML, strings.Replace(validYAML, "port: 8080", "port: '8080'", 1), []string{"2 server.port: expected integer, found string"}},
+		{"a number in quotes", format.YAML, strings.Replace(validYAML, "port: 8080", "port: '8080'", 1), nil},
 		{"a misspelt key", format.YAML, strings.Replace(validYAML, "shutdown", "shutdwon", 1), []string{"3 server.shutdwon: unknown key shutdwon: did you mean shutdown?"}},
 		{"a missing key", format.YAML, strings.Replace(validYAML, "  port: 8080\n", "", 1), []string{"1 server: missing key port"}},
 		{"an unknown log level", format.YAML, strings.Replace(validYAML, "DEBUG", "LOUD", 1), []string{"11 logging.level.com.example: expected one of: TRACE, DEBUG, INFO, WARN, ERROR, OFF"}},
 		{"the closest alternative", format.YAML, strings.Replace(validYAML, "5s", "5 s", 1), []string{"16 endpoints[0].timeout: must match the pattern ^[0-9]+(ms|s|m)$"}},
-		{"a wrong type for all alternatives", format.YAML, strings.Replace(validYAML, "5s", "true", 1), []string{"16 endpoints[0].timeout: expected integer or string, found boolean"}},
+		{"a wrong type for all alternatives", format.YAML, strings.Replace(validYAML, "5s", "[1]", 1), []string{"16 endpoints[0].timeout: expected integer or string, found array"}},
 		{"dotted keys in YAML", format.YAML, "server.port: 80\nspring.datasource.url: x\nspring: {datasource.hikari.maximum-pool-size: 0}\n", []string{"2 spring.datasource.url: must match the pattern ^jdbc:", "3 spring.datasource.hikari.maximum-pool-size: must be at least 1"}},
 		{"a document for a profile", format.YAML, validYAML + "---\nspring.config.activate.on-profile: prod\nserver: {shutdown: later}\n", []string{"19 server.shutdown: expected one of: immediate, graceful"}},
-		{"another document", format.YAML, validYAML + "---\nserver: {port: 1}\n", []string{"18 : missing key spring"}},
+		{"another document", format.YAML, validYAML + "---\nserver: {port: 1}\n", nil},
 		{"an anchor", format.YAML, "server: &s {port: 0}\nspring: {}\nlogging: {level: {}}\nendpoints: [{<<: *s, host: a}]\n", []string{"1 endpoints[0].port: must be at least 1"}},
 		{"YAML's other booleans", format.YAML, "server: {port: 1, compression: {enabled: yes}}\nspring: {application: {name: no}}\n", nil},
 

@@ -39,9 +39,10 @@ type Schema struct {
 	root *jsonschema.Schema
 
 	// busy is a semaphore that guards the fields below, so only one validation runs at a time.
-	busy     chan struct{}
-	steps    *steps
-	expanded map[*jsonschema.Schema][]*jsonschema.Schema
+	busy      chan struct{}
+	steps     *steps
+	expanded  map[*jsonschema.Schema][]*jsonschema.Schema
+	spellings map[*jsonschema.Schema]map[string][]string
 }
 
 func (s *Schema) release() { <-s.busy }
@@ -73,6 +74,7 @@ func Compile(text string) (*Schema, []format.Problem) {
 		return nil, schemaProblems(doc, err)
 	}
 	s := &Schema{busy: make(chan struct{}, 1), steps: new(steps), expanded: make(map[*jsonschema.Schema][]*jsonschema.Schema)}
+	s.spellings = make(map[*jsonschema.Schema]map[string][]string)
 	if s.root, err = compile(text, s.steps); err != nil {
 		return nil, schemaProblems(doc, err)
 	}

@@ -1,9 +1,13 @@
 package check
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/nacre-server/nacre/server/base/format"
 )
 
 // scope has the subschemas for one location in a content. They are looked up on first use, because most contents
@@ -167,4 +171,54 @@ func (c *scope) wantsScalar() bool {
 		enum = enum || s.Enum != nil
 	}
 	return enum && types == nil || types != nil && !slices.Contains(types, "object")
+}
+
+// wantsText reports whether the scope's schemas allow strings, but none of the given types.
+func (c *scope) wantsText(others ...string) bool {
+	types := c.types()
+	return slices.Contains(types, "string") && !slices.ContainsFunc(others, func(t string) bool { return slices.Contains(types, t) })
+}
+
+// limitsNumbers reports whether one of the scope's schemas has a condition on numbers.
+func (c *scope) limitsNumbers() bool {
+	return slices.ContainsFunc(c.all(), func(s *jsonschema.Schema) bool {
+		return cmp.Or(s.Minimum, s.Maximum, s.ExclusiveMinimum, s.ExclusiveMaximum, s.MultipleOf) != nil
+	})
+}
+
+// spelling returns the name under which the scope's schemas declare or require a key, such as max-size for maxSize.
+// It returns "" if they don't.
+func (c *scope) spelling(name string) string {
+	all := c.all()
+	for _, s := range all {
+		if s.Properties[name] != nil {
+			return name
+		}
+	}
+	if len(all) == 0 || len(name) > maxDeclared {
+		return ""
+	}
+	id := format.Canonical(name)
+	for _, s := range all {
+		if names := c.schema.spellingsOf(s)[id]; slices.Contains(names, name) {
+			return name
+		} else if names != nil {
+			return names[0]
+		}
+	}
+	return ""
+}
+
+// spellingsOf returns the names of the keys that x declares or requires, by their canonical name.
+func (s *Schema) spellingsOf(x *jsonschema.Schema) map[string][]string {
+	byID, known := s.spellings[x]
+	if !known {
+		byID = make(map[string][]string)
+		for _, name := range append(slices.Sorted(maps.Keys(x.Properties)), x.Required...) {
+			id := format.Canonical(name)
+			byID[id] = append(byID[id], name)
+		}
+		s.spellings[x] = byID
+	}
+	return byID
 }

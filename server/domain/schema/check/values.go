@@ -30,16 +30,20 @@ const (
 )
 
 // builder converts the values of a content to the form that JSON Schema validates.
-type builder struct{ split split }
+type builder struct {
+	split split
+	// ambiguous is set when an object has two spellings of a key. The last one is used, unless firstWins is set.
+	ambiguous, firstWins bool
+}
 
 func builderFor(t format.Type) *builder {
 	switch t {
 	case format.YAML:
-		return &builder{declared}
+		return &builder{split: declared}
 	case format.Properties:
-		return &builder{always}
+		return &builder{split: always}
 	}
-	return &builder{never}
+	return &builder{split: never}
 }
 
 // entry is a member of an object. `name` is its key, relative to that object.
@@ -52,9 +56,13 @@ func (b *builder) value(v *format.Value, c *scope, depth int) *place {
 	p := &place{from: v.From, to: v.To}
 	switch v.Kind {
 	case format.Bool:
-		p.value = v.Text == "true"
+		if p.value = v.Text == "true"; v.Untyped && c.wantsText("boolean") {
+			p.value = v.Text
+		}
 	case format.Number:
-		p.value = number(v.Text)
+		if p.value = number(v.Text); v.Untyped && c.wantsText("number", "integer") {
+			p.value = v.Text
+		}
 	case format.String:
 		p.value = v.Text
 		if i := strings.Index(v.Text, "${"); i >= 0 && strings.Contains(v.Text[i:], "}") {
@@ -94,16 +102,33 @@ func (b *builder) object(p *place, entries []entry, c *scope, depth int) *place 
 		if b.split != never && depth < format.MostDepth {
 			head, rest = b.cut(e.name, c)
 		}
-		if rest != "" {
+		switch {
+		case rest != "":
 			nested[head] = append(nested[head], entry{rest, e.Member})
-		} else {
+		case head != e.name && len(e.Value.Members) > 0: // it is merged with other spellings
+			nested[head] = append(nested[head], entriesOf(e.Value)...)
+		default:
 			whole = append(whole, entry{head, e.Member})
 		}
 	}
+	var spelled map[int]string // names as they are written, by offset; filled at the first duplicate
 	for _, e := range whole {
 		if nested[e.name] != nil { // both server.port and server: only an object can be merged
 			nested[e.name] = append(nested[e.name], entriesOf(e.Value)...)
 			continue
+		}
+		if other := p.members[e.name]; other != nil && b.split != never {
+			if spelled == nil {
+				spelled = make(map[int]string, len(whole))
+				for _, e := range whole {
+					spelled[e.From] = e.Name
+				}
+			}
+			if spelled[other.keyAt] != e.Name {
+				if b.ambiguous = true; b.firstWins {
+					continue
+				}
+			}
 		}
 		one := b.value(e.Value, c.member(e.name), depth+1)
 		one.keyAt, one.end = e.From, e.To
@@ -176,25 +201,16 @@ const (
 
 // cut splits a name into its first part and the rest. `rest` is "" if the whole name is one key. That is the case
 // if the schema declares the dotted name, such as "com.example", or if it maps arbitrary names to scalar values, as
-// for logging.level.
+// for logging.level. `head` is spelled as in the schema.
 func (b *builder) cut(name string, c *scope) (head, rest string) {
+	if declared := c.spelling(name); declared != "" {
+		return declared, ""
+	}
 	if !strings.ContainsAny(name, ".[") {
 		return name, ""
 	}
 	if end := strings.IndexByte(name, ']'); name[0] == '[' && end > 0 && b.split == always { // a key of a map: [a.b]
 		return name[1:end], strings.TrimPrefix(name[end+1:], ".")
-	}
-	all := c.all()
-	known := func(part string) bool {
-		for _, s := range all {
-			if s.Properties[part] != nil {
-				return true
-			}
-		}
-		return false
-	}
-	if known(name) {
-		return name, ""
 	}
 	var ends []int
 	for i := 1; i < min(len(name), maxDeclared) && len(ends) < maxParts; i++ {
@@ -203,8 +219,8 @@ func (b *builder) cut(name string, c *scope) (head, rest string) {
 		}
 	}
 	for _, end := range slices.Backward(ends) {
-		if known(name[:end]) {
-			return name[:end], strings.TrimPrefix(name[end:], ".")
+		if declared := c.spelling(name[:end]); declared != "" {
+			return declared, strings.TrimPrefix(name[end:], ".")
 		}
 	}
 	if b.split != always || len(ends) == 0 || c.member(name[:ends[0]]).wantsScalar() {
@@ -216,7 +232,7 @@ func (b *builder) cut(name string, c *scope) (head, rest string) {
 // maxLists limits the nesting depth when a string is converted to a list, because a list schema can be recursive.
 const maxLists = 3
 
-// typed converts a string to the type that the schema expects, as applications do when they read properties.
+// typed converts a string to the type that the schema expects, as applications do.
 // `lists` is the current nesting depth; see maxLists.
 func typed(text string, c *scope, lists int) any {
 	direct := c.schemas()
@@ -244,6 +260,12 @@ func typed(text string, c *scope, lists int) any {
 			}
 		}
 		options = append(options, list)
+	}
+	if len(options) == 1 {
+		return text
+	}
+	if len(types) == 0 && fastjson.IsNumber(text) && c.limitsNumbers() { // as a string, it would pass any limit
+		return number(text)
 	}
 	for _, o := range options {
 		for _, s := range direct {
