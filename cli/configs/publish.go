@@ -68,7 +68,7 @@ func (p *publication) validate(w io.Writer) error {
 		return nil
 	}
 	var wrong []string
-	for _, problem := range format.Check(p.contentType(), []byte(p.content)) {
+	for _, problem := range format.CheckConfig(string(p.contentType()), p.key.DataID, []byte(p.content)) {
 		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
 		if problem.Severity == format.Error && p.keepFaults && p.wasPublished(problem) {
 			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it were not checked.\n", p.key, output.Printable(line))

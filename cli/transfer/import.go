@@ -99,6 +99,7 @@ func (r *importer) run() error {
 	}
 	r.showPlan()
 	r.warn()
+	r.warnSyntax()
 	return errors.Join(r.src.SkippedError(), r.finish())
 }
 

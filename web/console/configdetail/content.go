@@ -107,7 +107,7 @@ func (v *view) addErrors(m *views.Content, e *config.Entry) {
 		return
 	}
 	m.ErrorsTitle = i18n.Fill(views.TextsIn(v.Words).ParseErrors, e.Type)
-	for _, p := range textview.Problems(v.Request, e.Type, e.Content) {
+	for _, p := range textview.Problems(v.Request, e.Type, e.Key, e.Content) {
 		if p.Severity == format.Error && len(m.Errors) < maxMistakes {
 			line := strconv.Itoa(p.Line)
 			m.Errors = append(m.Errors, views.Link{Text: i18n.Fill(configs.TextsIn(v.Words).HitLine, line) + ": " + textview.ProblemText(v.Request, p), Href: "#l" + line})

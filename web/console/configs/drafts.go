@@ -86,7 +86,7 @@ func (v *view) changeOf(d *draft.Draft) draftChange {
 	case now != nil && now.Opaque():
 		c.problem = w.ReplaceEncrypted
 	case page.RevisionOf(now) != d.BaseRevision, len(bytes.TrimSpace(d.Content)) == 0, len(textview.ConflictMarks(d.Content)) > 0,
-		textview.HasErrors(textview.Problems(v.Request, own.Type, d.Content)):
+		textview.HasErrors(textview.Problems(v.Request, own.Type, d.Key, d.Content)):
 		c.problem = w.DraftProblem
 	}
 	return c

@@ -116,8 +116,8 @@ func (v *view) replacements(keys []config.Key, find, with string) (found []repla
 // breaks returns the first error that the replacement causes in the content, "" for none. It also returns ""
 // if the published content already has errors.
 func (v *view) breaks(e *config.Entry, content []byte) string {
-	problems := textview.Problems(v.Request, e.Type, content)
-	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, e.Type, e.Content)) {
+	problems := textview.Problems(v.Request, e.Type, e.Key, content)
+	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, e.Type, e.Key, e.Content)) {
 		return ""
 	}
 	p := problems[slices.IndexFunc(problems, func(p format.Problem) bool { return p.Severity == format.Error })]

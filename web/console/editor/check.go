@@ -40,7 +40,8 @@ func (v *view) check() error {
 	if typ == "" || v.Ctx.Query("auto") != "" {
 		typ = string(format.Detect(v.Ctx.Query("dataId"), content))
 	}
-	k, list := v.checkedKey(), textview.Problems(v.Request, typ, content)
+	k := v.checkedKey()
+	list := textview.Problems(v.Request, typ, k, content)
 	if !textview.HasErrors(list) {
 		list = append(list, textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)...)
 	}
@@ -65,7 +66,7 @@ func (v *view) formatted(wk form) (laid []byte, problem string) {
 	if err == nil {
 		return laid, ""
 	}
-	if textview.HasErrors(textview.Problems(v.Request, wk.Type, wk.content)) {
+	if textview.HasErrors(textview.Problems(v.Request, wk.Type, wk.key, wk.content)) {
 		return nil, edit.TextsIn(v.Words).FormatFailed
 	}
 	return nil, edit.TextsIn(v.Words).FormatUnavailable
@@ -123,7 +124,7 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 		m.content = w.NotTextText
 	case string(bytes.TrimSpace(wk.content)) == mask.Placeholder: // the whole content is secret
 	default:
-		m.problems = textview.Problems(v.Request, wk.Type, wk.content)
+		m.problems = textview.Problems(v.Request, wk.Type, wk.key, wk.content)
 		if left := textview.ConflictMarks(wk.content); len(left) > 0 {
 			m.problem = w.UnresolvedConflicts
 		} else if textview.HasErrors(m.problems) {

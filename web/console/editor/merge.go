@@ -54,7 +54,7 @@ func (v *view) merge(wk *form, h *published) error {
 			told.Conflict, told.Result = true, i18n.Fill(w.MergeConflicts, v.Count(n))
 		}
 	}
-	m := v.editor(*wk, formErrors{problems: textview.Problems(v.Request, wk.Type, wk.content)})
+	m := v.editor(*wk, formErrors{problems: textview.Problems(v.Request, wk.Type, wk.key, wk.content)})
 	m.Merge = told
 	return v.RenderStatus(fiber.StatusConflict, edit.EditorPage(m))
 }

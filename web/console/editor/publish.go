@@ -42,7 +42,7 @@ func (v *view) review() error {
 	case "layout":
 		laid, problem := v.formatted(wk)
 		if problem != "" {
-			return v.showEditor(fiber.StatusBadRequest, wk, formErrors{problem: problem, problems: textview.Problems(v.Request, wk.Type, wk.content)})
+			return v.showEditor(fiber.StatusBadRequest, wk, formErrors{problem: problem, problems: textview.Problems(v.Request, wk.Type, wk.key, wk.content)})
 		}
 		wk.content = laid
 		return v.showEditor(fiber.StatusOK, wk, formErrors{})

@@ -24,9 +24,9 @@ func ProblemText(r *page.Request, p format.Problem) string {
 	return fmt.Sprintf(text, p.Args...)
 }
 
-// Problems validates content. If it contains unresolved merge conflicts, only these are returned. Unknown
-// types are treated as plain text.
-func Problems(r *page.Request, typ string, content []byte) []format.Problem {
+// Problems validates the content of the configuration k, as format.CheckConfig does. If it contains unresolved
+// conflicts of the editor's merge, only these are returned.
+func Problems(r *page.Request, typ string, k config.Key, content []byte) []format.Problem {
 	if left := ConflictMarks(content); len(left) > 0 {
 		list := make([]format.Problem, 0, len(left))
 		for _, line := range left {
@@ -35,11 +35,7 @@ func Problems(r *page.Request, typ string, content []byte) []format.Problem {
 		}
 		return list
 	}
-	t := format.Type(typ)
-	if !t.Valid() {
-		t = format.Text
-	}
-	return format.Check(t, content)
+	return format.CheckConfig(typ, k.DataID, content)
 }
 
 // HasErrors reports whether list contains errors and not just warnings.
@@ -75,8 +71,5 @@ func ConflictMarks(content []byte) []int {
 // TypeOf returns the type of content. For plain text the type is detected, because clients may publish
 // without a type.
 func TypeOf(typ string, k config.Key, content []byte) string {
-	if t := format.Type(typ); t.Valid() && t != format.Text {
-		return typ
-	}
-	return string(format.Detect(k.DataID, content))
+	return string(format.TypeOf(typ, k.DataID, content))
 }
