@@ -84,37 +84,41 @@ type finding struct {
 	args     []any
 }
 
-// locate returns the value at a JSON Schema instance location or, if it doesn't exist, its closest ancestor. It
-// also returns the location as a path, such as servers[0].port.
-func (c *collector) locate(at []string) (p *place, path string) {
-	p = c.root
+// locate returns the value at a JSON Schema instance location or, if it doesn't exist, its closest ancestor. Unless
+// `path` is nil, it writes the location to it, such as servers[0].port.
+func (c *collector) locate(at []string, path *strings.Builder) *place {
+	p := c.root
 	for _, part := range at {
-		next := p.members[part]
-		if i, err := strconv.Atoi(part); next == nil && err == nil && p.members == nil {
-			path += "[" + part + "]"
-			if i < len(p.items) {
-				next = p.items[i]
+		next, before, after := p.members[part], ".", ""
+		if p.members == nil {
+			if i, err := strconv.Atoi(part); err == nil {
+				if before, after = "[", "]"; i < len(p.items) {
+					next = p.items[i]
+				}
 			}
-		} else if path == "" {
-			path = part
-		} else {
-			path += "." + part
+		}
+		if path != nil {
+			if path.Len() == 0 && after == "" {
+				before = ""
+			}
+			path.WriteString(before + part + after)
 		}
 		if next != nil {
 			p = next
 		}
 	}
-	return p, path
+	return p
 }
 
 func (c *collector) problem(f finding) Problem {
-	_, path := c.locate(f.at)
-	return Problem{c.doc.Problem(format.Error, f.code, f.from, f.to, f.args...), path}
+	var path strings.Builder
+	c.locate(f.at, &path)
+	return Problem{c.doc.Problem(format.Error, f.code, f.from, f.to, f.args...), path.String()}
 }
 
 // walk returns the findings for a validation error. It returns none if the error concerns only placeholders.
 func (c *collector) walk(e *jsonschema.ValidationError) (out []finding) {
-	p, _ := c.locate(e.InstanceLocation)
+	p := c.locate(e.InstanceLocation, nil)
 	if p.open {
 		return nil
 	}
