@@ -26,6 +26,10 @@ func (r *importer) warnSyntax() {
 			continue // writing it reports the error
 		}
 		problems := format.CheckConfig(it.Type, it.DataID, content)
+		if t, _ := format.Named(it.Type, it.DataID); t == "" || t == format.Text {
+			// Folders such as /etc have many formats that only resemble a known one.
+			problems = slices.DeleteFunc(problems, func(p format.Problem) bool { return p.Code != "conflict" })
+		}
 		for _, p := range problems[:min(len(problems), maxWarningsPerFile)] {
 			fmt.Fprintf(r.env.Stderr, "nacre: warning: %s: line %d: %s\n", output.Printable(it.Path), p.Line, output.Printable(p.Text))
 		}

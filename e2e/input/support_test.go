@@ -36,6 +36,7 @@ func nacre(t *testing.T, s *servertest.Server, args ...string) (code int, stdout
 func must(t *testing.T, s *servertest.Server, args ...string) string {
 	t.Helper()
 	code, out, stderr := nacre(t, s, args...)
+	stderr = syntaxWarning.ReplaceAllString(stderr, "")
 	onlySkipped := code == cli.ExitFail && strings.Contains(stderr, " skipped: ") && strings.Count(stderr, "\n") == 2
 	if !onlySkipped && (code != cli.ExitOK || stderr != "") {
 		t.Fatalf("nacre %s: exit code %d\n%s\n%s", strings.Join(args, " "), code, stderr, out)
@@ -228,3 +229,6 @@ func poll(t *testing.T, s *servertest.Server, namespace string, files tree, layo
 	})
 	return answer
 }
+
+// syntaxWarning matches the warnings about the odd contents that these tests use.
+var syntaxWarning = regexp.MustCompile(`(?m)^nacre: warning: .*\n`)
