@@ -31,7 +31,7 @@ func (o clusterOperator) State() nacre.ClusterState {
 		}
 		st.Members = append(st.Members, nacre.ClusterMember{
 			ID: m.ID, Address: m.Addr(), GRPCPort: m.GRPCPort, PeerPort: m.PeerPort, RaftPort: m.RaftPort, GossipPort: m.GossipPort, Version: m.Version,
-			State: string(m.State), Why: m.Reason, Listed: m.Listed, Role: o.backend.Role(), ContactMs: -1,
+			State: string(m.ShownState()), Why: m.Reason, Listed: m.Listed, Role: o.backend.Role(), ContactMs: -1,
 		})
 	}
 	servers := o.backend.Servers()

@@ -47,7 +47,7 @@ func (s clusterMembers) Members() []nacos.Member {
 	list := make([]nacos.Member, len(all))
 	for i, m := range all {
 		list[i] = nacos.Member{
-			IP: m.Host, Port: m.Port, RaftPort: m.RaftPort, State: string(m.State), Version: m.Version, SeenMs: max(m.Seen.UnixMilli(), 0),
+			IP: m.Host, Port: m.Port, RaftPort: m.RaftPort, State: string(m.ShownState()), Version: m.Version, SeenMs: max(m.Seen.UnixMilli(), 0),
 			Leads: m.ID != "" && m.ID == leaderID, Leader: leader, RaftMembers: raftMembers, Term: term, Meta: map[string]any{"nodeId": m.ID},
 		}
 	}

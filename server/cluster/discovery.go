@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -71,6 +73,7 @@ func (m *Members) seek(ctx context.Context) {
 	list = append(list, m.missingMembers()...)
 	m.mu.Unlock()
 	var all sync.WaitGroup
+	var timedOut atomic.Bool
 	slots := make(chan struct{}, maxConcurrentRequests)
 	for _, c := range list {
 		if c.self || m.isAlive(c) {
@@ -79,10 +82,15 @@ func (m *Members) seek(ctx context.Context) {
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
-			m.identify(ctx, c)
+			start := clock.Mono()
+			// Connecting and joining have timeouts of their own, so the duration is the only common sign.
+			if m.identify(ctx, c); clock.Mono().Sub(start) >= identifyTimeout/2 {
+				timedOut.Store(true)
+			}
 		})
 	}
 	all.Wait()
+	m.decided.Store(!timedOut.Load())
 }
 
 // updateCandidates updates the candidates from the member list. A host name with several addresses becomes

@@ -53,10 +53,24 @@ type Member struct {
 	Self, Listed bool
 	// Moved is set if the member previously had another address.
 	Moved bool
+	// Removed is set if the member still runs, but was removed from the cluster.
+	Removed bool
 	// Seen is when the member was last known to be alive, by this node's clock.
 	Seen time.Time
 
 	startedMs int64 // when its process started, in ms since 1970, by its own clock
+}
+
+// reasonRemoved is the Reason of a removed member.
+const reasonRemoved = "it was removed from the cluster"
+
+// ShownState returns the state that operators see. A removed member hands its clients over like one that is starting
+// or stopping, but it won't come up.
+func (m Member) ShownState() State {
+	if m.Removed && m.State == Starting {
+		return Isolation
+	}
+	return m.State
 }
 
 // Addr returns the member's HTTP address, which Nacos uses as the member's address.
@@ -123,6 +137,7 @@ type wireMember struct {
 	Level   int    `json:"l,omitempty"`
 	Cluster string `json:"c,omitempty"`
 	Up      bool   `json:"u,omitempty"`
+	Removed bool   `json:"x,omitempty"`
 	Moved   bool   `json:"m,omitempty"` // only used in the file of remembered members
 }
 
@@ -132,7 +147,7 @@ const maxHost = 200
 func (m Member) wire() wireMember {
 	return wireMember{
 		ID: m.ID, Run: m.Run, Began: m.startedMs, Host: m.Host, Port: m.Port, GRPC: m.GRPCPort, Peer: m.PeerPort, Raft: m.RaftPort,
-		Gossip: m.GossipPort, Version: m.Version, Level: m.Level, Cluster: m.Cluster, Up: m.State == Up, Moved: m.Moved,
+		Gossip: m.GossipPort, Version: m.Version, Level: m.Level, Cluster: m.Cluster, Up: m.State == Up, Removed: m.Removed, Moved: m.Moved,
 	}
 }
 
@@ -143,6 +158,8 @@ func (w wireMember) member() Member {
 	}
 	if w.Up {
 		m.State, m.Reason = Up, ""
+	} else if w.Removed {
+		m.Removed, m.Reason = true, reasonRemoved
 	}
 	return m
 }

@@ -26,3 +26,10 @@ func TestBelowLevelNamesOnlyMembersThatAreTooOld(t *testing.T) {
 		}
 	}
 }
+
+func TestRemovedMemberIsNotShownAsStarting(t *testing.T) {
+	m := Member{State: Starting, Removed: true}.wire().member()
+	if m.ShownState() != Isolation || m.Reason != reasonRemoved {
+		t.Errorf("other nodes show %s (%s)", m.ShownState(), m.Reason)
+	}
+}

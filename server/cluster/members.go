@@ -11,6 +11,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -62,6 +63,7 @@ type Members struct {
 
 	wake          chan struct{} // triggers a refresh
 	firstSeekDone chan struct{} // closed after the first seek
+	decided       atomic.Bool   // see Undecided
 
 	mu        sync.Mutex
 	self      Member
@@ -122,9 +124,14 @@ func (m *Members) selfMember() Member {
 }
 
 // SetAvailable sets whether this node accepts requests. If not, reason says why.
-func (m *Members) SetAvailable(up bool, reason string) {
+func (m *Members) SetAvailable(up bool, reason string) { m.setState(up, false, reason) }
+
+// SetRemoved announces that this node accepts no requests, because it was removed from the cluster.
+func (m *Members) SetRemoved() { m.setState(false, true, reasonRemoved) }
+
+func (m *Members) setState(up, removed bool, reason string) {
 	m.mu.Lock()
-	m.self.State, m.self.Reason = Starting, reason
+	m.self.State, m.self.Reason, m.self.Removed = Starting, reason, removed
 	if up {
 		m.self.State, m.self.Reason = Up, ""
 	}
@@ -394,6 +401,10 @@ func (m *Members) Run(ctx context.Context) error {
 // FirstSeekDone returns a channel that is closed after all listed and previously seen members were contacted
 // once. From then on, the members that are alive are known.
 func (m *Members) FirstSeekDone() <-chan struct{} { return m.firstSeekDone }
+
+// Undecided reports whether members may be running that this node has not found: the first round of discovery is not
+// over, or a member did not answer the last one in time. A member that refuses the connection is not running.
+func (m *Members) Undecided() bool { return !m.decided.Load() }
 
 // refresh updates this node's cluster ID and detects silent members.
 func (m *Members) refresh() {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"strings"
 	"testing"
 
@@ -167,4 +168,21 @@ func TestOwnershipIsBalancedAndStable(t *testing.T) {
 			t.Fatal("a node that takes no requests owns something")
 		}
 	}
+}
+
+func TestMemberThatTimesOutMayBeRunning(t *testing.T) {
+	t.Parallel()
+	frozen, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts connections, but nothing answers
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer frozen.Close()
+	var w testCluster
+	a := w.start(t, "a", options{cluster: "1"})
+	decided := func() bool { return !a.members.Undecided() }
+	await.True(t, "no other member is listed", decided)
+	writeMemberLists(t, []*node{a}, a, &node{entry: fmt.Sprintf("127.0.0.1:20000?peer_port=%d", frozen.Addr().(*net.TCPAddr).Port)})
+	await.True(t, "a member has timed out", a.members.Undecided)
+	writeMemberLists(t, []*node{a}, a)
+	await.True(t, "the member is no longer listed", decided)
 }
