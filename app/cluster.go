@@ -165,7 +165,12 @@ func (n *clusterNode) join(s *Server) (err error) {
 		Source: s.naming.Copies(), Clients: &s.naming.HTTP, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log, Probe: func(ctx context.Context, address string) distro.Reachability {
 			return probeAddress(ctx, s.networks, address)
 		},
-		OthersRun: func() bool { return len(n.backend.Voters()) > 1 && n.backend.Ready() == nil }, // there is a quorum
+		OthersRun: func() bool {
+			if n.settings.Storage == settings.StorageMySQL {
+				return n.members.Undecided()
+			}
+			return len(n.backend.Voters()) > 1 && n.backend.Ready() == nil // there is a quorum
+		},
 	})
 	s.naming.HTTP.UseOwners(n.distro)
 	for _, some := range append(handlers, n.distro.Handlers()) {
@@ -194,9 +199,11 @@ func (n *clusterNode) join(s *Server) (err error) {
 
 // probeAddress tests whether an instance accepts connections.
 func probeAddress(ctx context.Context, networks probe.Networks, address string) distro.Reachability {
-	switch answers, known := networks.Reaches(ctx, address); {
+	switch answers, known, refused := networks.Reaches(ctx, address); {
 	case answers:
 		return distro.Reachable
+	case refused:
+		return distro.Refused
 	case known:
 		return distro.Unreachable
 	}
@@ -320,7 +327,7 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 			continue
 		}
 		if removed = !removed; removed {
-			n.members.SetAvailable(false, "it was removed from the cluster")
+			n.members.SetRemoved()
 		} else { // the removal was undone, for example because a new leader doesn't know about it
 			n.members.SetAvailable(true, "")
 		}

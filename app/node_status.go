@@ -27,6 +27,7 @@ func (s nodeStatus) node() clusterquery.Node {
 		CommitIndex: st.CommitIndex, AppliedIndex: st.AppliedIndex, WrittenIndex: written, LastLog: st.LastIndex, SnapshotIndex: st.SnapshotIndex, SnapshotMs: st.SnapshotMs,
 		Fsyncs: st.Fsyncs, FsyncP99: s.latest("fsync_p99"), LogBytes: st.LogBytes, Commands: commands,
 	}
+	n.Hold = s.naming.Hold.State()
 	if err := s.Ready(); err != nil {
 		n.NotReady = fault.TextOf(err)
 	}

@@ -174,10 +174,14 @@ func (s notifications) conditions(ctx context.Context, wanted watch.Wanted) watc
 			}
 		}
 	}
-	if len(wanted[notify.CertificateExpiring]) > 0 {
+	certificates, holds := len(wanted[notify.CertificateExpiring]) > 0, len(wanted[notify.InstanceHeld.SelectedBy()]) > 0
+	if certificates || holds {
 		for _, a := range s.nodes.States(ctx) {
 			silent[a.Name] = silent[a.Name] || a.Err != nil
-			if a.Value.CertDue {
+			if h := a.Value.Hold; holds && h.Instances > 0 {
+				add(notify.InstanceHeld, a.ID, 0, notify.Item{Node: a.Name, Instances: h.Instances, SinceMs: h.SinceMs, UntilMs: h.UntilMs})
+			}
+			if certificates && a.Value.CertDue {
 				add(notify.CertificateExpiring, a.ID, 0, notify.Item{Node: a.Name, UntilMs: a.Value.CertUntilMs})
 			}
 		}
@@ -188,7 +192,7 @@ func (s notifications) conditions(ctx context.Context, wanted watch.Wanted) watc
 		}
 	}
 	found.Unknown = func(c *notify.Condition) bool {
-		return tooMany && c.Type == notify.InstanceUnhealthy || (c.Type == notify.ClientStale || c.Type == notify.CertificateExpiring) && silent[c.Item.Node]
+		return tooMany && c.Type == notify.InstanceUnhealthy || (c.Type == notify.ClientStale || c.Type == notify.CertificateExpiring || c.Type == notify.InstanceHeld) && silent[c.Item.Node]
 	}
 	return found
 }
@@ -214,6 +218,8 @@ func (s notifications) link(m *notify.Message) string {
 		path = page.PathNotify
 	case m.Type == notify.NodeDown || m.Type == notify.CertificateExpiring:
 		path = page.PathCluster
+	case m.Type == notify.InstanceHeld:
+		path = page.PathServices + "?all=1"
 	case m.Type == notify.ClientStale:
 		path = page.PathClients + "?state=" + page.StateBehind
 	case m.Type == notify.InstanceUnhealthy && len(m.Items) > 0:

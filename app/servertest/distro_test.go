@@ -52,7 +52,12 @@ func instanceRequest(s *Server, method, path string, port int) (string, error) {
 		// Don't expire on a slow machine.
 		"metadata": {`{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}`},
 	}
-	req, err := http.NewRequest(method, s.URL+path+"?"+form.Encode(), nil)
+	return bodyOf(method, s.URL+path+"?"+form.Encode())
+}
+
+// bodyOf sends a request and returns the body of a successful response.
+func bodyOf(method, target string) (string, error) {
+	req, err := http.NewRequest(method, target, nil)
 	if err != nil {
 		return "", err
 	}
@@ -63,7 +68,7 @@ func instanceRequest(s *Server, method, path string, port int) (string, error) {
 	defer res.Body.Close()
 	b, err := io.ReadAll(res.Body)
 	if res.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("%s %s: %d %s", method, path, res.StatusCode, b)
+		return "", fmt.Errorf("%s %s: %d %s", method, target, res.StatusCode, b)
 	}
 	return string(b), err
 }
@@ -89,6 +94,26 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 	}
 	first.Close("test")
 	await.Until(t, func() error { return checkPorts(c, 2, 3, 5, 6, 7, 8) })
+
+	// Silent instances are held on all nodes, and any node can end the hold.
+	var silent []*naming.Session
+	for n := range 10 {
+		silent = append(silent, c.Nodes[0].Naming().Open(naming.Client{ID: fmt.Sprint("silent", n)}, nil))
+		if err := silent[n].Register(orders, naming.Instance{IP: fmt.Sprint("127.0.1.", n+1), Port: 9}); err != nil {
+			t.Fatal(err)
+		}
+		silent[n].SetSilent(true)
+	}
+	silent[0].CloseSilent()
+	await.True(t, "the instance is held", func() bool { return c.Nodes[0].Naming().Hold.State().Instances == 1 })
+	for _, step := range [][2]string{{http.MethodGet, `"instances":1,`}, {http.MethodDelete, `"expired":1`}} {
+		if answer, err := bodyOf(step[0], c.Nodes[2].URL+"/nacre/v1/naming/hold"); err != nil || !strings.Contains(answer, step[1]) {
+			t.Errorf("%s of the hold: %s, %v", step[0], answer, err)
+		}
+	}
+	for _, s := range silent {
+		s.Close("test")
+	}
 
 	// When a node stops, its instances stay listed. They are not duplicated when a client reconnects to
 	// another node.

@@ -173,3 +173,25 @@ func TestCertificateExpiryAlertEndsOnRenewal(t *testing.T) {
 	files.Renew(t, 300*24*time.Hour)
 	h.find(t, notify.CertificateExpiring, notify.Ended)
 }
+
+func TestInstanceHoldIsNotified(t *testing.T) {
+	t.Parallel()
+	h, s := newHook(t), Start(t, NotifyInterval(100*time.Millisecond))
+	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.InstanceUnhealthy}, Language: "en"}
+	if _, err := s.Notify().Save(t.Context(), notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
+		t.Fatal(err)
+	}
+	var c *naming.Session
+	for n := range 10 {
+		ip := fmt.Sprint("127.0.1.", n+1)
+		c = s.Naming().Open(naming.Client{ID: ip}, nil)
+		if err := c.Register(orders, naming.Instance{IP: ip, Healthy: true}); err != nil {
+			t.Fatal(err)
+		}
+		c.SetSilent(true)
+	}
+	c.CloseSilent()
+	h.find(t, notify.InstanceHeld, notify.Started)
+	s.Naming().Hold.End()
+	h.find(t, notify.InstanceHeld, notify.Ended)
+}

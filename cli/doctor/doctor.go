@@ -162,6 +162,7 @@ func (e *checker) checkAll() {
 		e.quorum(&s)
 		nodes = e.members(&s)
 	}
+	e.hold()
 	e.checkNodes(nodes)
 }
 

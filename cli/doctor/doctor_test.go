@@ -26,6 +26,7 @@ import (
 type fakeServer struct {
 	ahead                time.Duration
 	disk, files, differs int
+	held                 int
 	cluster              string // cluster status to report
 	notReady             string
 	ldap                 string // result of the LDAP check, or "denied"
@@ -94,6 +95,8 @@ func (p *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		fmt.Fprint(w, cmp.Or(p.ldap, `{"configured":false,"checks":[]}`))
+	case "/nacre/v1/naming/hold":
+		fmt.Fprintf(w, `{"instances":%d}`, p.held)
 	case "/nacre/v1/cluster":
 		fmt.Fprint(w, p.cluster)
 	default:
@@ -105,7 +108,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 	second := &fakeServer{ahead: 90*time.Minute + 30*time.Second, disk: 5 << 20, files: 1000,
 		ldap: `{"configured":true,"checks":[{"step":"connection","ok":true,"text":"ldap://10.0.0.9"},{"step":"search account","ok":false,"text":"invalid credentials"}]}`}
 	name := strings.TrimPrefix(serve(t, second).URL, "http://")
-	first := &fakeServer{disk: 500 << 20, files: 2000, differs: 1, notReady: "it loads", ldap: "denied", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
+	first := &fakeServer{disk: 500 << 20, files: 2000, differs: 1, held: 60, notReady: "it loads", ldap: "denied", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
 		{"id":"a","address":"10.0.0.1:8848","state":"UP","version":"1.0"},{"id":"b","address":"` + name + `","state":"UP","version":"1.1"},
 		{"id":"c","address":"10.0.0.3:8848","state":"DOWN","why":"it does not answer","version":"1.1"}]}`}
 	code, out, stderr := clitest.Run(t, nil, "doctor", "--server", serve(t, first).URL)
@@ -120,6 +123,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 	for _, want := range []string{
 		"error ready not accepting requests: it loads",
 		"warning cluster 10.0.0.3:8848 is DOWN (it does not answer). Of 3 voters, 2 are up",
+		"warning instances many fell silent at once, holding 60 instances",
 		"warning versions different versions: 1.0 and 1.1",
 		"warning clocks the clock of " + name + " is 1h30m ahead of",
 		"error disk " + name + " has only 5.0 MiB free and refuses writes when the disk is full; 10.0.0.1:8848 has 500.0 MiB free",

@@ -29,6 +29,7 @@ const (
 	closed   = "locks are for those who logged in"
 	spelled  = "each listener is told with the namespace as it wrote it"
 	kept     = "an update without a type keeps it"
+	partly   = "deregistering one instance of a batch keeps the others"
 )
 
 // exceptions is keyed by "transcript connection/stream" for responses and by "transcript
@@ -51,6 +52,8 @@ var exceptions = map[string]exception{
 	"java2 3/29":  {why: others, is: services(2)},
 	"java3 3/27":  {why: others, is: services(2, "g3.perm", "g3.svc")},
 	"java3 3/29":  {why: others, is: services(2)},
+	"go 4#47":     {why: partly, hosts: withRestOfBatch},
+	"go 3#48":     {why: partly, hosts: withRestOfBatch},
 	"go 3/15":     {why: others, is: services(1, "gg.svc")},
 	"raw 22/5":    {why: cleaned, is: services(9, rawServices...)},
 	"raw 22/9":    {why: cleaned, is: services(9, rawServices...)},
@@ -114,6 +117,10 @@ func dropDuplicateHost(list []any) []any {
 		m := h.(map[string]any)
 		return m["port"] == 83.0 && len(m["metadata"].(map[string]any)) == 0
 	})
+}
+
+func withRestOfBatch(list []any) []any {
+	return append(list, host("DEFAULT_GROUP@@gg.svc", "10.8.0.4", 8004, map[string]any{"instanceId": "10.8.0.4#8004##DEFAULT_GROUP@@gg.svc"}))
 }
 
 func withZeroWeights(list []any) []any {

@@ -63,6 +63,12 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is too slow for the writes"
           description: "Give the data folder a faster local disk, or find out what else uses it."
+      - alert: NacreInstancesHeld
+        expr: nacre_naming_instances_held > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} holds {{ $value }} instances that fell silent at once"
+          description: "Check the network before instance-hold is over. If they are really down, end the hold on the Services page of the console."
       - alert: NacreClientsLoop
         expr: nacre_listeners{state="looping"} > 0
         for: 10m

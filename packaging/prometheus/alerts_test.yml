@@ -97,6 +97,18 @@ tests:
               description: Give the data folder a faster local disk, or find out what else uses it.
   - interval: 1m
     input_series:
+      - {series: 'nacre_naming_instances_held{instance="a"}', values: '0 60 0'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: NacreInstancesHeld
+        exp_alerts:
+          - exp_labels: {instance: a, severity: critical}
+            exp_annotations:
+              summary: a holds 60 instances that fell silent at once
+              description: Check the network before instance-hold is over. If they are really down, end the hold on the Services page of the console.
+      - {eval_time: 2m, alertname: NacreInstancesHeld, exp_alerts: []}
+  - interval: 1m
+    input_series:
       - {series: 'nacre_listeners{instance="a",state="looping"}', values: '0 3x20'}
     alert_rule_test:
       - {eval_time: 0m, alertname: NacreClientsLoop, exp_alerts: []}

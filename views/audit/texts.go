@@ -53,6 +53,7 @@ type ActionNames struct {
 	NamespaceCreate, NamespaceUpdate, NamespaceRemove, NamespaceAdopt                                          string
 	ServiceCreate, ServiceUpdate, ServiceRemove, ServiceCluster, ServiceAdopt                                  string
 	InstanceRegister, InstanceRemove, InstanceHealth, InstanceOverride, InstanceRestore, InstanceDrain, Switch string
+	InstanceEndHold                                                                                            string
 	UserCreate, UserPassword, UserRemove, UserAdopt, UserLDAP                                                  string
 	RoleAssign, RoleRevoke, PermissionGrant, PermissionRevoke, PermissionAdopt                                 string
 	Login, LoginFailed, Logout, AccessDenied                                                                   string
@@ -77,7 +78,7 @@ func (d *ActionNames) byAction() map[string]string {
 		"namespace.create": d.NamespaceCreate, "namespace.update": d.NamespaceUpdate, "namespace.remove": d.NamespaceRemove, "namespace.adopt": d.NamespaceAdopt,
 		"service.create": d.ServiceCreate, "service.update": d.ServiceUpdate, "service.remove": d.ServiceRemove, "service.cluster": d.ServiceCluster, "service.adopt": d.ServiceAdopt,
 		"instance.register": d.InstanceRegister, "instance.remove": d.InstanceRemove, "instance.health": d.InstanceHealth, "instance.override": d.InstanceOverride,
-		"instance.restore": d.InstanceRestore, "instance.drain": d.InstanceDrain, "naming.switch": d.Switch,
+		"instance.restore": d.InstanceRestore, "instance.drain": d.InstanceDrain, "instance.endHold": d.InstanceEndHold, "naming.switch": d.Switch,
 		"user.create": d.UserCreate, "user.password": d.UserPassword, "user.remove": d.UserRemove, "user.adopt": d.UserAdopt, "user.ldap": d.UserLDAP,
 		"role.give": d.RoleAssign, "role.take": d.RoleRevoke, "permission.give": d.PermissionGrant, "permission.take": d.PermissionRevoke, "permission.adopt": d.PermissionAdopt,
 		"login": d.Login, "login.failed": d.LoginFailed, "logout": d.Logout, "access.denied": d.AccessDenied, "lock.release": d.LockRelease, "rule.save": d.RuleSave, "rule.delete": d.RuleDelete,
@@ -153,7 +154,7 @@ var english = Texts{
 		NamespaceCreate: "Created a namespace", NamespaceUpdate: "Updated a namespace", NamespaceRemove: "Deleted a namespace", NamespaceAdopt: "Imported a namespace",
 		ServiceCreate: "Created a service", ServiceUpdate: "Updated a service", ServiceRemove: "Deleted a service", ServiceCluster: "Updated a service cluster", ServiceAdopt: "Imported services",
 		InstanceRegister: "Registered an instance", InstanceRemove: "Deregistered an instance", InstanceHealth: "Set an instance's health", InstanceOverride: "Overrode an instance",
-		InstanceRestore: "Reset an instance override", InstanceDrain: "Drained an instance", Switch: "Changed a naming switch",
+		InstanceRestore: "Reset an instance override", InstanceDrain: "Drained an instance", InstanceEndHold: "Ended an instance hold", Switch: "Changed a naming switch",
 		UserCreate: "Created a user", UserPassword: "Changed a password", UserRemove: "Deleted a user", UserAdopt: "Imported a user", UserLDAP: "Updated a user from LDAP",
 		RoleAssign: "Assigned a role", RoleRevoke: "Removed a role", PermissionGrant: "Granted a permission", PermissionRevoke: "Revoked a permission", PermissionAdopt: "Imported permissions",
 		Login: "Signed in", LoginFailed: "Failed to sign in", Logout: "Signed out", AccessDenied: "Access denied", LockRelease: "Released a lock", RuleSave: "Saved a validation rule", RuleDelete: "Deleted a validation rule",
@@ -204,7 +205,7 @@ var chinese = Texts{
 		GrayPublish: "发布灰度版本", GrayRemove: "停止灰度发布", GrayPromote: "灰度转全量",
 		NamespaceCreate: "新建命名空间", NamespaceUpdate: "编辑命名空间", NamespaceRemove: "删除命名空间", NamespaceAdopt: "导入命名空间",
 		ServiceCreate: "新建服务", ServiceUpdate: "编辑服务", ServiceRemove: "删除服务", ServiceCluster: "编辑服务的集群", ServiceAdopt: "导入服务",
-		InstanceRegister: "注册实例", InstanceRemove: "注销实例", InstanceHealth: "设置实例健康状态", InstanceOverride: "手动修改实例",
+		InstanceRegister: "注册实例", InstanceRemove: "注销实例", InstanceHealth: "设置实例健康状态", InstanceOverride: "手动修改实例", InstanceEndHold: "结束实例保留",
 		InstanceRestore: "重置实例为注册值", InstanceDrain: "优雅下线实例", Switch: "修改服务管理开关",
 		UserCreate: "新建用户", UserPassword: "修改密码", UserRemove: "删除用户", UserAdopt: "导入用户", UserLDAP: "从 LDAP 更新用户",
 		RoleAssign: "绑定角色", RoleRevoke: "解绑角色", PermissionGrant: "授予权限", PermissionRevoke: "撤销权限", PermissionAdopt: "导入权限",

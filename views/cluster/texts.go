@@ -40,6 +40,7 @@ type Texts struct {
 	Damaged             string // revision
 	Lags                string // entries
 	DiskLow             string // free space, percentage
+	Holds               string // number of instances, duration
 	CertificateExpires  string // remaining validity
 	CertificateExpired  string // time since it expired
 	CertificateUnusable string // reason
@@ -95,6 +96,7 @@ var english = Texts{
 	Damaged:             "data is damaged: configurations differ from all other nodes at revision %s. Stop the node, remove it from the cluster, delete its data folder and let it rejoin.",
 	Lags:                "lags the leader by %s log entries",
 	DiskLow:             "low disk space, %s free (%s). The node refuses writes when the disk is full.",
+	Holds:               "many instances fell silent at once; holding %s for up to %s. Check the network, or end the hold under Services.",
 	CertificateExpires:  "the TLS certificate expires in %s. Replace it.",
 	CertificateExpired:  "the TLS certificate expired %s ago. Clients refuse to connect until you replace it.",
 	CertificateUnusable: "the new TLS certificate could not be loaded; the old one is still in use: %s",
@@ -154,6 +156,7 @@ var chinese = Texts{
 	Damaged:             "数据已损坏：配置在版本 %s 与其他所有节点不一致。请停止该节点并将其移出集群，删除数据目录后重新加入。",
 	Lags:                "落后 Leader %s 条日志",
 	DiskLow:             "磁盘空间不足，剩余 %s（%s）。磁盘写满后节点将拒绝写入。",
+	Holds:               "大量实例同时失联，已保留 %s 个，最多再保留 %s。请检查网络，或在服务页面结束保留。",
 	CertificateExpires:  "TLS 证书将在 %s后过期，请更换。",
 	CertificateExpired:  "TLS 证书已过期 %s，客户端会拒绝连接，请立即更换。",
 	CertificateUnusable: "新的 TLS 证书无法加载，仍在使用旧证书：%s",

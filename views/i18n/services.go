@@ -14,6 +14,9 @@ type Services struct {
 	OfflineCount                                          string // number of instances
 	Ephemeral, Persistent, EphemeralHint, PersistentHint  string
 	Protected, ProtectedText                              string
+	HoldTitle, EndHold, EndHoldTitle, EndHoldText         string
+	HoldText                                              string // number of instances, duration
+	HoldEnded                                             string // number of instances
 	Threshold                                             string // percentage
 	Empty, EmptyText, EmptyAction                         string
 	NoneFound, NoneFoundText, ClearFilter                 string
@@ -140,7 +143,11 @@ var englishServices = Services{
 	HealthyOf: "%s of %s healthy", NoInstances: "No instances", AllOffline: "All offline",
 	OfflineCount: "%s offline",
 	Ephemeral:    "Ephemeral", Persistent: "Persistent", EphemeralHint: "Removed when the application disconnects or stops sending heartbeats", PersistentHint: "Kept until deleted; the server checks their health",
-	Protected: "Protection active", ProtectedText: "Too few instances are healthy, so clients receive all instances as healthy.",
+	HoldTitle: "Many instances fell silent at once.",
+	HoldText:  "The network may be at fault, so subscribers keep %s silent instance{|s} as healthy for up to %s.",
+	EndHold:   "End hold", EndHoldTitle: "End the hold?", HoldEnded: "Ended the hold of %s instance{|s}.",
+	EndHoldText: "Subscribers in all namespaces lose the silent instances. End the hold only if these instances are really down.",
+	Protected:   "Protection active", ProtectedText: "Too few instances are healthy, so clients receive all instances as healthy.",
 	Threshold: "Below %s%% healthy",
 	Empty:     "No services in this namespace", EmptyText: "Services appear here when an application registers an instance. You can also create one in advance.", EmptyAction: "Connect application",
 	NoneFound: "No matching services", NoneFoundText: "No service matches this filter.", ClearFilter: "Show all",
@@ -225,7 +232,11 @@ var chineseServices = Services{
 	HealthyOf: "健康 %s / %s", NoInstances: "没有实例", AllOffline: "全部已下线",
 	OfflineCount: "%s 个已下线",
 	Ephemeral:    "临时实例", Persistent: "持久化实例", EphemeralHint: "应用断开连接或停止发送心跳后自动移除", PersistentHint: "手动移除前一直保留，由服务器进行健康检查",
-	Protected: "已触发保护阈值", ProtectedText: "健康实例过少，客户端会收到全部实例，并将其视为健康实例。",
+	HoldTitle: "大量实例同时失联。",
+	HoldText:  "可能是网络故障，因此 %s 个失联实例仍作为健康实例提供给订阅者，最多再保留 %s。",
+	EndHold:   "结束保留", EndHoldTitle: "结束实例保留？", HoldEnded: "已结束对 %s 个实例的保留。",
+	EndHoldText: "所有命名空间的订阅者都将失去这些失联实例。请确认它们确实已停止后再结束保留。",
+	Protected:   "已触发保护阈值", ProtectedText: "健康实例过少，客户端会收到全部实例，并将其视为健康实例。",
 	Threshold: "健康比例低于 %s%% 时",
 	Empty:     "该命名空间中没有服务", EmptyText: "应用注册实例后，服务会显示在这里。也可以预先新建服务。", EmptyAction: "接入应用",
 	NoneFound: "没有匹配的服务", NoneFoundText: "所有服务均不符合筛选条件。", ClearFilter: "显示全部",

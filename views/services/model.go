@@ -46,6 +46,7 @@ type List struct {
 	NewHref string
 	Filter  Filter
 	Live    clients.Refresh
+	Hold    *Hold
 	Rows    []Row
 	// Count is the number of services that match the filter.
 	Count   string
@@ -54,6 +55,13 @@ type List struct {
 	Has   struct{ Namespace, Clusters, Protection, Owner bool }
 	Empty components.Empty
 	Pager *components.Pager
+}
+
+// Hold is the warning that silent instances stay listed.
+type Hold struct {
+	Title, Text string
+	// End is nil for users who may not end the hold.
+	End *components.Confirm
 }
 
 // Head contains the common parts of a service's tabs.
@@ -110,6 +118,7 @@ type Instances struct {
 	Head
 	Filter  Filter
 	Live    clients.Refresh
+	Hold    *Hold
 	Columns []components.Column
 	// Has selects the optional columns of the table.
 	Has   struct{ Cluster, Metadata, Heartbeat bool }

@@ -193,6 +193,8 @@ var options = []option{
 		func(s *Settings) *time.Duration { return &s.HTTPIdleTimeout }),
 	list("probe-networks", "IP|NETWORK,…", "Networks allowed for health checks and notifications; default: all. Link-local and cloud metadata addresses are never allowed.",
 		func(s *Settings) *[]string { return &s.ProbeNetworks }),
+	duration("instance-hold", "5m0s", "How long instances stay listed if many fall silent at once, as in a network fault; 0s turns this protection off.",
+		func(s *Settings) *time.Duration { return &s.InstanceHold }),
 	number("long-poll-max-waiting", "100000", "Maximum number of concurrent long polls; each uses a few KiB of memory.",
 		func(s *Settings) *int { return &s.LongPollMaxWaiting }),
 	size("grpc-max-message", "10MiB", "Maximum size of a message from a gRPC client (Nacos: nacos.remote.server.grpc.sdk.max-inbound-message-size).",

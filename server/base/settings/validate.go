@@ -90,6 +90,9 @@ func (s Settings) Validate() error {
 	if s.DrainTimeout < 0 || s.DrainTimeout > 10*time.Minute {
 		add(wrong("drain-timeout", s.DrainTimeout.String(), "must be between 0s and 10m"))
 	}
+	if s.InstanceHold < 0 || s.InstanceHold > 24*time.Hour {
+		add(wrong("instance-hold", s.InstanceHold.String(), "must be between 0s and 24h"))
+	}
 	if s.HTTPIdleTimeout < time.Second || s.HTTPIdleTimeout > 24*time.Hour {
 		add(wrong("http-idle-timeout", s.HTTPIdleTimeout.String(), "must be between 1s and 24h"))
 	}

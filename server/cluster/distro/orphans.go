@@ -12,12 +12,14 @@ import (
 type Reachability uint8
 
 const (
-	// Unreachable means that the instance refuses the connection, or doesn't answer in time.
+	// Unreachable means that the instance doesn't answer in time.
 	Unreachable Reachability = iota
 	// Reachable means that the instance accepts the connection.
 	Reachable
 	// Unknown means that this node has no route to the instance, or is not permitted to connect to it.
 	Unknown
+	// Refused means that the machine of the instance refuses the connection.
+	Refused
 )
 
 const (
@@ -38,8 +40,9 @@ func (s *Sync) probeOrphans(ctx context.Context) {
 			slots <- struct{}{}
 			probes.Go(func() {
 				defer func() { <-slots }()
-				if alive := s.isAlive(ctx, o); ctx.Err() == nil {
-					s.cfg.Source.SetOrphanAlive(o, alive)
+				if r := s.probe(ctx, o); ctx.Err() == nil {
+					o.SetAnswer(r == Reachable, r == Refused)
+					s.cfg.Source.SetOrphanAlive(o, r == Reachable || r == Unknown)
 				}
 			})
 		}
@@ -47,19 +50,19 @@ func (s *Sync) probeOrphans(ctx context.Context) {
 	}
 }
 
-// isAlive reports whether a client may be alive: either one of its instances responds, or none of them can be
-// probed. An instance that doesn't respond is tried twice, because a packet may have been lost.
-func (s *Sync) isAlive(ctx context.Context, o naming.Orphan) bool {
-	unreachable := false
+// probe returns Reachable if one of a client's instances responds, and Unknown if none of them can be probed. An
+// instance that doesn't respond is tried twice, because a packet may have been lost.
+func (s *Sync) probe(ctx context.Context, o naming.Orphan) Reachability {
+	result := Unknown
 	for range 2 {
 		for _, address := range o.Addresses {
-			switch s.cfg.Probe(ctx, address) {
-			case Reachable:
-				return true
-			case Unreachable:
-				unreachable = true
+			switch r := s.cfg.Probe(ctx, address); {
+			case r == Reachable:
+				return r
+			case r == Unreachable, r == Refused && result == Unknown:
+				result = r
 			}
 		}
 	}
-	return !unreachable
+	return result
 }

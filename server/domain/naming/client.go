@@ -79,6 +79,10 @@ type Session struct {
 	// alive.
 	probed, responds atomic.Bool
 	moved            atomic.Bool // the client moved to another node; see MarkMoving
+	// `accepts` and `refuses` are the last result of probing. Both are false if there was no answer.
+	accepts, refuses atomic.Bool
+	silent           atomic.Bool  // see SetSilent
+	heldAt           atomic.Int64 // when the client was offered to the Hold, in registry time; 0 if it is not held
 
 	mu        sync.Mutex
 	revision  uint64 // grows with each change of its publications; see bumpRevision
@@ -115,6 +119,7 @@ type publication struct {
 	entries   []*entry
 	sinceMs   int64
 	removed   bool
+	batch     bool       // registered with RegisterBatch
 	heartbeat *heartbeat // set for a client that sends heartbeats
 }
 
@@ -262,7 +267,7 @@ func (c *Session) RegisterBatch(k Key, instances []Instance) error {
 		list = append(list, copied)
 	}
 	defer c.registry.Overrides.dropRemovable()
-	return c.publish(k, list, c.client.ID)
+	return c.setPublication(k, list, c.client.ID, false, true)
 }
 
 func (r *Registry) checkLimits(k Key, n int64) error {
@@ -271,12 +276,12 @@ func (r *Registry) checkLimits(k Key, n int64) error {
 
 // publish replaces the client's instances in a service with the given list.
 func (c *Session) publish(k Key, list []*Instance, by string) error {
-	return c.setPublication(k, list, by, c.client.Kind == PersistentClient) // the journal has already accepted persistent instances
+	return c.setPublication(k, list, by, c.client.Kind == PersistentClient, false) // the journal has already accepted persistent instances
 }
 
 // setPublication replaces the client's instances in a service with the given list. If `decided` is set, the change
-// was accepted earlier, so names and limits are not checked.
-func (c *Session) setPublication(k Key, list []*Instance, by string, decided bool) error {
+// was accepted earlier, so names and limits are not checked. `batch` means that the client sent a list.
+func (c *Session) setPublication(k Key, list []*Instance, by string, decided, batch bool) error {
 	r := c.registry
 	if !decided {
 		if err := checkKey(&k); err != nil {
@@ -295,6 +300,7 @@ func (c *Session) setPublication(k Key, list []*Instance, by string, decided boo
 	if err != nil {
 		return err
 	}
+	p.batch = batch
 	if s.put(p, list, nil, by) {
 		s.changed()
 		c.mu.Lock()

@@ -96,6 +96,9 @@ func (cm *Commands) SetHealth(ctx context.Context, by Actor, k Key, id InstanceI
 	if id.Cluster == "" {
 		id.Cluster = resource.DefaultCluster
 	}
+	if cm.r.state.Cluster(k, id.Cluster).Checker.Type != CheckNone {
+		cm.r.CatchUp(ctx, k, "", 0) // the checks may just have been turned off on another node
+	}
 	switch {
 	case cm.r.state.Cluster(k, id.Cluster).Checker.Type != CheckNone:
 		return fault.New(fault.Invalid, "health check is still working, service: %s, cluster: %s", k.Grouped(), id.Cluster).WithCode(CodeProbed)
@@ -146,7 +149,7 @@ func (cm *Commands) CreateService(ctx context.Context, by Actor, d Service) erro
 // changed. It returns a NotFound fault with CodeServiceAbsent if the service doesn't exist, and an Invalid
 // fault if a setting is invalid.
 func (cm *Commands) UpdateService(ctx context.Context, by Actor, d Service) error {
-	if !cm.r.Exists(d.Key) {
+	if !cm.r.ExistsAnywhere(ctx, d.Key) {
 		return serviceNotFound(d.Key)
 	}
 	d.Ephemeral = cm.r.serviceKind(d.Key) != persistentKind
@@ -173,6 +176,7 @@ func (cm *Commands) saveService(ctx context.Context, by Actor, d Service, mode n
 // CodeServiceAbsent if the service doesn't exist, and an Invalid fault with CodeServiceNotEmpty if it has
 // instances.
 func (cm *Commands) RemoveService(ctx context.Context, by Actor, k Key) error {
+	cm.r.CatchUp(ctx, k, "", 0)
 	exists, n := cm.r.state.hasState(k), 0 // settings may remain after the service's last instance was removed
 	s := cm.r.lock(&k)
 	if s != nil {
@@ -224,7 +228,7 @@ func (cm *Commands) SetCluster(ctx context.Context, by Actor, c Cluster) error {
 	if n := len(x.Path) + len(x.Headers) + len(x.User) + len(x.Password) + len(x.Command); n > 8192 {
 		return fault.New(fault.Invalid, "the health check settings have %d characters, at most 8192 are allowed", n).WithCode(CodeMetadata)
 	}
-	if !cm.r.Exists(c.Key) {
+	if !cm.r.ExistsAnywhere(ctx, c.Key) {
 		return serviceNotFound(c.Key)
 	}
 	_, err := cm.submit(ctx, KindSetCluster, &namingpb.SetCluster{

@@ -99,6 +99,9 @@ func (h *HTTPClients) HandleForwarded(q *namingpb.Asked) *namingpb.Answered {
 	case namingpb.Asked_DEREGISTER_MOVED:
 		out.Known = h.r.deregisterMoved(k, &i, by.Client)
 		return out
+	case namingpb.Asked_LOOK_UP:
+		out.Client = h.r.recentClients(k, addr{i.IP, i.Port})
+		return out
 	}
 	if err != nil {
 		out.Fault, out.Text, out.Code = uint32(fault.KindOf(err))+1, fault.TextOf(err), string(fault.CodeOf(err))
@@ -284,6 +287,7 @@ func (h *HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatR
 type heartbeat struct {
 	timer     timer
 	last      atomic.Int64 // when the last heartbeat was received, in registry time
+	heldAt    atomic.Int64 // when the instance was offered to the Hold, in registry time; 0 if it is not held
 	unhealthy atomic.Bool  // the instance is shown as unhealthy
 	settings  atomic.Pointer[BeatSettings]
 }
@@ -331,15 +335,25 @@ func (p *publication) resetHeartbeatTimer() {
 // checkHeartbeat is called when the heartbeat timer of p is due. If heartbeats are missing, it marks the
 // instance as unhealthy or removes it.
 func (h *HTTPClients) checkHeartbeat(p *publication, now int64) {
+	p.service.mu.Lock()
+	defer h.r.release(p.service)
+	h.checkHeartbeatLocked(p, now, true)
+}
+
+// checkHeartbeatLocked is checkHeartbeat for a caller that holds the service's lock. If mayHold is set, a healthy
+// instance is offered to the Hold first.
+func (h *HTTPClients) checkHeartbeatLocked(p *publication, now int64, mayHold bool) {
 	s := p.service
-	s.mu.Lock()
-	defer h.r.release(s)
-	if p.removed || len(p.entries) == 0 {
+	if p.removed || len(p.entries) == 0 || p.heartbeat.heldAt.Load() != 0 {
 		return
 	}
 	e, times := p.entries[0], p.heartbeat.settings.Load()
 	silent := (now - max(p.heartbeat.last.Load(), h.graceUntil.Load())) / int64(time.Millisecond)
 	switch {
+	case mayHold && e.registered.Healthy && silent >= min(times.TimeoutMs, times.DeleteMs) && h.r.Hold.possible():
+		p.heartbeat.heldAt.Store(now)
+		h.r.Hold.offer(heldHeartbeat{p})
+		return
 	case silent >= times.DeleteMs && !h.r.cfg.NoExpiry:
 		h.r.counts.expired.Add(1)
 		s.removeClientLocked(p.session, fmt.Sprintf("no heartbeat for %s", formatSeconds(silent)), p.session.client.ID)

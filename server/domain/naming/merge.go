@@ -26,13 +26,15 @@ const (
 	maxPartial = 64
 )
 
-// runCopies has the copies of the clients of one run of a node. Copies.mu guards all fields except `orphaned`.
+// runCopies has the copies of the clients of one run of a node. Copies.mu guards all fields except the atomic ones.
 type runCopies struct {
 	run
 	// orphaned means that the run has ended or its node is down. Its clients are then dropped at expiresAt,
 	// or at expiresAtLatest if their instances still respond. Both are in registry time.
 	orphaned                   atomic.Bool
 	expiresAt, expiresAtLatest int64
+	// silentAt is when orphaned clients begin to count as silent, in registry time.
+	silentAt atomic.Int64
 	// asOf is the revision up to which all changes of the run have been received.
 	asOf    uint64
 	clients map[string]*Session

@@ -8,7 +8,7 @@
 // # Locks
 //
 // Acquire locks in this order: a service, its shard, a session, then one of the leaf locks (State, the timer
-// wheel, the lists of due and pending pushes, the history, the event queue). Notifiers and the callbacks in
+// wheel, the lists of due and pending pushes, the history, the event queue, the hold). Notifiers and the callbacks in
 // Config are called without locks.
 package naming
 

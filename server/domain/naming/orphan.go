@@ -105,6 +105,9 @@ func (c *Copies) MarkAlive(node string, incarnation uint64, newestRefMs int64) {
 func (c *Copies) orphanRun(t *runCopies, left time.Duration) {
 	now := c.registry.mono()
 	until, last := now+int64(min(left, Grace)), now+int64(min(left, ReturnTime))
+	if at := until - int64(SilenceNotice); !t.orphaned.Load() || at < t.silentAt.Load() {
+		t.silentAt.Store(at)
+	}
 	if t.orphaned.Swap(true) {
 		t.expiresAt, t.expiresAtLatest = min(t.expiresAt, until), min(t.expiresAtLatest, last)
 		return
@@ -114,6 +117,7 @@ func (c *Copies) orphanRun(t *runCopies, left time.Duration) {
 	for _, s := range t.clients {
 		s.probed.Store(false)
 		s.responds.Store(false)
+		s.refuses.Store(false)
 		c.dropSuperseded(s, after)
 	}
 }
@@ -149,9 +153,13 @@ func (c *Copies) Expire() {
 	for key, t := range c.runs {
 		if t.orphaned.Load() && t.expiresAt <= now {
 			for id, s := range t.clients {
-				if t.expiresAtLatest <= now || !s.responds.Load() {
-					c.dropCopy(t, id, 0, "its node "+t.node+" is down, and it did not come to another")
-					t.asOf = 0 // incomplete now; nodes that still reach it must keep its clients
+				switch {
+				case !t.expired(s, now) || s.heldAt.Load() != 0:
+				case s.client.Kind == GRPCClient && !s.refuses.Load() && c.registry.Hold.possible():
+					s.heldAt.Store(now)
+					c.registry.Hold.offer(heldOrphan{s})
+				default:
+					c.dropOrphan(t, id)
 				}
 			}
 			if len(t.clients) == 0 {
@@ -165,6 +173,18 @@ func (c *Copies) Expire() {
 			}
 		}
 	}
+}
+
+// expired reports whether a client of the run has had enough time to register on another node. The caller holds
+// Copies.mu.
+func (t *runCopies) expired(s *Session, now int64) bool {
+	return t.orphaned.Load() && t.expiresAt <= now && (t.expiresAtLatest <= now || !s.responds.Load())
+}
+
+// dropOrphan drops an expired client. The caller holds c.mu.
+func (c *Copies) dropOrphan(t *runCopies, id string) {
+	c.dropCopy(t, id, 0, "its node "+t.node+" is down, and it did not come to another")
+	t.asOf = 0 // incomplete now; nodes that still reach it must keep its clients
 }
 
 // Orphan is a client whose node is down, or a client of this node that moved to another one. The client may
@@ -211,6 +231,13 @@ func (c *Copies) Orphans() (list []Orphan) {
 // SetOrphanAlive records whether an orphaned client is considered alive.
 func (c *Copies) SetOrphanAlive(o Orphan, alive bool) { o.session.responds.Store(alive) }
 
+// SetAnswer records whether one of the instances accepts connections, or else whether they refuse them. Only a
+// refusal shows that the client is dead: without an answer, the network may be at fault.
+func (o Orphan) SetAnswer(accepts, refuses bool) {
+	o.session.accepts.Store(accepts)
+	o.session.refuses.Store(refuses)
+}
+
 // addresses returns up to maxOrphanAddresses different addresses of instances that the client published.
 func (c *Session) addresses() (list []string) {
 	c.mu.Lock()
@@ -233,10 +260,13 @@ func (c *Session) addresses() (list []string) {
 }
 
 // orphaned reports whether the client of e is moving to another node, because its node is down or asked it to
-// move.
+// move, or has lost its connection and is held.
 func (e *entry) orphaned() bool {
 	c := e.pub.session
-	return c.moved.Load() || c.table != nil && c.table.orphaned.Load()
+	if c.table != nil {
+		return c.table.orphaned.Load()
+	}
+	return c.moved.Load() || c.heldAt.Load() != 0
 }
 
 // involvesCopy reports whether a or b belongs to a client of another node.
@@ -422,6 +452,9 @@ func (c *Copies) addMoved(s *Session) {
 // that it has not registered there yet.
 func (c *Session) HasUnmovedInstances() bool { return c.responds.Load() }
 
+// AcceptsConnections reports whether the last probe of a moved client reached one of its instances.
+func (c *Session) AcceptsConnections() bool { return c.accepts.Load() }
+
 func (c *Session) isClosed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -431,15 +464,19 @@ func (c *Session) isClosed() bool {
 // replicationDelay is how long it may take until other nodes know of a new registration.
 const replicationDelay = time.Second
 
-// DeregisterInstance does the same as Deregister. It also finds an instance that the client registered on
-// another node before it moved to this one. It may wait for other nodes.
+// DeregisterInstance does the same as Deregister, except that it removes only the given instance of a batch. It also
+// finds an instance that the client registered on another node before it moved to this one. It may wait for other
+// nodes.
 func (c *Session) DeregisterInstance(k Key, i Instance) bool {
 	r := c.registry
 	c.mu.Lock()
 	p, exists := c.pubs.Find(k)
 	replicated := exists && r.wall()-p.sinceMs > replicationDelay.Milliseconds()
 	c.mu.Unlock()
-	existed := c.Deregister(k)
+	existed, batch := c.deregisterFromBatch(k, &i)
+	if !batch {
+		existed = c.Deregister(k)
+	}
 	own, err := r.validatedCopy(Instance{IP: i.IP, Port: i.Port, Cluster: i.Cluster}, true)
 	if replicated || err != nil {
 		return existed

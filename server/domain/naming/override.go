@@ -234,7 +234,7 @@ func (ov *Overrides) submit(ctx context.Context, by Actor, k Key, id InstanceID,
 	}
 	// Submit a removal even if this node knows no override. It may not have applied the override yet.
 	removes := m.Clear || m.StopDrain && !m.Exact
-	if !removes && !ov.r.Exists(k) && !(m.Exact && ov.r.state.Override(k, id) != nil) {
+	if !removes && !(m.Exact && ov.r.state.Override(k, id) != nil) && !ov.r.ExistsAnywhere(ctx, k) {
 		return false, serviceNotFound(k)
 	}
 	m.Key, m.Of, m.Actor, m.AtMs = keyPB(k), idPB(id), by.pb(), ov.r.wall()

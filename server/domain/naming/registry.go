@@ -1,7 +1,9 @@
 package naming
 
 import (
+	"context"
 	"hash/maphash"
+	"log/slog"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -19,6 +21,8 @@ import (
 // Config configures a Registry. Zero values mean the defaults.
 type Config struct {
 	Clock clock.Clock
+	// Log is nil for no log.
+	Log *slog.Logger
 	// Node is the id of this node, which owns the clients that are connected to it.
 	Node string
 	// Delay is the time from a service's first change to the push to its subscribers. Further changes in that
@@ -31,6 +35,8 @@ type Config struct {
 	OverrideRetention time.Duration
 	// NoExpiry keeps instances whose heartbeats stopped. They are marked as unhealthy, but not removed.
 	NoExpiry bool
+	// Hold is how long instances are kept at most if many fall silent at once; see the type Hold. 0 turns this off.
+	Hold time.Duration
 	// SubmitTimeout is the timeout of a write to the journal. Default 10 s.
 	SubmitTimeout time.Duration
 
@@ -70,11 +76,19 @@ type Config struct {
 	IsCurrent func() bool
 	// Acked, when not nil, is called with the time from a push to its acknowledgement. It must not block.
 	Acked func(time.Duration)
+	// OtherNodes, when not nil, returns the result of Hold.Silence from each other node that responds before ctx
+	// ends.
+	OtherNodes func(ctx context.Context) []Silence
+	// Strong, when not nil, waits until this node has applied all commands that any node has acknowledged.
+	Strong func(ctx context.Context) error
 }
 
 func (c Config) withDefaults() Config {
 	if c.Clock == nil {
 		c.Clock = clock.System{}
+	}
+	if c.Log == nil {
+		c.Log = slog.New(slog.DiscardHandler)
 	}
 	setDefault(&c.Delay, 100*time.Millisecond)
 	setDefault(&c.EmptyServiceTTL, time.Minute)
@@ -106,6 +120,7 @@ type Registry struct {
 	Commands  Commands
 	Overrides Overrides
 	HTTP      HTTPClients
+	Hold      Hold
 
 	cfg      Config
 	state    *State
@@ -208,6 +223,7 @@ func New(c Config) (*Registry, *State) {
 	}
 	r.nodeID.Store(&r.cfg.Node)
 	r.copies.init(r)
+	r.Hold.init(r)
 	r.wheel.init(r.mono(), r.wakeRun)
 	r.history.init(r.cfg.MaxHistories)
 	r.Overrides.drains.m = make(map[overrideRow]int64)

@@ -20,6 +20,9 @@ const (
 // Run pushes changes to subscribers, repeats pushes that were not acknowledged, checks for missed heartbeats
 // and cleans up empty services, until ctx ends. Call it once.
 func (r *Registry) Run(ctx context.Context) error {
+	var hold sync.WaitGroup
+	defer hold.Wait()
+	hold.Go(func() { r.Hold.run(ctx) })
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	w := runLoop{registry: r, sweepAt: r.mono() + int64(sweepInterval)}

@@ -234,7 +234,7 @@ func (s *service) insert(added []*entry, by string) {
 	}
 	r.counts.instances.Add(int64(len(added)))
 	s.insertSorted(added)
-	if r.copies.enabled.Load() {
+	if r.copies.enabled.Load() || r.Hold.used.Load() {
 		_, added = s.supersede(added)
 	}
 	for _, e := range added {

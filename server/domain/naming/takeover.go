@@ -143,7 +143,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 		}
 		session = r.getOrCreateSession(a)
 		// This fails only if the client was removed at the same moment. The next call takes over the client.
-		taken = session.setPublication(p.service.key, list, copied.client.ID, true) == nil || taken
+		taken = session.setPublication(p.service.key, list, copied.client.ID, true, false) == nil || taken
 	}
 	if session != nil {
 		session.closeIfUnused()

@@ -12,6 +12,8 @@ const (
 	InstanceUnhealthy   Type = "instance.unhealthy"
 	NodeDown            Type = "node.down"
 	CertificateExpiring Type = "certificate.expiring"
+	// InstanceHeld means that a node keeps silent instances after a mass failure. See SelectedBy.
+	InstanceHeld Type = "instance.held"
 	// TestMessage is sent on request. It can't be selected.
 	TestMessage Type = "test"
 )
@@ -19,13 +21,24 @@ const (
 // Types has all types that a target can select.
 var Types = []Type{ConfigChanged, ApprovalRequested, ApprovalDecided, ClientStale, InstanceUnhealthy, NodeDown, CertificateExpiring}
 
+// SelectedBy returns the type that a target must select to receive this type. A hold keeps instances from becoming
+// unhealthy, so the targets that would have been notified of them are notified of the hold.
+func (t Type) SelectedBy() Type {
+	if t == InstanceHeld {
+		return InstanceUnhealthy
+	}
+	return t
+}
+
 // hasOwner reports whether messages of this type are about configurations, which can have an owner.
 func (t Type) hasOwner() bool {
 	return t == ConfigChanged || t == ApprovalRequested || t == ApprovalDecided || t == ClientStale
 }
 
 // isOfServer reports whether messages of this type are about the server, not about a namespace.
-func (t Type) isOfServer() bool { return t == NodeDown || t == CertificateExpiring || t == TestMessage }
+func (t Type) isOfServer() bool {
+	return t == NodeDown || t == CertificateExpiring || t == InstanceHeld || t == TestMessage
+}
 
 // Phases of a Message about a condition.
 const (
@@ -75,8 +88,9 @@ type Item struct {
 	Owner         string `json:"owner,omitempty" doc:"owner of the configuration"`
 	Request       uint64 `json:"request,omitempty" doc:"number of the request for approval, of which the item names one configuration"`
 
-	Service  string `json:"service,omitempty"`
-	Instance string `json:"instance,omitempty" doc:"IP:port"`
+	Service   string `json:"service,omitempty"`
+	Instance  string `json:"instance,omitempty" doc:"IP:port"`
+	Instances int    `json:"instances,omitempty" doc:"number of instances that the node held when the hold was noticed"`
 
 	Client   string `json:"client,omitempty" doc:"ID of the client"`
 	ClientIP string `json:"clientIp,omitempty"`
@@ -88,7 +102,7 @@ type Item struct {
 	Comment string `json:"comment,omitempty"`
 
 	SinceMs int64 `json:"sinceMs,omitempty" doc:"start of the condition, in ms since 1970"`
-	UntilMs int64 `json:"untilMs,omitempty" doc:"expiry of the certificate, in ms since 1970"`
+	UntilMs int64 `json:"untilMs,omitempty" doc:"expiry of the certificate, or latest end of the hold, in ms since 1970"`
 }
 
 // Condition is an ongoing problem, such as an unhealthy instance. Targets get one message when it begins and one

@@ -93,7 +93,7 @@ type Secrets struct {
 // threshold of a ClientStale notification.
 func (t *Target) Selects(of Type, x *Item, afterMs int64) bool {
 	switch {
-	case t.Disabled || !slices.Contains(t.Events, of):
+	case t.Disabled || !slices.Contains(t.Events, of.SelectedBy()):
 		return false
 	case of.isOfServer():
 		return true

@@ -13,16 +13,18 @@ const reachTimeout = 500 * time.Millisecond
 
 // Reaches connects to an instance at address, host:port, and reports whether it accepts the connection. `known` is
 // false if the failure says nothing about the instance: this machine has no route to its network, or is not
-// permitted to connect to it. Reaches returns within half a second.
-func (n Networks) Reaches(ctx context.Context, address string) (answers, known bool) {
+// permitted to connect to it. `refused` means that its machine answered, but nothing listens there. Reaches returns
+// within half a second.
+func (n Networks) Reaches(ctx context.Context, address string) (answers, known, refused bool) {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
 	conn, err := n.dialer().DialContext(ctx, "tcp", address)
 	if err == nil {
 		_ = conn.Close()
-		return true, true
+		return true, true, false
 	}
 	var timeout net.Error
-	return false, errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, context.DeadlineExceeded) ||
-		errors.As(err, &timeout) && timeout.Timeout()
+	refused = errors.Is(err, syscall.ECONNREFUSED)
+	return false, refused || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, context.DeadlineExceeded) ||
+		errors.As(err, &timeout) && timeout.Timeout(), refused
 }

@@ -12,11 +12,11 @@ func TestReachesDistinguishesOpenAndClosedPorts(t *testing.T) {
 		t.Fatal(err)
 	}
 	address := l.Addr().String()
-	if answers, known := (Networks{}).Reaches(t.Context(), address); !answers || !known {
+	if answers, known, refused := (Networks{}).Reaches(t.Context(), address); !answers || !known || refused {
 		t.Errorf("%s listens: answers %t, known %t", address, answers, known)
 	}
 	_ = l.Close()
-	if answers, known := (Networks{}).Reaches(t.Context(), address); answers || !known {
+	if answers, known, refused := (Networks{}).Reaches(t.Context(), address); answers || !known || !refused {
 		t.Errorf("%s refuses: answers %t, known %t", address, answers, known)
 	}
 }

@@ -55,6 +55,7 @@ type Conn struct {
 
 	queued    atomic.Bool // is in the queue of connections with pending pushes
 	detecting atomic.Bool // a ClientDetectionRequest is pending
+	timedOut  atomic.Bool // the server closes the connection because the client is silent
 
 	// `configs` and `services` are the client's fuzzy watches.
 	configs  patterns[config.Key]
@@ -329,7 +330,11 @@ func (c *Conn) end() {
 	if c.locks.Load() != nil {
 		c.srv.cfg.Locks.CancelWaits(c.link.id)
 	}
-	if c.naming != nil && !c.srv.moved.retain(c) {
+	switch {
+	case c.naming == nil:
+	case c.timedOut.Load(): // even if it was asked to move: a client that moves closes its connection
+		c.naming.CloseSilent()
+	case !c.srv.moved.retain(c):
 		c.naming.Close("the connection ended")
 	}
 	if c.Session != nil {

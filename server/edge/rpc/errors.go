@@ -78,6 +78,8 @@ func responseType(request string) string {
 	switch {
 	case request == "ConfigBatchListenRequest":
 		return "ConfigChangeBatchListenResponse"
+	case request == "PersistentInstanceRequest":
+		return "InstanceResponse"
 	case request == "ServiceQueryRequest":
 		return "QueryServiceResponse"
 	case len(request) > len(suffix) && request[len(request)-len(suffix):] == suffix:

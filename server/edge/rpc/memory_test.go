@@ -6,6 +6,7 @@ import (
 	"net"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -37,7 +38,7 @@ func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
 }
 
 // withNaming adds a service registry.
-func withNaming(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{}) }
+func withNaming(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{Hold: time.Minute}) }
 
 // sink is a stream that accepts every message and keeps the last one.
 type sink struct{ last []byte }

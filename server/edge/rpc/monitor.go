@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // monitor checks all connections regularly until ctx ends. It expires unanswered questions and closes the
@@ -72,6 +74,9 @@ func (s *Server) checkLinks(links []*link, now int64) {
 			continue
 		}
 		c.sendReminders(now)
+		if c.naming != nil {
+			c.naming.SetSilent(quiet >= int64(ownerSilenceTimeout+detectTimeout-naming.SilenceNotice))
+		}
 		if quiet < int64(ownerSilenceTimeout) || quiet < int64(silenceTimeout) && !c.ownsInstances() || c.detecting.Swap(true) {
 			continue
 		}
@@ -80,6 +85,7 @@ func (s *Server) checkLinks(links []*link, now int64) {
 		onAnswer := func(ok bool) {
 			c.detecting.Store(false)
 			if !ok && c.link.active.Load() == since {
+				c.timedOut.Store(c.Open())
 				s.drop(c, "keepalive timeout")
 			}
 		}

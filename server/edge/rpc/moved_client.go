@@ -34,6 +34,20 @@ type movedClients struct {
 type movedClient struct {
 	session *naming.Session
 	at      int64 // time of the disconnect, in ns of Server.mono
+	slow    bool  // the SDK may need naming.ReturnTime to register again
+}
+
+// expired reports whether the client has had enough time to register on the other server. The full time is only for
+// clients that are known to be alive or to be slow.
+func (g movedClient) expired(now int64) bool {
+	switch gone := time.Duration(now - g.at); {
+	case !g.session.HasUnmovedInstances():
+		return gone >= movedRetention
+	case g.slow || g.session.AcceptsConnections():
+		return gone >= naming.ReturnTime
+	default: // its instances can't be probed
+		return gone >= naming.Grace
+	}
 }
 
 // retain keeps the registrations of c for a while if the client disconnected because it was
@@ -46,7 +60,7 @@ func (m *movedClients) retain(c *Conn) bool {
 	c.naming.MarkMoving()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.clients = append(m.clients, movedClient{c.naming, now})
+	m.clients = append(m.clients, movedClient{c.naming, now, c.ignoresReset})
 	return true
 }
 
@@ -55,7 +69,7 @@ func (m *movedClients) closeExpired(now int64) {
 	var over []movedClient
 	m.mu.Lock()
 	m.clients = slices.DeleteFunc(m.clients, func(g movedClient) bool {
-		expired := now-g.at >= int64(naming.ReturnTime) || now-g.at >= int64(movedRetention) && !g.session.HasUnmovedInstances()
+		expired := g.expired(now)
 		if expired {
 			over = append(over, g)
 		}

@@ -13,21 +13,22 @@ func TestInstancesOfMovedClientAreKeptTemporarily(t *testing.T) {
 	r.Copies()
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
 	var moved movedClients
-	for port, id := range []string{"answers", "silent"} {
+	for port, id := range []string{"answers", "refuses", "no route", "no route, Python"} {
 		c := r.Open(naming.Client{ID: id}, nil)
 		if err := c.Register(k, naming.Instance{IP: "127.0.0.1", Port: port + 1, Weight: 1, Healthy: true, Enabled: true}); err != nil {
 			t.Fatal(err)
 		}
 		c.MarkMoving()
-		moved.clients = append(moved.clients, movedClient{c, 0})
+		moved.clients = append(moved.clients, movedClient{c, 0, port == 3})
 	}
 	for _, o := range r.Copies().Orphans() {
-		r.Copies().SetOrphanAlive(o, o.Addresses[0] == "127.0.0.1:1")
+		o.SetAnswer(o.Addresses[0] == "127.0.0.1:1", o.Addresses[0] == "127.0.0.1:2")
+		r.Copies().SetOrphanAlive(o, o.Addresses[0] != "127.0.0.1:2")
 	}
 	for _, at := range []struct {
 		after time.Duration
 		left  int
-	}{{movedRetention - 1, 2}, {movedRetention, 1}, {30 * time.Second, 1}, {naming.ReturnTime, 0}} {
+	}{{movedRetention - 1, 4}, {movedRetention, 3}, {naming.Grace, 2}, {30 * time.Second, 2}, {naming.ReturnTime, 0}} {
 		moved.closeExpired(int64(at.after))
 		if n := len(r.Instances(k, "")); n != at.left {
 			t.Errorf("after %s there are %d instances, want %d", at.after, n, at.left)

@@ -82,7 +82,17 @@ func TestConnectionHasOneRegistrationPerService(t *testing.T) {
 	if m.Int("resultCode") != 200 || m.Text("type") != "deregisterInstance" {
 		t.Error(m)
 	}
-	shown("whatever address is deregistered, all go, and nothing of others", "90 ")
+	shown("an address that is not in the batch changes nothing", "80 82 90 ")
+	for range 2 {
+		call(t, c, "InstanceRequest", service("s", fields{"type": "deregisterInstance", "instance": instanceAt(80, nil)}))
+		shown("only the named instance leaves a batch", "82 90 ")
+	}
+	register(t, c, "s", instanceAt(80, nil))
+	call(t, c, "InstanceRequest", service("s", fields{"type": "deregisterInstance", "instance": instanceAt(1, nil)}))
+	shown("a single instance goes whatever address is named, and nothing of others", "90 ")
+	if m := call(t, c, "PersistentInstanceRequest", service("a b", fields{"type": "registerInstance"})); m.Type != "InstanceResponse" || m.Int("errorCode") != 400 {
+		t.Errorf("a refusal must have a type that SDKs know: %s", m)
+	}
 	if m := call(t, c, "InstanceRequest", service("none", fields{"type": "deregisterInstance"})); m.Int("resultCode") != 200 {
 		t.Errorf("what is not there can be deregistered: %s", m)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // Node is the state of a node as reported by itself.
@@ -69,6 +70,8 @@ type Node struct {
 	CertUntilMs int64  `json:"certUntilMs,omitempty"`
 	CertDue     bool   `json:"certDue,omitempty"`
 	CertProblem string `json:"certProblem,omitempty"`
+	// Hold describes the silent instances that the node keeps listed.
+	Hold naming.HoldState `json:"hold,omitzero"`
 	// Reaches are the results of the node's last connection checks to the other nodes.
 	Reaches []Reach `json:"reaches,omitempty"`
 }

@@ -89,6 +89,7 @@ type Nodes struct {
 	audit      Question[auditRequest, audit.Page]
 	auditCheck Question[empty, audit.Checked]
 
+	hold   holdQuestions
 	reach  reachability
 	differ differences
 }
@@ -99,7 +100,7 @@ func New(c Config) *Nodes {
 	if c.Log == nil {
 		c.Log = slog.Default()
 	}
-	n := &Nodes{cfg: c}
+	n := &Nodes{cfg: c, hold: newHoldQuestions(c.Naming)}
 	l := c.Ledger
 	n.listeners = Question[pageRequest[listenersRequest], delivery.Listeners]{"view/listeners", func(ctx context.Context, q pageRequest[listenersRequest]) (delivery.Listeners, error) {
 		ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
@@ -156,7 +157,8 @@ func (n *Nodes) Handlers() map[string]Handler {
 		n.subscribers.Method: n.subscribers.Serve, n.subscriberCounts.Method: n.subscriberCounts.Serve, n.instanceDiagnostics.Method: n.instanceDiagnostics.Serve, n.ownedClient.Method: n.ownedClient.Serve, n.node.Method: n.node.Serve, n.sums.Method: n.sums.Serve, n.load.Method: n.load.Serve,
 		n.keep.Method: n.keep.Serve, n.ping.Method: n.ping.Serve, n.feed.Method: n.feed.Serve, n.series.Method: n.series.Serve, n.report.Method: n.report.Serve,
 		n.masterKeys.Method: n.masterKeys.Serve, n.rootKeys.Method: n.rootKeys.Serve, n.audit.Method: n.audit.Serve, n.auditCheck.Method: n.auditCheck.Serve,
-		n.listened.Method: n.listened.Serve,
+		n.listened.Method:     n.listened.Serve,
+		n.hold.silence.Method: n.hold.silence.Serve, n.hold.state.Method: n.hold.state.Serve, n.hold.end.Method: n.hold.end.Serve,
 	}
 }
 

@@ -108,7 +108,7 @@ func (w *Watcher) check(ctx context.Context) error {
 	var u notify.Update
 	for key, c := range known {
 		switch {
-		case !slices.Contains(types[c.Type], c.AfterMs): // no target selects it any more
+		case !slices.Contains(types[c.Type.SelectedBy()], c.AfterMs): // no target selects it any more
 			u.Ended = append(u.Ended, c)
 		case !current[key] && w.checks > warmUp && !found.Unknown(c):
 			note(notify.Ended, c)

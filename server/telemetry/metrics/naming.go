@@ -11,6 +11,8 @@ type Naming struct {
 	// Waiting is the number of changed services whose subscribers have not been notified yet. Behind is the
 	// number of clients that have not acknowledged a push.
 	Waiting, Behind int64
+	// Held is the number of silent instances that are kept after a mass failure.
+	Held int64
 
 	RegisteredTotal, DeregisteredTotal, HeartbeatsTotal, UnhealthyTotal, ExpiredTotal uint64
 	PushesTotal, AcksTotal, ResentTotal                                               uint64
@@ -22,6 +24,7 @@ func (c *sourceCollector) naming(s Sources) {
 	}
 	services := c.desc("nacre_naming_services", "Services.")
 	instances := c.desc("nacre_naming_instances", "Registered instances.")
+	held := c.desc("nacre_naming_instances_held", "Silent instances that stay listed because many fell silent at once.")
 	subscriptions := c.desc("nacre_naming_subscriptions", "Service subscriptions.")
 	clients := c.desc("nacre_naming_clients", "Clients that registered instances or subscribed to services, by type.", "kind")
 	waiting := c.desc("nacre_naming_services_waiting", "Changed services whose subscribers have not been notified yet.")
@@ -35,6 +38,7 @@ func (c *sourceCollector) naming(s Sources) {
 		n := s.Naming()
 		gauge(ch, services, float64(n.Services))
 		gauge(ch, instances, float64(n.Instances))
+		gauge(ch, held, float64(n.Held))
 		gauge(ch, subscriptions, float64(n.Subscriptions))
 		gauge(ch, clients, float64(n.Connections), "grpc")
 		gauge(ch, clients, float64(n.Beating), "http")

@@ -139,6 +139,8 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 		{"GET", "/naming/drain", "/naming/drain?" + instance, ""},
 		{"DELETE", "/naming/drain", "/naming/drain?" + instance, ""},
 		{"DELETE", "/naming/override", "/naming/override?" + instance, ""},
+		{"GET", "/naming/hold", "/naming/hold", ""},
+		{"DELETE", "/naming/hold", "/naming/hold", ""},
 		{"GET", "/naming/clients", "/naming/clients", ""},
 		{"GET", "/naming/clients/{id}", "/naming/clients/10.0.0.7:8080%23true", ""},
 		{"GET", "/sd/prometheus", "/sd/prometheus", ""},

@@ -95,6 +95,14 @@ func (a servicesAPI) operations() []endpoint {
 			Faults: limits, Example: existedAnswer{Existed: true},
 		}, a.stopDrain),
 		jsonEndpoint(openapi.Operation{
+			ID: "getHold", Method: http.MethodGet, Path: "/naming/hold", Summary: "Count the instances that stay listed because many fell silent at once.",
+			Example: holdAnswer{Instances: 60, SinceMs: exampleMs, UntilMs: exampleMs + 300_000, Unreached: []string{}},
+		}, a.hold),
+		jsonEndpoint(openapi.Operation{
+			ID: "endHold", Method: http.MethodDelete, Path: "/naming/hold", Summary: "End the hold on all nodes, so that the silent instances expire.",
+			Faults: []int{http.StatusServiceUnavailable}, Example: endHoldAnswer{Expired: 60},
+		}, a.endHold),
+		jsonEndpoint(openapi.Operation{
 			ID: "listNamingClients", Method: http.MethodGet, Path: "/naming/clients", Summary: "List clients that register instances or subscribe to services.",
 			Example: namingClientPage{Total: 1, Page: 1, Pages: 1, Clients: []namingClient{exampleNamingClient}},
 		}, a.namingClients),

@@ -118,7 +118,7 @@ func (v *instanceView) instances() error {
 	head, gone := v.head(&s, page.PathService)
 	m := views.Instances{
 		Head: head, Live: clients.Refresh{URL: v.Here(), IntervalMs: page.PaceWarm, AlsoSelector: "#service-state", MissingNodes: v.AbsentNodes(gone)},
-		Pager:    paging.ShortLinks(v.Request, page.PathService, q, pageNo, len(shown)),
+		Pager: paging.ShortLinks(v.Request, page.PathService, q, pageNo, len(shown)), Hold: v.hold(),
 		CanWrite: v.canWrite(k), Action: pathInstances, Hidden: keyFields(k, [2]string{"back", v.Here()}), DrainOver: strconv.Itoa(defaultDrain),
 		Filter: views.Filter{
 			Action: page.PathService, Hidden: keyFields(k, [2]string{"sort", order.Value()}), Apply: v.Words.Clients.Apply,

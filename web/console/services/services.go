@@ -37,6 +37,7 @@ func routes(r *page.Router) {
 	on := page.With(func(r *page.Request) *view { return &view{Request: r} })
 	r.Get(page.PathServices, on((*view).list))
 	r.Get(pathServiceNew, on((*view).newService))
+	r.For(page.Admins).Post(pathEndHold, on((*view).endHold))
 
 	service := r.For(page.ServiceAccess)
 	service.Get(page.PathService, on(withService(instancePage((*instanceView).instances))))
@@ -174,7 +175,7 @@ func (v *view) list() error {
 	order := paging.OrderOf(v.Ctx, page.PathServices, q, slices.Collect(maps.Keys(byService))...)
 	found, total, count := v.find(f, order, pageNo)
 	m := views.List{
-		Page: v.Frame(w.Title, page.PathServices), Texts: w, Count: count,
+		Page: v.Frame(w.Title, page.PathServices), Texts: w, Count: count, Hold: v.hold(),
 		Live: clients.Refresh{URL: v.Here(), IntervalMs: page.PaceCalm, AlsoSelector: "#count"}, Pager: paging.ShortLinks(v.Request, page.PathServices, q, pageNo, total),
 		Filter: views.Filter{
 			Action: page.PathServices, Hidden: [][2]string{{"ns", v.Namespace}, {"sort", order.Value()}}, Apply: v.Words.Clients.Apply,

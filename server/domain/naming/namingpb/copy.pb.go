@@ -32,6 +32,8 @@ const (
 	Asked_FULL_BEAT  Asked_What = 3 // heartbeat with the whole instance; it registers an unknown instance
 	// Deregisters an instance that the client registered on another node before it moved.
 	Asked_DEREGISTER_MOVED Asked_What = 4
+	// Asks for the clients that registered in the service recently, and for that of the instance, if one is named.
+	Asked_LOOK_UP Asked_What = 5
 )
 
 // Enum value maps for Asked_What.
@@ -42,6 +44,7 @@ var (
 		2: "BEAT",
 		3: "FULL_BEAT",
 		4: "DEREGISTER_MOVED",
+		5: "LOOK_UP",
 	}
 	Asked_What_value = map[string]int32{
 		"REGISTER":         0,
@@ -49,6 +52,7 @@ var (
 		"BEAT":             2,
 		"FULL_BEAT":        3,
 		"DEREGISTER_MOVED": 4,
+		"LOOK_UP":          5,
 	}
 )
 
@@ -633,21 +637,22 @@ const file_server_domain_naming_namingpb_copy_proto_rawDesc = "" +
 	"\tinstances\x18\x03 \x03(\v2\x14.nacre.naming.RankedR\tinstances\"P\n" +
 	"\x06Ranked\x122\n" +
 	"\binstance\x18\x01 \x01(\v2\x16.nacre.naming.InstanceR\binstance\x12\x12\n" +
-	"\x04rank\x18\x02 \x01(\x04R\x04rank\"\xce\x02\n" +
+	"\x04rank\x18\x02 \x01(\x04R\x04rank\"\xdb\x02\n" +
 	"\x05Asked\x12,\n" +
 	"\x04what\x18\x01 \x01(\x0e2\x18.nacre.naming.Asked.WhatR\x04what\x12)\n" +
 	"\x05actor\x18\x02 \x01(\v2\x13.nacre.naming.ActorR\x05actor\x12#\n" +
 	"\x03key\x18\x03 \x01(\v2\x11.nacre.naming.KeyR\x03key\x122\n" +
 	"\binstance\x18\x04 \x01(\v2\x16.nacre.naming.InstanceR\binstance\x12\x12\n" +
 	"\x04only\x18\x05 \x01(\bR\x04only\x12*\n" +
-	"\x06client\x18\x06 \x03(\v2\x12.nacre.naming.CopyR\x06client\"S\n" +
+	"\x06client\x18\x06 \x03(\v2\x12.nacre.naming.CopyR\x06client\"`\n" +
 	"\x04What\x12\f\n" +
 	"\bREGISTER\x10\x00\x12\x0e\n" +
 	"\n" +
 	"DEREGISTER\x10\x01\x12\b\n" +
 	"\x04BEAT\x10\x02\x12\r\n" +
 	"\tFULL_BEAT\x10\x03\x12\x14\n" +
-	"\x10DEREGISTER_MOVED\x10\x04\"\xab\x01\n" +
+	"\x10DEREGISTER_MOVED\x10\x04\x12\v\n" +
+	"\aLOOK_UP\x10\x05\"\xab\x01\n" +
 	"\bAnswered\x12\x14\n" +
 	"\x05known\x18\x01 \x01(\bR\x05known\x12\x1f\n" +
 	"\vinterval_ms\x18\x02 \x01(\x03R\n" +

@@ -67,6 +67,7 @@ type language struct {
 	// `byUser`, `inNamespace`, `quoted`, `since` and `until` are format strings with one argument.
 	byUser, inNamespace, quoted, since, until string
 	afterTitle                                string // takes a duration
+	held                                      string // takes the number of instances
 	test                                      string // takes a user name
 	more                                      string // takes the number of omitted items
 	open                                      string
@@ -80,6 +81,7 @@ var words = map[string]*language{
 			"approval.decided":    {"Approval decided", "%d approvals decided"},
 			"client.stalestarted": {"Client out of date", "%d client subscriptions out of date"}, "client.staleended": {"Client in sync again or gone", "%d client subscriptions in sync again or gone"},
 			"instance.unhealthystarted": {"Instance unhealthy", "%d instances unhealthy"}, "instance.unhealthyended": {"Instance healthy again or removed", "%d instances healthy again or removed"},
+			"instance.heldstarted": {"Many instances fell silent and are held", "Many instances fell silent and are held on %d nodes"}, "instance.heldended": {"Instance hold ended", "Instance hold ended on %d nodes"},
 			"node.downstarted": {"Node down", "%d nodes down"}, "node.downended": {"Node up again or removed", "%d nodes up again or removed"},
 			"certificate.expiringstarted": {"TLS certificate expires soon", "TLS certificates of %d nodes expire soon"}, "certificate.expiringended": {"TLS certificate renewed", "TLS certificates of %d nodes renewed"},
 			"test": {"Test message from Nacre", "Test message from Nacre"},
@@ -89,6 +91,7 @@ var words = map[string]*language{
 			notify.ActionCanaryEnded: "canary %s ended", notify.ActionRequested: "approval requested", notify.ActionApproved: "approved", notify.ActionRejected: "rejected",
 		},
 		byUser: " by %s", inNamespace: "%s in %s", quoted: " “%s”", since: " since %s", until: "expires %s", afterTitle: " for more than %s", test: "Sent by %s.",
+		held: ": %d held",
 		more: "… and %d more", open: "Open in Nacre", minutes: "%d min", hours: "%d h", seconds: "%d s",
 	},
 	"zh": {
@@ -96,6 +99,7 @@ var words = map[string]*language{
 			"config.changed": {"配置已变更", "%d 个配置已变更"}, "approval.requested": {"有新的审批申请", "有 %d 个新的审批申请"}, "approval.decided": {"审批已处理", "%d 个审批已处理"},
 			"client.stalestarted": {"客户端配置未同步", "%d 个客户端订阅未同步"}, "client.staleended": {"客户端已恢复同步或已断开", "%d 个客户端订阅已恢复同步或已断开"},
 			"instance.unhealthystarted": {"实例不健康", "%d 个实例不健康"}, "instance.unhealthyended": {"实例已恢复健康或已移除", "%d 个实例已恢复健康或已移除"},
+			"instance.heldstarted": {"大量实例同时失联，已暂时保留", "大量实例同时失联，%d 个节点已暂时保留这些实例"}, "instance.heldended": {"实例保留已结束", "%d 个节点的实例保留已结束"},
 			"node.downstarted": {"节点宕机", "%d 个节点宕机"}, "node.downended": {"节点已恢复或已移除", "%d 个节点已恢复或已移除"},
 			"certificate.expiringstarted": {"TLS 证书即将到期", "%d 个节点的 TLS 证书即将到期"}, "certificate.expiringended": {"TLS 证书已更新", "%d 个节点的 TLS 证书已更新"},
 			"test": {"来自 Nacre 的测试消息", "来自 Nacre 的测试消息"},
@@ -105,6 +109,7 @@ var words = map[string]*language{
 			notify.ActionCanaryEnded: "灰度 %s 已结束", notify.ActionRequested: "申请审批", notify.ActionApproved: "已通过", notify.ActionRejected: "已驳回",
 		},
 		byUser: "，操作人 %s", inNamespace: "%s（%s）", quoted: "，“%s”", since: "，自 %s 起", until: "到期时间 %s", afterTitle: "超过 %s", test: "由 %s 发送。",
+		held: "：保留 %d 个实例",
 		more: "……以及另外 %d 个", open: "在 Nacre 中查看", minutes: " %d 分钟", hours: " %d 小时", seconds: " %d 秒",
 	},
 }
@@ -144,6 +149,8 @@ func (w *language) line(m *notify.Message, x *notify.Item) string {
 		return fmt.Sprintf(w.test, clean(x.User))
 	case notify.NodeDown:
 		return clean(x.Node) + w.time(w.since, x.SinceMs)
+	case notify.InstanceHeld:
+		return clean(x.Node) + fmt.Sprintf(w.held, x.Instances) + w.time(w.since, x.SinceMs)
 	case notify.CertificateExpiring:
 		return strings.TrimSpace(clean(x.Node) + " " + w.time(w.until, x.UntilMs))
 	case notify.InstanceUnhealthy:

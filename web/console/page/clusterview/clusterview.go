@@ -105,6 +105,9 @@ func Problems(r *page.Request, s *State, a *clusterquery.Answer[clusterquery.Nod
 	if DiskLow(n) {
 		add(w.DiskLow, r.Words.Size(int64(n.DiskFree)), PercentFree(n))
 	}
+	if h := n.Hold; h.Instances > 0 {
+		add(w.Holds, r.Count(h.Instances), r.Words.Time.For(max(time.Duration(h.UntilMs-n.NowMs)*time.Millisecond, time.Second)))
+	}
 	if n.CertProblem != "" {
 		add(w.CertificateUnusable, n.CertProblem)
 	}

@@ -1,0 +1,139 @@
+package naming
+
+import (
+	"slices"
+	"time"
+)
+
+// Silence is a mass failure only if it reaches all three limits. The first two keep the hold away from small
+// installations, and from the failure of one machine or of one client with many instances.
+const (
+	minSilentClients = 10
+	minSilentHosts   = 3
+	minSilentPercent = 30
+)
+
+// silenceWindow is how far apart two timeouts may be to count as simultaneous. Clients that are cut off in the same
+// moment time out up to 7 s apart, because their last messages were not simultaneous.
+const silenceWindow = 15 * time.Second
+
+// SilenceNotice is how long before its timeout a gRPC client counts as silent. When the first client of a network
+// fault times out, all others must already count.
+const SilenceNotice = 7 * time.Second
+
+// Silence counts the silent clients of a node.
+type Silence struct {
+	// Recent are those that are about to time out, or just did. Missing also includes those that were held earlier.
+	Recent  Tally `json:"recent"`
+	Missing Tally `json:"missing"`
+}
+
+// Tally counts clients and their instances.
+type Tally struct {
+	Clients   int `json:"clients"`
+	Instances int `json:"instances"`
+	// Hosts are some of the instances' IP addresses, without duplicates: only as many as a decision needs.
+	Hosts []string `json:"hosts"`
+}
+
+func (t *Tally) add(o Tally) {
+	t.Clients, t.Instances = t.Clients+o.Clients, t.Instances+o.Instances
+	for _, host := range o.Hosts {
+		t.addHost(host)
+	}
+}
+
+func (t *Tally) addHost(host string) {
+	if len(t.Hosts) < minSilentHosts && !slices.Contains(t.Hosts, host) {
+		t.Hosts = append(t.Hosts, host)
+	}
+}
+
+// count adds an instance. `seen` has the clients that were counted so far.
+func (t *Tally) count(e *entry, seen map[*Session]bool) {
+	t.Instances++
+	t.addHost(e.registered.IP)
+	if !seen[e.pub.session] {
+		seen[e.pub.session] = true
+		t.Clients++
+	}
+}
+
+// isMass reports whether t is a mass failure among `total` instances.
+func (t *Tally) isMass(total int) bool {
+	return t.Clients >= minSilentClients && len(t.Hosts) >= minSilentHosts && t.Instances*100 >= total*minSilentPercent
+}
+
+// SetSilent records whether a gRPC client will time out within SilenceNotice unless it responds.
+func (c *Session) SetSilent(silent bool) { c.silent.Store(silent) }
+
+// Silence counts the silent clients that this node owns. It passes over all instances.
+func (h *Hold) Silence() Silence {
+	s, _ := h.r.census(false)
+	return s
+}
+
+// census counts the silent clients of this node, and the ephemeral instances of all nodes. If `orphans` is set, it
+// includes the clients of nodes that are down, which every node counts for itself.
+func (r *Registry) census(orphans bool) (out Silence, total int) {
+	now, recent, missing := r.mono(), make(map[*Session]bool), make(map[*Session]bool)
+	for _, k := range r.Queries.keys() {
+		s := r.lock(&k)
+		if s == nil {
+			continue
+		}
+		for n, e := range s.sorted {
+			if !e.registered.Ephemeral || n > 0 && compareIDs(s.sorted[n-1].registered, e.registered) == 0 {
+				continue // only the registration that is shown counts: the client of an older one has reconnected
+			}
+			if total++; e.pub.session.table != nil && !orphans {
+				continue
+			}
+			silent, heldAt := e.silence(now)
+			if !silent {
+				continue
+			}
+			if out.Missing.count(e, missing); heldAt == 0 || now-heldAt < int64(silenceWindow) {
+				out.Recent.count(e, recent)
+			}
+		}
+		s.mu.Unlock()
+	}
+	return out, total
+}
+
+// silence reports whether the client of e is silent, and since when e is held, 0 if it is not. The caller holds the
+// service's lock.
+func (e *entry) silence(now int64) (silent bool, heldAt int64) {
+	c, b := e.pub.session, e.pub.heartbeat
+	switch {
+	case c.table != nil:
+		return c.client.Kind == GRPCClient && c.table.orphaned.Load() && now >= c.table.silentAt.Load() && !c.refuses.Load(), c.heldAt.Load()
+	case b == nil:
+		heldAt = c.heldAt.Load()
+		return heldAt != 0 || c.silent.Load(), heldAt
+	}
+	last, heldAt := max(b.last.Load(), c.registry.HTTP.graceUntil.Load()), b.heldAt.Load()
+	if heldAt > last {
+		return true, heldAt
+	}
+	times, quietMs := b.settings.Load(), (now-last)/int64(time.Millisecond)
+	timeoutMs, intervalMs := min(times.TimeoutMs, times.DeleteMs), times.IntervalMs
+	if !times.CustomInterval {
+		intervalMs = c.registry.switches.Get().ClientBeatInterval
+	}
+	return quietMs >= min(max(timeoutMs/2, intervalMs*5/4), timeoutMs) && quietMs < timeoutMs+silenceWindow.Milliseconds(), 0
+}
+
+// countInstances returns the number of instances that the client has registered.
+func (c *Session) countInstances() (n int) {
+	c.mu.Lock()
+	pubs := slices.Clone(c.pubs.Items())
+	c.mu.Unlock()
+	for _, p := range pubs {
+		p.service.mu.Lock()
+		n += len(p.entries)
+		p.service.mu.Unlock()
+	}
+	return n
+}

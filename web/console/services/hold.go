@@ -1,0 +1,40 @@
+package services
+
+import (
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
+	views "github.com/nacre-server/nacre/views/services"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+const pathEndHold = page.PathServices + "/end-hold"
+
+// hold returns the warning about instances that are held after a mass failure, or nil if there are none.
+func (v *view) hold() *views.Hold {
+	h, _ := v.Nodes.Hold(v.Ctx.UserContext()) // the pages already name nodes that don't respond
+	if h.Instances == 0 {
+		return nil
+	}
+	w := &v.Words.Services
+	left := max(time.Duration(h.UntilMs-clock.Millis(v.Clock))*time.Millisecond, time.Second)
+	m := &views.Hold{Title: w.HoldTitle, Text: i18n.Fill(w.HoldText, v.Count(h.Instances), v.Words.Time.For(left))}
+	if v.IsAdmin() {
+		m.End = &components.Confirm{
+			ID: "end-hold", Title: w.EndHoldTitle, Text: w.EndHoldText, Action: pathEndHold, Button: w.EndHold,
+			Hidden: [][2]string{{"ns", v.Namespace}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+		}
+	}
+	return m
+}
+
+func (v *view) endHold() error {
+	expired, err := v.Nodes.EndHold(v.Ctx.UserContext())
+	v.Audit("instance.endHold", "", err)
+	if err != nil {
+		return err
+	}
+	return v.Done(listURL(v.Namespace), i18n.Fill(v.Words.Services.HoldEnded, v.Count(expired)), "")
+}
