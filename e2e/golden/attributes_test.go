@@ -41,3 +41,13 @@ func restoreTypeAndDescription(edit func(any) any) func(any) any {
 		return v
 	}
 }
+
+// restoreServiceMetadata restores the metadata that Nacos cleared when the services of the group g3g were updated.
+func restoreServiceMetadata(v any) any {
+	for _, item := range page(v)["pageItems"].([]any) {
+		if service := item.(map[string]any); service["groupName"] == "g3g" {
+			service["metadata"] = map[string]any{"a": "1"}
+		}
+	}
+	return v
+}

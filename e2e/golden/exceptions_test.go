@@ -168,6 +168,8 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 	{file: "v2", row: "service list page 0", reason: wholeServer, edit: maskServerTotals},
 	{file: "v2", row: "metrics all", reason: wholeServer, edit: maskServerTotals},
 	{file: "v3-client-admin-console", row: "admin metrics all", reason: wholeServer, edit: maskServerTotals},
+	{file: "v3-client-admin-console", row: "admin service list with instances", reason: attributesStay, edit: restoreServiceMetadata},
+	{file: "v3-client-admin-console", row: "console service list with instances", reason: attributesStay, edit: restoreServiceMetadata},
 	{file: "v3-client-admin-console", row: "admin client list", reason: wholeServer, edit: maskServerTotals},
 	{file: "operator-core-console", row: "metrics onlyStatus=false", reason: wholeServer, edit: maskServerTotals},
 	{file: "operator-core-console", row: "health server", reason: wholeServer, status: 200,
@@ -177,6 +179,15 @@ var exceptions = slices.Concat(loginExceptions, []exception{
 
 	{file: "naming-instance-v1", row: "beat malformed json", reason: "the recorded 500 is a fault", status: 400,
 		body: "Param 'beat' is illegal, it should be the JSON of a heartbeat"},
+	{file: "naming-instance-v1", row: "list after beat without weight", reason: "an instance with weight 0 would get no requests", edit: func(v any) any {
+		for _, host := range v.(map[string]any)["hosts"].([]any) {
+			host.(map[string]any)["weight"] = json.Number("1.0")
+		}
+		v.(map[string]any)["allIPs"] = false
+		return v
+	}},
+	{file: "naming-instance-v1", row: "deregister as persistent", reason: "the instance stays, so ok would be untrue", status: 400,
+		body: "instance 10.1.0.8:8087 was not deregistered: it was registered with ephemeral=true. Send that value, or none"},
 	{file: "naming-instance-v1", row: "statuses", reason: noTime, status: 200,
 		body: `{"ips":["10.1.0.1:8080_true","10.1.0.2:8081_true","10.1.0.3:8082_true","10.1.0.4:8083_true","10.1.0.5:8084_true","10.1.0.6:8085_false","10.1.0.7:8086_true","10.1.0.8:8087_true"]}`},
 	{file: "naming-instance-v1", row: "list after deregister", reason: noTime + "; and a change of metadata leaves weights and what is disabled as it was", edit: func(v any) any {

@@ -174,7 +174,7 @@ func (d Services) InstanceForm(p *Params, f *InstanceForm, ephemeral bool) (err 
 			return err
 		}
 	}
-	f.KindUnspecified = p.Field("ephemeral", "") == ""
+	f.KindUnspecified, f.HasEnabled = p.Field("ephemeral", "") == "", p.Field("enabled", "") != ""
 	if i.Weight, err = p.WeightField("1"); err != nil {
 		return err
 	}

@@ -1,8 +1,6 @@
 package nacos
 
 import (
-	"context"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -29,14 +27,19 @@ func (h *NamingHandlers) ForInstance(do func(*fiber.Ctx, *Params, *InstanceForm)
 }
 
 // ForService returns a handler that parses a service from the form and passes it to `do`.
-func (h *NamingHandlers) ForService(do func(context.Context, naming.Actor, naming.Service) error) Handler {
+func (h *NamingHandlers) ForService(do func(*fiber.Ctx, *Params, naming.Service) error) Handler {
 	return OKAfter(func(c *fiber.Ctx, p *Params) error {
 		s, err := h.ServiceForm(p)
 		if err != nil {
 			return err
 		}
-		return do(Context(c), h.NamingActor(c, p), s)
+		return do(c, p, s)
 	})
+}
+
+// CreateService creates a service.
+func (d Services) CreateService(c *fiber.Ctx, p *Params, s naming.Service) error {
+	return d.Naming.Commands.CreateService(Context(c), d.NamingActor(c, p), s)
 }
 
 // RemoveService removes a service without instances.

@@ -73,8 +73,9 @@ func (b *BeatInfo) set(key, text string) (err error) {
 	return err
 }
 
-// Beat parses the `beat` parameter. The result may share memory with `text`.
+// Beat parses the `beat` parameter. The result may share memory with `text`. The default weight is 1.
 func Beat(text string) (b BeatInfo, ok bool) {
+	b.Weight = 1
 	v, ok := firstValue(text)
 	if !ok {
 		return b, false

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -26,6 +27,8 @@ type InstanceForm struct {
 	// KindUnspecified is set if the request doesn't specify whether the instance is ephemeral. Ephemeral then has
 	// the default value.
 	KindUnspecified bool
+	// HasEnabled is set if the request specifies whether the instance is enabled.
+	HasEnabled bool
 }
 
 // serials makes snowflake IDs unique within a millisecond.
@@ -66,29 +69,48 @@ func clusterRefusal(err error, cluster string) error {
 	return Refuse(fiber.StatusBadRequest, InstanceError, "Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: "+cluster+")")
 }
 
-// Deregister deregisters an instance. A missing instance is not an error.
-func (d Services) Deregister(c *fiber.Ctx, p *Params, f *InstanceForm) error {
-	by := d.NamingActor(c, p)
-	if f.KindUnspecified {
-		_, err := d.Naming.DeregisterEither(Context(c), by, f.Key, f.Instance.IP, f.Instance.Port, f.Ephemeral)
+// Deregister deregisters an instance. A missing instance is not an error. An instance that this request can't remove
+// is one, except for SDKs, which would retry on every server and fail their application's shutdown.
+func (d Services) Deregister(c *fiber.Ctx, p *Params, f *InstanceForm) (err error) {
+	by, ip, port := d.NamingActor(c, p), f.Instance.IP, f.Instance.Port
+	only, existed := &f.Ephemeral, false
+	switch {
+	case f.KindUnspecified:
+		only = nil
+		existed, err = d.Naming.DeregisterEither(Context(c), by, f.Key, ip, port, f.Ephemeral)
+	case f.Ephemeral:
+		existed, err = d.Naming.HTTP.Deregister(by, f.Key, ip, port)
+	default:
+		existed, err = d.Naming.DeregisterPersistent(Context(c), by, f.Key, ip, port)
+	}
+	if err != nil || existed || fromSDK(c) {
 		return err
 	}
-	if f.Ephemeral {
-		_, err := d.Naming.HTTP.Deregister(by, f.Key, f.Instance.IP, f.Instance.Port)
-		return err
+	if err := d.Naming.CheckDeregistered(Context(c), f.Key, ip, port, only); err != nil {
+		return Refuse(fiber.StatusBadRequest, InstanceError, fault.TextOf(err))
 	}
-	_, err := d.Naming.DeregisterPersistent(Context(c), by, f.Key, f.Instance.IP, f.Instance.Port)
-	return err
+	return nil
 }
 
-// UpdateInstance overrides all attributes of an instance with those of a request. Spring Cloud calls it to
+// fromSDK reports whether a request comes from the Nacos SDK of an application.
+func fromSDK(c *fiber.Ctx) bool {
+	return !strings.Contains(c.Path(), "/v3/admin/") &&
+		(c.Get("Client-Version") != "" || strings.HasPrefix(strings.ToLower(c.Get(fiber.HeaderUserAgent)), "nacos-"))
+}
+
+// UpdateInstance overrides the attributes of an instance that a request contains. Spring Cloud calls it to
 // mark an instance as down before it stops. The next instance may get the same address, so the override
 // expires soon after the instance is deregistered; see Override.Brief.
 func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error {
 	i := &f.Instance
-	err := d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), f.Key, i.Of(), naming.Patch{
-		Enabled: &i.Enabled, Weight: &i.Weight, Metadata: i.Metadata, ReplaceMetadata: true, Temporary: true,
-	})
+	patch := naming.Patch{Metadata: i.Metadata, ReplaceMetadata: p.Has("metadata"), Temporary: true}
+	if f.HasEnabled {
+		patch.Enabled = &i.Enabled
+	}
+	if p.Field("weight", "") != "" {
+		patch.Weight = &i.Weight
+	}
+	err := d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), f.Key, i.Of(), patch)
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
 		k := f.Key
 		return Refuse(fiber.StatusBadRequest, InstanceError, "service not found, namespace: "+k.Namespace+", service: Service{namespace='"+k.Namespace+
@@ -114,6 +136,9 @@ func (d Services) FindInstance(k naming.Key, id naming.InstanceID) (*naming.Inst
 
 // PatchInstance overrides attributes of an existing instance.
 func (d Services) PatchInstance(c *fiber.Ctx, p *Params, k naming.Key, id naming.InstanceID, patch naming.Patch) error {
+	if d.Naming.Instance(k, id) == nil {
+		d.Naming.CatchUp(Context(c), k, id.IP, id.Port)
+	}
 	if _, err := d.FindInstance(k, id); err != nil {
 		return err
 	}
@@ -216,21 +241,27 @@ const maxBatch = 1000
 
 // ChangeMetadata overrides metadata of a service's instances. If `drop` is true, it removes the given keys from
 // their overrides instead. `chosen` is a JSON list of instances. Unknown instances are skipped, and an empty list
-// selects all. The result contains the changed instances in Nacos' notation.
+// selects all. The result contains the changed instances in Nacos' notation. It omits those that keep a key because
+// they registered it.
 func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen string, m naming.Metadata, drop bool) ([]string, error) {
-	all := d.Naming.Instances(k, "")
 	var list []struct {
-		IP          string `json:"ip"`
-		Port        int    `json:"port"`
-		ClusterName string `json:"clusterName"`
+		IP          string      `json:"ip"`
+		Port        json.Number `json:"port"` // also as a string
+		ClusterName string      `json:"clusterName"`
 	}
-	if !Blank(chosen) && json.Unmarshal([]byte(chosen), &list) == nil && len(list) > 0 {
+	if !Blank(chosen) && json.Unmarshal([]byte(chosen), &list) != nil {
+		return nil, invalid(`Param 'instances' is illegal, it should be a JSON list such as [{"ip":"10.0.0.1","port":8080}]`)
+	}
+	d.Naming.CatchUp(Context(c), k, "", 0)
+	all := d.Naming.Instances(k, "")
+	if len(list) > 0 {
 		if len(list) > maxBatch {
 			return nil, tooManyAtOnce(len(list))
 		}
 		all = nil
 		for _, one := range list {
-			if i, err := d.FindInstance(k, naming.InstanceID{IP: one.IP, Port: one.Port, Cluster: one.ClusterName}); err == nil {
+			port, _ := strconv.Atoi(one.Port.String()) // 0 if it is missing
+			if i, err := d.FindInstance(k, naming.InstanceID{IP: one.IP, Port: port, Cluster: one.ClusterName}); err == nil {
 				all = append(all, i)
 			}
 		}
@@ -248,8 +279,12 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen s
 	by := d.NamingActor(c, p)
 	done := make([]string, 0, len(all))
 	for _, i := range all {
+		keeps := keepsKey(i, d.Naming.State().Override(k, i.Of()), patch.DropKeys)
 		if err := d.Naming.Overrides.Set(Context(c), by, k, i.Of(), patch); err != nil {
 			return nil, err
+		}
+		if keeps {
+			continue
 		}
 		kind := "ephemeral"
 		if !i.Ephemeral {
@@ -258,6 +293,39 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen s
 		done = append(done, i.IP+":"+strconv.Itoa(i.Port)+":unknown:"+i.Cluster+":"+kind)
 	}
 	return done, nil
+}
+
+// keepsKey reports whether an instance has one of the metadata keys from its registration, not from its override o,
+// which may be nil.
+func keepsKey(i *naming.Instance, o *naming.Override, keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool {
+		_, has := i.Metadata.Get(key)
+		if has && o != nil {
+			_, overridden := o.Metadata.Get(key)
+			return !overridden
+		}
+		return has
+	})
+}
+
+// UpdateService changes the settings of a service that a request contains.
+func (d Services) UpdateService(c *fiber.Ctx, p *Params, s naming.Service) error {
+	hasThreshold := p.Field("protectThreshold", "") != ""
+	if !hasThreshold || !p.Has("metadata") || !p.Has("selector") {
+		d.Naming.CatchUp(Context(c), s.Key, "", 0)
+	}
+	if before := d.Naming.State().Service(s.Key); before != nil {
+		if !hasThreshold {
+			s.ProtectThreshold = before.ProtectThreshold
+		}
+		if !p.Has("metadata") {
+			s.Metadata = before.Metadata
+		}
+		if !p.Has("selector") {
+			s.Selector = before.Selector
+		}
+	}
+	return d.Naming.Commands.UpdateService(Context(c), d.NamingActor(c, p), s)
 }
 
 func tooManyAtOnce(n int) error {
@@ -346,6 +414,9 @@ func (d Services) DescribeCluster(c *fiber.Ctx, p *Params, x naming.Cluster, che
 	}
 	if x.Metadata, err = d.Metadata(metadata); err != nil {
 		return err
+	}
+	if !p.Has("metadata") {
+		x.Metadata = d.Naming.State().Cluster(x.Key, x.Name).Metadata
 	}
 	err = d.Naming.Commands.SetCluster(Context(c), d.NamingActor(c, p), x)
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {

@@ -230,6 +230,9 @@ func instanceKey(p *nacos.Params) (k naming.Key, id naming.InstanceID, err error
 	return k, id, err
 }
 
+// enabledWord returns the parameter enabled, which some SDKs call enable, or "" if the request has neither.
+func enabledWord(p *nacos.Params) string { return optional(p, "enabled", optional(p, "enable", "")) }
+
 func parseBool(word string) bool {
 	yes, _ := nacos.ParseBool(word)
 	return yes
@@ -248,7 +251,8 @@ func (a *servicesAPI) instanceForm(p *nacos.Params, f *nacos.InstanceForm) (err 
 		return badRequest(bad)
 	}
 	i.Weight, i.Cluster = weight, clusterOf(p)
-	i.Enabled = parseBool(optional(p, "enabled", optional(p, "enable", "true")))
+	word := enabledWord(p)
+	i.Enabled, f.HasEnabled = word == "" || parseBool(word), word != ""
 	i.Metadata, err = a.Metadata(optional(p, "metadata", ""))
 	return err
 }
@@ -313,7 +317,7 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 		}
 		patch.Weight = &w
 	}
-	if word := optional(p, "enabled", ""); word != "" {
+	if word := enabledWord(p); word != "" {
 		enabled := parseBool(word)
 		patch.Enabled = &enabled
 	}

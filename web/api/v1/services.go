@@ -71,7 +71,7 @@ func (a *servicesAPI) updateService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return sendOK(c, a.Naming.Commands.UpdateService(nacos.Context(c), a.NamingActor(c, p), d))
+	return sendOK(c, a.UpdateService(c, p, d))
 }
 
 func (a *servicesAPI) removeService(c *fiber.Ctx, p *nacos.Params) error {

@@ -34,7 +34,7 @@ func (a *servicesAPI) register(rt nacos.Router) {
 		on("DELETE", "DELETE"+admin+"/instance/metadata/batch", n.ChangeMetadata(true)))
 	rt.Add(ns+"/instance/statuses/:key", every("", a.statuses)...)
 	rt.Add(ns+"/service",
-		on("POST", "POST"+admin+"/service", n.ForService(a.Naming.Commands.CreateService)), on("PUT", "PUT"+admin+"/service", n.ForService(a.Naming.Commands.UpdateService)),
+		on("POST", "POST"+admin+"/service", n.ForService(a.CreateService)), on("PUT", "PUT"+admin+"/service", n.ForService(a.UpdateService)),
 		on("DELETE", "DELETE"+admin+"/service", n.RemoveService), on("GET", "GET"+admin+"/service", a.service))
 	rt.Add(ns+"/service/list", on("GET", "GET"+admin+"/service/list", a.services))
 	for _, path := range []string{"/health", "/health/instance"} {

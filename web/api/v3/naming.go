@@ -24,7 +24,7 @@ func (a *servicesAPI) register(router nacos.Router) {
 
 	for prefix, s := range map[string]side{adm: admin, cons: console} {
 		router.Add(prefix+"/service",
-			on("POST", n.ForService(a.Naming.Commands.CreateService)), on("PUT", n.ForService(a.Naming.Commands.UpdateService)),
+			on("POST", n.ForService(a.CreateService)), on("PUT", n.ForService(a.UpdateService)),
 			on("DELETE", n.RemoveService), on("GET", s.of(a.service)))
 		router.Add(prefix+"/service/list", on("GET", a.services))
 		router.Add(prefix+"/service/subscribers", on("GET", a.subscribers))
