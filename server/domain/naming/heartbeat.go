@@ -202,7 +202,7 @@ func (h *HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, al
 		if out, ok := h.forward(node, q); ok {
 			existed = existed || out.GetKnown()
 		} else if n < has {
-			err = fault.New(fault.Unavailable, "node %s, which owns the instance, does not respond; the instance was not changed, try again", node)
+			err = fault.Unconfirmed(nil, "node %s, which owns the instance, did not confirm the deregistration", node)
 		}
 	}
 	return existed, err

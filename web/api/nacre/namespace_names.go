@@ -9,10 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/web/api/nacos"
 )
-
-// headerWarning is the response header that names an unknown namespace.
-const headerWarning = "Nacre-Warning"
 
 // warningAnswer is part of the responses to changes that create an unknown namespace.
 type warningAnswer struct {
@@ -69,7 +67,7 @@ func isOldCount(c *fiber.Ctx, o *endpoint) bool {
 func unknownNamespace(ns namespace.Match) error { return fault.New(fault.NotFound, "%s", ns.Problem()) }
 
 func warnUnknown(c *fiber.Ctx, ns namespace.Match) {
-	c.Response().Header.Add(headerWarning, ns.Problem())
+	c.Response().Header.Add(nacos.HeaderWarning, ns.Problem())
 }
 
 // resolveAll replaces the names in a list of namespaces with IDs. Unknown namespaces stay in the list, because they
