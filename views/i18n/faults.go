@@ -11,6 +11,7 @@ type Faults struct {
 	Home                                          string
 	Detail                                        string // the server's own error text
 	NamespaceUnknown, DidYouMean                  string // namespace
+	NamespaceShadows                              string // ID, ID of the namespace with that name
 }
 
 var englishFaults = Faults{
@@ -27,6 +28,7 @@ var englishFaults = Faults{
 	ConfigMissingText: "It was deleted or never published. Publish it now, or restore a version from its history.",
 	Detail:            "Server response: %s",
 	NamespaceUnknown:  "Namespace %s not found.", DidYouMean: "Did you mean %s?",
+	NamespaceShadows: "The ID %s exists only because clients use it. The namespace with this name has the ID %s.",
 }
 
 var chineseFaults = Faults{
@@ -43,4 +45,5 @@ var chineseFaults = Faults{
 	ConfigMissingText: "配置已被删除或从未发布。可以立即发布，或从历史版本中恢复。",
 	Detail:            "服务器返回：%s",
 	NamespaceUnknown:  "未找到命名空间 %s。", DidYouMean: "是否要找 %s？",
+	NamespaceShadows: "ID %s 仅因客户端使用而存在。同名命名空间的 ID 是 %s。",
 }

@@ -26,7 +26,7 @@ func (c *Client) FindNamespace(ctx context.Context, text string) (string, error)
 	if c.namespaceIDs == nil {
 		c.namespaceIDs, c.unknown = make(map[string]string), make(map[string]error)
 	}
-	ns := struct{ ID string }{text}
+	ns := struct{ ID, Warning string }{ID: text}
 	switch err := c.Get(ctx, "/namespaces/"+url.PathEscape(text), nil, &ns); {
 	case HasKind(err, fault.Invalid), HasKind(err, fault.NotFound) && resource.CheckNamespace(text) != nil:
 		return "", command.Usage("%w", err)
@@ -34,6 +34,8 @@ func (c *Client) FindNamespace(ctx context.Context, text string) (string, error)
 		c.unknown[text] = err
 	case err != nil:
 		return "", err
+	case ns.Warning != "":
+		fmt.Fprintf(c.warnings, "nacre: warning: %s\n", ns.Warning)
 	}
 	c.namespaceIDs[text] = ns.ID
 	return ns.ID, nil

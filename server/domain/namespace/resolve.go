@@ -1,6 +1,7 @@
 package namespace
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -22,11 +23,18 @@ type Match struct {
 	Unknown bool
 	// Nearest describes the visible namespace that is most similar to an unknown one, "" if none is similar.
 	Nearest string
-	denied  bool // the user could not see a namespace with this ID, whether it exists or not
+	// Shadowed is the ID of a visible namespace whose name is ID, if ID exists only because clients use it. That happens
+	// when an application is configured with the name.
+	Shadowed string
+	denied   bool // the user could not see a namespace with this ID, whether it exists or not
 }
 
-// Problem returns a sentence that names an unknown namespace and the nearest match, "" if the namespace is known.
+// Problem returns a sentence that names an unknown namespace and the nearest match, or a shadowed one. It returns ""
+// if there is neither.
 func (m Match) Problem() string {
+	if m.Shadowed != "" {
+		return "using the ID " + m.ID + ", which exists only because clients use it; the namespace with this name has the ID " + m.Shadowed
+	}
 	if !m.Unknown {
 		return ""
 	}
@@ -45,29 +53,31 @@ func (m Match) Problem() string {
 // namespaces that `sees` accepts. Resolve returns an Invalid fault if several of them have the name.
 func (s *Service) Resolve(text string, sees func(id string) bool) (Match, error) {
 	exists, permitted := s.Exists(text), sees(text)
-	if exists && permitted {
+	if permitted && s.Created(text) {
 		return Match{ID: text}, nil
 	}
 	visible := append([]*Namespace{{ID: resource.DefaultNamespace, Name: resource.DefaultNamespace}}, s.All()...)
 	visible = slices.DeleteFunc(visible, func(n *Namespace) bool { return !sees(n.ID) })
 	var named []string
 	for _, n := range visible {
-		if !exists && strings.TrimSpace(n.Name) == text {
+		if n.ID != text && strings.TrimSpace(n.Name) == text {
 			named = append(named, n.ID)
 		}
 	}
-	switch len(named) {
-	case 0:
+	switch {
+	case exists && permitted:
+		return Match{ID: text, Shadowed: cmp.Or(named...)}, nil
+	case exists || len(named) == 0:
 		return Match{ID: text, Unknown: true, Nearest: nearest(text, visible), denied: !permitted}, nil
-	case 1:
+	case len(named) == 1:
 		return Match{ID: named[0]}, nil
 	}
 	return Match{}, fault.New(fault.Invalid, "%d namespaces have the name %s; use one of their IDs: %s",
 		len(named), quoted(text), strings.Join(named[:min(len(named), 10)], ", ")).WithCode(CodeAmbiguous)
 }
 
-// ResolveAll replaces the names in a list of namespaces with IDs, and returns the unknown namespaces, which stay in
-// the list. Patterns with '*' are left as they are.
+// ResolveAll replaces the names in a list of namespaces with IDs, and returns the unknown and shadowing namespaces, which
+// stay in the list. Patterns with '*' are left as they are.
 func (s *Service) ResolveAll(list []string, sees func(id string) bool) (unknown []Match, err error) {
 	for i, text := range list {
 		if text = strings.TrimSpace(text); text == "" || strings.Contains(text, "*") {
@@ -77,7 +87,7 @@ func (s *Service) ResolveAll(list []string, sees func(id string) bool) (unknown 
 		if err != nil {
 			return nil, err
 		}
-		if list[i] = m.ID; m.Unknown {
+		if list[i] = m.ID; m.Problem() != "" {
 			unknown = append(unknown, m)
 		}
 	}

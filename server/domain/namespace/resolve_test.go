@@ -23,7 +23,7 @@ func TestResolveAcceptsIDsAndNames(t *testing.T) {
 	sees := func(id string) bool { return !strings.HasPrefix(id, "hidden") }
 	for _, c := range []struct{ text, id, problem string }{
 		{"prod", "prod", ""}, // an ID wins over a name
-		{"implicit", "implicit", ""},
+		{"implicit", "implicit", "using the ID implicit, which exists only because clients use it; the namespace with this name has the ID c1"},
 		{"生产", "prod", ""},
 		{"staging", "a1", ""}, // the other one with this name is hidden
 		{"prodd", "prodd", "namespace prodd not found, did you mean prod?"},

@@ -21,6 +21,9 @@ type warningAnswer struct {
 // all other responses have a warning. Reads can still find something, because the history, clients and requests for
 // approval outlive a namespace.
 func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) {
+	if ns.Shadowed != "" {
+		warnUnknown(c, ns)
+	}
 	if _, isList := in.(*targetsIn); !ns.Unknown || isList {
 		return o.Call(c, in)
 	}
@@ -86,7 +89,7 @@ func (a *api) resolveAll(c *fiber.Ctx, list []string) error {
 		if err != nil {
 			return err
 		}
-		if list[i] = ns.ID; ns.Unknown && warnings < maxWarnings {
+		if list[i] = ns.ID; ns.Problem() != "" && warnings < maxWarnings {
 			warnUnknown(c, ns)
 			warnings++
 		}

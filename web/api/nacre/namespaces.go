@@ -20,6 +20,7 @@ type namespaceBody struct {
 	Configs    int64  `json:"configs" doc:"number of configurations"`
 	CreatedMs  int64  `json:"createdMs" doc:"0 for the default namespace"`
 	ModifiedMs int64  `json:"modifiedMs" doc:"0 for the default namespace"`
+	Warning    string `json:"warning,omitempty" doc:"set if the ID that was asked for is also the name of another namespace"`
 }
 
 type namespacesIn struct {
@@ -82,6 +83,7 @@ func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*namespaceBody,
 		return nil, fault.New(fault.NotFound, "namespace %s not found", id)
 	}
 	b := a.namespaceBody(n)
+	b.Warning = ns.Problem()
 	return &b, nil
 }
 

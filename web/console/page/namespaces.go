@@ -89,7 +89,9 @@ func (r *Request) ResolveNamespaces(list []string) error {
 		return err
 	}
 	w := &r.Words.Faults
-	if r.unknownNamespace = i18n.Fill(w.NamespaceUnknown, unknown[0].ID); unknown[0].Nearest != "" {
+	if m := unknown[0]; m.Shadowed != "" {
+		r.unknownNamespace = i18n.Fill(w.NamespaceShadows, m.ID, m.Shadowed)
+	} else if r.unknownNamespace = i18n.Fill(w.NamespaceUnknown, unknown[0].ID); unknown[0].Nearest != "" {
 		r.unknownNamespace += " " + i18n.Fill(w.DidYouMean, unknown[0].Nearest)
 	}
 	return err
