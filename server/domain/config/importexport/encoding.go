@@ -3,9 +3,12 @@ package importexport
 import (
 	"bytes"
 	"encoding/binary"
+	"regexp"
+	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
@@ -13,16 +16,22 @@ import (
 // Any other content is returned unchanged with "", so that CheckText rejects it unless it is UTF-8.
 func ToUTF8(content []byte) (text []byte, from string) {
 	if text := fromUTF16(content); text != nil {
-		return text, "UTF-16"
+		return declareUTF8(text), "UTF-16"
 	}
-	if !utf8.Valid(content) && looksLikeGBK(content) {
+	if !utf8.Valid(content) && looksLikeGBK(content) && !looksKorean(content) {
 		text, err := simplifiedchinese.GB18030.NewDecoder().Bytes(content)
 		if err == nil && !bytes.ContainsRune(text, utf8.RuneError) && !hasControls(text) {
-			return text, "GBK"
+			return declareUTF8(text), "GBK"
 		}
 	}
 	return content, ""
 }
+
+// xmlEncoding matches an XML declaration up to the end of its encoding.
+var xmlEncoding = regexp.MustCompile(`^(<\?xml\s[^>]*?encoding\s*=\s*["'])[\w.-]+`)
+
+// declareUTF8 corrects the XML declaration of converted text, because parsers decode the bytes as it says.
+func declareUTF8(text []byte) []byte { return xmlEncoding.ReplaceAll(text, []byte("${1}UTF-8")) }
 
 // fromUTF16 decodes UTF-16 text, and returns nil for other content. Without a byte order mark, it requires a few
 // characters, most of them ASCII.
@@ -64,14 +73,35 @@ func looksLikeGBK(b []byte) bool {
 		if lead < utf8.RuneSelf {
 			continue
 		}
-		// The punctuation and the first level of GB 2312.
-		if trail >= 0xa1 && (lead >= 0xa1 && lead <= 0xa3 || lead >= 0xb0 && lead <= 0xd7) {
+		// The punctuation and the first level of GB 2312. One character inside a Latin word is two accented letters.
+		inWord := i > 0 && i+2 < len(b) && isLetter(b[i-1]) && isLetter(b[i+2])
+		if !inWord && trail >= 0xa1 && (lead >= 0xa1 && lead <= 0xa3 || lead >= 0xb0 && lead <= 0xd7) {
 			common++
 		}
 		characters++
 		i++
 	}
 	return 2*common > characters && !partlyUTF8(b)
+}
+
+func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+
+// commonHangul has about a tenth of the syllables of EUC-KR, which make up most of any Korean text.
+const commonHangul = "가각간값같개거것게결경계고공과관구국그금기나내너는능니다단당대더데도동되된될드든들등디때라래러레력로록료류르른를름리림마만많말메며면명모목몬무문미민및바반발방배버번법베변보복본부분비사상생서선설성세소속수스습시식신실아안않야어없업에여연오요용우운원위유으은을음의이인일임입있자작장재저적전접정제조종주중지진처체초최추치크키타터템토트파패포표프필하한할함합해행호화환회후"
+
+// looksKorean reports whether content is Korean text in EUC-KR, which uses the same bytes as common Chinese characters.
+func looksKorean(b []byte) bool {
+	text, _ := korean.EUCKR.NewDecoder().Bytes(b) // replaces what it can't decode
+	characters, common := 0, 0
+	for _, r := range string(text) {
+		if r >= utf8.RuneSelf {
+			characters++
+			if strings.ContainsRune(commonHangul, r) {
+				common++
+			}
+		}
+	}
+	return characters > 1 && 2*common > characters
 }
 
 // partlyUTF8 reports whether content mixes UTF-8 with another encoding. Short words in GBK can be valid UTF-8 by
