@@ -190,3 +190,12 @@ func TestManyParametersAfterContentTakeLinearTime(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Without the parameter, the publish would go to the default namespace, or to all clients.
+func TestBrokenTargetIsNotIgnored(t *testing.T) {
+	for _, name := range []string{"tenant", "namespaceId", "betaIps", "tag"} {
+		if _, err := publishedContent(t, "dataId=a&group=g&content=1&"+name+"=prod%", true); err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}

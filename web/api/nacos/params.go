@@ -18,7 +18,7 @@ const maxPairs = 10_000
 
 // Params are a request's parameters as a servlet sees them: first those of the query string, then those of the form
 // body. Names and values are decoded as UTF-8 regardless of the request's charset. Empty pairs and pairs with
-// broken percent encoding are ignored. If a parameter has different names in different Nacos API versions, all of
+// broken percent encoding are ignored, but see dropBroken. If a parameter has different names in different Nacos API versions, all of
 // them work; see synonym.
 //
 // The zero value is empty; Parse fills it. Params must not be used after the handler returns.
@@ -26,7 +26,8 @@ type Params struct {
 	n      int
 	inline [inlinePairs]pair
 	more   []pair
-	// conflict is the error for a request that sends different values under two names of one parameter.
+	// conflict is the error for a request that sends different values under two names of one parameter, or
+	// a broken value that must not be ignored.
 	conflict error
 	origin   origin
 }
@@ -127,10 +128,20 @@ func (p *Params) add(encoded []byte) {
 			n.sent = textOf(decode(name))
 		}
 		if n.encoded && !wellEncoded(value) {
-			p.origin.broken = append(p.origin.broken, n.sent)
+			p.dropBroken(n.sent)
 			continue
 		}
 		p.append(n)
+	}
+}
+
+// dropBroken records a parameter with broken percent encoding. That is an error if the request would reach other
+// data or clients without the parameter.
+func (p *Params) dropBroken(sent string) {
+	p.origin.broken = append(p.origin.broken, sent)
+	switch name, _ := synonym(sent); name {
+	case "namespaceId", "targetNamespaceId", "groupName", "clusterName", "tag", "betaIps", "grayRuleExp", "casMd5":
+		p.conflict = invalid("The parameter '" + sent + "' has a '%' that is not followed by two hexadecimal digits; write %25")
 	}
 }
 
