@@ -326,3 +326,17 @@ func TestFollowReadsOnlyWhatChanges(t *testing.T) {
 		t.Errorf("one change took %d reads of it and %d of other configurations, in %d rounds", changed, others, rounds)
 	}
 }
+
+func TestFollowDryRunReportsRefusals(t *testing.T) {
+	t.Parallel()
+	from, to := Start(t, AdminPassword(loginPassword), withAuth(true)), Start(t, With(func(s *settings.Settings) { s.MaxConfigSize = 1024 }))
+	publishAll(t, from, "", "large.yaml", "x: "+strings.Repeat("a", 2000), "")
+	publishAll(t, from, "", "small.yaml", "x: 1", "")
+	dry, code := follow(t, from.URL, to, "--dry-run")
+	if code != cli.ExitDiffers || !strings.HasPrefix(dry.summary(), "created public/small.yaml; differs public/large.yaml") {
+		t.Errorf("dry run: exit %d, %s", code, dry.summary())
+	}
+	if done, _ := follow(t, from.URL, to); done.summary() != dry.summary() {
+		t.Errorf("the dry run said %s, the real run %s", dry.summary(), done.summary())
+	}
+}

@@ -284,7 +284,10 @@ func (r *applier) stepError(err error, done int) error {
 	if err = client.AsConflict(err); command.ExitCode(err) == command.ExitConflict {
 		return fmt.Errorf("%w\nNothing was applied. Run the command again to see the new changes.", err)
 	}
-	return fmt.Errorf("%w\nRun the command again: it applies what is missing.", err)
+	if client.IsUnknown(err) {
+		return fmt.Errorf("%w\n--dry-run shows what is missing.", err)
+	}
+	return fmt.Errorf("%w\nNothing was applied.", err)
 }
 
 // prune plans to delete the tagged configurations whose files no longer exist. A configuration is kept if its file

@@ -178,6 +178,8 @@ type follower struct {
 	// servers have responded.
 	resumed map[string]bool
 	started bool
+
+	unchecked sync.Once // warns that a dry run could not check for refusals
 }
 
 // comment marks copied configurations in the history.
@@ -477,7 +479,12 @@ func (f *follower) replace(ctx context.Context, k resource.ConfigKey, from *sour
 	if to != nil {
 		result = "updated"
 	}
-	if !f.DryRun {
+	if f.DryRun {
+		var err error
+		if done.reason, err = f.refusal(ctx, k, from); err != nil || done.reason != "" {
+			return err
+		}
+	} else {
 		revision, err := f.publish(ctx, k, from, to)
 		if code := client.StatusCode(err); code != 0 && code < http.StatusInternalServerError && code != http.StatusUnauthorized && code != http.StatusTooManyRequests {
 			done.reason = err.Error()

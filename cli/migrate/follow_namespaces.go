@@ -52,7 +52,7 @@ func (f *follower) createNamespaces(ctx context.Context, namespaces []sourceName
 	}
 	for _, n := range namespaces {
 		refused := resource.CheckNamespace(n.ID)
-		if refused == nil && !ids[n.ID] && !f.DryRun {
+		if refused == nil && !ids[n.ID] && n.ID != resource.DefaultNamespace && !f.DryRun {
 			if refused = f.server.CreateNamespace(ctx, n.ID, cmp.Or(n.Name, n.ID), n.Desc); refused != nil && client.StatusCode(refused) != http.StatusBadRequest {
 				return nil, fmt.Errorf("create namespace %s: %w", n.ID, refused)
 			}

@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -65,18 +66,43 @@ func byOperator(v *client.VersionRow) string {
 	return " by " + v.Operator
 }
 
+// body returns the content and attributes as the API takes them.
+func (s *sourceConfig) body() map[string]any {
+	body := map[string]any{
+		"content": s.Content, "appName": s.AppName, "desc": s.Desc, "use": s.Use, "effect": s.Effect, "schema": s.Schema, "tags": s.tags(),
+	}
+	if s.Type != "" {
+		body["type"] = s.Type
+	}
+	if s.EncryptedDataKey != "" {
+		body["encryptedDataKey"] = s.EncryptedDataKey
+	}
+	return body
+}
+
+// refusal returns why this server would refuse the source configuration `from`, or "". A server that is too old for
+// dry runs, or a login that can only read, checks nothing.
+func (f *follower) refusal(ctx context.Context, k resource.ConfigKey, from *sourceConfig) (string, error) {
+	change := from.body()
+	change["group"], change["dataId"] = k.Group, k.DataID
+	var resp struct{ Changes []struct{ Refused string } }
+	query := url.Values{"namespace": {k.Namespace}, "dryRun": {"true"}}
+	err := f.server.Call(ctx, http.MethodPost, "/changes", query, map[string]any{"changes": []any{change}}, &resp)
+	switch code := client.StatusCode(err); {
+	case client.LacksDryRun(err) || code == http.StatusForbidden || code == http.StatusNotFound:
+		f.unchecked.Do(func() { fmt.Fprintf(f.env.Stderr, "nacre: warning: rules and quotas were not checked: %v\n", err) })
+		return "", nil
+	case code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge:
+		return err.Error(), nil
+	case err != nil || len(resp.Changes) == 0:
+		return "", err
+	}
+	return resp.Changes[0].Refused, nil
+}
+
 // publish publishes the source configuration `from` on this server, provided that the local configuration still has
 // the revision of `to`. If `to` is nil, the configuration must not exist yet.
 func (f *follower) publish(ctx context.Context, k resource.ConfigKey, from *sourceConfig, to *client.Config) (revision uint64, err error) {
-	body := map[string]any{
-		"content": from.Content, "appName": from.AppName, "desc": from.Desc, "use": from.Use, "effect": from.Effect, "schema": from.Schema, "tags": from.tags(),
-	}
-	if from.Type != "" {
-		body["type"] = from.Type
-	}
-	if from.EncryptedDataKey != "" {
-		body["encryptedDataKey"] = from.EncryptedDataKey
-	}
 	query, header := client.KeyQuery(k), http.Header{}
 	query.Set("comment", f.comment())
 	query.Set("operator", "nacre migrate")
@@ -86,7 +112,7 @@ func (f *follower) publish(ctx context.Context, k resource.ConfigKey, from *sour
 		query.Set("ifRevision", strconv.FormatUint(to.Revision, 10))
 	}
 	var resp struct{ Revision uint64 }
-	err = f.server.CallOnce(ctx, header, http.MethodPut, "/config", query, body, &resp)
+	err = f.server.CallOnce(ctx, header, http.MethodPut, "/config", query, from.body(), &resp)
 	return resp.Revision, err
 }
 

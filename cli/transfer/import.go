@@ -331,6 +331,9 @@ func (r *importer) send(todo []int, done *importResults, bar *output.ProgressBar
 		if code := client.StatusCode(err); code != 0 && len(batch) == 1 && code != http.StatusServiceUnavailable && !client.LacksDryRun(err) {
 			rows, err = []importRow{{Result: "refused", Reason: err.Error()}}, nil
 		}
+		if client.IsUnknown(err) {
+			done.results["unknown"] += len(batch)
+		}
 		if err != nil {
 			return err
 		}
@@ -426,6 +429,9 @@ func (r *importer) showResult(done *importResults, todo int) {
 	t.Row("same", done.results["same"]+same)
 	t.Row("skipped", skipped)
 	t.Row("failed", done.results["failed"])
+	if n := done.results["unknown"]; n > 0 {
+		t.Row("unknown", n)
+	}
 	if shown < todo {
 		t.Row("not attempted", todo-shown)
 	}

@@ -116,7 +116,7 @@ func (c *Client) CallOnce(ctx context.Context, header http.Header, method, path 
 	}
 	defer resp.Close()
 	if err := json.NewDecoder(resp).Decode(out); err != nil {
-		err = fmt.Errorf("unexpected response from %s to %s %s: %w", c.URL, method, path, err)
+		err = fmt.Errorf("unexpected response from %s to %s %s: %w%s", c.URL, method, path, err, c.PathHint())
 		if isWrite(method, path, query) {
 			return unknownResult(err)
 		}
