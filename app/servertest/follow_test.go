@@ -17,6 +17,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // followOutput is the JSON output of nacre migrate follow.

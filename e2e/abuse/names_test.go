@@ -18,7 +18,7 @@ func TestInvalidNamesAreRejectedWithoutWrites(t *testing.T) {
 	a := startTarget(t, 400<<20)
 	a.calm() // so that only this test can change the revision
 	before := a.figures()
-	bad := []string{"a b", "a/b", `a\b`, "a*", "a\x00b", "a\nb", "a;b", "<a>", "a\"b", "a%b", "ä", "界", "😀", "a\xffb", "a&b=c", "a+b", "${x}"}
+	bad := []string{"a b", "a/b", `a\b`, "a*", "a\x00b", "a\nb", "a;b", "<a>", "a\"b", "a%b", "😀", "a\xffb", "a&b=c", "a+b", "${x}"}
 	for _, tt := range []struct {
 		field  string
 		length int
@@ -43,7 +43,11 @@ func TestInvalidNamesAreRejectedWithoutWrites(t *testing.T) {
 		{"namespaceId", 64, "namespaceName=n", "/nacos/v3/admin/core/namespace"},
 		{"customNamespaceId", 64, "namespaceName=n", "/nacos/v3/console/core/namespace"},
 	} {
-		for _, value := range append(bad, strings.Repeat("x", tt.length+1)) {
+		values := append(bad, strings.Repeat("x", tt.length+1), strings.Repeat("界", tt.length+1))
+		if tt.length == 64 { // only the IDs of namespaces are limited to ASCII
+			values = append(values, "ä", "界")
+		}
+		for _, value := range values {
 			methods := []string{"POST"}
 			if strings.Contains(tt.path, "/cs/") {
 				methods = append(methods, "DELETE", "GET")

@@ -153,6 +153,7 @@ func decodedText(v any) (text string, there, ok bool) {
 
 // decodedBeat is the reference for Beat, implemented with encoding/json.
 func decodedBeat(text string) (b BeatInfo, ok bool) {
+	b.Weight = 1
 	var fields map[string]any
 	d := json.NewDecoder(strings.NewReader(text))
 	d.UseNumber()
