@@ -28,17 +28,13 @@ type changesIn struct {
 	Namespace string `query:"namespace" doc:"namespace of all changes (default: public)" example:"dev"`
 	noteIn
 	dryRunIn
-	Approved bool    `query:"approved" doc:"with dryRun: assume that the changes were approved"`
-	Body     setBody `body:"true"`
-}
-
-type setBody struct {
-	changesBody
-	dryRunBody
+	Approved bool        `query:"approved" doc:"with dryRun: assume that the changes were approved"`
+	Body     changesBody `body:"true"`
 }
 
 type changesBody struct {
 	Changes []changeBody `json:"changes" doc:"1 to 1000 changes of different configurations"`
+	dryRunBody
 }
 
 type changeRow struct {
