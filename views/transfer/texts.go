@@ -33,7 +33,7 @@ type Texts struct {
 	ExportNothing, NoNamespace              string // namespace
 	OutsideFolder, OtherMetadata            string
 	NoKey, Warned, AllowKeys, AllowKeysNote string
-	Refused, Ignored, Readme                string
+	Refused, Ignored, Readme, Slip          string
 	SystemFile, HiddenFile, BackupFile      string
 	Converted                               string // encoding
 }
@@ -68,7 +68,7 @@ var english = Texts{
 	OutsideFolder: "Outside the folder of .metadata.yml", OtherMetadata: "Ignored: another metadata file is used",
 	NoKey: "Encrypted, but the data key is missing: applications cannot decrypt it", Warned: "Imported with warnings",
 	AllowKeys: "Overwrite encrypted configurations that have no data key in the file", AllowKeysNote: "Exports from Nacos contain no data keys.",
-	Refused: "Rejected", Ignored: "Ignored", Converted: "Converted from %s",
+	Refused: "Rejected", Ignored: "Ignored", Converted: "Converted from %s", Slip: "Line %s: %s",
 	SystemFile: "System file", HiddenFile: "Hidden file or folder", BackupFile: "Editor backup", Readme: "Documentation",
 	Again: "Import another file", IncludeAll: "Select all", Running: "Importing…",
 	ExportNothing: "Nothing to export: no configuration in %s matches.", NoNamespace: "The namespace %s does not exist. Create it or choose another one.",
@@ -99,7 +99,7 @@ var chinese = Texts{
 	OutsideFolder: "不在 .metadata.yml 所在的目录中", OtherMetadata: "已忽略：使用了另一个元数据文件",
 	NoKey: "内容已加密，但缺少数据密钥，应用无法解密", Warned: "已导入，但有警告",
 	AllowKeys: "覆盖文件中缺少数据密钥的加密配置", AllowKeysNote: "Nacos 导出的文件不包含数据密钥。",
-	Refused: "将被拒绝", Ignored: "已忽略", Converted: "已从 %s 转换",
+	Refused: "将被拒绝", Ignored: "已忽略", Converted: "已从 %s 转换", Slip: "第 %s 行：%s",
 	SystemFile: "系统文件", HiddenFile: "隐藏文件或目录", BackupFile: "编辑器备份", Readme: "说明文档",
 	Again: "导入另一个文件", IncludeAll: "全选", Running: "正在导入…",
 	ExportNothing: "没有可导出的配置：%s 中无匹配项。", NoNamespace: "命名空间 %s 不存在，请新建或选择其他命名空间。",

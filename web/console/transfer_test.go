@@ -246,3 +246,10 @@ func TestImportWithoutDataKeyOverwritesEncryptedConfigOnlyIfSelected(t *testing.
 		t.Error("it was not replaced")
 	}
 }
+
+func TestImportPreviewWarnsOfSlips(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	file := zipOf(t, [2]string{"g/a.properties", "port=1\n<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> main\n"})
+	s.follow(s.upload("public", file)).is(200, "Import a.properties g", "Line 2: ")
+}

@@ -326,8 +326,8 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 	return v.RenderStatus(status, views.PreviewPage(m))
 }
 
-// checkRow adds to the row of item i whether its content is converted, and why the server would refuse it. d is the
-// request for the item, without the content.
+// checkRow adds to the row of item i whether its content is converted, its first slip, and why the server would refuse
+// it. d is the request for the item, without the content.
 func (v *view) checkRow(dry *config.DryRun, archive *importexport.Archive, i int, d config.PublishRequest, r *views.Row) (err error) {
 	w := views.TextsIn(v.Words)
 	if d.Content, err = archive.Content(i); err != nil {
@@ -335,11 +335,19 @@ func (v *view) checkRow(dry *config.DryRun, archive *importexport.Archive, i int
 	}
 	d.Note.Comment = "preview" // stands in for the reason that an emergency change needs
 	refused, err := dry.Check(auth.WithUser(v.Ctx.UserContext(), v.User), config.SetItem{Publish: &d})
-	if from := archive.Items[i].Encoding; refused != nil {
+	if refused != nil {
 		r.State, r.Reason = components.State{Kind: "bad", Text: w.Refused}, v.ErrorText(refused)
-	} else if from != "" {
-		r.Reason = strings.TrimSuffix(i18n.Fill(w.Converted, from)+" · "+r.Reason, " · ")
+		return err
 	}
+	var notes []string
+	it := &archive.Items[i]
+	if it.Encoding != "" {
+		notes = append(notes, i18n.Fill(w.Converted, it.Encoding))
+	}
+	if problems := it.Problems(d.Content); len(problems) > 0 {
+		notes = append(notes, i18n.Fill(w.Slip, strconv.Itoa(problems[0].Line), textview.ProblemText(v.Request, problems[0])))
+	}
+	r.Reason = strings.TrimSuffix(strings.Join(append(notes, r.Reason), " · "), " · ")
 	return err
 }
 
