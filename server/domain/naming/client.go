@@ -121,6 +121,8 @@ type publication struct {
 	removed   bool
 	batch     bool       // registered with RegisterBatch
 	heartbeat *heartbeat // set for a client that sends heartbeats
+	// heldSince is when a hold began to keep the instances, in registry time; 0 if none does. It is replicated.
+	heldSince atomic.Int64
 }
 
 func (p *publication) Key() Key { return p.service.key }

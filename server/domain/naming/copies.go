@@ -271,6 +271,7 @@ func (c *Session) snapshot() (revision uint64, pubs []*namingpb.Publication) {
 	for _, p := range list {
 		x := &namingpb.Publication{Key: keyPB(p.service.key), SinceMs: p.sinceMs}
 		p.service.mu.Lock()
+		x.HeldMs = p.heldMs()
 		for _, e := range p.entries {
 			x.Instances = append(x.Instances, &namingpb.Ranked{Instance: instancePB(e.registered), Rank: e.seq})
 		}
@@ -307,7 +308,7 @@ func splitCopy(head *namingpb.Copy, pubs []*namingpb.Publication, maxBytes int) 
 				to = nil
 			}
 			if to == nil {
-				to = &namingpb.Publication{Key: p.Key, SinceMs: p.SinceMs}
+				to = &namingpb.Publication{Key: p.Key, SinceMs: p.SinceMs, HeldMs: p.HeldMs}
 				last.Publications = append(last.Publications, to)
 				available -= proto.Size(to) + 16
 			}

@@ -1,6 +1,7 @@
 package naming
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"sync"
@@ -28,9 +29,10 @@ type Hold struct {
 	// used is set once a gRPC client was held. From then on, new registrations must replace those of held clients.
 	used atomic.Bool
 
-	// reviewing serializes reviews and End, and guards recoveredAt. It is acquired before all other locks.
+	// reviewing serializes reviews and End, and guards the two times. It is acquired before all other locks.
 	reviewing   sync.Mutex
 	recoveredAt int64 // since when too few instances are missing for a hold, in registry time; 0 before that
+	reviewedAt  int64 // when candidates were last reviewed, in registry time
 
 	mu         sync.Mutex
 	candidates map[candidate]bool // the value is false until a review has decided to keep the candidate
@@ -41,8 +43,10 @@ type Hold struct {
 // candidate is what would have expired without the hold: a gRPC client, or an instance with heartbeats. Its methods
 // are called without locks of the registry.
 type candidate interface {
-	// heldSince returns when the candidate was offered, in registry time.
-	heldSince() int64
+	// offeredAt returns when the candidate was first offered, on any node, in registry time.
+	offeredAt() int64
+	// keep marks its instances as held, so that other nodes can continue the hold.
+	keep()
 	// missing returns the number of its instances that are still silent. It returns 0 if the client is back, or is
 	// known to be dead.
 	missing() int
@@ -92,18 +96,23 @@ func (h *Hold) State() HoldState {
 
 // possible reports whether an instance that expires now could be held.
 func (h *Hold) possible() bool {
-	if h.r.cfg.Hold <= 0 || h.r.counts.instances.Load() < minSilentClients {
-		return false
-	}
+	return h.r.cfg.Hold > 0 && h.r.counts.instances.Load() >= minSilentClients && !h.paused()
+}
+
+// paused reports whether an operator has just ended the hold.
+func (h *Hold) paused() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.r.mono() >= h.pausedTo
+	return h.r.mono() < h.pausedTo
 }
 
 // offer hands a candidate over to Run, which calls its release method sooner or later.
-func (h *Hold) offer(c candidate) {
+func (h *Hold) offer(c candidate) { h.add(c, false) }
+
+// add adds a candidate. If `decided` is set, another node has already decided to keep it.
+func (h *Hold) add(c candidate, decided bool) {
 	h.mu.Lock()
-	h.candidates[c] = false
+	h.candidates[c] = decided
 	h.mu.Unlock()
 	select {
 	case h.wake <- struct{}{}:
@@ -158,9 +167,10 @@ func (h *Hold) review(ctx context.Context) bool {
 	now := r.mono()
 	if silence.Missing.isMass(total) {
 		h.recoveredAt = 0
-	} else if h.recoveredAt == 0 {
+	} else if h.recoveredAt == 0 || now-h.reviewedAt > int64(Grace) {
 		h.recoveredAt = now
 	}
+	h.reviewedAt = now
 	// When the network is back, clients need some time to reconnect. Those that are still missing after it are dead.
 	recovered := h.recoveredAt != 0 && now-h.recoveredAt >= int64(Grace)
 
@@ -169,7 +179,7 @@ func (h *Hold) review(ctx context.Context) bool {
 	var last int64
 	why := "the clients are back"
 	for c, decided := range candidates {
-		n, until := c.missing(), c.heldSince()+int64(r.cfg.Hold)
+		n, until := c.missing(), c.offeredAt()+int64(r.cfg.Hold)
 		switch {
 		case n == 0, !decided && !silence.Recent.isMass(total):
 		case now >= until:
@@ -179,9 +189,12 @@ func (h *Hold) review(ctx context.Context) bool {
 		default:
 			held.count(c, n)
 			last = max(last, until)
-			h.mu.Lock()
-			h.candidates[c] = true
-			h.mu.Unlock()
+			if !decided {
+				c.keep()
+				h.mu.Lock()
+				h.candidates[c] = true
+				h.mu.Unlock()
+			}
 			continue
 		}
 		h.release(c)
@@ -189,7 +202,7 @@ func (h *Hold) review(ctx context.Context) bool {
 	switch before := h.setState(held, last); {
 	case held.Instances > 0 && before.Instances == 0:
 		r.cfg.Log.Warn("many instances fell silent at once, holding them in the registry",
-			"silent", silence.Recent.Instances, "instances", total, "instance_hold", r.cfg.Hold)
+			"silent", silence.Missing.Instances, "instances", total, "instance_hold", r.cfg.Hold)
 	case held.Instances == 0 && before.Instances > 0:
 		r.cfg.Log.Info("instance hold ended", "why", why, "expired", expired)
 	}
@@ -257,17 +270,22 @@ func (c *Session) CloseSilent() {
 // heldClient is a gRPC client of this node whose connection was closed for silence.
 type heldClient struct{ *Session }
 
-func (c heldClient) heldSince() int64 { return c.heldAt.Load() }
+func (c heldClient) offeredAt() int64 { return c.heldAt.Load() }
+func (c heldClient) keep()            { c.markHeld(c.offeredAt()) }
 func (c heldClient) missing() int     { return c.countInstances() }
 func (c heldClient) release()         { c.Close(reasonSilent) }
 
 // heldOrphan is the copy of a gRPC client whose node is down, or cut off together with its clients.
-type heldOrphan struct{ *Session }
+type heldOrphan struct {
+	*Session
+	inherited bool // another node held it first; probes then don't count
+}
 
-func (c heldOrphan) heldSince() int64 { return c.heldAt.Load() }
+func (c heldOrphan) offeredAt() int64 { return c.heldAt.Load() }
+func (c heldOrphan) keep()            { c.markHeld(c.offeredAt()) }
 
 func (c heldOrphan) missing() int {
-	if !c.table.orphaned.Load() || c.refuses.Load() {
+	if !c.table.orphaned.Load() || c.refuses.Load() && !c.inherited {
 		return 0
 	}
 	return c.countInstances()
@@ -278,7 +296,11 @@ func (c heldOrphan) release() {
 	copies.mu.Lock()
 	defer copies.mu.Unlock()
 	c.heldAt.Store(0)
-	if t.clients[c.client.ID] == c.Session && t.expired(c.Session, c.registry.mono()) {
+	if !c.inherited {
+		c.markHeld(0)
+	}
+	overdue := c.inherited && c.missing() > 0 // it timed out before its node went down
+	if t.clients[c.client.ID] == c.Session && (overdue || t.expired(c.Session, c.registry.mono())) {
 		copies.dropOrphan(t, c.client.ID)
 	}
 }
@@ -286,12 +308,15 @@ func (c heldOrphan) release() {
 // heldHeartbeat is an instance whose heartbeats stopped. It stays healthy, and its timer is not set.
 type heldHeartbeat struct{ *publication }
 
-func (p heldHeartbeat) heldSince() int64 { return p.heartbeat.heldAt.Load() }
+func (p heldHeartbeat) offeredAt() int64 {
+	return cmp.Or(p.heldSince.Load(), p.heartbeat.heldAt.Load())
+}
+func (p heldHeartbeat) keep() { p.markHeld(p.offeredAt()) }
 
 func (p heldHeartbeat) missing() int {
 	p.service.mu.Lock()
 	defer p.service.mu.Unlock()
-	if p.heartbeat.last.Load() >= p.heldSince() {
+	if p.heartbeat.last.Load() >= p.heartbeat.heldAt.Load() {
 		return 0
 	}
 	return len(p.entries)
@@ -302,5 +327,6 @@ func (p heldHeartbeat) release() {
 	p.service.mu.Lock()
 	defer r.release(p.service)
 	p.heartbeat.heldAt.Store(0)
+	p.markHeld(0)
 	r.HTTP.checkHeartbeatLocked(p.publication, r.mono(), false)
 }

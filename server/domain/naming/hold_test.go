@@ -3,9 +3,12 @@ package naming
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
 const testHold = 5 * time.Minute
@@ -37,7 +40,7 @@ func newHoldFleet(t *testing.T, kind ClientKind, hold time.Duration, nodes, inst
 	for n := range nodes {
 		w := newTestRegistry(t, Config{Node: fmt.Sprint("n", n), Hold: hold, OtherNodes: func(context.Context) (list []Silence) {
 			for o, other := range f.nodes {
-				if o != n {
+				if o != n && !f.down[o] {
 					list = append(list, other.Hold.Silence())
 				}
 			}
@@ -45,6 +48,7 @@ func newHoldFleet(t *testing.T, kind ClientKind, hold time.Duration, nodes, inst
 		}})
 		if f.nodes = append(f.nodes, w); nodes > 1 {
 			w.Copies()
+			w.HTTP.UseOwners(fleetOwners{f})
 		}
 	}
 	for _, w := range f.nodes {
@@ -57,7 +61,26 @@ func newHoldFleet(t *testing.T, kind ClientKind, hold time.Duration, nodes, inst
 	return f
 }
 
-func (f *holdFleet) node(i int) *testRegistry { return f.nodes[i%len(f.nodes)] }
+// node returns the node of an instance, or the next one if that is down.
+func (f *holdFleet) node(i int) *testRegistry {
+	for f.down[i%len(f.nodes)] {
+		i++
+	}
+	return f.nodes[i%len(f.nodes)]
+}
+
+// fleetOwners assigns each instance with heartbeats to the node to which the fleet sends them.
+type fleetOwners struct{ *holdFleet }
+
+func (f fleetOwners) Owner(address string) string {
+	return f.node(int(netip.MustParseAddrPort(address).Port()) - 1).cfg.Node
+}
+
+func (fleetOwners) Others() []string { return nil }
+
+func (fleetOwners) Forward(context.Context, string, *namingpb.Asked) (*namingpb.Answered, error) {
+	return &namingpb.Answered{}, nil
+}
 
 func (f *holdFleet) instance(i int) Instance {
 	x := at(i + 1)
@@ -117,6 +140,7 @@ func (f *holdFleet) pass(seconds int) {
 				}
 			}
 			from.Copies().Expire()
+			from.Copies().RebalanceClients(func(string) int { return 0 })
 		}
 		synctest.Wait()
 	}
@@ -130,7 +154,9 @@ func (f *holdFleet) expect(when string, healthy, held int) {
 		if got := len(w.Lookup(heldKey, Query{HealthyOnly: true}).Hosts); !f.down[n] && got != healthy {
 			f.Errorf("%s: node %d lists %d healthy instances, want %d", when, n, got, healthy)
 		}
-		all = all.Merge(w.Hold.State())
+		if !f.down[n] {
+			all = all.Merge(w.Hold.State())
+		}
 	}
 	if all.Instances != held {
 		f.Errorf("%s: %d instances are held, want %d", when, all.Instances, held)
@@ -217,6 +243,43 @@ func TestEndOfHoldIncludesClientsThatTimeOutLater(t *testing.T) {
 		f.pass(6)
 		f.expect("after the end", 0, 0)
 	})
+}
+
+func TestHoldContinuesWhenNodeIsLost(t *testing.T) {
+	for name, end := range map[string]func(*holdFleet){
+		"time limit": func(f *holdFleet) {
+			f.pass(28)
+			f.expect("before the limit", 32, 31)
+			f.pass(10)
+			f.expect("after the limit", 1, 0)
+		},
+		"operator": func(f *holdFleet) {
+			f.nodes[1].Hold.End()
+			f.nodes[2].Hold.End()
+			f.pass(2)
+			f.expect("after the end", 1, 0)
+		},
+		"recovery": func(f *holdFleet) {
+			f.heal(1, 31)
+			f.pass(20)
+			f.expect("after the recovery", 31, 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulateFleet(t, time.Minute+20*time.Second, 3, 33, 33, func(f *holdFleet) {
+				f.cut(0, 31)
+				f.pass(40)
+				f.down[0] = true
+				for _, w := range f.nodes[1:] {
+					w.Copies().MarkDown("n0", ReturnTime)
+				}
+				f.cut(32, 33)
+				f.pass(20)
+				f.expect("after the loss and a single failure", 32, 31)
+				end(f)
+			})
+		})
+	}
 }
 
 func TestClientsThatAreCutOffWithTheirNodeAreHeld(t *testing.T) {

@@ -196,9 +196,10 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 	s.revision, s.partial = 0, false // no revision while the copy is being changed
 	s.mu.Unlock()
 	type published struct {
-		since int64
-		list  []*Instance
-		seqs  []uint64
+		since  int64
+		heldMs int64
+		list   []*Instance
+		seqs   []uint64
 	}
 	want := make(map[Key]*published, len(pubs))
 	for _, p := range pubs {
@@ -211,7 +212,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 				continue
 			}
 			if x == nil {
-				x = &published{since: p.GetSinceMs()}
+				x = &published{since: p.GetSinceMs(), heldMs: p.GetHeldMs()}
 				want[k] = x
 			}
 			instance.Ephemeral, instance.Cluster, instance.Metadata = true, r.interner.text(instance.Cluster), r.interner.metadata(instance.Metadata)
@@ -242,6 +243,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 			s.pubs.Add(p)
 		}
 		s.mu.Unlock()
+		p.setHeldMs(x.heldMs)
 		if svc.put(p, x.list, x.seqs, s.client.ID) {
 			svc.changed()
 		}

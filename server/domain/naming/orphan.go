@@ -151,13 +151,14 @@ func (c *Copies) Expire() {
 	c.superseded.trim(now - int64(Grace))
 	c.moved = slices.DeleteFunc(c.moved, (*Session).isClosed)
 	for key, t := range c.runs {
+		c.inheritHeld(t)
 		if t.orphaned.Load() && t.expiresAt <= now {
 			for id, s := range t.clients {
 				switch {
 				case !t.expired(s, now) || s.heldAt.Load() != 0:
 				case s.client.Kind == GRPCClient && !s.refuses.Load() && c.registry.Hold.possible():
 					s.heldAt.Store(now)
-					c.registry.Hold.offer(heldOrphan{s})
+					c.registry.Hold.offer(heldOrphan{Session: s})
 				default:
 					c.dropOrphan(t, id)
 				}

@@ -1,6 +1,7 @@
 package naming
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -106,7 +107,10 @@ func (r *Registry) census(orphans bool) (out Silence, total int) {
 // service's lock.
 func (e *entry) silence(now int64) (silent bool, heldAt int64) {
 	c, b := e.pub.session, e.pub.heartbeat
+	since := e.pub.heldSince.Load() // earlier than heldAt if the hold began on another node
 	switch {
+	case c.table != nil && since != 0:
+		return c.table.orphaned.Load(), since
 	case c.table != nil:
 		return c.client.Kind == GRPCClient && c.table.orphaned.Load() && now >= c.table.silentAt.Load() && !c.refuses.Load(), c.heldAt.Load()
 	case b == nil:
@@ -115,7 +119,7 @@ func (e *entry) silence(now int64) (silent bool, heldAt int64) {
 	}
 	last, heldAt := max(b.last.Load(), c.registry.HTTP.graceUntil.Load()), b.heldAt.Load()
 	if heldAt > last {
-		return true, heldAt
+		return true, cmp.Or(since, heldAt)
 	}
 	times, quietMs := b.settings.Load(), (now-last)/int64(time.Millisecond)
 	timeoutMs, intervalMs := min(times.TimeoutMs, times.DeleteMs), times.IntervalMs

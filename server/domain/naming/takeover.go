@@ -89,7 +89,8 @@ func (c *Copies) dropOldDeregistrations() {
 }
 
 // takeOver makes this node the owner of the client at an address, with all instances that other nodes know,
-// and restarts its heartbeat timeouts. It reports whether the client now has instances of service k.
+// and restarts its heartbeat timeouts unless they are held. It reports whether the client now has instances of
+// service k.
 func (c *Copies) takeOver(a clientAddr, k Key) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -126,8 +127,9 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 			list = append(list, e.registered)
 			healthy = healthy || e.registered.Healthy
 		}
+		heldSince := p.heldSince.Load()
 		p.service.mu.Unlock()
-		if len(list) == 0 {
+		if len(list) == 0 || heldSince != 0 && !r.Hold.continues(heldSince) {
 			continue
 		}
 		if session != nil {
@@ -135,7 +137,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 			ownPub, exists := session.pubs.Find(p.service.key)
 			session.mu.Unlock()
 			if exists {
-				if healthy {
+				if healthy && heldSince == 0 {
 					ownPub.recordRemoteHeartbeat()
 				}
 				continue
@@ -143,7 +145,12 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 		}
 		session = r.getOrCreateSession(a)
 		// This fails only if the client was removed at the same moment. The next call takes over the client.
-		taken = session.setPublication(p.service.key, list, copied.client.ID, true, false) == nil || taken
+		if session.setPublication(p.service.key, list, copied.client.ID, true, false) != nil {
+			continue
+		}
+		if taken = true; heldSince != 0 {
+			session.inheritHeldHeartbeat(p.service.key, heldSince)
+		}
 	}
 	if session != nil {
 		session.closeIfUnused()

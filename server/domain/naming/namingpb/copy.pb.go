@@ -318,10 +318,12 @@ func (x *Who) GetConnectedMs() int64 {
 }
 
 type Publication struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Key           *Key                   `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	SinceMs       int64                  `protobuf:"varint,2,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
-	Instances     []*Ranked              `protobuf:"bytes,3,rep,name=instances,proto3" json:"instances,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Key       *Key                   `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	SinceMs   int64                  `protobuf:"varint,2,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
+	Instances []*Ranked              `protobuf:"bytes,3,rep,name=instances,proto3" json:"instances,omitempty"`
+	// For how long the instances have been held after a mass failure; 0 if they are not held.
+	HeldMs        int64 `protobuf:"varint,4,opt,name=held_ms,json=heldMs,proto3" json:"held_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -375,6 +377,13 @@ func (x *Publication) GetInstances() []*Ranked {
 		return x.Instances
 	}
 	return nil
+}
+
+func (x *Publication) GetHeldMs() int64 {
+	if x != nil {
+		return x.HeldMs
+	}
+	return 0
 }
 
 // Ranked is an instance with its rank. If several clients registered the same instance, the registration with
@@ -630,11 +639,12 @@ const file_server_domain_naming_namingpb_copy_proto_rawDesc = "" +
 	"\x03sdk\x18\x06 \x01(\tR\x03sdk\x12\x16\n" +
 	"\x06tenant\x18\a \x01(\tR\x06tenant\x12*\n" +
 	"\x06labels\x18\b \x03(\v2\x12.nacre.naming.PairR\x06labels\x12!\n" +
-	"\fconnected_ms\x18\t \x01(\x03R\vconnectedMs\"\x81\x01\n" +
+	"\fconnected_ms\x18\t \x01(\x03R\vconnectedMs\"\x9a\x01\n" +
 	"\vPublication\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12\x19\n" +
 	"\bsince_ms\x18\x02 \x01(\x03R\asinceMs\x122\n" +
-	"\tinstances\x18\x03 \x03(\v2\x14.nacre.naming.RankedR\tinstances\"P\n" +
+	"\tinstances\x18\x03 \x03(\v2\x14.nacre.naming.RankedR\tinstances\x12\x17\n" +
+	"\aheld_ms\x18\x04 \x01(\x03R\x06heldMs\"P\n" +
 	"\x06Ranked\x122\n" +
 	"\binstance\x18\x01 \x01(\v2\x16.nacre.naming.InstanceR\binstance\x12\x12\n" +
 	"\x04rank\x18\x02 \x01(\x04R\x04rank\"\xdb\x02\n" +
