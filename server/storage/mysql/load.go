@@ -14,7 +14,8 @@ import (
 // Load reads all in-memory state from one consistent snapshot. It calls `visit` for each row, as a change with only
 // After set, and finally for the counters. The returned index and revision are those of the last change in the
 // snapshot. It blocks until everything is read or ctx ends. If the database can't be read, Load returns an
-// Unavailable fault, and the caller must discard everything passed to `visit`.
+// Unavailable fault, and the caller must discard everything passed to `visit`. The fault has CodeLost if the
+// database has lost its configurations.
 func (m *DB) Load(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
 	loaded, err := m.load(ctx, visit, false)
 	return loaded, m.readFault(ctx, err)
@@ -28,6 +29,9 @@ func (m *DB) LoadAll(ctx context.Context, visit func(journal.Change)) (storage.L
 
 func (m *DB) load(ctx context.Context, visit func(journal.Change), history bool) (loaded storage.Loaded, err error) {
 	err = m.snapshot(ctx, func(t *transaction) error {
+		if _, _, err := m.checkLoss(t.tx); err != nil {
+			return err
+		}
 		loaded = storage.Loaded{Index: t.counted, Counters: config.Counters{Revision: t.counted}, Change: t.countedBy}
 		t.parts = t.newParts()
 		for _, p := range t.parts {

@@ -48,6 +48,9 @@ func (m *DB) reconcile(ctx context.Context, have Held) (found int, err error) {
 	}
 	since := have.Revision()
 	suspects, err := m.scan(ctx, have)
+	if err == nil && len(suspects) > 0 {
+		_, _, err = m.checkLoss(m.db.WithContext(ctx))
+	}
 	if err != nil {
 		return 0, err
 	}

@@ -197,7 +197,15 @@ func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
 	if configs, _ := load(t, m); string(configs.Get(public("a")).Formal.Content) != "1" {
 		t.Error("what was refused is there")
 	}
-	mustExec(t, db, "SET GLOBAL read_only = 0")
+	for range 2 { // with a census to store, and without
+		mustExec(t, db, "SET GLOBAL read_only = 1")
+		problem, _ := m.Check(t.Context())
+		checkFault(t, problem, fault.Unavailable, "read-only")
+		mustExec(t, db, "SET GLOBAL read_only = 0")
+		if problem, err := m.Check(t.Context()); problem != nil || err != nil {
+			t.Error(problem, err)
+		}
+	}
 	mustCommit(t, m, publish(t, public("a"), "2", digest("1")))
 }
 

@@ -96,6 +96,7 @@ type Node struct {
 	// with this node's.
 	refuses bool
 	state   State
+	problem error // result of the last check; see health.go
 }
 
 // State is the state of the database connection.
@@ -180,6 +181,9 @@ func (n *Node) begin(ctx context.Context) error {
 	err := n.open(ctx)
 	if err == nil {
 		err = n.reload(ctx)
+	}
+	if isLost(err) {
+		return fault.New(fault.Invalid, "%s", fault.TextOf(err))
 	}
 	if err == nil {
 		n.loaded.Store(true)
@@ -489,6 +493,7 @@ func (n *Node) Run(ctx context.Context) error {
 	all, ctx := errgroup.WithContext(ctx)
 	all.Go(func() error { return n.tail(ctx) })
 	all.Go(func() error { return n.reconcile(ctx) })
+	all.Go(func() error { return n.watch(ctx) })
 	all.Go(func() error { return n.notify(ctx) })
 	return all.Wait()
 }
@@ -540,7 +545,7 @@ func (n *Node) tail(ctx context.Context) error {
 			}
 		} else {
 			if err := n.look(ctx); ctx.Err() == nil {
-				n.judge(err)
+				n.judge(cmp.Or(err, n.lastProblem()))
 			}
 		}
 		select {

@@ -53,6 +53,9 @@ func with[T any](q *queries, f func(config.Queries) (T, error)) (T, error) {
 
 // List implements config.Queries.
 func (q *queries) List(ctx context.Context, f config.Filter) (config.Page[*config.Entry], error) {
+	if err := q.node.lastProblem(); isLost(err) {
+		return config.Page[*config.Entry]{}, err
+	}
 	return with(q, func(to config.Queries) (config.Page[*config.Entry], error) { return to.List(ctx, f) })
 }
 

@@ -1,0 +1,63 @@
+package follow
+
+import (
+	"context"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/storage/mysql"
+)
+
+const (
+	// checkEvery is the interval of mysql.DB.Check, unless Config.ReconcileEvery is shorter.
+	checkEvery = 2 * time.Second
+	// checkTimeout limits a check, and lastCheckTimeout the one that delays the end of Run.
+	checkTimeout, lastCheckTimeout = 15 * time.Second, time.Second
+)
+
+// watch checks the database until ctx ends. It is separate from n.tail, because a locked table can block it.
+func (n *Node) watch(ctx context.Context) error {
+	if n.WaitReady(ctx) != nil {
+		return nil
+	}
+	tick := time.NewTicker(min(checkEvery, n.cfg.ReconcileEvery))
+	defer tick.Stop()
+	for {
+		n.check(ctx, checkTimeout)
+		select {
+		case <-ctx.Done():
+			if n.Ready() == nil { // the next start must know of the latest configurations
+				n.check(context.WithoutCancel(ctx), n.limit(lastCheckTimeout))
+			}
+			return nil
+		case <-tick.C:
+		}
+	}
+}
+
+// check updates n.problem, which n.tail reports. If the database doesn't answer, the last result stays.
+func (n *Node) check(ctx context.Context, limit time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	problem, err := n.db.Load().Check(ctx)
+	if err != nil {
+		n.cfg.Log.Debug("database check failed, retrying", "error", err)
+		return
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if problem != nil || n.problem != nil {
+		ring(n.wake)
+	}
+	n.problem = problem
+}
+
+// lastProblem returns what the last check found, or nil.
+func (n *Node) lastProblem() error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.problem
+}
+
+// isLost reports whether err says that the database has lost its configurations.
+func isLost(err error) bool { return fault.CodeOf(err) == mysql.CodeLost }
