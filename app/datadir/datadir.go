@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"golang.org/x/sys/unix"
@@ -81,10 +82,14 @@ func Open(dir, storage string, log *slog.Logger) (*Folder, error) {
 
 // Explain adds the cause to an error of the start if the disk is full, because SQLite's errors don't always name it.
 func (f *Folder) Explain(err error) error {
-	if f == nil || err == nil || !f.full(f.dir) {
-		return err
+	switch {
+	case f == nil || err == nil:
+	case f.full(f.dir):
+		return errors.Join(err, f.errFull())
+	case lacksInodes(f.dir):
+		return errors.Join(err, errors.New("the disk of the data folder has no free inodes; delete other files on it"))
 	}
-	return errors.Join(err, f.errFull())
+	return err
 }
 
 // Watch starts to guard the files of the open storage, and records its use. The databases are nil with MySQL storage.
@@ -135,8 +140,13 @@ func (f *Folder) lost() *fault.Error {
 	if f.storage == settings.StorageMySQL {
 		wayOut = "Put it back, or restart the server; the data in MySQL is kept"
 	}
-	return fault.Wrap(fault.Unavailable, err, "the data folder or one of its databases was deleted, replaced or unmounted. %s", wayOut)
+	return fault.Wrap(fault.Unavailable, err, "%s. %s", lostText, wayOut)
 }
+
+const lostText = "the data folder or one of its databases was deleted, replaced or unmounted"
+
+// SaysLost reports whether a node's reason for not being ready is a lost data folder.
+func SaysLost(reason string) bool { return strings.HasPrefix(reason, lostText) }
 
 func (f *Folder) errFull() *fault.Error {
 	return fault.New(fault.Unavailable, "the disk of the data folder is full; free up space")
@@ -227,4 +237,11 @@ func isFull(dir string) bool {
 		free = st.Bfree // includes the blocks that are reserved for root
 	}
 	return free*uint64(st.Bsize) < minFree
+}
+
+// lacksInodes reports whether the disk of dir has too few inodes for the files that a start creates. SQLite deletes
+// its files again if it fails, so a few may be free.
+func lacksInodes(dir string) bool {
+	var st unix.Statfs_t
+	return unix.Statfs(dir, &st) == nil && st.Files > 0 && st.Ffree < 4
 }

@@ -76,3 +76,19 @@ func TestReplacedFilesAreNotRead(t *testing.T) {
 	}
 	checkLoadAll(t, i, 3)
 }
+
+func TestFileThatCannotBeCreatedIsNoDamage(t *testing.T) {
+	t.Parallel()
+	cfg := Config{Path: filepath.Join(fastDir(t), "nacre.db")}
+	i, err := Open(testCtx(t), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// As on a full disk, SQLite can't create its write-ahead log.
+	if err := errors.Join(i.Close(), os.RemoveAll(cfg.Path+"-wal"), os.Symlink("missing/wal", cfg.Path+"-wal")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open(testCtx(t), cfg); err == nil || isDamage(err) {
+		t.Errorf("got %v", err)
+	}
+}

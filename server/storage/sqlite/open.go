@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/mattn/go-sqlite3"
 	"github.com/pressly/goose/v3"
 	"gorm.io/driver/sqlite"
 	"gorm.io/gorm"
@@ -203,6 +204,10 @@ func migrate(ctx context.Context, path, vfs string, m mode) (err error) {
 		if err := db.QueryRowContext(ctx, "SELECT coalesce(max(version_id), 0) FROM goose_db_version WHERE is_applied").Scan(&has); err != nil {
 			if err := damage(path, err); isDamage(err) || ctx.Err() != nil {
 				return err
+			}
+			// Opening needs space and new files, so SQLite's other errors say nothing about the content.
+			if errors.As(err, new(sqlite3.Error)) {
+				return fmt.Errorf("open database %s: %w", path, err)
 			}
 			return &CorruptError{Path: path, What: "the schema version can't be read", err: err}
 		}
