@@ -55,6 +55,9 @@ type clusterNode struct {
 	distro       *distro.Sync
 	level        atomic.Int64 // journal level that all members have reached; see olderNodes
 	gossipAddr   string       // address to gossip on
+
+	isEmpty         func() bool // reports whether there are no configurations
+	databaseChecked atomic.Bool // see checkDatabase
 }
 
 // listen opens the cluster ports and prepares the connections to other nodes. httpPort is the HTTP port at which
@@ -137,6 +140,7 @@ func (n *clusterNode) startIncarnation(registry *naming.Registry) error {
 // join starts gossip, now that the node's ID is known, and registers the methods that other nodes can call.
 func (n *clusterNode) join(s *Server) (err error) {
 	n.backend = s.backend
+	n.isEmpty = func() bool { return s.configs.Stats().Configs == 0 }
 	port := func(ln net.Listener) int { return ln.Addr().(*net.TCPAddr).Port }
 	host, guessed := n.settings.AdvertiseAddr, false
 	if host == "" {
@@ -310,12 +314,20 @@ func (n *clusterNode) waitForClients(ctx context.Context) {
 // onReady before it first reports the node as available.
 func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) error {
 	n.waitForClients(ctx)
-	if n.backend.WaitReady(ctx) == nil {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	err := n.backend.WaitReady(ctx)
+	for err == nil && n.checkDatabase() != nil {
+		select {
+		case <-ctx.Done():
+			err = ctx.Err()
+		case <-tick.C:
+		}
+	}
+	if err == nil {
 		onReady()
 		n.members.SetAvailable(true, "")
 	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	for removed := false; ; {
 		select {
 		case <-ctx.Done():
@@ -362,7 +374,7 @@ func ignoreClosed(err error) error {
 }
 
 // waiting returns why a cluster node can't serve yet: it has not joined a cluster, or has not loaded the
-// clients of the other nodes. It returns nil if neither applies.
+// clients of the other nodes, or uses another database than they do. It returns nil if none of this applies.
 func (n *clusterNode) waiting() error {
 	if n == nil {
 		return nil
@@ -373,7 +385,7 @@ func (n *clusterNode) waiting() error {
 	if !n.distro.Loaded() {
 		return fault.New(fault.Unavailable, "the clients that other nodes know are not loaded yet")
 	}
-	return nil
+	return n.checkDatabase()
 }
 
 // ownsProbe reports whether this node probes the persistent instance at an address. The instances are

@@ -114,8 +114,13 @@ func (f *Bootstrapper) Run(ctx context.Context) error {
 
 // adopt adopts the cluster ID of another member. It reports whether any member belongs to a cluster.
 func (f *Bootstrapper) adopt() bool {
+	onMySQL := ""
 	for _, o := range f.m.All() {
 		if o.Self || o.Cluster == "" || o.State == Down || o.State == Isolation {
+			continue
+		}
+		if o.RaftPort == 0 && f.m.cfg.Self.RaftPort != 0 {
+			onMySQL = o.Addr()
 			continue
 		}
 		if !f.grant(o.ID) {
@@ -128,7 +133,10 @@ func (f *Bootstrapper) adopt() bool {
 		f.m.cfg.Log.Info("joining cluster", "cluster", o.Cluster, "through", o.Addr())
 		return true
 	}
-	return false
+	if onMySQL != "" {
+		f.setWaiting("member %s uses MySQL storage, this node doesn't: set storage to mysql with the same mysql-dsn, and start with an empty data folder", onMySQL)
+	}
+	return onMySQL != ""
 }
 
 // join asks the members of the cluster, one after another, to add this node.

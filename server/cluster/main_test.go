@@ -145,6 +145,7 @@ func (l *logBuffer) String() string {
 type options struct {
 	key, cluster, dir string
 	size              int
+	mysql             bool // the node has no raft port
 }
 
 // start runs a node until the test ends. Use writeMemberLists to set its member list.
@@ -173,8 +174,12 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 		t.Fatal(err)
 	}
 	peers := peer.New(peer.Config{Link: l, Log: to, AddressOf: func(id string) (string, bool) { return n.members.PeerAddr(id) }})
+	raftPort := port
+	if o.mysql {
+		raftPort = 0
+	}
 	n.members, err = New(Config{
-		Self:    Member{ID: id, Host: w.host, Port: port, GRPCPort: port, PeerPort: port, RaftPort: port, Version: "1"},
+		Self:    Member{ID: id, Host: w.host, Port: port, GRPCPort: port, PeerPort: port, RaftPort: raftPort, Version: "1"},
 		Cluster: n.group.ClusterID, Peers: peers, Gossip: w.host + ":0", Key: []byte(o.key), Log: to, Dir: o.dir,
 		Lookup: NewLookup(LookupConfig{File: n.conf}),
 	})
