@@ -3,9 +3,12 @@ package app
 import (
 	"context"
 	"strings"
+	"time"
 
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/web/api/nacre"
 	"github.com/nacre-server/nacre/web/console/page"
 )
@@ -34,6 +37,12 @@ func (o clusterOperator) State() nacre.ClusterState {
 			State: string(m.ShownState()), Why: m.Reason, Listed: m.Listed, Role: o.backend.Role(), ContactMs: -1,
 		})
 	}
+	lost := o.lostFolders()
+	for id, why := range lost {
+		if i, known := at[id]; known && st.Members[i].State == string(cluster.Up) {
+			st.Members[i].State, st.Members[i].Why = string(cluster.Suspicious), why
+		}
+	}
 	servers := o.backend.Servers()
 	if len(servers) == 0 {
 		return st
@@ -49,7 +58,7 @@ func (o clusterOperator) State() nacre.ClusterState {
 		if s.Voter {
 			m.Role = "voter"
 			st.Voters++
-			if s.Reached {
+			if s.Reached && lost[s.ID] == "" {
 				st.Reached++
 			}
 		}
@@ -59,6 +68,23 @@ func (o clusterOperator) State() nacre.ClusterState {
 	}
 	st.Needed = st.Voters/2 + 1
 	return st
+}
+
+// lostFoldersTimeout limits the wait for members that don't respond.
+const lostFoldersTimeout = 500 * time.Millisecond
+
+// lostFolders returns the reasons, by ID, of the members that have lost their data folder. They still respond, but
+// store nothing.
+func (o clusterOperator) lostFolders() map[string]string {
+	ctx, cancel := context.WithTimeout(context.Background(), lostFoldersTimeout)
+	defer cancel()
+	lost := map[string]string{}
+	for _, a := range o.nodes.States(ctx) {
+		if a.Err == nil && datadir.SaysLost(a.Value.NotReady) {
+			lost[a.ID] = a.Value.NotReady
+		}
+	}
+	return lost
 }
 
 // Remove implements nacre.Cluster.

@@ -60,6 +60,9 @@ func showMembers(out io.Writer, s *client.ClusterState) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "ADDRESS\tSTATE\tROLE\tLAG\tVERSION\tID\tWHY")
 	for _, m := range s.Members {
+		if m.Role == "member" && m.ID != "" && m.ID == s.Leader {
+			m.Role = "leader" // with MySQL, the node that runs the shared tasks
+		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n", output.OrDash(m.Address), m.State, m.Role, m.Lag, output.OrDash(m.Version), output.OrDash(m.ID), output.OrDash(m.Why))
 	}
 	if err := w.Flush(); err != nil {

@@ -91,3 +91,13 @@ func TestRecoverRequiresForceSingle(t *testing.T) {
 		t.Errorf("a failure is %d: %s", code, out)
 	}
 }
+
+func TestMembersShowsLeaderWithMySQL(t *testing.T) {
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"leader":"b","members":[{"id":"a","state":"UP","role":"member"},{"id":"b","state":"UP","role":"member"}]}`)
+	}))
+	defer srv.Close()
+	if _, stdout, _ := clitest.Run(t, nil, "cluster", "members", "--server", srv.URL); strings.Count(stdout, "leader") != 1 || strings.Count(stdout, "member") != 1 {
+		t.Error(stdout)
+	}
+}
