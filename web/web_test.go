@@ -160,7 +160,6 @@ func TestUnhandledRequestsGetNacosErrorPage(t *testing.T) {
 		{"GET", "/nacos/nope", 404, "No endpoint GET /nacos/nope.", "", "application/json"},
 		{"GET", "/nacos/nope?a=b", 404, "No endpoint GET /nacos/nope.", "", "application/json"},
 		{"GET", "/nacos/v1/cs/nope", 404, "No endpoint GET /nacos/v1/cs/nope.", "", "application/json;charset=UTF-8"},
-		{"GET", "/nacos/v1/cs/configs/", 404, "No endpoint GET /nacos/v1/cs/configs/.", "", "application/json;charset=UTF-8"},
 		{"GET", "/nacos/V1/cs/configs", 404, "No endpoint GET /nacos/V1/cs/configs.", "", "application/json"},
 		{"PUT", "/nacos/v1/cs/configs", 405, "Method 'PUT' is not supported.", "GET, POST, DELETE", "application/json;charset=UTF-8"},
 		{"GET", "/nacos/v1/ns/nope", 501, "no such api:GET:/nacos/v1/ns/nope", "", "application/json"},

@@ -109,7 +109,7 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	embedded := With(func(s *settings.Settings) { s.Storage = "" })
+	embedded := With(func(s *settings.Settings) { s.Storage = settings.StorageSQLite })
 	s := Start(t, InDir(dir), embedded, AdminPassword(loginPassword))
 	publishMarked(t, s)
 	stored := storeSecrets(t, s)
