@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,9 +20,9 @@ type holdFleet struct {
 	*testing.T
 	nodes    []*testRegistry
 	hosts    int
-	sessions []*Session  // nil for an instance with heartbeats
-	silent   map[int]int // for how many seconds each silent instance has been silent
-	down     map[int]bool
+	sessions []*Session    // nil for an instance with heartbeats
+	silent   map[int]int   // for how many seconds each silent instance has been silent
+	down     []atomic.Bool // by node
 }
 
 var heldKey = key("orders")
@@ -36,11 +37,11 @@ func simulateFleet(t *testing.T, hold time.Duration, nodes, instances, hosts int
 }
 
 func newHoldFleet(t *testing.T, kind ClientKind, hold time.Duration, nodes, instances, hosts int) *holdFleet {
-	f := &holdFleet{T: t, hosts: hosts, sessions: make([]*Session, instances), silent: map[int]int{}, down: map[int]bool{}}
+	f := &holdFleet{T: t, hosts: hosts, sessions: make([]*Session, instances), silent: map[int]int{}, down: make([]atomic.Bool, nodes)}
 	for n := range nodes {
 		w := newTestRegistry(t, Config{Node: fmt.Sprint("n", n), Hold: hold, OtherNodes: func(context.Context) (list []Silence) {
 			for o, other := range f.nodes {
-				if o != n && !f.down[o] {
+				if o != n && !f.down[o].Load() {
 					list = append(list, other.Hold.Silence())
 				}
 			}
@@ -63,7 +64,7 @@ func newHoldFleet(t *testing.T, kind ClientKind, hold time.Duration, nodes, inst
 
 // node returns the node of an instance, or the next one if that is down.
 func (f *holdFleet) node(i int) *testRegistry {
-	for f.down[i%len(f.nodes)] {
+	for f.down[i%len(f.nodes)].Load() {
 		i++
 	}
 	return f.nodes[i%len(f.nodes)]
@@ -135,7 +136,7 @@ func (f *holdFleet) pass(seconds int) {
 		for n, from := range f.nodes {
 			messages := from.pendingMessages()
 			for _, to := range f.nodes {
-				if !f.down[n] {
+				if !f.down[n].Load() {
 					to.merge(messages...)
 				}
 			}
@@ -151,10 +152,10 @@ func (f *holdFleet) expect(when string, healthy, held int) {
 	f.Helper()
 	var all HoldState
 	for n, w := range f.nodes {
-		if got := len(w.Lookup(heldKey, Query{HealthyOnly: true}).Hosts); !f.down[n] && got != healthy {
+		if got := len(w.Lookup(heldKey, Query{HealthyOnly: true}).Hosts); !f.down[n].Load() && got != healthy {
 			f.Errorf("%s: node %d lists %d healthy instances, want %d", when, n, got, healthy)
 		}
-		if !f.down[n] {
+		if !f.down[n].Load() {
 			all = all.Merge(w.Hold.State())
 		}
 	}
@@ -269,7 +270,7 @@ func TestHoldContinuesWhenNodeIsLost(t *testing.T) {
 			simulateFleet(t, time.Minute+20*time.Second, 3, 33, 33, func(f *holdFleet) {
 				f.cut(0, 31)
 				f.pass(40)
-				f.down[0] = true
+				f.down[0].Store(true)
 				for _, w := range f.nodes[1:] {
 					w.Copies().MarkDown("n0", ReturnTime)
 				}
@@ -286,7 +287,7 @@ func TestClientsThatAreCutOffWithTheirNodeAreHeld(t *testing.T) {
 	for _, refuses := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			f := newHoldFleet(t, GRPCClient, time.Minute, 3, 30, 30)
-			f.down[0] = true
+			f.down[0].Store(true)
 			for _, w := range f.nodes[1:] {
 				w.Copies().MarkDown("n0", ReturnTime)
 				for _, o := range w.Copies().Orphans() {
