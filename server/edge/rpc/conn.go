@@ -46,7 +46,6 @@ type Conn struct {
 	// ignoresReset is set for SDKs that can't decode a ConnectResetRequest. Such a client moves to another
 	// server only when its connection is closed.
 	ignoresReset bool
-	goSDK        bool
 	reminders    *reminders // nil for SDKs that need none
 
 	stream pushStream

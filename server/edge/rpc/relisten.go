@@ -23,9 +23,9 @@ const (
 )
 
 // closesAtShutdown reports whether a stopping server must close the connection without a ConnectResetRequest.
-// The Go SDK would reconnect twice: for the request, and for the end of the connection. Its first listening round
-// would then begin on a connection that it abandons 100 ms later.
-func (c *Conn) closesAtShutdown() bool { return c.ignoresReset || c.goSDK && c.naming == nil }
+// The Go and Java SDKs would reconnect twice: for the request, and for the end of the connection. Their first
+// listening round would then begin on a connection that they abandon at once.
+func (c *Conn) closesAtShutdown() bool { return c.ignoresReset || c.naming == nil }
 
 // reminders holds the configurations that the Python SDK has read on a new connection without listening to them.
 // That SDK marks a configuration as in sync when it has read it, even if the listen request went to its previous

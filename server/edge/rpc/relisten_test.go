@@ -77,12 +77,12 @@ func (p *sdkClient) notifiedOf() (ids []string) {
 	}
 }
 
-func TestShutdownDoesNotResetGoConfigClients(t *testing.T) {
+func TestShutdownDoesNotResetConfigClients(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		version, module string
 		closes          bool
-	}{{goVersion, "config", true}, {pythonVersion, "config", true}, {goVersion, "naming", false}, {javaVersion, "config", false}} {
+	}{{goVersion, "config", true}, {pythonVersion, "config", true}, {goVersion, "naming", false}, {javaVersion, "config", true}, {javaVersion, "naming", false}} {
 		s, p := connectSDK(t, tt.version, tt.module)
 		if err := s.Shutdown(t.Context()); err != nil {
 			t.Fatal(err)

@@ -174,7 +174,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return nil
 }
 
-// Shutdown asks all clients to connect to another server, waits briefly for their answers or until ctx ends,
+// Shutdown asks discovery clients to connect to another server, waits briefly for their answers or until ctx ends,
 // and closes all connections. Further calls return nil immediately.
 func (s *Server) Shutdown(ctx context.Context) error {
 	if s.stopping.Swap(true) {

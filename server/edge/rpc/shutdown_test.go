@@ -11,13 +11,20 @@ import (
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
-func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
+// discoverySetup returns the setup of a Java client for discovery.
+func discoverySetup() map[string]any {
+	setup := rpctest.JavaSetup("test")
+	setup["labels"] = map[string]string{"source": "sdk", "module": moduleNaming}
+	return setup
+}
+
+func TestShutdownResetsAndDisconnectsDiscoveryClients(t *testing.T) {
 	t.Parallel()
 	Simulate(t, func(t *testing.T, s Simulated) {
 		clients := []*testClient{
-			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial}),
-			connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial}),
-			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: map[string]any{"clientVersion": "Nacos-Java-Client:v2.1.0", "labels": sdk}}),
+			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: discoverySetup()}),
+			connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial, Setup: discoverySetup()}),
+			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: map[string]any{"clientVersion": "Nacos-Java-Client:v2.1.0", "labels": discoverySetup()["labels"]}}),
 		}
 		began := clock.Mono()
 		shutDown(t, s.Server)
@@ -37,8 +44,8 @@ func TestShutdownResetsAndDisconnectsAllClients(t *testing.T) {
 // The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
 func TestHealthCheckFailsDuringShutdown(t *testing.T) {
 	t.Parallel()
-	s, addr := startServer(t, func(cfg *Config) { cfg.ShutdownWait = time.Hour })
-	p := connectClient(t, addr, true, rpctest.Options{})
+	s, addr := startServer(t, withNaming, func(cfg *Config) { cfg.ShutdownWait = time.Hour })
+	p := connectClient(t, addr, true, rpctest.Options{Setup: discoverySetup()})
 	ended := make(chan error, 1)
 	go func() { ended <- s.Shutdown(t.Context()) }()
 	reset := p.next("ConnectResetRequest")

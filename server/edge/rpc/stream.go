@@ -217,8 +217,7 @@ func (s *Server) newConn(l *link, stream pushStream, m *payload.Message, set *se
 	labels := c.Client.Labels
 	c.sdk = labels["source"] == "sdk"
 	python := strings.HasPrefix(c.Client.SDK, "Nacos-Python-Client:")
-	c.goSDK = strings.HasPrefix(c.Client.SDK, "Nacos-Go-Client:")
-	c.noTag = python || c.goSDK
+	c.noTag = python || strings.HasPrefix(c.Client.SDK, "Nacos-Go-Client:")
 	if python {
 		c.ignoresReset, c.reminders = true, &reminders{until: s.mono() + int64(reminderWindow)}
 	}
