@@ -52,6 +52,9 @@ type Config struct {
 type Service struct {
 	cfg      Config
 	createMu sync.Mutex
+	// importMu keeps other imports from writing between the plan and the writes of one. History rows have no key, so
+	// both would add them. An interrupted import's last request may still run when the import is repeated.
+	importMu sync.Mutex
 
 	mu      sync.Mutex
 	tickets map[string]*ticket

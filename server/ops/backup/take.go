@@ -74,6 +74,10 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 		}
 		t.rows[i] = c
 	}
+	if o.Write {
+		s.importMu.Lock()
+		defer s.importMu.Unlock()
+	}
 	if err := t.plan(); err != nil {
 		return nil, err
 	}
