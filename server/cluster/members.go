@@ -391,6 +391,7 @@ func (m *Members) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			all.Wait()
+			m.saveRemembered(saved) // a member may have appeared since the last round
 			return m.gossip.leave()
 		case <-m.wake:
 		case <-time.After(refreshInterval):
