@@ -3,10 +3,13 @@ package console_test
 import (
 	"fmt"
 	"net/http"
+	"net/netip"
 	"net/url"
+	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/porttest"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -61,17 +64,14 @@ func TestServiceListsAreSorted(t *testing.T) {
 func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
-	s.register("db", "127.0.0.1", 30899, "ephemeral", "false")
+	addr := netip.MustParseAddrPort(porttest.Refusing(t))
+	ip, port := addr.Addr().String(), int(addr.Port())
+	s.register("db", ip, port, "ephemeral", "false")
 	k := ordersKey
 	k.Name = "db"
-	id := naming.InstanceID{IP: "127.0.0.1", Port: 30899, Cluster: "DEFAULT"}
-	probe := naming.ProbeResult{Key: k, Instance: id, Detail: "no answer within 1 s"}
-	if err := s.Naming().SaveProbeResults(t.Context(), naming.Actor{}, []naming.ProbeResult{probe}); err != nil {
-		t.Fatal(err)
-	}
-	s.Naming().RecordProbe(probe)
-	s.get(pageOf("/console/service", serviceParams(k))).is(http.StatusOK, "127.0.0.1:30899 Unhealthy no answer within 1 s")
-	s.get(pageOf("/console/instance", serviceParams(k, "ip", id.IP, "port", "30899"))).wantOrder("Unhealthy", "no answer within 1 s", "Effective values")
+	const reason = "TCP: connection refused"
+	s.shows(pageOf("/console/service", serviceParams(k)), addr.String()+" Unhealthy "+reason)
+	s.get(pageOf("/console/instance", serviceParams(k, "ip", ip, "port", strconv.Itoa(port)))).wantOrder("Unhealthy", reason, "Effective values")
 }
 
 func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
