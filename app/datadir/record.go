@@ -54,8 +54,8 @@ func (r record) write(dir string) error {
 	return atomicfile.Write(filepath.Join(dir, recordFile), append(b, '\n'))
 }
 
-// readRecord reads the record of a folder. A damaged record counts as none, because the other files show most of
-// what it says.
+// readRecord reads the record of a folder. A damaged record is ignored, because the storage can be inferred from
+// the other files.
 func readRecord(dir string) (r record, found bool, err error) {
 	b, err := os.ReadFile(filepath.Join(dir, recordFile))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -295,7 +295,7 @@ func (f *follower) pass(ctx context.Context) (*followReport, error) {
 	}
 	f.started = true
 	for _, k := range f.census.shadowed {
-		f.differs(k, `Nacos has it under the namespace ID "public", apart from its default namespace; here, both are the same`)
+		f.differs(k, `Nacos stores it under the namespace ID "public", separately from its default namespace; Nacre treats both as one`)
 	}
 	for _, id := range here {
 		exists := slices.ContainsFunc(namespaces, func(n sourceNamespace) bool { return n.ID == id })

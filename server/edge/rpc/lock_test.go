@@ -48,7 +48,7 @@ func TestLockOperations(t *testing.T) {
 		{"a free lock can't be released", 0, "RELEASE", lockOf(""), no, 0, ""},
 		{"a free lock is acquired", 0, "ACQUIRE", lockOf(`,"expiredTime":60000,"params":{"x":1}`), yes, time.Minute, "shop"},
 		{"nobody else gets it", 1, "ACQUIRE", lockOf(`,"expiredTime":60000`), no, time.Minute, "shop"},
-		{"nobody else renews it", 1, "RENEW", lockOf(`,"expiredTime":1`), no, time.Minute, "shop"},
+		{"another owner cannot renew it", 1, "RENEW", lockOf(`,"expiredTime":1`), no, time.Minute, "shop"},
 		{"its holder does", 0, "RENEW", lockOf(`,"expiredTime":60000`), yes, time.Minute, "shop"},
 		{"SDK 3.3 cancels each failed attempt", 1, "CANCEL_WAIT", lockOf(`,"owner":null`), yes, time.Minute, "shop"},
 		{"its holder doesn't get it again", 0, "ACQUIRE", lockOf(`,"expiredTime":60000`), no, time.Minute, "shop"},

@@ -108,7 +108,7 @@ func mustVerify(t testing.TB, dir string) Report {
 func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 	l := open(t, Options{})
 	stop := startLog(t, l)
-	answers := map[string]error{"b": fault.New(fault.Conflict, "somebody was faster"), "c": fault.New(fault.Unavailable, "not confirmed").WithCode(fault.CodeUnconfirmed), "d": fault.New(fault.Unavailable, "no leader")}
+	answers := map[string]error{"b": fault.New(fault.Conflict, "changed concurrently"), "c": fault.New(fault.Unavailable, "not confirmed").WithCode(fault.CodeUnconfirmed), "d": fault.New(fault.Unavailable, "no leader")}
 	j := l.Around(journaltest.Func(func(_ context.Context, cmd journal.Command) (journal.Result, error) {
 		err := answers[string(cmd.Body)]
 		if kind := fault.KindOf(err); err != nil && kind != fault.Conflict {
@@ -128,7 +128,7 @@ func TestEachCommandIsLoggedWithItsResult(t *testing.T) {
 	want := []Entry{
 		{Action: ActionFile, Result: Done}, {Action: ActionStart, Result: Done},
 		{Via: "v3", Action: "config.publish", Name: "a", Result: Done},
-		{Via: "v3", Action: "config.publish", Name: "b", Result: Refused, Why: "somebody was faster"},
+		{Via: "v3", Action: "config.publish", Name: "b", Result: Refused, Why: "changed concurrently"},
 		{Via: "v3", Action: "config.publish", Name: "c", Result: Unknown, Why: "not confirmed"},
 		{Via: "v3", Action: "config.publish", Name: "d", Result: Refused, Why: "no leader"},
 		{Via: "v3", Action: "config.publish", Name: "<\"&\u2028\x01é>", Result: Done},

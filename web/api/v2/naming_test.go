@@ -100,7 +100,7 @@ func TestServices(t *testing.T) {
 		rejected("twice", "POST", serviceAt, form("serviceName", "a", "groupName", "g", "namespaceId", "dev"), 400, failure("21007", "service already exist", "specified service g@@a already exists!")),
 		send("shown", "GET", serviceAt+"?serviceName=a&groupName=g&namespaceId=dev", nil, `{"code":0,"message":"success","data":{"namespace":"dev","serviceName":"a","groupName":"g","clusterMap":{},"metadata":{},"protectThreshold":0.1,"selector":{"type":"none","contextType":"NONE"},"ephemeral":true}}`),
 		send("changed", "PUT", serviceAt, form("serviceName", "a", "groupName", "g", "namespaceId", "dev", "metadata", "k=v"), done),
-		{Name: "what was left out stays", Method: "GET", Path: serviceAt + "?serviceName=g@@a&namespaceId=dev", Has: []string{`"metadata":{"k":"v"},"protectThreshold":0.1`}},
+		{Name: "omitted fields are kept", Method: "GET", Path: serviceAt + "?serviceName=g@@a&namespaceId=dev", Has: []string{`"metadata":{"k":"v"},"protectThreshold":0.1`}},
 		send("listed", "GET", serviceAt+"/list?groupName=g&namespaceId=dev", nil, `{"code":0,"message":"success","data":{"count":1,"services":["a"]}}`),
 		send("in its group", "GET", serviceAt+"/list?namespaceId=dev", nil, `{"code":0,"message":"success","data":{"count":0,"services":[]}}`),
 		rejected("a page that is a word", "GET", serviceAt+"/list?pageNo=x", nil, 400, invalid(`Parameter 'pageNo' is not a number: \"x\"`)),
