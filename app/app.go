@@ -32,7 +32,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/tokenkeys"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/domain/lock"
@@ -45,6 +44,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/edge/dns"
 	"github.com/nacre-server/nacre/server/edge/rpc"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/feedevents"
@@ -128,7 +128,7 @@ type Server struct {
 	times       *reftime.File
 	probes      *probe.Runner
 	networks    probe.Networks
-	transfer    *importexport.Service
+	ops         *ops.Ops
 	users       *auth.Service
 	audit       *audit.Log // nil if disabled
 	tokenKeys   func() [][]byte

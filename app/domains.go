@@ -3,7 +3,6 @@ package app
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/app/adminsetup"
@@ -17,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/domain/config/mask"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/draft"
@@ -103,40 +101,18 @@ func (s *Server) buildDomains() *domainStates {
 		Contents: func(f func(*schema.Content) bool) { eachContent(m.configs, f) },
 		Content:  func(k config.Key) *schema.Content { return formalContent(m.configs, k) },
 	})
-	readsSecrets := func(ctx context.Context, k config.Key) bool {
-		u := auth.UserOf(ctx) // nil for requests of the server itself
-		return u == nil || !set.Auth && !u.Foreign() || s.users.May(u, auth.Read, auth.OfConfig(k))
-	}
 	s.configs, m.configs = config.New(s.opts.Clock, config.Options{
-		Validate: func(ctx context.Context, r *config.PublishRequest) error {
-			c := contentOf(r)
-			c.HidesLines = !readsSecrets(ctx, r.Key)
-			return s.rules.Refuse(ctx, c)
-		},
-		HasRules:   func(k config.Key) bool { return len(s.rules.Rules(k)) > 0 },
 		Keyring:    s.encryption.ring(),
 		MaxContent: int(set.MaxConfigSize), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour,
 		Quota: config.Quota{
 			Check: set.CapacityCheck, Cluster: int64(set.QuotaCluster), Group: int64(set.QuotaGroup),
 			Namespace: int64(set.QuotaNamespace), MaxSize: set.QuotaMaxSize,
 		},
-		Secrets:      secretRules(set.SecretKeys, s.opts.Log),
-		ReadsSecrets: readsSecrets,
-		SeesMD5s: func(ctx context.Context, k config.Key) bool {
-			// Write-only users get real MD5s. That is safe because they can't see any of the content, and necessary
-			// because programs compare MD5s before they publish.
-			return readsSecrets(ctx, k) || !s.users.May(auth.UserOf(ctx), auth.View, auth.OfConfig(k))
-		},
+		Secrets:     secretRules(set.SecretKeys, s.opts.Log),
 		ChecksumKey: s.checksumKey,
-		OwnSchema: func(k config.Key) bool {
-			return slices.ContainsFunc(s.rules.Rules(k), func(r *schema.Rule) bool { return r.OwnSchema })
-		},
-		Changed: []func(config.Key, *config.Item, *config.Item){s.ledger.Changed, config.OnExistenceChange(s.configIndex.Changed)},
-		Stored:  s.search.Changed,
-		OnEvent: s.events.ConfigChanged,
-		Unapproved: func(ctx context.Context, c config.Unapproved) (string, bool, error) {
-			return s.requests.Unapproved(ctx, c)
-		},
+		Changed:     []func(config.Key, *config.Item, *config.Item){s.ledger.Changed, config.OnExistenceChange(s.configIndex.Changed)},
+		Stored:      s.search.Changed,
+		OnEvent:     s.events.ConfigChanged,
 	})
 	s.namespaces, m.namespaces = namespace.New(s.opts.Clock, namespace.Options{
 		MaxCount: int64(set.MaxNamespaces), OnEvent: s.events.NamespaceChanged,
@@ -155,7 +131,6 @@ func (s *Server) buildDomains() *domainStates {
 	})
 	s.times = reftime.New(set.DataDir, s.naming, s.opts.Log)
 	s.probes = probe.NewRunner(s.naming, m.naming.Cluster, s.cluster.ownsProbe, s.networks)
-	s.transfer = importexport.New(s.configs, s.namespaces.Exists, importexport.Limits{MaxZIP: set.ImportMaxZip, MaxUnpacked: set.ImportMaxUnpacked})
 	nacosKey, _ := set.NacosKey() // tokenkeys.New already reported any error
 	tokens, factors := apitoken.NewState(), twofactor.NewState()
 	s.users, m.users = auth.New(s.opts.Clock, auth.Options{
@@ -189,7 +164,8 @@ func (s *Server) buildDomains() *domainStates {
 	s.notify, notifications = notify.New(s.opts.Clock)
 	reviews, requests := review.New(s.opts.Clock, review.Options{Keys: m.keyring, OnEvent: s.events.RequestChanged})
 	s.requests = approval.New(approval.Config{
-		Configs: s.configs, Requests: reviews, Users: s.users, Clock: s.opts.Clock, Strong: func(ctx context.Context) error { return s.fresh.Strong(ctx) },
+		Validate: func(ctx context.Context, r *config.PublishRequest) error { return s.ops.Configs.EnforceRules(ctx, r) },
+		Configs:  s.configs, Requests: reviews, Users: s.users, Clock: s.opts.Clock, Strong: func(ctx context.Context) error { return s.fresh.Strong(ctx) },
 	})
 	m.Domains = journal.Domains{roots, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests}
 	s.state = m.Domains

@@ -10,7 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/edge/rpc"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web"
 	"github.com/nacre-server/nacre/web/api/access"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -30,6 +32,18 @@ import (
 // buildServers creates the HTTP and gRPC servers and registers all routes.
 func (s *Server) buildServers() (err error) {
 	set := s.settings
+	archives := s.backups()
+	s.ops = ops.New(ops.Deps{
+		Auth: set.Auth, Users: s.users,
+		Configs: s.configs, Search: s.search, Delivery: s.ledger, Drafts: s.drafts,
+		Limits: importexport.Limits{MaxZIP: set.ImportMaxZip, MaxUnpacked: set.ImportMaxUnpacked},
+		Rules:  s.rules, Namespaces: s.namespaces,
+		Requests: s.requests,
+		Naming:   s.naming, Locks: s.locks, Nodes: s.nodes,
+		Notify: s.notify, Feed: s.feed,
+		Backups: archives,
+		Clock:   s.opts.Clock, Log: s.opts.Log, Strong: s.fresh.Strong, Audit: s.recordAction,
+	})
 	var clientUsers *auth.Service // nil: clients don't have to log in
 	if set.Auth {
 		clientUsers = s.users
@@ -45,7 +59,7 @@ func (s *Server) buildServers() (err error) {
 		return s.readiness.canServe()
 	}
 	s.rpc = rpc.New(rpc.Config{
-		Users:   clientUsers,
+		Ops: s.ops, Users: clientUsers,
 		Configs: s.configs, Ledger: s.ledger, Fuzzy: s.configIndex, Naming: s.naming, Locks: s.locks, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.readiness.canServe, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
 		TLS: s.certificate.tlsConfig(), TLSOnly: set.TLSOnly,
 		Limits: rpc.Limits{Message: int(set.GRPCMaxMessage), Connections: set.GRPCMaxConnections, PerIP: set.GRPCMaxConnectionsPerIP, Rate: set.GRPCMaxRate},
@@ -61,7 +75,6 @@ func (s *Server) buildServers() (err error) {
 		s.datagrams = udp.New(udp.Config{Registry: s.naming, Log: s.opts.Log, Claimed: set.UDPPush == settings.UDPClaimed})
 	}
 	app := s.web.App()
-	archives := s.backups()
 	var provider *sso.Provider
 	if set.OIDCIssuer != "" {
 		provider = sso.New(sso.Config{
@@ -70,7 +83,7 @@ func (s *Server) buildServers() (err error) {
 	}
 	pages := page.Deps{
 		SSO:     provider,
-		Configs: s.configs, Namespaces: s.namespaces, Naming: s.naming, Locks: s.locks, Rules: s.rules, Requests: s.requests, Auth: s.users, Drafts: s.drafts, Delivery: s.ledger, Feed: s.feed, Search: s.search, Transfer: s.transfer, Archives: archives, Encryption: s.encryption,
+		Configs: s.configs, Namespaces: s.namespaces, Naming: s.naming, Locks: s.locks, Rules: s.rules, Requests: s.requests, Auth: s.users, Drafts: s.drafts, Delivery: s.ledger, Feed: s.feed, Search: s.search, Ops: s.ops, Archives: archives, Encryption: s.encryption,
 		Notify: s.notify, Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Started: s.started, Version: version.String(),
 		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Nodes: s.nodes, Operator: s.operator(), Note: s.recordAction,
 	}
@@ -109,7 +122,7 @@ func (s *Server) buildServers() (err error) {
 func (s *Server) deps(api string) nacos.Deps {
 	set := s.settings
 	deps := nacos.Deps{
-		Configs: s.configs, Naming: s.naming, Delivery: s.ledger, Clients: clients{s}, Nodes: s.nodes, Cluster: s.nacosMembers(), Machine: s.machine, Namespaces: s.namespaces, Users: s.users, Transfer: s.transfer, Clock: s.opts.Clock, Log: s.opts.Log,
+		Configs: s.configs, Naming: s.naming, Delivery: s.ledger, Clients: clients{s}, Nodes: s.nodes, Cluster: s.nacosMembers(), Machine: s.machine, Namespaces: s.namespaces, Users: s.users, Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log,
 		Switches: nacos.Switches{Clients: set.APICompatClient, Admins: set.APICompatAdmin, Console: set.APICompatConsole},
 		ClientIP: s.web.ClientIP, Ready: s.Ready, Reads: s.metrics.Reads(api), SetLogLevel: s.setLogLevel, OnAction: s.recordAction,
 		Info: nacos.ServerInfo{

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
@@ -47,3 +48,6 @@ func (s *Server) Routes() []string {
 	}
 	return all
 }
+
+// Ops returns the operations that the edges use.
+func (s *Server) Ops() *ops.Ops { return s.ops }

@@ -7,15 +7,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/schema"
 )
 
-// contentOf returns the content of a publish for the validation rules.
-func contentOf(r *config.PublishRequest) *schema.Content {
-	c := &schema.Content{Key: r.Key, Type: r.Type, Text: r.Content, Schema: r.Get(config.FieldSchema), Encrypted: isEncrypted(r.Key, r.EncryptedDataKey != "")}
-	if r.Gray != nil {
-		c.Gray = r.Gray.Name
-	}
-	return c
-}
-
 // isEncrypted reports whether only clients can decrypt a content. Clients recognize encrypted configurations by
 // their names.
 func isEncrypted(k config.Key, opaque bool) bool {

@@ -33,7 +33,7 @@ type Config struct {
 	// Person returns the user who is signed in to the console, or nil. It is only used for read requests, which
 	// console pages send. Changes require other credentials, because browsers also send the session cookie with
 	// cross-site form submissions.
-	Person func(*fiber.Ctx) *auth.User
+	Person func(*fiber.Ctx) (*auth.User, *auth.Session)
 	// Namespace is nacos.Deps.ResolveNamespace.
 	Namespace func(*fiber.Ctx) (namespace.Match, error)
 }
@@ -98,16 +98,14 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 
 // check authenticates the user of a request and returns an error unless the user has the required permission.
 func (g *Guard) check(c *fiber.Ctx, p *nacos.Params, need requirement) error {
-	u, withPassword, err := g.identify(c, p)
+	login, err := g.identify(c, p)
 	if err != nil {
 		return err
 	}
-	nacos.SetUser(c, u, withPassword)
+	u := login.User
+	nacos.SetLogin(c, login)
 	if u.Token != nil {
 		c.SetUserContext(journal.WithToken(c.UserContext(), u.Token.Name))
-	}
-	if !reads(c) {
-		c.SetUserContext(auth.WithUser(c.UserContext(), u))
 	}
 	access := g.Users.AccessOf(u)
 	if nacos.HidesSecrets(c.Path()) {
@@ -158,7 +156,7 @@ func (g *Guard) allow(u *auth.User, access auth.Access, need requirement) error 
 // identify returns the user who sent a request. A valid access token or console session takes precedence over a
 // password in the Authorization header, because that header may be intended for a proxy in front of the server. If
 // none of the credentials are valid, identify returns an error.
-func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (u *auth.User, withPassword bool, err error) {
+func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 	said := auth.Credentials{IP: g.ClientIP(c), Token: either(c, p, "accessToken")}
 	scheme, rest, _ := strings.Cut(c.Get(fiber.HeaderAuthorization), " ")
 	bearer := ""
@@ -176,17 +174,17 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (u *auth.User, withPassw
 			continue
 		}
 		if u, err := g.Users.AccessTokens.Verify(token); err == nil {
-			return u, g.sentPassword(c, u, said), nil
+			return &nacos.Login{User: u, Password: g.sentPassword(c, u, said)}, nil
 		}
 	}
 	if g.Person != nil && reads(c) {
-		if u := g.Person(c); u != nil {
-			return u, false, nil
+		if u, session := g.Person(c); u != nil {
+			return &nacos.Login{User: u, Session: session.ID}, nil
 		}
 	}
 	said.Token = cmp.Or(said.Token, bearer)
-	u, err = g.Users.Identify(c.UserContext(), said)
-	return u, said.Password != "" && err == nil && u.Token == nil, err
+	u, err := g.Users.Identify(c.UserContext(), said)
+	return &nacos.Login{User: u, Password: said.Password != "" && err == nil && u.Token == nil}, err
 }
 
 // sentPassword reports whether a request with a token of u also contains u's password.

@@ -2,6 +2,10 @@ package journal
 
 import "context"
 
+// Actor is the author of a change. History and the audit log record it, so every function that changes
+// something takes an Actor.
+type Actor struct{ User, IP string }
+
 // AuditRecord is the audit log's record of a command or a part of it: who did what to which object. It never
 // contains contents, passwords or tokens. Each domain provides the records for its commands.
 type AuditRecord struct {

@@ -20,7 +20,7 @@ import (
 //
 // Call CheckRow for each row first, and keep the contents of one call within about 1 MiB.
 func (s *Service) Adopt(ctx context.Context, by Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
-	m, seal := &configpb.Adopt{Replace: replace, Actor: by.pb(), AtMs: clock.Millis(s.clock)}, s.sealer()
+	m, seal := &configpb.Adopt{Replace: replace, Actor: actorPB(by), AtMs: clock.Millis(s.clock)}, s.sealer()
 	for _, c := range rows {
 		row := &configpb.Adopt_Row{}
 		switch c := c.(type) {
@@ -115,7 +115,7 @@ func formalPB(e *Entry) *configpb.Adopt_Content {
 	return &configpb.Adopt_Content{
 		CreatedMs: e.CreatedMs, Revision: e.Revision,
 		Publish: &configpb.Publish{
-			Key: keyPB(e.Key), Content: e.Content, Md5: e.MD5, Actor: Actor{e.SrcUser, e.SrcIP}.pb(), AtMs: e.ModifiedMs, Attributes: a.pb(0),
+			Key: keyPB(e.Key), Content: e.Content, Md5: e.MD5, Actor: actorPB(Actor{e.SrcUser, e.SrcIP}), AtMs: e.ModifiedMs, Attributes: a.pb(0),
 		},
 	}
 }
@@ -124,7 +124,7 @@ func grayRowPB(g *Gray) *configpb.Adopt_Content {
 	return &configpb.Adopt_Content{
 		CreatedMs: g.CreatedMs, Revision: g.Revision,
 		Publish: &configpb.Publish{
-			Key: keyPB(g.Key), Content: g.Content, Md5: g.MD5, Actor: Actor{g.SrcUser, g.SrcIP}.pb(), AtMs: g.ModifiedMs,
+			Key: keyPB(g.Key), Content: g.Content, Md5: g.MD5, Actor: actorPB(Actor{g.SrcUser, g.SrcIP}), AtMs: g.ModifiedMs,
 			Attributes: &configpb.Attributes{AppName: &g.AppName, EncryptedDataKey: g.EncryptedDataKey},
 			Gray:       &configpb.Gray{Name: g.Name, Type: g.Rule.Type, Version: g.Rule.Version, Expr: g.Rule.Expr, Priority: g.Rule.Priority},
 		},
@@ -142,7 +142,7 @@ func capacityPB(c *Capacity) *configpb.Adopt_Limits {
 func historyPB(h *History) *configpb.Adopt_Past {
 	return &configpb.Adopt_Past{
 		Key: keyPB(h.Key), Revision: h.Revision, Content: h.Content, Md5: h.MD5, AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey,
-		Actor: Actor{h.SrcUser, h.SrcIP}.pb(), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.ExtInfo,
+		Actor: actorPB(Actor{h.SrcUser, h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.ExtInfo,
 		CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Held: h.ConfigID != 0,
 	}
 }

@@ -85,7 +85,7 @@ func (s *Service) setItem(ctx context.Context, by Actor, i *SetItem, id string, 
 		note := i.Note
 		note.Set = id
 		return &configpb.ChangeSet_Item{
-			Remove:     &configpb.Remove{Key: keyPB(i.Remove), Actor: by.pb(), AtMs: atMs, Note: note.pb()},
+			Remove:     &configpb.Remove{Key: keyPB(i.Remove), Actor: actorPB(by), AtMs: atMs, Note: note.pb()},
 			IfRevision: i.IfRevision,
 		}, i.Note.check()
 	}
@@ -232,19 +232,9 @@ func (vs *Versions) setRows(ctx context.Context, id string) (rows []*History, er
 	return rows, err
 }
 
-// RevertSet undoes all changes of a change set as a new set: it restores what they replaced and deletes what they
-// created. Canaries that ended with a deleted configuration are not restored. If any of the configurations has changed
-// since, nothing changes, and RevertSet returns a Conflict fault (CodeCAS) that names it. It returns a NotFound fault if
-// the set is unknown, and the errors of ChangeSet.
-func (s *Service) RevertSet(ctx context.Context, by Actor, id, comment string) ([]Outcome, error) {
-	items, err := s.RevertItems(ctx, id, comment)
-	if err != nil {
-		return nil, err
-	}
-	return s.ChangeSet(ctx, by, items)
-}
-
-// RevertItems returns the items of the change set that RevertSet would publish, or the fault that it would return.
+// RevertItems returns the change set that undoes another: it restores what that replaced and deletes what it created.
+// Canaries that ended with a deleted configuration are not restored. It returns a Conflict fault (CodeCAS) that names the
+// configurations that have changed since, and a NotFound fault if the set is unknown.
 func (s *Service) RevertItems(ctx context.Context, id, comment string) ([]SetItem, error) {
 	rows, err := s.Versions.setRows(ctx, id)
 	if err != nil {
@@ -270,9 +260,10 @@ func (s *Service) RevertItems(ctx context.Context, id, comment string) ([]SetIte
 			return nil, err
 		}
 		if full == nil {
-			return nil, revisionNotFound(row.Key, row.Revision)
+			return nil, fault.New(fault.NotFound, "revision %d of %s is no longer available", row.Revision, row.Key)
 		}
-		request := s.Versions.bodyOf(full).request(row.Key, "", note)
+		was := s.Versions.BodyOf(full)
+		request := PublishRequest{Key: row.Key, Content: was.Content, Attributes: was.Attributes, Note: note}
 		if row.Op == OpUpdate {
 			request.IfRevision = row.Revision
 		}

@@ -248,7 +248,7 @@ func checkCAS(p *configpb.Publish, exists bool, current string, revision uint64)
 	if p.CasMd5 == "" || !exists || current == "" || current == p.CasMd5 {
 		return nil
 	}
-	return fault.New(fault.Conflict, "Cas publish fail, server md5 may have changed.").WithCode(CodeCAS)
+	return ErrCAS
 }
 
 func (e *Entry) md5() string {

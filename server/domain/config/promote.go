@@ -22,32 +22,12 @@ func (s *Service) PromoteGray(ctx context.Context, by Actor, k Key, grayName str
 	if note.Kind == "" {
 		note.Kind = NotePromote
 	}
-	err := checkKey(k)
-	if err == nil {
-		err = note.check()
-	}
-	if err == nil {
-		err = checkGrayName(grayName)
-	}
-	if err == nil {
-		err = s.Secrets.checkLoneCanary(ctx, k)
-	}
-	it := s.state.Get(k)
-	if g := it.Gray(grayName); err == nil && g != nil {
-		r := PublishRequest{Key: k, Content: g.Content, Keep: AllFields}
-		if g.Opaque() {
-			r.EncryptedDataKey = g.EncryptedDataKey
-		}
-		if err = s.Secrets.checkPromotion(ctx, it, g); err == nil {
-			err = s.validate(ctx, &r)
-		}
-	}
-	if err != nil {
+	if err := CheckRemoval(k, grayName, note); err != nil {
 		s.refused.Add(1)
 		return Outcome{}, err
 	}
 	out, err := s.submit(ctx, KindPromote, &configpb.Promote{
-		Key: keyPB(k), GrayName: grayName, IfRevision: ifRevision, Actor: by.pb(), AtMs: clock.Millis(s.clock), Quota: s.quota, Note: note.pb(),
+		Key: keyPB(k), GrayName: grayName, IfRevision: ifRevision, Actor: actorPB(by), AtMs: clock.Millis(s.clock), Quota: s.quota, Note: note.pb(),
 	})
 	if err == nil {
 		s.published.Add(1)

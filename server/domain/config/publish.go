@@ -13,6 +13,12 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 )
 
+// AbsentMD5 is an expected MD5 that no content has. A publish that expects it fails if the content already exists.
+const AbsentMD5 = "absent"
+
+// ErrCAS refuses a publish whose expected MD5 is not that of the current content. The text is that of Nacos.
+var ErrCAS = fault.New(fault.Conflict, "Cas publish fail, server md5 may have changed.").WithCode(CodeCAS)
+
 // Publish creates or replaces the formal content of d.Key, or the canary d.Gray. It blocks until the change
 // is durable and readable on this node. It returns an Invalid fault if d is invalid, a Limited fault if the
 // content is too large (CodeTooLarge) or a quota is exceeded, a Conflict fault (CodeCAS) if the current
@@ -96,38 +102,23 @@ func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRe
 }
 
 // skipped returns the batch item for a configuration that exists and is therefore left unchanged. The item has no
-// content, because content would need validation and an approval. If the configuration was deleted in the meantime,
+// content, which keeps the command small. If the configuration was deleted in the meantime,
 // the item is rejected, and PublishMany retries it with its content.
 func skipped(by Actor, e *Entry) *configpb.Publish {
-	return &configpb.Publish{Key: keyPB(e.Key), Actor: by.pb(), IfRevision: e.Revision}
+	return &configpb.Publish{Key: keyPB(e.Key), Actor: actorPB(by), IfRevision: e.Revision}
 }
 
 // Check validates d like Publish, but skips checks that depend on the current state, such as quotas.
 func (s *Service) Check(d PublishRequest) error { return s.check(&d) }
 
-// Prepare replaces placeholders for secrets in d, and validates it like Publish. It skips the checks that are made when the
-// change is applied, such as quotas.
-func (s *Service) Prepare(ctx context.Context, d *PublishRequest) error {
-	if err := s.Secrets.PutBack(d); err != nil {
-		return err
-	}
-	if err := s.check(d); err != nil {
-		return err
-	}
-	if err := s.Secrets.CheckReader(ctx, d); err != nil {
-		return err
-	}
-	return s.validate(ctx, d)
-}
-
 func (s *Service) publishCommand(ctx context.Context, by Actor, d *PublishRequest, seal *sealer) (*configpb.Publish, error) {
-	if err := s.Prepare(ctx, d); err != nil {
+	if err := s.check(d); err != nil {
 		return nil, err
 	}
 	current := s.state.Get(d.Key)
 	clientKey, content := d.forPlugin(current)
 	p := &configpb.Publish{
-		Key: keyPB(d.Key), Content: content, Md5: MD5(content), Actor: by.pb(), AtMs: clock.Millis(s.clock), CasMd5: d.CASMD5, IfRevision: d.IfRevision, Quota: s.quota, Note: d.Note.pb(),
+		Key: keyPB(d.Key), Content: content, Md5: MD5(content), Actor: actorPB(by), AtMs: clock.Millis(s.clock), CasMd5: d.CASMD5, IfRevision: d.IfRevision, Quota: s.quota, Note: d.Note.pb(),
 		Attributes: d.log(current),
 	}
 	p.Attributes.EncryptedDataKey = clientKey
@@ -204,46 +195,4 @@ func (d *PublishRequest) checkGray() error {
 		return nil // this server already stored the rule, possibly imported from another server
 	}
 	return g.Rule.Check()
-}
-
-// PublishEach is like PublishMany, but the requests are independent: if one of them is refused, its outcome
-// has the Fault, and the others are still published, in several commands. After any other error, PublishEach
-// returns the outcomes so far and the error.
-func (s *Service) PublishEach(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent) ([]Outcome, error) {
-	outs, err := s.PublishMany(ctx, by, drafts, policy)
-	var refused *fault.Error
-	if !errors.As(err, &refused) || refused.Kind != fault.Invalid && refused.Kind != fault.Conflict {
-		return outs, err
-	}
-	if len(drafts) == 1 {
-		return []Outcome{{Fault: refused}}, nil
-	}
-	half := len(drafts) / 2
-	if outs, err = s.PublishEach(ctx, by, drafts[:half], policy); err != nil {
-		return outs, err
-	}
-	if policy == Abort && slices.ContainsFunc(outs, func(o Outcome) bool { return o.Skipped }) {
-		for range drafts[half:] {
-			outs = append(outs, Outcome{Skipped: true})
-		}
-		return outs, nil
-	}
-	rest, err := s.PublishEach(ctx, by, drafts[half:], policy)
-	return append(outs, rest...), err
-}
-
-// validate calls Options.Validate with the attributes that the configuration will have.
-func (s *Service) validate(ctx context.Context, d *PublishRequest) error {
-	if s.opts.Validate == nil || s.opts.HasRules != nil && !s.opts.HasRules(d.Key) {
-		return nil
-	}
-	r := *d
-	if current := s.state.Get(d.Key); current.hasFormal() {
-		keep := d.Keep
-		if d.Gray != nil { // a canary inherits the configuration's other attributes
-			keep = AllFields
-		}
-		r.Attributes.Copy(keep&AllFields, &current.Formal.Attributes)
-	}
-	return s.opts.Validate(ctx, &r)
 }

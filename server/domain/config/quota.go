@@ -138,7 +138,7 @@ func (s *Service) SetCapacity(ctx context.Context, by Actor, namespace, group st
 }
 
 func (s *Service) setCapacity(ctx context.Context, by Actor, namespace, group string, l CapacityLimits) (*Capacity, error) {
-	m := &configpb.SetCapacity{Quota: l.Quota, MaxSize: l.MaxSize, MaxAggrCount: l.MaxAggrCount, MaxAggrSize: l.MaxAggrSize, AtMs: clock.Millis(s.clock), Actor: by.pb()}
+	m := &configpb.SetCapacity{Quota: l.Quota, MaxSize: l.MaxSize, MaxAggrCount: l.MaxAggrCount, MaxAggrSize: l.MaxAggrSize, AtMs: clock.Millis(s.clock), Actor: actorPB(by)}
 	if namespace != "" {
 		m.Of = &configpb.SetCapacity_Namespace{Namespace: namespace}
 	} else {
@@ -146,4 +146,36 @@ func (s *Service) setCapacity(ctx context.Context, by Actor, namespace, group st
 	}
 	out, err := s.submit(ctx, KindSetCapacity, m)
 	return out.Capacity, err
+}
+
+// Room finds out which changes the quotas would refuse, without making them.
+type Room struct {
+	service *Service
+	added   setRoom
+}
+
+// NewRoom returns a Room that starts from the current configurations.
+func (s *Service) NewRoom() *Room {
+	return &Room{service: s, added: setRoom{decision: &decision{State: s.state}, added: make(map[capacityKey]int64)}}
+}
+
+// Assume counts n more configurations in the namespace and group of k, or fewer if n is negative.
+func (r *Room) Assume(k Key, n int64) { r.added.add(k, n) }
+
+// Take returns a fault if a change exceeds a quota. Otherwise, it counts the change.
+func (r *Room) Take(item SetItem) error {
+	s, k := r.service, item.Key()
+	now := s.state.Get(k)
+	if item.Publish == nil || item.Publish.Gray != nil {
+		if item.Publish == nil && now.hasFormal() {
+			r.added.add(k, -1)
+		}
+		return nil
+	}
+	_, content := item.Publish.forPlugin(now)
+	f := s.state.checkQuota(k, s.quota, len(content), false)
+	if f == nil && !now.hasFormal() {
+		f = r.added.insert(k, s.quota)
+	}
+	return Outcome{Fault: f}.Err()
 }

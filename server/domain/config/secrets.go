@@ -41,8 +41,29 @@ func (s *Secrets) HidesVersions(ctx context.Context, k Key) (bool, error) {
 	if s.service.state.Get(k).hasFormal() {
 		return s.IsSecret(k), nil
 	}
+	last, err := s.LastAttributes(ctx, k)
+	return last.IsSecret(), err
+}
+
+// LastAttributes returns the attributes that a deleted configuration had last. They are zero if its history is empty.
+func (s *Secrets) LastAttributes(ctx context.Context, k Key) (Attributes, error) {
 	ends, err := s.service.Queries.HistoryEnds(ctx, k)
-	return slices.ContainsFunc(ends, func(e HistoryEnds) bool { return e.Newest.GrayName == "" && e.Newest.body().IsSecret() }), err
+	for _, e := range ends {
+		if e.Newest.GrayName == "" {
+			return e.Newest.body().Attributes, err
+		}
+	}
+	return Attributes{}, err
+}
+
+// HideText returns the content of a version of k with its secrets replaced by placeholders. typ is the type of the
+// configuration, which a canary may not have. The result is cached unless md5 is "".
+func (s *Secrets) HideText(k Key, canary bool, typ, md5 string, content []byte) []byte {
+	t := formatOf(k, typ, content)
+	if canary {
+		t = mask.Either(t)
+	}
+	return s.hidden.get(s.service.opts.Secrets, t, md5, content)
 }
 
 // Hide returns a content of k with its secrets replaced by placeholders. typ is the type of the configuration.
@@ -74,7 +95,7 @@ func (s *Secrets) HideVersion(ctx context.Context, k Key, b *Body) ([]byte, erro
 
 // HideHistory is like HideVersion for a row of the history.
 func (s *Secrets) HideHistory(ctx context.Context, h *History) ([]byte, error) {
-	return s.HideVersion(ctx, h.Key, s.service.Versions.bodyOf(h))
+	return s.HideVersion(ctx, h.Key, s.service.Versions.BodyOf(h))
 }
 
 // HidePair is like Hide for two versions that are compared. Secrets that differ have different placeholders. typ is ""
@@ -218,8 +239,7 @@ func (h *hiddenContents) get(rules *mask.Rules, t format.Type, md5 string, conte
 
 // PutBack replaces the placeholders in a request's content with the published secrets that have the same keys. If
 // the request has no precondition, PutBack adds one, so that the publish fails if the published version changes
-// first. It returns an Invalid fault with the code mask.CodeHidden if a placeholder can't be replaced. All methods
-// that publish call it.
+// first. It returns an Invalid fault with the code mask.CodeHidden if a placeholder can't be replaced.
 func (s *Secrets) PutBack(d *PublishRequest) error {
 	if !mask.Has(d.Content) {
 		return nil
@@ -258,62 +278,6 @@ func (s *Secrets) PutBack(d *PublishRequest) error {
 	return nil
 }
 
-// CheckReader returns an Invalid fault if d would reveal secrets to an author who may not read them. Two changes
-// can do that: removing TagSecret, which makes old versions readable, and changing the schema attribute, whose
-// validation results can reveal hidden values. A deleted configuration is checked like an existing one. Approval
-// requests are checked when they are opened, not when they are published.
-func (s *Secrets) CheckReader(ctx context.Context, d *PublishRequest) error {
-	if d.Gray != nil || d.Note.Request != 0 || s.service.opts.ReadsSecrets == nil || s.service.opts.ReadsSecrets(ctx, d.Key) {
-		return nil
-	}
-	var before Attributes
-	if it := s.service.state.Get(d.Key); it.hasFormal() {
-		before = it.Formal.Attributes
-	} else {
-		ends, err := s.service.Queries.HistoryEnds(ctx, d.Key)
-		if err != nil || len(ends) == 0 {
-			return err
-		}
-		for _, e := range ends {
-			if e.Newest.GrayName == "" {
-				before = e.Newest.body().Attributes
-			}
-		}
-		if before.IsSecret() && d.Keep&FieldTags != 0 {
-			d.Give(FieldTags, TagSecret) // the author sent no tags
-		}
-	}
-	problem := ""
-	switch own := d.Get(FieldSchema); {
-	case d.Keep&FieldTags == 0 && before.IsSecret() && !d.IsSecret():
-		problem = "the tag " + TagSecret + " can only be removed with the permission to read the content"
-	case d.Keep&FieldSchema == 0 && own != "" && own != before.Get(FieldSchema) && s.service.opts.OwnSchema != nil && s.service.opts.OwnSchema(d.Key):
-		problem = "the attribute schema is a validation rule, which can only be changed with the permission to read the content"
-	default:
-		return nil
-	}
-	return fault.New(fault.Invalid, "%s: %s", d.Key.DataID, problem).WithCode(mask.CodeHidden)
-}
-
-// checkLoneCanary is like CheckReader, for restoring or promoting a canary whose configuration doesn't exist. Old
-// versions may be entirely secret, and a promotion would create a configuration without the tag that hides them.
-func (s *Secrets) checkLoneCanary(ctx context.Context, k Key) error {
-	if s.service.state.Get(k).hasFormal() {
-		return nil
-	}
-	return s.CheckReader(ctx, &PublishRequest{Key: k})
-}
-
-// checkPromotion returns an Invalid fault if promoting the canary g would reveal its secrets to an author who may
-// not read them. This happens if the configuration's type has changed to one in which the secrets aren't detected.
-func (s *Secrets) checkPromotion(ctx context.Context, it *Item, g *Gray) error {
-	if s.service.opts.ReadsSecrets == nil || s.service.opts.ReadsSecrets(ctx, g.Key) || bytes.Equal(s.HideGray(it, g), s.Hide(g.Key, it.formalType(), g.Content)) {
-		return nil
-	}
-	return fault.New(fault.Invalid, "%s: the type %s doesn't hide all secrets of the canary %s; change the type, or let a user promote it who may read the content",
-		g.Key.DataID, it.formalType(), g.Name).WithCode(mask.CodeHidden)
-}
-
 // Complete returns content with its placeholders replaced as by PutBack, for checks that need the real values. If
 // that fails, it returns content unchanged.
 func (s *Secrets) Complete(k Key, typ string, content []byte) []byte {
@@ -322,16 +286,6 @@ func (s *Secrets) Complete(k Key, typ string, content []byte) []byte {
 		return content
 	}
 	return d.Content
-}
-
-// ShownMD5 returns an MD5 of the configuration k in the form that the user of ctx may see. Users for whom secrets
-// are hidden get a keyed checksum instead, because the real MD5 would let them brute-force a short secret. Equal
-// contents have equal checksums.
-func (s *Secrets) ShownMD5(ctx context.Context, k Key, md5 string) string {
-	if md5 == "" || s.service.opts.SeesMD5s == nil || s.service.opts.SeesMD5s(ctx, k) {
-		return md5
-	}
-	return s.BlindMD5(md5)
 }
 
 // BlindMD5 returns the checksum that users get instead of an MD5 if they may not read secrets.
@@ -349,21 +303,4 @@ func (s *Secrets) BlindMD5(md5 string) string {
 	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte("checksum " + md5))
 	return hex.EncodeToString(mac.Sum(nil)[:16])
-}
-
-// ExpectedMD5 is the reverse of ShownMD5: it converts the checksum that the user of ctx sent to the MD5 for a
-// compare-and-set publish.
-func (s *Secrets) ExpectedMD5(ctx context.Context, k Key, shown string) string {
-	it := s.service.state.Get(k)
-	if shown == "" || !it.hasFormal() {
-		return shown
-	}
-	switch now := s.ShownMD5(ctx, k, it.Formal.MD5); now {
-	case it.Formal.MD5:
-		return shown
-	case shown:
-		return it.Formal.MD5
-	default:
-		return "another" // no match, even if the user guessed the real MD5
-	}
 }

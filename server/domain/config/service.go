@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"context"
 	"crypto/md5"
 	"encoding/hex"
@@ -20,12 +21,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
-// Actor is the author of a change. History and the audit log record it, so every function that changes
-// something takes an Actor.
-type Actor struct {
-	User string
-	IP   string
-}
+// Actor is the author of a change.
+type Actor = journal.Actor
 
 // GrayTarget makes a PublishRequest publish a canary with this name and rule instead of the formal content.
 type GrayTarget struct {
@@ -82,33 +79,18 @@ type Options struct {
 	Retention time.Duration
 	// Quota has the default quotas and enables their enforcement.
 	Quota Quota
-	// Validate, if not nil, is called for each content that is published, with its complete attributes, before the
-	// command is submitted. It returns a fault that refuses the content.
-	Validate func(context.Context, *PublishRequest) error
-	// HasRules, if not nil, reports whether Validate must be called for a configuration.
-	HasRules func(Key) bool
 	// Keyring encrypts stored contents. Nil stores them unencrypted.
 	Keyring *secret.Keyring
 	// Secrets has the rules that decide which values are masked. Default: mask.Default.
 	Secrets *mask.Rules
-	// ReadsSecrets reports whether the user who sent a request may read the secrets of a configuration. Nil means always.
-	ReadsSecrets func(context.Context, Key) bool
-	// SeesMD5s reports whether the user who sent a request gets the MD5s of a configuration. Nil means always.
-	SeesMD5s func(context.Context, Key) bool
 	// ChecksumKey returns the key for the checksums that users get if they may not see MD5s. It is the same on all
 	// nodes.
 	ChecksumKey func() []byte
-	// OwnSchema, if not nil, reports whether a validation rule uses the schema attribute of a configuration.
-	OwnSchema func(Key) bool
 	// Changed lists callbacks that run in order whenever a key's MD5 changes for any client, after the change is
 	// visible to readers. They run on the goroutine that applies commands, and must not block.
 	Changed []func(key Key, before, after *Item)
 	// Stored is called like Changed, but for every change, even if only attributes changed. It may be nil.
 	Stored func(key Key, before, after *Item)
-	// Unapproved, if not nil, is called before each change that is not part of an approved request. `needed`
-	// reports whether the change requires an approval. If it does and err is not nil, the change is rejected with
-	// err. If it does and err is nil, the change is recorded as an emergency with the returned reason.
-	Unapproved func(context.Context, Unapproved) (reason string, needed bool, err error)
 	// OnEvent, if not nil, is called for each publish and removal. It runs on the goroutine that applies
 	// commands, and must not block.
 	OnEvent func(Event)
@@ -288,7 +270,7 @@ func MD5(content []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func (a Actor) pb() *configpb.Actor { return &configpb.Actor{User: a.User, Ip: a.IP} }
+func actorPB(a Actor) *configpb.Actor { return &configpb.Actor{User: a.User, Ip: a.IP} }
 
 func keyPB(k Key) *configpb.Key {
 	return &configpb.Key{Namespace: k.Namespace, Group: k.Group, DataId: k.DataID}
@@ -306,71 +288,51 @@ const (
 // Remove deletes the canary grayName of k or, if grayName is empty, the formal content and all canaries. note
 // is the reason for the removal. Removing something that doesn't exist is not an error; see Outcome.Existed.
 func (s *Service) Remove(ctx context.Context, by Actor, k Key, grayName string, note Note) (Outcome, error) {
-	if err := checkKey(k); err != nil {
+	if err := CheckRemoval(k, grayName, note); err != nil {
 		return Outcome{}, err
 	}
-	if err := checkGrayName(grayName); err != nil {
-		return Outcome{}, err
-	}
-	if err := note.check(); err != nil {
-		return Outcome{}, err
-	}
-	out, err := s.submit(ctx, KindRemove, &configpb.Remove{Key: keyPB(k), GrayName: grayName, Actor: by.pb(), AtMs: clock.Millis(s.clock), Note: note.pb()})
+	out, err := s.submit(ctx, KindRemove, &configpb.Remove{Key: keyPB(k), GrayName: grayName, Actor: actorPB(by), AtMs: clock.Millis(s.clock), Note: note.pb()})
 	if err == nil && out.Revision > 0 {
 		s.removed.Add(1)
 	}
 	return out, err
 }
 
-// checkGrayName rejects canary names that can't be encoded in a command.
-func checkGrayName(name string) error {
-	if !utf8.ValidString(name) {
+// CheckRemoval returns an Invalid fault if the arguments of Remove or PromoteGray are invalid.
+func CheckRemoval(k Key, grayName string, note Note) error {
+	if !utf8.ValidString(grayName) {
 		return fault.New(fault.Invalid, "the canary name must be UTF-8")
 	}
-	return nil
+	return cmp.Or(checkKey(k), note.check())
 }
 
-// RemoveIDs deletes the configurations with these row IDs and returns how many existed. note is the reason
-// for the removal.
-func (s *Service) RemoveIDs(ctx context.Context, by Actor, ids []int64, note Note) (int, error) {
-	if err := note.check(); err != nil {
-		return 0, err
+// RemoveMany deletes configurations or canaries in one command. It uses only the key, the canary's name and the note of
+// each request, and returns one outcome for each.
+func (s *Service) RemoveMany(ctx context.Context, by Actor, list []PublishRequest) ([]Outcome, error) {
+	m := &configpb.RemoveMany{}
+	for i := range list {
+		r, gray := &list[i], ""
+		if r.Gray != nil {
+			gray = r.Gray.Name
+		}
+		if err := CheckRemoval(r.Key, gray, r.Note); err != nil {
+			return nil, err
+		}
+		m.Items = append(m.Items, &configpb.Remove{Key: keyPB(r.Key), GrayName: gray, Actor: actorPB(by), AtMs: clock.Millis(s.clock), Note: r.Note.pb()})
 	}
-	const chunk = 500
-	n := 0
-	for len(ids) > 0 {
-		part := ids[:min(chunk, len(ids))]
-		ids = ids[len(part):]
-		page, err := s.List(ctx, Filter{IDs: part, PageNo: 1, PageSize: len(part)})
-		if err != nil {
-			return n, err
-		}
-		m := &configpb.RemoveMany{}
-		for _, e := range page.Items {
-			m.Items = append(m.Items, &configpb.Remove{Key: keyPB(e.Key), Id: e.ID, Actor: by.pb(), AtMs: clock.Millis(s.clock), Note: note.pb()})
-		}
-		if len(m.Items) == 0 {
-			continue
-		}
-		out, err := s.submit(ctx, KindRemoveMany, m)
-		if err != nil {
-			return n, err
-		}
-		for _, o := range out.Items {
-			if o.Existed {
-				n++
-				s.removed.Add(1)
-			}
+	out, err := s.submit(ctx, KindRemoveMany, m)
+	for _, o := range out.Items {
+		if o.Existed {
+			s.removed.Add(1)
 		}
 	}
-	return n, nil
+	return out.Items, err
 }
+
+// CountRefusal counts a change that was refused before it reached the service.
+func (s *Service) CountRefusal() { s.refused.Add(1) }
 
 func (s *Service) submit(ctx context.Context, kind journal.Kind, m proto.Message) (Outcome, error) {
-	if err := s.checkApproval(ctx, m); err != nil {
-		s.refused.Add(1)
-		return Outcome{}, err
-	}
 	if token := journal.TokenOf(ctx); token != "" {
 		recordToken(m, token)
 	}

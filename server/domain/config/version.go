@@ -325,7 +325,7 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 				return current, nil
 			}
 			v := next.replaced()
-			v.setBody(vs.bodyOf(next))
+			v.setBody(vs.BodyOf(next))
 			return &v, nil
 		}
 		if nid, _ := HistoryRowID(revision); nid == 0 && row.Shared {
@@ -341,7 +341,7 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 			v.Known = true
 			return &v, nil
 		case row.Op == OpInsert:
-			v.setBody(vs.bodyOf(row))
+			v.setBody(vs.BodyOf(row))
 			return &v, nil
 		}
 		current := vs.state.Get(key)
@@ -351,7 +351,7 @@ func (vs *Versions) At(ctx context.Context, key Key, grayName string, revision u
 		}
 		if next != nil {
 			if next.Op != OpInsert && row.precedes(next.Was()) {
-				v.setBody(vs.bodyOf(next))
+				v.setBody(vs.BodyOf(next))
 			}
 			return &v, nil
 		}
@@ -373,7 +373,7 @@ func (vs *Versions) Replaced(ctx context.Context, key Key, grayName string, revi
 		return nil, err
 	}
 	v := row.replaced()
-	v.setBody(vs.bodyOf(row))
+	v.setBody(vs.BodyOf(row))
 	return &v, nil
 }
 
@@ -461,9 +461,9 @@ func (i *Item) bodyAt(grayName string, revision uint64) *Body {
 	return &Body{Content: e.Content, MD5: e.MD5, Attributes: e.Attributes}
 }
 
-// bodyOf returns the row's content with its attributes. Nacos before 2.5 did not store attributes in history.
-// For such a row, bodyOf uses the current attributes, or the detected type if the configuration is deleted.
-func (vs *Versions) bodyOf(h *History) *Body {
+// BodyOf returns the row's content with its attributes. Nacos before 2.5 did not store attributes in history.
+// For such a row, BodyOf uses the current attributes, or the detected type if the configuration is deleted.
+func (vs *Versions) BodyOf(h *History) *Body {
 	b := h.body()
 	if h.ExtInfo != "" || h.GrayName != "" {
 		return b

@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 type requiredPermission struct {
@@ -189,6 +190,12 @@ func (s *Server) authFailure(typ string, err error) reply {
 		return s.fail(typedFailure(typ, codeDenied, text))
 	}
 	return s.fault(typ, err)
+}
+
+// caller returns the sender of a request. `claimed` is the unverified name in the request, which counts only if
+// authentication is off.
+func (s *Server) caller(ctx context.Context, c *Conn, claimed string) ops.Caller {
+	return s.cfg.Ops.CallerOf(auth.UserOf(ctx), ops.Origin{IP: c.Client.IP, Via: journal.ByGRPC, Operator: claimed})
 }
 
 // operatorName returns the name of the authenticated user who sent a request. If authentication is off, it returns

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 func registerConfigs(s *Server) {
@@ -194,7 +195,7 @@ func (s *Server) publish(ctx context.Context, c *Conn, m *payload.Message) reply
 	}
 	more.target()
 	more.Key, more.Content, more.CASMD5 = n.key(), content, strings.TrimSpace(more.CASMD5)
-	if _, err := s.cfg.Configs.Publish(ctx, config.Actor{User: operatorName(ctx, more.srcUser), IP: c.Client.IP}, more.PublishRequest); err != nil {
+	if _, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, more.srcUser), ops.Change{PublishRequest: more.PublishRequest}); err != nil {
 		return s.fault(typ, err)
 	}
 	return published
@@ -255,7 +256,7 @@ func (s *Server) remove(ctx context.Context, c *Conn, m *payload.Message) reply 
 		return s.fail(r)
 	}
 	gray := strings.TrimSpace(tag)
-	out, err := s.cfg.Configs.Remove(ctx, config.Actor{User: operatorName(ctx, ""), IP: c.Client.IP}, n.key(), gray, config.Note{})
+	out, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, ""), ops.Removal(n.key(), gray, config.Note{}))
 	switch {
 	case err != nil:
 		return s.fault(typ, err)

@@ -27,6 +27,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/edge/rpc/transport"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Limits restrict what clients may use. Zero values mean the defaults.
@@ -44,6 +45,7 @@ type Limits struct {
 // Config holds the dependencies and settings of a Server. Configs, Ledger, Fuzzy, Naming, Locks, Clock, Log
 // and Ready are required.
 type Config struct {
+	Ops     *ops.Ops
 	Configs *config.Service
 	Ledger  *delivery.Ledger
 	Fuzzy   *fuzzy.Index[config.Key]

@@ -6,13 +6,11 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -32,6 +30,8 @@ type Config struct {
 	Requests *review.Service
 	Users    *auth.Service
 	Clock    clock.Clock
+	// Validate returns a fault if a content breaks a validation rule.
+	Validate func(context.Context, *config.PublishRequest) error
 	// Strong blocks until this node has applied everything that any node acknowledged before the call.
 	Strong func(context.Context) error
 }
@@ -46,62 +46,16 @@ type Service struct {
 // New returns a service. Its dependencies may still be incomplete.
 func New(c Config) *Service { return &Service{Service: c.Requests, cfg: c} }
 
-type reasonKey struct{}
-
-// WithReason returns a context that carries the user's reason for publishing without an approval.
-func WithReason(ctx context.Context, reason string) context.Context {
-	return context.WithValue(ctx, reasonKey{}, reason)
-}
-
-// Unapproved implements config.Options.Unapproved. In a namespace that requires approval, an unapproved change
-// needs the permission auth.Emergency, and console users must also give a reason. No approval is needed to stop a
-// canary, or to publish, widen or promote a canary whose content was already approved.
-func (s *Service) Unapproved(ctx context.Context, c config.Unapproved) (reason string, needed bool, err error) {
-	if !s.Requires(c.Key.Namespace) {
-		return "", false, nil
-	}
-	now := s.cfg.Configs.Item(c.Key)
-	// Another node may already have the canary, but this node needs its content for the check.
-	if c.Promote && c.MD5 == "" {
-		return "", false, fault.New(fault.NotFound, "%s has no canary %s", c.Key, c.Gray)
-	}
-	if c.Gray != "" && (c.MD5 == "" && now != nil && now.Formal != nil || s.wasApproved(c, now)) {
-		return "", false, nil
-	}
-	u := auth.UserOf(ctx)
-	if on := auth.OfConfig(c.Key); !s.cfg.Users.May(u, auth.Emergency, on) || !s.cfg.Users.May(u, auth.Write, on) {
-		return "", true, fault.New(fault.Denied, "changes in namespace %s require an approval: request one in the console, "+
-			"with POST /nacre/v1/requests or with nacre apply --request; only users with the permission e can publish without it", c.Key.Namespace).
-			WithCode(CodeRequired)
-	}
-	if reason = strings.TrimSpace(c.Comment); reason == "" {
-		given, _ := ctx.Value(reasonKey{}).(string)
-		reason = strings.TrimSpace(given)
-	}
-	if reason == "" && journal.SourceOf(ctx) == journal.ByConsole {
-		return "", true, fault.New(fault.Invalid, "changes in namespace %s require an approval; to publish without it, enter the reason", c.Key.Namespace).
-			WithCode(CodeReason)
-	}
-	return reason, true, nil
-}
-
-// wasApproved reports whether the content of a canary was approved, and the regular (non-canary) content hasn't
+// WasApproved reports whether a content of k was approved, and the regular (non-canary) content hasn't
 // changed since.
-func (s *Service) wasApproved(c config.Unapproved, now *config.Item) bool {
-	base, clear := revisionOf(now), c.MD5
-	if now != nil {
-		for _, g := range now.Grays {
-			if g.MD5 == c.MD5 && g.Sealing.Plugin { // the MD5 is that of the plugin-encrypted text
-				clear = config.MD5(g.Content)
-			}
-		}
-	}
+func (s *Service) WasApproved(k config.Key, md5 string) bool {
+	base := revisionOf(s.cfg.Configs.Item(k))
 	for _, r := range s.All() {
-		if r.Namespace != c.Key.Namespace || r.Reviewer == "" || r.Status == review.Rejected || r.Status == review.Withdrawn {
+		if r.Namespace != k.Namespace || r.Reviewer == "" || r.Status == review.Rejected || r.Status == review.Withdrawn {
 			continue
 		}
 		for i := range r.Items {
-			if it := &r.Items[i]; c.MD5 != "" && (it.MD5 == c.MD5 || it.MD5 == clear) && it.Base == base && r.Key(it) == c.Key {
+			if it := &r.Items[i]; it.MD5 == md5 && it.Base == base && r.Key(it) == k {
 				return true
 			}
 		}
@@ -131,8 +85,8 @@ type Draft struct {
 	// PublishMs is when to publish, 0 for no fixed time.
 	PublishMs int64
 	// Direct schedules the changes without an approval. It needs the same permissions as publishing them now.
-	Direct bool
-	Items  []config.SetItem
+	Direct, Emergency bool
+	Items             []config.SetItem
 	// Reuse, if set, lets Ask return an existing open request with the same changes instead of opening a duplicate.
 	// The function reports whether the author may reuse the given request.
 	Reuse func(*review.Request) bool
@@ -144,12 +98,12 @@ func (s *Service) Ask(ctx context.Context, by config.Actor, d *Draft) (*review.R
 	if n := utf8.RuneCountInString(d.Title); n > config.MaxComment {
 		return nil, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", n, config.MaxComment)
 	}
-	r := &review.Request{Namespace: d.Namespace, Author: by.User, Title: d.Title, PublishMs: d.PublishMs, Direct: d.Direct}
+	r := &review.Request{Namespace: d.Namespace, Author: by.User, Title: d.Title, PublishMs: d.PublishMs, Direct: d.Direct, Emergency: d.Emergency}
 	seen, bases := make(map[config.Key]bool, len(d.Items)), make([]string, len(d.Items))
 	for i := range d.Items {
 		k := d.Items[i].Key()
 		now := s.cfg.Configs.Item(k)
-		item, err := s.itemOf(ctx, &d.Items[i], now)
+		item, err := itemOf(&d.Items[i], now)
 		if err != nil {
 			return nil, err
 		}
@@ -159,14 +113,6 @@ func (s *Service) Ask(ctx context.Context, by config.Actor, d *Draft) (*review.R
 		}
 		seen[k] = true
 		r.Items = append(r.Items, item)
-		if d.Direct {
-			c := config.Unapproved{Key: k, Gray: item.Gray, MD5: item.MD5, Comment: d.Title}
-			_, needed, err := s.Unapproved(ctx, c)
-			if err != nil {
-				return nil, err
-			}
-			r.Emergency = r.Emergency || needed
-		}
 	}
 	if d.Direct && by.User != "" { // the caller checks nothing if authentication is off
 		if f := s.checkAuthor(r); f != nil {
@@ -211,14 +157,11 @@ func (s *Service) findSame(ctx context.Context, r *review.Request, contents []by
 
 // itemOf validates the change to one configuration and returns its description. `now` is the configuration's
 // current state.
-func (s *Service) itemOf(ctx context.Context, i *config.SetItem, now *config.Item) (review.Item, error) {
+func itemOf(i *config.SetItem, now *config.Item) (review.Item, error) {
 	k, base := i.Key(), revisionOf(now)
 	out := review.Item{Group: k.Group, DataID: k.DataID, Base: base, Remove: i.Publish == nil}
 	expected := i.IfRevision
 	if p := i.Publish; p != nil {
-		if err := s.cfg.Configs.Prepare(ctx, p); err != nil {
-			return out, err
-		}
 		if out.MD5, out.Size, expected = config.MD5(p.Content), int64(len(p.Content)), p.IfRevision; p.Gray != nil {
 			out.Gray, expected, p.IfRevision = p.Gray.Name, 0, 0
 			if g := now.Gray(out.Gray); g != nil {

@@ -122,6 +122,13 @@ func isTemporary(f *fault.Error) bool {
 // submit publishes the changes and returns the ID of the change set, "" for a canary.
 func (s *Service) submit(ctx context.Context, by config.Actor, items []config.SetItem) (set string, err error) {
 	ctx = journal.WithToken(ctx, "") // attributed to the author, not the publisher's token
+	for _, item := range items {
+		if item.Publish != nil {
+			if err := s.cfg.Validate(ctx, item.Publish); err != nil {
+				return "", err
+			}
+		}
+	}
 	if p := items[0].Publish; p != nil && p.Gray != nil {
 		if p.IfRevision == 0 && s.cfg.Configs.Item(p.Key).Gray(p.Gray.Name) != nil { // 0 would replace any canary
 			return "", staleFault([]config.Key{p.Key})

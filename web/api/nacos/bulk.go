@@ -4,19 +4,15 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
-	"log/slog"
+	"io"
 	"mime/multipart"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -173,51 +169,19 @@ func unknownItems(r importexport.Report, texts UnknownTexts) []UnknownItem {
 	return out
 }
 
-// SendExport streams entries as a ZIP file. The status is sent before the ZIP is written, so later errors can
-// only be logged.
-func (d *Deps) SendExport(c *fiber.Ctx, contentType string, entries []*config.Entry, form importexport.Form) error {
-	if d.OnAction != nil && len(entries) > 0 {
-		r := ExportRecord(entries)
-		if r.IP = d.ClientIP(c); UserOf(c) != nil {
-			r.User = UserOf(c).Name
-		}
-		r.Token = journal.TokenOf(c.UserContext())
-		d.OnAction(journal.SourceOf(c.UserContext()), r, nil)
-	}
-	return SendZIP(c, d.Clock, d.Log, contentType, entries, form)
-}
-
-// ExportRecord returns the audit record for an export; the caller adds the user. Exports are audited because the
-// file can contain plaintext secrets.
-func ExportRecord(entries []*config.Entry) journal.AuditRecord {
-	k := entries[0].Key
-	if len(entries) == 1 {
-		return journal.AuditRecord{Action: "config.export", Namespace: k.Namespace, Group: k.Group, Name: k.DataID}
-	}
-	r := journal.AuditRecord{Action: "config.export", Namespace: k.Namespace, Part: strconv.Itoa(len(entries)) + " configurations"}
-	if slices.ContainsFunc(entries, func(e *config.Entry) bool { return e.Key.Namespace != k.Namespace }) {
-		r.Namespace = ""
-	}
-	return r
-}
-
-// SendZIP is like SendExport, but for handlers outside the API. Those have no Deps and write the audit record
-// themselves.
-func SendZIP(c *fiber.Ctx, now clock.Clock, log *slog.Logger, contentType string, entries []*config.Entry, form importexport.Form) error {
-	setType(c, contentType)
-	at := now.Now()
-	c.Set(fiber.HeaderContentDisposition, "attachment;filename="+importexport.FileName(at))
-	c.Context().SetBodyStreamWriter(func(w *bufio.Writer) { writeExport(log, w, entries, form, at) })
-	return nil
-}
-
-func writeExport(log *slog.Logger, w *bufio.Writer, entries []*config.Entry, form importexport.Form, at time.Time) {
-	left, err := importexport.Write(w, entries, form, at)
+// SendExport streams the selected configurations as a ZIP file. `action` is the permission that they need.
+func (d *Deps) SendExport(c *fiber.Ctx, contentType, action string, sel importexport.Selection, form importexport.Form) error {
+	list, err := d.Ops.Configs.Select(c.UserContext(), d.Caller(c), action, sel)
 	if err != nil {
-		log.Warn("export incomplete", "error", err)
-		return
+		return err
 	}
-	for _, k := range left {
-		log.Warn("export skipped a configuration with a duplicate or unsafe name", "config", k.String())
-	}
+	return SendZIP(c, d.Clock, contentType, d.Ops.Configs.Export(d.Caller(c), list, form))
+}
+
+// SendZIP streams an export. The status is sent before the ZIP is written, so later errors can only be logged.
+func SendZIP(c *fiber.Ctx, now clock.Clock, contentType string, write func(io.Writer)) error {
+	setType(c, contentType)
+	c.Set(fiber.HeaderContentDisposition, "attachment;filename="+importexport.FileName(now.Now()))
+	c.Context().SetBodyStreamWriter(func(w *bufio.Writer) { write(w) })
+	return nil
 }

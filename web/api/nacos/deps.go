@@ -13,9 +13,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
 )
@@ -34,7 +34,7 @@ type Deps struct {
 	Machine    *machine.Meter
 	Namespaces *namespace.Service
 	Users      *auth.Service
-	Transfer   *importexport.Service
+	Ops        *ops.Ops
 	Clock      clock.Clock
 	Log        *slog.Logger
 	Switches   Switches

@@ -2,7 +2,6 @@ package nacos
 
 import (
 	"cmp"
-	"context"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // PublishRequest converts the parameters and headers of a publish. The content is valid until the handler
@@ -66,6 +66,12 @@ func headerText(c *fiber.Ctx, name string) string {
 		return ""
 	}
 	return strings.ToValidUTF8(string(b), "\uFFFD")
+}
+
+// Publish publishes the configuration or canary release that a request describes.
+func (d *Deps) Publish(c *fiber.Ctx, p *Params, k config.Key) error {
+	_, err := d.Ops.Configs.Write(c.UserContext(), d.CallerAs(c, p.Operator()), ops.Change{PublishRequest: p.PublishRequest(c, k)})
+	return err
 }
 
 // Actor returns the user and address behind a change. If authentication is off, it uses the user name given in the
@@ -137,13 +143,14 @@ func CheckGrayName(tag string) string {
 
 // RemoveConfig removes a configuration or, if `tag` is set, one of its canary releases. `tag` is either the name of
 // the release (Nacos 3) or the tag it was published with (older Nacos versions).
-func (d *Deps) RemoveConfig(ctx context.Context, by config.Actor, k config.Key, tag string) error {
-	out, err := d.Configs.Remove(ctx, by, k, tag, config.Note{})
+func (d *Deps) RemoveConfig(c *fiber.Ctx, p *Params, k config.Key, tag string) error {
+	ctx, by := c.UserContext(), d.CallerAs(c, p.Operator())
+	out, err := d.Ops.Configs.Write(ctx, by, ops.Removal(k, tag, config.Note{}))
 	// If there is no release with this name, the value may be the tag of a release. Names that Nacos defines
 	// are never treated as tags. Otherwise, a repeated removal of the release "beta" would remove the release
 	// for a tag "beta".
 	if named := tag == canary.GrayBeta || strings.HasPrefix(tag, canary.GrayTagPrefix) || strings.HasPrefix(tag, canary.GrayLabelPrefix); err == nil && tag != "" && !named && !out.Existed {
-		_, err = d.Configs.Remove(ctx, by, k, canary.GrayTagPrefix+tag, config.Note{})
+		_, err = d.Ops.Configs.Write(ctx, by, ops.Removal(k, canary.GrayTagPrefix+tag, config.Note{}))
 	}
 	return err
 }

@@ -7,12 +7,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -78,99 +76,6 @@ func (d *Deps) ListConfigs(c *fiber.Ctx, f config.Filter) (config.Page[*config.E
 		}
 	}
 	return page, nil
-}
-
-// ExportedConfigs returns the selected configurations that the user may read, or an error if the user may read none
-// of them.
-func (d *Deps) ExportedConfigs(c *fiber.Ctx, sel importexport.Selection) ([]*config.Entry, error) {
-	found, err := d.Transfer.Select(c.UserContext(), sel)
-	if err != nil || len(found) == 0 {
-		return found, err
-	}
-	first := found[0].Key
-	if readable := d.ReadableConfigs(c, ""); readable != nil {
-		found = slices.DeleteFunc(found, func(e *config.Entry) bool { return !readable(e.Key) })
-	}
-	if len(found) == 0 {
-		return nil, d.Allow(c, auth.Read, auth.OfConfig(first))
-	}
-	for i, e := range found {
-		if !d.ReadsSecrets(c, e.Key) {
-			found[i] = d.Configs.Secrets.HideEntry(e)
-		}
-	}
-	return found, nil
-}
-
-// AllowIDs returns an error unless the user may perform the action (read or write) on all configurations with these
-// row IDs.
-func (d *Deps) AllowIDs(c *fiber.Ctx, action string, ids []int64) error {
-	if len(ids) == 0 || d.AccessOf(c).May(action, auth.All(auth.Configs)) {
-		return nil
-	}
-	found, err := d.Transfer.Select(c.UserContext(), importexport.Selection{IDs: ids})
-	if err != nil {
-		return err
-	}
-	for _, e := range found {
-		if err := d.Allow(c, action, auth.OfConfig(e.Key)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// AllowClone returns an error unless the user may read the sources and write the copies.
-func (d *Deps) AllowClone(c *fiber.Ctx, namespace string, picks []importexport.Pick) error {
-	access := d.AccessOf(c)
-	if access.May(auth.Read, auth.All(auth.Configs)) && access.May(auth.Write, auth.Resource{Namespace: namespace, Kind: auth.Configs}) {
-		return nil
-	}
-	if len(picks) == 0 {
-		return nil // the clone fails later because it is empty
-	}
-	ids := make([]int64, len(picks))
-	for i, p := range picks {
-		ids[i] = p.ID
-	}
-	found, err := d.Transfer.Select(c.UserContext(), importexport.Selection{IDs: ids})
-	if err != nil {
-		return err
-	}
-	sources := make(map[int64]config.Key, len(found))
-	for _, e := range found {
-		sources[e.ID] = e.Key
-	}
-	for _, p := range picks {
-		from, ok := sources[p.ID]
-		if !ok {
-			continue // unknown IDs are skipped
-		}
-		copied := config.Key{Namespace: namespace, Group: cmp.Or(p.Group, from.Group), DataID: cmp.Or(p.DataID, from.DataID)}
-		if err := d.Allow(c, auth.Read, auth.OfConfig(from)); err != nil {
-			return err
-		}
-		if err := d.Allow(c, auth.Write, auth.OfConfig(copied)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// MayImport returns a function for importexport.ImportRequest.Choose that skips configurations the user may
-// not write. It returns nil if the user may write the whole namespace.
-func (d *Deps) MayImport(c *fiber.Ctx, namespace string) func(int, *importexport.Item) importexport.Choice {
-	access := d.AccessOf(c)
-	if access.May(auth.Write, auth.Resource{Namespace: namespace, Kind: auth.Configs}) {
-		return nil
-	}
-	return func(_ int, it *importexport.Item) importexport.Choice {
-		err := access.Allow(auth.Write, auth.OfConfig(config.Key{Namespace: namespace, Group: it.Group, DataID: it.DataID}))
-		if err == nil {
-			return importexport.Choice{}
-		}
-		return importexport.Choice{Leave: true, Fault: fault.New(fault.Denied, "%s", fault.TextOf(err))}
-	}
 }
 
 // ServiceNames returns a page of the service names in a group that the user may read, and their total number.

@@ -5,29 +5,66 @@ import (
 	"cmp"
 	"errors"
 	"mime/multipart"
+	"slices"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
-// userKey and passwordKey are the keys of the values that SetUser stores in a request's context.
-type userKey struct{}
-type passwordKey struct{}
+// loginKey is the key of the Login in a request's context.
+type loginKey struct{}
 
-// SetUser stores the authenticated user of a request, and whether the request contained the user's password
-// instead of only a token or a session.
-func SetUser(c *fiber.Ctx, u *auth.User, withPassword bool) {
-	c.Locals(userKey{}, u)
-	c.Locals(passwordKey{}, withPassword)
+// Login is how a request was authenticated.
+type Login struct {
+	User *auth.User
+	// Session is the ID of the console session, "" for other credentials.
+	Session string
+	// Password means that the request contained the user's password, not only a token or a session.
+	Password bool
+}
+
+// SetLogin stores how a request was authenticated.
+func SetLogin(c *fiber.Ctx, l *Login) { c.Locals(loginKey{}, l) }
+
+// LoginOf returns how a request was authenticated. The result is zero if it wasn't.
+func LoginOf(c *fiber.Ctx) Login {
+	if l, ok := c.Locals(loginKey{}).(*Login); ok {
+		return *l
+	}
+	return Login{}
 }
 
 // SentPassword reports whether the request contained the user's password.
-func SentPassword(c *fiber.Ctx) bool {
-	yes, _ := c.Locals(passwordKey{}).(bool)
-	return yes
+func SentPassword(c *fiber.Ctx) bool { return LoginOf(c).Password }
+
+// Caller returns the sender of a request.
+func (d *Deps) Caller(c *fiber.Ctx) ops.Caller { return d.CallerAs(c, "") }
+
+// CallerAs is like Caller for a request that names its operator. That name counts only if authentication is off.
+func (d *Deps) CallerAs(c *fiber.Ctx, operator string) ops.Caller {
+	l := LoginOf(c)
+	return d.Ops.CallerOf(l.User, ops.Origin{IP: d.ClientIP(c), Via: journal.SourceOf(c.UserContext()), Session: l.Session, Operator: operator, Request: Exchange{c}})
+}
+
+// Exchange is an HTTP request and its response. It implements ops.Request.
+type Exchange struct{ Ctx *fiber.Ctx }
+
+// Describe returns the method and the path.
+func (x Exchange) Describe() string { return x.Ctx.Method() + " " + x.Ctx.Path() }
+
+// maxWarnings keeps the headers of a response below the limits of proxies.
+const maxWarnings = 10
+
+// Warn adds a HeaderWarning to the response, unless it has that one already.
+func (x Exchange) Warn(text string) {
+	h := &x.Ctx.Response().Header
+	if all := h.PeekAll(HeaderWarning); len(all) < maxWarnings && !slices.ContainsFunc(all, func(b []byte) bool { return string(b) == text }) {
+		h.Add(HeaderWarning, text)
+	}
 }
 
 // AccessToken returns the access token in the headers or the query string of a request, "" for none.
@@ -40,8 +77,7 @@ func AccessToken(c *fiber.Ctx) string {
 
 // UserOf returns the authenticated user of a request, or nil if authentication is disabled.
 func UserOf(c *fiber.Ctx) *auth.User {
-	u, _ := c.Locals(userKey{}).(*auth.User)
-	return u
+	return LoginOf(c).User
 }
 
 // OperatorOf returns the name of the authenticated user or, without authentication, the name in the request.

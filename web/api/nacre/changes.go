@@ -1,14 +1,12 @@
 package nacre
 
 import (
-	"errors"
-	"strings"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -61,39 +59,30 @@ func (a *api) change(c *fiber.Ctx, in *changesIn) (*changesAnswer, error) {
 	if n := len(list); n == 0 || n > maxChanges {
 		return nil, fault.New(fault.Invalid, "the list has %d changes, must have 1 to %d", n, maxChanges)
 	}
-	if in.DryRun {
-		return a.checkChanges(c, in, in.Approved)
-	}
-	access, items := a.AccessOf(c), make([]config.SetItem, len(list))
-	for i := range list {
-		k := config.Key{Namespace: nacos.Namespace(in.Namespace), Group: list[i].Group, DataID: list[i].DataID}
-		if err := access.Allow(auth.Write, auth.OfConfig(k)); err != nil {
-			return nil, err
-		}
-		item, err := a.setItem(c, k, &list[i], config.Note{Comment: in.Comment})
-		if err != nil {
-			return nil, err
-		}
-		items[i] = item
-	}
-	outs, err := a.Configs.ChangeSet(c.UserContext(), a.actor(c, in.Operator), items)
+	ns := nacos.Namespace(in.Namespace)
+	changes, err := changesOf(ns, list, in.Comment)
 	if err != nil {
-		return nil, refusedSet(err, outs)
+		return nil, err
 	}
-	keys := make([]config.Key, len(items))
-	for i := range list {
-		keys[i] = config.Key{Group: list[i].Group, DataID: list[i].DataID}
+	by, opts := a.CallerAs(c, in.Operator), ops.Options{Atomic: true, Approved: in.Approved, Added: in.Body.added(ns)}
+	if in.DryRun {
+		return changesAnswerOf(a.Ops.Configs.Plan(c.UserContext(), by, changes, opts))
 	}
-	return changesAnswerOf(keys, outs), nil
+	return changesAnswerOf(a.Ops.Configs.Apply(c.UserContext(), by, changes, ops.Options{Atomic: true}, ""))
 }
 
-func changesAnswerOf(keys []config.Key, outs []config.Outcome) *changesAnswer {
-	answer := &changesAnswer{Changes: make([]changeRow, len(outs))}
-	for i, out := range outs {
-		answer.Set = out.Set
-		answer.Changes[i] = changeRow{Group: keys[i].Group, DataID: keys[i].DataID, Existed: out.Existed, MD5: out.MD5, Revision: out.Revision}
+func changesAnswerOf(plan *ops.Plan, err error) (*changesAnswer, error) {
+	if err != nil {
+		return nil, err
 	}
-	return answer
+	answer := &changesAnswer{Set: plan.Set, Changes: make([]changeRow, len(plan.Rows))}
+	for i, r := range plan.Rows {
+		answer.Changes[i] = changeRow{Group: r.Key.Group, DataID: r.Key.DataID, Existed: r.Existed, MD5: r.MD5, Revision: r.Revision}
+		if r.Fault != nil {
+			answer.Changes[i].Refused = r.Fault.Text
+		}
+	}
+	return answer, nil
 }
 
 type setIn struct {
@@ -137,62 +126,28 @@ type revertIn struct {
 
 // revertChanges undoes changes that were made together.
 func (a *api) revertChanges(c *fiber.Ctx, in *revertIn) (*changesAnswer, error) {
-	list, err := a.Configs.Versions.OfSet(c.UserContext(), in.Set)
+	by := a.CallerAs(c, in.Operator)
+	changes, err := a.Ops.Configs.Revert(c.UserContext(), by, in.Set, in.Comment)
 	if err != nil {
 		return nil, err
 	}
-	for i := range list { // check first: the response can name changed configurations
-		if err := a.Allow(c, auth.Write, auth.OfConfig(list[i].Key)); err != nil {
-			return nil, err
-		}
-	}
-	items, err := a.Configs.RevertItems(c.UserContext(), in.Set, in.Comment)
-	if err != nil {
-		return nil, err
-	}
-	keys := make([]config.Key, len(items))
-	for i := range items {
-		keys[i] = items[i].Key()
-	}
-	outs, err := a.Configs.ChangeSet(c.UserContext(), a.actor(c, in.Operator), items)
-	if err != nil {
-		return nil, refusedSet(err, outs)
-	}
-	return changesAnswerOf(keys, outs), nil
+	return changesAnswerOf(a.Ops.Configs.Apply(c.UserContext(), by, changes, ops.Options{Atomic: true}, ""))
 }
 
-func (a *api) setItem(c *fiber.Ctx, k config.Key, b *changeBody, note config.Note) (config.SetItem, error) {
-	if b.IfAbsent && (b.Delete || b.IfMD5 != "" || b.IfRevision != 0) {
-		return config.SetItem{}, fault.New(fault.Invalid, "%s: ifAbsent cannot be combined with delete or another condition", k)
-	}
-	if b.Delete {
-		held := config.PublishRequest{Key: k}
-		err := a.condition(c.UserContext(), &held, b.IfMD5, b.IfRevision)
-		return config.SetItem{Remove: k, IfRevision: held.IfRevision, Note: note}, err
-	}
-	d, err := (&publishBody{Content: b.Content, givenAttributes: b.givenAttributes}).request(k)
-	if err == nil {
-		err = a.condition(c.UserContext(), &d, b.IfMD5, b.IfRevision)
-	}
-	d.Note = note
-	return config.SetItem{Publish: &d, IfAbsent: b.IfAbsent}, err
-}
-
-// refusedSet returns an error with the reasons of all rejected changes. err is the error of Configs.ChangeSet, which
-// contains only the first reason.
-func refusedSet(err error, outs []config.Outcome) error {
-	var first *fault.Error
-	if !errors.As(err, &first) {
-		return err
-	}
-	var texts []string
-	for _, out := range outs {
-		if out.Fault != nil && out.Fault.Code != config.CodeSet {
-			texts = append(texts, fault.TextOf(out.Fault))
+// changesOf converts the changes in the body of a request.
+func changesOf(namespace string, list []changeBody, comment string) (changes []ops.Change, err error) {
+	changes = make([]ops.Change, len(list))
+	for i, b := range list {
+		k, ch := config.Key{Namespace: namespace, Group: b.Group, DataID: b.DataID}, &changes[i]
+		if b.IfAbsent && (b.Delete || b.IfMD5 != "" || b.IfRevision != 0) {
+			return nil, fault.New(fault.Invalid, "%s: ifAbsent cannot be combined with delete or another condition", k)
 		}
+		if b.Delete {
+			*ch = ops.Removal(k, "", config.Note{})
+		} else if *ch, err = (&publishBody{Content: b.Content, givenAttributes: b.givenAttributes}).request(k); err != nil {
+			return nil, fault.New(fault.Invalid, "%s: %s", k, fault.TextOf(err))
+		}
+		ch.Note.Comment, ch.IfMatch, ch.IfRevision, ch.IfAbsent = comment, b.IfMD5, b.IfRevision, b.IfAbsent
 	}
-	if len(texts) == 0 {
-		return err
-	}
-	return fault.New(first.Kind, "nothing was changed: %s", strings.Join(texts, "; ")).WithCode(first.Code)
+	return changes, nil
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -223,15 +224,19 @@ func (a *api) restore(c *fiber.Ctx, in *restoreIn) (*publishAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	by, note := a.actor(c, in.Operator), config.Note{Comment: in.Comment}
-	var out config.Outcome
+	ctx, by, note := c.UserContext(), a.CallerAs(c, in.Operator), config.Note{Comment: in.Comment}
+	var out ops.Result
 	switch {
 	case !in.Deleted:
-		out, err = a.Configs.Restore(c.UserContext(), by, in.key(), in.Gray, in.Revision, in.IfRevision, note)
+		var change ops.Change
+		if change, err = a.Ops.Configs.Rollback(ctx, by, in.key(), in.Gray, in.Revision, note); err == nil {
+			change.IfRevision = in.IfRevision
+			out, err = a.Ops.Configs.Write(ctx, by, change)
+		}
 	case in.Gray != "" || in.IfRevision != 0:
 		err = fault.New(fault.Invalid, "deleted cannot be combined with gray or ifRevision")
 	default:
-		out, err = a.Configs.RestoreDeleted(c.UserContext(), by, in.key(), in.Revision, true, note)
+		out, err = a.Ops.Configs.Undelete(ctx, by, in.key(), in.Revision, note)
 	}
 	return a.published(c, in.key(), wait, out, err)
 }
@@ -249,6 +254,6 @@ func (a *api) promote(c *fiber.Ctx, in *promoteIn) (*publishAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := a.Configs.PromoteGray(c.UserContext(), a.actor(c, in.Operator), in.key(), in.Gray, in.IfRevision, config.Note{Comment: in.Comment})
+	out, err := a.Ops.Configs.Promote(c.UserContext(), a.CallerAs(c, in.Operator), in.key(), in.Gray, in.IfRevision, config.Note{Comment: in.Comment})
 	return a.published(c, in.key(), wait, out, err)
 }

@@ -1,6 +1,7 @@
 package nacre
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/gofiber/fiber/v2"
@@ -9,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -150,19 +152,18 @@ type importItem struct {
 	givenAttributes
 }
 
-// request returns the publish request for the item. `existing` is the current configuration, or nil if there is
-// none.
-func (it *importItem) request(namespace string, existing *config.Entry) config.PublishRequest {
+// change returns the change that imports the item.
+func (it *importItem) change(o ops.Configs, namespace string) ops.Change {
 	d := importexport.Describe(importexport.Name{Group: it.Group, DataID: it.DataID})
 	a, fields := it.values()
-	if it.Keep && existing != nil {
-		fields &= config.FieldDataKey
-	}
 	if a.Type == "" {
 		fields &^= config.FieldType
 	}
 	d.Take(fields, &a)
-	return d.Request(namespace, []byte(it.Content), existing)
+	content := []byte(it.Content)
+	ch := o.Described(namespace, &d, config.MD5(content))
+	ch.Content, ch.CASMD5, ch.KeepAttributes = content, it.IfMD5, it.Keep
+	return ch
 }
 
 // Results for a configuration in an import.
@@ -200,12 +201,6 @@ type importAnswer struct {
 
 var policies = map[string]config.IfPresent{"abort": config.Abort, "skip": config.Skip, "overwrite": config.Overwrite}
 
-// Maximum number of configurations and bytes of content per batch.
-const (
-	batchCount = 200
-	batchBytes = 1 << 20
-)
-
 // importMany publishes in batches. It skips configurations whose content and attributes are unchanged,
 // whatever the policy, so a repeated import changes nothing.
 func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
@@ -213,137 +208,42 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
 	if n := len(items); n == 0 || n > maxImport {
 		return nil, fault.New(fault.Invalid, "the list has %d configurations, must have 1 to %d", n, maxImport)
 	}
-	ns, by := nacos.Namespace(in.Namespace), a.actor(c, in.Operator)
-	rows := make([]importRow, len(items))
-	seen := make(map[config.Key]bool, len(items))
-	var b batch
-	var flushed bool
-	aborted, access := false, a.AccessOf(c)
-	var dry *config.DryRun
-	if in.DryRun {
-		dry = a.newDryRun(ns, &in.Body.dryRunBody)
-	}
-	flush := func() error {
-		stop, err := a.publishBatch(c, by, dry, &b, policies[in.Policy], rows)
-		if flushed && fault.KindOf(err) == fault.Unavailable { // repeating the request would repeat the earlier batches
-			return fault.Wrap(fault.Unavailable, err, "the import stopped (%s), but an earlier part took effect; check before retrying", fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
-		}
-		aborted, flushed = aborted || stop, flushed || dry == nil && len(b.drafts) > 0
-		b = batch{}
-		return err
-	}
+	ns, by := nacos.Namespace(in.Namespace), a.CallerAs(c, in.Operator)
+	changes := make([]ops.Change, len(items))
 	for i := range items {
-		it := &items[i]
-		rows[i] = importRow{Group: it.Group, DataID: it.DataID}
-		k := config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}
-		if err := access.Allow(auth.Write, auth.OfConfig(k)); err != nil {
-			rows[i].Result, rows[i].Reason = importRefused, fault.TextOf(err)
-			continue
-		}
-		existing := a.formal(k)
-		d := it.request(ns, existing)
-		d.CASMD5, d.Note.Comment = a.Configs.Secrets.ExpectedMD5(c.UserContext(), k, it.IfMD5), in.Comment
-		sent := d.Content
-		if !aborted && in.Policy != "skip" {
-			if err := a.Configs.Secrets.PutBack(&d); err != nil {
-				rows[i].Result, rows[i].Reason = importRefused, fault.TextOf(err)
-				continue
-			}
-		}
-		switch err := a.Configs.Check(d); {
-		case aborted:
-			rows[i].Result = importAborted
-			continue
-		case err != nil:
-			rows[i].Result, rows[i].Reason = importRefused, fault.TextOf(err)
-			continue
-		case seen[d.Key]:
-			rows[i].Result, rows[i].Reason = importRefused, "duplicate entry in the list"
-			continue
-		case same(existing, d) && a.mayCompare(c, existing, sent):
-			rows[i].Result, rows[i].MD5 = importSame, config.MD5(d.Content)
-			continue
-		case in.Policy == "overwrite" && !in.AllowMissingKeys && importexport.LosesKey(existing, config.MD5(d.Content), d.EncryptedDataKey):
-			rows[i].Result, rows[i].Reason = importRefused, importexport.MissingKey.Text
-			continue
-		case importexport.IsEncrypted(it.DataID) && d.EncryptedDataKey == "":
-			rows[i].Warning = importexport.MissingKeyWarning
-		}
-		seen[d.Key] = true
-		b.drafts, b.at, b.bytes = append(b.drafts, d), append(b.at, i), b.bytes+len(d.Content)
-		if len(b.drafts) >= batchCount || b.bytes >= batchBytes {
-			if err := flush(); err != nil {
-				return nil, err
-			}
-		}
+		changes[i] = items[i].change(a.Ops.Configs, ns)
+		changes[i].Note.Comment = in.Comment
 	}
-	if err := flush(); err != nil {
+	opts := ops.Options{Each: true, Existing: policies[in.Policy], SkipSame: true, KeepKeys: !in.AllowMissingKeys, Added: in.Body.added(ns)}
+	var plan *ops.Plan
+	var err error
+	if in.DryRun {
+		plan, err = a.Ops.Configs.Plan(c.UserContext(), by, changes, opts)
+	} else {
+		plan, err = a.Ops.Configs.Apply(c.UserContext(), by, changes, opts, "")
+	}
+	if err != nil {
 		return nil, err
+	}
+	rows := make([]importRow, len(items))
+	for i, r := range plan.Rows {
+		row := &rows[i]
+		*row = importRow{Group: r.Key.Group, DataID: r.Key.DataID, Result: importResults[r.State], MD5: cmp.Or(r.MD5, config.MD5(changes[i].Content)), Revision: r.Revision}
+		switch {
+		case r.Fault != nil && r.Fault.Code == config.CodeCAS:
+			row.Reason, row.MD5 = "changed since the plan was made", ""
+		case r.Fault != nil:
+			row.Reason, row.MD5 = r.Fault.Text, ""
+		case importexport.IsEncrypted(row.DataID) && changes[i].EncryptedDataKey == "":
+			row.Warning = importexport.MissingKeyWarning
+		}
 	}
 	return a.importAnswer(rows), nil
 }
 
-// batch is a set of requests that are published together, with the index of the result row for each.
-type batch struct {
-	drafts []config.PublishRequest
-	at     []int
-	bytes  int
-}
-
-// publishBatch publishes b or, if dry is not nil, only checks it.
-func (a *api) publishBatch(c *fiber.Ctx, by config.Actor, dry *config.DryRun, b *batch, policy config.IfPresent, rows []importRow) (aborted bool, err error) {
-	if len(b.drafts) == 0 {
-		return false, nil
-	}
-	var outs []config.Outcome
-	if dry != nil {
-		outs, err = a.checkEach(c, dry, b.drafts, policy)
-	} else {
-		outs, err = a.Configs.PublishEach(c.UserContext(), by, b.drafts, policy)
-	}
-	if err != nil {
-		return false, err
-	}
-	for j, out := range outs {
-		row := &rows[b.at[j]]
-		row.MD5, row.Revision = config.MD5(b.drafts[j].Content), out.Revision
-		switch {
-		case out.Fault != nil && out.Fault.Code == config.CodeCAS:
-			row.Result, row.Reason, row.MD5 = importRefused, "changed since the plan was made", ""
-		case out.Fault != nil:
-			row.Result, row.Reason, row.MD5 = importRefused, out.Fault.Text, ""
-		case out.Skipped && policy == config.Abort:
-			row.Result, aborted = importAborted, true
-		case out.Skipped:
-			row.Result = importSkipped
-		case out.Existed:
-			row.Result = importUpdated
-		default:
-			row.Result = importCreated
-		}
-	}
-	return aborted, nil
-}
-
-// formal returns the formal (non-canary) version of k, or nil if there is none.
-func (a *api) formal(k config.Key) *config.Entry {
-	if it := a.Configs.Item(k); it != nil {
-		return it.Formal
-	}
-	return nil
-}
-
-// same reports whether publishing d would leave e unchanged. e may be nil.
-func same(e *config.Entry, d config.PublishRequest) bool {
-	d.Type = config.KnownType(d.Type)
-	return e != nil && e.Digest() == config.MD5(d.Content) && e.Differ(&d.Attributes)&^d.Keep == 0
-}
-
-// mayCompare reports whether the user may learn that `content` equals the content of e. Users who may not see e's
-// secrets must send placeholders in their place. Otherwise they could use the comparison to confirm guessed
-// secrets.
-func (a *api) mayCompare(c *fiber.Ctx, e *config.Entry, content []byte) bool {
-	return a.SeesMD5s(c, e.Key) || config.MD5(content) == config.MD5(a.Configs.Secrets.HideEntry(e).Content)
+var importResults = map[ops.State]string{
+	ops.Created: importCreated, ops.Changed: importUpdated, ops.Same: importSame, ops.Skipped: importSkipped, ops.Aborted: importAborted,
+	ops.Denied: importRefused, ops.Invalid: importRefused,
 }
 
 func (a *api) importAnswer(rows []importRow) *importAnswer {
@@ -374,13 +274,9 @@ type exportIn struct {
 
 // export streams a ZIP file in Nacos' newest format, which includes tags.
 func (a *api) export(c *fiber.Ctx, in *exportIn) error {
-	entries, err := a.ExportedConfigs(c, importexport.Selection{
+	return a.SendExport(c, mediaZIP, auth.View, importexport.Selection{
 		Namespace: nacos.Namespace(in.Namespace), DataID: in.DataID, Group: in.Group, AppName: in.AppName, IDs: in.IDs,
-	})
-	if err != nil {
-		return err
-	}
-	return a.SendExport(c, mediaZIP, entries, importexport.FormV2)
+	}, importexport.FormV2)
 }
 
 const mediaZIP = "application/zip"

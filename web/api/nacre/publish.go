@@ -3,7 +3,6 @@ package nacre
 import (
 	"cmp"
 	"context"
-	"strings"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -12,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -69,63 +69,37 @@ func (a *api) publish(c *fiber.Ctx, in *publishIn) (*publishAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.Note.Comment = in.Comment
-	by := a.actor(c, in.Operator)
-	var out *publishAnswer
-	if in.IfNoneMatch != "" {
-		if d.Gray != nil || in.IfMatch != "" || in.IfRevision != 0 {
-			return nil, fault.New(fault.Invalid, "If-None-Match cannot be combined with gray or another condition")
-		}
-		out, err = a.create(c, by, d)
-	} else if err = a.condition(c.UserContext(), &d, in.IfMatch, in.IfRevision); err == nil {
-		out, err = a.replace(c, by, d)
+	d.Note.Comment, d.IfMatch, d.IfRevision, d.IfAbsent = in.Comment, in.IfMatch, in.IfRevision, in.IfNoneMatch != ""
+	if d.IfAbsent && (d.Gray != nil || in.IfMatch != "" || in.IfRevision != 0) {
+		return nil, fault.New(fault.Invalid, "If-None-Match cannot be combined with gray or another condition")
 	}
-	if err != nil {
-		return nil, err
-	}
-	out.syncAnswer = a.sync(c.UserContext(), d.Key, out.Revision, wait)
-	return out, nil
+	out, err := a.Ops.Configs.Write(c.UserContext(), a.CallerAs(c, in.Operator), d)
+	return a.published(c, d.Key, wait, out, err)
 }
 
 // published waits until the subscribed clients are in sync (see api.sync), then returns the response for a change
 // of k.
-func (a *api) published(c *fiber.Ctx, k config.Key, wait time.Duration, out config.Outcome, err error) (*publishAnswer, error) {
+func (a *api) published(c *fiber.Ctx, k config.Key, wait time.Duration, out ops.Result, err error) (*publishAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := answerOf(out)
-	answer.syncAnswer = a.sync(c.UserContext(), k, answer.Revision, wait)
-	return answer, nil
+	return &publishAnswer{
+		ID: out.ID, MD5: out.MD5, Revision: out.Revision, Created: !out.Existed, NotRestored: out.NotRestored, syncAnswer: a.sync(c.UserContext(), k, out.Revision, wait),
+	}, nil
 }
 
-// replace publishes d over existing content, provided that the conditions in d hold.
-func (a *api) replace(c *fiber.Ctx, by config.Actor, d config.PublishRequest) (*publishAnswer, error) {
-	out, err := a.Configs.Publish(c.UserContext(), by, d)
-	if err != nil {
-		if fault.CodeOf(err) == config.CodeCAS {
-			err = fault.New(fault.Conflict, "%s has changed: it no longer has revision %d", d.Key, d.IfRevision)
-		}
-		return nil, err
-	}
-	return answerOf(out), nil
-}
-
-func answerOf(out config.Outcome) *publishAnswer {
-	return &publishAnswer{ID: out.ID, MD5: out.MD5, Revision: out.Revision, Created: !out.Existed, NotRestored: out.NotRestored}
-}
-
-func (b *publishBody) request(k config.Key) (config.PublishRequest, error) {
+func (b *publishBody) request(k config.Key) (ops.Change, error) {
 	a, fields := b.values()
 	t, err := config.CheckType(a.Type)
 	if err != nil {
-		return config.PublishRequest{}, err
+		return ops.Change{}, err
 	}
 	if a.Type = t; t == "" {
 		fields &^= config.FieldType
 	}
 	r := config.PublishRequest{Key: k, Content: []byte(b.Content), Attributes: a, Keep: config.AllFields &^ fields}
 	err = b.Gray.apply(&r)
-	return r, err
+	return ops.Change{PublishRequest: r, Unhide: b.Tags != nil}, err
 }
 
 func (g *grayDraft) apply(d *config.PublishRequest) error {
@@ -158,65 +132,6 @@ func (g *grayDraft) apply(d *config.PublishRequest) error {
 	return nil
 }
 
-// condition checks If-Match and ifRevision, and sets d.IfRevision so that the revision is compared again when
-// the change is applied. If a condition fails, this node catches up with the cluster and checks again,
-// because the client may have read from a node that was more up to date.
-func (a *api) condition(ctx context.Context, d *config.PublishRequest, ifMatch string, ifRevision uint64) error {
-	if ifMatch == "" && ifRevision == 0 {
-		return nil
-	}
-	err := a.compare(ctx, d, ifMatch, ifRevision)
-	if err == nil || a.Strong == nil {
-		return err
-	}
-	if err := a.Strong(ctx); err != nil {
-		return err
-	}
-	return a.compare(ctx, d, ifMatch, ifRevision)
-}
-
-func (a *api) compare(ctx context.Context, d *config.PublishRequest, ifMatch string, ifRevision uint64) error {
-	md5, revision := "", uint64(0)
-	if it := a.Configs.Item(d.Key); it != nil {
-		switch {
-		case d.Gray != nil:
-			if g := it.Gray(d.Gray.Name); g != nil {
-				md5, revision = g.MD5, g.Revision
-			}
-		case it.Formal != nil:
-			md5, revision = it.Formal.MD5, it.Formal.Revision
-		}
-	}
-	md5 = a.Configs.Secrets.ShownMD5(ctx, d.Key, md5)
-	if md5 == "" {
-		return fault.New(fault.Conflict, "configuration %s not found, so If-Match cannot match", d.Key)
-	}
-	if want := strings.ToLower(strings.Trim(ifMatch, `"`)); want != "" && want != "*" && want != md5 {
-		return fault.New(fault.Conflict, "%s has the MD5 %s, which does not match If-Match", d.Key, md5)
-	}
-	if ifRevision != 0 && ifRevision != revision {
-		return fault.New(fault.Conflict, "%s has revision %d, not %d", d.Key, revision, ifRevision)
-	}
-	d.IfRevision = revision
-	return nil
-}
-
-// create publishes d only if the configuration doesn't exist. The check is part of the change, so only one of
-// several concurrent requests succeeds.
-func (a *api) create(c *fiber.Ctx, by config.Actor, d config.PublishRequest) (*publishAnswer, error) {
-	outs, err := a.Configs.PublishMany(c.UserContext(), by, []config.PublishRequest{d}, config.Skip)
-	if err != nil {
-		return nil, err
-	}
-	if outs[0].Skipped {
-		return nil, fault.New(fault.Conflict, "configuration %s already exists", d.Key)
-	}
-	if err := outs[0].Err(); err != nil {
-		return nil, err
-	}
-	return answerOf(outs[0]), nil
-}
-
 func (a *api) actor(c *fiber.Ctx, operator string) config.Actor {
 	return config.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
 }
@@ -239,7 +154,7 @@ func (a *api) remove(c *fiber.Ctx, in *removeIn) (*removeAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := a.Configs.Remove(c.UserContext(), a.actor(c, in.Operator), in.key(), in.Gray, config.Note{Comment: in.Comment})
+	out, err := a.Ops.Configs.Write(c.UserContext(), a.CallerAs(c, in.Operator), ops.Removal(in.key(), in.Gray, config.Note{Comment: in.Comment}))
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
@@ -136,24 +137,14 @@ type openRequestIn struct {
 
 // openRequest requests approval for changes, or schedules them.
 func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*approvalBody, error) {
-	d := &approval.Draft{Namespace: nacos.Namespace(in.Namespace), Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct}
-	for i := range in.Body.Changes {
-		b := &in.Body.Changes[i]
-		k := config.Key{Namespace: d.Namespace, Group: b.Group, DataID: b.DataID}
-		if err := a.Allow(c, auth.Write, auth.OfConfig(k)); err != nil {
-			return nil, err
-		}
-		item, err := a.setItem(c, k, b, config.Note{})
-		if err != nil {
-			return nil, err
-		}
-		d.Items = append(d.Items, item)
+	ns := nacos.Namespace(in.Namespace)
+	changes, err := changesOf(ns, in.Body.Changes, "")
+	if err != nil {
+		return nil, err
 	}
-	if in.Reuse {
-		access := a.AccessOf(c)
-		d.Reuse = func(r *review.Request) bool { return approval.Allows(access, auth.View, r) == nil }
-	}
-	r, err := a.Requests.Ask(c.UserContext(), a.signedIn(c), d)
+	r, err := a.Ops.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
+		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Reuse: in.Reuse, Changes: changes,
+	})
 	if err != nil {
 		return nil, err
 	}

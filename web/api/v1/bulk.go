@@ -7,7 +7,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -35,17 +37,14 @@ func (a *api) export(c *fiber.Ctx, p *nacos.Params) error {
 	if bad != "" {
 		return notNumber("ids", bad)
 	}
-	entries, err := a.ExportedConfigs(c, importexport.Selection{
+	sel := importexport.Selection{
 		Namespace: nacos.LegacyNamespace(p.Text("tenant")), DataID: p.Text("dataId"), Group: p.Text("group"), AppName: p.Text("appName"), IDs: ids,
-	})
-	if err != nil {
-		return err
 	}
 	form := importexport.FormV1
 	if p.Is("exportV2", "true") {
 		form = importexport.FormV2
 	}
-	return a.SendExport(c, nacos.JSONUTF8, entries, form)
+	return a.SendExport(c, nacos.JSONUTF8, auth.Read, sel, form)
 }
 
 // importZip publishes the configurations in a ZIP file.
@@ -58,13 +57,12 @@ func (a *api) importZip(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	req := importexport.ImportRequest{Namespace: nacos.LegacyNamespace(p.Text("namespace")), Policy: policy, AllowMissingKeys: p.Is("allowMissingKeys", "true")}
-	req.Choose = a.MayImport(c, req.Namespace)
+	req := ops.Upload{Namespace: nacos.LegacyNamespace(p.Text("namespace"))}
 	if file != nil {
 		defer file.Close()
 		req.File, req.Size = io.ReaderAt(file), size
 	}
-	report, err := a.Transfer.Import(nacos.Context(c), a.Actor(c, p), req)
+	report, err := a.Ops.Configs.Import(c.UserContext(), a.CallerAs(c, p.Operator()), req, policy, p.Is("allowMissingKeys", "true"))
 	return a.sendReport(c, "import success", report, err, file != nil)
 }
 
@@ -82,10 +80,7 @@ func (a *api) clone(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.AllowClone(c, nacos.LegacyNamespace(tenant), picks); err != nil {
-		return err
-	}
-	report, err := a.Transfer.Clone(nacos.Context(c), a.Actor(c, p), nacos.LegacyNamespace(tenant), picks, policy)
+	report, err := a.Ops.Configs.Clone(c.UserContext(), a.CallerAs(c, p.Operator()), nacos.LegacyNamespace(tenant), picks, policy)
 	return a.sendReport(c, "Clone Completed Successfully", report, err, true)
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -95,7 +94,7 @@ func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
 	if err := a.CheckContent(c, p, k); err != nil {
 		return err
 	}
-	_, err = a.Configs.Publish(nacos.Context(c), a.Actor(c, p), p.PublishRequest(c, k))
+	err = a.Publish(c, p, k)
 	if fault.CodeOf(err) == config.CodeBlank {
 		return caused(fiber.StatusBadRequest, "content is blank : "+content)
 	}
@@ -123,7 +122,7 @@ func (a *api) remove(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.RemoveConfig(nacos.Context(c), a.Actor(c, p), k, tag); err != nil {
+	if err := a.RemoveConfig(c, p, k, tag); err != nil {
 		return err
 	}
 	return sendTrue(c)
@@ -139,10 +138,7 @@ func (a *api) removeIDs(c *fiber.Ctx, p *nacos.Params) error {
 	if bad != "" {
 		return notNumber("ids", bad)
 	}
-	if err := a.AllowIDs(c, auth.Write, ids); err != nil {
-		return err
-	}
-	if _, err := a.Configs.RemoveIDs(nacos.Context(c), a.Actor(c, p), ids, config.Note{}); err != nil {
+	if err := a.Ops.Configs.RemoveIDs(c.UserContext(), a.CallerAs(c, p.Operator()), ids); err != nil {
 		return err
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("", true))
@@ -251,7 +247,7 @@ func (a *api) stopBeta(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if _, err := a.Configs.Remove(nacos.Context(c), a.Actor(c, p), k, canary.GrayBeta, config.Note{}); err != nil {
+	if err := a.RemoveConfig(c, p, k, canary.GrayBeta); err != nil {
 		return err
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("stop beta ok", true))

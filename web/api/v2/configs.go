@@ -53,7 +53,7 @@ func (a *api) publish(c *fiber.Ctx, p *nacos.Params) error {
 	if err := a.CheckContent(c, p, k); err != nil {
 		return err
 	}
-	if _, err := a.Configs.Publish(nacos.Context(c), a.Actor(c, p), p.PublishRequest(c, k)); err != nil {
+	if err := a.Publish(c, p, k); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)
@@ -69,7 +69,7 @@ func (a *api) remove(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.RemoveConfig(nacos.Context(c), a.Actor(c, p), k, tag); err != nil {
+	if err := a.RemoveConfig(c, p, k, tag); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)

@@ -6,7 +6,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
@@ -90,7 +89,7 @@ func (a *api) publishConfig(c *fiber.Ctx, p *nacos.Params) error {
 	if err := a.CheckContent(c, p, k); err != nil {
 		return err
 	}
-	if _, err := a.Configs.Publish(c.UserContext(), a.Actor(c, p), p.PublishRequest(c, k)); err != nil {
+	if err := a.Publish(c, p, k); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)
@@ -115,7 +114,7 @@ func (a *api) removeConfig(c *fiber.Ctx, p *nacos.Params) error {
 	if text := nacos.CheckGrayName(tag); text != "" {
 		return nacos.Refuse(400, nacos.ParameterInvalid, text)
 	}
-	if err := a.RemoveConfig(c.UserContext(), a.Actor(c, p), k, tag); err != nil {
+	if err := a.RemoveConfig(c, p, k, tag); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)
@@ -129,10 +128,7 @@ func (a *api) removeConfigs(c *fiber.Ctx, p *nacos.Params) error {
 	case !exists:
 		return nacos.MissingArgument("ids", "List")
 	}
-	if err := a.AllowIDs(c, auth.Write, ids); err != nil {
-		return err
-	}
-	if _, err := a.Configs.RemoveIDs(c.UserContext(), a.Actor(c, p), ids, config.Note{}); err != nil {
+	if err := a.Ops.Configs.RemoveIDs(c.UserContext(), a.CallerAs(c, p.Operator()), ids); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)

@@ -52,7 +52,7 @@ func (a *api) removeBeta(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if _, err := a.Configs.Remove(c.UserContext(), a.Actor(c, p), k, canary.GrayBeta, config.Note{}); err != nil {
+	if err := a.RemoveConfig(c, p, k, canary.GrayBeta); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)

@@ -8,8 +8,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -22,13 +24,10 @@ func (a *api) exportConfigs(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	entries, err := a.ExportedConfigs(c, importexport.Selection{
+	sel := importexport.Selection{
 		Namespace: nacos.Namespace(p.Text("namespaceId")), DataID: p.Text("dataId"), Group: p.Text("groupName"), AppName: p.Text("appName"), IDs: ids,
-	})
-	if err != nil {
-		return err
 	}
-	return a.SendExport(c, nacos.Zip, entries, importexport.FormV2)
+	return a.SendExport(c, nacos.Zip, auth.Read, sel, importexport.FormV2)
 }
 
 // adminTexts are the admin API's messages for parts of an archive that were not imported. The console API uses the
@@ -76,8 +75,7 @@ func (a *api) importConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if err != nil {
 		return err
 	}
-	req := importexport.ImportRequest{Namespace: nacos.Namespace(p.Text("namespaceId")), Policy: policy, AllowMissingKeys: p.Is("allowMissingKeys", "true")}
-	req.Choose = a.MayImport(c, req.Namespace)
+	req := ops.Upload{Namespace: nacos.Namespace(p.Text("namespaceId"))}
 	f, size, err := nacos.ImportFile(c)
 	if err != nil {
 		return err
@@ -86,7 +84,7 @@ func (a *api) importConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 		defer f.Close()
 		req.File, req.Size = f, size
 	}
-	report, err := a.Transfer.Import(c.UserContext(), a.Actor(c, p), req)
+	report, err := a.Ops.Configs.Import(c.UserContext(), a.CallerAs(c, p.Operator()), req, policy, p.Is("allowMissingKeys", "true"))
 	return sendTransfer(c, report, s, err)
 }
 
@@ -120,9 +118,6 @@ func (a *api) cloneConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if len(picks) > maxPicks {
 		return nacos.Refuse(400, nacos.ParameterInvalid, "the list has "+strconv.Itoa(len(picks))+" configurations, at most "+strconv.Itoa(maxPicks)+" are allowed")
 	}
-	if err := a.AllowClone(c, ns, picks); err != nil {
-		return err
-	}
-	report, err := a.Transfer.Clone(c.UserContext(), a.Actor(c, p), ns, picks, policy)
+	report, err := a.Ops.Configs.Clone(c.UserContext(), a.CallerAs(c, p.Operator()), ns, picks, policy)
 	return sendTransfer(c, report, s, err)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -240,9 +241,9 @@ func (v *view) retarget(g *config.Gray, it *config.Item, rule canary.Rule, revis
 	if d.Gray.Name == g.Name {
 		d.IfRevision = revision
 	}
-	out, err := v.Configs.Publish(v.Ctx.UserContext(), v.Actor(), d)
+	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Change{PublishRequest: d})
 	if err == nil && d.Gray.Name != g.Name {
-		_, err = v.Configs.Remove(v.Ctx.UserContext(), v.Actor(), v.key, g.Name, config.Note{})
+		_, err = v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Removal(v.key, g.Name, config.Note{}))
 	}
 	return d.Gray.Name, out.Revision, err
 }
@@ -254,7 +255,7 @@ func (v *view) promote() error {
 		return back()
 	}
 	w := publish.TextsIn(v.Words)
-	out, err := v.Configs.PromoteGray(v.Ctx.UserContext(), v.Actor(), k, gray, v.Revision("revision"), config.Note{})
+	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), k, gray, v.Revision("revision"), config.Note{})
 	switch {
 	case fault.CodeOf(err) == config.CodeCAS:
 		return v.DoneWith(page.ConfigURL(k, page.TabCanary), page.Flash{Text: w.CanaryStale, Bad: true})
@@ -272,7 +273,7 @@ func (v *view) stopCanary() error {
 		return back()
 	}
 	w := publish.TextsIn(v.Words)
-	out, err := v.Configs.Remove(v.Ctx.UserContext(), v.Actor(), k, gray, config.Note{})
+	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Removal(k, gray, config.Note{}))
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -112,7 +113,7 @@ func (v *view) changeSet(status int, problem string) error {
 	if !mayRevert {
 		return v.RenderStatus(status, history.SetPage(m))
 	}
-	switch _, err := v.Configs.RevertItems(v.Ctx.UserContext(), id, ""); {
+	switch _, err := v.Ops.Configs.Revert(v.Ctx.UserContext(), v.Caller(), id, ""); {
 	case fault.CodeOf(err) == config.CodeCAS:
 		_, names, _ := strings.Cut(fault.TextOf(err), ": ")
 		m.Changed = i18n.Fill(w.SetStale, names)
@@ -184,19 +185,19 @@ func (v *view) revertSet() error {
 		}
 	}
 	comment := strings.TrimSpace(v.Ctx.FormValue("comment"))
-	if confirm.AsksApproval(v.Request, list[0].Key.Namespace) {
-		items, err := v.Configs.RevertItems(v.Ctx.UserContext(), id, comment)
-		if err != nil {
-			return v.changeSet(page.StatusOf(err), v.ErrorText(err))
+	changes, err := v.Ops.Configs.Revert(v.Ctx.UserContext(), v.Caller(), id, comment)
+	var plan *ops.Plan
+	if err == nil {
+		if confirm.AsksApproval(v.Request, list[0].Key.Namespace) {
+			return confirm.AskApproval(v.Request, comment, changes...)
 		}
-		return confirm.AskApproval(v.Request, comment, items...)
+		plan, err = v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{Atomic: true}, "")
 	}
-	outs, err := v.Configs.RevertSet(v.Ctx.UserContext(), v.Actor(), id, comment)
 	switch {
 	case err != nil && page.StatusOf(err) == fiber.StatusInternalServerError:
 		return err
 	case err != nil:
 		return v.changeSet(page.StatusOf(err), v.ErrorText(err))
 	}
-	return v.Done(changeSetURL(outs[0].Set), i18n.Fill(w.SetReverted, v.Count(len(outs))), "")
+	return v.Done(changeSetURL(plan.Set), i18n.Fill(w.SetReverted, v.Count(plan.Written)), "")
 }

@@ -394,15 +394,15 @@ func (v *view) restore() error {
 	if _, now := configview.CurrentBody(v.Configs.Item(k), gray); seen == 0 && now != 0 {
 		return v.askRestore(fiber.StatusConflict, history.TextsIn(v.Words).RestoreChanged)
 	}
-	if gray == "" && confirm.AsksApproval(v.Request, k.Namespace) {
-		x, err := v.versionFor(k, v.Ctx.FormValue("v"))
-		if err != nil {
-			return err
-		}
-		item := config.SetItem{Publish: &config.PublishRequest{Key: k, Content: x.After.Content, Attributes: x.After.Attributes, IfRevision: seen}, IfAbsent: seen == 0}
-		return confirm.AskApproval(v.Request, v.Ctx.FormValue("comment"), item)
+	change, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), k, gray, revision, config.Note{Comment: v.Ctx.FormValue("comment")})
+	if err != nil {
+		return err
 	}
-	out, err := v.Configs.Restore(v.Ctx.UserContext(), v.Actor(), k, gray, revision, seen, config.Note{Comment: v.Ctx.FormValue("comment")})
+	change.IfRevision, change.IfAbsent = seen, seen == 0 && gray == ""
+	if gray == "" && confirm.AsksApproval(v.Request, k.Namespace) {
+		return confirm.AskApproval(v.Request, change.Note.Comment, change)
+	}
+	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), change)
 	if err != nil {
 		switch fault.KindOf(err) {
 		case fault.Conflict:

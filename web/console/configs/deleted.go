@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
@@ -79,16 +78,14 @@ func (v *view) restore(kind, said string) error {
 		return err
 	}
 	if confirm.AsksApproval(v.Request, k.Namespace) {
-		was, err := v.Configs.Versions.Replaced(v.Ctx.UserContext(), k, "", v.Revision("revision"))
+		change, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), k, "", v.Revision("revision"), config.Note{})
 		if err != nil {
 			return err
 		}
-		if was == nil || was.After == nil {
-			return fault.New(fault.NotFound, "%s", i18n.Fill(history.TextsIn(v.Words).Missing, page.RevisionName(v.Revision("revision"))))
-		}
-		return confirm.AskApproval(v.Request, "", config.SetItem{Publish: &config.PublishRequest{Key: k, Content: was.After.Content, Attributes: was.After.Attributes}, IfAbsent: true})
+		change.IfAbsent = true
+		return confirm.AskApproval(v.Request, "", change)
 	}
-	out, err := v.Configs.RestoreDeleted(v.Ctx.UserContext(), v.Actor(), k, v.Revision("revision"), true, config.Note{Kind: kind})
+	out, err := v.Ops.Configs.Undelete(v.Ctx.UserContext(), v.Caller(), k, v.Revision("revision"), config.Note{Kind: kind})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"context"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -91,17 +91,16 @@ func (v *view) backToListURL() string {
 }
 
 func (v *view) exportSelected(keys []config.Key) error {
-	var entries []*config.Entry
+	var entries []*ops.Config
 	for _, k := range keys {
-		if it := v.Configs.Item(k); it != nil && it.Formal != nil {
-			entries = append(entries, v.Secrets.ForUse(it.Formal))
+		if e := v.Ops.Configs.Find(v.Caller(), k).Published(); e != nil {
+			entries = append(entries, e)
 		}
 	}
 	if len(entries) == 0 {
 		return v.DoneWith(v.backToListURL(), page.Flash{Text: configs.TextsIn(v.Words).DeletedNone, Bad: true})
 	}
-	v.AuditAs(nacos.ExportRecord(entries))
-	return nacos.SendZIP(v.Ctx, v.Clock, v.Log, "application/zip", entries, importexport.FormV2)
+	return nacos.SendZIP(v.Ctx, v.Clock, "application/zip", v.Ops.Configs.Export(v.Caller(), entries, importexport.FormV2))
 }
 
 // selectionPage returns the common parts of pages that change selected configurations.
@@ -184,55 +183,22 @@ func (v *view) deleteSelected(keys []config.Key) error {
 	if confirm.WantsDialog(v.Request) {
 		return confirm.NoDialog(v.Request)
 	}
+	changes := make([]ops.Change, len(keys))
+	for i, k := range keys {
+		changes[i] = ops.Removal(k, "", config.Note{})
+	}
 	if asks {
-		items := make([]config.SetItem, len(keys))
-		for i, k := range keys {
-			items[i] = config.SetItem{Remove: k}
-		}
-		return confirm.AskApproval(v.Request, "", items...)
+		return confirm.AskApproval(v.Request, "", changes...)
 	}
 	if len(keys) == 1 {
 		return configview.Remove(v.Request, keys[0], v.backToListURL())
 	}
-	n, err := v.deleteAll(v.Ctx.UserContext(), keys)
+	plan, err := v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{SkipSame: true}, "")
 	if err != nil {
 		return err
 	}
-	if n == 0 {
+	if plan.Written == 0 {
 		return v.Done(v.backToListURL(), w.DeletedNone, "")
 	}
-	return v.Done(v.backToListURL(), i18n.Fill(w.DeletedMany, v.Count(n)), "")
-}
-
-// deleteAll deletes configurations and returns how many existed. Configurations that have only canaries are
-// deleted one by one, all others in a single command.
-func (v *view) deleteAll(ctx context.Context, keys []config.Key) (int, error) {
-	var ids []int64
-	var variants []config.Key
-	for _, k := range keys {
-		switch it := v.Configs.Item(k); {
-		case it == nil:
-		case it.Formal != nil:
-			ids = append(ids, it.Formal.ID)
-		default:
-			variants = append(variants, k)
-		}
-	}
-	n := 0
-	if len(ids) > 0 {
-		var err error
-		if n, err = v.Configs.RemoveIDs(ctx, v.Actor(), ids, config.Note{}); err != nil {
-			return n, err
-		}
-	}
-	for _, k := range variants {
-		out, err := v.Configs.Remove(ctx, v.Actor(), k, "", config.Note{})
-		if err != nil {
-			return n, err
-		}
-		if out.Existed {
-			n++
-		}
-	}
-	return n, nil
+	return v.Done(v.backToListURL(), i18n.Fill(w.DeletedMany, v.Count(plan.Written)), "")
 }

@@ -6,38 +6,26 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
-// Limits of a batch in publishTogether: number of configurations and bytes of content.
-const (
-	maxTogether      = 1000
-	maxTogetherBytes = 8 << 20
-)
-
-// publishTogether publishes the requests in batches and returns how many were published. Usually, they all fit into
-// one batch. If a request is rejected, neither its batch nor any later batch is published. A request without
-// IfRevision is rejected if the configuration exists.
+// publishTogether publishes the requests and returns how many were published. A request without IfRevision is rejected
+// if the configuration exists.
 func (v *view) publishTogether(requests []config.PublishRequest) (done int, err error) {
-	for len(requests) > 0 {
-		var items []config.SetItem
-		for size := 0; len(items) < min(len(requests), maxTogether); {
-			r := &requests[len(items)]
-			if size += len(r.Content); size > maxTogetherBytes && len(items) > 0 {
-				break
-			}
-			items = append(items, config.SetItem{Publish: r, IfAbsent: r.IfRevision == 0})
-		}
-		if _, err := v.Configs.ChangeSet(v.Ctx.UserContext(), v.Actor(), items); err != nil {
-			return done, err
-		}
-		done += len(items)
-		requests = requests[len(items):]
+	plan, err := v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changesOf(requests), ops.Options{}, "")
+	return plan.Written, err
+}
+
+func changesOf(requests []config.PublishRequest) []ops.Change {
+	changes := make([]ops.Change, len(requests))
+	for i, r := range requests {
+		changes[i] = ops.Change{PublishRequest: r, IfAbsent: r.IfRevision == 0, Unhide: r.Note.Kind == ""}
 	}
-	return done, nil
+	return changes
 }
 
 // asksApproval reports whether the changes must be submitted for approval.
@@ -47,11 +35,7 @@ func (v *view) asksApproval(requests []config.PublishRequest) bool {
 
 // askTogether opens one request for approval with all changes.
 func (v *view) askTogether(requests []config.PublishRequest) error {
-	items := make([]config.SetItem, len(requests))
-	for i := range requests {
-		items[i] = config.SetItem{Publish: &requests[i], IfAbsent: requests[i].IfRevision == 0}
-	}
-	return confirm.AskApproval(v.Request, requests[0].Note.Comment, items...)
+	return confirm.AskApproval(v.Request, requests[0].Note.Comment, changesOf(requests)...)
 }
 
 // refuse shows the form again with the reason why nothing was published. `stale` is the message to show if a

@@ -1,7 +1,6 @@
 package editor
 
 import (
-	"cmp"
 	"context"
 	"net/url"
 	"slices"
@@ -16,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -114,7 +113,7 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 	if !wk.isStale(h) {
 		// Check the secrets now, so that the user gets the error in the editor and not after the review.
 		d := config.PublishRequest{Key: wk.key, Content: wk.publishedContent(), Attributes: wk.Attributes}
-		if err := cmp.Or(v.Configs.Secrets.PutBack(&d), v.Configs.Secrets.CheckReader(v.Ctx.UserContext(), &d)); err != nil && wk.gray == "" {
+		if err := v.Configs.Secrets.PutBack(&d); err != nil && wk.gray == "" {
 			wrong.content = v.ErrorText(err)
 			return v.showEditor(fiber.StatusBadRequest, *wk, wrong)
 		}
@@ -251,26 +250,15 @@ func (v *view) save(ctx context.Context, wk *form, h *published, p *decision) (u
 	if err != nil {
 		return 0, err
 	}
-	if p.canary || wk.base != 0 {
-		out, err := v.Configs.Publish(ctx, v.Actor(), d)
-		return out.Revision, err
-	}
-	// A new configuration must not overwrite one that was created in the meantime.
-	outs, err := v.Configs.PublishMany(ctx, v.Actor(), []config.PublishRequest{d}, config.Abort)
-	switch {
-	case err != nil:
-		return 0, err
-	case outs[0].Skipped:
-		return 0, fault.New(fault.Conflict, "%s already exists", wk.key).WithCode(config.CodeCAS)
-	}
-	return outs[0].Revision, outs[0].Err()
+	out, err := v.Ops.Configs.Write(ctx, v.Caller(), ops.Change{PublishRequest: d, IfAbsent: wk.base == 0 && !p.canary, Unhide: true})
+	return out.Revision, err
 }
 
 // ask opens a request for approval, or schedules the changes.
 func (v *view) ask(wk *form, h *published, warnings []format.Problem, p *decision) error {
 	d, err := v.request(wk, h, p)
 	if err == nil {
-		err = confirm.OpenRequest(v.Request, &approval.Draft{Title: p.comment, PublishMs: p.publishMs, Direct: p.scheduled, Items: []config.SetItem{{Publish: &d, IfAbsent: wk.base == 0 && !p.canary}}})
+		err = confirm.OpenRequest(v.Request, ops.NewRequest{Title: p.comment, PublishMs: p.publishMs, Direct: p.scheduled, Changes: []ops.Change{{PublishRequest: d, Unhide: true, IfAbsent: wk.base == 0 && !p.canary}}})
 	}
 	switch status := page.StatusOf(err); {
 	case err == nil:

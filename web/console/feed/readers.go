@@ -1,13 +1,12 @@
 package feed
 
 import (
-	"context"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -22,7 +21,10 @@ func Readers(d page.Deps) func(*fiber.Ctx) (feed.Reader, error) {
 	return func(c *fiber.Ctx) (feed.Reader, error) {
 		var user func() *auth.User // returns nil once the session or user no longer exists
 		if token := cookie.Session(c); token != "" {
-			user = func() *auth.User { return page.UserOfSession(d.Auth, token) }
+			user = func() *auth.User {
+				u, _ := page.UserOfSession(d.Auth, token)
+				return u
+			}
 		} else if u := nacos.UserOf(c); u != nil { // an application that is logged in
 			user = func() *auth.User { return d.Auth.Current(u) }
 		} else if token := nacos.AccessToken(c); token != "" { // a program that opens the WebSocket
@@ -45,9 +47,11 @@ func Readers(d page.Deps) func(*fiber.Ctx) (feed.Reader, error) {
 			return feed.Reader{}, fault.New(fault.Denied, "the session has expired or its user has no read access; sign in again").WithCode(auth.CodeMayNot)
 		}
 		visible := nacos.VisibleTo(d.ReadAccess(u))
-		ctx := auth.WithUser(context.Background(), u)
+		caller := d.Ops.CallerOf(u, ops.Origin{})
 		show := func(e *feed.Event) bool {
-			e.MD5 = d.Configs.Secrets.ShownMD5(ctx, config.Key{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID}, e.MD5)
+			if !caller.May(auth.Read, auth.OfConfig(config.Key{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID})) {
+				e.MD5 = d.Configs.Secrets.BlindMD5(e.MD5)
+			}
 			return visible(e)
 		}
 		return feed.Reader{StillPermitted: still, Show: show}, nil

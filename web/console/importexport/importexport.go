@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -87,21 +87,14 @@ func (v *view) zipTooLarge() string {
 
 // export sends the selected configurations as a ZIP file.
 func (v *view) export() error {
-	entries, err := v.Transfer.Select(v.Ctx.UserContext(), importexport.Selection{Namespace: v.Namespace, Group: v.Ctx.Query("group"), DataID: v.Ctx.Query("dataId")})
+	entries, err := v.Ops.Configs.Select(v.Ctx.UserContext(), v.Caller(), auth.View, importexport.Selection{Namespace: v.Namespace, Group: v.Ctx.Query("group"), DataID: v.Ctx.Query("dataId")})
 	if err != nil {
 		return err
-	}
-	if readable := v.Access().ReadableConfigs(v.Namespace); readable != nil {
-		entries = slices.DeleteFunc(entries, func(e *config.Entry) bool { return !readable(e.Key) })
 	}
 	if len(entries) == 0 {
 		return v.showStart(fiber.StatusNotFound, "", i18n.Fill(views.TextsIn(v.Words).ExportNothing, v.NamespaceName(v.Namespace)))
 	}
-	for i, e := range entries {
-		entries[i] = v.Secrets.ForUse(e)
-	}
-	v.AuditAs(nacos.ExportRecord(entries))
-	return nacos.SendZIP(v.Ctx, v.Clock, v.Log, "application/zip", entries, importexport.FormV2)
+	return nacos.SendZIP(v.Ctx, v.Clock, "application/zip", v.Ops.Configs.Export(v.Caller(), entries, importexport.FormV2))
 }
 
 func importURL(u *upload, more ...string) string {
@@ -153,7 +146,7 @@ func (v *view) upload() error {
 }
 
 func (v *view) open(content []byte) (*importexport.Archive, error) {
-	limits := v.Transfer.Limits()
+	limits := v.Ops.Configs.Limits()
 	limits.Loose = true
 	return importexport.Open(bytes.NewReader(content), int64(len(content)), limits)
 }
@@ -217,7 +210,7 @@ const (
 // content, unless only the one in the file has an EncryptedDataKey. An error means that the configuration can't be
 // imported: it is invalid, or the user may not change it.
 func (v *view) compare(ns string, it *importexport.Item) (comparison, *config.Entry, error) {
-	if err := v.Configs.Check(it.Request(ns, []byte("-"), nil)); err != nil {
+	if err := v.Configs.Check(config.PublishRequest{Key: config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}, Attributes: it.Attributes, Content: []byte("-")}); err != nil {
 		return isIllegal, nil, err
 	}
 	k := config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}
@@ -259,7 +252,6 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 			unlisted++
 		}
 	}
-	dry := v.Configs.NewDryRun()
 	for i := range archive.Items {
 		it := &archive.Items[i]
 		id := strconv.Itoa(i)
@@ -284,7 +276,7 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 			r.Reason, m.AllowKeys = w.NoKey, m.AllowKeys || importexport.LosesKey(held, it.MD5, it.EncryptedDataKey)
 		}
 		if r.ID != "" && i < maxRows {
-			if err := v.checkRow(dry, archive, i, it.Request(u.ns, nil, held), &r); err != nil {
+			if err := v.checkRow(archive, i, it.Request(u.ns, it.MD5, held), &r); err != nil {
 				return err
 			}
 		}
@@ -328,14 +320,17 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 
 // checkRow adds to the row of item i whether its content is converted, its first slip, and why the server would refuse
 // it. d is the request for the item, without the content.
-func (v *view) checkRow(dry *config.DryRun, archive *importexport.Archive, i int, d config.PublishRequest, r *views.Row) (err error) {
+func (v *view) checkRow(archive *importexport.Archive, i int, d config.PublishRequest, r *views.Row) (err error) {
 	w := views.TextsIn(v.Words)
 	if d.Content, err = archive.Content(i); err != nil {
 		return err
 	}
 	d.Note.Comment = "preview" // stands in for the reason that an emergency change needs
-	refused, err := dry.Check(auth.WithUser(v.Ctx.UserContext(), v.User), config.SetItem{Publish: &d})
-	if refused != nil {
+	plan, err := v.Ops.Configs.Plan(v.Ctx.UserContext(), v.Caller(), []ops.Change{{PublishRequest: d}}, ops.Options{})
+	if err != nil {
+		return err
+	}
+	if refused := plan.Rows[0].Fault; refused != nil {
 		r.State, r.Reason = components.State{Kind: "bad", Text: w.Refused}, v.ErrorText(refused)
 		return err
 	}
@@ -443,9 +438,22 @@ func (v *view) run() error {
 	if u = v.uploads.take(v.Clock, id, v.Session.ID); u == nil {
 		return v.Redirect(page.PathImportExport)
 	}
-	report, err := v.Transfer.Import(v.Ctx.UserContext(), v.Actor(), importexport.ImportRequest{
-		Namespace: u.ns, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true, Policy: config.Overwrite, Choose: v.choice(u.ns), AllowMissingKeys: v.Ctx.FormValue("keys") == "allow",
-	})
+	archive, all, err := v.Ops.Configs.Unpack(v.Caller(), ops.Upload{Namespace: u.ns, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true})
+	var report importexport.Report
+	if err == nil {
+		var changes []ops.Change
+		choose := v.choice(u.ns)
+		for i, ch := range all {
+			if take, ifRevision := choose(i, &archive.Items[i]); take {
+				ch.IfRevision = ifRevision
+				changes = append(changes, ch)
+			}
+		}
+		var plan *ops.Plan
+		plan, err = v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{Each: true, KeepKeys: v.Ctx.FormValue("keys") != "allow"}, "")
+		report = plan.Report(changes)
+		report.Unrecognized, report.Ignored = archive.Unrecognized, archive.Ignored
+	}
 	v.uploads.finish(u, report, err)
 	return v.Redirect(importURL(u))
 }
@@ -454,29 +462,21 @@ func (v *view) run() error {
 // configurations, which are imported if they are ticked. Unlisted configurations are imported if they are new, and
 // overwrite existing ones only if the user selected that option. Configurations that are unchanged or were
 // published after the preview are skipped.
-func (v *view) choice(ns string) func(int, *importexport.Item) importexport.Choice {
+func (v *view) choice(ns string) func(int, *importexport.Item) (take bool, ifRevision uint64) {
 	rows, seen := v.selectedRows(), v.Revision("seen")
 	listed, _ := strconv.Atoi(v.Ctx.FormValue("last"))
 	rest := v.Ctx.FormValue("rest") == "overwrite"
-	return func(i int, it *importexport.Item) importexport.Choice {
-		st, held, err := v.compare(ns, it)
+	return func(i int, it *importexport.Item) (take bool, ifRevision uint64) {
+		st, held, _ := v.compare(ns, it)
 		switch {
-		case st == isSame, i < listed && !rows[i]:
-			return importexport.Choice{Leave: true}
-		case st == isDenied:
-			return importexport.Choice{Leave: true, Fault: fault.New(fault.Denied, "%s", fault.TextOf(err))}
-		case st == isOther && held.Revision > seen:
-			return importexport.Choice{Leave: true, Fault: changedSince}
-		case st == isOther && i >= listed && !rest:
-			return importexport.Choice{Leave: true}
+		case st == isSame, i < listed && !rows[i], st == isOther && i >= listed && !rest:
+			return false, 0
 		case st == isOther:
-			return importexport.Choice{IfRevision: held.Revision}
+			return true, min(held.Revision, seen)
 		}
-		return importexport.Choice{}
+		return true, 0
 	}
 }
-
-var changedSince = fault.New(fault.Conflict, "changed since the preview")
 
 func (v *view) showResult(u *upload) error {
 	w := views.TextsIn(v.Words)

@@ -12,7 +12,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/views/users"
@@ -73,9 +72,6 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 		}
 		if err := r.authorize(access); err != nil {
 			return r.answer(err)
-		}
-		if write {
-			c.SetUserContext(approval.WithReason(auth.WithUser(c.UserContext(), r.User), c.FormValue(FieldReason)))
 		}
 		return r.answer(serve(r))
 	}

@@ -8,8 +8,10 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
 )
 
@@ -83,6 +85,18 @@ func (r *Request) JSON(status int, body any) error { return r.Ctx.Status(status)
 // Redirect sends the browser to another page with status 303, so that it uses GET.
 func (r *Request) Redirect(path string) error { return r.Ctx.Redirect(path, fiber.StatusSeeOther) }
 
+// Caller returns the signed-in user for operations. Without one, it may do nothing.
+func (r *Request) Caller() ops.Caller {
+	if r.User == nil {
+		return ops.Caller{}
+	}
+	from := ops.Origin{IP: r.ClientIP(r.Ctx), Via: journal.ByConsole, Session: r.Session.ID, Request: nacos.Exchange{Ctx: r.Ctx}}
+	if r.IsWrite() {
+		from.Reason = r.Ctx.FormValue(FieldReason)
+	}
+	return r.Ops.CallerOf(r.User, from)
+}
+
 // Actor returns the author recorded for changes made by this request.
 func (r *Request) Actor() config.Actor { return config.Actor{User: r.User.Name, IP: r.ClientIP(r.Ctx)} }
 
@@ -107,19 +121,19 @@ func (r *Request) AuditAs(d journal.AuditRecord) {
 
 // SignedInUser returns a function that looks up the signed-in user of a request, or returns nil if there is none.
 // The lookup doesn't extend the session.
-func SignedInUser(users *auth.Service) func(*fiber.Ctx) *auth.User {
-	return func(c *fiber.Ctx) *auth.User { return UserOfSession(users, cookie.Session(c)) }
+func SignedInUser(users *auth.Service) func(*fiber.Ctx) (*auth.User, *auth.Session) {
+	return func(c *fiber.Ctx) (*auth.User, *auth.Session) { return UserOfSession(users, cookie.Session(c)) }
 }
 
-// UserOfSession returns the user of a session token, nil if the session has ended or the user must set up a second factor
-// first. It doesn't extend the session.
-func UserOfSession(users *auth.Service, token string) *auth.User {
+// UserOfSession returns the user and the session of a token, nil if the session has ended or the user must set up a second
+// factor first. It doesn't extend the session.
+func UserOfSession(users *auth.Service, token string) (*auth.User, *auth.Session) {
 	if token == "" {
-		return nil
+		return nil, nil
 	}
 	u, n, _ := users.Sessions.Find(token)
 	if users.TwoFactor.SetupRequired(u, n) {
-		return nil
+		return nil, nil
 	}
-	return u
+	return u, n
 }

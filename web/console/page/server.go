@@ -20,7 +20,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/domain/lock"
@@ -28,6 +27,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
@@ -57,7 +57,7 @@ type Deps struct {
 	Feed       *feed.Feed
 	Search     *search.Index
 	Notify     *notify.Service
-	Transfer   *importexport.Service
+	Ops        *ops.Ops
 	Archives   *backup.Service
 	Encryption Encryption
 	Settings   settings.Settings

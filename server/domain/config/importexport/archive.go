@@ -43,7 +43,7 @@ type Archive struct {
 // is not an archive or has no entry of the form group/dataId, with CodeMetadata if the metadata is invalid, with
 // CodeBroken if the archive is damaged, and with CodeTooMuch if it exceeds the limits.
 func Open(r io.ReaderAt, size int64, limits Limits) (*Archive, error) {
-	limits = limits.withDefaults()
+	limits = limits.WithDefaults()
 	c, err := openContainer(r, size, limits)
 	if err != nil {
 		return nil, err

@@ -2,11 +2,8 @@ package importexport
 
 import (
 	"archive/zip"
-	"context"
 	"fmt"
 	"io"
-	"math"
-	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -33,49 +30,6 @@ type Selection struct {
 	Group   string
 	AppName string
 	IDs     []int64
-}
-
-// Select returns the configurations to export, ordered by ID. Their contents are shared with the in-memory
-// state, not copied.
-func (s *Service) Select(ctx context.Context, sel Selection) ([]*config.Entry, error) {
-	if len(sel.IDs) > 0 {
-		return s.byIDs(ctx, sel.IDs)
-	}
-	page, err := s.configs.List(ctx, config.Filter{
-		Namespace: sel.Namespace, DataID: sel.DataID, Group: sel.Group, AppName: sel.AppName, PageNo: 1, PageSize: math.MaxInt32,
-	})
-	if err != nil {
-		return nil, err
-	}
-	kept := page.Items[:0]
-	for _, e := range page.Items {
-		if (sel.Group == "" || e.Key.Group == sel.Group) && (sel.DataID == "" || matches(sel.DataID, e.Key.DataID)) {
-			kept = append(kept, e)
-		}
-	}
-	return s.held(kept), nil
-}
-
-// matches reports whether name matches pattern, in which '*' matches any characters.
-func matches(pattern, name string) bool {
-	first, rest, wild := strings.Cut(pattern, "*")
-	if !wild {
-		return name == pattern
-	}
-	name, ok := strings.CutPrefix(name, first)
-	if !ok {
-		return false
-	}
-	pieces := strings.Split(rest, "*")
-	last := pieces[len(pieces)-1]
-	for _, piece := range pieces[:len(pieces)-1] {
-		i := strings.Index(name, piece)
-		if i < 0 {
-			return false
-		}
-		name = name[i+len(piece):]
-	}
-	return strings.HasSuffix(name, last)
 }
 
 // FileName returns the file name that Nacos uses for an archive exported at this time.

@@ -1,5 +1,5 @@
-// Package importexport imports, exports and clones configurations in bulk. It reads and writes the ZIP format
-// of Nacos in both metadata versions, and maps the files of a folder to configurations.
+// Package importexport reads and writes the ZIP format of Nacos in both metadata versions, and maps the files of a
+// folder to configurations.
 //
 // Archives are untrusted: their size and content are checked completely before the first configuration is
 // written, and they are never unpacked into memory as a whole. Entries that aren't valid configurations are
@@ -8,25 +8,12 @@ package importexport
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
-
-// Configs are the methods of *config.Service that this package uses.
-type Configs interface {
-	Item(config.Key) *config.Item
-	Check(config.PublishRequest) error
-	CheckRoom([]config.Key) error
-	MaxContent() int
-	PublishEach(context.Context, config.Actor, []config.PublishRequest, config.IfPresent) ([]config.Outcome, error)
-	List(context.Context, config.Filter) (config.Page[*config.Entry], error)
-}
-
-var _ Configs = (*config.Service)(nil)
 
 // Fault codes that have their own error code in the import and clone responses of Nacos.
 const (
@@ -56,7 +43,8 @@ type Limits struct {
 	Loose bool
 }
 
-func (l Limits) withDefaults() Limits {
+// WithDefaults returns l with the defaults in place of zero values.
+func (l Limits) WithDefaults() Limits {
 	if l.MaxEntries <= 0 {
 		l.MaxEntries = 100_000
 	}
@@ -68,23 +56,6 @@ func (l Limits) withDefaults() Limits {
 	}
 	return l
 }
-
-// Service imports, clones and exports. It is safe for concurrent use.
-type Service struct {
-	configs Configs
-	exists  func(namespace string) bool
-	limits  Limits
-}
-
-// New returns a service that works on configs. The callback `exists` reports whether a namespace exists and can
-// therefore be the target of an import or clone. limits.MaxContent is always taken from configs.
-func New(configs Configs, exists func(namespace string) bool, limits Limits) *Service {
-	limits.MaxContent = configs.MaxContent()
-	return &Service{configs: configs, exists: exists, limits: limits.withDefaults()}
-}
-
-// Limits returns the effective limits, including defaults.
-func (s *Service) Limits() Limits { return s.limits }
 
 // ParsePolicy parses the policy names of Nacos: ABORT, SKIP or OVERWRITE; "" means ABORT. It returns an
 // Invalid fault for any other word.
@@ -108,6 +79,13 @@ type Name struct {
 
 // String returns group/dataId.
 func (n Name) String() string { return n.Group + "/" + n.DataID }
+
+// Pick selects a configuration to clone by its row ID, and names the copy. If the group or dataId is empty,
+// the copy keeps that of the original.
+type Pick struct {
+	ID int64
+	Name
+}
 
 // Failure is a configuration that was not written.
 type Failure struct {
@@ -172,7 +150,7 @@ func (u Unrecognized) Sentence() string { return cmp.Or(u.Text, u.Reason.String(
 type Report struct {
 	// Succeeded is the number of configurations written.
 	Succeeded int
-	// Skipped lists configurations that already exist or were excluded by Choose. With the policy ABORT, the
+	// Skipped lists configurations that already exist. With the policy ABORT, the
 	// import stops at the first existing configuration, and Skipped also lists all configurations after it.
 	Skipped []Name
 	// Failed lists configurations that were rejected. With the policy ABORT, it includes the existing

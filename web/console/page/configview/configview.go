@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	configviews "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -78,9 +79,9 @@ func Remove(r *page.Request, k config.Key, back string) error {
 	w := configviews.TextsIn(r.Words)
 	before := r.Published(k)
 	if before != nil && confirm.AsksApproval(r, k.Namespace) {
-		return confirm.AskApproval(r, "", config.SetItem{Remove: k})
+		return confirm.AskApproval(r, "", ops.Removal(k, "", config.Note{}))
 	}
-	out, err := r.Configs.Remove(r.Ctx.UserContext(), r.Actor(), k, "", config.Note{})
+	out, err := r.Ops.Configs.Write(r.Ctx.UserContext(), r.Caller(), ops.Removal(k, "", config.Note{}))
 	switch {
 	case err != nil:
 		return err

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/requests"
@@ -98,14 +98,14 @@ func AsksApproval(r *page.Request, ns string) bool {
 }
 
 // AskApproval opens a request for these changes, which must be in one namespace, and redirects to its page.
-func AskApproval(r *page.Request, comment string, items ...config.SetItem) error {
-	return OpenRequest(r, &approval.Draft{Title: comment, Items: items})
+func AskApproval(r *page.Request, comment string, changes ...ops.Change) error {
+	return OpenRequest(r, ops.NewRequest{Title: comment, Changes: changes})
 }
 
-// OpenRequest opens a request and redirects to its page. The namespace is that of the items.
-func OpenRequest(r *page.Request, d *approval.Draft) error {
-	d.Namespace = d.Items[0].Key().Namespace
-	request, err := r.Requests.Ask(r.Ctx.UserContext(), r.Actor(), d)
+// OpenRequest opens a request and redirects to its page. The namespace is that of the changes.
+func OpenRequest(r *page.Request, d ops.NewRequest) error {
+	d.Namespace = d.Changes[0].Key.Namespace
+	request, err := r.Ops.Requests.Open(r.Ctx.UserContext(), r.Caller(), d)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,228 @@
+package ops
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
+)
+
+// Caller is whoever asks for an operation. It comes from Ops.CallerOf or Ops.System, and the zero value may do
+// nothing. Each operation uses the permissions that the caller has at that moment.
+type Caller struct {
+	d    *Deps
+	mode mode
+	user *auth.User
+	from Origin
+}
+
+type mode uint8
+
+const (
+	nobody    mode = iota
+	anonymous      // authentication is off, and the request has no login
+	signedIn
+	system // the server itself
+)
+
+// Origin describes the request of a caller.
+type Origin struct {
+	IP string
+	// Via is the interface, such as journal.ByV1.
+	Via string
+	// Session is the ID of the console session that the user came with, "" for none.
+	Session string
+	// Operator is the name that an anonymous caller claims to have.
+	Operator string
+	// Reason is why the caller skips an approval, if the changes have no comment.
+	Reason string
+	// Request may be nil.
+	Request Request
+}
+
+// Request is the HTTP or gRPC request that an edge is serving.
+type Request interface {
+	// Describe returns a text for the audit log, such as "POST /nacos/v1/cs/configs".
+	Describe() string
+	// Warn adds a warning to the response. The same text may be given several times.
+	Warn(text string)
+}
+
+// CallerOf returns the caller for an authenticated user. If u is nil, the caller is anonymous while authentication is
+// off, and may do nothing otherwise.
+func (o *Ops) CallerOf(u *auth.User, from Origin) Caller {
+	c := Caller{d: o.d, user: u, from: from}
+	switch {
+	case u != nil:
+		c.mode = signedIn
+	case !o.d.Auth:
+		c.mode = anonymous
+	}
+	return c
+}
+
+// System returns the caller for the server's own work. It has every permission.
+func (o *Ops) System() Caller { return Caller{d: o.d, mode: system} }
+
+// Lasting returns a copy of c that can be kept after its request has ended, as for a subscription.
+func (c Caller) Lasting() Caller {
+	c.from = Origin{IP: c.from.IP, Via: c.from.Via, Session: c.from.Session, Operator: strings.Clone(c.from.Operator)}
+	return c
+}
+
+// Name returns the user's name or, without a login, the name that the caller claims.
+func (c Caller) Name() string {
+	if c.user != nil {
+		return c.user.Name
+	}
+	return c.from.Operator
+}
+
+func (c Caller) actor() journal.Actor { return journal.Actor{User: c.Name(), IP: c.from.IP} }
+
+// access returns the permissions that decide an action. The result is false if the caller has none.
+func (c Caller) access(action string) (auth.Access, bool) {
+	switch c.mode {
+	case system:
+		return auth.Access{}, true
+	case anonymous:
+		return auth.Access{}, action != auth.Emergency
+	case signedIn:
+		// Without authentication, local users may read what everybody may. A provider of single sign-on may admit anyone.
+		if !c.d.Auth && (action == auth.Read || action == auth.View) && !c.user.Foreign() {
+			return auth.Access{}, true
+		}
+		return c.d.Users.AccessOf(c.user), true
+	}
+	return auth.Access{}, false
+}
+
+// May reports whether the caller may do an action on everything that r covers. Edges use it only to hide what would
+// be refused: the operations decide.
+func (c Caller) May(action string, r auth.Resource) bool {
+	a, ok := c.access(action)
+	return ok && a.May(action, r)
+}
+
+// MaySome is like May, but a permission for a part of r is enough.
+func (c Caller) MaySome(action string, r auth.Resource) bool {
+	a, ok := c.access(action)
+	return ok && a.MaySome(action, r)
+}
+
+// IsAdmin reports whether the caller is a signed-in administrator, or the server itself.
+func (c Caller) IsAdmin() bool {
+	if c.mode != signedIn {
+		return c.mode == system
+	}
+	u := c.d.Users.Current(c.user)
+	return u != nil && u.HasRole(auth.RoleAdmin)
+}
+
+// SeesNamespace reports whether the caller may view or change any configuration or service of a namespace.
+func (c Caller) SeesNamespace(id string) bool {
+	a, ok := c.access(auth.View)
+	return ok && a.SeesNamespace(id)
+}
+
+// reads reports whether the caller may read the secrets of a configuration.
+func (c Caller) reads(k resource.ConfigKey) bool { return c.May(auth.Read, auth.OfConfig(k)) }
+
+// configs returns a filter for the configurations that the caller may view or read, as `action` says. It is nil if that
+// is all of the namespace or, for "", of all namespaces.
+func (c Caller) configs(action, namespace string) func(resource.ConfigKey) bool {
+	a, ok := c.access(action)
+	if !ok {
+		return func(resource.ConfigKey) bool { return false }
+	}
+	if action == auth.View {
+		a = a.Masked()
+	}
+	return a.ReadableConfigs(namespace)
+}
+
+var errLogin = fault.New(fault.Denied, "permission denied: this needs a login").WithCode(auth.CodeMayNot)
+
+// denial returns a Denied fault unless the caller may do an action on everything that r covers.
+func (c Caller) denial(action string, r auth.Resource) error {
+	a, ok := c.access(action)
+	if !ok {
+		return errLogin
+	}
+	return a.Allow(action, r)
+}
+
+// allow is like denial, and records a refusal in the audit log.
+func (c Caller) allow(action string, r auth.Resource) error { return c.refused(r, c.denial(action, r)) }
+
+// allowSome is like allow, but a permission for a part of r is enough.
+func (c Caller) allowSome(action string, r auth.Resource) error {
+	if c.MaySome(action, r) {
+		return nil
+	}
+	return c.allow(action, r)
+}
+
+// allowAdmin returns a Denied fault unless the caller is a signed-in administrator.
+func (c Caller) allowAdmin() error {
+	if c.IsAdmin() {
+		return nil
+	}
+	if c.mode == signedIn {
+		if err := c.d.Users.RequireAdmin(c.user); err != nil {
+			return c.refused(auth.Resource{}, err)
+		}
+	}
+	return errLogin
+}
+
+// allowOperator is like allowAdmin, but also admits anonymous callers while authentication is off.
+func (c Caller) allowOperator() error {
+	if c.mode == anonymous {
+		return nil
+	}
+	return c.allowAdmin()
+}
+
+// refused records err in the audit log if it says that a user lacks a permission for r. It returns err.
+func (c Caller) refused(r auth.Resource, err error) error {
+	if err == nil || c.user == nil || fault.CodeOf(err) != auth.CodeMayNot {
+		return err
+	}
+	ctx, attempt := journal.WithSource(context.Background(), c.from.Via), auth.Attempt{Name: c.user.Name, IP: c.from.IP, Resource: r}
+	if c.from.Request != nil {
+		attempt.Request = c.from.Request.Describe()
+	}
+	if c.from.Via == journal.ByConsole {
+		c.d.Users.Log.RecordDenial(ctx, attempt, err)
+		return err
+	}
+	return c.d.Users.RecordRejection(journal.WithToken(ctx, c.token()), attempt, err)
+}
+
+// token returns the name of the caller's API token, "" for none.
+func (c Caller) token() string {
+	if c.user == nil || c.user.Token == nil {
+		return ""
+	}
+	return c.user.Token.Name
+}
+
+// audit records an action of the caller that is no command of the journal. err is the reason if it was refused.
+func (c Caller) audit(r journal.AuditRecord, err error) {
+	if c.d != nil {
+		r.User, r.IP, r.Token = c.Name(), c.from.IP, c.token()
+		c.d.Audit(c.from.Via, r, err)
+	}
+}
+
+// warn tells the caller something about a request that succeeded.
+func (c Caller) warn(format string, args ...any) {
+	if c.from.Request != nil {
+		c.from.Request.Warn(fmt.Sprintf(format, args...))
+	}
+}

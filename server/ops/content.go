@@ -1,0 +1,178 @@
+package ops
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
+)
+
+// Content is the stored text of one version. Its methods, and every way to print it, give the text with its secrets
+// hidden. The secrets come only from Configs.Text and Lens. The zero value is an empty text.
+type Content struct{ v *stored }
+
+// stored is one version of a configuration or canary.
+type stored struct {
+	secrets  *config.Secrets
+	key      config.Key
+	gray     string // name of the canary, "" for the configuration itself
+	revision uint64
+	typ      string
+	text     []byte
+	md5      string
+	whole    bool // all of the text is secret
+}
+
+// Masked returns the text with placeholders for its secrets. It must not be modified.
+func (c Content) Masked() []byte {
+	switch v := c.v; {
+	case v == nil:
+		return nil
+	case v.whole:
+		return []byte(mask.Placeholder)
+	default:
+		return v.secrets.HideText(v.key, v.gray != "", v.typ, v.md5, v.text)
+	}
+}
+
+// HasSecrets reports whether Masked hides anything.
+func (c Content) HasSecrets() bool { return c.v != nil && !bytes.Equal(c.Masked(), c.v.text) }
+
+// IsSecret reports whether the whole text is hidden, because of the tag secret.
+func (c Content) IsSecret() bool { return c.v != nil && c.v.whole }
+
+// Size returns the length of the stored text in bytes.
+func (c Content) Size() int { return len(c.clear()) }
+
+func (c Content) clear() []byte {
+	if c.v == nil {
+		return nil
+	}
+	return c.v.text
+}
+
+// String returns the masked text.
+func (c Content) String() string { return string(c.Masked()) }
+
+// Format prints the masked text, whatever the verb.
+func (c Content) Format(f fmt.State, _ rune) { _, _ = f.Write(c.Masked()) }
+
+// MarshalJSON returns the masked text as a JSON string.
+func (c Content) MarshalJSON() ([]byte, error) { return json.Marshal(c.String()) }
+
+// LogValue returns the masked text.
+func (c Content) LogValue() slog.Value { return slog.StringValue(c.String()) }
+
+// checksum stands in for the MD5 of a version, with which a short secret could be found by trying all values. It
+// changes with every revision, and says nothing about the content.
+func checksum(k config.Key, gray string, revision uint64) string {
+	return config.MD5([]byte(strings.Join([]string{"checksum", k.Namespace, k.Group, k.DataID, gray, strconv.FormatUint(revision, 10)}, "\x00")))
+}
+
+// shownMD5 returns the MD5 of a version, or its checksum if the caller may not read secrets.
+func (c Caller) shownMD5(k config.Key, gray string, revision uint64, md5 string) string {
+	if md5 == "" || c.reads(k) {
+		return md5
+	}
+	return checksum(k, gray, revision)
+}
+
+// md5Of is like shownMD5. Callers who may only write also get the MD5 of a content without secrets, to compare it
+// with their files.
+func (c Caller) md5Of(of Content) string {
+	v := of.v
+	if v == nil {
+		return ""
+	}
+	if c.reads(v.key) || !c.May(auth.View, auth.OfConfig(v.key)) && !of.HasSecrets() {
+		return v.md5
+	}
+	return checksum(v.key, v.gray, v.revision)
+}
+
+// Text returns a content for an API: with its secrets if the caller may read them, otherwise masked. It must not be
+// modified.
+func (o Configs) Text(c Caller, of Content) []byte {
+	if of.v == nil || !c.reads(of.v.key) {
+		return of.Masked()
+	}
+	c.auditRead(of)
+	return of.v.text
+}
+
+// auditRead records that somebody with a console login gets the secrets of a content.
+func (c Caller) auditRead(of Content) {
+	if c.from.Session != "" && of.HasSecrets() {
+		c.audit(revealRecord(of.v.key, of.v.revision, ""), nil)
+	}
+}
+
+func revealRecord(k config.Key, revision uint64, name string) journal.AuditRecord {
+	r := journal.AuditRecord{Action: "config.reveal", Namespace: k.Namespace, Group: k.Group, Name: k.DataID, Part: name}
+	if revision != 0 {
+		r.Part = strings.TrimPrefix(name+", revision "+strconv.FormatUint(revision, 10), ", ")
+	}
+	return r
+}
+
+// Lens shows contents on a page. The zero value hides all secrets, and one from Configs.Reveal shows those of one
+// configuration.
+type Lens struct {
+	key config.Key
+	// only names the one secret that is shown, "" for all.
+	only string
+}
+
+// Reveal returns a Lens that shows the secret of k with this name, or all for "". It records that in the audit log,
+// with the revision that the page shows (0 for the current one). It needs the permission to read.
+func (o Configs) Reveal(c Caller, k config.Key, revision uint64, name string) (Lens, error) {
+	err := c.denial(auth.Read, auth.OfConfig(k))
+	if c.audit(revealRecord(k, revision, name), err); err != nil {
+		return Lens{}, err
+	}
+	return Lens{k, name}, nil
+}
+
+// ShowsAll reports whether the lens shows all secrets of its configuration.
+func (l Lens) ShowsAll() bool { return l.key != (config.Key{}) && l.only == "" }
+
+func (l Lens) covers(of Content) bool { return of.v == nil || of.v.key == l.key }
+
+// Text returns a content as the lens shows it.
+func (l Lens) Text(of Content) []byte {
+	if l.ShowsAll() && l.covers(of) {
+		return of.clear()
+	}
+	return of.Masked()
+}
+
+// Pair returns the two sides of a comparison as the lens shows them. A hidden value that differs is marked in b.
+func (l Lens) Pair(before, after Content) (a, b []byte) {
+	if !l.covers(before) || !l.covers(after) {
+		l = Lens{}
+	}
+	a, b = before.clear(), after.clear()
+	switch {
+	case l.ShowsAll(), before.v == nil && after.v == nil:
+		return a, b
+	case before.IsSecret() || after.IsSecret():
+		same := bytes.Equal(a, b)
+		if len(a) > 0 {
+			a = []byte(mask.Placeholder)
+		}
+		if same {
+			return a, a
+		}
+		return a, []byte("((hidden-changed))")
+	case after.v == nil:
+		return before.v.secrets.HidePair(before.v.typ, a, b, l.only)
+	}
+	return after.v.secrets.HidePair(after.v.typ, a, b, l.only)
+}

@@ -1,0 +1,125 @@
+// Package ops is the only way from the edges (HTTP, console, gRPC) to the stored data. Every operation takes a
+// Caller, checks its permissions, hides the secrets that it may not read, and applies validation rules and approvals.
+package ops
+
+import (
+	"context"
+	"log/slog"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops/backup"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
+)
+
+// Deps are the domains behind the operations. Tests may leave out those that they don't use.
+type Deps struct {
+	// Auth means that applications must log in. Without it, everybody may read everything.
+	Auth  bool
+	Users *auth.Service
+
+	Configs  *config.Service
+	Search   *search.Index
+	Delivery *delivery.Ledger
+	Drafts   *draft.Service
+	// Limits restrict the archives of imports.
+	Limits importexport.Limits
+
+	Rules      *schema.Service
+	Namespaces *namespace.Service
+
+	Requests *approval.Service
+
+	Naming *naming.Registry
+	Locks  *lock.Service
+
+	Nodes *clusterquery.Nodes
+
+	Notify *notify.Service
+	Feed   *feed.Feed
+
+	Backups *backup.Service
+
+	Clock clock.Clock
+	Log   *slog.Logger
+	// Strong blocks until this node has applied everything that any node acknowledged before the call.
+	Strong func(context.Context) error
+	// Audit records an action that is no command of the journal, with the reason if it was refused.
+	Audit func(via string, r journal.AuditRecord, err error)
+}
+
+// Ops has the operations, by subject. It is safe for concurrent use.
+type Ops struct {
+	d *Deps
+
+	Configs Configs
+	Clients Clients
+
+	Drafts Drafts
+
+	Requests Requests
+
+	Rules      Rules
+	Namespaces Namespaces
+
+	Services Services
+	Locks    Locks
+
+	Accounts      Accounts
+	Notifications Notifications
+
+	Backups Backups
+}
+
+type (
+	// Configs reads and changes configurations.
+	Configs struct{ d *Deps }
+	// Clients tells which clients listen to configurations, and what they have fetched.
+	Clients struct{ d *Deps }
+	// Drafts keeps the unpublished texts of console users.
+	Drafts struct{ d *Deps }
+	// Requests opens, reviews and publishes requests for approval.
+	Requests struct{ d *Deps }
+	// Rules manages and applies validation rules.
+	Rules struct{ d *Deps }
+	// Namespaces lists and manages namespaces.
+	Namespaces struct{ d *Deps }
+	// Services reads and changes the service registry.
+	Services struct{ d *Deps }
+	// Locks acquires, lists and releases locks.
+	Locks struct{ d *Deps }
+	// Accounts manages users, roles, permissions and API tokens.
+	Accounts struct{ d *Deps }
+	// Notifications manages notification targets.
+	Notifications struct{ d *Deps }
+	// Backups takes and restores backups.
+	Backups struct{ d *Deps }
+)
+
+// New returns the operations on these domains.
+func New(deps Deps) *Ops {
+	d := &deps
+	if d.Strong == nil {
+		d.Strong = func(context.Context) error { return nil }
+	}
+	if d.Audit == nil {
+		d.Audit = func(string, journal.AuditRecord, error) {}
+	}
+	return &Ops{
+		d: d, Configs: Configs{d}, Clients: Clients{d}, Drafts: Drafts{d}, Requests: Requests{d}, Rules: Rules{d}, Namespaces: Namespaces{d},
+		Services: Services{d}, Locks: Locks{d}, Accounts: Accounts{d}, Notifications: Notifications{d}, Backups: Backups{d},
+	}
+}
