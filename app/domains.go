@@ -155,7 +155,6 @@ func (s *Server) buildDomains() *domainStates {
 	s.drafts, drafts = draft.New(s.opts.Clock, draft.Options{Keyring: s.encryption.ring(), MaxContent: int(set.MaxConfigSize)})
 	var locks *lock.State
 	s.locks, locks = lock.New(s.opts.Clock, lock.Options{Leads: s.Leads, OnEvent: s.events.LockChanged, Strong: func(ctx context.Context) error { return s.fresh.Strong(ctx) }})
-	// Root keys come first, because configurations are encrypted with them.
 	roots := rootkey.NewState(s.encryption.ring())
 	if s.encryption != nil {
 		s.encryption.roots = roots
@@ -167,7 +166,7 @@ func (s *Server) buildDomains() *domainStates {
 		Validate: func(ctx context.Context, r *config.PublishRequest) error { return s.ops.Configs.EnforceRules(ctx, r) },
 		Configs:  s.configs, Requests: reviews, Users: s.users, Clock: s.opts.Clock, Strong: func(ctx context.Context) error { return s.fresh.Strong(ctx) },
 	})
-	m.Domains = journal.Domains{roots, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests}
+	m.Domains = storage.InOrder(roots, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests)
 	s.state = m.Domains
 	return m
 }

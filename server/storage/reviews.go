@@ -1,8 +1,6 @@
 package storage
 
 import (
-	"encoding/json"
-
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
@@ -18,7 +16,7 @@ var ReviewTable = Table[ReviewRow]{
 	Name: "nacre_review", Key: []string{"name"},
 	Columns: func(r *ReviewRow, column Column) {
 		column("name", &r.Name)
-		column("body", (*reviewBody)(&r.Row))
+		column("body", jsonBody[review.Row]{&r.Row})
 	},
 	Rest: func(r *ReviewRow, column Column) { column("content", &r.Stored) },
 	Rows: func(c journal.Change) (before, after *ReviewRow, ok bool) {
@@ -58,20 +56,3 @@ var WholeReviews = func() Table[ReviewRow] {
 	}
 	return whole
 }()
-
-// reviewBody is a row as JSON, without its name. Fields added in later versions must be omitted if zero (omitzero), so
-// that older rows keep their checksums.
-type reviewBody review.Row
-
-func (r *reviewBody) Marshal() ([]byte, error)    { return json.Marshal((*review.Row)(r)) }
-func (r *reviewBody) Unmarshal(body []byte) error { return json.Unmarshal(body, (*review.Row)(r)) }
-
-// TouchedReviews returns the rows of the review table that cmd reads or changes. Only their names are set.
-func TouchedReviews(cmd journal.Command) ([]*ReviewRow, error) {
-	names, err := review.Touches(cmd)
-	rows := make([]*ReviewRow, len(names))
-	for i, name := range names {
-		rows[i] = &ReviewRow{Row: review.Row{Name: name}}
-	}
-	return rows, err
-}

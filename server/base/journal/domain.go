@@ -32,6 +32,14 @@ type Domain interface {
 	Replace(loaded Domain)
 }
 
+// ErrOf returns f as an error, which is nil if f is nil. Outcomes implement Err with it.
+func ErrOf(f *fault.Error) error {
+	if f == nil {
+		return nil
+	}
+	return f
+}
+
 // Domains is the whole durable state. It implements Applier.
 type Domains []Domain
 
@@ -49,6 +57,9 @@ func (all Domains) Of(kind Kind) (Domain, error) {
 
 // Execute passes a command to its domain.
 func (all Domains) Execute(cmd Command) (Outcome, []Change, error) {
+	if cmd.Kind == KindGuarded {
+		return all.executeGuarded(cmd)
+	}
 	d, err := all.Of(cmd.Kind)
 	if err != nil {
 		return nil, nil, err
@@ -73,6 +84,14 @@ func (all Domains) Apply(index uint64, group []Command) ([]Result, []Change, err
 
 // AuditRecords returns the audit log records for a command.
 func (all Domains) AuditRecords(by string, cmd Command, out Outcome) []AuditRecord {
+	if cmd.Kind == KindGuarded {
+		parts, err := cmd.Parts()
+		if err != nil {
+			return nil
+		}
+		of, _ := out.(GuardedOutcome)
+		return append(all.AuditRecords(by, parts[1], of.Outcome), all.AuditRecords(by, parts[0], of.Guard)...)
+	}
 	d, err := all.Of(cmd.Kind)
 	if err != nil {
 		return nil

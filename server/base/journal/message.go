@@ -9,27 +9,41 @@ import (
 )
 
 // SubmitMessage submits a command with body m and returns the outcome. It waits at most limit. It returns the
-// error of Submit, or the error of the outcome if the command was rejected.
+// error of Submit, or the error of the outcome if the command was rejected. It honors WithGuard.
 func SubmitMessage[O Outcome](ctx context.Context, j Journal, limit time.Duration, kind Kind, m proto.Message) (O, error) {
 	var none O
-	if err := forNodes(j, m); err != nil {
-		return none, err
+	cmd, err := encode(j, kind, m)
+	if err == nil {
+		cmd, err = withGuardOf(ctx, j, cmd)
 	}
-	body, err := proto.Marshal(m)
 	if err != nil {
 		return none, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	res, err := j.Submit(ctx, Command{Kind: kind, Body: body})
+	res, err := j.Submit(ctx, cmd)
 	if err != nil {
 		return none, err
+	}
+	if guarded, ok := res.Outcome.(GuardedOutcome); ok {
+		res.Outcome = guarded.Outcome
 	}
 	out, ok := res.Outcome.(O)
 	if !ok {
 		return none, fmt.Errorf("command of kind %d returned the outcome of another domain: %T", kind, res.Outcome)
 	}
 	return out, out.Err()
+}
+
+// encode returns the command with body m, adapted to the nodes of j.
+func encode(j Journal, kind Kind, m proto.Message) (Command, error) {
+	if mixed, ok := j.(Mixed); ok && mixed.Older(Level) != "" {
+		if err := laterFields.adapt(m.ProtoReflect(), mixed.Older); err != nil {
+			return Command{}, err
+		}
+	}
+	body, err := proto.Marshal(m)
+	return Command{Kind: kind, Body: body}, err
 }
 
 // Messages has the message type of each kind of command of a domain. The values are only used as prototypes.

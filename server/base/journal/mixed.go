@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -70,6 +69,9 @@ var laterFields = additions{
 	"nacre.auth.Admit.roles_kept":     {1, ""},
 }
 
+// guardedCommands is the addition of KindGuarded, which has no protobuf message.
+var guardedCommands = addition{2, "guarded changes"}
+
 // LevelOf returns the level that introduced a command's message or a field, or 0 if laterFields doesn't list it.
 func LevelOf(name protoreflect.FullName) int { return laterFields[name].level }
 
@@ -115,14 +117,6 @@ func (all additions) unknownOn(d protoreflect.Descriptor, older func(level int) 
 	return a, older(a.level)
 }
 
-func (a addition) refuse(nodes string) error {
+func (a addition) refuse(nodes string) *fault.Error {
 	return fault.New(fault.Unavailable, "%s need a newer version of Nacre on all nodes; upgrade %s first", a.feature, nodes)
-}
-
-// forNodes adapts m if j is the journal of a cluster with older nodes.
-func forNodes(j Journal, m proto.Message) error {
-	if mixed, ok := j.(Mixed); ok && mixed.Older(Level) != "" {
-		return laterFields.adapt(m.ProtoReflect(), mixed.Older)
-	}
-	return nil
 }

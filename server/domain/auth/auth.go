@@ -95,12 +95,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // activeSession is a session with the time of its last use, which is kept only in memory.
 type activeSession struct {

@@ -5,8 +5,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindPublish && kind <= KindSeal }
 

@@ -134,12 +134,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // CodeStale is the code of the Conflict fault when the draft was saved in another tab meanwhile.
 const CodeStale fault.Code = "draftStale"

@@ -7,8 +7,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindAcquire && kind <= KindLeave }
 
@@ -34,14 +32,14 @@ func (s *State) Load(c journal.Change) {
 func (s *State) Replace(loaded journal.Domain) {
 	from := loaded.(*State)
 	for _, before := range s.All() {
-		if from.locks[before.Key] == nil {
+		if from.Get(before.Key) == nil {
 			s.take(Change{Before: before})
 		}
 	}
 	for _, after := range from.All() {
 		s.take(Change{After: after})
 	}
-	s.put("", &Lock{Token: from.last})
+	s.put("", from.Row(""))
 }
 
 // ApplyExternal implements journal.Domain. Rows that are already in memory have no effect.

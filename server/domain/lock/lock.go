@@ -4,10 +4,7 @@ package lock
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strings"
-	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -97,12 +94,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // Codes of Conflict faults.
 const (
@@ -115,9 +107,7 @@ const (
 // State holds all locks in memory and executes commands on them. Only one goroutine may write; reads are safe
 // at any time.
 type State struct {
-	mu    sync.RWMutex
-	locks map[string]*Lock
-	last  uint64 // the last assigned token
+	rows *journal.Records[Lock] // the row with the empty key has the last assigned token
 
 	// Both callbacks run on the goroutine that applies commands. onEvent is called for each committed change.
 	// `changed` is called for each lock that is added, renewed or removed, including during loading.
@@ -126,69 +116,41 @@ type State struct {
 }
 
 // NewState returns an empty state.
-func NewState() *State { return &State{locks: make(map[string]*Lock)} }
+func NewState() *State {
+	return &State{rows: journal.NewRecords(func(l *Lock) string { return l.Key }, nil)}
+}
 
 // put stores the row `after` under key, or deletes the key if `after` is nil. It returns the previous row.
 func (s *State) put(key string, after *Lock) (before *Lock) {
-	s.mu.Lock()
-	if key == "" {
-		before = s.counter()
-		if s.last = 0; after != nil {
-			s.last = after.Token
-		}
-		s.mu.Unlock()
-		return before
-	}
-	before = s.locks[key]
-	if after != nil {
-		s.locks[key] = after
-	} else {
-		delete(s.locks, key)
-	}
-	s.mu.Unlock()
-	if s.changed != nil {
+	before = s.rows.Put(key, after).Before
+	if s.changed != nil && key != "" {
 		s.changed(before, after)
 	}
 	return before
 }
 
-// counter returns the row with the last token, or nil if none has been assigned yet.
-func (s *State) counter() *Lock {
-	if s.last == 0 {
-		return nil
-	}
-	return &Lock{Token: s.last}
-}
-
 // Row returns the row with this key, or nil if there is none.
-func (s *State) Row(key string) *Lock {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if key == "" {
-		return s.counter()
-	}
-	return s.locks[key]
-}
+func (s *State) Row(key string) *Lock { return s.rows.Get(key) }
 
 // Get returns the lock with this key, or nil if it is free.
 func (s *State) Get(key string) *Lock {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.locks[key]
+	if key == "" {
+		return nil
+	}
+	return s.Row(key)
 }
 
 // Len returns the number of locks.
 func (s *State) Len() int {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return len(s.locks)
+	if s.Row("") == nil {
+		return s.rows.Len()
+	}
+	return max(s.rows.Len()-1, 0)
 }
 
 // All returns all locks, sorted by key.
 func (s *State) All() []*Lock {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return slices.SortedFunc(maps.Values(s.locks), func(a, b *Lock) int { return strings.Compare(a.Key, b.Key) })
+	return slices.DeleteFunc(s.rows.All(), func(l *Lock) bool { return l.Key == "" })
 }
 
 var messages = journal.Messages{

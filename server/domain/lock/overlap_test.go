@@ -45,8 +45,7 @@ func (n *node) start() {
 	n.leases.now = n.now
 	n.state.changed = n.leases.changed
 	if before != nil {
-		n.state.Load(Change{After: &Lock{Token: before.last}})
-		for _, l := range before.All() {
+		for _, l := range before.rows.All() {
 			n.state.Load(Change{After: l})
 		}
 	}

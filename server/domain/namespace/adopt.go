@@ -28,11 +28,11 @@ func (s *State) adopt(m *namespacepb.Adopt) (out Outcome, changes []journal.Chan
 	for _, one := range m.Ones {
 		c := one.GetCreate()
 		n := &Namespace{ID: c.GetId(), Name: c.GetName(), Desc: c.GetDesc(), CreatedMs: c.GetAtMs(), ModifiedMs: one.ModifiedMs}
-		before := s.byID[n.ID]
+		before := s.Get(n.ID)
 		became := journal.DecideAdoption(before != nil, before != nil && *before == *n, m.Replace)
 		out.Adopted = append(out.Adopted, became)
 		if became == journal.AdoptedNew || became == journal.AdoptedReplaced {
-			s.byID[n.ID] = n
+			s.Put(n.ID, n)
 			changes = append(changes, Change{Before: before, After: n})
 		}
 	}

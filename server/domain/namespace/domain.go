@@ -7,8 +7,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindCreate && kind <= KindAdopt }
 
@@ -26,9 +24,7 @@ func (*State) Empty() journal.Domain { return NewState() }
 // Load implements journal.Domain.
 func (s *State) Load(c journal.Change) {
 	if c, ok := c.(Change); ok {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.byID[c.After.ID] = c.After
+		s.Put(c.After.ID, c.After)
 	}
 }
 
@@ -42,24 +38,8 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 }
 
 func (s *State) take(c Change) {
-	id := cmp.Or(c.After, c.Before).ID
-	s.mu.Lock()
-	c.Before = s.byID[id]
-	same := c.Before == c.After || c.Before != nil && c.After != nil && *c.Before == *c.After
-	if c.After != nil {
-		s.byID[id] = c.After
-	} else {
-		delete(s.byID, id)
-	}
-	s.mu.Unlock()
-	if !same {
+	c.Before = s.Put(cmp.Or(c.After, c.Before).ID, c.After).Before
+	if c.Before != c.After && (c.Before == nil || c.After == nil || *c.Before != *c.After) {
 		s.tell(c)
 	}
-}
-
-// Replace implements journal.Domain.
-func (s *State) Replace(from journal.Domain) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.byID = from.(*State).byID
 }

@@ -4,9 +4,8 @@
 package namespace
 
 import (
+	"cmp"
 	"slices"
-	"strings"
-	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -74,66 +73,31 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all created namespaces in memory and decides commands on them. Only one goroutine may write;
 // reads are safe at any time.
 type State struct {
-	mu     sync.RWMutex
-	byID   map[string]*Namespace
+	*journal.Records[Namespace]
 	others int
 
 	onEvent func(Event) // called by the goroutine that applies commands
 }
 
 // NewState returns an empty state.
-func NewState() *State { return &State{byID: make(map[string]*Namespace)} }
+func NewState() *State {
+	return &State{Records: journal.NewRecords(func(n *Namespace) string { return n.ID }, nil)}
+}
 
 // SetOthers sets the number of namespaces that exist but aren't loaded. It is used for a partial state, which holds
 // only the data needed by one group of commands.
-func (s *State) SetOthers(n int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.others = n
-}
-
-// Get returns the created namespace with this id, or nil if there is none.
-func (s *State) Get(id string) *Namespace {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.byID[id]
-}
+func (s *State) SetOthers(n int) { s.others = n }
 
 // All returns the created namespaces, sorted by creation time and id.
 func (s *State) All() []*Namespace {
-	s.mu.RLock()
-	all := make([]*Namespace, 0, len(s.byID))
-	for _, n := range s.byID {
-		all = append(all, n)
-	}
-	s.mu.RUnlock()
-	slices.SortFunc(all, func(a, b *Namespace) int {
-		if a.CreatedMs != b.CreatedMs {
-			if a.CreatedMs < b.CreatedMs {
-				return -1
-			}
-			return 1
-		}
-		return strings.Compare(a.ID, b.ID)
+	return slices.SortedFunc(s.Each, func(a, b *Namespace) int {
+		return cmp.Or(cmp.Compare(a.CreatedMs, b.CreatedMs), cmp.Compare(a.ID, b.ID))
 	})
-	return all
-}
-
-// Len returns the number of created namespaces.
-func (s *State) Len() int {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return len(s.byID)
 }
 
 var messages = journal.Messages{
@@ -201,33 +165,31 @@ func happening(c Change) Event {
 }
 
 func (s *State) decide(m proto.Message) (Outcome, []journal.Change) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	switch m := m.(type) {
 	case *namespacepb.Create:
-		if s.byID[m.Id] != nil {
+		if s.Get(m.Id) != nil {
 			return Outcome{Existed: true, Fault: fault.New(fault.Conflict, "namespaceId [%s] already exist.", m.Id).WithCode(CodeExists)}, nil
 		}
-		if n := len(s.byID) + s.others; m.MaxCount > 0 && int64(n) >= m.MaxCount {
+		if n := s.Len() + s.others; m.MaxCount > 0 && int64(n) >= m.MaxCount {
 			return Outcome{Fault: fault.New(fault.Limited, "limit of %d namespaces reached (setting max-namespaces)", n).WithCode(CodeTooMany)}, nil
 		}
 		n := &Namespace{ID: m.Id, Name: m.Name, Desc: m.Desc, CreatedMs: m.AtMs, ModifiedMs: m.AtMs}
-		s.byID[m.Id] = n
+		s.Put(m.Id, n)
 		return Outcome{}, []journal.Change{Change{After: n}}
 	case *namespacepb.Update:
-		before := s.byID[m.Id]
+		before := s.Get(m.Id)
 		if before == nil {
 			return Outcome{}, nil
 		}
 		n := &Namespace{ID: m.Id, Name: m.Name, Desc: m.Desc, CreatedMs: before.CreatedMs, ModifiedMs: m.AtMs}
-		s.byID[m.Id] = n
+		s.Put(m.Id, n)
 		return Outcome{Existed: true}, []journal.Change{Change{Before: before, After: n}}
 	case *namespacepb.Remove:
-		before := s.byID[m.Id]
+		before := s.Get(m.Id)
 		if before == nil {
 			return Outcome{}, nil
 		}
-		delete(s.byID, m.Id)
+		s.Put(m.Id, nil)
 		return Outcome{Existed: true}, []journal.Change{Change{Before: before}}
 	case *namespacepb.Adopt:
 		return s.adopt(m)

@@ -10,8 +10,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindRegister && kind <= KindAdopt }
 

@@ -40,12 +40,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State is the in-memory copy of the durable state, and executes commands on it. Only one goroutine may
 // write. Reads are safe at any time.

@@ -86,10 +86,7 @@ func targetOf(name string) string {
 }
 
 // Change is a change of a row. Before is nil for a new row. After is nil for a deleted row.
-type Change struct{ Before, After *Row }
-
-// Size implements journal.Change.
-func (Change) Size() int { return 0 }
+type Change = journal.RecordChange[Row]
 
 // Outcome is the result of a command. It implements journal.Outcome.
 type Outcome struct {
@@ -98,12 +95,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all rows in memory and decides commands on them. Only one goroutine may write; reads are safe at any
 // time.

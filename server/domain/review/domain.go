@@ -10,8 +10,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindOpen && kind <= KindReserve }
 
@@ -31,14 +29,6 @@ func (s *State) Load(c journal.Change) {
 	if c, ok := c.(Change); ok {
 		s.put(c.After.Name, c.After)
 	}
-}
-
-// Replace implements journal.Domain.
-func (s *State) Replace(loaded journal.Domain) {
-	from := loaded.(*State)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.rows, s.stored = from.rows, from.stored
 }
 
 // ApplyExternal implements journal.Domain. Other nodes replicate only the request, not the action, so events

@@ -4,11 +4,9 @@ package review
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -214,38 +212,25 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all requests and policies in memory, without contents. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	mu      sync.RWMutex
-	rows    map[string]*Row
-	stored  int64 // total size of all contents
+	*journal.Records[Row]
 	onEvent func(Event)
 }
 
 // NewState returns an empty state.
-func NewState() *State { return &State{rows: make(map[string]*Row)} }
+func NewState() *State {
+	return &State{Records: journal.NewRecords(func(r *Row) string { return r.Name }, nil)}
+}
 
 // row returns the row with this name, or nil.
-func (s *State) row(name string) *Row {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.rows[name]
-}
+func (s *State) row(name string) *Row { return s.Records.Get(name) }
 
 // Rows returns all rows, sorted by name.
-func (s *State) Rows() []*Row {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return slices.SortedFunc(maps.Values(s.rows), func(a, b *Row) int { return strings.Compare(a.Name, b.Name) })
-}
+func (s *State) Rows() []*Row { return s.Records.All() }
 
 // Get returns the request with this number, or nil.
 func (s *State) Get(id uint64) *Request {
@@ -257,10 +242,8 @@ func (s *State) Get(id uint64) *Request {
 
 // All returns all requests, newest first.
 func (s *State) All() []*Request {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
 	var list []*Request
-	for _, row := range s.rows {
+	for row := range s.Each {
 		if row.Request != nil {
 			list = append(list, row.Request)
 		}
@@ -283,20 +266,14 @@ func (s *State) Policies() (namespaces []string) {
 }
 
 // put stores or deletes a row. It returns the row that it replaced.
-func (s *State) put(name string, after *Row) (before *Row) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	before = s.rows[name]
-	if before != nil && before.Content != nil {
-		s.stored -= before.Content.Size
+func (s *State) put(name string, after *Row) (before *Row) { return s.Put(name, after).Before }
+
+// stored returns the total size of all contents.
+func (s *State) stored() (size int64) {
+	for row := range s.Each {
+		if row.Content != nil {
+			size += row.Content.Size
+		}
 	}
-	if after == nil {
-		delete(s.rows, name)
-		return before
-	}
-	if after.Content != nil {
-		s.stored += after.Content.Size
-	}
-	s.rows[name] = after
-	return before
+	return size
 }

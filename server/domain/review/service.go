@@ -133,10 +133,8 @@ func (s *Service) check(by Actor, r *Request) error {
 			open++
 		}
 	}
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if open >= maxOpen || s.stored >= maxStored {
-		return fault.New(fault.Limited, "there are %d open requests with %d MB; close some first", open, s.stored>>20)
+	if stored := s.stored(); open >= maxOpen || stored >= maxStored {
+		return fault.New(fault.Limited, "there are %d open requests with %d MB; close some first", open, stored>>20)
 	}
 	return nil
 }
@@ -308,9 +306,7 @@ func (s *Service) sweep(ctx context.Context, aged clock.Durations[uint64]) error
 		}
 	}
 	expired := aged.AtLeast(expiredFor, closed)
-	s.mu.RLock()
-	excess := s.stored - maxStored/2
-	s.mu.RUnlock()
+	excess := s.stored() - maxStored/2
 	var old []uint64
 	for _, r := range slices.Backward(s.All()) {
 		if !r.Status.IsClosed() || excess <= 0 && !slices.Contains(expired, r.ID) {

@@ -6,8 +6,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindCreate && kind <= KindProgress }
 

@@ -40,10 +40,7 @@ func (r *Row) root() *secret.Root {
 }
 
 // Change is a change of a root key's row. Before is nil for a new one. Rows are never deleted.
-type Change struct{ Before, After *Row }
-
-// Size implements journal.Change.
-func (Change) Size() int { return 0 }
+type Change = journal.RecordChange[Row]
 
 // Outcome is the result of a command. It implements journal.Outcome.
 type Outcome struct {
@@ -54,12 +51,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all root keys in memory and executes commands on them. It passes each one to the node's keyring. Only one
 // goroutine may write; reads are safe at any time.

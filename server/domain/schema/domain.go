@@ -6,8 +6,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/schema/schemapb"
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind == KindSave || kind == KindDelete }
 
@@ -21,30 +19,6 @@ func (*State) Refused(f *fault.Error) journal.Outcome { return Outcome{Fault: f}
 
 // Empty implements journal.Domain.
 func (*State) Empty() journal.Domain { return NewState() }
-
-// Load implements journal.Domain.
-func (s *State) Load(c journal.Change) {
-	if c, ok := c.(Change); ok {
-		s.put(c.After.Name, c.After)
-	}
-}
-
-// Replace implements journal.Domain.
-func (s *State) Replace(loaded journal.Domain) {
-	from := loaded.(*State)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.rules, s.list = from.rules, nil
-}
-
-// ApplyExternal implements journal.Domain. Rules that are already in memory have no effect.
-func (s *State) ApplyExternal(changes ...journal.Change) {
-	for _, c := range changes {
-		if c, ok := c.(Change); ok && !s.Get(c.nameOf()).Equal(c.After) {
-			s.put(c.nameOf(), c.After)
-		}
-	}
-}
 
 // AuditRecords implements journal.Domain.
 func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {

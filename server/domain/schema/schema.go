@@ -2,7 +2,6 @@
 package schema
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -85,10 +84,7 @@ func matches(pattern, text string) bool {
 }
 
 // Change is a change of a rule. Before is nil for a new rule. After is nil for a deleted rule.
-type Change struct{ Before, After *Rule }
-
-// Size implements journal.Change.
-func (Change) Size() int { return 0 }
+type Change = journal.RecordChange[Rule]
 
 // Outcome is the result of a command. It implements journal.Outcome.
 type Outcome struct {
@@ -99,12 +95,7 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // active is a rule with its schema, which is compiled on first use.
 type active struct {
@@ -115,72 +106,44 @@ type active struct {
 // State holds all rules in memory and executes commands on them. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	mu    sync.RWMutex
-	rules map[string]active
-	list  []active // all rules sorted by name; nil after a change
+	*journal.Records[Rule]
+	mu    sync.Mutex // locked before that of Records
+	list  []active   // all rules sorted by name, unless stale
+	stale bool
 }
 
 // NewState returns an empty state.
-func NewState() *State { return &State{rules: make(map[string]active)} }
-
-// put stores the rule `after` under a name, or deletes the rule if `after` is nil.
-func (s *State) put(name string, after *Rule) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.list = nil
-	if after == nil {
-		delete(s.rules, name)
-		return
-	}
-	s.rules[name] = active{after, sync.OnceValue(func() *check.Schema {
-		if after.OwnSchema {
-			return nil
-		}
-		compiled, _ := check.Compile(after.Schema) // Save accepts only valid schemas
-		return compiled
-	})}
-}
-
-// Get returns the rule with this name, or nil if there is none.
-func (s *State) Get(name string) *Rule {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.rules[name].Rule
-}
-
-// All returns all rules, sorted by name.
-func (s *State) All() []*Rule {
-	list := s.sorted()
-	all := make([]*Rule, len(list))
-	for i, r := range list {
-		all[i] = r.Rule
-	}
-	return all
-}
-
-// Len returns the number of rules.
-func (s *State) Len() int {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return len(s.rules)
+func NewState() *State {
+	s := new(State)
+	s.Records = journal.NewRecords(func(r *Rule) string { return r.Name }, func(string, *Rule) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.stale = true
+	})
+	return s
 }
 
 // sorted returns all rules, sorted by name. The result must not be modified.
 func (s *State) sorted() []active {
-	s.mu.RLock()
-	list := s.list
-	s.mu.RUnlock()
-	if list != nil {
-		return list
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.list == nil {
-		s.list = make([]active, 0, len(s.rules))
-		for _, r := range s.rules {
-			s.list = append(s.list, r)
+	if !s.stale {
+		return s.list
+	}
+	before := s.list
+	s.list, s.stale = nil, false
+	for _, r := range s.All() {
+		if i, ok := slices.BinarySearchFunc(before, r.Name, func(a active, name string) int { return strings.Compare(a.Name, name) }); ok && before[i].Schema == r.Schema && before[i].OwnSchema == r.OwnSchema {
+			s.list = append(s.list, active{r, before[i].schema})
+			continue
 		}
-		slices.SortFunc(s.list, func(a, b active) int { return strings.Compare(a.Name, b.Name) })
+		s.list = append(s.list, active{r, sync.OnceValue(func() *check.Schema {
+			if r.OwnSchema {
+				return nil
+			}
+			compiled, _ := check.Compile(r.Schema) // Save accepts only valid schemas
+			return compiled
+		})})
 	}
 	return s.list
 }
@@ -239,18 +202,13 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 			Name: r.GetName(), Desc: r.GetDesc(), Namespaces: r.GetNamespaces(), Group: r.GetGroup(), DataID: r.GetDataId(), Schema: r.GetSchema(),
 			OwnSchema: r.GetOwnSchema(), Enforced: r.GetEnforced(), Version: version + 1, User: m.Actor.GetUser(), IP: m.Actor.GetIp(), ModifiedMs: m.AtMs,
 		}
-		s.put(after.Name, after)
-		return Outcome{Rule: after}, []journal.Change{Change{before, after}}, nil
+		return Outcome{Rule: after}, []journal.Change{s.Put(after.Name, after)}, nil
 	case *schemapb.Delete:
 		before := s.Get(m.Name)
 		if before == nil {
 			return Outcome{}, nil, nil
 		}
-		s.put(m.Name, nil)
-		return Outcome{Rule: before}, []journal.Change{Change{Before: before}}, nil
+		return Outcome{Rule: before}, []journal.Change{s.Put(m.Name, nil)}, nil
 	}
 	return Outcome{}, nil, nil
 }
-
-// nameOf returns the name of the changed rule.
-func (c Change) nameOf() string { return cmp.Or(c.After, c.Before).Name }

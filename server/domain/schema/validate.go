@@ -287,7 +287,7 @@ func (s *Service) Scan(ctx context.Context, r Rule, from string, limit time.Dura
 		return Report{}, err
 	}
 	one := NewState()
-	one.put(r.Name, &r)
+	one.Put(r.Name, &r)
 	var keys []string
 	contents := make(map[string]*Content)
 	s.opts.Contents(func(c *Content) bool {

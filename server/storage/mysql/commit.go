@@ -73,7 +73,11 @@ func (m *DB) commit(ctx context.Context, group []journal.Command) ([]journal.Res
 func refusal(cmd journal.Command, err error) (journal.Outcome, error) {
 	t := &transaction{}
 	t.parts = t.newParts()
-	p, unknown := t.partOf(cmd.Kind)
+	commands, unknown := cmd.Parts()
+	if unknown != nil {
+		return nil, err
+	}
+	p, unknown := t.states.Of(commands[len(commands)-1].Kind)
 	if unknown != nil {
 		return nil, err
 	}
@@ -217,6 +221,7 @@ type transaction struct {
 	totals naming.Totals
 	// parts hold the rows that the group touches, one part per domain. configs and naming are also in parts.
 	parts   []part
+	states  journal.Domains // of the parts
 	configs *configPart
 	naming  *namingPart
 	changes []journal.Change
@@ -238,11 +243,7 @@ func (t *transaction) commit(group []journal.Command, node string) error {
 func (t *transaction) decide(group []journal.Command) error {
 	err := t.hold(func() error {
 		for _, cmd := range group {
-			p, err := t.partOf(cmd.Kind)
-			if err == nil {
-				err = p.touch(cmd)
-			}
-			if err != nil {
+			if err := t.touch(cmd); err != nil {
 				return err
 			}
 		}
@@ -253,11 +254,7 @@ func (t *transaction) decide(group []journal.Command) error {
 	}
 	t.configs.SetCounters(config.Counters{Revision: t.counted})
 	for _, cmd := range group {
-		p, err := t.partOf(cmd.Kind)
-		if err != nil {
-			return err
-		}
-		outcome, changes, err := p.Execute(cmd)
+		outcome, changes, err := t.states.Execute(cmd)
 		if err != nil {
 			return err
 		}
@@ -288,12 +285,22 @@ func (t *transaction) write(node string) error {
 		}
 	}
 	for i, r := range t.results {
-		if o, ok := r.Outcome.(config.Outcome); ok {
-			t.configs.fill(&o)
-			t.results[i].Outcome = o
-		}
+		t.results[i].Outcome = t.withIDs(r.Outcome)
 	}
 	return t.logChanges(node)
+}
+
+// withIDs returns an outcome with the ids that the database assigned.
+func (t *transaction) withIDs(out journal.Outcome) journal.Outcome {
+	switch o := out.(type) {
+	case config.Outcome:
+		t.configs.fill(&o)
+		return o
+	case journal.GuardedOutcome:
+		o.Outcome = t.withIDs(o.Outcome)
+		return o
+	}
+	return out
 }
 
 // add passes a change to the part of its domain.

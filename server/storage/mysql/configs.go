@@ -39,9 +39,9 @@ type grayKey struct {
 	name string
 }
 
-func newConfigPart(t *transaction) *configPart {
+func newConfigPart(t *transaction, s *config.State) *configPart {
 	return &configPart{
-		State: config.NewPartialState(), t: t, formal: tableOf(&storage.ConfigTable), grays: tableOf(&storage.GrayTable),
+		State: s, t: t, formal: tableOf(&storage.ConfigTable), grays: tableOf(&storage.GrayTable),
 		quotas: [2]table[config.Capacity]{tableOf(&storage.TenantCapacityTable), tableOf(&storage.GroupCapacityTable)},
 		keys:   make(map[config.Key]struct{}), rows: make(map[config.Key][]rowRef), grayRows: make(map[grayKey][]rowRef), configWriter: newConfigWriter(),
 	}

@@ -18,8 +18,8 @@ type draftPart struct {
 	drafters map[string]struct{} // users whose number of drafts is needed, for limits
 }
 
-func newDraftPart() *draftPart {
-	return &draftPart{State: draft.NewState(), table: tableOf(&storage.DraftTable), drafters: make(map[string]struct{})}
+func newDraftPart(s *draft.State) *draftPart {
+	return &draftPart{State: s, table: tableOf(&storage.DraftTable), drafters: make(map[string]struct{})}
 }
 
 // touch implements the part interface.

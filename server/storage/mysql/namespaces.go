@@ -14,8 +14,8 @@ type namespacePart struct {
 	count bool // the number of namespaces is needed
 }
 
-func newNamespacePart() *namespacePart {
-	p := &namespacePart{State: namespace.NewState(), table: tableOf(&storage.NamespaceTable, "kp", "create_source")}
+func newNamespacePart(s *namespace.State) *namespacePart {
+	p := &namespacePart{State: s, table: tableOf(&storage.NamespaceTable, "kp", "create_source")}
 	p.only = "kp = '" + storage.TenantKind + "' AND "
 	return p
 }

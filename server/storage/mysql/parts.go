@@ -1,18 +1,14 @@
 package mysql
 
 import (
-	"fmt"
-
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
-	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
-	"github.com/nacre-server/nacre/server/domain/lock"
-	"github.com/nacre-server/nacre/server/domain/notify"
-	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/domain/rootkey"
-	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/storage"
 )
 
@@ -46,68 +42,66 @@ type logged interface {
 	present(storage.LogKey) journal.Change
 }
 
-// newParts returns the parts of all domains for a transaction.
-func (t *transaction) newParts() []part {
-	t.configs, t.naming = newConfigPart(t), newNamingPart(t)
-	return []part{
-		// Root keys come first, because the other rows are encrypted with them. A command needs all of them.
-		&allRows[rootkey.Row]{Domain: rootkey.NewState(nil), table: tableOf(&storage.RootKeyTable)},
-		t.configs, newNamespacePart(), newAuthPart(), newDraftPart(), t.naming,
-		&keyed[notify.Row]{Domain: notify.NewState(), table: tableOf(&storage.NotifyTable), touches: storage.TouchedNotifications},
-		&keyed[lock.Lock]{Domain: lock.NewState(), table: tableOf(&storage.LockTable), touches: storage.TouchedLocks},
-		&keyed[schema.Rule]{Domain: schema.NewState(), table: tableOf(&storage.RuleTable), touches: storage.TouchedRules},
-		&keyed[apitoken.Token]{Domain: apitoken.NewState(), table: tableOf(&storage.TokenTable), touches: storage.TouchedTokens},
-		&keyed[twofactor.Factor]{Domain: twofactor.NewState(), table: tableOf(&storage.FactorTable), touches: storage.TouchedFactors},
-		&keyed[storage.ReviewRow]{Domain: review.NewState(), table: tableOf(&storage.ReviewTable), touches: storage.TouchedReviews},
+// newParts returns the parts of all domains for a transaction, and sets t.states.
+func (t *transaction) newParts() (parts []part) {
+	t.states = nil
+	for _, d := range storage.Domains {
+		var p part
+		state := d.New()
+		switch s := state.(type) {
+		case *config.State:
+			t.configs = newConfigPart(t, s)
+			p = t.configs
+		case *naming.State:
+			t.naming = newNamingPart(t, s)
+			p = t.naming
+		case *namespace.State:
+			p = newNamespacePart(s)
+		case *auth.State:
+			p = newAuthPart(s)
+		case *draft.State:
+			p = newDraftPart(s)
+		default:
+			p = &keyed{Domain: state, table: tableOf(d.Tables[0]), touches: d.Touches}
+		}
+		parts, t.states = append(parts, p), append(t.states, state)
 	}
+	return parts
 }
 
-// allRows is a part with a single small table, which is loaded completely for each command of its domain.
-type allRows[T any] struct {
+// keyed is a part with a single table. It loads the rows that each command needs, or all if touches is nil.
+type keyed struct {
 	journal.Domain
-	table[T]
-	touched bool
+	table[storage.AnyRow]
+	touches func(journal.Command) ([]string, error)
+	all     bool
 }
 
 // touch implements the part interface.
-func (a *allRows[T]) touch(journal.Command) error {
-	a.touched = true
-	return nil
-}
-
-// load implements the part interface.
-func (a *allRows[T]) load(t *transaction) error {
-	if !a.touched {
-		return a.loadWanted(t, a.Domain)
+func (k *keyed) touch(cmd journal.Command) error {
+	if k.all = k.touches == nil; k.all {
+		return nil
 	}
-	column, _ := a.id(new(T))
-	return a.loadRows(t.rows().Order(column), a.Domain)
-}
-
-// logged implements the part interface.
-func (a *allRows[T]) logged() []logged { return []logged{&a.table} }
-
-// keyed is a part with a single table. It loads only the rows that each command needs.
-type keyed[T any] struct {
-	journal.Domain
-	table[T]
-	touches func(journal.Command) ([]*T, error)
-}
-
-// touch implements the part interface.
-func (k *keyed[T]) touch(cmd journal.Command) error {
-	rows, err := k.touches(cmd)
-	for _, row := range rows {
-		k.want(row)
+	names, err := k.touches(cmd)
+	key := k.Log(new(storage.AnyRow))
+	for _, name := range names {
+		key[1] = name
+		k.wantLogged(key)
 	}
 	return err
 }
 
 // load implements the part interface.
-func (k *keyed[T]) load(t *transaction) error { return k.loadWanted(t, k.Domain) }
+func (k *keyed) load(t *transaction) error {
+	if !k.all {
+		return k.loadWanted(t, k.Domain)
+	}
+	column, _ := k.id(new(storage.AnyRow))
+	return k.loadRows(t.rows().Order(column), k.Domain)
+}
 
 // logged implements the part interface.
-func (k *keyed[T]) logged() []logged { return []logged{&k.table} }
+func (k *keyed) logged() []logged { return []logged{&k.table} }
 
 // hold creates the parts of all domains, calls `note` to mark rows for loading, and then loads those rows.
 func (t *transaction) hold(note func() error) error {
@@ -123,12 +117,16 @@ func (t *transaction) hold(note func() error) error {
 	return nil
 }
 
-// partOf returns the part that executes commands of a kind.
-func (t *transaction) partOf(kind journal.Kind) (part, error) {
-	for _, p := range t.parts {
-		if p.Owns(kind) {
-			return p, nil
+// touch marks the rows that are needed to execute a command, in both domains if it is guarded. Executing it reports
+// unknown kinds.
+func (t *transaction) touch(cmd journal.Command) error {
+	commands, err := cmd.Parts()
+	for _, c := range commands {
+		for _, p := range t.parts {
+			if err == nil && p.Owns(c.Kind) {
+				err = p.touch(c)
+			}
 		}
 	}
-	return nil, fmt.Errorf("unknown command kind %d, written by a newer version", kind)
+	return err
 }

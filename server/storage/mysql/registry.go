@@ -18,9 +18,9 @@ type namingPart struct {
 	counted  map[naming.Key]struct{} // services whose instances are counted
 }
 
-func newNamingPart(t *transaction) *namingPart {
+func newNamingPart(t *transaction, s *naming.State) *namingPart {
 	return &namingPart{
-		State: naming.NewState(), table: tableOf(&storage.RegistryTable), totals: t.totals,
+		State: s, table: tableOf(&storage.RegistryTable), totals: t.totals,
 		services: make(map[naming.Key]struct{}), counted: make(map[naming.Key]struct{}),
 	}
 }

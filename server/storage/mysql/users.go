@@ -26,9 +26,9 @@ type authPart struct {
 	opened, most int64
 }
 
-func newAuthPart() *authPart {
+func newAuthPart(s *auth.State) *authPart {
 	return &authPart{
-		State: auth.NewState(), users: tableOf(&storage.UserTable), sessions: tableOf(&storage.SessionTable), permissions: tableOf(&storage.PermissionTable),
+		State: s, users: tableOf(&storage.UserTable), sessions: tableOf(&storage.SessionTable), permissions: tableOf(&storage.PermissionTable),
 		sessionsOf: make(map[string]struct{}),
 	}
 }

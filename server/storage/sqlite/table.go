@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/storage"
 )
 
@@ -30,17 +31,29 @@ type part interface {
 }
 
 // parts returns all tables of the database in the order in which they are loaded.
-func parts() []part {
+func parts() (all []part) {
+	for _, d := range storage.Domains {
+		switch d.New().(type) {
+		case *config.State:
+			all = append(all, configParts()...)
+		case *draft.State:
+			all = append(all, &drafts{newRows(storage.DraftTable)})
+		}
+		for _, t := range d.Tables {
+			all = append(all, newRows(*t))
+		}
+	}
+	return all
+}
+
+func configParts() []part {
 	configs := newContents(storage.ConfigTable, func(e *config.Entry) row { return row{e.ID, e.CreatedMs, e.Revision} },
 		[]string{"data_id", "group_id", "tenant_id", "gmt_create"},
 		[]string{"app_name", "type"}, func(a, b *config.Entry) bool { return a.AppName != b.AppName || a.Type != b.Type })
 	grays := newContents(storage.GrayTable, func(g *config.Gray) row { return row{g.ID, g.CreatedMs, g.Revision} },
 		[]string{"data_id", "group_id", "tenant_id", "gray_name", "gmt_create"}, nil, nil)
 	return []part{
-		newRows(storage.RootKeyTable), // before all rows that are encrypted with these keys
 		&tags{describe(storage.TagTable), configs}, configurations{configs}, grays, newHistory(), newCapacities(storage.TenantCapacityTable), newCapacities(storage.GroupCapacityTable),
-		newRows(storage.NamespaceTable), newRows(storage.UserTable), newRows(storage.SessionTable), newRows(storage.PermissionTable), &drafts{newRows(storage.DraftTable)},
-		newRows(storage.RegistryTable), newRows(storage.NotifyTable), newRows(storage.LockTable), newRows(storage.RuleTable), newRows(storage.TokenTable), newRows(storage.FactorTable), newRows(storage.ReviewTable),
 	}
 }
 

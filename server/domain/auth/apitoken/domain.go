@@ -18,8 +18,6 @@ const (
 	KindRecordUse = firstKind + 2
 )
 
-var _ journal.Domain = (*State)(nil)
-
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindCreate && kind <= KindRecordUse }
 
@@ -28,39 +26,6 @@ func (*State) Refused(f *fault.Error) journal.Outcome { return Outcome{Fault: f}
 
 // Empty implements journal.Domain.
 func (*State) Empty() journal.Domain { return NewState() }
-
-// Load implements journal.Domain.
-func (s *State) Load(c journal.Change) {
-	if c, ok := c.(Change); ok {
-		s.put(c.After.ID, c.After)
-	}
-}
-
-// Replace implements journal.Domain. It preserves the times of last use.
-func (s *State) Replace(loaded journal.Domain) {
-	from := loaded.(*State)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for id, t := range from.tokens {
-		if before, ok := s.tokens[id]; ok {
-			t.usedMs.Store(before.usedMs.Load())
-		}
-	}
-	s.tokens = from.tokens
-}
-
-// ApplyExternal implements journal.Domain.
-func (s *State) ApplyExternal(changes ...journal.Change) {
-	for _, c := range changes {
-		if c, ok := c.(Change); ok {
-			if c.After != nil {
-				s.put(c.After.ID, c.After)
-			} else {
-				s.put(c.Before.ID, nil)
-			}
-		}
-	}
-}
 
 var messages = journal.Messages{
 	KindCreate:    &apitokenpb.Create{},
@@ -101,14 +66,14 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 		if s.Get(m.Id) != nil {
 			return Outcome{Fault: fault.New(fault.Conflict, "token %s already exists", m.Id)}, nil, nil
 		}
-		changes = append(changes, s.put(m.Id, &Token{
+		changes = append(changes, s.Put(m.Id, &Token{
 			ID: m.Id, Hash: m.Hash, Owner: m.Owner, OwnerMs: m.OwnerCreatedMs, Name: m.Name, Access: m.Access, Namespaces: slices.Clone(m.Namespaces),
 			CreatedBy: m.Actor.GetUser(), CreatedMs: m.AtMs, ExpiresMs: m.ExpiresMs,
 		}))
 	case *apitokenpb.Revoke:
 		for _, t := range m.Tokens {
 			if s.Get(t.Id) != nil {
-				changes = append(changes, s.put(t.Id, nil))
+				changes = append(changes, s.Put(t.Id, nil))
 			}
 		}
 	case *apitokenpb.RecordUse:
@@ -116,7 +81,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 			if t := s.Get(u.Id); t != nil && t.UsedMs < u.AtMs {
 				after := *t
 				after.UsedMs = u.AtMs
-				changes = append(changes, s.put(u.Id, &after))
+				changes = append(changes, s.Put(u.Id, &after))
 			}
 		}
 	}

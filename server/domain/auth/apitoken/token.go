@@ -7,13 +7,12 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/hex"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // The access levels of tokens. No token permits more than its owner may do.
@@ -63,10 +62,7 @@ func (t *Token) Writes() bool { return t.Access == AccessWrite || t.Access == Ac
 func (t *Token) Expired(nowMs int64) bool { return t.ExpiresMs != 0 && t.ExpiresMs <= nowMs }
 
 // Change is a change of a token's row. Before is nil for a new token. After is nil for a revoked one.
-type Change struct{ Before, After *Token }
-
-// Size implements journal.Change.
-func (Change) Size() int { return 0 }
+type Change = journal.RecordChange[Token]
 
 // Outcome is the result of a command. It implements journal.Outcome.
 type Outcome struct {
@@ -77,50 +73,27 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
-
-// stored is a token with the time of its last use on this node.
-type stored struct {
-	*Token
-	usedMs *atomic.Int64
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all tokens in memory and executes commands on them. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	mu     sync.RWMutex
-	tokens map[string]stored
+	*journal.Records[Token]
+	mu     sync.Mutex
+	usedMs map[string]int64 // last use on this node, by id
 }
 
 // NewState returns an empty state.
-func NewState() *State { return &State{tokens: make(map[string]stored)} }
-
-// put stores the token `after`, or deletes the token with this id if `after` is nil. It returns the change.
-func (s *State) put(id string, after *Token) Change {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	before, ok := s.tokens[id]
-	switch {
-	case after == nil:
-		delete(s.tokens, id)
-	case ok:
-		s.tokens[id] = stored{after, before.usedMs}
-	default:
-		s.tokens[id] = stored{after, new(atomic.Int64)}
-	}
-	return Change{Before: before.Token, After: after}
-}
-
-// Get returns the token with this id, or nil if there is none.
-func (s *State) Get(id string) *Token {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.tokens[id].Token
+func NewState() *State {
+	s := &State{usedMs: make(map[string]int64)}
+	s.Records = journal.NewRecords(func(t *Token) string { return t.ID }, func(id string, after *Token) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if after == nil {
+			delete(s.usedMs, id)
+		}
+	})
+	return s
 }
 
 // Use returns the token with this secret text and records its use. It returns nil if the text isn't a valid token. It
@@ -130,39 +103,30 @@ func (s *State) Use(secret string, nowMs int64) *Token {
 	if !ok {
 		return nil
 	}
-	s.mu.RLock()
-	t := s.tokens[id]
-	s.mu.RUnlock()
-	if t.Token == nil || subtle.ConstantTimeCompare([]byte(hashOf(secret)), []byte(t.Hash)) != 1 {
+	t := s.Get(id)
+	if t == nil || subtle.ConstantTimeCompare([]byte(hashOf(secret)), []byte(t.Hash)) != 1 {
 		return nil
 	}
-	if nowMs-t.usedMs.Load() >= 1000 { // update at most once per second to avoid contention
-		t.usedMs.Store(nowMs)
-	}
-	return t.Token
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.usedMs[t.ID] = max(s.usedMs[t.ID], nowMs)
+	return t
 }
 
 // LastUse returns when a token was last used, as far as this node knows, in Unix milliseconds. It returns 0 for never.
 func (s *State) LastUse(id string) int64 {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	t := s.tokens[id]
-	if t.Token == nil {
+	t := s.Get(id)
+	if t == nil {
 		return 0
 	}
-	return max(t.UsedMs, t.usedMs.Load())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return max(t.UsedMs, s.usedMs[id])
 }
 
 // All returns the tokens of a user, or all tokens if owner is "", by owner and name.
 func (s *State) All(owner string) []*Token {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	var all []*Token
-	for t := range maps.Values(s.tokens) {
-		if owner == "" || t.Owner == owner {
-			all = append(all, t.Token)
-		}
-	}
+	all := slices.DeleteFunc(s.Records.All(), func(t *Token) bool { return owner != "" && t.Owner != owner })
 	slices.SortFunc(all, func(a, b *Token) int {
 		return cmp.Or(strings.Compare(a.Owner, b.Owner), strings.Compare(a.Name, b.Name), strings.Compare(a.ID, b.ID))
 	})

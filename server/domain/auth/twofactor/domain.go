@@ -4,10 +4,7 @@ package twofactor
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strings"
-	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -52,10 +49,7 @@ type Factor struct {
 }
 
 // Change is a change of a factor's row. Before is nil for a new factor. After is nil for a removed one.
-type Change struct{ Before, After *Factor }
-
-// Size implements journal.Change.
-func (Change) Size() int { return 0 }
+type Change = journal.RecordChange[Factor]
 
 // Outcome is the result of a command. It implements journal.Outcome.
 type Outcome struct {
@@ -66,79 +60,46 @@ type Outcome struct {
 }
 
 // Err implements journal.Outcome.
-func (o Outcome) Err() error {
-	if o.Fault == nil {
-		return nil
-	}
-	return o.Fault
-}
+func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all second factors in memory and executes commands on them. Only one goroutine may write; reads are safe at
 // any time.
-type State struct {
-	mu      sync.RWMutex
-	factors map[string]*Factor // by user
-	policy  *Factor            // nil for none
-}
+type State struct{ *journal.Records[Factor] }
 
 // NewState returns an empty state.
-func NewState() *State { return &State{factors: make(map[string]*Factor)} }
+func NewState() *State {
+	return &State{journal.NewRecords(func(f *Factor) string { return f.User }, nil)}
+}
 
 // Get returns the second factor of a user, or nil if there is none.
 func (s *State) Get(user string) *Factor {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.factors[user]
+	if user == policyRow {
+		return nil
+	}
+	return s.Records.Get(user)
 }
 
 // All returns all second factors, by user.
 func (s *State) All() []*Factor {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return slices.SortedFunc(maps.Values(s.factors), func(a, b *Factor) int { return strings.Compare(a.User, b.User) })
+	return slices.DeleteFunc(s.Records.All(), func(f *Factor) bool { return f.User == policyRow })
 }
+
+// policy returns the row of the policy, which is empty if there is none.
+func (s *State) policy() *Factor { return cmp.Or(s.Records.Get(policyRow), &Factor{}) }
 
 // Required returns the policy that says which users must have a second factor ("" for none), and the time when it
 // took effect.
 func (s *State) Required() (who string, sinceMs int64) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if s.policy == nil {
-		return "", 0
-	}
-	return s.policy.Required, s.policy.EnabledMs
+	p := s.policy()
+	return p.Required, p.EnabledMs
 }
 
 // AdminsRequiredMs returns the time when a second factor became mandatory for administrators, or 0 if it isn't
 // mandatory.
 func (s *State) AdminsRequiredMs() int64 {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if s.policy == nil {
-		return 0
-	}
-	return cmp.Or(s.policy.AdminsMs, s.policy.EnabledMs)
+	p := s.policy()
+	return cmp.Or(p.AdminsMs, p.EnabledMs)
 }
-
-// put stores the factor `after`, or removes the user's factor if `after` is nil. It returns the change.
-func (s *State) put(user string, after *Factor) Change {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if user == policyRow {
-		c := Change{Before: s.policy, After: after}
-		s.policy = after
-		return c
-	}
-	c := Change{Before: s.factors[user], After: after}
-	if after != nil {
-		s.factors[user] = after
-	} else {
-		delete(s.factors, user)
-	}
-	return c
-}
-
-var _ journal.Domain = (*State)(nil)
 
 // Owns implements journal.Domain.
 func (*State) Owns(kind journal.Kind) bool { return kind >= KindEnable && kind <= KindRequire }
@@ -148,34 +109,6 @@ func (*State) Refused(f *fault.Error) journal.Outcome { return Outcome{Fault: f}
 
 // Empty implements journal.Domain.
 func (*State) Empty() journal.Domain { return NewState() }
-
-// Load implements journal.Domain.
-func (s *State) Load(c journal.Change) {
-	if c, ok := c.(Change); ok {
-		s.put(c.After.User, c.After)
-	}
-}
-
-// Replace implements journal.Domain.
-func (s *State) Replace(loaded journal.Domain) {
-	from := loaded.(*State)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.factors, s.policy = from.factors, from.policy
-}
-
-// ApplyExternal implements journal.Domain.
-func (s *State) ApplyExternal(changes ...journal.Change) {
-	for _, c := range changes {
-		if c, ok := c.(Change); ok {
-			if c.After != nil {
-				s.put(c.After.User, c.After)
-			} else {
-				s.put(c.Before.User, nil)
-			}
-		}
-	}
-}
 
 var messages = journal.Messages{
 	KindEnable:  &twofactorpb.Enable{},
@@ -207,7 +140,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 	var change Change
 	switch m := m.(type) {
 	case *twofactorpb.Enable:
-		change = s.put(m.User, &Factor{User: m.User, Secret: m.Secret, Key: m.Key, Step: m.Step, Recovery: slices.Clone(m.Recovery), EnabledMs: m.AtMs})
+		change = s.Put(m.User, &Factor{User: m.User, Secret: m.Secret, Key: m.Key, Step: m.Step, Recovery: slices.Clone(m.Recovery), EnabledMs: m.AtMs})
 	case *twofactorpb.UseCode:
 		before := s.Get(m.User)
 		if before == nil || before.EnabledMs != m.EnabledMs || m.Step <= before.Step && !slices.Contains(before.Recovery, m.Recovery) {
@@ -216,12 +149,12 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 		after := *before
 		after.Step = max(before.Step, m.Step)
 		after.Recovery = slices.DeleteFunc(slices.Clone(before.Recovery), func(hash string) bool { return hash == m.Recovery })
-		change = s.put(m.User, &after)
+		change = s.Put(m.User, &after)
 	case *twofactorpb.Disable:
 		if s.Get(m.User) == nil {
 			return Outcome{}, nil, nil
 		}
-		change = s.put(m.User, nil)
+		change = s.Put(m.User, nil)
 	case *twofactorpb.Seal:
 		before := s.Get(m.User)
 		if before == nil || before.EnabledMs != m.EnabledMs || before.Key != "" {
@@ -229,7 +162,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 		}
 		after := *before
 		after.Secret, after.Key = m.Secret, m.Key
-		change = s.put(m.User, &after)
+		change = s.Put(m.User, &after)
 	case *twofactorpb.Require:
 		if who, _ := s.Required(); who == m.Who {
 			return Outcome{}, nil, nil
@@ -238,7 +171,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 		if m.Who == "" {
 			after = nil
 		}
-		change = s.put(policyRow, after)
+		change = s.Put(policyRow, after)
 	}
 	return Outcome{Changed: true}, []journal.Change{change}, nil
 }

@@ -1,0 +1,117 @@
+package journal
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+)
+
+// KindGuarded is the kind of a Guarded command. It belongs to no domain.
+const KindGuarded Kind = 99
+
+// CodeCannotGuard is the code of the Unavailable fault for a guarded command while an older node is a member.
+const CodeCannotGuard fault.Code = "cannotGuard"
+
+// Guard is a Domain whose commands can guard those of other domains.
+type Guard interface {
+	// Check returns why cmd is refused as a guard, or nil if Execute will accept it. It changes nothing. An error means
+	// that the command can't be decoded.
+	Check(cmd Command) (*fault.Error, error)
+}
+
+// Guarded is two commands of different domains that take effect together or not at all. The journal checks Guard,
+// executes Command and, unless its outcome has an error, executes Guard.
+type Guarded struct{ Guard, Command Command }
+
+// GuardedOutcome is the outcome of a Guarded command. SubmitMessage returns only the embedded Outcome.
+type GuardedOutcome struct {
+	// Outcome is that of the inner command, or the guard's refusal in the same type.
+	Outcome
+	// Guard is the outcome of the guard, or nil if it wasn't executed.
+	Guard Outcome
+}
+
+// Encode returns g as one command.
+func (g Guarded) Encode() Command {
+	return Command{Kind: KindGuarded, Body: EncodeEntry(Origin{}, []Command{g.Guard, g.Command})}
+}
+
+// Parts returns the commands of domains that c consists of: a guard and the inner command, or only c.
+func (c Command) Parts() ([]Command, error) {
+	if c.Kind != KindGuarded {
+		return []Command{c}, nil
+	}
+	_, parts, err := DecodeEntry(c.Body)
+	if err != nil || len(parts) != 2 {
+		return nil, fmt.Errorf("decode guarded command: %w", errEntry)
+	}
+	return parts, nil
+}
+
+func (all Domains) executeGuarded(cmd Command) (Outcome, []Change, error) {
+	parts, err := cmd.Parts()
+	if err != nil {
+		return nil, nil, err
+	}
+	var domains [2]Domain
+	for i, part := range parts {
+		if domains[i], err = all.Of(part.Kind); err != nil {
+			return nil, nil, err
+		}
+	}
+	var refusal *fault.Error
+	// A command of the guard's own domain could invalidate the check.
+	if guard, ok := domains[0].(Guard); !ok || domains[0].Owns(parts[1].Kind) {
+		refusal = fault.New(fault.Invalid, "a command of kind %d can't guard one of kind %d", parts[0].Kind, parts[1].Kind)
+	} else if refusal, err = guard.Check(parts[0]); err != nil {
+		return nil, nil, err
+	}
+	if refusal != nil {
+		return GuardedOutcome{Outcome: domains[1].Refused(refusal)}, nil, nil
+	}
+	out, changes, err := domains[1].Execute(parts[1])
+	if err != nil || out.Err() != nil {
+		return GuardedOutcome{Outcome: out}, changes, err
+	}
+	guardOut, more, err := domains[0].Execute(parts[0])
+	return GuardedOutcome{out, guardOut}, append(changes, more...), err
+}
+
+type guardKey struct{}
+
+type guardMessage struct {
+	kind Kind
+	m    proto.Message
+}
+
+// WithGuard returns a context in which SubmitMessage guards every command with the command of this kind and body. Pass
+// it only to the one call that must be guarded: any other command would use up the guard.
+func WithGuard(ctx context.Context, kind Kind, m proto.Message) context.Context {
+	return context.WithValue(ctx, guardKey{}, guardMessage{kind, m})
+}
+
+// CanGuard returns a fault with CodeCannotGuard if j has nodes that don't know guarded commands, and otherwise nil.
+func CanGuard(j Journal) error {
+	if mixed, ok := j.(Mixed); ok {
+		if nodes := mixed.Older(guardedCommands.level); nodes != "" {
+			return guardedCommands.refuse(nodes).WithCode(CodeCannotGuard)
+		}
+	}
+	return nil
+}
+
+// withGuardOf returns cmd with the guard of ctx, if there is one.
+func withGuardOf(ctx context.Context, j Journal, cmd Command) (Command, error) {
+	g, ok := ctx.Value(guardKey{}).(guardMessage)
+	if !ok {
+		return cmd, nil
+	}
+	if err := CanGuard(j); err != nil {
+		return cmd, err
+	}
+	guard, err := encode(j, g.kind, proto.Clone(g.m))
+	return Guarded{guard, cmd}.Encode(), err
+}

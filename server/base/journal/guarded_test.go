@@ -1,0 +1,133 @@
+package journal
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/emptypb"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+)
+
+// names is a domain whose commands each add their body as a row. It refuses a name that exists.
+type names struct {
+	*Records[string]
+	kind Kind
+}
+
+type nameOutcome struct {
+	kind Kind
+	f    *fault.Error
+}
+
+func (o nameOutcome) Err() error { return ErrOf(o.f) }
+
+func newNames(kind Kind) names {
+	return names{NewRecords(func(s *string) string { return *s }, nil), kind}
+}
+
+func (n names) Owns(kind Kind) bool                               { return kind == n.kind }
+func (n names) Refused(f *fault.Error) Outcome                    { return nameOutcome{n.kind, f} }
+func (n names) Empty() Domain                                     { return newNames(n.kind) }
+func (names) AuditRecords(string, Command, Outcome) []AuditRecord { return nil }
+
+func (n names) Check(cmd Command) (*fault.Error, error) {
+	if n.Get(string(cmd.Body)) != nil {
+		return fault.New(fault.Conflict, "exists"), nil
+	}
+	return nil, nil
+}
+
+func (n names) Execute(cmd Command) (Outcome, []Change, error) {
+	if f, _ := n.Check(cmd); f != nil {
+		return n.Refused(f), nil, nil
+	}
+	name := string(cmd.Body)
+	return nameOutcome{kind: n.kind}, []Change{n.Put(name, &name)}, nil
+}
+
+// TestGuardedCommandsTakeEffectTogether applies a log entry, as each node does, also in a replay.
+func TestGuardedCommandsTakeEffectTogether(t *testing.T) {
+	of := func(kind Kind, name string) Command { return Command{Kind: kind, Body: []byte(name)} }
+	steps := []struct {
+		name string
+		Guarded
+		accepted bool
+	}{
+		{"first use", Guarded{of(1, "g"), of(2, "a")}, true},
+		{"second use", Guarded{of(1, "g"), of(2, "b")}, false},
+		{"refused command", Guarded{of(1, "h"), of(2, "a")}, false},
+		{"same domain", Guarded{of(1, "h"), of(1, "h")}, false},
+		{"domain that is no guard", Guarded{of(3, "h"), of(2, "b")}, false},
+		{"names that refusals left free", Guarded{of(1, "h"), of(2, "b")}, true},
+	}
+	var group []Command
+	for _, s := range steps {
+		group = append(group, s.Encode())
+	}
+	_, group, err := DecodeEntry(EncodeEntry(Origin{Node: "n1"}, group))
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := Domains{newNames(1), newNames(2), struct{ Domain }{newNames(3)}}
+	results, changes, err := all.Apply(1, group)
+	if err != nil || len(changes) != 4 {
+		t.Fatalf("%d changes, %v", len(changes), err)
+	}
+	for i, s := range steps {
+		out := results[i].Outcome.(GuardedOutcome)
+		if (out.Err() == nil) != s.accepted || (out.Guard != nil) != s.accepted || out.Outcome.(nameOutcome).kind != s.Command.Kind {
+			t.Errorf("%s: %+v", s.name, out)
+		}
+	}
+	for _, bad := range []Command{{Kind: KindGuarded}, Guarded{of(9, "x"), of(2, "x")}.Encode(), Guarded{of(1, "x"), group[0]}.Encode()} {
+		if _, _, err := all.Execute(bad); err == nil {
+			t.Errorf("executed %q", bad.Body)
+		}
+	}
+}
+
+type domainsJournal struct{ Domains }
+
+func (j domainsJournal) Submit(_ context.Context, cmd Command) (Result, error) {
+	out, _, err := j.Execute(cmd)
+	return Result{Outcome: out}, err
+}
+
+func TestGuardsNeedLevel2OnAllNodes(t *testing.T) {
+	for lowest := range 3 {
+		guards, guarded := newNames(1), newNames(2)
+		j := Mixed{domainsJournal{Domains{guards, guarded}}, func(level int) string {
+			if level > lowest {
+				return "10.0.0.2:8848"
+			}
+			return ""
+		}}
+		code, rows := CodeCannotGuard, 0
+		if lowest == 2 {
+			code, rows = "", 1
+		}
+		_, err := SubmitMessage[nameOutcome](WithGuard(t.Context(), 1, &emptypb.Empty{}), j, time.Minute, 2, &emptypb.Empty{})
+		if fault.CodeOf(err) != code || fault.CodeOf(CanGuard(j)) != code || (err == nil) != (code == "") || guards.Len() != rows || guarded.Len() != rows {
+			t.Errorf("level %d: %v, %v, %d and %d rows", lowest, err, CanGuard(j), guards.Len(), guarded.Len())
+		}
+	}
+}
+
+func TestReplacingRecordsReportsRemovedRows(t *testing.T) {
+	var removed []string
+	r := NewRecords(func(s *string) string { return *s }, func(key string, after *string) {
+		if after == nil {
+			removed = append(removed, key)
+		}
+	})
+	a, b, loaded := "a", "b", newNames(1)
+	r.ApplyExternal(RecordChange[string]{After: &a}, RecordChange[string]{After: &b})
+	loaded.Load(RecordChange[string]{After: &b})
+	r.Replace(loaded)
+	if !slices.Equal(r.All(), []*string{&b}) || !slices.Equal(removed, []string{a}) {
+		t.Errorf("rows %v, removed %q", r.All(), removed)
+	}
+}
