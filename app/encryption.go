@@ -117,7 +117,7 @@ func (e *encryption) rootKeys(ctx context.Context, synced bool) ([]*secret.Root,
 	}
 	var list []*secret.Root
 	for _, r := range e.roots.All() {
-		list = append(list, &secret.Root{ID: r.ID, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: r.CreatedMs})
+		list = append(list, r.Root())
 	}
 	if synced {
 		return list, e.server.backend.Sync(ctx)
@@ -250,8 +250,10 @@ func (e *encryption) sealStored(ctx context.Context) error {
 	if err := e.activate(ctx, true); err != nil || !e.keyring.Active() {
 		return err
 	}
-	all := e.roots.All()
-	root := all[len(all)-1]
+	root := e.roots.All()[0]
+	if ids := e.keyring.MasterIDs(); len(ids) > 0 && ids[0] != root.Master {
+		e.log.Warn("first master key is not in use, run nacre secrets rotate", "first", ids[0], "in_use", root.Master)
+	}
 	e.mu.Lock()
 	from := max(e.history, root.History)
 	e.mu.Unlock()

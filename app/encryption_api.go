@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
@@ -22,7 +24,7 @@ func (e *encryption) Status() secret.Status {
 	s := secret.Status{Enabled: e.keyring.Active()}
 	s.Encrypted, s.Total = e.server.configs.SealedCount()
 	if all := e.roots.All(); len(all) > 0 {
-		s.MasterKey, s.History = all[len(all)-1].Master, all[len(all)-1].History > 0
+		s.MasterKey, s.History = all[0].Master, all[0].History > 0
 	} else if len(e.keyring.MasterIDs()) > 0 {
 		s.Waiting = e.waiting()
 	}
@@ -42,16 +44,18 @@ func (e *encryption) Rotate(ctx context.Context, by config.Actor) (secret.Status
 		return e.Status(), err
 	}
 	m := &rootkeypb.Rotate{Actor: &rootkeypb.Actor{User: by.User, Ip: by.IP}}
-	for _, r := range e.roots.All() {
-		wrapped, err := e.keyring.Rewrap(&secret.Root{ID: r.ID, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: r.CreatedMs})
+	all := e.roots.All()
+	// A single root key may have been through a rotation by a version that kept it in use, so replace it in any case.
+	due := len(all) == 1 && e.server.cluster.olderNodes(journal.LevelOf("nacre.rootkey.Rotate.fresh")) == ""
+	for _, r := range all {
+		wrapped, err := e.keyring.Rewrap(r.Root())
 		if err != nil {
 			return e.Status(), err
 		}
-		if wrapped.Master != r.Master {
-			m.Roots = append(m.Roots, rootPB(wrapped))
-		}
+		m.Roots, due = append(m.Roots, rootPB(wrapped)), due || wrapped.Master != r.Master
 	}
-	if len(m.Roots) > 0 {
+	if fresh := e.keyring.NewRoot(clock.Millis(e.server.opts.Clock)); due && fresh != nil {
+		m.Fresh = rootPB(fresh)
 		if _, err := e.submit(ctx, rootkey.KindRotate, m); err != nil {
 			return e.Status(), err
 		}

@@ -24,6 +24,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 	"github.com/nacre-server/nacre/server/domain/draft/draftpb"
 	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
+	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 )
 
 // recordingJournal is a journal that only remembers the last command.
@@ -48,6 +49,7 @@ func TestOlderNodesGetOnlyWhatTheyUnderstand(t *testing.T) {
 		"age of history": {&configpb.TrimHistory{BeforeMs: 7, RanMs: 5, Marks: []int64{1, 2}}, &configpb.TrimHistory{BeforeMs: 7}},
 		"single sign-on": {&authpb.Admit{Hash: "h", RolesKept: "timeout"}, &authpb.Admit{Hash: "h"}},
 		"empty command":  {&reviewpb.Reserve{}, nil},
+		"rotation":       {&rootkeypb.Rotate{Fresh: &rootkeypb.Root{Id: "1"}}, nil},
 		"LDAP user":      {&authpb.SyncUser{Name: "LDAP_anna"}, nil},
 		"draft":          {&draftpb.Save{Type: "text", Owner: "team-a"}, nil},
 	} {

@@ -12,7 +12,9 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -39,6 +41,7 @@ func withMaster(text string) Option {
 var (
 	masterA = strings.Repeat("a", 40)
 	masterB = strings.Repeat("b", 40)
+	masterC = strings.Repeat("c", 40)
 )
 
 // filesContaining returns the files below dir that contain text.
@@ -309,12 +312,33 @@ func TestExistingContentsAreEncrypted(t *testing.T) {
 		t.Errorf("rotation: %d\n%s", code, out)
 	}
 	publishMarked(t, s)
+	// A data key's name begins with the ID of its root key.
+	earlier, rootOf := rowsOf(t, archive), regexp.MustCompile(`"nacre:[\w-]{10}`)
+	item := s.Configs().Item(config.Key{Namespace: "public", Group: "g", DataID: "app.yaml"})
+	current := rootOf.FindString(`"` + item.Formal.Sealing.Key.Name())
+	if strings.Contains(earlier, current) || !strings.HasPrefix(`"`+item.Grays[0].Sealing.Key.Name(), current) {
+		t.Error("later contents have a retired root key")
+	}
+	token, _ := nacre(t, s, admin, "token", "create", "ci", "--access", "admin")
+	login := "NACRE_TOKEN=" + strings.TrimSpace(token) // the password is not enough after storeSecrets
+	storeSecrets(t, s)
+	write(masterC, masterB)
+	later := filepath.Join(t.TempDir(), "later.gz")
+	for _, args := range [][]string{{"secrets", "rotate"}, {"backup", later}} {
+		out, code := nacre(t, s, login, args...)
+		if code != 0 {
+			t.Fatalf("%s: %d\n%s", args, code, out)
+		}
+	}
+	if used := slices.Compact(rootOf.FindAllString(rowsOf(t, later), -1)); len(used) != 1 || used[0] == current || strings.Contains(earlier, used[0]) {
+		t.Errorf("a backup after a rotation uses the root keys %q", used)
+	}
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	write(masterB)
+	write(masterC)
 	s = Start(t, InDir(dir), keyed)
-	if out, code := nacre(t, s, admin, "secrets", "status"); code != 0 || !strings.Contains(out, "2 of 2 configurations and canaries are encrypted, and the whole history") {
+	if out, code := nacre(t, s, login, "secrets", "status"); code != 0 || !strings.Contains(out, "2 of 2 configurations and canaries are encrypted, and the whole history") {
 		t.Errorf("status: %d\n%s", code, out)
 	}
 
@@ -421,6 +445,11 @@ func TestEncryptionLeavesNoPlaintextOnMySQL(t *testing.T) {
 		return nil
 	})
 	checkMarked(t, s)
+	res, err := client.Post(s.URL+"/nacre/v1/secrets/keys/rotate", "", nil) // adds a root key
+	if err != nil || res.StatusCode != http.StatusOK {
+		t.Fatal(res, err)
+	}
+	_ = res.Body.Close()
 	publishMarked(t, s)
 	db, err := sql.Open("mysql", dsn)
 	if err != nil {

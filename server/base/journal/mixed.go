@@ -67,6 +67,8 @@ var laterFields = additions{
 	"nacre.config.TrimHistory.ran_ms": {1, ""},
 	"nacre.config.TrimHistory.marks":  {1, ""},
 	"nacre.auth.Admit.roles_kept":     {1, ""},
+	"nacre.apitoken.Create.parents":   {2, ""},
+	"nacre.rootkey.Rotate.fresh":      {2, "rotations of the master key"},
 }
 
 // guardedCommands is the addition of KindGuarded, which has no protobuf message.

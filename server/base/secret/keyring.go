@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/hex"
 	"slices"
 	"strings"
 	"sync"
@@ -97,6 +98,35 @@ func (k *Keyring) NewDataKey(ctx context.Context) (*DataKey, error) {
 	return d, nil
 }
 
+// Current reports whether d, which may be nil, may encrypt new contents. A rotation retires all earlier data keys.
+func (k *Keyring) Current(d *DataKey) bool {
+	if k == nil || d == nil {
+		return false
+	}
+	k.mu.RLock()
+	defer k.mu.RUnlock()
+	return d.root == k.active
+}
+
+// Reseal returns a stored content and its column encrypted_data_key, encrypted with the root key `to`. A content that
+// is in clear or can't be decrypted is returned unchanged.
+func (k *Keyring) Reseal(to *Root, column string, stored []byte) (string, []byte) {
+	name, clientKey := Split(column)
+	if name == "" {
+		return column, stored
+	}
+	from, err := k.DataKey(name)
+	if err != nil || hex.EncodeToString(from.root.id[:]) == to.ID {
+		return column, stored
+	}
+	content, err := from.Open(stored)
+	d := &DataKey{root: k.unwrapped(to), salt: from.salt}
+	if err != nil || d.root == nil {
+		return column, stored
+	}
+	return d.Name() + clientKey, d.Seal(content)
+}
+
 // DataKey returns the data key with this name. If its root key isn't known, the error is a fault with CodeKeyMissing.
 func (k *Keyring) DataKey(name string) (*DataKey, error) {
 	id, salt, err := parseName(name)
@@ -141,7 +171,7 @@ func (k *Keyring) Open(key string, stored []byte) ([]byte, error) {
 // Add makes a stored root key usable. The newest one is used for new data keys. Add returns false if the key's master key
 // isn't configured; Err then has the reason.
 func (k *Keyring) Add(r *Root) bool {
-	if k.Newer != nil && !k.knows(r) {
+	if k.Newer != nil && k.unwrapped(r) == nil {
 		r = cmp.Or(k.Newer(r.ID), r)
 	}
 	k.mu.Lock()
@@ -160,21 +190,26 @@ func (k *Keyring) Add(r *Root) bool {
 	return true
 }
 
-// knows reports whether a root key can be decrypted.
-func (k *Keyring) knows(r *Root) bool {
+// Use makes a root key that was added the one for new data keys, even if it isn't the newest.
+func (k *Keyring) Use(r *Root) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.learn(r) != nil
+	if known := k.learn(r); known != nil {
+		k.active, k.since = known, r.CreatedMs
+	}
+}
+
+// unwrapped is like learn, but locks k.mu.
+func (k *Keyring) unwrapped(r *Root) *root {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.learn(r)
 }
 
 // Learn makes the root key of another server usable for decryption, until this process ends.
 func (k *Keyring) Learn(r *Root) error {
-	if k != nil {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		if k.learn(r) != nil {
-			return nil
-		}
+	if k != nil && k.unwrapped(r) != nil {
+		return nil
 	}
 	return fault.New(fault.Invalid, "the contents are encrypted with the master key %s; append that key to the master keys of this server, on a line of its own", r.Master).WithCode(CodeKeyMissing)
 }

@@ -8,8 +8,9 @@
 //
 // There are three levels of keys. The master key comes from the settings and is never stored. It encrypts a few root
 // keys, which package rootkey stores. The data key of a configuration is derived from a root key and a
-// random salt, which is stored beside each content as part of the key's name. So a new master key requires only the
-// root keys to be encrypted again, not the contents.
+// random salt, which is stored beside each content as part of the key's name. A rotation encrypts the root keys with
+// the new master key, and adds a root key for all later contents: the former master key and an old backup reveal the
+// earlier root keys.
 //
 // Encrypting is deterministic: the same data key and content give the same text on every node, at any time. So
 // memory needs only the plaintext and its data key, and checksums of rows can be computed again.
@@ -48,8 +49,8 @@ type root struct {
 	key [rootSize]byte
 }
 
-// DataKey encrypts the contents of one configuration: its formal content, canaries and history. It is immutable and
-// safe for concurrent use.
+// DataKey encrypts the contents of one configuration until a rotation: its formal content, canaries and history. It
+// is immutable and safe for concurrent use.
 type DataKey struct {
 	root *root
 	salt [saltSize]byte

@@ -19,6 +19,8 @@ const (
 	// tokenGrace is how long an expired token is still accepted, because some SDKs renew late when a server
 	// didn't respond.
 	tokenGrace = 10 * time.Minute
+	// recentLogin is how long after the login an access token counts as the password that it was issued for.
+	recentLogin = 15 * time.Minute
 	// maxClockSkew is the tolerated clock difference between two nodes.
 	maxClockSkew = time.Minute
 	// maxTokens is the maximum number of cached tokens.
@@ -44,6 +46,7 @@ type claim struct {
 	created *int64
 	// byNacos reports whether a former Nacos server issued the token.
 	byNacos bool
+	holder  tokenHolder
 }
 
 // issuedTo reports whether the token was issued to u, and not to an earlier user with the same name. `replaced`
@@ -109,7 +112,23 @@ func (at *AccessTokens) Verify(token string) (*User, error) {
 	if u.Disabled() {
 		return nil, fault.New(fault.Denied, "the user of the access token is disabled in the LDAP directory").WithCode(CodeExpired)
 	}
-	return u, nil
+	if c.holder.owner != u {
+		held := *u
+		held.LoginExpiresMs = c.expires.UnixMilli()
+		c.holder = tokenHolder{u, &held}
+		at.remember(token, c)
+	}
+	return c.holder.user, nil
+}
+
+// StillValid reports whether the token that u authenticated with, if any, has neither expired nor been revoked.
+// Whatever is issued to u must end when it returns false.
+func (at *AccessTokens) StillValid(u *User) bool {
+	now := at.clock.Now()
+	if u.Token != nil {
+		return !u.Token.Expired(now.UnixMilli()) && !at.apiTokens.revoked(u.Token)
+	}
+	return u.LoginExpiresMs == 0 || !now.After(time.UnixMilli(u.LoginExpiresMs).Add(tokenGrace))
 }
 
 // signingMethods are the accepted signing methods. Nacos chooses one of them by the size of its key. New

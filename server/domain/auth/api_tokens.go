@@ -82,7 +82,7 @@ type tokenHolder struct {
 func (a *APITokens) verify(secret string) (*User, error) {
 	now := clock.Millis(a.clock)
 	t := a.tokens.Use(secret, now)
-	if t == nil {
+	if t == nil || t.Parents != nil && a.revoked(t) {
 		return nil, fault.New(fault.Denied, "invalid API token; it may have been revoked").WithCode(CodeForged)
 	}
 	if t.Expired(now) {
@@ -92,6 +92,12 @@ func (a *APITokens) verify(secret string) (*User, error) {
 		return u, nil
 	}
 	return nil, fault.New(fault.Denied, "the owner of the API token no longer exists").WithCode(CodeExpired)
+}
+
+// revoked reports whether a token or one of its parents was revoked. Revoke misses a child that is just being created.
+func (a *APITokens) revoked(t *apitoken.Token) bool {
+	gone := func(id string) bool { return a.tokens.Get(id) == nil }
+	return gone(t.ID) || slices.ContainsFunc(t.Parents, gone)
 }
 
 // userOf returns the owner of a token, limited to the token's scope. It returns nil if the owner was deleted
@@ -122,7 +128,7 @@ func (a *APITokens) userOf(t *apitoken.Token) *User {
 // valid.
 func (a *APITokens) currentUser(u *User) *User {
 	t := a.tokens.Get(u.Token.ID)
-	if t == nil || t.Expired(clock.Millis(a.clock)) {
+	if t == nil || t.Expired(clock.Millis(a.clock)) || t.Parents != nil && a.revoked(t) {
 		return nil
 	}
 	return a.userOf(t)
@@ -145,6 +151,8 @@ func (r *TokenRequest) check(nowMs int64) error {
 		return fault.New(fault.Invalid, "a token name must have 1 to %d letters, digits, dots, dashes, underscores or @, and start with a letter or digit", maxRole)
 	case !slices.Contains([]string{apitoken.AccessRead, apitoken.AccessWrite, apitoken.AccessAdmin}, r.Access):
 		return fault.New(fault.Invalid, "access is %.40q, must be %s, %s or %s", r.Access, apitoken.AccessRead, apitoken.AccessWrite, apitoken.AccessAdmin)
+	case r.Access == apitoken.AccessAdmin && len(r.Namespaces) > 0 && !slices.Contains(r.Namespaces, apitoken.AllNamespaces):
+		return fault.New(fault.Invalid, "the access %s can't be limited to namespaces; leave them out, or use the access %s", r.Access, apitoken.AccessWrite)
 	case r.ExpiresMs != 0 && r.ExpiresMs <= nowMs:
 		return fault.New(fault.Invalid, "the expiry time must be in the future")
 	case len(r.Namespaces) > maxTokenNamespaces:
@@ -161,15 +169,38 @@ func (r *TokenRequest) check(nowMs int64) error {
 	return nil
 }
 
+// limitTo keeps the new token within the token that the caller, who may be nil, authenticated with. It returns the new
+// token's parents.
+func (r *TokenRequest) limitTo(caller *User, nowMs int64) (parents []string, _ error) {
+	outlives := func(endMs int64) bool { return endMs != 0 && (r.ExpiresMs == 0 || r.ExpiresMs > endMs) }
+	switch {
+	case caller == nil:
+	case caller.Token != nil && caller.Token.Access != apitoken.AccessAdmin:
+		return nil, fault.New(fault.Denied, "permission denied: the API token %q can't create tokens; log in instead", caller.Token.Name).WithCode(CodeMayNot)
+	case caller.Token != nil:
+		if outlives(caller.Token.ExpiresMs) {
+			r.ExpiresMs = caller.Token.ExpiresMs
+		}
+		return append(slices.Clone(caller.Token.Parents), caller.Token.ID), nil
+	case outlives(caller.LoginExpiresMs) && nowMs > caller.LoginExpiresMs-(TokenLife-recentLogin).Milliseconds():
+		return nil, fault.New(fault.Denied, "the new token would outlive your login, which is more than %.0f minutes old; log in again", recentLogin.Minutes()).WithCode(CodeMayNot)
+	}
+	return nil, nil
+}
+
 // Create creates an API token and returns it with its secret text, which is not stored. Users can create
 // tokens for themselves, administrators also for others. It returns a Conflict fault if the owner has a token
-// with this name.
+// with this name. If UserOf(ctx) sent an API token, the new one ends with it at the latest.
 func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secret string, _ *apitoken.Token, err error) {
 	if by.User != r.Owner && !a.isAdmin(by) {
 		return "", nil, a.log.denyNonAdmin(ctx, by, "token.create", r.Owner)
 	}
 	now := clock.Millis(a.clock)
 	if err := r.check(now); err != nil {
+		return "", nil, err
+	}
+	parents, err := r.limitTo(UserOf(ctx), now)
+	if err != nil {
 		return "", nil, err
 	}
 	owner, own, valid := a.state.User(r.Owner), a.List(r.Owner), 0
@@ -193,7 +224,7 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 	}
 	id, secret, hash := apitoken.NewSecret()
 	_, err = a.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
-		Id: id, Hash: hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: r.Name, Access: r.Access,
+		Id: id, Hash: hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: r.Name, Access: r.Access, Parents: parents,
 		Namespaces: slices.Compact(slices.Sorted(slices.Values(r.Namespaces))), AtMs: now, ExpiresMs: r.ExpiresMs, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP},
 	})
 	if err != nil {
@@ -203,7 +234,7 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 	return secret, a.tokens.Get(id), nil
 }
 
-// Revoke revokes an API token. It takes effect on all nodes as soon as they have applied it. Administrators can
+// Revoke revokes an API token and those that it created, on all nodes as soon as they apply it. Administrators can
 // revoke any token, other users only their own. It returns false if the token is unknown or the actor may not
 // revoke it.
 func (a *APITokens) Revoke(ctx context.Context, by Actor, id string) (bool, error) {
@@ -227,8 +258,10 @@ func (a *APITokens) LastUse(id string) int64 { return a.tokens.LastUse(id) }
 
 func (a *APITokens) revoke(ctx context.Context, by Actor, sweep bool, tokens ...*apitoken.Token) (apitoken.Outcome, error) {
 	m := &apitokenpb.Revoke{Sweep: sweep, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP}}
-	for _, t := range tokens {
-		m.Tokens = append(m.Tokens, &apitokenpb.Revoke_Token{Id: t.ID, Owner: t.Owner, Name: t.Name})
+	for _, t := range a.tokens.All("") {
+		if slices.ContainsFunc(tokens, func(o *apitoken.Token) bool { return o.ID == t.ID || slices.Contains(t.Parents, o.ID) }) {
+			m.Tokens = append(m.Tokens, &apitokenpb.Revoke_Token{Id: t.ID, Owner: t.Owner, Name: t.Name})
+		}
 	}
 	return a.submitToken(ctx, apitoken.KindRevoke, m)
 }
@@ -262,7 +295,7 @@ func (a *APITokens) Import(ctx context.Context, by Actor, t *apitoken.Token) err
 		return unknownUser(t.Owner)
 	}
 	_, err := a.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
-		Id: t.ID, Hash: t.Hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: t.Name, Access: t.Access,
+		Id: t.ID, Hash: t.Hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: t.Name, Access: t.Access, Parents: t.Parents,
 		Namespaces: slices.Clone(t.Namespaces), AtMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP},
 	})
 	return err

@@ -177,3 +177,58 @@ func TestClockChangesDeleteNoTokens(t *testing.T) {
 		}
 	})
 }
+
+func TestTokenCreatesNothingThatOutlivesIt(t *testing.T) {
+	s, _, now := withAdmin(t)
+	by, n := Actor{User: "admin"}, 0
+	in := func(d time.Duration) int64 { return now.Now().Add(d).UnixMilli() }
+	create := func(caller *User, access string, expiresMs int64, namespaces ...string) (*User, error) {
+		n++
+		secret, _, err := s.APITokens.Create(WithUser(t.Context(), caller), by, TokenRequest{Owner: "admin", Name: fmt.Sprint("t", n), Access: access, ExpiresMs: expiresMs, Namespaces: namespaces})
+		if err != nil {
+			return nil, err
+		}
+		return s.AccessTokens.Verify(secret)
+	}
+	must := func(u *User, err error) *User {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return u
+	}
+	if _, err := create(nil, "admin", 0, "dev"); fault.KindOf(err) != fault.Invalid {
+		t.Errorf("administration of one namespace: %v", err)
+	}
+	parent := must(create(nil, "admin", in(time.Hour)))
+	for asked, want := range map[int64]int64{0: in(time.Hour), in(2 * time.Hour): in(time.Hour), in(time.Minute): in(time.Minute)} {
+		if got := must(create(parent, "read", asked)).Token.ExpiresMs; got != want {
+			t.Errorf("asked for %d, got %d, want %d", asked, got, want)
+		}
+	}
+	grandchild := must(create(must(create(parent, "admin", 0)), "write", 0, "dev"))
+	if _, err := create(grandchild, "write", 0, "*"); fault.CodeOf(err) != CodeMayNot {
+		t.Errorf("a limited token creates one: %v", err)
+	}
+	if _, err := s.APITokens.Revoke(t.Context(), by, parent.Token.ID); err != nil || len(s.APITokens.List("")) > 0 || s.AccessTokens.StillValid(grandchild) {
+		t.Errorf("%d tokens remain, %v", len(s.APITokens.List("")), err)
+	}
+	if _, err := create(parent, "read", 0); fault.CodeOf(err) != CodeForged {
+		t.Errorf("a token that was created while its parent was revoked: %v", err)
+	}
+
+	token, err := s.AccessTokens.Issue(s.User("admin"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	login := must(s.AccessTokens.Verify(token))
+	must(create(login, "read", 0))
+	now.Add(recentLogin + time.Second)
+	must(create(login, "read", in(time.Hour)))
+	if _, err := create(login, "read", in(TokenLife)); fault.CodeOf(err) != CodeMayNot || !s.AccessTokens.StillValid(login) {
+		t.Errorf("an old login creates a token that outlives it: %v", err)
+	}
+	if now.Add(TokenLife); s.AccessTokens.StillValid(login) {
+		t.Error("an expired login is valid")
+	}
+}

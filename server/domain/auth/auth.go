@@ -36,6 +36,8 @@ type User struct {
 	CreatedMs, ModifiedMs int64
 	// Token is the API token that the user's request was sent with, nil for none. It limits what the user may do.
 	Token *apitoken.Token
+	// LoginExpiresMs is the expiry time of the access token that the request was sent with, 0 for none.
+	LoginExpiresMs int64
 }
 
 // HasRole reports whether u has the role. With an API token, administrators have RoleAdmin only if the token

@@ -302,14 +302,14 @@ func (s *State) CheckKeys() error {
 		"restore this table from the same backup as the table config_info, and start the server again", s.locked.n, s.locked.first).WithCode(secret.CodeKeyMissing)
 }
 
-// dataKey returns the data key of the item's contents, nil if there is none. i may be nil.
-func (i *Item) dataKey() *secret.DataKey {
-	if i.hasFormal() && i.Formal.Sealing.Key != nil {
+// dataKey returns a data key of the item's contents that no rotation has retired, nil if there is none. i may be nil.
+func (i *Item) dataKey(keys *secret.Keyring) *secret.DataKey {
+	if i.hasFormal() && keys.Current(i.Formal.Sealing.Key) {
 		return i.Formal.Sealing.Key
 	}
 	if i != nil {
 		for _, g := range i.Grays {
-			if g.Sealing.Key != nil {
+			if keys.Current(g.Sealing.Key) {
 				return g.Sealing.Key
 			}
 		}
@@ -333,7 +333,7 @@ func (s *sealer) seal(ctx context.Context, k Key, clientKey string, content []by
 	}
 	key, known := s.keys[k]
 	if !known {
-		if key = s.state.Get(k).dataKey(); key == nil {
+		if key = s.state.Get(k).dataKey(s.state.keys); key == nil {
 			if key, err = s.state.keys.NewDataKey(ctx); err != nil {
 				return "", nil, err
 			}

@@ -26,6 +26,9 @@ func (s *State) Load(c journal.Change) { s.ApplyExternal(c) }
 // Replace implements journal.Domain.
 func (s *State) Replace(loaded journal.Domain) {
 	from := loaded.(*State)
+	if all := from.All(); len(all) > 0 && s.keyring != nil {
+		s.keyring.Use(all[len(all)-1].Root()) // a database that was restored from a dump lacks later keys
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.rows = from.rows

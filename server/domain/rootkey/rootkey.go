@@ -31,11 +31,14 @@ type Row struct {
 	// CreatedMs is when the key was created, in Unix milliseconds.
 	CreatedMs int64 `json:"createdMs"`
 	// History is the row ID (NID) up to which the history is encrypted. It is 0 until the contents that predate
-	// this key have been encrypted.
+	// this key have been encrypted. Only the oldest key has it.
 	History int64 `json:"history,omitzero"`
+	// Retired is the ID of the master key that was replaced when this key was created, "" for none.
+	Retired string `json:"retired,omitzero"`
 }
 
-func (r *Row) root() *secret.Root {
+// Root returns the key as a keyring takes it.
+func (r *Row) Root() *secret.Root {
 	return &secret.Root{ID: r.ID, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: r.CreatedMs}
 }
 
@@ -100,7 +103,11 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 			put(&Row{ID: r.Id, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: r.CreatedMs})
 		}
 	case *rootkeypb.Rotate:
-		for _, r := range s.rows {
+		var newest Row
+		for _, r := range s.All() {
+			if newest = *r; m.Fresh != nil && m.Fresh.Master == r.Retired {
+				return Outcome{Fault: fault.New(fault.Conflict, "the master key %s was retired and can't be used again; write the current key or a new one to the first line", r.Retired)}, nil, nil
+			}
 			if !slices.ContainsFunc(m.Roots, func(o *rootkeypb.Root) bool { return o.Id == r.ID || o.Master == r.Master }) {
 				return Outcome{Fault: fault.New(fault.Conflict, "a root key was created meanwhile; try again")}, nil, nil
 			}
@@ -111,6 +118,14 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 				after.Master, after.Wrapped = r.Master, r.Wrapped
 				put(&after)
 			}
+		}
+		if r := m.Fresh; r != nil && s.rows[r.Id] == nil {
+			// The key must be the newest, whatever the clocks of the nodes say.
+			row := &Row{ID: r.Id, Master: r.Master, Wrapped: r.Wrapped, CreatedMs: max(r.CreatedMs, newest.CreatedMs+1)}
+			if newest.Master != r.Master {
+				row.Retired = newest.Master
+			}
+			put(row)
 		}
 	case *rootkeypb.Progress:
 		if before := s.rows[m.Id]; before != nil && before.History < m.History {
@@ -123,10 +138,10 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 }
 
 func (s *State) put(r *Row) {
+	if s.keyring != nil {
+		s.keyring.Add(r.Root()) // first, so that a key that All lists is in use
+	}
 	s.mu.Lock()
 	s.rows[r.ID] = r
 	s.mu.Unlock()
-	if s.keyring != nil {
-		s.keyring.Add(r.root())
-	}
 }

@@ -150,16 +150,11 @@ func (s *Service) Holder(text string) (string, error) {
 	return t.user, nil
 }
 
-// administers reports whether u is still an administrator and, if u used an API token, whether the token is still
+// administers reports whether u is still an administrator and, if u used a token, whether the token is still
 // valid. It looks the user up by name, because an import can replace the user who started it.
 func (s *Service) administers(u *auth.User) bool {
-	if u.Token != nil {
-		if t := s.cfg.Users.APITokens.Get(u.Token.ID); t == nil || t.Expired(clock.Millis(s.cfg.Clock)) {
-			return false
-		}
-	}
 	now := s.cfg.Users.User(u.Name)
-	return now != nil && !now.Disabled() && now.HasRole(auth.RoleAdmin)
+	return s.cfg.Users.AccessTokens.StillValid(u) && now != nil && !now.Disabled() && now.HasRole(auth.RoleAdmin)
 }
 
 // Revoke revokes a ticket.
@@ -230,9 +225,10 @@ func (s *Service) write(ctx context.Context, f io.Writer) error {
 		return fault.Wrap(fault.Unavailable, err, "write export: %v", err)
 	}
 	var failed error
+	rekey := rekeyer{keys: s.cfg.Keyring}
 	add := func(c journal.Change) {
 		if failed == nil {
-			if failed = w.Add(c); failed != nil {
+			if failed = w.Add(rekey.row(c)); failed != nil {
 				cancel()
 			}
 		}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
@@ -115,7 +114,7 @@ func (t *importRun) check(c journal.Change) error {
 	case rootkey.Change:
 		// Imported rows are encrypted with new data keys, so the archive's root key is needed only during the
 		// import.
-		return t.cfg.Keyring.Learn(&secret.Root{ID: c.After.ID, Master: c.After.Master, Wrapped: c.After.Wrapped, CreatedMs: c.After.CreatedMs})
+		return t.cfg.Keyring.Learn(c.After.Root())
 	case config.EntryChange, config.GrayChange, config.HistoryAdded, config.CapacityChange:
 		return t.cfg.Configs.CheckRow(c)
 	case namespace.Change:

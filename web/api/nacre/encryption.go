@@ -15,8 +15,8 @@ import (
 type Encryption interface {
 	// Status returns the state of the encryption. It doesn't block.
 	Status() secret.Status
-	// Rotate reads the master key again on all nodes and encrypts the root keys with it. It returns a Conflict fault if
-	// no master key is configured, and an Unavailable fault if a node doesn't have the new key.
+	// Rotate reads the master key again on all nodes and retires the former one. It returns a Conflict fault if
+	// no master key or a retired one is configured, and an Unavailable fault if a node doesn't have the new key.
 	Rotate(ctx context.Context, by config.Actor) (secret.Status, error)
 }
 
@@ -43,7 +43,7 @@ func encryptionOperations(a *api) []endpoint {
 		}, a.encryption),
 		jsonEndpoint(openapi.Operation{
 			ID: "rotateMasterKey", Method: http.MethodPost, Path: "/secrets/keys/rotate", Summary: "Read the master key again on all nodes and use it from now on.",
-			Text:   "Contents are not encrypted again, so this takes only a moment. Fails without changes if a node doesn't have the new key.",
+			Text:   "The former key opens nothing that is written afterwards. Stored contents are not encrypted again, so this takes only a moment. Fails without changes if a node doesn't have the new key.",
 			Faults: []int{http.StatusConflict, http.StatusServiceUnavailable}, Example: example,
 		}, a.rotateMasterKey),
 	}

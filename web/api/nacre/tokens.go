@@ -112,6 +112,9 @@ func (a tokensAPI) createToken(c *fiber.Ctx, in *createTokenIn) (*createdToken, 
 	if err != nil {
 		return nil, err
 	}
+	if t.ExpiresMs != r.ExpiresMs {
+		c.Set(nacos.HeaderWarning, "the new token expires earlier, together with the API token that created it")
+	}
 	c.Set(fiber.HeaderCacheControl, "no-store")
 	return &createdToken{a.body(c, t), secret}, nil
 }
@@ -149,7 +152,8 @@ func (a tokensAPI) operations() []endpoint {
 		}, a.tokens),
 		jsonEndpoint(openapi.Operation{
 			ID: "createToken", Method: http.MethodPost, Path: "/tokens", Summary: "Create an API token.",
-			Text:    "The token is only in this response. Requires a login, or an API token that permits administration.",
+			Text: "The token is only in this response. Requires a login, or an API token that permits administration. " +
+				"A token that another one created expires and is revoked with it. A login that is older than 15 minutes can't create a token that outlives it.",
 			Faults:  []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable},
 			Example: createdToken{example, "nacre_k3v9q2xw7a5tq7bzmxw4h2nd6rjy3kfpvea20o8tc1v"},
 		}, a.createToken),

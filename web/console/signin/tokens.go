@@ -160,8 +160,12 @@ func (v *view) createToken() error {
 	if owner := strings.TrimSpace(v.Ctx.FormValue("owner")); owner != "" {
 		r.Owner = owner
 	}
-	days := v.Ctx.FormValue("days")
-	if n, err := strconv.Atoi(days); err == nil && n > 0 {
+	if r.Access == apitoken.AccessAdmin {
+		r.Namespaces = nil // the form says that they don't apply
+	}
+	days := v.Ctx.FormValue("days", defaultDays)
+	if days != "0" {
+		n, _ := strconv.Atoi(days) // Create refuses the time that results from an invalid number
 		r.ExpiresMs = clock.Millis(v.Clock) + int64(n)*(24*time.Hour).Milliseconds()
 	}
 	if len(r.Namespaces) == 0 && r.Access != apitoken.AccessAdmin {

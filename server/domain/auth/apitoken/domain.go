@@ -68,7 +68,7 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 		}
 		changes = append(changes, s.Put(m.Id, &Token{
 			ID: m.Id, Hash: m.Hash, Owner: m.Owner, OwnerMs: m.OwnerCreatedMs, Name: m.Name, Access: m.Access, Namespaces: slices.Clone(m.Namespaces),
-			CreatedBy: m.Actor.GetUser(), CreatedMs: m.AtMs, ExpiresMs: m.ExpiresMs,
+			CreatedBy: m.Actor.GetUser(), CreatedMs: m.AtMs, ExpiresMs: m.ExpiresMs, Parents: slices.Clone(m.Parents),
 		}))
 	case *apitokenpb.Revoke:
 		for _, t := range m.Tokens {

@@ -46,6 +46,8 @@ type Token struct {
 	CreatedMs int64  `json:"createdMs,omitzero"`
 	// ExpiresMs is the expiry time, 0 for a token that doesn't expire.
 	ExpiresMs int64 `json:"expiresMs,omitzero"`
+	// Parents are the ids of the token that created this one, and of its parents. The token ends with each of them.
+	Parents []string `json:"parents,omitzero"`
 	// UsedMs is the last recorded use, 0 for none. State.LastUse is more recent.
 	UsedMs int64 `json:"usedMs,omitzero"`
 }

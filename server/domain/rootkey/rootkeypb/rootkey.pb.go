@@ -193,6 +193,7 @@ type Rotate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Roots         []*Root                `protobuf:"bytes,1,rep,name=roots,proto3" json:"roots,omitempty"`
 	Actor         *Actor                 `protobuf:"bytes,2,opt,name=actor,proto3" json:"actor,omitempty"`
+	Fresh         *Root                  `protobuf:"bytes,3,opt,name=fresh,proto3" json:"fresh,omitempty"` // a new root key for all later contents
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,6 +238,13 @@ func (x *Rotate) GetRoots() []*Root {
 func (x *Rotate) GetActor() *Actor {
 	if x != nil {
 		return x.Actor
+	}
+	return nil
+}
+
+func (x *Rotate) GetFresh() *Root {
+	if x != nil {
+		return x.Fresh
 	}
 	return nil
 }
@@ -309,10 +317,11 @@ const file_server_domain_rootkey_rootkeypb_rootkey_proto_rawDesc = "" +
 	"\n" +
 	"created_ms\x18\x04 \x01(\x03R\tcreatedMs\"1\n" +
 	"\x06Create\x12'\n" +
-	"\x04root\x18\x01 \x01(\v2\x13.nacre.rootkey.RootR\x04root\"_\n" +
+	"\x04root\x18\x01 \x01(\v2\x13.nacre.rootkey.RootR\x04root\"\x8a\x01\n" +
 	"\x06Rotate\x12)\n" +
 	"\x05roots\x18\x01 \x03(\v2\x13.nacre.rootkey.RootR\x05roots\x12*\n" +
-	"\x05actor\x18\x02 \x01(\v2\x14.nacre.rootkey.ActorR\x05actor\"4\n" +
+	"\x05actor\x18\x02 \x01(\v2\x14.nacre.rootkey.ActorR\x05actor\x12)\n" +
+	"\x05fresh\x18\x03 \x01(\v2\x13.nacre.rootkey.RootR\x05fresh\"4\n" +
 	"\bProgress\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\ahistory\x18\x02 \x01(\x03R\ahistoryB?Z=github.com/nacre-server/nacre/server/domain/rootkey/rootkeypbb\x06proto3"
@@ -341,11 +350,12 @@ var file_server_domain_rootkey_rootkeypb_rootkey_proto_depIdxs = []int32{
 	1, // 0: nacre.rootkey.Create.root:type_name -> nacre.rootkey.Root
 	1, // 1: nacre.rootkey.Rotate.roots:type_name -> nacre.rootkey.Root
 	0, // 2: nacre.rootkey.Rotate.actor:type_name -> nacre.rootkey.Actor
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	1, // 3: nacre.rootkey.Rotate.fresh:type_name -> nacre.rootkey.Root
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_rootkey_rootkeypb_rootkey_proto_init() }
