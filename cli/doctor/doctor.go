@@ -138,6 +138,7 @@ type nodeStatus struct {
 		Name      string
 		StartedMs int64
 	}
+	SecretKeysReplaced bool
 }
 
 func (e *checker) checkAll() {

@@ -88,6 +88,9 @@ func (e *checker) checkNodes(nodes []node) {
 		end := clock.System{}.Now()
 		n.ahead = time.UnixMilli(s.NowMs).Sub(begin.Add(end.Sub(begin) / 2))
 		free = append(free, n)
+		if s.SecretKeysReplaced {
+			e.add(stateWarning, "secrets", "secret-keys of %s replaces the built-in names of secrets, so other passwords are visible: start the list with + to add to them", n.name)
+		}
 		if n.client.URL != e.server.URL { // the first server has already been checked
 			e.gRPC(hostOf(n.client.URL), portOf(n.client.URL))
 		}

@@ -128,7 +128,7 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	if len(errs) > 0 {
 		return s, nil, errors.Join(errs...)
 	}
-	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), unknownEnv(env)), s.Validate()
+	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), s.secretKeysWarnings(), unknownEnv(env)), s.Validate()
 }
 
 func environ(list []string) map[string]string {

@@ -143,7 +143,7 @@ var options = []option{
 
 	size("max-config-size", "10MiB", "Maximum size of a configuration; larger ones are rejected with 413.",
 		func(s *Settings) *int64 { return &s.MaxConfigSize }),
-	text("secret-keys", "KEY,…", DefaultSecretKeys, "Keys with secret values, which the console hides; see Secrets in docs/security.md. Use the same list on all nodes.",
+	text("secret-keys", "KEY,…", DefaultSecretKeys, "Keys with secret values: a list that starts with + adds to the built-in names, any other replaces them; see Secrets in docs/security.md. Use the same list on all nodes.",
 		func(s *Settings) *string { return &s.SecretKeys }),
 	number("history-retention", "30", "Retention of the configuration history in days (Nacos: nacos.config.retention.days).",
 		func(s *Settings) *int { return &s.HistoryRetention }),

@@ -351,3 +351,6 @@ func (s *Service) submit(ctx context.Context, kind journal.Kind, m proto.Message
 	}
 	return out, err
 }
+
+// ReplacesSecretKeys reports whether the setting secret-keys replaces the built-in names of secrets.
+func (s *Service) ReplacesSecretKeys() bool { return s.opts.Secrets.Replaced() }

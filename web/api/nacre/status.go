@@ -37,6 +37,8 @@ type statusAnswer struct {
 	Node     Node   `json:"node"`
 	Counts   counts `json:"counts"`
 	Writes   writes `json:"writes"`
+
+	SecretKeysReplaced bool `json:"secretKeysReplaced,omitempty" doc:"the setting secret-keys replaces the built-in names of secrets"`
 }
 
 type counts struct {
@@ -67,6 +69,8 @@ func (a *api) status(_ *fiber.Ctx, _ *statusIn) (*statusAnswer, error) {
 		Version: a.Version, NowMs: a.Clock.Now().UnixMilli(), Revision: a.Configs.Revision(), Node: a.Node(),
 		Counts: counts{st.Configs, st.Grays, st.Bytes, a.Namespaces.Len() + 1, clients, keys},
 		Writes: writes{w.Published, w.Removed, w.Refused, w.Failed},
+
+		SecretKeysReplaced: a.Configs.ReplacesSecretKeys(),
 	}, nil
 }
 

@@ -24,21 +24,26 @@ type span struct {
 // finder collects the secrets of one content.
 type finder struct {
 	matcher
-	text   []byte
-	quotes bool // placeholders need quotes
-	spans  []span
+	text    []byte
+	quotes  bool // placeholders need quotes
+	spans   []span
+	typ     format.Type
+	whole   bool   // a single value of one line is being searched, so quotes in it end nothing
+	depth   int    // how often the text was unescaped
+	openKey string // the key of the list or comment in which a key block has begun and not ended
+	option  level  // of the previous value, if that is an option such as --password
 	// `known` has the byte ranges of all values. A comment can't start inside one.
 	known [][2]int
 	// These fields handle objects such as {"name": "DB_PASSWORD", "value": "…"}. `named` records the objects whose
 	// "name" member is a secret key. `values` has the "value" members, which are secret if their object is in
 	// `named`.
-	named  map[string]bool
+	named  map[string]level
 	values []candidate
 }
 
 type candidate struct {
 	span
-	parent string
+	parent, value string
 }
 
 // find returns the secrets in the content, in order and without overlaps. `parsed` is false if the content was
@@ -47,15 +52,16 @@ func (r *Rules) find(t format.Type, text []byte) (spans []span, parsed bool) {
 	if declared, ok := strings.CutPrefix(string(t), either); ok {
 		return r.findEither(format.Type(declared), text)
 	}
-	f := &finder{matcher: matcher{r, make(map[string]part)}, text: text, quotes: t == format.JSON || t == format.TOML, named: make(map[string]bool)}
+	f := &finder{matcher: matcher{r, make(map[string]part)}, text: text, quotes: t == format.JSON || t == format.TOML, typ: t, named: make(map[string]level)}
 	if t == format.Text || t == format.HTML || format.Locate(t, text, f.visit) != nil {
 		return r.findLines(text), false
 	}
 	for _, c := range f.values {
-		if f.named[c.parent] {
+		if f.named[c.parent].hides(c.value) {
 			f.spans = append(f.spans, c.span)
 		}
 	}
+	f.whole = false
 	f.comments(t)
 	return merge(f.spans), true
 }
@@ -85,21 +91,25 @@ var (
 	indexes = regexp.MustCompile(`\[\d+\]`)
 	// harmless matches values that are never secret, whatever their key: variable references, message placeholders,
 	// and on/off words.
-	harmless = regexp.MustCompile(`^(?:\$\{[\w.\-]+\}|\{\d?\}|\{\{ ?[\w.]+ ?\}\}|%[sdv]|true|false|null|none|~|yes|no|on|off)?$`)
-	keyLike  = regexp.MustCompile(`^[\w.\-]{1,200}$`)
+	harmless = regexp.MustCompile(`^(?:(?:\$\{[\w.\-]+:-?)*\$\{[\w.\-]+(?::-?|:?\?[^}]*)?\}+|@[a-z]+\.[a-z.\-]+@|\{\d?\}|\{\{ ?[\w.]+ ?\}\}|%[sdv]|true|false|null|none|~|yes|no|on|off)?$`)
+	keyLike  = regexp.MustCompile(`^[\pL\w.:\-]+$`)
 )
 
 // namesKey and holdsValue match the normalized members of objects such as {"name": "DB_PASSWORD", "value": "…"}.
-func namesKey(member string) bool {
-	return member == "name" || member == "key" || member == "id" || member == "property"
-}
+var (
+	namesKey   = oneOf("name key id property header paramname parametername parameterkey")
+	holdsValue = oneOf("value val values default defaultvalue content paramvalue parametervalue")
+)
 
-func holdsValue(member string) bool {
-	switch member {
-	case "value", "val", "default", "defaultvalue", "content":
-		return true
+// levelOfName returns the level of a value that is the name of another value.
+func (m *matcher) levelOfName(name string) level {
+	if len(name) > 200 {
+		return never
 	}
-	return false
+	if l := m.level(name); l != never && keyLike.MatchString(name) {
+		return l
+	}
+	return never
 }
 
 func isHarmless(value string) bool {
@@ -118,11 +128,22 @@ func (f *finder) visit(p format.Pair, from, to int) {
 		parent, last = p.Key[:i], p.Key[i+1:]
 	}
 	name := f.part(last).text
-	if namesKey(name) && keyLike.MatchString(p.Value) && f.secret(p.Value) {
-		f.named[parent] = true
+	l := max(f.level(p.Key), f.named[p.Key])
+	if namesKey(name) {
+		if named := f.levelOfName(p.Value); named != never {
+			f.named[parent] = max(f.named[parent], named)
+		}
 	}
-	hidden := f.secret(p.Key) || f.named[p.Key]
-	if !hidden && !holdsValue(name) && !mayHoldSecret(f.text[from:to]) || isHarmless(p.Value) { // the common case
+	if strings.HasPrefix(p.Value, "--") {
+		f.option = f.levelOfName(p.Value)
+	} else if f.option != never {
+		if strings.HasSuffix(last, "]") {
+			l = max(l, f.option)
+		}
+		f.option = never
+	}
+	hidden := l.hides(p.Value)
+	if !hidden && !holdsValue(name) && !f.mayHoldSecret(p.Value) || isHarmless(p.Value) { // the common case
 		return
 	}
 	s := span{from, to, indexes.ReplaceAllLiteralString(p.Key, ""), f.quotes}
@@ -131,24 +152,40 @@ func (f *finder) visit(p format.Pair, from, to int) {
 		return
 	}
 	if holdsValue(name) {
-		f.values = append(f.values, candidate{s, parent})
+		f.values = append(f.values, candidate{s, parent, p.Value})
 	}
-	f.inside(s)
+	if f.mayHoldSecret(p.Value) {
+		f.whole = !strings.Contains(p.Value, "\n")
+		f.inside(s)
+	}
 }
 
 // mayHoldSecret is a quick check of whether finder.inside could find a secret in a value.
-func mayHoldSecret(raw []byte) bool {
-	return bytes.ContainsAny(raw, "=:@") || bytes.Contains(raw, keyMark)
+func (f *finder) mayHoldSecret(value string) bool {
+	return f.openKey != "" || strings.ContainsAny(value, "=:@ ") || strings.Contains(value, "：")
 }
 
 // inside finds secrets in a value that is not secret as a whole.
 func (f *finder) inside(s span) {
 	raw := f.text[s.from:s.to]
-	if !mayHoldSecret(raw) {
-		return
-	}
 	if q := raw[0]; len(raw) > 1 && (q == '"' || q == '\'') && raw[len(raw)-1] == q {
-		s.from, s.to = s.from+1, s.to-1
+		n := 1
+		if f.typ == format.TOML && len(raw) > 5 && raw[1] == q {
+			n = 3
+		}
+		s.from, s.to = s.from+n, s.to-n
+	}
+	switch {
+	case f.typ == format.XML && bytes.Contains(raw, []byte("]]>")):
+		s.to = s.from + bytes.LastIndex(f.text[s.from:s.to], []byte("]]>"))
+	case f.typ == format.XML:
+		if f.unescaped(s.from, s.to, s.key, entities) {
+			return
+		}
+	case f.typ == format.Properties || raw[0] == '"':
+		if f.unescaped(s.from, s.to, s.key, backslashes) {
+			return
+		}
 	}
 	f.lines(s.from, s.to, s.key)
 }

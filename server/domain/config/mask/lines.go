@@ -2,11 +2,15 @@ package mask
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 )
 
-// keyMark occurs in the first and last line of a PEM private key.
-var keyMark = []byte("PRIVATE KEY-----")
+// keyStart matches the first line of a key block: PEM, OpenSSH, SSH2, PGP, OpenVPN or PuTTY.
+var keyStart = regexp.MustCompile(`----[- ]BEGIN [\w ]{0,30}(?:PRIVATE KEY|SECRET KEY|Static key)[\w ]{0,10}-{4,5}|Private-Lines: \d+`)
+
+// keyEnd matches the start of the line after a key block.
+var keyEnd = regexp.MustCompile(`----[- ]END|Private-MAC`)
 
 // maxValue is the maximum number of bytes to search for the end of a multi-line value.
 const maxValue = 64 << 10
@@ -20,8 +24,8 @@ type scan struct {
 	parents []parent
 	section string // of an INI file
 	tag     string // the open XML tag
-	// named means that the value of the next member is secret, as in name="password" value="…".
-	named bool
+	// named is the level of the next member's value, as in name="password" value="…".
+	named level
 }
 
 type parent struct {
@@ -33,9 +37,37 @@ type parent struct {
 // XML elements, indentation, URLs and private keys.
 func (f *finder) lines(from, to int, prefix string) {
 	s := &scan{finder: f, to: to, prefix: prefix}
-	for from < to {
-		end := lineEnd(f.text, from, to)
+	if prefix != "" && f.openKey == prefix {
+		from = s.keyBlock(from)
+	}
+	blocks := bytes.Contains(f.text[from:to], []byte("BEGIN ")) || bytes.Contains(f.text[from:to], []byte("Private-Lines"))
+	for blocks {
+		m := keyStart.FindIndex(f.text[from:to])
+		if m == nil {
+			break
+		}
+		s.search(from, from+len(bytes.TrimRight(f.text[from:from+m[0]], "\"'\\")))
+		s.to = to
+		from = s.keyBlock(from + m[1])
+	}
+	s.search(from, to)
+}
+
+// search searches a range without key blocks.
+func (s *scan) search(from, to int) {
+	for s.to = to; from < to; {
+		end := lineEnd(s.text, from, to)
+		if s.depth < 2 && bytes.IndexByte(s.text[from:end], '\\') >= 0 {
+			s.unescaped(from, end, s.prefix, separators)
+		}
 		from = max(s.line(from, end), end+1)
+	}
+}
+
+// addValue is like add, but skips harmless values.
+func (s *scan) addValue(from, to int, name string) {
+	if to-from > 300 || !isHarmless(string(s.text[from:to])) {
+		s.add(from, to, name)
 	}
 }
 
@@ -53,19 +85,19 @@ func (s *scan) add(from, to int, name string) {
 
 // line searches one line. It returns the offset at which to continue.
 func (s *scan) line(from, end int) int {
-	if i := bytes.Index(s.text[from:end], keyMark); i >= 0 {
-		return s.privateKey(from+i+len(keyMark), end)
-	}
-	if text := bytes.TrimSpace(s.text[from:end]); len(text) > 2 && text[0] == '[' && text[len(text)-1] == ']' {
+	if text := bytes.TrimSpace(s.text[from:end]); len(text) > 2 && text[0] == '[' && text[len(text)-1] == ']' && len(text) < 200 && !bytes.ContainsAny(text, "=:") {
 		s.section = string(text[1:len(text)-1]) + "."
 		return end
 	}
 	i := from
 	for ; i < end; i++ {
 		switch s.text[i] {
-		case '=', ':':
+		case '=', ':', "："[0]:
+			if s.text[i] > '=' && !bytes.HasPrefix(s.text[i:end], []byte("：")) {
+				continue
+			}
 			if bytes.HasPrefix(s.text[i:end], []byte("://")) {
-				s.userinfo(i+3, end)
+				s.url(i+3, end)
 				i += 2
 				continue
 			}
@@ -92,22 +124,18 @@ func (s *scan) line(from, end int) int {
 	return max(i, end)
 }
 
-// privateKey hides the lines between the first and the last line of a private key.
-func (s *scan) privateKey(from, end int) int {
-	stop := bytes.Index(s.text[from:s.to], []byte("-----END"))
-	if stop < 0 {
+// keyBlock hides the lines of a key block, which start at an offset, and returns their end.
+func (s *scan) keyBlock(from int) int {
+	m := keyEnd.FindIndex(s.text[from:s.to])
+	if m == nil {
 		s.add(from, s.to, "private key")
+		s.openKey = s.prefix
 		return s.to
 	}
-	stop += from
-	if bytes.HasSuffix(s.text[from:stop], []byte(`\n`)) {
-		stop -= 2
-	}
-	if bytes.HasPrefix(s.text[from:stop], []byte(`\n`)) {
-		from += 2
-	}
-	s.add(from, stop, "private key")
-	return max(end, lineEnd(s.text, stop, s.to))
+	s.openKey = ""
+	body := bytes.TrimSuffix(s.text[from:from+m[0]], []byte(`\n`))
+	s.add(from+len(body)-len(bytes.TrimPrefix(body, []byte(`\n`))), from+len(body), "private key")
+	return from + m[1]
 }
 
 func isName(c byte) bool {
@@ -147,19 +175,28 @@ func (s *scan) assignment(from, pos, end int) int {
 		path = s.nest(start-from, name)
 	}
 	value := pos + 1
+	if s.text[pos] == "："[0] {
+		value = pos + len("：")
+	}
 	for value < end && (isSpace(s.text[value]) || s.text[value] == '=' || s.text[value] == '>') {
 		value++
 	}
 	short := normalize(name[strings.LastIndexByte(name, '.')+1:])
-	switch {
-	case s.secret(path), s.named && holdsValue(short):
-		s.named = false
-	case namesKey(short):
-		key := strings.Trim(string(s.text[value:min(end, value+200)]), " \t\r\"'\\,")
-		key, _, _ = strings.Cut(key, `"`)
-		s.named = keyLike.MatchString(key) && s.secret(key)
+	l := s.level(path)
+	if holdsValue(short) {
+		l, s.named = max(l, s.named), never
+	}
+	if l == never && !namesKey(short) {
 		return pos
-	default:
+	}
+	// Only the start of the value decides, so that the search stays linear.
+	head := bytes.TrimLeft(s.text[value:min(end, value+200)], "\"'\\")
+	text := string(bytes.TrimSpace(head[:until(head, 0, len(head), "\"'\\&;,<}")]))
+	text, _, _ = strings.Cut(text, " #")
+	if namesKey(short) {
+		s.named = s.levelOfName(text)
+	}
+	if !l.hides(text) && (text != "" || l < ifText) {
 		return pos
 	}
 	return s.value(from, start, value, end, name, first)
@@ -187,29 +224,52 @@ func (s *scan) value(from, name, value, end int, key string, first bool) int {
 		}
 	}
 	stop := end
-	before := byte(0)
-	if name > from {
-		before = s.text[name-1]
-	}
+	before := s.text[max(from, name-20):name]
+	after := func(text string) bool { return bytes.HasSuffix(before, []byte(text)) }
 	switch {
-	case before == '?' || before == '&':
-		stop = until(s.text, value, end, "&#\"'<> \t\\")
-	case before == ';':
-		stop = until(s.text, value, end, ";\"'<>")
-	case !first && isSpace(before):
-		stop = until(s.text, value, end, "\"'<> \t\\")
+	case after("${"): // a default value
+		if value < end && s.text[value] == '-' {
+			value++
+		}
+		if stop = until(s.text, value, end, "}"); bytes.HasPrefix(s.text[value:stop], []byte("${")) {
+			stop = min(stop+1, end)
+		}
+	case after("?") || after("&") || after("&amp;"):
+		stop = s.until(value, end, "& \t")
+	case !first && (after(";") || after("; ")):
+		if stop = value; value < end && s.text[value] == '{' { // ODBC's quotes
+			stop = until(s.text, value, end, "}")
+		}
+		stop = s.until(stop, end, ";")
+	case !first && (after(" ") || after("\t")):
+		if stop = s.until(value, end, " \t"); stop < end && isScheme(string(s.text[value:stop])) {
+			stop = s.until(stop+1, end, " \t")
+		}
 	default:
-		if i := bytes.Index(s.text[value:end], []byte(`\n`)); s.prefix != "" && i >= 0 && !bytes.HasPrefix(s.text[value+i:end], []byte(`\n\n`)) {
+		if i := bytes.Index(s.text[value:end], []byte(`\n`)); s.prefix != "" && s.depth == 0 && i >= 0 && !bytes.HasPrefix(s.text[value+i:end], []byte(`\n\n`)) {
 			stop = value + i // a line break in a string
 		}
 		if stop == end {
 			stop = s.continued(from, value, end)
 		}
 	}
-	if !isHarmless(string(s.text[value:min(stop, value+300)])) {
-		s.add(value, stop, key)
+	s.addValue(value, stop, key)
+	return stop
+}
+
+// isScheme matches the word before the credentials in an Authorization header.
+var isScheme = oneOf("Bearer Basic")
+
+// until returns the end of a word: the first byte of a set or, unless the text is a whole value, a quote or tag.
+func (s *scan) until(from, end int, set string) int {
+	if s.whole {
+		return until(s.text, from, end, set)
 	}
-	return max(stop, value)
+	stop := until(s.text, from, end, set+"\"'<>`")
+	if stop > from && stop < end && s.text[stop-1] == '\\' && s.text[stop] == '"' {
+		stop--
+	}
+	return stop
 }
 
 func until(text []byte, from, end int, set string) int {
@@ -241,9 +301,7 @@ func (s *scan) quoted(from, end int, key string) (int, bool) {
 		if after < end && (isName(s.text[after]) && s.text[after] != ']' || s.text[after] == quote[0]) {
 			return 0, false
 		}
-		if !isHarmless(string(s.text[start:min(i, start+300)])) {
-			s.add(start, i, key)
-		}
+		s.addValue(start, i, key)
 		return after, true
 	}
 	// The text continues on the next lines.
@@ -309,52 +367,8 @@ func closes(text []byte, opening, closing byte) int {
 	return 0
 }
 
-// userinfo hides the password in the URL whose host starts at offset.
-func (s *scan) userinfo(offset, end int) {
-	stop := until(s.text, offset, end, " \t\"'<>`\\\r")
-	url := s.text[offset:stop]
-	colon := bytes.IndexByte(url, ':')
-	if colon < 0 {
-		return
-	}
-	at := -1
-	if slash := bytes.IndexAny(url, "/?#"); slash < 0 {
-		at = bytes.LastIndexByte(url, '@')
-	} else if at = bytes.LastIndexByte(url[:slash], '@'); at < 0 && (slash < colon || len(bytes.Trim(url[colon+1:slash], "0123456789")) > 0) {
-		// A password with a slash that isn't encoded.
-		path, _, _ := bytes.Cut(url, []byte("?"))
-		if at = bytes.LastIndexByte(path, '@'); slash < colon {
-			return
-		}
-	}
-	if at > colon+1 {
-		s.add(offset+colon+1, offset+at, "//")
-	}
-}
-
-// dsn hides the password before the @ of user:password@tcp(host) and of Oracle's thin:user/password@host.
-func (s *scan) dsn(from, at, end int) {
-	start := at
-	for start > from && bytes.IndexByte([]byte(" \t\"'=<>"), s.text[start-1]) < 0 {
-		start--
-	}
-	token := s.text[start:at]
-	separator := -1
-	switch rest := s.text[at+1 : end]; {
-	case bytes.HasPrefix(rest, []byte("tcp(")), bytes.HasPrefix(rest, []byte("unix(")):
-		separator = bytes.IndexByte(token, ':')
-	case bytes.Contains(token, []byte("thin:")):
-		thin := bytes.Index(token, []byte("thin:"))
-		if i := bytes.IndexByte(token[thin:], '/'); i >= 0 {
-			separator = thin + i
-		}
-	}
-	if separator >= 0 {
-		s.add(start+separator+1, at, "@")
-	}
-}
-
-// word processes the blank at offset pos. It hides the value in "requirepass secret" and "--password secret".
+// word processes the blank at offset pos. It hides the value in "requirepass secret", "--password secret" and
+// "Bearer secret".
 func (s *scan) word(from, pos, end int) int {
 	if pos == from || !isName(s.text[pos-1]) {
 		return pos
@@ -365,18 +379,26 @@ func (s *scan) word(from, pos, end int) int {
 	for value < end && isSpace(s.text[value]) {
 		value++
 	}
-	if value == end || name == "" || s.text[value] == '=' || s.text[value] == ':' {
+	if value == end || name == "" || s.text[value] == '=' || s.text[value] == ':' || s.text[value] >= 0x80 {
+		return pos
+	}
+	if isScheme(name) {
+		if last := s.until(value, end, " \t\r,"); isRandom(string(s.text[value:last])) {
+			s.add(value, last, name)
+			return last
+		}
 		return pos
 	}
 	option := stop-start-len(name) > 0
-	if !option && (!s.startsLine(from, start) || bytes.IndexByte(bytes.TrimSpace(s.text[value:end]), ' ') >= 0) || !s.secret(name) {
+	if option && bytes.HasPrefix(s.text[value:end], []byte("--")) ||
+		!option && (!s.startsLine(from, start) || bytes.IndexByte(bytes.TrimSpace(s.text[value:end]), ' ') >= 0 || isShort(strings.ToLower(name))) || !s.secret(name) {
 		return pos
 	}
 	if last, ok := s.quoted(value, end, name); ok {
 		return last
 	}
 	last := until(s.text, value, end, " \t\r")
-	s.add(value, last, name)
+	s.addValue(value, last, name)
 	return last
 }
 
@@ -401,12 +423,10 @@ func (s *scan) element(offset int) int {
 	text := strings.TrimSpace(string(s.text[offset:min(stop, offset+300)]))
 	switch {
 	case namesKey(short):
-		s.named = keyLike.MatchString(text) && s.secret(text)
-	case s.secret(s.tag) || s.named && text != "":
-		s.named = false
-		if !isHarmless(text) {
-			s.add(offset, stop, s.tag)
-		}
+		s.named = s.levelOfName(text)
+	case s.secret(s.tag) || text != "" && max(s.level(s.tag), s.named).hides(text):
+		s.named = never
+		s.addValue(offset, stop, s.tag)
 		return stop
 	}
 	return offset

@@ -16,18 +16,18 @@ import (
 // Rules decide which keys have secret values. They are immutable.
 type Rules struct {
 	marks, except [][]string // the parts of each key, normalized
+	builtIn       bool       // keys are also judged by their words
 }
 
 // ParseRules parses a comma-separated list of keys, such as "*password, jwt.key, !*.token.ttl". A key matches the
 // whole path of a value or its end, and everything below it. Case, dashes and underscores don't matter, and * stands
-// for any text within one part of the path. An exclamation mark makes an exception.
+// for any text within one part of the path. An exclamation mark makes an exception. The list replaces the
+// built-in names unless settings.AddedSecretKeys says that it adds to them.
 func ParseRules(list string) (*Rules, error) {
 	r := new(Rules)
-	for rule := range strings.SplitSeq(list, ",") {
-		rule = strings.TrimSpace(rule)
-		if rule == "" {
-			continue
-		}
+	var keys []string
+	keys, r.builtIn = settings.AddedSecretKeys(list)
+	for _, rule := range keys {
 		key, exception := strings.CutPrefix(rule, "!")
 		parts := strings.Split(strings.TrimPrefix(strings.TrimSpace(key), "*."), ".")
 		for i := range parts {
@@ -53,6 +53,9 @@ func Default() *Rules {
 	return r
 }
 
+// Replaced reports whether the rules lack the built-in names.
+func (r *Rules) Replaced() bool { return !r.builtIn }
+
 var ignored = strings.NewReplacer("-", "", "_", "", "@", "", `"`, "")
 
 // normalize prepares one part of a path for comparison. It removes list indexes, the @ of an XML attribute, dashes
@@ -76,6 +79,7 @@ type matcher struct {
 }
 
 type part struct {
+	meaning
 	text           string // normalized
 	marks, excepts bool   // a single-part rule or exception matches this part
 }
@@ -84,11 +88,17 @@ type part struct {
 const maxCached = 100_000
 
 func (m *matcher) part(raw string) part {
+	if i := strings.IndexByte(raw, '['); i > 0 && strings.Trim(raw[i:], "[]0123456789") == "" {
+		raw = raw[:i]
+	}
 	if p, known := m.parts[raw]; known {
 		return p
 	}
 	p := part{text: normalize(raw)}
 	p.marks, p.excepts = single(m.marks, p.text), single(m.except, p.text)
+	if m.builtIn {
+		p.meaning = meaningOf(raw)
+	}
 	if len(m.parts) < maxCached {
 		m.parts[strings.Clone(raw)] = p
 	}
@@ -104,22 +114,37 @@ func single(rules [][]string, text string) bool {
 	return false
 }
 
-// secret reports whether the value with this path is secret. Of several rules that match, the one for the longest
-// path applies, and exceptions take precedence.
-func (m *matcher) secret(path string) bool {
+// secret reports whether this path names a secret.
+func (m *matcher) secret(path string) bool { return m.level(path) == always }
+
+// level returns the level of the value with this path. Of several rules that match, the one for the longest path
+// applies, and exceptions take precedence.
+func (m *matcher) level(path string) level {
 	var seen [16]part
 	all := seen[:0]
-	marked, excepted := 0, 0
+	marked, own, below := false, never, never
 	for raw := range strings.SplitSeq(path, ".") {
-		all = append(all, m.part(raw))
-		if last := all[len(all)-1]; last.marks || ends(m.marks, all) {
-			marked = len(all)
+		p := m.part(raw)
+		if p.bare && len(all) > 0 && !all[len(all)-1].bare {
+			if both := m.part(all[len(all)-1].text + "-" + raw); both.own == always && (p.own == ifRandom || both.below != never) {
+				p.meaning = both.meaning
+			}
 		}
-		if last := all[len(all)-1]; last.excepts || ends(m.except, all) {
-			excepted = len(all)
+		all = append(all, p)
+		if own = max(p.own, below); p.setting && below != ifNotTiny {
+			own = p.own
+		} else if p.measure && own != always {
+			own = min(own, ifText)
+		}
+		below, marked = max(below, p.below), marked || p.marks || ends(m.marks, all)
+		if p.excepts || ends(m.except, all) {
+			marked, own, below = false, never, never
 		}
 	}
-	return marked > excepted
+	if marked {
+		return always
+	}
+	return own
 }
 
 // ends reports whether a rule with several parts matches the end of path.

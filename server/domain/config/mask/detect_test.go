@@ -1,0 +1,86 @@
+package mask
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/base/format"
+)
+
+// checkMarked checks that exactly the parts of a content between « and » are hidden, and that they are restored.
+func checkMarked(t *testing.T, r *Rules, typ format.Type, marked string) {
+	t.Helper()
+	text := strings.NewReplacer("«", "", "»", "").Replace(marked)
+	got := r.Hide(typ, []byte(text))
+	if want := regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Placeholder); placeholders.ReplaceAllString(string(got), Placeholder) != want {
+		t.Errorf("%s: got\n%s\nwant\n%s", typ, got, want)
+	}
+	if back, err := r.Restore(typ, []byte(string(got)+"\n"), []byte(text)); err != nil || string(back) != text+"\n" {
+		t.Errorf("%s: %s is restored as %s: %v", typ, text, back, err)
+	}
+}
+
+func TestKeysAreJudgedByTheirWords(t *testing.T) {
+	for _, typ := range []format.Type{format.Properties, format.Text} {
+		for key := range strings.FieldsSeq(`jwtSignKey encodeKey mch-key api-v3-key APIKey aeskey jwt.key minio_pass dbpass pwd passWord sk appSecret accessKeySecret
+			password2 db.password.0 passwords.db PASSWORD_ADMIN token.value private-key-pem redis.auth mima 数据库密码 server.identity.value`) {
+			checkMarked(t, Default(), typ, key+"=«123456»\n")
+		}
+		for line := range strings.FieldsSeq(`token.expireTime=7200000 sa-token.timeout=-1 password.minLength=8 max-tokens=4096 token-expire=30m token.renew=PT1H
+			token.header=Authorization token-uri=http://h/token public-key=MIIB0123456789 cache-key=users key=name bypass=all auth.host=h password=${A:} password=${A:${B}}
+			mapKey=«a81bc81bdead4e5d» token.expire=«abc» password=«${A:123}» a=${DB_PASSWORD:«123»}/b`) {
+			checkMarked(t, Default(), typ, line+"\n")
+		}
+	}
+}
+
+func TestSecretsAreFoundInsideValues(t *testing.T) {
+	const begin, end = "-----BEGIN PGP PRIVATE KEY BLOCK-----", "-----END PGP PRIVATE KEY BLOCK-----"
+	for typ, list := range map[format.Type][]string{
+		format.Properties: {
+			`a=jdbc\:mysql\://h/db?user\=u&password\=«p\#1»&ssl\=true`, `#a=redis\://u\:«p»@h`, `a=amqp://u:«p@s/s#?»@h/v?x=a@b`, `a=mysql://u:«12/3»@h/db`,
+			`a=http://u:«p»@h/e,http://u:«q»@i/e`, `a=http://u:${PW}@h:80/a`, `a=u:«p=@/»@tcp(h)/db`, `a=scott/«tiger»@h:1521/x`, `a=jdbc:oracle:oci:u/«"p@s"»@tns`,
+			`a=Server=h; Pwd=«a b'c»;x=1`, `a=Driver=d;PWD=«{a;b}»;x=1`, `a=https://hooks.slack.com/services/«T01/B02/abcDEF123»`, `a=https://«0123456789abcdef»@h/1`,
+			`a=https://h/send?key=«693a91f6-7a4b»`, `a=Authorization, Bearer «abc.123.def456»`, "a=" + begin + "\\n«AAAA\\n\\\n  BBBB»\\n" + end, `a=app:1@sha256:12ab`,
+		},
+		format.JSON: {
+			`{"a": "redis:\/\/u:«p\\q»@h"}`, `{"a": "http://h?u=1\u0026password=«p»\u0026b=2"}`, `{"a": "x required password=\"«p q»\";"}`,
+			`{"a": "{\"pwd\":\"«p»\",\"b\":1}"}`, `{"a": ["` + begin + `", "«AAAA»", "` + end + `", "b"]}`,
+		},
+		format.XML: {
+			`<a u="jdbc:mysql://h?u=1&amp;password=«p&lt;»&amp;b=2"/>`, `<a><![CDATA[http://h?u=1&password=«p»]]></a>`,
+			`<a><p name="user" value="u"/><p name="jwtSignKey" value="«k»"/><p name="token.ttl" value="600"/></a>`,
+			`<a><param-name>dbPass</param-name><param-value>«p»</param-value></a>`,
+		},
+		format.YAML: {
+			"a: [--requirepass, «p», --port, 1]", "a: redis-server --requirepass «p»", "a:\n- DB_PASS=«p»", "# 旧密码：«p»\na: 1",
+			"# " + begin + "\n# «AAAA»\n# " + end + "\n# b\na: 1", "a: |\n  " + begin + "\n  «AAAA\n  BBBB»\n  " + end + "\n  b",
+		},
+		format.TOML: {`a = """redis://u:«p»@h"""`, `a = '''h?password=«p»'''`},
+		format.Text: {
+			`u=http://h?a=1&amp;password=«p»&amp;b=2`, `curl -H Authorization: «Bearer p» h`, `{"pwd":"«p»","k":"` + begin + `\n«AAAA»\n` + end + `","sk":"«q»"}`,
+			"private-key: " + begin + "\n«AAAA»\n" + end,
+		},
+	} {
+		for _, marked := range list {
+			checkMarked(t, Default(), typ, marked+"\n")
+		}
+	}
+}
+
+func TestListsAddToOrReplaceTheBuiltInNames(t *testing.T) {
+	const listed = "*password, *passwords, *passwd, *pwd, *passphrase, pass, *secret, *secrets, *secretkey, *token, *tokens, *apikey, " +
+		"*accesskey, *privatekey, *signingkey, *encryptionkey, encrypt.key, *credential, *credentials, authorization, requirepass, masterauth"
+	for list, marked := range map[string]string{
+		"+code, !a.sk":    "code.ttl=«1»\na.sk=x\nsk=«x»\n",
+		"code":            "code=«1»\npassword=x\n",
+		listed + ", code": "code=«1»\nsk=«x»\ntoken.ttl=600\n",
+	} {
+		r, err := ParseRules(list)
+		if err != nil || r.Replaced() != (list == "code") {
+			t.Fatalf("%s: %+v, %v", list, r, err)
+		}
+		checkMarked(t, r, format.Properties, marked)
+	}
+}
