@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"unicode/utf8"
 
@@ -128,7 +129,7 @@ func (p *propParser) pair(t *propText, key, last int) {
 		if p.s.visit == nil {
 			path = child(DocumentPath(p.document), name)
 		}
-		p.s.place(Pair{Key: path, Value: string(t.value), Line: p.line(key)}, t.from, max(t.from, last))
+		p.s.place(Pair{Key: path, Value: string(t.value), Line: p.line(key)}, cmp.Or(t.from, last), max(t.from, last))
 	}
 	if p.tree != nil {
 		all := p.tree.Values[p.document]

@@ -186,7 +186,7 @@ func (s *scan) assignment(from, pos, end int) int {
 	if holdsValue(short) {
 		l, s.named = max(l, s.named), never
 	}
-	if l == never && !namesKey(short) {
+	if l == never && !namesKey(short) || s.isPort(from, start, pos, end, first) {
 		return pos
 	}
 	// Only the start of the value decides, so that the search stays linear.
@@ -200,6 +200,17 @@ func (s *scan) assignment(from, pos, end int) int {
 		return pos
 	}
 	return s.value(from, start, value, end, name, first)
+}
+
+// isPort reports whether the separator at pos is between a host and its port, as in http://auth:80.
+func (s *scan) isPort(from, name, pos, end int, first bool) bool {
+	if s.text[pos] != ':' || pos+1 == end || s.text[pos+1] < '0' || s.text[pos+1] > '9' {
+		return false
+	}
+	if first {
+		return s.whole && meaningOf(string(s.text[name:pos])).below == never
+	}
+	return name > from && (s.text[name-1] == '/' || s.text[name-1] == '@')
 }
 
 // nest returns the path of a name with this indentation.
@@ -391,7 +402,7 @@ func (s *scan) word(from, pos, end int) int {
 	}
 	option := stop-start-len(name) > 0
 	if option && bytes.HasPrefix(s.text[value:end], []byte("--")) ||
-		!option && (!s.startsLine(from, start) || bytes.IndexByte(bytes.TrimSpace(s.text[value:end]), ' ') >= 0 || isShort(strings.ToLower(name))) || !s.secret(name) {
+		!option && (s.whole || !s.startsLine(from, start) || bytes.IndexByte(bytes.TrimSpace(s.text[value:end]), ' ') >= 0 || isShort(strings.ToLower(name))) || !s.secret(name) {
 		return pos
 	}
 	if last, ok := s.quoted(value, end, name); ok {

@@ -68,7 +68,7 @@ var (
 	isShort = oneOf("sk ak pw psw psk pin auth salt pepper cookie")
 	notPass = endsWith("bypass compass multipass proxypass cgipass wsgipass grpcpass")
 	// isKeyUse and isLookup match the words before "key" that make it a secret, and that don't.
-	isKeyUse = endsWith("secret api access private priv sign signing signature encrypt encryption decrypt crypto cipher encode aes des rsa sm hmac jwt " +
+	isKeyUse = endsWith("secret api access private priv sign signing signature encrypt encryption decrypt crypto cipher encode aes des rsa rc sm hmac jwt " +
 		"mch merchant partner pay app master license licence auth account client shared security ssh tls ssl admin")
 	isLookup = oneOf("public pub primary foreign routing cache partition sharding sort redis lock")
 	isVague  = oneOf("sig sign signature webhook")

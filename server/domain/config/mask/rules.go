@@ -125,8 +125,12 @@ func (m *matcher) level(path string) level {
 	marked, own, below := false, never, never
 	for raw := range strings.SplitSeq(path, ".") {
 		p := m.part(raw)
-		if p.bare && len(all) > 0 && !all[len(all)-1].bare {
-			if both := m.part(all[len(all)-1].text + "-" + raw); both.own == always && (p.own == ifRandom || both.below != never) {
+		if p.bare && len(all) > 0 {
+			name := all[len(all)-1].text + "-" + raw
+			if len(all) > 1 && all[len(all)-1].text == "config" { // jwt.config.key
+				name = all[len(all)-2].text + "-" + raw
+			}
+			if both := m.part(name); both.below != never {
 				p.meaning = both.meaning
 			}
 		}
