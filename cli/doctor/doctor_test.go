@@ -27,6 +27,7 @@ type fakeServer struct {
 	ahead                time.Duration
 	disk, files, differs int
 	held                 int
+	replacesKeys         bool
 	cluster              string // cluster status to report
 	notReady             string
 	ldap                 string // result of the LDAP check, or "denied"
@@ -83,7 +84,7 @@ func (p *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			fmt.Fprintf(w, "not ready\n- %s\n", p.notReady)
 		}
 	case "/nacre/v1/status":
-		fmt.Fprintf(w, `{"nowMs":%d}`, clock.System{}.Now().Add(p.ahead).UnixMilli())
+		fmt.Fprintf(w, `{"nowMs":%d,"secretKeysReplaced":%t}`, clock.System{}.Now().Add(p.ahead).UnixMilli(), p.replacesKeys)
 	case "/nacre/v1/series":
 		fmt.Fprintf(w, `{"series":[{"values":[9e18,%d,null]}]}`, p.disk)
 	case "/metrics":
@@ -105,7 +106,7 @@ func (p *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
-	second := &fakeServer{ahead: 90*time.Minute + 30*time.Second, disk: 5 << 20, files: 1000,
+	second := &fakeServer{ahead: 90*time.Minute + 30*time.Second, disk: 5 << 20, files: 1000, replacesKeys: true,
 		ldap: `{"configured":true,"checks":[{"step":"connection","ok":true,"text":"ldap://10.0.0.9"},{"step":"search account","ok":false,"text":"invalid credentials"}]}`}
 	name := strings.TrimPrefix(serve(t, second).URL, "http://")
 	first := &fakeServer{disk: 500 << 20, files: 2000, differs: 1, held: 60, notReady: "it loads", ldap: "denied", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
@@ -125,6 +126,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 		"warning cluster 10.0.0.3:8848 is DOWN (it does not answer). Of 3 voters, 2 are up",
 		"warning instances many fell silent at once, holding 60 instances",
 		"warning versions different versions: 1.0 and 1.1",
+		"warning secrets secret-keys of " + name + " replaces the built-in names",
 		"warning clocks the clock of " + name + " is 1h30m ahead of",
 		"error disk " + name + " has only 5.0 MiB free and refuses writes when the disk is full; 10.0.0.1:8848 has 500.0 MiB free",
 		"error file descriptors " + name + " uses 900 of 1000 file descriptors",
