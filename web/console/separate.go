@@ -20,6 +20,10 @@ import (
 // With Settings.ConsoleShared, console-addr replaces the console port of Nacos 3, so it serves that port's API, too.
 func Separate(r fiber.Router, d page.Deps) {
 	user, at := page.SignedInUser(d.Auth), d.Settings.ConsoleAddr
+	signedIn := func(c *fiber.Ctx) bool {
+		u, _ := user(c)
+		return u != nil
+	}
 	r.Use(func(c *fiber.Ctx) error {
 		path := c.Path()
 		ofConsole := path == page.PathHome || path == "/console" || strings.HasPrefix(path, "/console/") || strings.HasPrefix(path, static.Prefix)
@@ -34,7 +38,7 @@ func Separate(r fiber.Router, d page.Deps) {
 			}
 		case ofConsole, path == page.PathFeedSocket, strings.Contains(path, "/console/health/"), path == mount.Context+"/actuator/health":
 		case d.Settings.ConsoleShared && mount.IsConsoleAPI(path): // see authz.AddToConsolePort
-		case !reads || user(c) == nil:
+		case !reads || !signedIn(c):
 			return fiber.NewError(fiber.StatusNotFound, "this address serves only the console; the API is available at http-addr")
 		}
 		return c.Next()
