@@ -45,6 +45,7 @@ import (
 	"github.com/nacre-server/nacre/server/edge/dns"
 	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/activity"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/feedevents"
@@ -119,6 +120,7 @@ type Server struct {
 	machine     *machine.Meter
 	feed        *feed.Feed
 	events      *feedevents.Publisher
+	activity    *activity.Activity
 	nodes       *clusterquery.Nodes
 	fresh       *freshness // nil unless all nodes share a database
 	namespaces  *namespace.Service
@@ -300,6 +302,8 @@ func (s *Server) connectJournal() {
 	s.rules.Use(audited)
 	s.encryption.journal = audited
 	s.requests.Use(audited, s.backend)
+	s.activity = activity.New(s.configs.Queries, s.requests.State)
+	s.notify.End, s.notify.InUse = s.activity.End, notifications{s}.inUse
 }
 
 const (
@@ -458,7 +462,7 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 		// Do this before the first client connects, because that client may log in with this password.
 		s.admin.Run(ctx, s.opts.AdminPassword)
 	}
-	s.feed.Open() // entries that were replayed at startup must not appear as events
+	s.openFeed(ctx)
 	close(serving)
 	servers := []func() error{
 		func() error { return s.web.Serve(s.listener) },

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -20,7 +22,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/notify/send"
 	"github.com/nacre-server/nacre/server/domain/probe"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
-	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/ops/watch"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -48,9 +49,8 @@ func (s notifications) newSender() *send.Sender {
 // watch creates notifications until ctx ends.
 func (s notifications) watch(ctx context.Context) error {
 	return watch.New(watch.Config{
-		Service: s.notify, Feed: s.feed, Clock: s.opts.Clock, Log: s.opts.Log, Revision: s.configs.Revision,
-		Kinds: []string{string(feed.ConfigPublished), string(feed.ConfigRemoved), "gray", "request"},
-		Items: s.items, Changes: s.changes, Conditions: s.conditions, Pause: s.opts.NotifyInterval / 5, Interval: s.opts.NotifyInterval,
+		Service: s.notify, Feed: s.feed, Clock: s.opts.Clock, Log: s.opts.Log, Activity: s.activity, Strong: s.fresh.Strong,
+		Items: s.items, Conditions: s.conditions, Pause: s.opts.NotifyInterval / 5, Interval: s.opts.NotifyInterval,
 	}).Run(ctx)
 }
 
@@ -63,15 +63,16 @@ var eventActions = map[feed.Kind]struct {
 	feed.GrayStarted: {notify.ConfigChanged, notify.ActionCanaryStarted}, feed.GrayChanged: {notify.ConfigChanged, notify.ActionCanaryChanged},
 	feed.GrayEnded:     {notify.ConfigChanged, notify.ActionCanaryEnded},
 	feed.RequestOpened: {notify.ApprovalRequested, notify.ActionRequested}, feed.RequestApproved: {notify.ApprovalDecided, notify.ActionApproved},
-	feed.RequestRejected: {notify.ApprovalDecided, notify.ActionRejected},
+	feed.RequestRejected: {notify.ApprovalDecided, notify.ActionRejected}, feed.RequestScheduled: {notify.ApprovalDecided, notify.ActionSkipped},
 }
 
-// items returns the notification type and items for a feed event. For an approval request, it returns one item for
-// each combination of group and owner, using the first configuration with that combination.
-func (s notifications) items(e feed.Event) (of notify.Type, all []notify.Item) {
+// items returns the ways to notify of an event. For an approval request, it returns one item for each combination of
+// group and owner, using the first configuration with that combination. A change that skipped an approval also reaches
+// the targets that select only decisions.
+func (s notifications) items(e *feed.Event) (all []watch.Item) {
 	a, ok := eventActions[e.Kind]
-	if !ok {
-		return "", nil
+	if !ok || e.Kind == feed.RequestScheduled && !e.Emergency {
+		return nil
 	}
 	keys := []config.Key{{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID}}
 	if r := s.requests.Get(e.Request); r != nil {
@@ -85,13 +86,39 @@ func (s notifications) items(e feed.Event) (of notify.Type, all []notify.Item) {
 	for _, k := range keys {
 		x := s.configItem(k)
 		x.Action, x.Canary, x.Revision, x.User, x.Comment, x.Request = a.action, e.Gray, e.Revision, e.User, e.Text, e.Request
-		x.Owner = cmp.Or(x.Owner, e.Owner)
+		if x.Emergency = e.Emergency; e.Kind == feed.ConfigRemoved || s.configs.Item(k) == nil {
+			x.Owner = cmp.Or(e.Owner, x.Owner)
+		}
 		if by := (selector{x.Group, x.Owner}); !seen[by] {
 			seen[by] = true
-			all = append(all, x)
+			all = append(all, watch.Item{Type: a.of, Item: x})
 		}
 	}
-	return a.of, all
+	if e.Emergency && a.of == notify.ConfigChanged {
+		all = append(all, watch.Item{Type: notify.ApprovalDecided, Item: all[0].Item})
+		all[len(all)-1].Action = notify.ActionSkipped
+	}
+	return all
+}
+
+// inUse implements notify.Service.InUse.
+func (s notifications) inUse(group, owner string) (found bool) {
+	s.configs.Each(func(k config.Key, it *config.Item) bool {
+		found = found || group != "" && resource.MatchPattern(group, []byte(k.Group)) || owner != "" && it.Formal != nil && it.Formal.Get(config.FieldOwner) == owner
+		return !found
+	})
+	return found || group != "" && s.naming.Queries.HasGroup(group)
+}
+
+// openFeed opens the feed with the latest stored events. Entries that were replayed at startup must not appear as new.
+func (s *Server) openFeed(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	past, err := s.activity.Latest(ctx, 1000)
+	if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+		s.opts.Log.Info("feed starts without earlier events", "why", fault.TextOf(err))
+	}
+	s.feed.Open(past...)
 }
 
 func (s notifications) namespaceItem(id string) notify.Item {
@@ -110,33 +137,6 @@ func (s notifications) configItem(k config.Key) notify.Item {
 
 // notifyInterval is the default of Options.NotifyInterval.
 const notifyInterval = 5 * time.Second
-
-// maxMissed is the maximum number of changes that a new leader reads from the history.
-const maxMissed = 1000
-
-// changes returns the changes of configurations after a revision and since a time.
-func (s notifications) changes(ctx context.Context, revision uint64, sinceMs int64) (found []feed.Event, err error) {
-	var f config.ChangeFilter
-	for len(found) < maxMissed {
-		list, next, err := s.configs.Versions.Recent(ctx, f, nil, 100)
-		if err != nil {
-			return nil, err
-		}
-		for _, v := range list {
-			if v.AtMs < sinceMs || v.Revision <= revision && v.Revision > config.ExternalRevision {
-				return found, nil
-			}
-			e := feedevents.OfConfig(config.Event{Key: v.Key, Op: v.Op, Gray: v.GrayName, Revision: v.Revision, User: v.User, IP: v.IP, Note: v.Note, Owner: v.Owner})
-			e.AtMs = v.AtMs
-			found = append(found, e)
-		}
-		if next == (config.ChangePosition{}) {
-			return found, nil
-		}
-		f.Before = next
-	}
-	return found, nil
-}
 
 // maxConditions limits the number of unhealthy instances, and of stale clients per node, that one check collects. A
 // list that reaches the limit may be incomplete, so a condition missing from it may still be active.
@@ -224,7 +224,7 @@ func (s notifications) link(m *notify.Message) string {
 		path = page.PathClients + "?state=" + page.StateBehind
 	case m.Type == notify.InstanceUnhealthy && len(m.Items) > 0:
 		path = page.PathServices + "?ns=" + url.QueryEscape(m.Items[0].Namespace) + "&show=" + page.ShowUnhealthy
-	case m.Type == notify.ApprovalRequested || m.Type == notify.ApprovalDecided:
+	case m.Type == notify.ApprovalRequested || m.Type == notify.ApprovalDecided && (len(m.Items) == 0 || m.Items[0].Request > 0):
 		if path = page.PathRequests; m.Total == 1 && len(m.Items) == 1 {
 			path = page.RequestURL(m.Items[0].Request)
 		}

@@ -26,23 +26,38 @@ func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
 		{feed.RequestOpened, notify.ApprovalRequested, notify.ActionRequested}, {feed.RequestApproved, notify.ApprovalDecided, notify.ActionApproved},
 		{feed.RequestRejected, notify.ApprovalDecided, notify.ActionRejected}, {feed.LockExpired, "", ""},
 	} {
-		of, items := n.items(feed.Event{Kind: tt.kind, Namespace: "prod", Group: "g", DataID: "a&b", User: "bob", Text: "why", Request: 7})
+		items := n.items(&feed.Event{Kind: tt.kind, Namespace: "prod", Group: "g", DataID: "a&b", User: "bob", Text: "why", Request: 7})
 		if tt.of == "" && len(items) == 0 {
 			continue
 		}
-		if of != tt.of || len(items) != 1 {
-			t.Fatalf("%s: %s %+v", tt.kind, of, items)
+		if len(items) != 1 || items[0].Type != tt.of {
+			t.Fatalf("%s: %+v", tt.kind, items)
 		}
 		if x := items[0]; x.Action != tt.action || x.DataID != "a&b" || x.User != "bob" || x.Comment != "why" || x.Request != 7 || !x.Production {
 			t.Errorf("%s: %+v", tt.kind, x)
 		}
 	}
-	if _, items := n.items(feedevents.OfConfig(config.Event{Op: config.OpDelete, Owner: "payments"})); len(items) != 1 || items[0].Owner != "payments" {
+	e := feedevents.OfConfig(config.Event{Op: config.OpUpdate, Note: config.Note{Emergency: true, Comment: "outage"}})
+	if items := n.items(&e); len(items) != 2 || !items[0].Emergency || items[0].Comment != "outage" || items[1].Type != notify.ApprovalDecided || items[1].Action != notify.ActionSkipped {
+		t.Errorf("an emergency: %+v", items)
+	}
+	for _, emergency := range []bool{false, true} {
+		r := &review.Request{Title: "outage", Direct: true, Emergency: emergency, Items: []review.Item{{}}}
+		e = feedevents.OfRequest(review.Event{Action: review.ActOpen, Request: r})
+		if items := n.items(&e); emergency != (len(items) == 1 && items[0].Emergency && items[0].Comment == "outage") {
+			t.Errorf("a schedule, emergency %v: %+v", emergency, items)
+		}
+		if e = feedevents.OfRequest(review.Event{Action: review.ActFailed, Request: r, Text: `"hunter2" is too short`}); e.Text != r.Title {
+			t.Errorf("the event of a failed request has the text %q", e.Text)
+		}
+	}
+	e = feedevents.OfConfig(config.Event{Op: config.OpDelete, Owner: "payments"})
+	if items := n.items(&e); len(items) != 1 || items[0].Owner != "payments" {
 		t.Errorf("a deleted configuration: %+v", items)
 	}
 	request := &review.Request{ID: 8, Namespace: "prod", Items: []review.Item{{Group: "g", DataID: "a"}, {Group: "g", DataID: "b"}, {Group: "h", DataID: "c"}}}
 	s.requests.Load(review.Change{After: &review.Row{Name: "request 8", Request: request}})
-	_, items := n.items(feed.Event{Kind: feed.RequestOpened, Namespace: "prod", Group: "g", DataID: "a", Request: 8})
+	items := n.items(&feed.Event{Kind: feed.RequestOpened, Namespace: "prod", Group: "g", DataID: "a", Request: 8})
 	if len(items) != 2 || items[0].DataID != "a" || items[1].DataID != "c" || items[1].Request != 8 {
 		t.Errorf("a request with two groups: %+v", items)
 	}

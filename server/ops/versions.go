@@ -136,7 +136,7 @@ func heldRevision(h *config.History) uint64 {
 func historyRowOf(c Caller, h *config.History) *HistoryRow {
 	return &HistoryRow{
 		NID: h.NID, ConfigID: h.ConfigID, Key: h.Key, Revision: h.At(), MD5: c.shownMD5(h.Key, h.GrayName, heldRevision(h), h.MD5),
-		AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.ExtInfo, Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName,
+		AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.Info(), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName,
 		SrcUser: h.SrcUser, SrcIP: h.SrcIP, CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Note: h.Note(),
 	}
 }

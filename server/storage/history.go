@@ -385,6 +385,19 @@ func (q Queries) Changes(ctx context.Context, f config.ChangeFilter, most int) (
 	}))
 }
 
+// HistoryAfter implements config.Queries.
+func (q Queries) HistoryAfter(ctx context.Context, nid int64, most int) ([]*config.History, error) {
+	db, done, err := q.Session(ctx, false)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := Find(db.Where("nid > ?", max(nid, 0)).Order("nid").Limit(most), &HistoryTable, "content")
+	for _, h := range rows {
+		h.Key.Namespace = NamespaceOf(h.Key.Namespace)
+	}
+	return rows, done(err)
+}
+
 // HistoryBetween implements config.Queries.
 func (q Queries) HistoryBetween(ctx context.Context, fromMs, untilMs int64, f func(*config.History)) error {
 	db, done, err := q.Session(ctx, false)

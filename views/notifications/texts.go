@@ -42,6 +42,7 @@ type Texts struct {
 	NameTaken, TooMany                 string
 	NameBad, URLBad, KeyBad            string
 	RecipientsBad, EventsBad           string
+	GroupUnused, OwnerUnused           string
 	StaleBad, FilterBad                string
 }
 
@@ -83,6 +84,7 @@ var english = Texts{
 	KeyBad:        "Enter whsec_ followed by 24 to 64 bytes in Base64, or leave it empty.",
 	RecipientsBad: "Enter 1 to 100 mail addresses.", EventsBad: "Select at least one event.",
 	StaleBad: "Enter a number from 1 to 43200.", FilterBad: "Enter up to 200 names with up to 256 bytes each.",
+	GroupUnused: "No configuration or service has the group %s.", OwnerUnused: "No configuration has the owner %s.",
 }
 
 var chinese = Texts{
@@ -118,4 +120,5 @@ var chinese = Texts{
 	KeyBad:        "请输入 whsec_ 加 24 到 64 字节的 Base64，或留空。",
 	RecipientsBad: "请输入 1 到 100 个邮箱地址。", EventsBad: "请至少选择一个事件。",
 	StaleBad: "请输入 1 到 43200 之间的数字。", FilterBad: "最多输入 200 个名称，每个最多 256 字节。",
+	GroupUnused: "没有配置或服务属于 Group %s。", OwnerUnused: "没有配置的负责团队是 %s。",
 }

@@ -69,6 +69,8 @@ var laterFields = additions{
 	"nacre.auth.Admit.roles_kept":     {1, ""},
 	"nacre.apitoken.Create.parents":   {2, ""},
 	"nacre.rootkey.Rotate.fresh":      {2, "rotations of the master key"},
+	"nacre.review.Open.numbered":      {2, ""},
+	"nacre.review.Act.numbered":       {2, ""},
 }
 
 // guardedCommands is the addition of KindGuarded, which has no protobuf message.

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"context"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -139,10 +140,20 @@ func capacityPB(c *Capacity) *configpb.Adopt_Limits {
 	return &configpb.Adopt_Limits{Set: m, CreatedMs: c.CreatedMs}
 }
 
+// importMark ends the ext_info of imported history rows. It is white space, so that Nacos and earlier versions read
+// the column as before.
+const importMark = "\t"
+
+// IsImported reports whether the row records a change that was made on another server.
+func (h *History) IsImported() bool { return strings.HasSuffix(h.ExtInfo, importMark) }
+
+// Info returns ExtInfo as APIs and backups show it, without the mark of imported rows.
+func (h *History) Info() string { return strings.TrimSuffix(h.ExtInfo, importMark) }
+
 func historyPB(h *History) *configpb.Adopt_Past {
 	return &configpb.Adopt_Past{
 		Key: keyPB(h.Key), Revision: h.Revision, Content: h.Content, Md5: h.MD5, AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey,
-		Actor: actorPB(Actor{h.SrcUser, h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.ExtInfo,
+		Actor: actorPB(Actor{h.SrcUser, h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.Info() + importMark,
 		CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Held: h.ConfigID != 0,
 	}
 }

@@ -78,6 +78,16 @@ type Event struct {
 	Note Note
 	// Owner is the owner of a removed configuration. For other changes, look the owner up in the State.
 	Owner string
+	// Recorded means that the change is known to have a history row.
+	Recorded bool
+}
+
+// Event returns the event of the row's change, without its MD5. Its Owner is the one that the row stores.
+func (h *History) Event() Event {
+	return Event{
+		Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: max(h.Revision, ExternalRevision), User: h.SrcUser, IP: h.SrcIP, Note: h.Note(),
+		Owner: h.body().Get(FieldOwner), Recorded: true,
+	}
 }
 
 // ApplyExternal applies changes that another node decided, in order, and calls the same callbacks as Decide. A
@@ -241,7 +251,7 @@ func historyEvents(after uint64, changes []journal.Change) (events []Event) {
 			}
 		case HistoryAdded:
 			if h := c.Row; h.Revision > after && !c.Whole {
-				events = append(events, Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: h.Revision, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: h.Note(), Owner: h.removedOwner()})
+				events = append(events, Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: h.Revision, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: h.Note(), Owner: h.removedOwner(), Recorded: true})
 			}
 		}
 	}

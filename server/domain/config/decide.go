@@ -378,7 +378,7 @@ func (d *decision) addHistory(h *History, by changeInfo, rev uint64, md5 string)
 	}
 	d.changes = append(d.changes, HistoryAdded{Row: h})
 	if d.onEvent != nil {
-		d.onEvent(Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: rev, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: by.note, Owner: h.removedOwner()})
+		d.onEvent(Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: rev, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: by.note, Owner: h.removedOwner(), Recorded: true})
 	}
 }
 

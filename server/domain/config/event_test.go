@@ -29,7 +29,7 @@ func TestEachChangeEmitsOneEvent(t *testing.T) {
 	mustDecide(t, s, KindRemove, &configpb.Remove{Key: keyPB(testKey), Actor: actor, AtMs: 5})
 	mustDecide(t, s, KindRemove, &configpb.Remove{Key: keyPB(testKey), Actor: actor, AtMs: 6})
 	what := func(op, gray string, revision uint64, content string) Event {
-		h := Event{Key: testKey, Op: op, Gray: gray, Revision: revision, User: "alice", IP: "10.0.0.1"}
+		h := Event{Key: testKey, Op: op, Gray: gray, Revision: revision, User: "alice", IP: "10.0.0.1", Recorded: true}
 		if content != "" {
 			h.MD5 = MD5([]byte(content))
 		}

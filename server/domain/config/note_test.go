@@ -158,3 +158,13 @@ func TestPromoteReplacesFormalContentAtomically(t *testing.T) {
 		t.Errorf("a variant without a formal content becomes one: %+v, %+v", out, s.Get(testKey))
 	}
 }
+
+func TestImportedHistoryIsMarked(t *testing.T) {
+	for _, info := range []string{"", `{"comment":"why"}`} {
+		own := &History{ExtInfo: info}
+		imported := pastHistory(historyPB(pastHistory(historyPB(own))))
+		if own.IsImported() || !imported.IsImported() || imported.Info() != info || imported.Note() != own.Note() {
+			t.Errorf("%q became %q", info, imported.ExtInfo)
+		}
+	}
+}

@@ -94,6 +94,8 @@ type Queries interface {
 	// HistoryBetween calls f for each row modified between fromMs and untilMs, both inclusive, ordered by
 	// time and NID. The rows have no contents.
 	HistoryBetween(ctx context.Context, fromMs, untilMs int64, f func(*History)) error
+	// HistoryAfter returns up to `most` rows with an NID above nid, ordered by NID and without contents.
+	HistoryAfter(ctx context.Context, nid int64, most int) ([]*History, error)
 	// HistoryInClear returns the next batch of unencrypted history rows with an NID above nid, in their stored form
 	// and ordered by NID. The batch includes all such rows up to the NID upTo. It is empty if none are left.
 	HistoryInClear(ctx context.Context, nid int64) (rows []*History, upTo int64, err error)

@@ -465,7 +465,7 @@ func (i *Item) bodyAt(grayName string, revision uint64) *Body {
 // For such a row, BodyOf uses the current attributes, or the detected type if the configuration is deleted.
 func (vs *Versions) BodyOf(h *History) *Body {
 	b := h.body()
-	if h.ExtInfo != "" || h.GrayName != "" {
+	if h.Info() != "" || h.GrayName != "" {
 		return b
 	}
 	if it := vs.state.Get(h.Key); it.hasFormal() {

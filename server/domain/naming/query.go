@@ -74,6 +74,11 @@ func (q *Queries) Namespaces() (ids []string) {
 	return ids
 }
 
+// HasGroup reports whether the group of a service matches a pattern.
+func (q *Queries) HasGroup(pattern string) bool {
+	return slices.ContainsFunc(q.keys(), func(k Key) bool { return resource.MatchPattern(pattern, []byte(k.Group)) })
+}
+
 func (q *Queries) hasInstances(k Key) bool {
 	s := q.r.lock(&k)
 	if s == nil {

@@ -56,6 +56,7 @@ const (
 	ActionRequested     = "requested"
 	ActionApproved      = "approved"
 	ActionRejected      = "rejected"
+	ActionSkipped       = "skipped"
 )
 
 // MaxItems is the maximum number of items in a message. Message.Total also counts the omitted ones.
@@ -76,7 +77,7 @@ type Message struct {
 
 // Item is what a message is about. Fields that don't apply are empty.
 type Item struct {
-	Action string `json:"action,omitempty" doc:"published, deleted, canaryStarted, canaryChanged, canaryEnded, requested, approved or rejected"`
+	Action string `json:"action,omitempty" doc:"published, deleted, canaryStarted, canaryChanged, canaryEnded, requested, approved, rejected or skipped"`
 
 	Namespace     string `json:"namespace,omitempty" doc:"ID of the namespace"`
 	NamespaceName string `json:"namespaceName,omitempty"`
@@ -101,6 +102,8 @@ type Item struct {
 	User    string `json:"user,omitempty" doc:"user who made the change"`
 	Comment string `json:"comment,omitempty"`
 
+	Emergency bool `json:"emergency,omitempty" doc:"whether the change skipped a required approval; comment is the reason"`
+
 	SinceMs int64 `json:"sinceMs,omitempty" doc:"start of the condition, in ms since 1970"`
 	UntilMs int64 `json:"untilMs,omitempty" doc:"expiry of the certificate, or latest end of the hold, in ms since 1970"`
 }
@@ -119,8 +122,22 @@ type Condition struct {
 type Progress struct {
 	// Version increases with each change, so that writes from a former leader are rejected.
 	Version uint64 `json:"version"`
-	// Revision is the revision of the last configuration change that was processed.
-	Revision uint64 `json:"revision"`
-	// Seen identifies the latest events that have no revision.
-	Seen []string `json:"seen,omitempty"`
+	// Cursor is the position after the last stored event that was processed. Earlier versions don't write it, and
+	// resume from Revision, the last change of a configuration that was processed.
+	Cursor   *Cursor `json:"cursor,omitempty"`
+	Revision uint64  `json:"revision"`
+	// FeedMs is the time up to which transient events were processed.
+	FeedMs int64 `json:"feedMs,omitempty"`
+}
+
+// Cursor is a position in the history of configurations and in the steps of requests.
+type Cursor struct {
+	HistoryNID  int64  `json:"historyNid"`
+	RequestStep uint64 `json:"requestStep"`
+}
+
+// Start is where and when a target was created or enabled. It gets no earlier events.
+type Start struct {
+	Cursor
+	AtMs int64 `json:"atMs"`
 }

@@ -42,12 +42,19 @@ type Service struct {
 	clock   clock.Clock
 	vault   Vault
 	wake    chan struct{}
+
+	// End returns the position after the newest event. InUse reports whether a configuration or service has a group
+	// that matches the pattern, or else whether a configuration has the owner. Set both before serving.
+	End   func(context.Context) (Cursor, error)
+	InUse func(group, owner string) bool
 }
 
 // New returns a service and its state. The state is empty: the caller loads it, passes committed commands to it, and
 // calls Use before the first write.
 func New(c clock.Clock) (*Service, *State) {
 	s := &Service{state: NewState(), clock: c, wake: make(chan struct{}, 1)}
+	s.End = func(context.Context) (Cursor, error) { return Cursor{}, nil }
+	s.InUse = func(string, string) bool { return true }
 	s.state.changed = func() {
 		select {
 		case s.wake <- struct{}{}:
@@ -150,7 +157,13 @@ func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, creat
 	t.ModifiedMs = clock.Millis(s.clock)
 	t.CreatedMs = t.ModifiedMs
 	if before != nil {
-		t.CreatedMs = before.CreatedMs
+		t.CreatedMs, t.Start = before.CreatedMs, before.Start
+	}
+	if before == nil || before.Disabled {
+		t.Start = &Start{AtMs: t.ModifiedMs}
+		if t.Start.Cursor, err = s.End(ctx); err != nil {
+			return "", err
+		}
 	}
 	if before != nil && !create && before.Kind == t.Kind && (x.URL == "" || x.Key == "") {
 		kept, err := s.Secrets(before)
@@ -185,6 +198,18 @@ func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, creat
 		return "", err
 	}
 	return newKey, s.submit(ctx, KindSave, &notifypb.Save{Target: row, Actor: by.pb(), Create: create})
+}
+
+// Unused returns the first group of a target's filter that nothing has, and its owner if no configuration has it. They
+// may be mistyped, or be used later.
+func (s *Service) Unused(t *Target) (group, owner string) {
+	if i := slices.IndexFunc(t.Groups, func(g string) bool { return g != "" && !s.InUse(g, "") }); i >= 0 {
+		group = t.Groups[i]
+	}
+	if t.Owner != "" && !s.InUse("", t.Owner) {
+		owner = t.Owner
+	}
+	return group, owner
 }
 
 // NewKey returns a new random key for signed webhooks.

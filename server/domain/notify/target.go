@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Kind is the kind of a target, which determines the format of its messages.
@@ -59,7 +60,7 @@ type Target struct {
 	// Events are the types of notifications that the target receives.
 	Events []Type `json:"events"`
 	// Namespaces, Groups and Owner filter the notifications; an empty value means no filter. However, if Namespaces
-	// is empty, configuration changes are only sent for production namespaces.
+	// is empty, configuration changes are only sent for production namespaces, or if they skipped an approval.
 	Namespaces []string `json:"namespaces,omitempty"`
 	Groups     []string `json:"groups,omitempty"`
 	Owner      string   `json:"owner,omitempty"`
@@ -76,6 +77,9 @@ type Target struct {
 	// Secrets are the URL and the key, encrypted with the data key SecretKey if it isn't "".
 	Secrets   []byte `json:"secrets,omitempty"`
 	SecretKey string `json:"secretKey,omitempty"`
+
+	// Start is nil if an earlier version saved the target.
+	Start *Start `json:"start,omitempty"`
 
 	CreatedMs  int64 `json:"createdMs"`
 	ModifiedMs int64 `json:"modifiedMs"`
@@ -99,14 +103,17 @@ func (t *Target) Selects(of Type, x *Item, afterMs int64) bool {
 		return true
 	case of == ClientStale && afterMs != t.StaleMs:
 		return false
-	case len(t.Namespaces) == 0 && of == ConfigChanged && !x.Production:
+	case len(t.Namespaces) == 0 && of == ConfigChanged && !x.Production && !x.Emergency:
 		return false
-	case len(t.Namespaces) > 0 && !slices.Contains(t.Namespaces, x.Namespace):
-		return false
-	case len(t.Groups) > 0 && !slices.Contains(t.Groups, x.Group):
+	case !matches(t.Namespaces, x.Namespace) || !matches(t.Groups, x.Group):
 		return false
 	}
 	return t.Owner == "" || !of.hasOwner() || t.Owner == x.Owner
+}
+
+// matches reports whether a filter is empty or has a pattern for the name.
+func matches(filter []string, name string) bool {
+	return len(filter) == 0 || slices.ContainsFunc(filter, func(p string) bool { return p != "" && resource.MatchPattern(p, []byte(name)) })
 }
 
 // Fault codes for invalid targets. Each identifies the invalid field.

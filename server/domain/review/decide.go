@@ -36,9 +36,9 @@ func Touches(cmd journal.Command) ([]string, error) {
 	}
 	switch m := m.(type) {
 	case *reviewpb.Open:
-		return []string{rowLast}, nil
+		return []string{rowLast, rowStep}, nil
 	case *reviewpb.Act:
-		return []string{requestRow(m.Id)}, nil
+		return []string{requestRow(m.Id), rowStep}, nil
 	case *reviewpb.Policy:
 		return []string{rowPolicy + m.Namespace}, nil
 	case *reviewpb.Sweep:
@@ -71,9 +71,7 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		if f != nil {
 			return Outcome{Fault: f, Request: before}, nil, nil
 		}
-		changes := s.apply(requestRow(m.Id), &Row{Request: after}, nil)
-		s.tell(m.Action, after, m.Actor, m.Text)
-		return Outcome{Request: after}, changes, nil
+		return Outcome{Request: after}, s.record(after, m.Action, m.Text, m), nil
 	case *reviewpb.Policy:
 		row := (*Row)(nil)
 		if m.Required {
@@ -118,12 +116,6 @@ func (s *State) apply(name string, after *Row, stored []byte) []journal.Change {
 	return []journal.Change{Change{Before: before, After: after, Stored: stored}}
 }
 
-func (s *State) tell(action string, r *Request, by *reviewpb.Actor, text string) {
-	if s.onEvent != nil {
-		s.onEvent(Event{Action: action, Request: r, User: by.GetUser(), IP: by.GetIp(), Text: text})
-	}
-}
-
 // last returns the number of the last request.
 func (s *State) last() uint64 {
 	if row := s.row(rowLast); row != nil {
@@ -145,9 +137,7 @@ func (s *State) open(m *reviewpb.Open) (Outcome, []journal.Change) {
 	}
 	changes := s.apply(rowLast, &Row{Last: r.ID}, nil)
 	changes = append(changes, s.apply(contentRow(r.ID), contentOf(m.Content, m.ContentKey), m.Content)...)
-	changes = append(changes, s.apply(requestRow(r.ID), &Row{Request: r}, nil)...)
-	s.tell(ActOpen, r, m.Actor, m.Title)
-	return Outcome{Request: r}, changes
+	return Outcome{Request: r}, append(changes, s.record(r, ActOpen, r.Title, m)...)
 }
 
 // contentOf returns the row that describes stored contents.

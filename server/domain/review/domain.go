@@ -31,8 +31,7 @@ func (s *State) Load(c journal.Change) {
 	}
 }
 
-// ApplyExternal implements journal.Domain. Other nodes replicate only the request, not the action, so events
-// contain only the details that the request itself records.
+// ApplyExternal implements journal.Domain.
 func (s *State) ApplyExternal(changes ...journal.Change) {
 	for _, c := range changes {
 		c, ok := c.(Change)
@@ -53,9 +52,16 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 	}
 }
 
-// eventsBetween reconstructs the events between two versions of a request, `was` and `now`. There can be several.
-// `was` is nil for a new request.
+// eventsBetween returns the events between two versions of a request, `was` and `now`. `was` is nil for a new request.
+// Actions without a step are reconstructed from what the request itself records.
 func eventsBetween(was, now *Request) (all []Event) {
+	known := uint64(0)
+	if was != nil && len(was.Steps) > 0 {
+		known = was.Steps[len(was.Steps)-1].Number
+	}
+	if all = now.stepsAfter(known); len(all) > 0 {
+		return all
+	}
 	add := func(action, user, text string) {
 		all = append(all, Event{Action: action, Request: now, User: user, Text: text})
 	}

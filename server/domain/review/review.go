@@ -73,6 +73,7 @@ type Request struct {
 	// Set is the ID of the published change set.
 	Set      string    `json:"set,omitzero"`
 	Comments []Comment `json:"comments,omitzero"`
+	Steps    []Step    `json:"steps,omitzero"`
 }
 
 // Item is one of the configurations that a request changes.
@@ -129,8 +130,8 @@ func withoutLDAP(user string) string {
 	return user
 }
 
-// Row is a row of the table: a request, its contents, the policy of a namespace, or the last assigned request
-// number. It is immutable.
+// Row is a row of the table: a request, its contents, the policy of a namespace, or the last number of a
+// request or step. It is immutable.
 type Row struct {
 	Name string `json:"-"`
 	// Exactly one of the following is set.
@@ -162,6 +163,7 @@ type Policy struct {
 // Names of rows.
 const (
 	rowLast    = "last"
+	rowStep    = "step"
 	rowRequest = "request "
 	rowContent = "content "
 	rowPolicy  = "policy "
@@ -187,6 +189,9 @@ type Event struct {
 	Request *Request
 	// User and IP identify who made the change. Text is a comment or a reason.
 	User, IP, Text string
+	// Step is the number of the step, 0 for none. AtMs is set in events that are read from steps.
+	Step uint64
+	AtMs int64
 }
 
 // Actions, as used by Event and by Service.Act.

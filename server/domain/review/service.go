@@ -98,7 +98,7 @@ func (s *Service) Open(ctx context.Context, by Actor, r *Request, contents []byt
 	}
 	m := &reviewpb.Open{
 		Namespace: r.Namespace, Title: r.Title, Content: stored, ContentKey: key, PublishMs: r.PublishMs, Direct: r.Direct, Emergency: r.Emergency,
-		Actor: by.pb(), AtMs: clock.Millis(s.clock),
+		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true,
 	}
 	for _, i := range r.Items {
 		m.Items = append(m.Items, &reviewpb.Item{Group: i.Group, DataId: i.DataID, Remove: i.Remove, Base: i.Base, Md5: i.MD5, Size: i.Size, Gray: i.Gray})
@@ -204,7 +204,7 @@ func (s *Service) Act(ctx context.Context, by Actor, id uint64, a Action) (*Requ
 	}
 	out, err := s.submit(ctx, KindAct, &reviewpb.Act{
 		Id: id, Action: a.Name, Text: a.Text, Item: int32(a.Item), Side: a.Side, Line: int32(a.Line), PublishMs: a.PublishMs, Set: a.Set, //nolint:gosec // checked above
-		Actor: by.pb(), AtMs: clock.Millis(s.clock),
+		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true,
 	})
 	return out.Request, err
 }

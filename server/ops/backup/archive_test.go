@@ -61,7 +61,7 @@ func drawRow(rt *rapid.T) journal.Change {
 	case 2:
 		return config.HistoryAdded{Row: &config.History{
 			ConfigID: rapid.Int64Range(0, 1).Draw(rt, "id"), Key: key, Content: content, MD5: config.MD5(content), Op: str("op"), PublishType: str("publish"),
-			GrayName: str("gray"), ExtInfo: str("info"), SrcUser: str("user"), CreatedMs: at.Draw(rt, "at"), ModifiedMs: at.Draw(rt, "at"),
+			GrayName: str("gray"), ExtInfo: str("info") + "}", SrcUser: str("user"), CreatedMs: at.Draw(rt, "at"), ModifiedMs: at.Draw(rt, "at"),
 			Revision: rapid.Uint64().Draw(rt, "revision"),
 		}}
 	case 3:

@@ -223,7 +223,7 @@ func rowOf(c journal.Change) (Kind, any) {
 		h := c.Row
 		return History, &historyRow{
 			keyOf(h.Key), h.ConfigID != 0, h.Revision, h.Content, h.MD5, h.AppName, h.EncryptedDataKey, h.SrcUser, h.SrcIP, h.Op, h.PublishType, h.GrayName,
-			h.ExtInfo, h.CreatedMs, h.ModifiedMs,
+			h.Info(), h.CreatedMs, h.ModifiedMs,
 		}
 	case config.CapacityChange:
 		q := c.After

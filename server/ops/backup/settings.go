@@ -83,6 +83,8 @@ type targetRow struct {
 	// The import sets these timestamps to the time of the import.
 	CreatedMs  int64 `json:"createdMs,omitzero"`
 	ModifiedMs int64 `json:"modifiedMs,omitzero"`
+	// Start is left out, as it is meaningless on another server.
+	Start struct{} `json:"start,omitzero"`
 }
 
 // Size implements journal.Change.

@@ -39,8 +39,8 @@ func (p *Publisher) ConfigChanged(c config.Event) { p.feed.Append(OfConfig(c)) }
 // OfConfig returns the feed event for a configuration change.
 func OfConfig(c config.Event) feed.Event {
 	e := feed.Event{
-		Kind: feed.ConfigPublished, Namespace: c.Key.Namespace, Group: c.Key.Group, DataID: c.Key.DataID, Revision: c.Revision, MD5: c.MD5,
-		Gray: c.Gray, User: c.User, IP: c.IP, Text: c.Note.Comment, Owner: c.Owner,
+		Kind: feed.ConfigPublished, Namespace: c.Key.Namespace, Group: c.Key.Group, DataID: c.Key.DataID, Revision: c.Revision,
+		Gray: c.Gray, User: c.User, IP: c.IP, Text: c.Note.Comment, Owner: c.Owner, Emergency: c.Note.Emergency, Transient: !c.Recorded,
 	}
 	switch {
 	case c.Gray == "" && c.Op == config.OpDelete:
@@ -73,15 +73,21 @@ var requestKinds = map[string]feed.Kind{
 }
 
 // RequestChanged adds a committed change of a request to the feed.
-func (p *Publisher) RequestChanged(c review.Event) {
+func (p *Publisher) RequestChanged(c review.Event) { p.feed.Append(OfRequest(c)) }
+
+// OfRequest returns the feed event for an action on a request.
+func OfRequest(c review.Event) feed.Event {
 	r, kind := c.Request, requestKinds[c.Action]
 	if c.Action == review.ActOpen && r.Direct { // needs no approval
 		kind = feed.RequestScheduled
 	}
-	p.feed.Append(feed.Event{
-		Kind: kind, Request: r.ID, Namespace: r.Namespace, Group: r.Items[0].Group, DataID: r.Items[0].DataID,
-		User: c.User, IP: c.IP, Author: r.Author, Text: cmp.Or(c.Text, r.Title),
-	})
+	if c.Action == review.ActFailed { // the reason can quote the content
+		c.Text = ""
+	}
+	return feed.Event{
+		AtMs: c.AtMs, Kind: kind, Request: r.ID, Namespace: r.Namespace, Group: r.Items[0].Group, DataID: r.Items[0].DataID,
+		User: c.User, IP: c.IP, Author: r.Author, Text: cmp.Or(c.Text, r.Title), Emergency: r.Emergency && c.Action == review.ActOpen, Transient: c.Step == 0,
+	}
 }
 
 // lockKinds maps operations on locks to event kinds of the feed.

@@ -136,7 +136,10 @@ func (w *Watcher) check(ctx context.Context) error {
 			}
 		}
 	}
-	return w.store(ctx, &u)
+	if len(u.Began)+len(u.Ended) == 0 {
+		return nil
+	}
+	return w.store(ctx, &u, w.progress)
 }
 
 func compare(a, b *notify.Condition) int {

@@ -7,41 +7,45 @@ package watch
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
-	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/notify/format"
+	"github.com/nacre-server/nacre/server/ops/activity"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // Config has the sources of events and conditions.
 type Config struct {
 	Service *notify.Service
-	Feed    *feed.Feed
-	Clock   clock.Clock
-	Log     *slog.Logger
-	// Kinds are the kinds of events in the feed that can become notifications.
-	Kinds []string
-	// Items returns the notification type and items of an event, or no items if the event needs no notification.
-	// Each target receives the first item that matches its filters.
-	Items func(feed.Event) (notify.Type, []notify.Item)
-	// Revision returns the revision of the last change of a configuration.
-	Revision func() uint64
-	// Changes returns the changes of configurations after a revision and since a time, in any order.
-	Changes func(ctx context.Context, revision uint64, sinceMs int64) ([]feed.Event, error)
+	// Activity has the stored events, and Feed the transient ones.
+	Activity *activity.Activity
+	Feed     *feed.Feed
+	Clock    clock.Clock
+	Log      *slog.Logger
+	// Strong waits until this node has all changes that other nodes have committed.
+	Strong func(context.Context) error
+	// Items returns the ways to notify of an event, none if it needs no notification. Each target receives the first
+	// one that it selects.
+	Items func(*feed.Event) []Item
 	// Conditions returns the current conditions of the wanted types.
 	Conditions func(ctx context.Context, wanted Wanted) Found
 	// Pause is the quiet period after the last event before the collected events are sent. Default 1 s.
 	Pause time.Duration
 	// Interval is the interval between checks of conditions. Default 5 s.
 	Interval time.Duration
+}
+
+// Item is an item with the type of its notification.
+type Item struct {
+	Type notify.Type
+	notify.Item
 }
 
 // Wanted maps the condition types that targets select to their thresholds in ms. Only ClientStale uses thresholds;
@@ -61,43 +65,52 @@ const (
 	maxDelay = 10
 	// maxEvents is the batch limit: once this many events are collected, they are sent immediately.
 	maxEvents = 5000
-	// maxSeen is the length of Progress.Seen.
-	maxSeen = 200
-	// catchUp is how far back a new leader looks for changes that the previous one didn't send.
-	catchUp = time.Hour
-	// overlap is how far back a new leader looks for events that have no revision.
+	// takeOver is how far back the history is read for the targets of a version that stored no cursor.
+	takeOver = time.Hour
+	// overlap is how far back a new leader looks for transient events.
 	overlap = time.Minute
 )
 
 // Watcher creates notifications. Its methods are called from one goroutine.
 type Watcher struct {
-	cfg    Config
-	filter feed.Filter
+	cfg Config
 
-	progress notify.Progress
-	next     uint64 // number of the last event read from the feed
-	began    uint64 // number of the last event before this node became the leader
-	caughtUp uint64 // changes up to this revision were read from the history
-	targets  []*notify.Target
+	progress notify.Progress  // as stored
+	targets  []*notify.Target // the enabled targets at the last read
+	revision uint64           // highest revision read
+	at       activity.Cursor  // position after the collected events
+	next     uint64           // number of the last event read from the feed
+	began    uint64           // number of the last event before this node became the leader
+	nextMs   int64            // time up to which the feed was read
+	// `recorded` has the times when history rows were read, until the feed reports their changes. With MySQL, the feed
+	// doesn't know whether the changes of other nodes and programs have a row.
+	recorded map[changeID]time.Time
 
 	events      []event
-	first, last time.Time // when the first and last collected events were read
+	first, last time.Time // when the first and last collected events were read, zero for none
 
 	conditions
 }
 
 type event struct {
-	of    notify.Type
-	items []notify.Item
+	items []Item
+	at    activity.Cursor // zero for a transient event
 	atMs  int64
-	past  bool // happened before this node became the leader
 }
 
 // selected returns the first item that a target selects, nil if there is none.
-func (e *event) selected(t *notify.Target) *notify.Item {
+func (e *event) selected(t *notify.Target) *Item {
+	switch s := t.Start; {
+	case s == nil && e.atMs < t.CreatedMs:
+		return nil
+	case s == nil:
+	case e.at == activity.Cursor{} && e.atMs > s.AtMs:
+	case e.at.HistoryNID <= s.HistoryNID && e.at.RequestStep <= s.RequestStep:
+		return nil
+	}
 	for i := range e.items {
-		if t.Selects(e.of, &e.items[i], 0) {
-			return &e.items[i]
+		if x := &e.items[i]; t.Selects(x.Type, &x.Item, 0) {
+			return x
 		}
 	}
 	return nil
@@ -111,7 +124,7 @@ func New(c Config) *Watcher {
 	if c.Interval <= 0 {
 		c.Interval = 5 * time.Second
 	}
-	return &Watcher{cfg: c, filter: feed.Filter{Kinds: c.Kinds}}
+	return &Watcher{cfg: c}
 }
 
 // Run creates notifications until ctx ends. It can be called again.
@@ -143,38 +156,64 @@ func (w *Watcher) Run(ctx context.Context) error {
 }
 
 // start continues where the last leader stopped.
-func (w *Watcher) start(ctx context.Context) error {
-	w.progress, w.events, w.conditions = w.cfg.Service.Progress(), nil, conditions{seen: make(map[string]int)}
-	w.began, w.next = w.cfg.Feed.Last(), w.cfg.Feed.Before(overlap.Milliseconds())
-	w.caughtUp, w.targets = w.cfg.Revision(), w.cfg.Service.Targets()
-	if w.progress.Revision == 0 || len(w.targets) == 0 {
-		w.progress.Revision = w.caughtUp
+func (w *Watcher) start(ctx context.Context) (err error) {
+	*w = Watcher{
+		cfg: w.cfg, progress: w.cfg.Service.Progress(), began: w.cfg.Feed.Last(), next: w.cfg.Feed.Before(overlap.Milliseconds()),
+		recorded: make(map[changeID]time.Time), conditions: conditions{seen: make(map[string]int)},
+	}
+	w.nextMs, w.revision = w.progress.FeedMs, w.progress.Revision
+	targets := w.enabled()
+	if w.progress.Cursor == nil {
+		if slices.ContainsFunc(targets, func(t *notify.Target) bool { return t.Start == nil }) {
+			w.at, err = w.cfg.Activity.Since(ctx, clock.Millis(w.cfg.Clock)-takeOver.Milliseconds())
+			w.first = clock.Mono() // store a cursor even if nothing happens
+		}
+		return err
+	}
+	w.at = *w.progress.Cursor
+	if len(targets) == 0 || earliest(targets).HistoryNID > w.at.HistoryNID {
 		return nil
 	}
-	if w.progress.Revision >= w.caughtUp {
-		return nil
+	overtaken, err := w.cfg.Activity.Overtaken(ctx, w.at)
+	if overtaken {
+		w.cfg.Log.Warn("history was deleted before its changes were notified", "after_nid", w.at.HistoryNID)
 	}
-	missed, err := w.cfg.Changes(ctx, w.progress.Revision, clock.Millis(w.cfg.Clock)-catchUp.Milliseconds())
-	if err != nil {
-		return fmt.Errorf("read changes since revision %d: %w", w.progress.Revision, err)
+	return err
+}
+
+func (w *Watcher) enabled() []*notify.Target {
+	return slices.DeleteFunc(w.cfg.Service.Targets(), func(t *notify.Target) bool { return t.Disabled })
+}
+
+// earliest returns a position that is not after the start of any target.
+func earliest(targets []*notify.Target) (at activity.Cursor) {
+	for i, t := range targets {
+		if t.Start == nil {
+			return activity.Cursor{}
+		}
+		if i == 0 {
+			at = t.Start.Cursor
+		}
+		at = activity.Cursor{HistoryNID: min(at.HistoryNID, t.Start.HistoryNID), RequestStep: min(at.RequestStep, t.Start.RequestStep)}
 	}
-	slices.SortStableFunc(missed, func(a, b feed.Event) int { return int(int64(a.Revision) - int64(b.Revision)) })
-	for _, e := range missed {
-		w.add(e)
-	}
-	w.progress.Revision = w.caughtUp
-	return nil
+	return at
 }
 
 // step reads new events, checks conditions if that is due, and stores messages.
 func (w *Watcher) step(ctx context.Context) error {
-	w.read()
-	now := clock.Mono()
-	if len(w.events) > 0 && (now.Sub(w.last) >= w.cfg.Pause || now.Sub(w.first) >= maxDelay*w.cfg.Pause || len(w.events) >= maxEvents) {
-		if err := w.send(ctx); err != nil {
+	for more := true; more; {
+		if err := w.read(ctx); err != nil {
 			return err
 		}
+		now := clock.Mono()
+		more = len(w.events) >= maxEvents
+		if more || !w.first.IsZero() && (now.Sub(w.last) >= w.cfg.Pause || now.Sub(w.first) >= maxDelay*w.cfg.Pause) {
+			if err := w.send(ctx); err != nil {
+				return err
+			}
+		}
 	}
+	now := clock.Mono()
 	if now.Sub(w.checked) < w.cfg.Interval {
 		return nil
 	}
@@ -185,93 +224,141 @@ func (w *Watcher) step(ctx context.Context) error {
 	return w.check(ctx)
 }
 
-// read collects the new events of the feed. Without targets, it skips them unread.
-func (w *Watcher) read() {
-	revision, last := w.cfg.Revision(), w.cfg.Feed.Last() // first, so that a new target misses no event
-	if w.targets = w.cfg.Service.Targets(); len(w.targets) == 0 {
-		w.progress.Revision, w.next = max(w.progress.Revision, revision), last
-		return
+// read collects new events until there are no more, or maxEvents. Without targets, it reads nothing.
+func (w *Watcher) read(ctx context.Context) error {
+	last, lastMs := w.cfg.Feed.Last(), clock.Millis(w.cfg.Clock) // first, so that a new target misses no event, and history rows are read before the feed
+	if w.targets = w.enabled(); len(w.targets) == 0 {
+		w.next = last
+		return nil
 	}
-	for {
-		b := w.cfg.Feed.Since(w.next, &w.filter, maxEvents)
-		if b.Missed > 0 && w.next > 0 {
-			w.cfg.Log.Warn("some events are missing in notifications", "events", b.Missed)
+	from := earliest(w.targets)
+	w.at = activity.Cursor{HistoryNID: max(w.at.HistoryNID, from.HistoryNID), RequestStep: max(w.at.RequestStep, from.RequestStep)}
+	maps.DeleteFunc(w.recorded, func(_ changeID, at time.Time) bool { return clock.Mono().Sub(at) > overlap })
+	for more := true; more && len(w.events) < maxEvents; {
+		events, next, err := w.cfg.Activity.After(ctx, w.at, maxEvents)
+		if err == nil && len(events) > 0 { // a target may have been saved just before these events
+			err = w.cfg.Strong(ctx)
+			w.targets = w.enabled()
 		}
-		for _, e := range b.Events {
-			if !isNumbered(&e) || e.Revision > w.caughtUp {
+		if err != nil {
+			return err
+		}
+		if next != w.at && w.first.IsZero() { // store the cursor even if no target selects an event
+			w.first, w.last = clock.Mono(), clock.Mono()
+		}
+		// Under load, there are always a few more rows. They can wait for the next step.
+		more, w.at = next.HistoryNID-w.at.HistoryNID >= maxEvents || len(events) >= maxEvents, next
+		for i := range events {
+			e := &events[i]
+			if e.Request == 0 {
+				w.recorded[idOf(&e.Event)] = clock.Mono()
+			}
+			if w.progress.Cursor != nil || e.Revision == 0 || e.Revision > w.progress.Revision {
 				w.add(e)
+				w.revision = max(w.revision, e.Revision)
 			}
 		}
-		if w.next = b.Next; b.Next >= w.cfg.Feed.Last() || len(w.events) >= maxEvents {
-			return
-		}
 	}
+	for w.next < last && len(w.events) < maxEvents {
+		b := w.cfg.Feed.Since(w.next, &feed.Filter{Kinds: kinds}, maxEvents)
+		if b.Missed > 0 {
+			w.cfg.Log.Warn("events without history may be missing in notifications", "events", b.Missed)
+		}
+		for _, e := range b.Events {
+			if e.Seq > last {
+				break
+			}
+			id := idOf(&e)
+			if _, known := w.recorded[id]; !known && e.Transient {
+				id.revision = config.ExternalRevision // the history rows of other programs have no revision
+			}
+			if _, known := w.recorded[id]; known {
+				delete(w.recorded, id)
+			} else if e.Transient && (e.Seq > w.began || e.AtMs > w.progress.FeedMs) {
+				w.add(&activity.Event{Event: e})
+			}
+		}
+		w.next = min(b.Next, last)
+	}
+	if w.next == last {
+		w.nextMs = lastMs
+	}
+	return nil
 }
 
-// isNumbered reports whether an event has a unique revision. Changes that other programs write to the database all
-// have revision 1.
-func isNumbered(e *feed.Event) bool { return e.Revision > 1 }
+// kinds are the kinds of events that can be transient.
+var kinds = []string{string(feed.ConfigPublished), string(feed.ConfigRemoved), "gray", "request"}
 
-// add collects an event if a target selects it and it wasn't sent yet.
-func (w *Watcher) add(e feed.Event) {
-	if isNumbered(&e) {
-		w.progress.Revision = max(w.progress.Revision, e.Revision)
+// changeID is the same for a change in the feed and in the history.
+type changeID struct {
+	key               config.Key
+	gray              string
+	revision, request uint64
+}
+
+func idOf(e *feed.Event) changeID {
+	id := changeID{config.Key{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID}, e.Gray, e.Revision, e.Request}
+	if e.Kind == feed.ConfigRemoved || e.Kind == feed.GrayEnded {
+		id.revision = 0 // other nodes don't know it
 	}
-	of, items := w.cfg.Items(e)
-	found := event{of, items, e.AtMs, e.Seq <= w.began}
+	return id
+}
+
+// add collects an event if a target selects it.
+func (w *Watcher) add(e *activity.Event) {
+	found := event{w.cfg.Items(&e.Event), e.At, e.AtMs}
 	if !slices.ContainsFunc(w.targets, func(t *notify.Target) bool { return found.selected(t) != nil }) {
 		return
 	}
-	if !isNumbered(&e) {
-		id := eventID(&e)
-		if slices.Contains(w.progress.Seen, id) {
-			return
-		}
-		w.progress.Seen = append(slices.Clone(w.progress.Seen[max(len(w.progress.Seen)-maxSeen+1, 0):]), id)
-	}
-	w.last = clock.Mono()
-	if len(w.events) == 0 {
+	if w.last = clock.Mono(); w.first.IsZero() {
 		w.first = w.last
 	}
 	w.events = append(w.events, found)
 }
 
-// eventID returns an ID for an event that is the same on all nodes, unlike its sequence number.
-func eventID(e *feed.Event) string {
-	same := *e
-	same.Seq, same.AtMs, same.Node = 0, 0, ""
-	if same.Request > 0 { // with MySQL, these fields are not replicated to other nodes
-		same.IP, same.Text = "", ""
-	}
-	b, _ := json.Marshal(same) // can't fail for strings and numbers
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:8])
-}
-
-// send stores the collected events as messages.
+// send stores the collected events as messages, along with the position after them.
 func (w *Watcher) send(ctx context.Context) error {
 	var u notify.Update
-	for _, t := range w.cfg.Service.Targets() {
-		for _, of := range notify.Types {
-			m := notify.Message{Type: of, AtMs: clock.Millis(w.cfg.Clock)}
-			for i := range w.events {
-				// When catching up, skip events that happened before the target was saved.
-				if e := &w.events[i]; e.of == of && (!e.past || e.atMs >= t.ModifiedMs) {
-					if x := e.selected(t); x != nil {
-						addItem(&m, *x)
-					}
-				}
-			}
-			if m.Total > 0 {
-				w.queue(&u, t, m)
-			}
+	for _, t := range w.targets {
+		for _, m := range w.messages(t) {
+			w.queue(&u, t, *m)
 		}
 	}
-	if err := w.store(ctx, &u); err != nil {
+	at, next := w.at, w.progress
+	next.Cursor, next.Revision, next.FeedMs = &at, w.revision, w.nextMs
+	if err := w.store(ctx, &u, next); err != nil {
 		return err
 	}
-	w.events = nil
+	w.events, w.first = nil, time.Time{}
 	return nil
+}
+
+// messages returns a message for each type of the collected events. Changes that skipped an approval get messages of
+// their own, as many as it takes to show each user and reason.
+func (w *Watcher) messages(t *notify.Target) (all []*notify.Message) {
+	type class struct {
+		of        notify.Type
+		emergency bool
+	}
+	shown := format.MaxLines
+	if t.Kind == notify.Webhook {
+		shown = notify.MaxItems
+	}
+	open := make(map[class]*notify.Message)
+	for i := range w.events {
+		x := w.events[i].selected(t)
+		if x == nil {
+			continue
+		}
+		m := open[class{x.Type, x.Emergency}]
+		if m == nil || x.Emergency && m.Total >= shown &&
+			!slices.ContainsFunc(m.Items[:shown], func(y notify.Item) bool { return y.User == x.User && y.Comment == x.Comment }) {
+			m = &notify.Message{Type: x.Type, AtMs: clock.Millis(w.cfg.Clock)}
+			open[class{x.Type, x.Emergency}], all = m, append(all, m)
+		}
+		addItem(m, x.Item)
+	}
+	return all
 }
 
 func addItem(m *notify.Message, x notify.Item) {
@@ -292,19 +379,15 @@ func (w *Watcher) queue(u *notify.Update, t *notify.Target, m notify.Message) {
 			finished = append(finished, x)
 		}
 	}
-	if pending >= notify.MaxPending {
+	if pending >= notify.MaxPending && (!m.Items[0].Emergency || pending >= 5*notify.MaxPending) {
 		d.Status, d.Reason = notify.Failed, notify.ReasonFull
 	}
 	u.Deliveries = append(u.Deliveries, d)
 	u.Dropped = append(u.Dropped, finished[:max(len(finished)-notify.MaxFinished, 0)]...)
 }
 
-// store writes an update together with the progress. It does nothing if the update is empty.
-func (w *Watcher) store(ctx context.Context, u *notify.Update) error {
-	if len(u.Deliveries)+len(u.Began)+len(u.Ended) == 0 {
-		return nil
-	}
-	next := w.progress
+// store writes an update together with the progress `next`.
+func (w *Watcher) store(ctx context.Context, u *notify.Update, next notify.Progress) error {
 	next.Version++
 	u.Progress = &next
 	if err := w.cfg.Service.Record(ctx, *u); err != nil {

@@ -15,8 +15,14 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/notifytest"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops/activity"
+	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/ops/watch"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
@@ -25,26 +31,72 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // sources provides fake events and conditions to the watcher.
 type sources struct {
-	service *notify.Service
-	feed    *feed.Feed
+	service  *notify.Service
+	feed     *feed.Feed
+	requests *review.Service
+	view     *activity.Activity
 
 	mu         sync.Mutex
-	revision   uint64
-	history    []feed.Event
+	history    []*config.History
 	conditions []string // IDs of unhealthy instances
 	silent     bool
 	converted  int // calls of Config.Items
 }
 
+func newSources() *sources {
+	s := &sources{feed: feed.New(clock.System{}, 0)}
+	s.service, _ = notifytest.New(nil)
+	var state *review.State
+	s.requests, state = review.New(clock.System{}, review.Options{OnEvent: feedevents.New(s.feed, nil).RequestChanged})
+	s.requests.Use(journaltest.New(state), nil)
+	s.view = activity.New(s, state)
+	s.service.End = s.view.End
+	s.feed.Open()
+	return s
+}
+
 func (s *sources) publish(n int) {
+	for range n {
+		s.add("{}")
+	}
+}
+
+func (s *sources) add(extInfo string) *config.History {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for range n {
-		s.revision++
-		e := feed.Event{Kind: feed.ConfigPublished, Namespace: "prod", DataID: fmt.Sprint("r", s.revision), Revision: s.revision, AtMs: time.Now().UnixMilli()}
-		s.history = append(s.history, e)
-		s.feed.Append(e)
+	n := len(s.history) + 1
+	h := &config.History{NID: int64(n), Key: config.Key{DataID: fmt.Sprint("r", n+10)}, Revision: uint64(n + 10), ExtInfo: extInfo, ModifiedMs: time.Now().UnixMilli()}
+	s.history = append(s.history, h)
+	return h
+}
+
+func (s *sources) HistoryAfter(_ context.Context, nid int64, most int) ([]*config.History, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	rest := s.history[max(nid, 0):]
+	return rest[:min(len(rest), most)], nil
+}
+
+func (s *sources) HistoryAge(context.Context) (*clock.Age, int64, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return nil, int64(len(s.history)), nil
+}
+
+func (*sources) HistoryUntil(context.Context, int64) (nid, modifiedMs int64, err error) {
+	return 0, 0, nil
+}
+
+func (s *sources) request(t *testing.T) {
+	t.Helper()
+	if _, err := s.requests.Open(t.Context(), review.Actor{User: "ann"}, &review.Request{Namespace: "prod", Items: []review.Item{{Group: "g", DataID: "a"}}}, nil); err != nil {
+		t.Fatal(err)
 	}
+}
+
+func (s *sources) target(t *testing.T, f func(*notify.Target)) {
+	t.Helper()
+	notifytest.Save(t, s.service, "ops", notify.Slack, notify.Secrets{URL: "http://127.0.0.1:1"}, f)
 }
 
 func (s *sources) set(ids ...string) {
@@ -56,26 +108,16 @@ func (s *sources) set(ids ...string) {
 // lead runs a new leader until the returned function is called.
 func (s *sources) lead(t *testing.T) (stop func()) {
 	w := watch.New(watch.Config{
-		Service: s.service, Feed: s.feed, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), Kinds: []string{"config", "lock"},
-		Items: func(e feed.Event) (notify.Type, []notify.Item) {
+		Service: s.service, Feed: s.feed, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), Activity: s.view,
+		Strong: func(context.Context) error { return nil },
+		Items: func(e *feed.Event) []watch.Item {
 			s.mu.Lock()
 			s.converted++
 			s.mu.Unlock()
-			if e.Kind == feed.LockExpired { // any event without a revision
-				return notify.ApprovalRequested, []notify.Item{{Group: "a", Comment: e.Text}, {Group: "b", Comment: e.Text}}
+			if e.Request > 0 {
+				return []watch.Item{{Type: notify.ApprovalRequested, Item: notify.Item{Group: "a"}}, {Type: notify.ApprovalRequested, Item: notify.Item{Group: "b"}}}
 			}
-			return notify.ConfigChanged, []notify.Item{{Namespace: e.Namespace, Production: true, DataID: e.DataID}}
-		},
-		Revision: func() uint64 { s.mu.Lock(); defer s.mu.Unlock(); return s.revision },
-		Changes: func(_ context.Context, after uint64, sinceMs int64) (found []feed.Event, err error) {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			for _, e := range s.history {
-				if e.Revision > after && e.AtMs >= sinceMs {
-					found = append(found, e)
-				}
-			}
-			return found, nil
+			return []watch.Item{{Type: notify.ConfigChanged, Item: notify.Item{Production: !e.Emergency, DataID: e.DataID, Emergency: e.Emergency, Comment: e.Text}}}
 		},
 		Conditions: func(_ context.Context, wanted watch.Wanted) (f watch.Found) {
 			s.mu.Lock()
@@ -129,14 +171,12 @@ func many(n int) (ids []string) {
 
 func TestEventsAreSkippedUntilATargetExists(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		service, _ := notifytest.New(nil)
-		s := &sources{service: service, feed: feed.New(clock.System{}, 0), revision: 10}
-		s.feed.Open()
+		s := newSources()
 		stop := s.lead(t)
 		synctest.Wait()
 		s.publish(3)
 		time.Sleep(time.Second)
-		notifytest.Save(t, service, "ops", notify.Slack, notify.Secrets{URL: "http://127.0.0.1:1"}, nil)
+		s.target(t, nil)
 		s.publish(2)
 		s.wait(t, "config.changed 2")
 		stop()
@@ -152,9 +192,8 @@ func TestEventsAndConditionsAreGroupedAndSurviveALeaderChange(t *testing.T) {
 }
 
 func testGroupingAndLeaderChange(t *testing.T) {
-	service, _ := notifytest.New(nil)
-	s := &sources{service: service, feed: feed.New(clock.System{}, 0), revision: 10}
-	s.feed.Open()
+	s := newSources()
+	service := s.service
 	s.publish(3) // before there is a target
 	notifytest.Save(t, service, "ops", notify.Slack, notify.Secrets{URL: "http://127.0.0.1:1"}, nil)
 	notifytest.Save(t, service, "nodes", notify.Slack, notify.Secrets{URL: "http://127.0.0.1:1"}, func(t *notify.Target) { t.Events = []notify.Type{notify.NodeDown} })
@@ -170,7 +209,7 @@ func testGroupingAndLeaderChange(t *testing.T) {
 	if len(d[1].Message.Items) != notify.MaxItems || d[1].Message.Items[0].DataID != "r14" {
 		t.Errorf("%d items, the first is %+v", len(d[1].Message.Items), d[1].Message.Items[0])
 	}
-	s.feed.Append(feed.Event{Kind: feed.LockExpired, Text: "please"})
+	s.request(t)
 	want = append(want, "approval.requested 1")
 	s.wait(t, want...)
 	if d := service.Deliveries("b"); len(d) != 1 || d[0].Message.Total != 1 || d[0].Message.Items[0].Group != "b" {
@@ -215,4 +254,92 @@ func testGroupingAndLeaderChange(t *testing.T) {
 	if other := s.messages("nodes"); len(other) != 0 {
 		t.Errorf("the other target got %q", other)
 	}
+}
+
+func TestEachEventIsNotifiedOnce(t *testing.T) {
+	const changed, requested = "config.changed ", "approval.requested "
+	for name, tt := range map[string]struct {
+		events func(*testing.T, *sources) // run without a leader, after the target was saved
+		want   []string
+	}{
+		"first events, long downtime": {func(t *testing.T, s *sources) {
+			s.publish(1)
+			s.request(t)
+			time.Sleep(48 * time.Hour)
+		}, []string{changed + "1", requested + "1"}},
+		"burst": {func(_ *testing.T, s *sources) { s.publish(6000) }, []string{changed + "5000", changed + "1000"}},
+		"imported history": {func(_ *testing.T, s *sources) {
+			s.add("{}\t")
+			s.publish(1)
+		}, []string{changed + "1"}},
+		"saved again": {func(t *testing.T, s *sources) {
+			s.publish(1)
+			s.target(t, nil)
+		}, []string{changed + "1"}},
+		"disabled meanwhile": {func(t *testing.T, s *sources) {
+			s.target(t, func(t *notify.Target) { t.Disabled = true })
+			s.publish(2)
+			s.target(t, nil)
+			s.publish(1)
+		}, []string{changed + "1"}},
+		"each reason of an emergency is shown": {func(_ *testing.T, s *sources) {
+			s.publish(60)
+			for i := range 11 {
+				s.add(fmt.Sprintf(`{"emergency":true,"comment":"reason %d"}`, i))
+			}
+		}, []string{changed + "60", changed + "10", changed + "1"}},
+		"other nodes and programs": {func(_ *testing.T, s *sources) {
+			h := s.add("")
+			h.Revision = 0
+			for _, id := range []string{h.Key.DataID, "without history"} {
+				s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: id, Revision: 5, Transient: true})
+			}
+			h = s.add("{}")
+			s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision, Transient: true})
+		}, []string{changed + "3"}},
+		"older member": {func(t *testing.T, s *sources) {
+			s.requests.Use(journal.Mixed{Journal: journaltest.New(s.requests.State), Older: func(level int) string { return map[int]string{2: "n1"}[level] }}, nil)
+			s.request(t)
+			if s.requests.LastStep() != 1 || len(s.requests.Get(2).Steps) > 0 {
+				t.Error("the request has a step that the older member lacks")
+			}
+		}, []string{requested + "1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSources()
+				s.publish(3)
+				s.request(t)
+				s.target(t, nil)
+				time.Sleep(time.Second)
+				tt.events(t, s)
+				for range 2 {
+					stop := s.lead(t)
+					time.Sleep(time.Second)
+					stop()
+					if got := s.messages("ops"); !slices.Equal(got, tt.want) {
+						t.Fatalf("messages %q, want %q", got, tt.want)
+					}
+				}
+			})
+		})
+	}
+}
+
+// With MySQL, a node can receive a step before an earlier one.
+func TestMissingStepIsAwaited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSources()
+		s.target(t, nil)
+		for range 4 {
+			s.request(t)
+		}
+		rows := slices.DeleteFunc(s.requests.Rows(), func(r *review.Row) bool { return r.Request == nil })
+		s.requests.ApplyExternal(review.Change{Before: rows[0]}, review.Change{Before: rows[2]})
+		defer s.lead(t)()
+		time.Sleep(time.Second)
+		s.requests.ApplyExternal(review.Change{After: rows[0]})
+		s.wait(t, "approval.requested 2")
+		s.wait(t, "approval.requested 2", "approval.requested 1") // the third was deleted
+	})
 }

@@ -22,14 +22,14 @@ func drawReview(rt *rapid.T) journal.Command {
 	actor := &reviewpb.Actor{User: rapid.SampledFrom([]string{"alice", "bob", "Ärztin"}).Draw(rt, "user"), Ip: "::1"}
 	id, at := rapid.Uint64Range(1, 4).Draw(rt, "id"), rapid.Int64Range(1, 9).Draw(rt, "at")
 	kind, m := review.KindAct, proto.Message(&reviewpb.Act{
-		Id: id, Actor: actor, AtMs: at, Text: "weil „so“", PublishMs: at, Set: "s", Item: 1, Side: review.SideNew, Line: 2,
+		Id: id, Numbered: at%4 != 1, Actor: actor, AtMs: at, Text: "weil „so“", PublishMs: at, Set: "s", Item: 1, Side: review.SideNew, Line: 2,
 		Action: rapid.SampledFrom([]string{review.ActComment, review.ActApprove, review.ActReject, review.ActWithdraw, review.ActSchedule, review.ActCancel, review.ActPublished, review.ActStale, "x"}).Draw(rt, "action"),
 	})
 	switch rapid.IntRange(0, 9).Draw(rt, "kind") {
 	case 0, 1, 2:
 		kind, m = review.KindOpen, &reviewpb.Open{
 			Namespace: "prod", Title: "größer", Content: []byte{0, 0xff, byte(at)}, PublishMs: rapid.Int64Range(0, 1).Draw(rt, "publish"), Direct: rapid.Bool().Draw(rt, "direct"),
-			Actor: actor, AtMs: at, Items: []*reviewpb.Item{{Group: "g", DataId: "a", Base: 7, Md5: "m", Size: 3}, {Group: "g", DataId: "b", Remove: true}},
+			Numbered: true, Actor: actor, AtMs: at, Items: []*reviewpb.Item{{Group: "g", DataId: "a", Base: 7, Md5: "m", Size: 3}, {Group: "g", DataId: "b", Remove: true}},
 		}
 	case 3:
 		kind, m = review.KindPolicy, &reviewpb.Policy{Namespace: rapid.SampledFrom([]string{"prod", "Prod"}).Draw(rt, "ns"), Required: rapid.Bool().Draw(rt, "required"), Actor: actor, AtMs: at}

@@ -4,6 +4,8 @@ package feed
 
 import (
 	"context"
+	"encoding/binary"
+	"encoding/hex"
 	"slices"
 	"strings"
 	"sync"
@@ -99,7 +101,10 @@ type Event struct {
 	Group     string `json:"group,omitempty"`
 	DataID    string `json:"dataId,omitempty"`
 	Revision  uint64 `json:"revision,omitempty"`
-	MD5       string `json:"md5,omitempty"`
+	// MD5 is the revision as 32 hex digits. The digest of the content would confirm a guess of a secret.
+	MD5 string `json:"md5,omitempty"`
+	// Emergency means that the change or request skipped a required approval.
+	Emergency bool `json:"emergency,omitempty"`
 	// Gray is the name of a canary release.
 	Gray string `json:"gray,omitempty"`
 
@@ -136,6 +141,8 @@ type Event struct {
 	Text string `json:"text,omitempty"`
 	// Owner is the owner of a removed configuration. Only notifications use it.
 	Owner string `json:"-"`
+	// Transient means that a change or an action on a request may have no history row or step.
+	Transient bool `json:"-"`
 
 	replicated bool
 }
@@ -272,6 +279,7 @@ type Feed struct {
 	first     uint64   // the number of the oldest event in the ring
 	next      uint64   // the number of the next event
 	start     uint64   // the number of the first event of this process
+	filled    uint64   // how many events precede start; see Open
 	bytes     int
 	wake      chan struct{} // closed and replaced when something is appended
 	noWaiters bool          // no reader is waiting, so wake need not be closed
@@ -289,8 +297,15 @@ func New(c clock.Clock, size int) *Feed {
 }
 
 // Open makes the feed accept events. Earlier events are ignored, because a starting node replays old changes
-// from its journal.
-func (f *Feed) Open() {
+// from its journal. The feed begins with `past`, the events from before the start, oldest first.
+func (f *Feed) Open(past ...Event) {
+	f.mu.Lock()
+	f.filled = uint64(len(past))
+	f.first, f.next = f.first-f.filled, f.next-f.filled
+	for i := range past {
+		f.put(pack(past[i].blinded()))
+	}
+	f.mu.Unlock()
 	f.opened.Store(clock.Millis(f.clock))
 	f.open.Store(true)
 }
@@ -320,9 +335,24 @@ func (f *Feed) add(e Event) {
 	if !f.open.Load() {
 		return
 	}
-	r := pack(&e)
+	r := pack(e.blinded())
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.put(r)
+}
+
+// blinded replaces the MD5 of e, and returns e.
+func (e *Event) blinded() *Event {
+	if e.MD5 != "" || e.Kind == ConfigPublished || e.Kind == GrayStarted || e.Kind == GrayChanged {
+		var b [16]byte
+		binary.BigEndian.PutUint64(b[8:], e.Revision)
+		e.MD5 = hex.EncodeToString(b[:])
+	}
+	return e
+}
+
+// put adds a record. The caller holds f.mu.
+func (f *Feed) put(r record) {
 	f.growOrDrop()
 	*f.slot(f.next) = r
 	f.next++
@@ -398,8 +428,9 @@ func (f *Feed) scanBatch(after uint64) (Batch, []record) {
 	defer f.mu.RUnlock()
 	b := Batch{Next: after}
 	switch {
-	case after >= f.next || after < f.start-1: // from another process, whose clock was ahead or behind
-		b.Missed, b.Next = max(f.first-f.start, 1), f.first-1
+	case after >= f.next || after < f.start-f.filled-1: // from another process, whose clock was ahead or behind
+		first := max(f.first, f.start) // the reader may have received the events from before the start
+		b.Missed, b.Next = max(first-f.start, 1), first-1
 	case after < f.first-1:
 		b.Missed, b.Next = f.first-1-after, f.first-1
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 func TestLatestReturnsLastMatchingEvents(t *testing.T) {
@@ -40,4 +42,16 @@ func TestLatestReturnsLastMatchingEvents(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestEarlierEventsAreNotRepeatedToResumingReaders(t *testing.T) {
+	f := New(clock.System{}, 0)
+	f.Open(Event{Kind: ConfigPublished, DataID: "earlier", AtMs: 5})
+	f.Append(Event{Kind: ConfigPublished, DataID: "new"})
+	if b := f.Since(f.First()-1, &Filter{}, 10); len(b.Events) != 2 || b.Missed != 0 || b.Events[0].AtMs != 5 || f.Count() != 1 {
+		t.Errorf("from the oldest event: %+v", b)
+	}
+	if b := f.Since(7, &Filter{}, 10); len(b.Events) != 1 || b.Missed != 1 || b.Events[0].DataID != "new" {
+		t.Errorf("from an earlier process: %+v", b)
+	}
 }

@@ -5,9 +5,10 @@ import "encoding/binary"
 // record is an event in the ring. An Event takes 450 bytes although most of its fields are empty, and a record about
 // a third of that, with one pointer for the garbage collector to follow.
 type record struct {
-	atMs       int64
-	fields     string // the other fields: numbers as uvarints, then each text after its length
-	replicated bool
+	atMs   int64
+	fields string // the other fields: numbers as uvarints, then each text after its length
+
+	replicated, emergency, transient bool
 }
 
 // recordOverhead is the approximate memory of a record without its fields, in bytes.
@@ -31,7 +32,7 @@ func pack(e *Event) record {
 	for _, text := range e.texts() {
 		b = append(binary.AppendUvarint(b, uint64(len(*text))), *text...)
 	}
-	return record{atMs: e.AtMs, fields: string(b), replicated: e.replicated}
+	return record{atMs: e.AtMs, fields: string(b), replicated: e.replicated, emergency: e.Emergency, transient: e.Transient}
 }
 
 // unpack sets e to the event of a record, without copying its texts.
@@ -42,7 +43,7 @@ func (r record) unpack(seq uint64, e *Event) {
 		rest = rest[size:]
 		return n
 	}
-	e.Seq, e.AtMs, e.replicated = seq, r.atMs, r.replicated
+	e.Seq, e.AtMs, e.replicated, e.Emergency, e.Transient = seq, r.atMs, r.replicated, r.emergency, r.transient
 	e.Revision, e.Token, e.Request, e.InSync, e.Listeners = number(), number(), number(), int(number()), int(number())
 	for _, text := range e.texts() {
 		n := number()

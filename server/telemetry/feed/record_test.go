@@ -15,6 +15,8 @@ func TestRecordKeepsEveryField(t *testing.T) {
 	for field, value := range reflect.ValueOf(&want).Elem().Fields() {
 		switch i := field.Index[0]; {
 		case !field.IsExported():
+		case value.Kind() == reflect.Bool:
+			value.SetBool(true)
 		case value.CanInt():
 			value.SetInt(int64(-i))
 		case value.CanUint():

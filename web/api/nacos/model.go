@@ -92,7 +92,7 @@ type HistoryRow struct {
 var replaced = regexp.MustCompile(`,"was":\d+|"was":\d+,?`)
 
 // ExtInfo returns the attributes of a history row, except for those that only Nacre uses.
-func ExtInfo(h *config.History) string { return replaced.ReplaceAllString(h.ExtInfo, "") }
+func ExtInfo(h *config.History) string { return replaced.ReplaceAllString(h.Info(), "") }
 
 // HistoryRowOf converts h without its content, for lists.
 func HistoryRowOf(h *config.History) HistoryRow {

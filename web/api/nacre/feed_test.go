@@ -133,11 +133,11 @@ func TestFeedStreamsEvents(t *testing.T) {
 	call(t, "DELETE", s.URL+"/nacre/v1/config?dataId=a&gray=beta", "")
 	call(t, "DELETE", s.URL+"/nacre/v1/config?dataId=a", "")
 	for i, want := range []feed.Event{
-		{Kind: feed.ConfigPublished, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", MD5: "9dd4e461268c8034f5c8564e155c67a6", User: "alice", IP: "127.0.0.1"},
+		{Kind: feed.ConfigPublished, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", MD5: "set", User: "alice", IP: "127.0.0.1"},
 		{Kind: feed.ClientConnected, ClientID: "c1", ClientIP: "10.0.0.9", App: "shop"},
 		{Kind: feed.ClientGone, ClientID: "c1", ClientIP: "10.0.0.9", App: "shop"},
-		{Kind: feed.GrayStarted, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", Gray: "beta", MD5: "415290769594460e2e485922904f345d", IP: "127.0.0.1"},
-		{Kind: feed.GrayChanged, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", Gray: "beta", MD5: "fbade9e36a3f36d3d676c1b808451dd7", IP: "127.0.0.1"},
+		{Kind: feed.GrayStarted, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", Gray: "beta", MD5: "set", IP: "127.0.0.1"},
+		{Kind: feed.GrayChanged, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", Gray: "beta", MD5: "set", IP: "127.0.0.1"},
 		{Kind: feed.GrayEnded, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", Gray: "beta", IP: "127.0.0.1"},
 		{Kind: feed.ConfigRemoved, Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a", IP: "127.0.0.1"},
 	} {
@@ -146,6 +146,9 @@ func TestFeedStreamsEvents(t *testing.T) {
 			t.Errorf("%+v", got)
 		}
 		want.Seq, want.AtMs, want.Revision = got.Seq, got.AtMs, got.Revision
+		if want.MD5 != "" {
+			want.MD5 = fmt.Sprintf("%032x", got.Revision)
+		}
 		if got != want {
 			t.Errorf("event %d is\n%+v, want\n%+v", i, got, want)
 		}
@@ -285,10 +288,10 @@ func TestFeedReportsStaleAndRecoveredClient(t *testing.T) {
 		e := f.next().event(t)
 		told[e.Kind] = e
 	}
-	if e := told[feed.ClientInSync]; e.ClientID != "c1" || e.MD5 != md5() {
+	if e := told[feed.ClientInSync]; e.ClientID != "c1" || e.MD5 != fmt.Sprintf("%032x", pushes[0].Revision) {
 		t.Errorf("%+v", told)
 	}
-	if e := told[feed.ConfigInSync]; e.InSync != 1 || e.Listeners != 1 || e.MD5 != md5() {
+	if e := told[feed.ConfigInSync]; e.InSync != 1 || e.Listeners != 1 || e.MD5 != fmt.Sprintf("%032x", pushes[0].Revision) {
 		t.Errorf("%+v", told)
 	}
 }

@@ -99,7 +99,7 @@ func (a *api) historyRow(c *fiber.Ctx, in *historyRowIn) (*historyDetail, error)
 			return nil, err
 		}
 	}
-	return &historyDetail{historyRow: rowOf(h), Content: string(content), EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.ExtInfo}, nil
+	return &historyDetail{historyRow: rowOf(h), Content: string(content), EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.Info()}, nil
 }
 
 type versionsIn struct {

@@ -20,7 +20,7 @@ func TestFeedReportsNamespaceChangesAndComments(t *testing.T) {
 		{"POST", "/namespaces?operator=alice", `{"id":"dev","name":"Dev"}`, feed.Event{Kind: feed.NamespaceCreated, Namespace: "dev", Text: "Dev", User: "alice"}},
 		{"PUT", "/namespaces/dev?operator=bob", `{"name":"Development"}`, feed.Event{Kind: feed.NamespaceChanged, Namespace: "dev", Text: "Development", User: "bob"}},
 		{"PUT", "/config?namespace=dev&dataId=a&comment=why%20not", `{"content":"hello world"}`, feed.Event{
-			Kind: feed.ConfigPublished, Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "a", Revision: 1, MD5: helloMD5, Text: "why not",
+			Kind: feed.ConfigPublished, Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "a", Revision: 1, MD5: "00000000000000000000000000000001", Text: "why not",
 		}},
 		{"DELETE", "/namespaces/dev", "", feed.Event{Kind: feed.NamespaceRemoved, Namespace: "dev", Text: "Development"}},
 	} {

@@ -1,12 +1,18 @@
 package nacre
 
 import (
+	"cmp"
+	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
@@ -93,9 +99,9 @@ type saveNotifyTargetBody struct {
 	Key        string   `json:"key" optional:"true" doc:"signing key of a webhook (whsec_…), DingTalk or Feishu. Omit it to keep the key of an existing target"`
 	Disabled   bool     `json:"disabled" optional:"true"`
 	Events     []string `json:"events" doc:"config.changed, approval.requested, approval.decided, client.stale, instance.unhealthy, node.down or certificate.expiring"`
-	Namespaces []string `json:"namespaces" optional:"true" doc:"IDs; if empty, all namespaces, and only production namespaces for config.changed"`
-	Groups     []string `json:"groups" optional:"true" doc:"if empty, all groups"`
-	Owner      string   `json:"owner" optional:"true" doc:"if not empty, only configurations of this owner"`
+	Namespaces []string `json:"namespaces" optional:"true" doc:"IDs, names or patterns with *; if empty, all namespaces, and only production namespaces for config.changed. Omit it to keep those of an existing target"`
+	Groups     []string `json:"groups" optional:"true" doc:"names or patterns with *; if empty, all groups. Omit it to keep those of an existing target"`
+	Owner      *string  `json:"owner" optional:"true" doc:"if not empty, only configurations of this owner. Omit it to keep that of an existing target"`
 	StaleMs    int64    `json:"staleMs" optional:"true" doc:"how long a client must be out of date for client.stale (default: 300000)"`
 	Language   string   `json:"language" optional:"true" enum:"en,zh" doc:"default: en"`
 	Recipients []string `json:"recipients" optional:"true" doc:"mail addresses, for mail"`
@@ -108,12 +114,29 @@ type savedNotifyTarget struct {
 
 func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*savedNotifyTarget, error) {
 	b := &in.Body
+	if slices.ContainsFunc(b.Groups, func(g string) bool { return strings.TrimSpace(g) == "" }) {
+		c.Response().Header.Add(nacos.HeaderWarning, "groups has an empty name, which matches nothing")
+	}
+	for i, ns := range b.Namespaces {
+		b.Namespaces[i] = cmp.Or(strings.TrimSpace(ns), resource.DefaultNamespace)
+	}
 	if err := a.resolveAll(c, b.Namespaces); err != nil {
 		return nil, err
 	}
 	t := notify.Target{
-		Name: in.Name, Kind: notify.Kind(b.Kind), Disabled: b.Disabled, Namespaces: b.Namespaces, Groups: b.Groups, Owner: b.Owner, StaleMs: b.StaleMs,
+		Name: in.Name, Kind: notify.Kind(b.Kind), Disabled: b.Disabled, Namespaces: b.Namespaces, Groups: b.Groups, StaleMs: b.StaleMs,
 		Language: b.Language, Recipients: b.Recipients,
+	}
+	if before := a.Notify.Target(in.Name); before != nil { // a missing field must not widen a filter
+		if t.Owner = before.Owner; b.Namespaces == nil {
+			t.Namespaces = before.Namespaces
+		}
+		if b.Groups == nil {
+			t.Groups = before.Groups
+		}
+	}
+	if b.Owner != nil {
+		t.Owner = *b.Owner
 	}
 	if t.Language == "" {
 		t.Language = "en"
@@ -128,6 +151,13 @@ func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*save
 	saved, err := in.findTarget(a)
 	if err != nil {
 		return nil, err
+	}
+	group, owner := a.Notify.Unused(saved)
+	if group != "" {
+		c.Response().Header.Add(nacos.HeaderWarning, fmt.Sprintf("no configuration or service has the group %+q", group))
+	}
+	if owner != "" {
+		c.Response().Header.Add(nacos.HeaderWarning, fmt.Sprintf("no configuration has the owner %+q", owner))
 	}
 	return &savedNotifyTarget{notifyTargetOf(saved), key}, nil
 }

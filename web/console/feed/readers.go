@@ -5,8 +5,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -46,14 +44,6 @@ func Readers(d page.Deps) func(*fiber.Ctx) (feed.Reader, error) {
 		if u == nil || !still() {
 			return feed.Reader{}, fault.New(fault.Denied, "the session has expired or its user has no read access; sign in again").WithCode(auth.CodeMayNot)
 		}
-		visible := nacos.VisibleTo(d.ReadAccess(u))
-		caller := d.Ops.CallerOf(u, ops.Origin{})
-		show := func(e *feed.Event) bool {
-			if !caller.May(auth.Read, auth.OfConfig(config.Key{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID})) {
-				e.MD5 = d.Configs.Secrets.BlindMD5(e.MD5)
-			}
-			return visible(e)
-		}
-		return feed.Reader{StillPermitted: still, Show: show}, nil
+		return feed.Reader{StillPermitted: still, Show: nacos.VisibleTo(d.ReadAccess(u))}, nil
 	}
 }

@@ -152,6 +152,13 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 	}
 	f.Name.ReadOnly, f.Name.Value = true, t.Name
 	m.Form = v.form(f, t.Kind, here, v.Words.Parts.Save)
+	group, owner := v.Notify.Unused(t)
+	if group != "" {
+		m.Form.Groups.Error = i18n.Fill(w.GroupUnused, group)
+	}
+	if owner != "" {
+		m.Form.Owner.Error = i18n.Fill(w.OwnerUnused, owner)
+	}
 	return v.Render(views.TargetPage(m))
 }
 

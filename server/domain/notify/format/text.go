@@ -22,8 +22,8 @@ type Text struct {
 	Link, LinkText string
 }
 
-// maxLines is the maximum number of items in a text.
-const maxLines = 10
+// MaxLines is the maximum number of items in a text.
+const MaxLines = 10
 
 // maxPart is the maximum length of a name or comment in characters, maxLine that of a line in bytes. Feishu accepts
 // messages of 20 KB, Teams of 28 KB.
@@ -39,12 +39,12 @@ func Of(m *notify.Message, language, link string) Text {
 		w = words["zh"]
 	}
 	t := Text{Title: w.title(m), Link: link, LinkText: w.open}
-	for i := range m.Items[:min(len(m.Items), maxLines)] {
+	for i := range m.Items[:min(len(m.Items), MaxLines)] {
 		if line := w.line(m, &m.Items[i]); line != "" {
 			t.Lines = append(t.Lines, cut(line, maxLine))
 		}
 	}
-	if more := m.Total - maxLines; more > 0 {
+	if more := m.Total - MaxLines; more > 0 {
 		t.Lines = append(t.Lines, fmt.Sprintf(w.more, more))
 	}
 	return t
@@ -70,6 +70,7 @@ type language struct {
 	held                                      string // takes the number of instances
 	test                                      string // takes a user name
 	more                                      string // takes the number of omitted items
+	emergency                                 string // title of changes that skipped an approval
 	open                                      string
 	minutes, hours, seconds                   string // each takes a number
 }
@@ -89,9 +90,10 @@ var words = map[string]*language{
 		actions: map[string]string{
 			notify.ActionPublished: "published", notify.ActionDeleted: "deleted", notify.ActionCanaryStarted: "canary %s started", notify.ActionCanaryChanged: "canary %s changed",
 			notify.ActionCanaryEnded: "canary %s ended", notify.ActionRequested: "approval requested", notify.ActionApproved: "approved", notify.ActionRejected: "rejected",
+			notify.ActionSkipped: "approval skipped",
 		},
 		byUser: " by %s", inNamespace: "%s in %s", quoted: " “%s”", since: " since %s", until: "expires %s", afterTitle: " for more than %s", test: "Sent by %s.",
-		held: ": %d held",
+		held: ": %d held", emergency: "Emergency change without approval",
 		more: "… and %d more", open: "Open in Nacre", minutes: "%d min", hours: "%d h", seconds: "%d s",
 	},
 	"zh": {
@@ -107,9 +109,10 @@ var words = map[string]*language{
 		actions: map[string]string{
 			notify.ActionPublished: "已发布", notify.ActionDeleted: "已删除", notify.ActionCanaryStarted: "灰度 %s 已开始", notify.ActionCanaryChanged: "灰度 %s 已变更",
 			notify.ActionCanaryEnded: "灰度 %s 已结束", notify.ActionRequested: "申请审批", notify.ActionApproved: "已通过", notify.ActionRejected: "已驳回",
+			notify.ActionSkipped: "已跳过审批",
 		},
 		byUser: "，操作人 %s", inNamespace: "%s（%s）", quoted: "，“%s”", since: "，自 %s 起", until: "到期时间 %s", afterTitle: "超过 %s", test: "由 %s 发送。",
-		held: "：保留 %d 个实例",
+		held: "：保留 %d 个实例", emergency: "未经审批的紧急变更",
 		more: "……以及另外 %d 个", open: "在 Nacre 中查看", minutes: " %d 分钟", hours: " %d 小时", seconds: " %d 秒",
 	},
 }
@@ -120,6 +123,9 @@ func (w *language) title(m *notify.Message) string {
 	title := forms[0]
 	if m.Total > 1 {
 		title = fmt.Sprintf(forms[1], m.Total)
+	}
+	if len(m.Items) > 0 && m.Items[0].Emergency {
+		title = w.emergency
 	}
 	if m.Phase == notify.Started && m.AfterMs > 0 {
 		title += fmt.Sprintf(w.afterTitle, strings.TrimSpace(w.duration(m.AfterMs)))

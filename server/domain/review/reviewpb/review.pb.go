@@ -8,11 +8,12 @@
 package reviewpb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -179,6 +180,7 @@ type Open struct {
 	Emergency     bool                   `protobuf:"varint,8,opt,name=emergency,proto3" json:"emergency,omitempty"`                    // `direct` in a namespace that requires approval
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"` // the action gets a step
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -283,6 +285,13 @@ func (x *Open) GetAtMs() int64 {
 	return 0
 }
 
+func (x *Open) GetNumbered() bool {
+	if x != nil {
+		return x.Numbered
+	}
+	return false
+}
+
 // Act changes the state of a request, or adds a comment.
 type Act struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -296,6 +305,7 @@ type Act struct {
 	Set           string                 `protobuf:"bytes,8,opt,name=set,proto3" json:"set,omitempty"`                               // published: ID of the change set
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"` // the action gets a step
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -398,6 +408,13 @@ func (x *Act) GetAtMs() int64 {
 		return x.AtMs
 	}
 	return 0
+}
+
+func (x *Act) GetNumbered() bool {
+	if x != nil {
+		return x.Numbered
+	}
+	return false
 }
 
 // Policy says whether changes in a namespace require an approval.
@@ -651,7 +668,7 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\x04base\x18\x04 \x01(\x04R\x04base\x12\x10\n" +
 	"\x03md5\x18\x05 \x01(\tR\x03md5\x12\x12\n" +
 	"\x04size\x18\x06 \x01(\x03R\x04size\x12\x12\n" +
-	"\x04gray\x18\a \x01(\tR\x04gray\"\xb4\x02\n" +
+	"\x04gray\x18\a \x01(\tR\x04gray\"\xd0\x02\n" +
 	"\x04Open\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12(\n" +
@@ -665,7 +682,8 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\temergency\x18\b \x01(\bR\temergency\x12)\n" +
 	"\x05actor\x18\t \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\n" +
-	" \x01(\x03R\x04atMs\"\xee\x01\n" +
+	" \x01(\x03R\x04atMs\x12\x1a\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x8a\x02\n" +
 	"\x03Act\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\x12\x12\n" +
@@ -678,7 +696,8 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\x03set\x18\b \x01(\tR\x03set\x12)\n" +
 	"\x05actor\x18\t \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\n" +
-	" \x01(\x03R\x04atMs\"\x82\x01\n" +
+	" \x01(\x03R\x04atMs\x12\x1a\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x82\x01\n" +
 	"\x06Policy\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1a\n" +
 	"\brequired\x18\x02 \x01(\bR\brequired\x12)\n" +

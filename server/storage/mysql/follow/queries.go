@@ -127,6 +127,11 @@ func (q *queries) Changes(ctx context.Context, f config.ChangeFilter, most int) 
 	return with(q, func(to config.Queries) (config.Changes, error) { return to.Changes(ctx, f, most) })
 }
 
+// HistoryAfter implements config.Queries.
+func (q *queries) HistoryAfter(ctx context.Context, nid int64, most int) ([]*config.History, error) {
+	return with(q, func(to config.Queries) ([]*config.History, error) { return to.HistoryAfter(ctx, nid, most) })
+}
+
 // HistoryInClear implements config.Queries.
 func (q *queries) HistoryInClear(ctx context.Context, nid int64) (rows []*config.History, upTo int64, err error) {
 	_, err = with(q, func(to config.Queries) (_ struct{}, err error) {

@@ -1,0 +1,129 @@
+// Package activity is a view of the history of configurations and of the steps of requests as events. Both are stored
+// and replicated, so a reader that keeps its cursor misses no event, whichever node it runs on.
+package activity
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops/feedevents"
+	"github.com/nacre-server/nacre/server/telemetry/feed"
+)
+
+// Cursor is a position in the activity.
+type Cursor = notify.Cursor
+
+// Event is an event with its position. Only one field of At is set, and none for a transient event.
+type Event struct {
+	feed.Event
+	At Cursor
+}
+
+// History has the methods of config.Queries that the view needs.
+type History interface {
+	HistoryAfter(ctx context.Context, nid int64, most int) ([]*config.History, error)
+	HistoryAge(ctx context.Context) (age *clock.Age, newest int64, err error)
+	HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs int64, err error)
+}
+
+// gapTimeout is how long a missing step is awaited before it counts as deleted. With MySQL, a node can receive the
+// rows of requests in another order than that of their steps.
+const gapTimeout = 10 * time.Second
+
+// Activity reads events. It is safe for concurrent use.
+type Activity struct {
+	history  History
+	requests *review.State
+
+	mu       sync.Mutex
+	gapsUpTo uint64 // steps up to this one are awaited since gapsSeen
+	gapsSeen time.Time
+}
+
+// New returns the view.
+func New(h History, requests *review.State) *Activity {
+	return &Activity{history: h, requests: requests}
+}
+
+// End returns the position after the newest event.
+func (a *Activity) End(ctx context.Context) (Cursor, error) {
+	_, newest, err := a.history.HistoryAge(ctx)
+	return Cursor{HistoryNID: newest, RequestStep: a.requests.LastStep()}, err
+}
+
+// Since returns a position before the changes that were made after a time, and before all steps.
+func (a *Activity) Since(ctx context.Context, ms int64) (Cursor, error) {
+	nid, _, err := a.history.HistoryUntil(ctx, ms)
+	return Cursor{HistoryNID: nid}, err
+}
+
+// After returns the events of up to `limit` history rows and `limit` steps after a position, and the position after
+// them. Imported history has no events, so the end is reached only when the position stays the same.
+func (a *Activity) After(ctx context.Context, at Cursor, limit int) ([]Event, Cursor, error) {
+	events, nid, err := a.changes(ctx, at.HistoryNID, limit)
+	if err != nil {
+		return nil, at, err
+	}
+	at.HistoryNID = nid
+	steps := a.requests.StepsAfter(at.RequestStep)
+	for _, s := range steps[:min(len(steps), limit)] {
+		if s.Step > at.RequestStep+1 && a.awaits(s.Step, steps[len(steps)-1].Step) {
+			break
+		}
+		at.RequestStep = s.Step
+		events = append(events, Event{feedevents.OfRequest(s), Cursor{RequestStep: s.Step}})
+	}
+	return events, at, nil
+}
+
+// awaits reports whether the missing steps before `step` can still arrive. `last` is the newest step.
+func (a *Activity) awaits(step, last uint64) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if step > a.gapsUpTo {
+		a.gapsUpTo, a.gapsSeen = last, clock.Mono()
+	}
+	return clock.Mono().Sub(a.gapsSeen) < gapTimeout
+}
+
+func (a *Activity) changes(ctx context.Context, nid int64, limit int) (events []Event, last int64, err error) {
+	rows, err := a.history.HistoryAfter(ctx, nid, limit)
+	for _, h := range rows {
+		if nid = h.NID; !h.IsImported() {
+			e := feedevents.OfConfig(h.Event())
+			e.AtMs = h.ModifiedMs
+			events = append(events, Event{e, Cursor{HistoryNID: nid}})
+		}
+	}
+	return events, nid, err
+}
+
+// Overtaken reports whether history rows after a position were deleted before they were read.
+func (a *Activity) Overtaken(ctx context.Context, at Cursor) (bool, error) {
+	rows, err := a.history.HistoryAfter(ctx, at.HistoryNID-1, 1)
+	return at.HistoryNID > 0 && len(rows) > 0 && rows[0].NID > at.HistoryNID+1, err
+}
+
+// Latest returns up to `most` of the newest events, oldest first.
+func (a *Activity) Latest(ctx context.Context, most int) (list []feed.Event, err error) {
+	end, err := a.End(ctx)
+	if err != nil {
+		return nil, err
+	}
+	changes, _, err := a.changes(ctx, end.HistoryNID-int64(most), most)
+	for i := range changes {
+		list = append(list, changes[i].Event)
+	}
+	for _, s := range a.requests.StepsAfter(end.RequestStep - min(end.RequestStep, uint64(most))) {
+		list = append(list, feedevents.OfRequest(s))
+	}
+	slices.SortStableFunc(list, func(a, b feed.Event) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	return list[max(len(list)-most, 0):], err
+}
