@@ -28,6 +28,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/aescipher"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
@@ -235,7 +236,7 @@ func TestAESPluginCompatibility(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Configs().Restore(t.Context(), config.Actor{}, k, "", versions[1].Revision, 0, config.Note{}); err != nil {
+	if err := rollBack(t, s.Ops(), k, versions[1].Revision); err != nil {
 		t.Fatal(err)
 	}
 	check("restored", "edited: 1")
@@ -509,4 +510,12 @@ func BenchmarkEncryptedPublish(b *testing.B) {
 			b.ReportMetric(float64(heap()-held)/float64(n), "B/config")
 		})
 	}
+}
+
+func rollBack(t *testing.T, o *ops.Ops, k config.Key, revision uint64) error {
+	change, err := o.Configs.Rollback(t.Context(), o.System(), k, "", revision, config.Note{})
+	if err == nil {
+		_, err = o.Configs.Write(t.Context(), o.System(), change)
+	}
+	return err
 }

@@ -329,7 +329,7 @@ func TestVersionFromSecondImportCanBeRestored(t *testing.T) {
 		if err := publish(to, id, "bad"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := to.Configs().Restore(t.Context(), config.Actor{}, key, "", imported, 0, config.Note{}); err != nil {
+		if err := rollBack(t, to.Ops(), key, imported); err != nil {
 			t.Errorf("%s: %v", id, err)
 		}
 		if got, err := read(to, id); err != nil || got != "a: 10" {

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -203,6 +204,19 @@ func (p *planner) writeBatch(ctx context.Context, b *batch, plan *Plan) (err err
 		outs, err = p.d.Configs.RemoveMany(ctx, p.c.actor(), requests)
 	} else {
 		outs, err = p.d.Configs.PublishMany(ctx, p.c.actor(), requests, p.Existing)
+	}
+	// MySQL refuses a whole command if it can't store one content. Find that one by halving.
+	refused, _ := errors.AsType[*fault.Error](err)
+	switch half := len(requests) / 2; {
+	case !p.Each || refused == nil || refused.Kind != fault.Invalid && refused.Kind != fault.Conflict:
+	case half == 0:
+		outs, err = []config.Outcome{{Fault: refused}}, nil
+	default:
+		first, rest := batch{changes: b.changes[:half], rows: b.rows[:half]}, batch{changes: b.changes[half:], rows: b.rows[half:]}
+		if *b, err = (batch{}), p.writeBatch(ctx, &first, plan); err != nil {
+			return err
+		}
+		return p.writeBatch(ctx, &rest, plan)
 	}
 	p.record(b, outs, plan)
 	return err

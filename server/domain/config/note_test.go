@@ -88,7 +88,10 @@ func TestNoteValidation(t *testing.T) {
 				_, err := s.Remove(context.Background(), Actor{}, key("public", "g", "absent"), "", tt.note)
 				return err
 			},
-			"remove by ids": func() error { _, err := s.RemoveIDs(context.Background(), Actor{}, nil, tt.note); return err },
+			"remove many": func() error {
+				_, err := s.RemoveMany(context.Background(), Actor{}, []PublishRequest{{Key: key("public", "g", "absent"), Note: tt.note}})
+				return err
+			},
 		} {
 			err := do()
 			if (err == nil) != tt.ok || err != nil && (fault.KindOf(err) != fault.Invalid || fault.CodeOf(err) != CodeNote) {

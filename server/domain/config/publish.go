@@ -2,8 +2,6 @@ package config
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -42,46 +40,9 @@ func (s *Service) Publish(ctx context.Context, by Actor, d PublishRequest) (Outc
 // per request; if a request is refused, its outcome has the Fault. Keep the contents of one call within about
 // 1 MiB.
 func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent) ([]Outcome, error) {
-	var existing []int
-	for i := range drafts {
-		if policy != Overwrite && s.state.Get(drafts[i].Key).hasFormal() {
-			existing = append(existing, i)
-		}
-	}
-	outs, err := s.publishBatch(ctx, by, drafts, policy, existing)
-	if err != nil {
-		return nil, err
-	}
-	for _, i := range existing {
-		if outs[i].Fault == nil {
-			continue
-		}
-		// The configuration was deleted, but this node didn't know that yet. Publish it again, this time with its
-		// content.
-		again, err := s.publishBatch(ctx, by, drafts[i:i+1], policy, nil)
-		var refused *fault.Error
-		switch {
-		case err == nil:
-			outs[i] = again[0]
-		case errors.As(err, &refused):
-			outs[i] = Outcome{Fault: refused}
-		default:
-			return nil, err
-		}
-	}
-	return outs, nil
-}
-
-// publishBatch publishes several requests as one command; see PublishMany. `existing` lists the indexes of the
-// requests that will be skipped. These are sent without their content.
-func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent, existing []int) ([]Outcome, error) {
 	m := &configpb.PublishMany{IfPresent: policy, Items: make([]*configpb.Publish, 0, len(drafts))}
 	seal := s.sealer()
 	for i := range drafts {
-		if it := s.state.Get(drafts[i].Key); it.hasFormal() && slices.Contains(existing, i) {
-			m.Items = append(m.Items, skipped(by, it.Formal))
-			continue
-		}
 		p, err := s.publishCommand(ctx, by, &drafts[i], seal)
 		if err != nil {
 			s.refused.Add(1)
@@ -99,13 +60,6 @@ func (s *Service) publishBatch(ctx context.Context, by Actor, drafts []PublishRe
 		}
 	}
 	return out.Items, nil
-}
-
-// skipped returns the batch item for a configuration that exists and is therefore left unchanged. The item has no
-// content, which keeps the command small. If the configuration was deleted in the meantime,
-// the item is rejected, and PublishMany retries it with its content.
-func skipped(by Actor, e *Entry) *configpb.Publish {
-	return &configpb.Publish{Key: keyPB(e.Key), Actor: actorPB(by), IfRevision: e.Revision}
 }
 
 // Check validates d like Publish, but skips checks that depend on the current state, such as quotas.

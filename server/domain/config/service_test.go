@@ -2,7 +2,6 @@ package config
 
 import (
 	"context"
-	"slices"
 	"testing"
 	"time"
 
@@ -69,37 +68,6 @@ func TestPublishValidation(t *testing.T) {
 	}
 }
 
-// TestBatchSkipsSecretsWithoutChecks publishes over a secret configuration as a user who may not read it.
-func TestBatchSkipsSecretsWithoutChecks(t *testing.T) {
-	s := newService(t)
-	if _, err := s.Publish(t.Context(), Actor{}, PublishRequest{Key: testKey, Content: []byte("x"), Attributes: Attributes{Tags: []string{TagSecret}}}); err != nil {
-		t.Fatal(err)
-	}
-	s.opts.ReadsSecrets = func(_ context.Context, k Key) bool { return k != testKey }
-	s.opts.Unapproved = func(_ context.Context, c Unapproved) (string, bool, error) {
-		if c.Key == testKey {
-			return "", true, fault.New(fault.Denied, "needs an approval")
-		}
-		return "", false, nil
-	}
-	requests := func() []PublishRequest {
-		return []PublishRequest{{Key: key("public", "g", "new1"), Content: []byte("y")}, {Key: testKey, Content: []byte("y")}, {Key: key("public", "g", "new2"), Content: []byte("y")}}
-	}
-	outs, err := s.PublishMany(t.Context(), Actor{}, requests(), Abort)
-	if err != nil || outs[0].Revision == 0 || !outs[1].Skipped || !outs[1].Existed || !outs[2].Skipped {
-		t.Errorf("abort: %+v, %v", outs, err)
-	}
-	if outs, err = s.PublishMany(t.Context(), Actor{}, requests(), Skip); err != nil || !outs[0].Skipped || !outs[1].Skipped || outs[2].Revision == 0 {
-		t.Errorf("skip: %+v, %v", outs, err)
-	}
-	if _, err = s.PublishMany(t.Context(), Actor{}, requests(), Overwrite); fault.KindOf(err) != fault.Invalid {
-		t.Errorf("overwrite: %v", err)
-	}
-	if it := s.Item(testKey); string(it.Formal.Content) != "x" || !it.Formal.IsSecret() {
-		t.Errorf("the configuration is now %+v", it.Formal)
-	}
-}
-
 // laggingJournal is a journal that calls the function `first` before the next command, to simulate a change that
 // this node hasn't applied yet.
 type laggingJournal struct {
@@ -135,31 +103,5 @@ func TestBatchCreatesWhatAnotherNodeDeleted(t *testing.T) {
 		if it := s.Item(testKey); it == nil || string(it.Formal.Content) != "new" {
 			t.Errorf("policy %v: the configuration is now %+v", policy, it)
 		}
-	}
-}
-
-func TestOnlyConfigurationsWithRulesAreValidated(t *testing.T) {
-	ruled, free := key("public", "g", "ruled"), key("public", "g", "free")
-	var validated []Key
-	s, state := New(clock.System{}, Options{
-		MaxContent: 1 << 20,
-		HasRules:   func(k Key) bool { return k == ruled },
-		Validate: func(_ context.Context, r *PublishRequest) error {
-			validated = append(validated, r.Key)
-			return nil
-		},
-	})
-	s.Use(journaltest.New(state), nil)
-	for _, k := range []Key{free, ruled} {
-		if _, err := s.Publish(t.Context(), Actor{}, PublishRequest{Key: k, Content: []byte("a")}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	batch := []PublishRequest{{Key: free, Content: []byte("b")}, {Key: ruled, Content: []byte("b")}}
-	if _, err := s.PublishMany(t.Context(), Actor{}, batch, Overwrite); err != nil {
-		t.Fatal(err)
-	}
-	if want := []Key{ruled, ruled}; !slices.Equal(validated, want) {
-		t.Errorf("validated %v, want %v", validated, want)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // inMemory returns a server without storage. It is neither listening nor running.
@@ -28,7 +29,7 @@ func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
 	configs, state := config.New(clock.System{}, config.Options{Changed: []func(config.Key, *config.Item, *config.Item){ledger.Changed}})
 	configs.Use(journaltest.New(state), nil)
 	cfg := Config{
-		Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
+		Ops: ops.New(ops.Deps{Configs: configs, Delivery: ledger}), Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
 		Ready: func() error { return nil },
 	}
 	for _, change := range changes {

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
@@ -35,8 +35,8 @@ func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s := importexport.New(configs, func(string) bool { return true }, importexport.Limits{})
-	report, err := s.Import(t.Context(), config.Actor{User: "u"}, importexport.ImportRequest{Namespace: "public", File: bytes.NewReader(file.Bytes()), Size: int64(file.Len())})
+	o, by := callerOf(configs, config.Actor{User: "u"})
+	report, err := o.Import(t.Context(), by, ops.Upload{Namespace: "public", File: bytes.NewReader(file.Bytes()), Size: int64(file.Len())}, config.Overwrite, false)
 	if err != nil || report.Succeeded != 2 || len(report.Failed) != 1 || report.Failed[0].DataID != "b" || !strings.Contains(report.Failed[0].Fault.Text, "utf8mb4") {
 		t.Errorf("the import is %+v, %v", report, err)
 	}
@@ -49,28 +49,28 @@ func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 		{config.Skip, "h i! d j", "written refused there written"},
 		{config.Abort, "k l! d m n! o", "written refused there left left left"},
 	} {
-		var drafts []config.PublishRequest
+		var drafts []ops.Change
 		for id := range strings.FieldsSeq(c.ids) {
 			name, odd := strings.CutSuffix(id, "!")
 			content := "x"
 			if odd {
 				content = "🦪"
 			}
-			drafts = append(drafts, config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: name}, Content: []byte(content)})
+			drafts = append(drafts, ops.Change{PublishRequest: config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: name}, Content: []byte(content)}})
 		}
-		outs, err := configs.PublishEach(t.Context(), config.Actor{User: "u"}, drafts, c.policy)
+		plan, err := o.Apply(t.Context(), by, drafts, ops.Options{Each: true, Existing: c.policy}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []string
-		for i, o := range outs {
+		for i, o := range plan.Rows {
 			word := "written"
 			switch {
 			case o.Fault != nil && o.Fault.Kind == fault.Invalid:
 				word = "refused"
 			case o.Existed:
 				word = "there"
-			case o.Skipped:
+			case o.State == ops.Aborted:
 				word = "left"
 			}
 			got = append(got, word)

@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
 )
@@ -28,6 +29,30 @@ import (
 type node struct {
 	*config.Service
 	now *clock.Fixed
+}
+
+// callerOf returns the operations on configurations, and a caller who may do everything in the name of `by`.
+func callerOf(s *config.Service, by config.Actor) (ops.Configs, ops.Caller) {
+	o := ops.New(ops.Deps{Configs: s})
+	return o.Configs, o.CallerOf(nil, ops.Origin{Operator: by.User, IP: by.IP})
+}
+
+// Restore publishes an old version again.
+func (n *node) Restore(ctx context.Context, by config.Actor, k config.Key, gray string, revision, ifRevision uint64, note config.Note) (config.Outcome, error) {
+	o, c := callerOf(n.Service, by)
+	change, err := o.Rollback(ctx, c, k, gray, revision, note)
+	if change.IfRevision = ifRevision; err != nil {
+		return config.Outcome{}, err
+	}
+	out, err := o.Write(ctx, c, change)
+	return config.Outcome{Revision: out.Revision}, err
+}
+
+// RestoreDeleted undoes a deletion.
+func (n *node) RestoreDeleted(ctx context.Context, by config.Actor, k config.Key, revision uint64, note config.Note) (config.Outcome, error) {
+	o, c := callerOf(n.Service, by)
+	out, err := o.Undelete(ctx, c, k, revision, note)
+	return config.Outcome{Revision: out.Revision, NotRestored: out.NotRestored}, err
 }
 
 func newNode() (*node, *config.State) {
@@ -271,14 +296,14 @@ func checkRandomHistory(rt *rapid.T, n *node, start uint64) {
 				}
 			}
 		case 4:
-			out, err = n.RestoreDeleted(ctx, alice, k, past, rapid.Bool().Draw(rt, "variants"), config.Note{Kind: config.NoteUndo})
+			out, err = n.RestoreDeleted(ctx, alice, k, past, config.Note{Kind: config.NoteUndo})
 		default:
 			out, err = n.Publish(ctx, alice, drawPublishRequest(rt, k))
 		}
 		must(err)
 		if err == nil && out.Revision > 0 {
-			// Restored canaries get their own revisions within the same command.
-			for rev := start + uint64(len(revisions)) + 1; rev <= out.Revision; rev++ {
+			// Restored canaries get their own revisions.
+			for rev := start + uint64(len(revisions)) + 1; rev <= n.Revision(); rev++ {
 				revisions = append(revisions, rev)
 				all[k].note(n, k, before, rev)
 			}
@@ -334,7 +359,7 @@ func checkDeleted(rt *rapid.T, n *node, keys []config.Key) {
 		if it := n.Item(h.Key); it != nil && it.Formal != nil || h.Op != config.OpDelete || h.GrayName != "" {
 			rt.Fatalf("deleted is %+v, held %+v", h, it)
 		}
-		if _, err := n.RestoreDeleted(ctx, alice, h.Key, h.Revision, false, config.Note{}); err != nil {
+		if _, err := n.RestoreDeleted(ctx, alice, h.Key, h.Revision, config.Note{}); err != nil {
 			rt.Fatal(err)
 		}
 	}
@@ -438,13 +463,13 @@ func TestDeletedConfigsAreListedAndRestored(t *testing.T) {
 		}
 		undo := config.Note{Kind: config.NoteUndo, Comment: "was needed"}
 		refused("what was not removed", fault.NotFound, func() (config.Outcome, error) {
-			return n.RestoreDeleted(t.Context(), alice, public("a"), removed-1, true, undo)
+			return n.RestoreDeleted(t.Context(), alice, public("a"), removed-1, undo)
 		})
 		refused("another's removal", fault.NotFound, func() (config.Outcome, error) {
-			return n.RestoreDeleted(t.Context(), alice, dev, removed, true, undo)
+			return n.RestoreDeleted(t.Context(), alice, dev, removed, undo)
 		})
 		refused("a comment that is too long", fault.Invalid, func() (config.Outcome, error) {
-			return n.RestoreDeleted(t.Context(), alice, public("a"), removed, true, config.Note{Comment: strings.Repeat("é", config.MaxComment+1)})
+			return n.RestoreDeleted(t.Context(), alice, public("a"), removed, config.Note{Comment: strings.Repeat("é", config.MaxComment+1)})
 		})
 		limit := func(bytes int64) {
 			if err := n.SetCapacity(t.Context(), alice, "", public("a").Group, config.CapacityLimits{MaxSize: &bytes}); err != nil {
@@ -453,10 +478,10 @@ func TestDeletedConfigsAreListedAndRestored(t *testing.T) {
 		}
 		limit(1)
 		refused("more than the quota, with its variants", fault.Limited, func() (config.Outcome, error) {
-			return n.RestoreDeleted(t.Context(), alice, public("a"), removed, true, undo)
+			return n.RestoreDeleted(t.Context(), alice, public("a"), removed, undo)
 		})
 		limit(1000)
-		out, err := n.RestoreDeleted(t.Context(), alice, public("a"), removed, true, undo)
+		out, err := n.RestoreDeleted(t.Context(), alice, public("a"), removed, undo)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -470,7 +495,7 @@ func TestDeletedConfigsAreListedAndRestored(t *testing.T) {
 			t.Errorf("history says %+v, %v", v, err)
 		}
 		refused("what is there", fault.Conflict, func() (config.Outcome, error) {
-			return n.RestoreDeleted(t.Context(), alice, public("a"), removed, true, undo)
+			return n.RestoreDeleted(t.Context(), alice, public("a"), removed, undo)
 		})
 		refused("a revision that is not held", fault.Conflict, func() (config.Outcome, error) {
 			return n.Restore(t.Context(), alice, public("a"), "", 1, out.Revision-1, config.Note{})

@@ -67,7 +67,7 @@ func TestUndoDeleteReportsUnrestoredCanaries(t *testing.T) {
 			for _, d := range tt.after {
 				n.publish(t, d)
 			}
-			out, err := n.RestoreDeleted(t.Context(), alice, k, removed, true, config.Note{})
+			out, err := n.RestoreDeleted(t.Context(), alice, k, removed, config.Note{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -12,7 +12,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // appleDouble is the header of the ._ files that macOS adds to archives.
@@ -106,24 +105,20 @@ func TestRepackedExportImportsTheSame(t *testing.T) {
 				name += ", with metadata"
 			}
 			t.Run(name, func(t *testing.T) {
-				d := newDomain()
-				if diff := cmp.Diff(Report{Succeeded: 3}, d.importOf(t, "ns", archive, config.Abort)); diff != "" {
-					t.Error(diff)
+				a, err := Open(archive, archive.Size(), Limits{})
+				if err != nil || len(a.Unrecognized) > 0 {
+					t.Fatalf("%+v, %v", a, err)
 				}
 				var got []string
-				d.state.Each(func(k config.Key, it *config.Item) bool {
-					got = append(got, k.Group+"/"+k.DataID+" "+it.Formal.Type)
-					return true
-				})
+				for i, it := range a.Items {
+					got = append(got, it.Name.String()+" "+it.Type)
+					if content, err := a.Content(i); err != nil || !slices.Contains(contents, file{it.Name.String(), string(content)}) {
+						t.Errorf("%s is %q, %v", it.Name, content, err)
+					}
+				}
 				slices.Sort(got)
 				if diff := cmp.Diff(want, got); diff != "" {
 					t.Error(diff)
-				}
-				for _, f := range contents {
-					group, dataID, _ := strings.Cut(f.name, "/")
-					if e := d.entry("ns", group, dataID); e == nil || string(e.Content) != f.content {
-						t.Errorf("%s is %+v", f.name, e)
-					}
 				}
 			})
 		}

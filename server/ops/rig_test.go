@@ -1,0 +1,85 @@
+package ops
+
+import (
+	"log/slog"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/passwords"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/storage/sqlite"
+)
+
+// rig has the operations on real domains, with SQLite behind them and authentication on. Its users are admin and one
+// for each set of permissions, named after it: rw, rwe, vw, v and w.
+type rig struct {
+	*Ops
+	t   *testing.T
+	now *clock.Fixed
+}
+
+func newRig(t *testing.T) *rig {
+	t.Helper()
+	r := &rig{t: t, now: clock.NewFixed(time.UnixMilli(1_800_000_000_000))}
+	db, err := sqlite.Open(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "nacre.db")})
+	r.must(err)
+	t.Cleanup(func() { r.must(db.Close()) })
+
+	configs, configState := config.New(r.now, config.Options{})
+	users, userState := auth.New(r.now, auth.Options{PasswordCost: passwords.MinCost})
+	requests, requestState := review.New(r.now, review.Options{})
+	rules, ruleState := schema.New(r.now, schema.Options{})
+	namespaces, namespaceState := namespace.New(r.now, namespace.Options{})
+	r.Ops = New(Deps{Auth: true, Users: users, Configs: configs, Rules: rules, Namespaces: namespaces, Clock: r.now, Log: slog.New(slog.DiscardHandler)})
+	r.d.Requests = approval.New(approval.Config{Configs: configs, Requests: requests, Users: users, Clock: r.now, Validate: r.Configs.EnforceRules})
+
+	j := journaltest.New(configState, userState, requestState, ruleState, namespaceState)
+	var index uint64
+	j.OnApply(func(_ journal.Command, changes []journal.Change) {
+		index++
+		if err := db.Write(index, changes); err != nil {
+			t.Error(err)
+		}
+	})
+	configs.Use(j, db)
+	users.Use(j)
+	requests.Use(j, db)
+	rules.Use(j)
+	namespaces.Use(j)
+
+	const password = "correct horse battery staple"
+	_, err = users.Setup.AddFirst(t.Context(), "admin", password)
+	r.must(err)
+	for _, name := range []string{"rw", "rwe", "vw", "v", "w"} {
+		r.must(users.Accounts.AddUser(t.Context(), auth.Actor{User: "admin"}, name, password, name))
+		_, err := users.Accounts.Permit(t.Context(), auth.Actor{User: "admin"}, false, auth.Permission{Role: name, Resource: "*:*:*", Action: name})
+		r.must(err)
+	}
+	return r
+}
+
+func (r *rig) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// as returns a user who calls an API.
+func (r *rig) as(user string) Caller {
+	return r.CallerOf(r.d.Users.User(user), Origin{Via: journal.ByOwnAPI})
+}
+
+// put returns the change that publishes a content and keeps all attributes.
+func put(k config.Key, content string) Change {
+	return Change{PublishRequest: config.PublishRequest{Key: k, Content: []byte(content), Keep: config.AllFields}}
+}
