@@ -123,7 +123,7 @@ func (s *Server) openFeed(ctx context.Context) {
 
 func (s notifications) namespaceItem(id string) notify.Item {
 	name := s.namespaces.NameOf(id)
-	return notify.Item{Namespace: id, NamespaceName: name, Production: namespace.IsProduction(id, name)}
+	return notify.Item{Namespace: id, NamespaceName: name, Production: s.requests.Production(id, namespace.IsProduction(id, name))}
 }
 
 func (s notifications) configItem(k config.Key) notify.Item {

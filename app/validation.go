@@ -1,17 +1,9 @@
 package app
 
 import (
-	"strings"
-
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/schema"
 )
-
-// isEncrypted reports whether only clients can decrypt a content. Clients recognize encrypted configurations by
-// their names.
-func isEncrypted(k config.Key, opaque bool) bool {
-	return opaque && strings.HasPrefix(k.DataID, "cipher-")
-}
 
 // eachContent calls f for each configuration and canary until f returns false.
 func eachContent(s *config.State, f func(*schema.Content) bool) {
@@ -20,14 +12,14 @@ func eachContent(s *config.State, f func(*schema.Content) bool) {
 		if e := it.Formal; e != nil {
 			c.Type, c.Schema = e.Type, e.Get(config.FieldSchema)
 			formal := c
-			formal.Text, formal.Encrypted = e.Content, isEncrypted(k, e.Opaque())
+			formal.Text, formal.DataKey = e.Content, e.EncryptedDataKey
 			if !f(&formal) {
 				return false
 			}
 		}
 		for _, g := range it.Grays {
 			gray := c
-			gray.Gray, gray.Text, gray.Encrypted = g.Name, g.Content, isEncrypted(k, g.Opaque())
+			gray.Gray, gray.Text, gray.DataKey = g.Name, g.Content, g.EncryptedDataKey
 			if !f(&gray) {
 				return false
 			}
@@ -36,11 +28,11 @@ func eachContent(s *config.State, f func(*schema.Content) bool) {
 	})
 }
 
-// formalContent returns the formal content of a configuration, or nil if it has none that the server can read.
+// formalContent returns the formal content of a configuration, or nil if it has none.
 func formalContent(s *config.State, k config.Key) *schema.Content {
 	it := s.Get(k)
-	if it == nil || it.Formal == nil || isEncrypted(k, it.Formal.Opaque()) {
+	if it == nil || it.Formal == nil {
 		return nil
 	}
-	return &schema.Content{Key: k, Type: it.Formal.Type, Text: it.Formal.Content}
+	return &schema.Content{Key: k, Type: it.Formal.Type, Text: it.Formal.Content, DataKey: it.Formal.EncryptedDataKey}
 }

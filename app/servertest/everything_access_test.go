@@ -42,6 +42,9 @@ func seedAccess(t *testing.T, s *Server) (a access) {
 	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
+	if err := s.Requests().SetProduction(ctx, review.Actor{User: "nacos"}, "public", true); err != nil {
+		t.Fatal(err)
+	}
 	r, err := openRequest(t, s)
 	if err != nil {
 		t.Fatal(err)
@@ -95,6 +98,9 @@ func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	}
 	if who, _ := to.Users().TwoFactor.Policy(); who != auth.TwoFactorForAdmins {
 		t.Errorf("two-factor login is required for %s", who)
+	}
+	if !to.Requests().Production("public", false) {
+		t.Error("the production mark is lost")
 	}
 	if !to.Requests().Requires("prod") || to.Requests().Requires("public") {
 		t.Errorf("approvals are required in %q", to.Requests().Policies())

@@ -25,6 +25,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/nacre"
@@ -51,7 +52,7 @@ func (h *testFeed) serve(t *testing.T) string {
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true})
 	namespaces, _ := namespace.New(clock.System{}, namespace.Options{Used: func() []string { return []string{"dev"} }})
 	configs, _ := config.New(clock.System{}, config.Options{})
-	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{Namespaces: namespaces, Configs: configs, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler)}, Feed: h.Feed, Draining: draining})
+	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{Ops: ops.New(ops.Deps{Configs: configs, Namespaces: namespaces}), ClientIP: (*fiber.Ctx).IP, Configs: configs, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler)}, Feed: h.Feed, Draining: draining})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

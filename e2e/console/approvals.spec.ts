@@ -31,7 +31,7 @@ test("a colleague comments on a line and approves, and the author publishes", as
   await accessible(page);
   await page.getByRole("dialog").getByRole("button", { name: "Require approval" }).click();
   await expect(page.locator("#toasts")).toContainText("Changes in Production now require approval.");
-  await expect(page.getByRole("row").filter({ hasText: "Production" })).toContainText("approval");
+  await expect(page.getByRole("row").filter({ has: page.getByRole("link", { name: "Production", exact: true }) })).toContainText("approval");
   await pictures(page, "namespaces");
 
   await within(browser, watch, server, { storageState: await server.signIn("alice", password) }, async (alice) => {

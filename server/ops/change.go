@@ -32,6 +32,9 @@ type Change struct {
 	Unhide bool
 
 	warning string // for the caller, if the change is made
+
+	known     []byte  // the content as the caller knows it
+	oldSchema *string // the attribute schema, if it changes while a rule uses it
 }
 
 // Removal returns the change that deletes a canary or, for "", a configuration.
@@ -92,13 +95,17 @@ func (o Configs) complete(ctx context.Context, c Caller, ch *Change) (known []by
 	if err := o.keepHidden(ctx, c, ch); err != nil {
 		return nil, err
 	}
+	if err := o.keepSchema(ctx, ch); err != nil {
+		return nil, err
+	}
+	ch.known = known
 	return known, o.d.Configs.Check(ch.PublishRequest)
 }
 
 // vet applies the validation rules and the approval policy to a complete change. `approved` assumes an approval.
 func (o Configs) vet(ctx context.Context, c Caller, ch *Change, approved bool) error {
 	if !ch.Remove {
-		if err := o.enforceRules(ctx, c, &ch.PublishRequest); err != nil {
+		if err := o.checkRules(ctx, c, ch); err != nil {
 			return err
 		}
 	}

@@ -37,7 +37,16 @@ func newRig(t *testing.T) *rig {
 	configs, configState := config.New(r.now, config.Options{})
 	users, userState := auth.New(r.now, auth.Options{PasswordCost: passwords.MinCost})
 	requests, requestState := review.New(r.now, review.Options{})
-	rules, ruleState := schema.New(r.now, schema.Options{})
+	rules, ruleState := schema.New(r.now, schema.Options{Contents: func(f func(*schema.Content) bool) {
+		configState.Each(func(k config.Key, it *config.Item) bool {
+			return it.Formal == nil || f(&schema.Content{Key: k, Type: it.Formal.Type, Text: it.Formal.Content})
+		})
+	}, Content: func(k config.Key) *schema.Content {
+		if it := configState.Get(k); it != nil && it.Formal != nil {
+			return &schema.Content{Key: k, Text: it.Formal.Content}
+		}
+		return nil
+	}})
 	namespaces, namespaceState := namespace.New(r.now, namespace.Options{})
 	r.Ops = New(Deps{Auth: true, Users: users, Configs: configs, Rules: rules, Namespaces: namespaces, Clock: r.now, Log: slog.New(slog.DiscardHandler)})
 	r.d.Requests = approval.New(approval.Config{Configs: configs, Requests: requests, Users: users, Clock: r.now, Validate: r.Configs.EnforceRules})

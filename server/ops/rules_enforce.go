@@ -1,32 +1,193 @@
 package ops
 
 import (
+	"bytes"
+	"cmp"
 	"context"
-	"strings"
+	"slices"
 
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/aescipher"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
 	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/domain/schema/check"
 )
 
-// enforceRules returns a fault if a publish breaks an enforced validation rule.
+// Rules are enforced on the real content, but explained with the content as the caller knows it. So no text, position
+// or number of findings depends on a secret.
+
+// quotes reports whether messages for the caller may depend on the secrets of a configuration. In the console they never
+// do, because revealing a secret is a separate, audited step.
+func (c Caller) quotes(k config.Key) bool { return c.from.Session == "" && c.reads(k) }
+
+// contentOf returns a publish as the rules see it, with the attributes that it keeps.
+func (o Rules) contentOf(r *config.PublishRequest) *schema.Content {
+	a, keep := r.Attributes, r.Keep&config.AllFields
+	if r.Gray != nil { // a canary has its own data key, and the configuration's other attributes
+		a, keep = config.Attributes{EncryptedDataKey: r.EncryptedDataKey}, config.AllFields&^config.FieldDataKey
+	}
+	if e := Configs(o).formal(r.Key); e != nil {
+		a.Copy(keep, &e.Attributes)
+	}
+	return &schema.Content{Key: r.Key, Type: a.Type, Text: r.Content, Schema: a.Get(config.FieldSchema), DataKey: a.EncryptedDataKey}
+}
+
+// shown returns a content as the caller knows it: with the given text, and with what the caller sees of its base.
+func (o Rules) shown(c Caller, whole *schema.Content, text []byte) *schema.Content {
+	out := *whole
+	out.Text = text
+	if k, ok := schema.BaseOf(whole.Key); ok && !c.quotes(k) {
+		base := Configs(o).current(k, "")
+		if out.Base = (&schema.Content{Key: k}); base.IsSecret() || !c.May(auth.View, auth.OfConfig(k)) {
+			out.Partial = true
+		} else if base.v != nil {
+			out.Base.Type, out.Base.Text = base.v.typ, base.Masked()
+		}
+	}
+	return &out
+}
+
+// refuse returns a fault if a content breaks an enforced rule. `known` is its text as the caller knows it.
+func (o Rules) refuse(ctx context.Context, c Caller, content *schema.Content, known []byte) error {
+	if c.quotes(content.Key) {
+		known = nil
+	} else if known == nil {
+		known = []byte(mask.Placeholder)
+	}
+	whole := *content
+	if whole.DataKey != "" && aescipher.Applies(whole.Key.DataID) {
+		if text, ok := aescipher.Decrypt(whole.DataKey, whole.Text); ok {
+			whole.Text, whole.DataKey = text, ""
+		}
+	}
+	if known == nil {
+		return o.d.Rules.Refuse(ctx, &whole, o.shown(c, &whole, whole.Text))
+	}
+	// Otherwise a list of unique items would confirm a guess that is added next to a placeholder.
+	whole.Repeats = !c.reads(whole.Key) && !bytes.Equal(known, content.Text)
+	return o.d.Rules.Refuse(ctx, &whole, o.shown(c, content, known))
+}
+
+// keepSchema keeps the attribute schema while an enforced rule uses it, unless a change has its own. A deleted
+// configuration counts like an existing one.
+func (o Configs) keepSchema(ctx context.Context, ch *Change) (err error) {
+	if ch.Gray != nil || o.d.Rules == nil || !slices.ContainsFunc(o.d.Rules.Rules(ch.Key), func(r *schema.Rule) bool { return r.OwnSchema && r.Enforced }) {
+		return nil
+	}
+	var before config.Attributes
+	if e := o.formal(ch.Key); e != nil {
+		before = e.Attributes
+	} else if before, err = o.d.Configs.Secrets.LastAttributes(ctx, ch.Key); err != nil {
+		return err
+	}
+	old := before.Get(config.FieldSchema)
+	if ch.Schema != nil && ch.Keep&config.FieldSchema == 0 {
+		if *ch.Schema != old {
+			ch.oldSchema = &old
+		}
+	} else if o.d.Rules.IsSchema(old) {
+		ch.Give(config.FieldSchema, old)
+	}
+	return nil
+}
+
+// checkRules returns a fault if a complete change breaks an enforced rule, or changes one without permission.
+func (o Configs) checkRules(ctx context.Context, c Caller, ch *Change) error {
+	if o.d.Rules == nil || len(o.d.Rules.Rules(ch.Key)) == 0 {
+		return nil
+	}
+	content, known := Rules(o).contentOf(&ch.PublishRequest), ch.known
+	if ch.From.v != nil {
+		known = ch.From.Masked()
+	}
+	if old := ch.oldSchema; old != nil && (o.d.Rules.IsSchema(*old) || o.d.Rules.IsSchema(content.Schema)) {
+		if err := mayJudge(c.denial, ch.Key); err != nil {
+			return err
+		}
+		if o.d.Rules.IsSchema(*old) && !c.IsAdmin() && Namespaces(o).isProtected(ch.Key.Namespace, func(string) bool { return true }) {
+			return protectedFault("the attribute schema of " + ch.Key.DataID)
+		}
+		if !o.d.Rules.IsSchema(content.Schema) { // the publish that removes a schema must still follow it
+			content.Schema = *old
+		}
+	}
+	return Rules(o).refuse(ctx, c, content, known)
+}
+
+// enforceRules is like checkRules for a stored content, of which the caller knows only the masked text.
 func (o Configs) enforceRules(ctx context.Context, c Caller, r *config.PublishRequest) error {
 	if o.d.Rules == nil || len(o.d.Rules.Rules(r.Key)) == 0 {
 		return nil
 	}
-	a, content := r.Attributes, &schema.Content{Key: r.Key, Text: r.Content, HidesLines: !c.reads(r.Key)}
-	keep := r.Keep
-	if r.Gray != nil { // a canary inherits the configuration's other attributes
-		content.Gray, keep = r.Gray.Name, config.AllFields
+	content := Rules(o).contentOf(r)
+	whole, err := o.d.Configs.Secrets.HidesVersions(ctx, r.Key)
+	if err != nil {
+		return err
 	}
-	if e := o.formal(r.Key); e != nil {
-		a.Copy(keep&config.AllFields, &e.Attributes)
+	v := &stored{secrets: &o.d.Configs.Secrets, key: r.Key, typ: content.Type, text: r.Content, whole: whole || r.IsSecret()}
+	if r.Gray != nil {
+		v.gray = r.Gray.Name
 	}
-	content.Type, content.Schema = a.Type, a.Get(config.FieldSchema)
-	content.Encrypted = a.EncryptedDataKey != "" && strings.HasPrefix(r.Key.DataID, "cipher-")
-	return o.d.Rules.Refuse(ctx, content)
+	return Rules(o).refuse(ctx, c, content, Content{v}.Masked())
 }
 
-// EnforceRules is for requests that are published later than they were checked; see approval.Config.Validate.
+// EnforceRules is for requests that are published later than they were checked; see approval.Config.Validate. Its
+// fault may be shown to anybody.
 func (o Configs) EnforceRules(ctx context.Context, r *config.PublishRequest) error {
 	return o.enforceRules(ctx, Caller{}, r)
+}
+
+// edits reports whether the caller may view or change a configuration.
+func (c Caller) edits(k config.Key) bool {
+	return c.May(auth.View, auth.OfConfig(k)) || c.May(auth.Write, auth.OfConfig(k))
+}
+
+// Check returns the rule violations in a typed content. `own` replaces the attribute schema unless it is "".
+// Placeholders satisfy every condition, unless the caller may read their secrets and isn't in the console.
+func (o Rules) Check(ctx context.Context, c Caller, k config.Key, typ, own string, text []byte) ([]schema.Finding, error) {
+	if !c.edits(k) {
+		return nil, cmp.Or(c.allow(auth.Read, auth.OfConfig(k)), error(errLogin))
+	}
+	ch := Change{PublishRequest: config.PublishRequest{Key: k, Content: text, Keep: config.AllFields}}
+	ch.Give(config.FieldType, typ)
+	if filled := ch; c.quotes(k) && mask.Has(text) {
+		if _, err := Configs(o).fillSecrets(ctx, c, &filled); err == nil {
+			text = filled.Content
+		} else if fault.CodeOf(err) != mask.CodeHidden {
+			return nil, err
+		}
+	}
+	content := o.contentOf(&ch.PublishRequest)
+	content.Schema = cmp.Or(own, content.Schema)
+	return o.d.Rules.Find(ctx, o.shown(c, content, text))
+}
+
+// Apply reports whether any rule applies to a configuration that the caller may view or change.
+func (o Rules) Apply(c Caller, k config.Key) bool { return c.edits(k) && len(o.d.Rules.Rules(k)) > 0 }
+
+// SchemaOf returns the attribute schema of a configuration that the caller may view or change, otherwise "".
+func (o Rules) SchemaOf(c Caller, k config.Key) string {
+	if e := Configs(o).formal(k); e != nil && c.edits(k) {
+		return e.Get(config.FieldSchema)
+	}
+	return ""
+}
+
+// Complete returns suggestions for the end of a typed text; see schema.Service.Complete.
+func (o Rules) Complete(ctx context.Context, c Caller, k config.Key, t format.Type, text string) (options []check.Option, typed string) {
+	if !c.edits(k) {
+		return nil, ""
+	}
+	return o.d.Rules.Complete(ctx, k, o.SchemaOf(c, k), t, text)
+}
+
+// Describe describes a key in a typed text; see schema.Service.Describe.
+func (o Rules) Describe(ctx context.Context, c Caller, k config.Key, t format.Type, text string, offset int) (path string, a check.About, ok bool) {
+	if !c.edits(k) {
+		return "", a, false
+	}
+	return o.d.Rules.Describe(ctx, k, o.SchemaOf(c, k), t, text, offset)
 }

@@ -52,7 +52,7 @@ var Domains = []Domain{
 	{New: state(schema.NewState), Tables: tables(ruleTable), Touches: schema.Touches, Backup: []string{"rule"}},
 	{New: state(apitoken.NewState), Tables: tables(tokenTable), Touches: apitoken.Touches, Backup: []string{"apiToken"}},
 	{New: state(twofactor.NewState), Tables: tables(factorTable), Touches: twofactor.Touches, Backup: []string{"twoFactor", "twoFactorPolicy"}},
-	{New: state(review.NewState), Tables: tables(ReviewTable), Touches: review.Touches, Backup: []string{"approval"}, NotBackedUp: "requests"},
+	{New: state(review.NewState), Tables: tables(ReviewTable), Touches: review.Touches, Backup: []string{"approval", "production"}, NotBackedUp: "requests"},
 }
 
 // InOrder returns a server's states in the order of Domains. It panics unless there is exactly one of each domain.

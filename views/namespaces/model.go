@@ -28,6 +28,8 @@ type Row struct {
 	Default     bool
 	Created     components.Moment
 	ConfigsHref string
+	// Production is the form that marks the default namespace, nil for others and for users who aren't administrators.
+	Production *components.Confirm
 	// EditHref is "" if the user can't edit the namespace.
 	EditHref, EditLabel string
 	Remove              *components.Confirm
@@ -53,7 +55,9 @@ type EditForm struct {
 	Texts  *Texts
 	Title  string
 	Crumbs []components.Crumb
-	Form   Form
+	// Production is the dialog that marks the namespace as production or not.
+	Production *components.Confirm
+	Form       Form
 	// Approval is the dialog that sets whether configuration changes require approval.
 	Approval       *components.Confirm
 	ApprovalManual components.Tab

@@ -9,6 +9,10 @@ type Texts struct {
 	Name, ID, Configs, Created, Actions string
 	New, NewTitle, NewButton            string
 	NameHint, IDHint                    string
+	Production, ProductionText          string
+	ProductionOn, ProductionOff         string
+	ProductionOnTitle                   string // name
+	ProductionOffTitle                  string // name
 	NameBad, IDBad, IDTaken             string
 	TooMany                             string // maximum number of namespaces
 	Default, DefaultDesc                string
@@ -39,10 +43,13 @@ var english = Texts{
 	Title: "Namespaces", Lead: "Isolate the configurations and services of environments or teams.",
 	Name: "Name", ID: "ID", Configs: "Configurations", Created: "Created", Actions: "Actions",
 	New: "New namespace", NewTitle: "New namespace", NewButton: "Create namespace",
-	NameHint: "Namespaces with “prod” in their name are protected: changes require confirmation.",
-	IDHint:   "Used by applications and cannot be changed later. Up to 64 letters, digits, _ and -. Generated if empty.",
-	NameBad:  "Enter 1 to 256 characters, without @ # $ % ^ & *.",
-	IDBad:    "Enter up to 64 letters, digits, _ and -.", IDTaken: "This ID is already in use.",
+	Production: "Production", ProductionOn: "Mark as production", ProductionOff: "Remove production mark",
+	ProductionOnTitle: "Mark %s as production?", ProductionOffTitle: "Remove the production mark of %s?",
+	ProductionText: "In production, changes require confirmation, and only administrators can weaken validation rules.",
+	NameHint:       "A name with “prod” marks the namespace as production by default.",
+	IDHint:         "Used by applications and cannot be changed later. Up to 64 letters, digits, _ and -. Generated if empty.",
+	NameBad:        "Enter 1 to 256 characters, without @ # $ % ^ & *.",
+	IDBad:          "Enter up to 64 letters, digits, _ and -.", IDTaken: "This ID is already in use.",
 	TooMany: "Limit reached: %s namespaces. Raise the setting max-namespaces to add more.",
 	Default: "default", DefaultDesc: "Used by applications that do not set a namespace. Cannot be deleted.",
 	EditTitle: "Edit %s",
@@ -64,10 +71,13 @@ var chinese = Texts{
 	Title: "命名空间", Lead: "隔离不同环境或团队的配置和服务。",
 	Name: "名称", ID: "命名空间 ID", Configs: "配置数", Created: "创建时间", Actions: "操作",
 	New: "新建命名空间", NewTitle: "新建命名空间", NewButton: "新建命名空间",
-	NameHint: "名称中含有 prod 或“生产”的命名空间受保护，修改时需要确认。",
-	IDHint:   "供应用使用，创建后不能修改。最多 64 个字母、数字、_ 和 -，留空则自动生成。",
-	NameBad:  "请输入 1 到 256 个字符，不能包含 @ # $ % ^ & *。",
-	IDBad:    "请输入最多 64 个字母、数字、_ 和 -。", IDTaken: "该 ID 已被使用。",
+	Production: "生产环境", ProductionOn: "标记为生产环境", ProductionOff: "取消生产环境标记",
+	ProductionOnTitle: "将 %s 标记为生产环境？", ProductionOffTitle: "取消 %s 的生产环境标记？",
+	ProductionText: "在生产环境中，修改时需要确认，且只有管理员可以放宽校验规则。",
+	NameHint:       "名称中含有 prod 或“生产”的命名空间默认为生产环境。",
+	IDHint:         "供应用使用，创建后不能修改。最多 64 个字母、数字、_ 和 -，留空则自动生成。",
+	NameBad:        "请输入 1 到 256 个字符，不能包含 @ # $ % ^ & *。",
+	IDBad:          "请输入最多 64 个字母、数字、_ 和 -。", IDTaken: "该 ID 已被使用。",
 	TooMany: "已达到上限：%s 个命名空间。如需更多，请提高设置项 max-namespaces。",
 	Default: "默认", DefaultDesc: "未指定命名空间的应用使用它，不能删除。",
 	EditTitle: "编辑 %s",

@@ -57,3 +57,31 @@ func TestRulesFollowPermissions(t *testing.T) {
 		t.Errorf("validation for another namespace: %d %s", status, answer)
 	}
 }
+
+func TestMissingFieldsKeepProductionAndEnforcement(t *testing.T) {
+	t.Parallel()
+	s, _, _ := startWithDevUser(t)
+	const dev, rule = "/nacre/v1/namespaces/dev", `{"namespaces":["dev"],"dataId":"*","schema":"{}"`
+	for _, tt := range []struct {
+		user, method, target, body string
+		status                     int
+		has                        string
+	}{
+		{"nacos", "POST", "/nacre/v1/namespaces", `{"id":"dev","name":"a","production":true}`, 200, `"production":true`},
+		{"nacos", "PUT", dev, `{"name":"b"}`, 200, `"production":true`},
+		{"nacos", "PUT", "/nacos/v1/console/namespaces", "namespace=dev&namespaceShowName=c", 200, "true"},
+		{"dev", "PUT", dev, `{"production":false}`, 403, ""},
+		{"dev", "GET", dev, "", 200, `"production":true`},
+		{"nacos", "PUT", "/nacre/v1/namespaces/public", `{"production":true}`, 200, `"production":true`},
+		{"dev", "PUT", "/nacre/v1/schemas/r", rule + `,"enforced":true}`, 200, ""},
+		{"nacos", "PUT", "/nacre/v1/schemas/r", rule + `}`, 200, `"enforced":true`},
+		{"nacos", "PUT", "/nacre/v1/schemas/r", rule + `,"enforce":false}`, 400, ""},
+		{"dev", "PUT", "/nacre/v1/schemas/r", rule + `,"enforced":false}`, 403, "protected namespace"},
+		{"nacos", "PUT", dev, `{"production":false}`, 200, `"name":"c"`},
+		{"dev", "PUT", "/nacre/v1/schemas/r", rule + `,"enforced":false}`, 200, `"enforced":false`},
+	} {
+		if status, answer := send(t, s, loginOf(tt.user), tt.method, tt.target, tt.body); status != tt.status || !strings.Contains(answer, tt.has) {
+			t.Errorf("%s %s %s %s: %d %s", tt.user, tt.method, tt.target, tt.body, status, answer)
+		}
+	}
+}

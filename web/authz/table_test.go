@@ -155,7 +155,7 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 		method, target, _ := strings.Cut(fill.Replace(one.request), " ")
 		for _, user := range []string{"stranger", "reader", "writer"} { // writer last: it may delete what the others need
 			status, body := send(t, s, loginOf(user), method, target, one.form)
-			if strings.Contains(body, secret) || strings.Contains(body, "prod") {
+			if strings.Contains(body, secret) || strings.Contains(strings.ReplaceAll(body, `"production":`, ""), "prod") {
 				t.Errorf("%s shows the %s another namespace: %.300s", one.request, user, body)
 			}
 			refused := status == http.StatusForbidden || status == http.StatusUnauthorized

@@ -4,7 +4,8 @@ import "regexp"
 
 var production = regexp.MustCompile(`(?i)(^|[^a-z])(prod|production|prd)([^a-z]|$)|生产`)
 
-// IsProduction reports whether the ID or the name of a namespace looks like production.
+// IsProduction reports whether the ID or the name of a namespace looks like production. That is only the default
+// for namespaces that no administrator has marked.
 func IsProduction(id, name string) bool {
 	return production.MatchString(id) || production.MatchString(name)
 }

@@ -1,6 +1,7 @@
 package namespace
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -158,13 +159,13 @@ func checkNew(id, name, desc string) error {
 	return nil
 }
 
+// CheckUpdate returns the Invalid fault that Update would return, or nil.
+func CheckUpdate(id, name, desc string) error { return cmp.Or(checkID(id), checkTexts(name, desc)) }
+
 // Update changes the name and description of a namespace. If the namespace is in use but was never created,
 // Update creates it. For an unknown namespace it returns false without an error.
 func (s *Service) Update(ctx context.Context, by Actor, id, name, desc string) (existed bool, err error) {
-	if err := checkID(id); err != nil {
-		return false, err
-	}
-	if err := checkTexts(name, desc); err != nil {
+	if err := CheckUpdate(id, name, desc); err != nil {
 		return false, err
 	}
 	if !s.Created(id) && s.Exists(id) {

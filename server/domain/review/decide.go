@@ -20,6 +20,8 @@ const (
 )
 
 var messages = journal.Messages{
+	KindProduction: &reviewpb.Production{},
+
 	KindOpen:    &reviewpb.Open{},
 	KindAct:     &reviewpb.Act{},
 	KindPolicy:  &reviewpb.Policy{},
@@ -49,6 +51,8 @@ func Touches(cmd journal.Command) ([]string, error) {
 		return names, nil
 	case *reviewpb.Seal:
 		return []string{contentRow(m.Id)}, nil
+	case *reviewpb.Production:
+		return []string{rowProduction + m.Namespace}, nil
 	case *reviewpb.Reserve:
 		return []string{rowLast}, nil
 	}
@@ -95,6 +99,8 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 			return Outcome{}, nil, nil
 		}
 		return Outcome{}, s.apply(name, contentOf(m.Content, m.ContentKey), m.Content), nil
+	case *reviewpb.Production:
+		return Outcome{}, s.apply(rowProduction+m.Namespace, &Row{Production: &m.Production}, nil), nil
 	case *reviewpb.Reserve:
 		if m.Last <= s.last() {
 			return Outcome{}, nil, nil

@@ -11,7 +11,7 @@ import (
 )
 
 // Owns implements journal.Domain.
-func (*State) Owns(kind journal.Kind) bool { return kind >= KindOpen && kind <= KindReserve }
+func (*State) Owns(kind journal.Kind) bool { return messages[kind] != nil }
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
@@ -102,6 +102,12 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 		return journal.AuditRecord{Action: "request." + action, User: by.GetUser(), IP: by.GetIp(), Name: strconv.FormatUint(id, 10)}
 	}
 	switch m := m.(type) {
+	case *reviewpb.Production:
+		action := "namespace.productionOff"
+		if m.Production {
+			action = "namespace.productionOn"
+		}
+		return []journal.AuditRecord{{Action: action, User: m.User, IP: m.Ip, Namespace: m.Namespace}}
 	case *reviewpb.Open:
 		r := record(ActOpen, m.Actor, 0)
 		if r.Namespace = m.Namespace; out.Request != nil {

@@ -139,6 +139,8 @@ type Row struct {
 	Content *Content `json:"content,omitzero"`
 	Policy  *Policy  `json:"policy,omitzero"`
 	Last    uint64   `json:"last,omitzero"`
+	// Production is the mark of a namespace.
+	Production *bool `json:"production,omitzero"`
 }
 
 // PolicyNamespace returns the namespace of a policy row. ok is false for other rows.

@@ -56,12 +56,19 @@ func (r *Rule) Equal(o *Rule) bool {
 
 // Matches reports whether the rule applies to a configuration.
 func (r *Rule) Matches(k resource.ConfigKey) bool {
-	return matches(r.DataID, k.DataID) && matches(r.Group, k.Group) &&
-		slices.ContainsFunc(r.Namespaces, func(p string) bool { return matches(p, k.Namespace) })
+	return Matches(r.DataID, k.DataID) && Matches(r.Group, k.Group) &&
+		slices.ContainsFunc(r.Namespaces, func(p string) bool { return Matches(p, k.Namespace) })
 }
 
-// matches reports whether a pattern matches the whole text. The wildcard * matches any text.
-func matches(pattern, text string) bool {
+// Keeps reports whether r is sure to refuse all that `before` refuses in a namespace or pattern. r may be nil.
+func (r *Rule) Keeps(before *Rule, namespace string) bool {
+	// A pattern that matches the text of another one matches all that the other one does.
+	return r != nil && r.Schema == before.Schema && r.OwnSchema == before.OwnSchema && (r.Enforced || !before.Enforced) &&
+		r.Matches(resource.ConfigKey{Namespace: namespace, Group: before.Group, DataID: before.DataID})
+}
+
+// Matches reports whether a pattern matches the whole text. The wildcard * matches any text.
+func Matches(pattern, text string) bool {
 	first, rest, wild := strings.Cut(pattern, "*")
 	if !wild {
 		return pattern == text
@@ -178,6 +185,14 @@ func Touches(cmd journal.Command) ([]string, error) {
 // CodeChanged means that another user has changed the rule.
 const CodeChanged fault.Code = "ruleChanged"
 
+// ChangedFault returns the fault for a rule that doesn't have the expected version.
+func ChangedFault(name string, expected uint64) *fault.Error {
+	if expected == 0 {
+		return fault.New(fault.Conflict, "validation rule %s already exists", name).WithCode(CodeChanged)
+	}
+	return fault.New(fault.Conflict, "validation rule %s was changed or deleted by another user", name).WithCode(CodeChanged)
+}
+
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	m, err := messages.Decode(cmd)
@@ -192,11 +207,7 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 			version = before.Version
 		}
 		if m.IfVersion != nil && *m.IfVersion != version {
-			text := "validation rule %s already exists"
-			if *m.IfVersion != 0 {
-				text = "validation rule %s was changed or deleted by another user"
-			}
-			return Outcome{Fault: fault.New(fault.Conflict, text, r.GetName()).WithCode(CodeChanged)}, nil, nil
+			return Outcome{Fault: ChangedFault(r.GetName(), *m.IfVersion)}, nil, nil
 		}
 		after := &Rule{
 			Name: r.GetName(), Desc: r.GetDesc(), Namespaces: r.GetNamespaces(), Group: r.GetGroup(), DataID: r.GetDataId(), Schema: r.GetSchema(),

@@ -8,7 +8,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
@@ -24,6 +23,8 @@ func service(contents ...*Content) *Service {
 	s.Use(journaltest.New(state))
 	return s
 }
+
+func unmasked(*Content) *Content { return nil }
 
 func key(text string) resource.ConfigKey {
 	p := strings.Split(text, "/")
@@ -41,7 +42,7 @@ func TestRuleMatches(t *testing.T) {
 		}
 	}
 	for pattern, want := range map[string]bool{"aXbXa": true, "a*a": true, "*b*": true, "a*b*b*a": false, "*": true, "a*Xa": true, "aX*Xba": false, "": false} {
-		if matches(pattern, "aXbXa") != want {
+		if Matches(pattern, "aXbXa") != want {
 			t.Errorf("%s: %v", pattern, !want)
 		}
 	}
@@ -52,12 +53,12 @@ func TestScanResumesFromCursor(t *testing.T) {
 	for i := range 250 {
 		contents = append(contents, &Content{Key: key(fmt.Sprintf("dev/g/%03d.yml", 249-i)), Text: fmt.Appendf(nil, "port: %d", i%2)})
 	}
-	contents = append(contents, &Content{Key: key("dev/g/cipher-a.yml"), Encrypted: true}, &Content{Key: key("prod/g/a.yml"), Text: []byte("port: x")})
+	contents = append(contents, &Content{Key: key("dev/g/cipher-a.yml"), DataKey: "k", Text: []byte("c2VjcmV0")}, &Content{Key: key("prod/g/a.yml"), Text: []byte("port: x")})
 	s := service(contents...)
 	r := Rule{Name: "a", Namespaces: []string{"dev"}, Group: "*", DataID: "*", Schema: `{"properties":{"port":{"minimum":1}}}`}
 	checked, broken, next, rounds := 0, 0, "", 0
 	for {
-		out, err := s.Scan(t.Context(), r, next, 0) // no time budget, so the scan stops early
+		out, err := s.Scan(t.Context(), r, next, 0, unmasked) // no time budget, so the scan stops early
 		if err != nil || out.Matching != 250 || out.Checked > 250 {
 			t.Fatalf("%+v %v", out, err)
 		}
@@ -69,7 +70,7 @@ func TestScanResumesFromCursor(t *testing.T) {
 	if checked != 250 || broken != 125 || rounds < 2 {
 		t.Errorf("%d checked, %d broken, in %d rounds", checked, broken, rounds)
 	}
-	whole, err := s.Scan(t.Context(), r, "", time.Minute)
+	whole, err := s.Scan(t.Context(), r, "", time.Minute, unmasked)
 	if err != nil || whole.Broken != 125 || len(whole.First) != maxBreaches || whole.First[0].Key.DataID != "001.yml" || whole.Next != "" {
 		t.Errorf("%d broken, %d listed, %v", whole.Broken, len(whole.First), err)
 	}
@@ -84,7 +85,7 @@ func TestRulesAreReplacedAndCombined(t *testing.T) {
 		}
 	}
 	c := &Content{Key: key("dev/g/a.properties"), Text: []byte("port=0\nhost=x\n")}
-	refused := func() string { return fault.TextOf(s.Refuse(ctx, c)) }
+	refused := func() string { return fault.TextOf(s.Refuse(ctx, c, c)) }
 	save("port", `{"properties":{"port":{"type":"integer","minimum":1}}}`, true)
 	save("host", `{"properties":{"host":{"minLength":2}}}`, false)
 	if got := refused(); got != "a.properties breaks the validation rule port: line 1, port: must be at least 1" {
@@ -94,7 +95,7 @@ func TestRulesAreReplacedAndCombined(t *testing.T) {
 		t.Errorf("%v %v", found, err)
 	}
 	save("port", `{"properties":{"port":{"type":"integer"}}}`, true)
-	if err := s.Refuse(ctx, c); err != nil {
+	if err := s.Refuse(ctx, c, c); err != nil {
 		t.Error(err)
 	}
 	save("host", `{"properties":{"host":{"minLength":2}}}`, true)
@@ -116,7 +117,8 @@ func TestFileForProfileInheritsRequiredKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, valid := range map[string]bool{"eu/g/app-dev.yml": true, "eu/g/app-eu.yml": true, "eu/g/app.yml": false, "eu/g/app-server.yml": false, "us/g/app-dev.yml": false} {
-		if err := s.Refuse(t.Context(), &Content{Key: key(name), Text: []byte("db: {user: a}\n")}); (err == nil) != valid {
+		c := &Content{Key: key(name), Text: []byte("db: {user: a}\n")}
+		if err := s.Refuse(t.Context(), c, c); (err == nil) != valid {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -142,33 +144,10 @@ func BenchmarkRefuse(b *testing.B) {
 			c := &Content{Key: key("dev/g/" + dataID), Type: "yaml", Text: []byte(content)}
 			b.ReportAllocs()
 			for b.Loop() {
-				if err := s.Refuse(b.Context(), c); err != nil {
+				if err := s.Refuse(b.Context(), c, c); err != nil {
 					b.Fatal(err)
 				}
 			}
 		})
-	}
-}
-
-func TestHideLinesHidesSizeOfSecrets(t *testing.T) {
-	s := service()
-	r := Rule{Name: "r", Namespaces: []string{"*"}, Group: "*", DataID: "*", Schema: `{"required": ["name"], "properties": {"db": {"properties": {"port": {"type": "integer"}}}}}`, Enforced: true}
-	if _, err := s.Save(t.Context(), Actor{}, r, nil); err != nil {
-		t.Fatal(err)
-	}
-	c := &Content{Key: key("public/g/a.yml"), Text: []byte("db:\n  key: |\n    1\n    2\n    3\n  port: x\n")}
-	found, err := s.Find(t.Context(), c)
-	if err != nil || len(found) != 2 {
-		t.Fatal(found, err)
-	}
-	HideLines(found, format.YAML, []byte("db:\n  key: ((hidden))\n  port: x\n"))
-	for _, f := range found {
-		if want := map[string]int{"": 1, "db.port": 3}[f.Path]; f.Line != want || f.Column != 1 {
-			t.Errorf("%q is at line %d, column %d, not %d", f.Path, f.Line, f.Column, want)
-		}
-	}
-	c.HidesLines = true
-	if err := s.Refuse(t.Context(), c); err == nil || strings.Contains(err.Error(), "line") {
-		t.Errorf("refused with %v", err)
 	}
 }

@@ -1,8 +1,10 @@
 package schema
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -24,24 +26,57 @@ type Content struct {
 	Text []byte
 	// Schema is the configuration's schema attribute.
 	Schema string
-	// Encrypted means that the client has encrypted the content. It is then not validated.
-	Encrypted bool
-	// HidesLines omits line numbers from the fault that Refuse returns. They would reveal how many lines a hidden
-	// secret has.
-	HidesLines bool
+	// DataKey is the key with which the client claims to have encrypted the content.
+	DataKey string
+	// Base, if set, replaces the stored content of BaseOf(Key). Partial means that its keys are unknown, so that no key
+	// counts as missing.
+	Base    *Content
+	Partial bool
+	// Repeats leaves the condition uniqueItems to the content that is shown; see Service.Refuse.
+	Repeats bool
+}
+
+// ciphertext matches Base64 and hexadecimal text, which has no keys with values in any format.
+var ciphertext = regexp.MustCompile(`^\s*[\w+/.()\r\n-]+=*\s*$`)
+
+// isOpaque reports whether a content can't be validated, because the client has encrypted it. Clients recognize
+// encrypted configurations by their names.
+func (c *Content) isOpaque() bool {
+	return c.DataKey != "" && strings.HasPrefix(c.Key.DataID, "cipher-") && ciphertext.Match(c.Text)
 }
 
 func (c *Content) format() format.Type { return format.TypeOf(c.Type, c.Key.DataID, c.Text) }
 
-// inherited returns the content that Spring loads before a file for a profile, such as app.yml for app-dev.yml, if
-// that exists and is valid.
-func (s *Service) inherited(k resource.ConfigKey) []*format.Document {
-	stem, profile := format.SplitProfile(k.DataID, []string{k.Namespace})
-	if profile == "" || s.opts.Content == nil {
-		return nil
+// formats returns the formats in which applications may read a content. The first `sure` of them are named by its type
+// or extension; the others are guesses.
+func (c *Content) formats() (all []format.Type, sure int) {
+	all = []format.Type{c.format()}
+	if t, ok := format.Named("", c.Key.DataID); ok && t != format.Text {
+		all = slices.Compact(append(all, t))
+		return all, len(all)
 	}
+	for _, t := range []format.Type{format.Detect("", c.Text), format.YAML} {
+		if t.HasTree() && !slices.Contains(all, t) {
+			all = append(all, t)
+		}
+	}
+	return all, 1
+}
+
+// BaseOf returns the configuration that Spring loads before a file for a profile, such as app.yml for app-dev.yml.
+func BaseOf(k resource.ConfigKey) (base resource.ConfigKey, ok bool) {
+	stem, profile := format.SplitProfile(k.DataID, []string{k.Namespace})
 	k.DataID = stem
-	if c := s.opts.Content(k); c != nil && c.format().HasProfiles() {
+	return k, profile != ""
+}
+
+// inherited returns the content of BaseOf, if that exists and is valid.
+func (s *Service) inherited(of *Content) []*format.Document {
+	c := of.Base
+	if k, ok := BaseOf(of.Key); ok && c == nil && s.opts.Content != nil {
+		c = s.opts.Content(k)
+	}
+	if c != nil && !c.isOpaque() && c.format().HasProfiles() {
 		if doc, err := format.Parse(c.format(), c.Text); err == nil {
 			return []*format.Document{doc}
 		}
@@ -64,26 +99,6 @@ func (f Finding) String() string {
 	return place + ": " + f.Text
 }
 
-// HideLines maps the line numbers of findings to the lines of `shown`, the masked form of the same content, and
-// removes the column numbers. The original positions would reveal the size of secrets.
-func HideLines(found []Finding, t format.Type, shown []byte) {
-	pairs, _ := format.Settings(t, shown)
-	for i := range found {
-		f := &found[i]
-		path := f.Path
-		if t.HasProfiles() {
-			path = format.Canonical(path)
-		}
-		f.Line, f.Column, f.EndColumn = 1, 1, 1
-		for _, p := range pairs {
-			if rest, ok := strings.CutPrefix(p.Name, path); ok && path != "" && (rest == "" || rest[0] == '.' || rest[0] == '[') {
-				f.Line = p.Line
-				break
-			}
-		}
-	}
-}
-
 // Rules returns the rules that apply to a configuration, sorted by name.
 func (s *Service) Rules(k resource.ConfigKey) (all []*Rule) {
 	for _, r := range s.matching(k) {
@@ -95,8 +110,15 @@ func (s *Service) Rules(k resource.ConfigKey) (all []*Rule) {
 // Find returns the rule violations in a content. They are errors if the rule is enforced, otherwise warnings. It
 // returns a Limited fault if it times out waiting for other validations.
 func (s *Service) Find(ctx context.Context, c *Content) ([]Finding, error) {
-	rules := s.matching(c.Key)
-	if len(rules) == 0 || c.Encrypted {
+	return s.findShown(ctx, c, s.matching(c.Key))
+}
+
+// hiddenText is a content that is secret as a whole.
+const hiddenText = "((hidden))"
+
+// findShown is like find for a content that may be hidden completely.
+func (s *Service) findShown(ctx context.Context, c *Content, rules []active) ([]Finding, error) {
+	if string(bytes.TrimSpace(c.Text)) == hiddenText {
 		return nil, nil
 	}
 	return s.find(ctx, c, rules)
@@ -112,20 +134,43 @@ const (
 )
 
 func (s *Service) find(ctx context.Context, c *Content, rules []active) (all []Finding, err error) {
+	if len(rules) == 0 || c.isOpaque() {
+		return nil, nil
+	}
 	if len(c.Text) >= unlimitedSize {
 		if err := s.large.Acquire(ctx, 1); err != nil {
 			return nil, fault.New(fault.Limited, "too many large contents are being validated; try again in a moment")
 		}
 		defer s.large.Release(1)
 	}
+	formats, sure := c.formats()
+	for i, t := range formats {
+		found, err := s.findAs(ctx, c, t, rules)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.DeleteFunc(found, func(f Finding) bool {
+			aboutKeys := f.Path == "" || slices.Contains(keyCodes, f.Code)
+			return i >= sure && aboutKeys || c.Partial && f.Code == "schemaMissing" || c.Repeats && f.Code == codeEqual ||
+				slices.ContainsFunc(all, func(x Finding) bool { return x.Rule == f.Rule && x.String() == f.String() })
+		})...)
+	}
+	return all, nil
+}
+
+// keyCodes are the problems that a content has merely because it is read in the wrong format.
+var keyCodes = []string{"schemaMissing", "schemaTogether", "schemaUnknown", "schemaSimilar", "schemaKeyName", "schemaFewKeys"}
+
+const codeEqual = "schemaEqual"
+
+func (s *Service) findAs(ctx context.Context, c *Content, t format.Type, rules []active) (all []Finding, err error) {
 	var doc *format.Document
-	t := c.format()
 	if t.HasTree() {
 		doc, err = format.Parse(t, c.Text)
 	}
 	var inherited []*format.Document
 	if t.HasProfiles() {
-		inherited = s.inherited(c.Key)
+		inherited = s.inherited(c)
 	}
 	for _, r := range rules {
 		compiled := r.schema()
@@ -185,25 +230,39 @@ func (s *Service) ownSchema(text string) *check.Schema {
 	return compiled
 }
 
-// Refuse returns an Invalid fault with CodeBroken if a content breaks an enforced rule.
-func (s *Service) Refuse(ctx context.Context, c *Content) error {
+// IsSchema reports whether the attribute schema of a configuration is a JSON Schema.
+func (s *Service) IsSchema(text string) bool { return s.ownSchema(text) != nil }
+
+// hiddenReason stands for findings that can't be shown.
+const hiddenReason = "the reason involves hidden content; ask a user who can read the secrets, or reveal them"
+
+// Refuse returns an Invalid fault with CodeBroken if a content breaks an enforced rule. The text of the fault depends
+// only on `shown`, the same content as the caller knows it.
+func (s *Service) Refuse(ctx context.Context, c, shown *Content) error {
 	rules := slices.DeleteFunc(s.matching(c.Key), func(r active) bool { return !r.Enforced })
-	if len(rules) == 0 || c.Encrypted {
-		return nil
-	}
 	found, err := s.find(ctx, c, rules)
-	if len(found) == 0 {
+	broken := len(found) > 0
+	if err != nil || !broken && !c.Repeats {
 		return err
+	}
+	if found, err = s.findShown(ctx, shown, rules); err != nil {
+		return err
+	}
+	switch {
+	case !broken && !slices.ContainsFunc(found, func(f Finding) bool { return f.Code == codeEqual }):
+		return nil
+	case len(found) == 0:
+		var names []string
+		for _, r := range rules {
+			names = append(names, r.Name)
+		}
+		return fault.New(fault.Invalid, "%s breaks the validation rule %s: %s", c.Key.DataID, strings.Join(names, " or "), hiddenReason).WithCode(CodeBroken)
 	}
 	more := ""
 	if n := len(found) - 1; n > 0 {
 		more = fmt.Sprintf(" (and %d more)", n)
 	}
-	first := found[0].String()
-	if c.HidesLines {
-		first = strings.TrimPrefix(found[0].Path+": ", ": ") + found[0].Text
-	}
-	return fault.New(fault.Invalid, "%s breaks the validation rule %s: %s%s", c.Key.DataID, found[0].Rule.Name, first, more).WithCode(CodeBroken)
+	return fault.New(fault.Invalid, "%s breaks the validation rule %s: %s%s", c.Key.DataID, found[0].Rule.Name, found[0], more).WithCode(CodeBroken)
 }
 
 // Complete returns suggestions for the key or value at the end of text, from all rules that apply to a
@@ -281,8 +340,9 @@ type Breach struct {
 const maxBreaches = 100
 
 // Scan validates the existing contents that a rule applies to. The rule need not have been saved. Scan stops at the
-// time limit; to continue, pass the previous Report.Next as `from`.
-func (s *Service) Scan(ctx context.Context, r Rule, from string, limit time.Duration) (Report, error) {
+// time limit; to continue, pass the previous Report.Next as `from`. If `shown` returns another form of a content, the
+// report describes that one.
+func (s *Service) Scan(ctx context.Context, r Rule, from string, limit time.Duration, shown func(*Content) *Content) (Report, error) {
 	if err := r.Check(); err != nil {
 		return Report{}, err
 	}
@@ -291,7 +351,7 @@ func (s *Service) Scan(ctx context.Context, r Rule, from string, limit time.Dura
 	var keys []string
 	contents := make(map[string]*Content)
 	s.opts.Contents(func(c *Content) bool {
-		if r.Matches(c.Key) && !c.Encrypted {
+		if r.Matches(c.Key) && !c.isOpaque() {
 			id := strings.Join([]string{c.Key.Namespace, c.Key.Group, c.Key.DataID, c.Gray}, "\x00")
 			keys, contents[id] = append(keys, id), c
 		}
@@ -320,6 +380,14 @@ func (s *Service) Scan(ctx context.Context, r Rule, from string, limit time.Dura
 		}
 		if out.Broken++; len(out.First) < maxBreaches {
 			c := contents[id]
+			if other := shown(c); other != nil {
+				if found, err = s.findShown(ctx, other, one.sorted()); err != nil {
+					return out, err
+				}
+				if len(found) == 0 {
+					found = []Finding{{&r, general("%s", hiddenReason)[0]}}
+				}
+			}
 			out.First = append(out.First, Breach{c.Key, c.Gray, found[0], len(found)})
 		}
 	}

@@ -50,10 +50,12 @@ const (
 	Factors   Kind = "twoFactor"
 	// FactorPolicies is the two-factor policy, which says which users must have a second factor.
 	FactorPolicies Kind = "twoFactorPolicy"
+	// Production says which namespaces are marked as production or not.
+	Production Kind = "production"
 )
 
 // Kinds contains all kinds, in display order.
-var Kinds = []Kind{Configs, Grays, History, Limits, Namespaces, Rules, Users, Permissions, Instances, Services, Clusters, Overrides, Switches, RootKeys, Approvals, Targets, Tokens, Factors, FactorPolicies}
+var Kinds = []Kind{Configs, Grays, History, Limits, Namespaces, Rules, Users, Permissions, Instances, Services, Clusters, Overrides, Switches, RootKeys, Approvals, Targets, Tokens, Factors, FactorPolicies, Production}
 
 // UserRow is the change that creates a user.
 type UserRow = auth.UserChange

@@ -36,6 +36,9 @@ func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 		if namespace, ok := c.After.PolicyNamespace(); ok {
 			return ApprovalRow{Namespace: namespace}
 		}
+		if namespace, ok := c.After.ProductionNamespace(); ok {
+			return ProductionRow{namespace, *c.After.Production}
+		}
 	case notify.Change:
 		if target := c.After.Target(); target != nil {
 			return TargetRow{After: target}
@@ -276,6 +279,8 @@ func decodeSetting(k Kind, text []byte) (journal.Change, error) {
 	switch k {
 	case Approvals:
 		return read(text, func(r *ApprovalRow) journal.Change { return *r })
+	case Production:
+		return read(text, func(r *ProductionRow) journal.Change { return *r })
 	case FactorPolicies:
 		return read(text, func(r *FactorPolicyRow) journal.Change { return *r })
 	case Targets:

@@ -6,10 +6,8 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 )
 
 // Handler handles a request. The API version that registers it converts returned errors to responses.
@@ -91,15 +89,6 @@ func (d *Deps) ChangeLookup(c *fiber.Ctx, p *Params) error {
 	return OK(c, true)
 }
 
-// RemoveNamespace removes a namespace and reports whether it existed. The configurations of the namespace are
-// kept. It returns a Conflict fault if the namespace has registered instances.
-func (d *Deps) RemoveNamespace(ctx context.Context, by namespace.Actor, id string) (existed bool, err error) {
-	if services, instances := d.Naming.Queries.CountIn(id); instances > 0 && d.Namespaces.Get(id) != nil {
-		return true, fault.New(fault.Conflict, "namespace %s is in use: it has %d services with %d instances; deregister them first", id, services, instances)
-	}
-	return d.Namespaces.Remove(ctx, by, id)
-}
-
 // ListNamespaces returns the namespaces that are visible to the user, the default one first. If legacy is
 // true, they have the format of v1 and v2, otherwise that of v3.
 func (d *Deps) ListNamespaces(c *fiber.Ctx, legacy bool) []NamespaceInfo {
@@ -107,13 +96,13 @@ func (d *Deps) ListNamespaces(c *fiber.Ctx, legacy bool) []NamespaceInfo {
 	if legacy {
 		shown, kind = LegacyTenant(shown), NamespaceTypeLegacyCustom
 	}
-	all, byDefault := d.NamespacesOf(c)
-	out := make([]NamespaceInfo, 0, len(all)+1)
-	if byDefault {
-		out = append(out, d.defaultNamespaceInfo(shown))
+	by := d.Caller(c)
+	out := []NamespaceInfo{}
+	if by.SeesNamespace(resource.DefaultNamespace) {
+		out = append(out, d.defaultNamespaceInfo(by, shown))
 	}
-	for _, n := range all {
-		out = append(out, d.namespaceInfoOf(n, kind))
+	for _, n := range d.Ops.Namespaces.List(by) {
+		out = append(out, d.namespaceInfoOf(by, n, kind))
 	}
 	return out
 }
@@ -125,15 +114,16 @@ func (d *Deps) ShowNamespace(c *fiber.Ctx, id string, legacy bool) (info Namespa
 	if legacy {
 		resolved, shown, kind = LegacyNamespace(id), LegacyTenant(resource.DefaultNamespace), NamespaceTypeLegacyCustom
 	}
-	if err := d.AllowNamespace(c, resolved); err != nil {
+	by := d.Caller(c)
+	n, err := d.Ops.Namespaces.Get(by, resolved)
+	if err != nil {
 		return info, err
 	}
 	if resolved == resource.DefaultNamespace {
-		return d.defaultNamespaceInfo(shown), nil
+		return d.defaultNamespaceInfo(by, shown), nil
 	}
-	n := d.Namespaces.Get(id)
 	if n == nil {
 		return info, Refuse(fiber.StatusNotFound, NamespaceNotExist, "namespaceId [ "+id+" ] not exist")
 	}
-	return d.namespaceInfoOf(n, kind), nil
+	return d.namespaceInfoOf(by, n, kind), nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Page is a page of a list in the responses of all API versions.
@@ -129,19 +130,19 @@ const (
 )
 
 // defaultNamespaceInfo returns the default namespace. `id` is its ID in the caller's API version.
-func (d *Deps) defaultNamespaceInfo(id string) NamespaceInfo {
+func (d *Deps) defaultNamespaceInfo(by ops.Caller, id string) NamespaceInfo {
 	return NamespaceInfo{
 		Namespace: id, NamespaceShowName: "public", NamespaceDesc: "Default Namespace", Quota: namespaceQuota,
-		ConfigCount: d.Configs.CountIn(resource.DefaultNamespace), Type: NamespaceTypeDefault,
+		ConfigCount: d.Ops.Namespaces.CountConfigs(by, resource.DefaultNamespace), Type: NamespaceTypeDefault,
 	}
 }
 
 // namespaceInfoOf converts a custom namespace. `kind` is the type number of custom namespaces in the caller's API
 // version.
-func (d *Deps) namespaceInfoOf(n *namespace.Namespace, kind int) NamespaceInfo {
+func (d *Deps) namespaceInfoOf(by ops.Caller, n *namespace.Namespace, kind int) NamespaceInfo {
 	return NamespaceInfo{
 		Namespace: n.ID, NamespaceShowName: n.Name, NamespaceDesc: n.Desc, Quota: namespaceQuota,
-		ConfigCount: d.Configs.CountIn(n.ID), Type: kind,
+		ConfigCount: d.Ops.Namespaces.CountConfigs(by, n.ID), Type: kind,
 	}
 }
 

@@ -16,14 +16,14 @@ const HeaderNamespace = "Nacre-Namespace"
 // FindNamespace looks up a namespace by ID or name, among those that the user may see. Only Nacre's API accepts
 // names: in Nacos' APIs, every text is an ID.
 func (d *Deps) FindNamespace(c *fiber.Ctx, text string) (namespace.Match, error) {
-	text, sees := Namespace(text), d.AccessOf(c).SeesNamespace
-	if d.Strong != nil && (!sees(text) || !d.Namespaces.Exists(text)) {
+	text, by := Namespace(text), d.Caller(c)
+	if d.Strong != nil && !d.Ops.Namespaces.Exists(by, text) {
 		// Another node may just have created the namespace. Reads also work without a leader.
 		if err := d.Strong(c.UserContext()); err != nil && c.Method() != fiber.MethodGet {
 			return namespace.Match{}, err
 		}
 	}
-	return d.Namespaces.Resolve(text, sees)
+	return d.Ops.Namespaces.Resolve(by, text)
 }
 
 type namespaceKey struct{}

@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
@@ -21,22 +20,6 @@ import (
 
 // SeesNamespace reports whether the user may read or write at least one resource in a namespace.
 func (d *Deps) SeesNamespace(c *fiber.Ctx, id string) bool { return d.AccessOf(c).SeesNamespace(id) }
-
-// AllowNamespace returns an error if the namespace is not visible to the user. The namespace doesn't need to
-// exist.
-func (d *Deps) AllowNamespace(c *fiber.Ctx, id string) error {
-	if d.SeesNamespace(c, id) {
-		return nil
-	}
-	return d.Allow(c, auth.Read, auth.InNamespace(id))
-}
-
-// NamespacesOf returns the namespaces that are visible to the user, in the order of their creation, and
-// whether the default one is visible.
-func (d *Deps) NamespacesOf(c *fiber.Ctx) (all []*namespace.Namespace, byDefault bool) {
-	all = slices.DeleteFunc(slices.Clone(d.Namespaces.All()), func(n *namespace.Namespace) bool { return !d.SeesNamespace(c, n.ID) })
-	return all, d.SeesNamespace(c, resource.DefaultNamespace)
-}
 
 // ReadableConfigs returns auth.Access.ReadableConfigs for the user who sent a request.
 func (d *Deps) ReadableConfigs(c *fiber.Ctx, namespace string) func(config.Key) bool {

@@ -1,12 +1,17 @@
 package nacre
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
 // namespacesAPI are the operations on namespaces.
@@ -20,6 +25,7 @@ type namespaceBody struct {
 	Configs    int64  `json:"configs" doc:"number of configurations"`
 	CreatedMs  int64  `json:"createdMs" doc:"0 for the default namespace"`
 	ModifiedMs int64  `json:"modifiedMs" doc:"0 for the default namespace"`
+	Production bool   `json:"production" doc:"whether this is a production namespace"`
 	Warning    string `json:"warning,omitempty" doc:"set if the ID that was asked for is also the name of another namespace"`
 }
 
@@ -35,30 +41,29 @@ type namespacePage struct {
 }
 
 func (a namespacesAPI) namespaces(c *fiber.Ctx, in *namespacesIn) (*namespacePage, error) {
-	all, byDefault := a.NamespacesOf(c)
-	first := 0 // index of all[0] in the list
-	if byDefault {
-		first = 1
+	by := a.Caller(c)
+	all := a.Ops.Namespaces.List(by)
+	if id := resource.DefaultNamespace; by.SeesNamespace(id) {
+		all = slices.Insert(all, 0, &namespace.Namespace{ID: id, Name: id})
 	}
-	total := len(all) + first
-	out := &namespacePage{Total: total, Page: in.Page, Pages: in.pageCount(total), Namespaces: []namespaceBody{}}
-	for i := (in.Page - 1) * in.Size; i < min(total, in.Page*in.Size); i++ {
-		if i < first {
-			out.Namespaces = append(out.Namespaces, a.defaultNamespace())
-			continue
-		}
-		out.Namespaces = append(out.Namespaces, a.namespaceBody(all[i-first]))
+	out := &namespacePage{Total: len(all), Page: in.Page, Pages: in.pageCount(len(all)), Namespaces: []namespaceBody{}}
+	for _, n := range nacos.PageOfList(all, in.Page, in.Size) {
+		out.Namespaces = append(out.Namespaces, a.namespaceBody(by, n))
 	}
 	return out, nil
 }
 
-func (a namespacesAPI) defaultNamespace() namespaceBody {
-	id := resource.DefaultNamespace
-	return namespaceBody{ID: id, Name: id, Desc: "Default Namespace", Default: true, Configs: a.Configs.CountIn(id)}
-}
+const defaultDesc = "Default Namespace"
 
-func (a namespacesAPI) namespaceBody(n *namespace.Namespace) namespaceBody {
-	return namespaceBody{ID: n.ID, Name: n.Name, Desc: n.Desc, Configs: a.Configs.CountIn(n.ID), CreatedMs: n.CreatedMs, ModifiedMs: n.ModifiedMs}
+func (a namespacesAPI) namespaceBody(by ops.Caller, n *namespace.Namespace) namespaceBody {
+	b := namespaceBody{
+		ID: n.ID, Name: n.Name, Desc: n.Desc, Default: n.ID == resource.DefaultNamespace, Configs: a.Ops.Namespaces.CountConfigs(by, n.ID),
+		CreatedMs: n.CreatedMs, ModifiedMs: n.ModifiedMs, Production: a.Ops.Namespaces.IsProduction(n.ID),
+	}
+	if b.Default {
+		b.Desc = defaultDesc
+	}
+	return b
 }
 
 type namespaceIn struct {
@@ -73,16 +78,11 @@ func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*namespaceBody,
 	if ns.Unknown {
 		return nil, unknownNamespace(ns)
 	}
-	id := ns.ID
-	if id == resource.DefaultNamespace {
-		b := a.defaultNamespace()
-		return &b, nil
-	}
-	n := a.Namespaces.Get(id)
+	n, err := a.Ops.Namespaces.Get(a.Caller(c), ns.ID)
 	if n == nil {
-		return nil, fault.New(fault.NotFound, "namespace %s not found", id)
+		return nil, cmp.Or(err, error(fault.New(fault.NotFound, "namespace %s not found", ns.ID)))
 	}
-	b := a.namespaceBody(n)
+	b := a.namespaceBody(a.Caller(c), n)
 	b.Warning = ns.Problem()
 	return &b, nil
 }
@@ -94,9 +94,10 @@ type createNamespaceIn struct {
 }
 
 type createNamespaceBody struct {
-	ID   string `json:"id" optional:"true" doc:"up to 64 letters, digits, '_' and '-'; generated if missing"`
-	Name string `json:"name" doc:"up to 256 characters, without @#$%^&*"`
-	Desc string `json:"desc" optional:"true" doc:"up to 256 characters"`
+	ID         string `json:"id" optional:"true" doc:"up to 64 letters, digits, '_' and '-'; generated if missing"`
+	Name       string `json:"name" doc:"up to 256 characters, without @#$%^&*"`
+	Desc       string `json:"desc" optional:"true" doc:"up to 256 characters"`
+	Production *bool  `json:"production" optional:"true" doc:"needs an administrator; default: true if the ID or name looks like production"`
 }
 
 func (a namespacesAPI) createNamespace(c *fiber.Ctx, in *createNamespaceIn) (*namespaceBody, error) {
@@ -104,11 +105,10 @@ func (a namespacesAPI) createNamespace(c *fiber.Ctx, in *createNamespaceIn) (*na
 	if id == "" {
 		id = uuid.NewString()
 	}
-	if in.DryRun {
-		return &namespaceBody{ID: id, Name: in.Body.Name, Desc: in.Body.Desc}, a.Namespaces.CheckNew(id, in.Body.Name, in.Body.Desc)
-	}
-	if err := a.Namespaces.Create(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), id, in.Body.Name, in.Body.Desc); err != nil {
-		return nil, err
+	n := ops.NamespaceChange{ID: id, Name: in.Body.Name, Desc: in.Body.Desc, Production: in.Body.Production}
+	production, err := a.Ops.Namespaces.Create(c.UserContext(), a.CallerAs(c, in.Operator), n, in.DryRun)
+	if err != nil || in.DryRun {
+		return &namespaceBody{ID: id, Name: n.Name, Desc: n.Desc, Production: production}, err
 	}
 	return a.namespace(c, &namespaceIn{ID: id})
 }
@@ -120,8 +120,9 @@ type updateNamespaceIn struct {
 }
 
 type updateNamespaceBody struct {
-	Name string `json:"name" doc:"up to 256 characters, without @#$%^&*"`
-	Desc string `json:"desc" optional:"true" doc:"up to 256 characters; cleared if missing"`
+	Name       string `json:"name" optional:"true" doc:"up to 256 characters, without @#$%^&*; required unless production is the only field"`
+	Desc       string `json:"desc" optional:"true" doc:"up to 256 characters; cleared if missing, unless production is the only field"`
+	Production *bool  `json:"production" optional:"true" doc:"needs an administrator; kept if missing"`
 }
 
 func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*namespaceBody, error) {
@@ -129,10 +130,17 @@ func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*na
 	if err != nil {
 		return nil, err
 	}
-	if in.ID = ns.ID; ns.ID == resource.DefaultNamespace {
-		return nil, fault.New(fault.Invalid, "the default namespace cannot be changed")
+	b, by, existed := in.Body, a.CallerAs(c, in.Operator), !ns.Unknown
+	in.ID = ns.ID
+	isDefault := ns.ID == resource.DefaultNamespace
+	switch {
+	case existed && b.Production != nil && (b.Name+b.Desc == "" || isDefault && b.Name == ns.ID && cmp.Or(b.Desc, defaultDesc) == defaultDesc):
+		err = a.Ops.Namespaces.SetProduction(c.UserContext(), by, ns.ID, *b.Production)
+	case isDefault:
+		err = fault.New(fault.Invalid, "the default namespace cannot be changed, except for the field production")
+	case existed || b.Production == nil:
+		existed, err = a.Ops.Namespaces.Update(c.UserContext(), by, ops.NamespaceChange{ID: ns.ID, Name: b.Name, Desc: b.Desc, Production: b.Production})
 	}
-	existed, err := a.Namespaces.Update(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), in.ID, in.Body.Name, in.Body.Desc)
 	if err != nil {
 		return nil, err
 	}
@@ -160,6 +168,6 @@ func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*ex
 	if ns.Unknown {
 		warnUnknown(c, ns)
 	}
-	existed, err := a.RemoveNamespace(c.UserContext(), namespace.Actor(a.actor(c, in.Operator)), in.ID)
+	existed, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID)
 	return &existedAnswer{Existed: existed}, err
 }

@@ -2,9 +2,7 @@ package nacre
 
 import (
 	"cmp"
-	"context"
 	"net/http"
-	"slices"
 	"strconv"
 	"time"
 
@@ -13,9 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	rules "github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -31,12 +29,12 @@ type ruleFields struct {
 	DataID     string   `json:"dataId" doc:"data ID or pattern, such as application*.yml"`
 	Schema     string   `json:"schema" optional:"true" doc:"JSON Schema of draft 4 to 2020-12, as text"`
 	OwnSchema  bool     `json:"ownSchema" optional:"true" doc:"use the attribute schema of each configuration instead"`
-	Enforced   bool     `json:"enforced" optional:"true" doc:"refuse invalid contents; otherwise only warn"`
+	Enforced   *bool    `json:"enforced" optional:"true" doc:"refuse invalid contents; otherwise only warn. If missing, an existing rule keeps its value"`
 }
 
 func (f *ruleFields) rule(name string) rules.Rule {
 	return rules.Rule{
-		Name: name, Desc: f.Desc, Namespaces: f.Namespaces, Group: cmp.Or(f.Group, "*"), DataID: f.DataID, Schema: f.Schema, OwnSchema: f.OwnSchema, Enforced: f.Enforced,
+		Name: name, Desc: f.Desc, Namespaces: f.Namespaces, Group: cmp.Or(f.Group, "*"), DataID: f.DataID, Schema: f.Schema, OwnSchema: f.OwnSchema, Enforced: f.Enforced != nil && *f.Enforced,
 	}
 }
 
@@ -50,28 +48,8 @@ type validationRule struct {
 }
 
 func validationRuleOf(r *rules.Rule) validationRule {
-	f := ruleFields{r.Desc, r.Namespaces, r.Group, r.DataID, r.Schema, r.OwnSchema, r.Enforced}
+	f := ruleFields{r.Desc, r.Namespaces, r.Group, r.DataID, r.Schema, r.OwnSchema, new(r.Enforced)}
 	return validationRule{r.Name, f, r.Version, r.ModifiedMs, r.User}
-}
-
-// seesRule reports whether a user may read at least one configuration that the rule can apply to.
-func seesRule(access auth.Access, r *rules.Rule) bool {
-	return slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return access.MaySome(auth.Read, auth.OfConfig(k)) })
-}
-
-// allowRule returns a Denied fault unless the user may read and write everything that the rule applies to. The View
-// permission isn't enough, because a user could use schema conditions to guess hidden values step by step.
-func (a rulesAPI) allowRule(c *fiber.Ctx, r *rules.Rule) error {
-	access := a.ClearAccessOf(c)
-	for _, k := range r.Scopes() {
-		x := auth.OfConfig(k)
-		for _, action := range []string{auth.Write, auth.Read} {
-			if err := access.Allow(action, x); err != nil {
-				return a.Denied(c, x, err)
-			}
-		}
-	}
-	return nil
 }
 
 type rulesIn struct {
@@ -86,8 +64,7 @@ type rulePage struct {
 }
 
 func (a rulesAPI) rules(c *fiber.Ctx, in *rulesIn) (*rulePage, error) {
-	access := a.AccessOf(c)
-	found := slices.DeleteFunc(a.Rules.All(), func(r *rules.Rule) bool { return !seesRule(access, r) })
+	found := a.Ops.Rules.List(a.Caller(c))
 	out := &rulePage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Rules: []validationRule{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Rules = append(out.Rules, validationRuleOf(one))
@@ -100,9 +77,9 @@ type ruleIn struct {
 }
 
 func (a rulesAPI) rule(c *fiber.Ctx, in *ruleIn) (*validationRule, error) {
-	r := a.Rules.Get(in.Name)
-	if r == nil || !seesRule(a.AccessOf(c), r) {
-		return nil, fault.New(fault.NotFound, "validation rule %s not found", in.Name)
+	r, err := a.Ops.Rules.Get(a.Caller(c), in.Name)
+	if err != nil {
+		return nil, err
 	}
 	b := validationRuleOf(r)
 	return &b, nil
@@ -127,25 +104,19 @@ func (a rulesAPI) putRule(c *fiber.Ctx, in *putRuleIn) (*savedRule, error) {
 	if err := a.resolveAll(c, in.Body.Namespaces); err != nil {
 		return nil, err
 	}
-	r := in.Body.rule(in.Name)
-	if err := r.Check(); err != nil {
-		return nil, err
-	}
 	version, err := optionalVersion(in.IfVersion)
-	if err == nil {
-		err = a.allowRule(c, &r)
-	}
-	if before := a.Rules.Get(in.Name); before != nil && err == nil {
-		err = a.allowRule(c, before)
-	}
 	if err != nil {
 		return nil, err
 	}
-	saved, err := a.Rules.Save(c.UserContext(), rules.Actor(a.actor(c, in.Operator)), r, version)
+	ch := ops.RuleChange{Rule: in.Body.rule(in.Name), KeepEnforced: in.Body.Enforced == nil, IfVersion: version}
+	saved, err := a.Ops.Rules.Save(c.UserContext(), a.CallerAs(c, in.Operator), ch)
 	if err != nil {
 		return nil, err
 	}
-	report, err := a.report(c.UserContext(), r, "")
+	if ch.KeepEnforced && saved.Enforced {
+		nacos.Exchange{Ctx: c}.Warn(`the rule stays enforced; send "enforced": false to change that`)
+	}
+	report, err := a.report(c, *saved, "")
 	return &savedRule{validationRuleOf(saved), report}, err
 }
 
@@ -166,14 +137,7 @@ type deleteRuleIn struct {
 }
 
 func (a rulesAPI) deleteRule(c *fiber.Ctx, in *deleteRuleIn) (*existedAnswer, error) {
-	r := a.Rules.Get(in.Name)
-	if r == nil {
-		return &existedAnswer{}, nil
-	}
-	if err := a.allowRule(c, r); err != nil {
-		return nil, err
-	}
-	existed, err := a.Rules.Delete(c.UserContext(), rules.Actor(a.actor(c, in.Operator)), in.Name)
+	existed, err := a.Ops.Rules.Delete(c.UserContext(), a.CallerAs(c, in.Operator), in.Name)
 	return &existedAnswer{Existed: existed}, err
 }
 
@@ -201,8 +165,8 @@ type breachBody struct {
 	Text      string `json:"text"`
 }
 
-func (a rulesAPI) report(ctx context.Context, r rules.Rule, from string) (reportBody, error) {
-	found, err := a.Rules.Scan(ctx, r, from, scanTime)
+func (a rulesAPI) report(c *fiber.Ctx, r rules.Rule, from string) (reportBody, error) {
+	found, err := a.Ops.Rules.Scan(c.UserContext(), a.Caller(c), r, from, scanTime)
 	out := reportBody{Matching: found.Matching, Checked: found.Checked, Broken: found.Broken, Next: found.Next, First: []breachBody{}}
 	for _, b := range found.First {
 		out.First = append(out.First, breachBody{b.Key.Namespace, b.Key.Group, b.Key.DataID, b.Gray, b.Count, b.First.Line, b.First.Path, b.First.Text})
@@ -211,14 +175,10 @@ func (a rulesAPI) report(ctx context.Context, r rules.Rule, from string) (report
 }
 
 func (a rulesAPI) tryRule(c *fiber.Ctx, in *tryRuleIn) (*reportBody, error) {
-	r := in.Body.rule("new")
-	if err := r.Check(); err != nil {
+	if err := a.resolveAll(c, in.Body.Namespaces); err != nil {
 		return nil, err
 	}
-	if err := a.allowRule(c, &r); err != nil {
-		return nil, err
-	}
-	out, err := a.report(c.UserContext(), r, in.From)
+	out, err := a.report(c, in.Body.rule("new"), in.From)
 	return &out, err
 }
 
@@ -232,17 +192,7 @@ func (a *api) applyRules(c *fiber.Ctx, in *validateIn, out *validateAnswer) erro
 		warnUnknown(c, ns)
 	}
 	k := config.Key{Namespace: ns.ID, Group: cmp.Or(in.Body.Group, resource.DefaultGroup), DataID: in.Body.DataID}
-	if !a.AccessOf(c).May(auth.Read, auth.OfConfig(k)) {
-		return a.Denied(c, auth.OfConfig(k), a.AccessOf(c).Allow(auth.Read, auth.OfConfig(k)))
-	}
-	content := &rules.Content{Key: k, Type: out.Type, Text: a.Configs.Secrets.Complete(k, out.Type, []byte(in.Body.Content))}
-	if it := a.Configs.Item(k); it != nil && it.Formal != nil {
-		content.Schema = it.Formal.Get(config.FieldSchema)
-	}
-	found, err := a.Rules.Find(c.UserContext(), content)
-	if config.HasHidden([]byte(in.Body.Content)) && !a.ReadsSecrets(c, k) {
-		rules.HideLines(found, format.Type(out.Type), []byte(in.Body.Content))
-	}
+	found, err := a.Ops.Rules.Check(c.UserContext(), a.Caller(c), k, out.Type, "", []byte(in.Body.Content))
 	for _, f := range found {
 		out.Valid = out.Valid && f.Severity != format.Error
 		out.Problems = append(out.Problems, problemBody{f.Line, f.Column, f.EndColumn, f.Severity, f.Code, f.Text, f.Path, f.Rule.Name})
@@ -252,7 +202,7 @@ func (a *api) applyRules(c *fiber.Ctx, in *validateIn, out *validateAnswer) erro
 
 var exampleRule = validationRule{
 	Name: "spring", Version: 3, ModifiedMs: exampleMs, ModifiedBy: "alice",
-	ruleFields: ruleFields{Desc: "ports and log levels", Namespaces: []string{"dev"}, Group: "*", DataID: "application*.yml", Schema: `{"type":"object"}`, Enforced: true},
+	ruleFields: ruleFields{Desc: "ports and log levels", Namespaces: []string{"dev"}, Group: "*", DataID: "application*.yml", Schema: `{"type":"object"}`, Enforced: new(true)},
 }
 
 var exampleReport = reportBody{Matching: 12, Checked: 12, Broken: 1, First: []breachBody{{
@@ -277,7 +227,7 @@ func (a rulesAPI) operations() []endpoint {
 		}, a.rule),
 		jsonEndpoint(openapi.Operation{
 			ID: "putSchema", Method: http.MethodPut, Path: "/schemas/{name}", Summary: "Create or replace a validation rule.",
-			Text:   "Requires permission to read and write all configurations that the rule applies to. Existing configurations that break it stay as they are.",
+			Text:   "Requires permission to read and write all configurations that the rule applies to. In protected namespaces, only administrators can weaken it. Existing configurations that break it stay as they are.",
 			Faults: append(faults, http.StatusConflict), Example: savedRule{exampleRule, exampleReport},
 		}, a.putRule),
 		jsonEndpoint(openapi.Operation{

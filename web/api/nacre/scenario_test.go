@@ -287,8 +287,8 @@ func TestNamespaces(t *testing.T) {
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/a": "x"})
 	const at = "/nacre/v1/namespaces"
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
-		{Name: "the default one is always there, and so is one that is used", Method: "GET", Path: at, Want: `{"total":2,"page":1,"pages":1,"namespaces":[{"id":"public","name":"public","desc":"Default Namespace","default":true,"configs":0,"createdMs":0,"modifiedMs":0},{"id":"dev","name":"dev","desc":"","default":false,"configs":1,"createdMs":0,"modifiedMs":0}]}`},
-		{Name: "create", Method: "POST", Path: at, Body: `{"id":"dev","name":"development","desc":"d"}`, Want: `{"id":"dev","name":"development","desc":"d","default":false,"configs":1,"createdMs":<*>,"modifiedMs":<*>}`},
+		{Name: "the default one is always there, and so is one that is used", Method: "GET", Path: at, Want: `{"total":2,"page":1,"pages":1,"namespaces":[{"id":"public","name":"public","desc":"Default Namespace","default":true,"configs":0,"createdMs":0,"modifiedMs":0,"production":false},{"id":"dev","name":"dev","desc":"","default":false,"configs":1,"createdMs":0,"modifiedMs":0,"production":false}]}`},
+		{Name: "create", Method: "POST", Path: at, Body: `{"id":"dev","name":"development","desc":"d"}`, Want: `{"id":"dev","name":"development","desc":"d","default":false,"configs":1,"createdMs":<*>,"modifiedMs":<*>,"production":false}`},
 		{Name: "create again", Method: "POST", Path: at, Body: `{"id":"dev","name":"x"}`, Status: 409},
 		{Name: "create the default one", Method: "POST", Path: at, Body: `{"id":"public","name":"x"}`, Status: 409},
 		{Name: "create with an illegal id", Method: "POST", Path: at, Body: `{"id":"a.b","name":"x"}`, Status: 400},

@@ -2,7 +2,6 @@ package nacre
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -65,7 +64,7 @@ func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	q.NameNamespaces(a.namespacesNamed)
+	q.NameNamespaces(func(name string) []string { return a.Ops.Namespaces.Named(a.Caller(c), name) })
 	if in.Namespace != "" {
 		q.Within = nacos.Namespace(in.Namespace)
 	}
@@ -93,16 +92,6 @@ func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
 		out.Configs = append(out.Configs, searchRowOf(&found.Items[i]))
 	}
 	return out, nil
-}
-
-// namespacesNamed returns the IDs of the namespaces with that name, ignoring case.
-func (a *api) namespacesNamed(name string) (ids []string) {
-	for _, n := range a.Namespaces.All() {
-		if strings.EqualFold(n.Name, name) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
 }
 
 func searchRowOf(r *search.Row) searchRow {

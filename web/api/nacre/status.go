@@ -67,7 +67,7 @@ func (a *api) status(_ *fiber.Ctx, _ *statusIn) (*statusAnswer, error) {
 	return &statusAnswer{
 		Ready: reason == "", Reason: reason,
 		Version: a.Version, NowMs: a.Clock.Now().UnixMilli(), Revision: a.Configs.Revision(), Node: a.Node(),
-		Counts: counts{st.Configs, st.Grays, st.Bytes, a.Namespaces.Len() + 1, clients, keys},
+		Counts: counts{st.Configs, st.Grays, st.Bytes, a.Ops.Namespaces.Len() + 1, clients, keys},
 		Writes: writes{w.Published, w.Removed, w.Refused, w.Failed},
 
 		SecretKeysReplaced: a.Configs.ReplacesSecretKeys(),

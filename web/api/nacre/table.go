@@ -192,7 +192,7 @@ func configOperations(a *api) []endpoint {
 			Faults: []int{http.StatusNotFound}, Example: exampleNamespace,
 		}, namespacesAPI{a}.namespace),
 		jsonEndpoint(openapi.Operation{
-			ID: "putNamespace", Method: http.MethodPut, Path: "/namespaces/{id}", Summary: "Update the name and description of a namespace.",
+			ID: "putNamespace", Method: http.MethodPut, Path: "/namespaces/{id}", Summary: "Update the name, description or production mark of a namespace.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNamespace,
 		}, namespacesAPI{a}.updateNamespace),
 		jsonEndpoint(openapi.Operation{

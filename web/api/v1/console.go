@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -67,7 +67,7 @@ func (a *api) namespaceExists(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return sendBool(c, !nacos.Blank(id) && a.Namespaces.Created(id) && a.SeesNamespace(c, id))
+	return sendBool(c, !nacos.Blank(id) && a.Ops.Namespaces.Created(a.Caller(c), id))
 }
 
 // createNamespace creates a namespace. If the ID is already in use, it responds with false.
@@ -83,7 +83,7 @@ func (a *api) createNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if nacos.Blank(id) {
 		id = uuid.NewString()
 	}
-	err = a.Namespaces.Create(nacos.Context(c), namespace.Actor(a.Actor(c, p)), id, name, p.Text("namespaceDesc"))
+	_, err = a.Ops.Namespaces.Create(nacos.Context(c), a.CallerAs(c, p.Operator()), ops.NamespaceChange{ID: id, Name: name, Desc: p.Text("namespaceDesc")}, false)
 	switch fault.KindOf(err) {
 	case fault.Conflict, fault.Invalid:
 		return sendBool(c, false)
@@ -104,7 +104,7 @@ func (a *api) updateNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	_, err = a.Namespaces.Update(nacos.Context(c), namespace.Actor(a.Actor(c, p)), id, name, p.Text("namespaceDesc"))
+	_, err = a.Ops.Namespaces.Update(nacos.Context(c), a.CallerAs(c, p.Operator()), ops.NamespaceChange{ID: id, Name: name, Desc: p.Text("namespaceDesc")})
 	if fault.KindOf(err) == fault.Invalid {
 		return sendBool(c, false)
 	}
@@ -120,7 +120,7 @@ func (a *api) removeNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if _, err := a.RemoveNamespace(nacos.Context(c), namespace.Actor(a.Actor(c, p)), id); err != nil {
+	if _, err := a.Ops.Namespaces.Remove(nacos.Context(c), a.CallerAs(c, p.Operator()), id); err != nil {
 		return err
 	}
 	return sendBool(c, true)

@@ -159,7 +159,7 @@ func (a *servicesAPI) serviceNames(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	namespaces := []string{optional(p, "namespaceId", "")}
 	if namespaces[0] == "" {
-		namespaces = slices.DeleteFunc(a.namespaceIDs(), func(id string) bool { return !a.SeesNamespace(c, id) })
+		namespaces = slices.DeleteFunc(a.namespaceIDs(c), func(id string) bool { return !a.SeesNamespace(c, id) })
 	}
 	found, count := make(map[string][]string), 0
 	for _, ns := range namespaces {
@@ -178,7 +178,7 @@ func (a *servicesAPI) serviceNames(c *fiber.Ctx, p *nacos.Params) error {
 
 // namespaceIDs returns the default namespace, all created namespaces, and those that exist only because
 // services use them.
-func (a *servicesAPI) namespaceIDs() []string {
+func (a *servicesAPI) namespaceIDs(c *fiber.Ctx) []string {
 	seen := map[string]bool{resource.DefaultNamespace: true}
 	ids := []string{resource.DefaultNamespace}
 	add := func(id string) {
@@ -187,10 +187,8 @@ func (a *servicesAPI) namespaceIDs() []string {
 			ids = append(ids, id)
 		}
 	}
-	if a.Namespaces != nil {
-		for _, n := range a.Namespaces.All() {
-			add(n.ID)
-		}
+	for _, n := range a.Ops.Namespaces.List(a.Caller(c)) {
+		add(n.ID)
 	}
 	a.Naming.Queries.Each(func(k naming.Key) bool { add(k.Namespace); return true })
 	return ids

@@ -5,7 +5,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -58,7 +58,7 @@ func (a *api) createNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if nacos.Blank(id) {
 		id = uuid.NewString()
 	}
-	err = a.Namespaces.Create(nacos.Context(c), namespace.Actor(a.Actor(c, p)), id, name, p.Text("namespaceDesc"))
+	_, err = a.Ops.Namespaces.Create(nacos.Context(c), a.CallerAs(c, p.Operator()), ops.NamespaceChange{ID: id, Name: name, Desc: p.Text("namespaceDesc")}, false)
 	if err != nil && fault.KindOf(err) == fault.Conflict {
 		return nacos.Refuse(fiber.StatusBadRequest, nacos.IllegalNamespace, "the namespaceId is existed, namespaceId: "+id)
 	}
@@ -74,7 +74,7 @@ func (a *api) updateNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if _, err := a.Namespaces.Update(nacos.Context(c), namespace.Actor(a.Actor(c, p)), id, name, p.Text("namespaceDesc")); err != nil {
+	if _, err := a.Ops.Namespaces.Update(nacos.Context(c), a.CallerAs(c, p.Operator()), ops.NamespaceChange{ID: id, Name: name, Desc: p.Text("namespaceDesc")}); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)
@@ -86,7 +86,7 @@ func (a *api) removeNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return nacos.MissingArgument("namespaceId", "String")
 	}
-	if _, err := a.RemoveNamespace(nacos.Context(c), namespace.Actor(a.Actor(c, p)), id); err != nil {
+	if _, err := a.Ops.Namespaces.Remove(nacos.Context(c), a.CallerAs(c, p.Operator()), id); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -63,7 +64,7 @@ func (a *api) createNamespace(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if id = strings.TrimSpace(id); id == "" {
 		id = uuid.NewString()
 	}
-	err := a.Namespaces.Create(c.UserContext(), namespace.Actor(a.Actor(c, p)), id, p.Text("namespaceName"), p.Text("namespaceDesc"))
+	_, err := a.Ops.Namespaces.Create(c.UserContext(), a.CallerAs(c, p.Operator()), ops.NamespaceChange{ID: id, Name: p.Text("namespaceName"), Desc: p.Text("namespaceDesc")}, false)
 	if err != nil {
 		return namespaceRefusal(err, id, p.Text("namespaceName"))
 	}
@@ -101,7 +102,7 @@ func (a *api) updateNamespace(c *fiber.Ctx, p *nacos.Params, s side) error {
 		}
 	}
 	id := strings.TrimSpace(p.Text("namespaceId"))
-	if _, err := a.Namespaces.Update(c.UserContext(), namespace.Actor(a.Actor(c, p)), id, p.Text("namespaceName"), p.Text("namespaceDesc")); err != nil {
+	if _, err := a.Ops.Namespaces.Update(c.UserContext(), a.CallerAs(c, p.Operator()), ops.NamespaceChange{ID: id, Name: p.Text("namespaceName"), Desc: p.Text("namespaceDesc")}); err != nil {
 		return namespaceRefusal(err, id, p.Text("namespaceName"))
 	}
 	return nacos.OK(c, true)
@@ -114,8 +115,8 @@ func (a *api) removeNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if a.Namespaces.Get(id) != nil {
-		if _, err := a.RemoveNamespace(c.UserContext(), namespace.Actor(a.Actor(c, p)), id); err != nil {
+	if id != resource.DefaultNamespace && a.Ops.Namespaces.Exists(a.Caller(c), id) {
+		if _, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, p.Operator()), id); err != nil {
 			return err
 		}
 	}
@@ -129,7 +130,7 @@ func (a *api) countNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if a.Namespaces.Row(id) == nil || !a.SeesNamespace(c, id) {
+	if id == resource.DefaultNamespace || !a.Ops.Namespaces.Created(a.Caller(c), id) {
 		return nacos.OK(c, 0)
 	}
 	return nacos.OK(c, 1)
@@ -145,5 +146,5 @@ func (a *api) namespaceExists(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, !nacos.Blank(id) && a.Namespaces.Created(id) && a.SeesNamespace(c, id))
+	return nacos.OK(c, !nacos.Blank(id) && a.Ops.Namespaces.Created(a.Caller(c), id))
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
@@ -26,7 +25,7 @@ import (
 func (v *view) clone(keys []config.Key) error {
 	w := configs.TextsIn(v.Words)
 	target := v.Value("target")
-	if target != resource.DefaultNamespace && !v.Namespaces.Exists(target) {
+	if v.Caller().SeesNamespace(target) && !v.Ops.Namespaces.Exists(v.Caller(), target) {
 		target = ""
 	}
 	if in := (auth.Resource{Namespace: target, Kind: auth.Configs}); target != "" && !v.CanWriteSome(in) {

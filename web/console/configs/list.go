@@ -170,7 +170,7 @@ func (v *view) find(f filter, pageNo, size int) (search.Result, error) {
 	if err != nil {
 		return search.Result{}, err
 	}
-	q.NameNamespaces(v.namespaceIDs)
+	q.NameNamespaces(func(name string) []string { return v.Ops.Namespaces.Named(v.Caller(), name) })
 	if !f.all {
 		q.Within = v.Namespace
 	}
@@ -183,16 +183,6 @@ func (v *view) find(f filter, pageNo, size int) (search.Result, error) {
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
 	return v.Search.Find(ctx, q, pageNo, size)
-}
-
-// namespaceIDs returns the IDs of the namespaces with this name, ignoring case.
-func (v *view) namespaceIDs(name string) (ids []string) {
-	for _, n := range v.Namespaces.All() {
-		if strings.EqualFold(n.Name, name) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
 }
 
 // countReadable returns the number of configurations that the user may read, in one or all namespaces.

@@ -46,7 +46,7 @@ func (v *view) check() error {
 		list = append(list, textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)...)
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{
-		"type": typ, "name": v.typeName(typ), "problems": textview.ScriptProblems(v.Request, list), "completes": len(v.Rules.Rules(k)) > 0,
+		"type": typ, "name": v.typeName(typ), "problems": textview.ScriptProblems(v.Request, list), "completes": v.Ops.Rules.Apply(v.Caller(), k),
 	})
 }
 

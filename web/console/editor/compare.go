@@ -56,7 +56,7 @@ func (v *comparison) readsConfigs(ns string) bool {
 // sourceNamespace returns the source namespace of the comparison. The default is the first namespace that
 // isn't the target. The result is "" if there is only one namespace.
 func (v *comparison) sourceNamespace() string {
-	if from := v.Value("from"); from != "" && from != v.Namespace && v.Namespaces.Exists(from) && v.readsConfigs(from) {
+	if from := v.Value("from"); from != "" && from != v.Namespace && v.Ops.Namespaces.Exists(v.Caller(), from) && v.readsConfigs(from) {
 		return from
 	}
 	for _, n := range v.FindNamespaces("") {

@@ -9,9 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/schema/check"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
@@ -47,13 +45,9 @@ type aboutKey struct {
 // cursor.
 func (v *view) complete() error {
 	k, list, content := v.checkedKey(), []suggestion{}, v.Ctx.FormValue("content")
-	typed := ""
-	if x := auth.OfConfig(k); v.CanRead(x) || v.CanWrite(x) {
-		var found []check.Option
-		found, typed = v.Rules.Complete(v.Ctx.UserContext(), k, textview.SchemaOf(v.Request, k), v.typeOf(k, content), content)
-		for _, o := range found {
-			list = append(list, suggestion{o.Label, o.Insert, o.IsValue, aboutKey(o.About)})
-		}
+	found, typed := v.Ops.Rules.Complete(v.Ctx.UserContext(), v.Caller(), k, v.typeOf(k, content), content)
+	for _, o := range found {
+		list = append(list, suggestion{o.Label, o.Insert, o.IsValue, aboutKey(o.About)})
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{"typed": len(utf16.Encode([]rune(typed))), "options": list})
 }
@@ -63,10 +57,10 @@ func (v *view) complete() error {
 func (v *view) describe() error {
 	k, content := v.checkedKey(), v.Ctx.FormValue("content")
 	at, err := strconv.Atoi(v.Ctx.FormValue("at"))
-	if x := auth.OfConfig(k); err != nil || !v.CanRead(x) && !v.CanWrite(x) {
+	if err != nil {
 		return v.JSON(fiber.StatusOK, fiber.Map{})
 	}
-	path, about, ok := v.Rules.Describe(v.Ctx.UserContext(), k, textview.SchemaOf(v.Request, k), v.typeOf(k, content), content, at)
+	path, about, ok := v.Ops.Rules.Describe(v.Ctx.UserContext(), v.Caller(), k, v.typeOf(k, content), content, at)
 	if !ok {
 		return v.JSON(fiber.StatusOK, fiber.Map{})
 	}

@@ -109,7 +109,7 @@ func importURL(u *upload, more ...string) string {
 func (v *view) upload() error {
 	w := views.TextsIn(v.Words)
 	v.Namespace = v.Ctx.FormValue("ns", v.Namespace)
-	if !v.Namespaces.Exists(v.Namespace) {
+	if v.Caller().SeesNamespace(v.Namespace) && !v.Ops.Namespaces.Exists(v.Caller(), v.Namespace) {
 		name := v.Namespace
 		v.Namespace = resource.DefaultNamespace
 		return v.showStart(fiber.StatusNotFound, i18n.Fill(w.NoNamespace, name), "")

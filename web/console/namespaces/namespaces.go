@@ -2,6 +2,7 @@
 package namespaces
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"strconv"
@@ -16,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/namespaces"
@@ -36,6 +38,7 @@ func routes(r *page.Router) {
 	admins.Post(page.PathNamespaces, on((*view).create))
 	admins.Get(pathEdit, on((*view).editPage))
 	admins.Post(pathEdit, on((*view).save))
+	admins.Post(pathProduction, on((*view).setProduction))
 	admins.Post(pathRemove, on((*view).delete))
 	admins.Post(pathApproval, on((*view).setApproval))
 }
@@ -43,16 +46,12 @@ func routes(r *page.Router) {
 type view struct{ *page.Request }
 
 const (
-	pathEdit   = page.PathNamespaces + "/edit"
-	pathRemove = page.PathNamespaces + "/remove"
+	pathProduction = page.PathNamespaces + "/production"
+	pathEdit       = page.PathNamespaces + "/edit"
+	pathRemove     = page.PathNamespaces + "/remove"
 	// pathApproval sets whether changes in a namespace require an approval.
 	pathApproval = page.PathNamespaces + "/approval"
 )
-
-func (v *view) actor() namespace.Actor {
-	a := v.Actor()
-	return namespace.Actor{User: a.User, IP: a.IP}
-}
 
 func (v *view) list() error { return v.showList(fiber.StatusOK, views.Form{}, "") }
 
@@ -91,11 +90,13 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 		Namespace: v.NamespaceItem(n.ID, n.Name, page.PathConfigs), Desc: n.Desc, Default: n.ID == resource.DefaultNamespace, Created: v.Moment(n.CreatedMs),
 		ConfigsHref: page.PathConfigs + "?" + url.Values{"ns": {n.ID}}.Encode(),
 	}
-	q := search.Query{Within: n.ID}
-	if v.KeepReadable(&q); q.Keep != nil {
+	if r.Default && v.IsAdmin() {
+		r.Production = v.production(n)
+	}
+	if r.Count == "" { // the user may view only a part
 		ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 		defer cancel()
-		found, err := v.Search.Find(ctx, q, 1, 1)
+		found, err := v.Ops.Configs.Search(ctx, v.Caller(), search.Query{Within: n.ID}, 1, 1)
 		if err != nil {
 			return r, err
 		}
@@ -139,10 +140,10 @@ func (v *view) approval(n *namespace.Namespace) *components.Confirm {
 func (v *view) contentOf(namespace string) string {
 	w := views.TextsIn(v.Words)
 	var held []string
-	if n := v.Configs.CountIn(namespace); n > 0 {
+	if n := v.Ops.Namespaces.CountConfigs(v.Caller(), namespace); n > 0 {
 		held = append(held, i18n.Fill(w.NotEmpty, v.Words.Number(n)))
 	}
-	if services, instances := v.Naming.Queries.CountIn(namespace); services > 0 {
+	if services, instances := v.Ops.Namespaces.CountServices(v.Caller(), namespace); services > 0 {
 		held = append(held, i18n.Fill(w.HasServices, v.Count(services), v.Count(instances)))
 	}
 	return strings.Join(held, " ")
@@ -184,12 +185,16 @@ func (v *view) addError(f *views.Form, err error) (status int) {
 			f.Name.Error = w.NameBad
 		}
 	case namespace.CodeTooMany:
-		f.Problem = i18n.Fill(w.TooMany, v.Count(v.Namespaces.Len()))
+		f.Problem = i18n.Fill(w.TooMany, v.Count(v.Ops.Namespaces.Len()))
 		return fiber.StatusTooManyRequests
 	default:
 		return 0
 	}
 	return fiber.StatusBadRequest
+}
+
+func changeOf(id string, f views.Form) ops.NamespaceChange {
+	return ops.NamespaceChange{ID: id, Name: strings.TrimSpace(f.Name.Value), Desc: strings.TrimSpace(f.Desc.Value)}
 }
 
 func (v *view) create() error {
@@ -198,7 +203,7 @@ func (v *view) create() error {
 	if id == "" {
 		id = uuid.NewString()
 	}
-	err := v.Namespaces.Create(v.Ctx.UserContext(), v.actor(), id, strings.TrimSpace(f.Name.Value), strings.TrimSpace(f.Desc.Value))
+	_, err := v.Ops.Namespaces.Create(v.Ctx.UserContext(), v.Caller(), changeOf(id, f), false)
 	if err != nil {
 		if status := v.addError(&f, err); status != 0 {
 			return v.showList(status, f, "")
@@ -213,9 +218,9 @@ func notFound(id string) error {
 }
 
 func (v *view) editPage() error {
-	n := v.Namespaces.Get(v.Ctx.Query("id"))
-	if n == nil {
-		return notFound(v.Ctx.Query("id"))
+	n, err := v.Ops.Namespaces.Get(v.Caller(), v.Ctx.Query("id"))
+	if n == nil || n.ID == resource.DefaultNamespace {
+		return cmp.Or(err, notFound(v.Ctx.Query("id")))
 	}
 	return v.showEdit(fiber.StatusOK, n, views.Form{Name: components.Field{Value: n.Name}, Desc: components.Field{Value: n.Desc}})
 }
@@ -225,7 +230,7 @@ func (v *view) showEdit(status int, n *namespace.Namespace, f views.Form) error 
 	f.ID.Value, f.ID.ReadOnly = n.ID, true
 	title := i18n.Fill(w.EditTitle, n.Name)
 	m := views.EditForm{
-		Page: v.Frame(title, page.PathNamespaces), Texts: w, Title: title,
+		Page: v.Frame(title, page.PathNamespaces), Texts: w, Title: title, Production: v.production(n),
 		Crumbs: []components.Crumb{{Href: page.PathNamespaces, Text: w.Title}, {Text: n.Name}},
 		Form:   v.form(f, pathEdit, v.Words.Parts.Save), Approval: v.approval(n), ApprovalManual: v.ManualLink(page.HelpApproval), ApprovalState: w.ApprovalIsOff,
 	}
@@ -237,8 +242,8 @@ func (v *view) showEdit(status int, n *namespace.Namespace, f views.Form) error 
 
 func (v *view) save() error {
 	f := v.typed()
-	n := v.Namespaces.Get(f.ID.Value)
-	existed, err := v.Namespaces.Update(v.Ctx.UserContext(), v.actor(), f.ID.Value, strings.TrimSpace(f.Name.Value), strings.TrimSpace(f.Desc.Value))
+	n, _ := v.Ops.Namespaces.Get(v.Caller(), f.ID.Value) // Update returns the fault
+	existed, err := v.Ops.Namespaces.Update(v.Ctx.UserContext(), v.Caller(), changeOf(f.ID.Value, f))
 	if err != nil && n != nil {
 		if status := v.addError(&f, err); status != 0 {
 			return v.showEdit(status, n, f)
@@ -275,7 +280,7 @@ func (v *view) delete() error {
 	if v.IsProtected(id) && v.Ctx.FormValue("typed") != name {
 		return v.showList(fiber.StatusBadRequest, views.Form{}, i18n.Fill(v.Words.Parts.TypeToConfirm, name))
 	}
-	switch existed, err := v.Namespaces.Remove(v.Ctx.UserContext(), v.actor(), id); {
+	switch existed, err := v.Ops.Namespaces.Remove(v.Ctx.UserContext(), v.Caller(), id); {
 	case err != nil:
 		return err
 	case !existed:

@@ -43,14 +43,9 @@ func (r *Request) chooseNamespace() {
 		r.Namespace = id
 		return
 	}
-	access := r.Access()
-	if access.SeesNamespace(r.Namespace) {
-		return
-	}
-	for _, n := range r.Namespaces.All() {
-		if access.SeesNamespace(n.ID) {
-			r.Namespace = n.ID
-			return
+	if c := r.Caller(); !c.SeesNamespace(r.Namespace) {
+		if all := r.Ops.Namespaces.List(c); len(all) > 0 {
+			r.Namespace = all[0].ID
 		}
 	}
 }
@@ -84,7 +79,7 @@ func (r *Request) resolveNames() {
 // ResolveNamespaces replaces the names in a list of namespaces with IDs. Unknown namespaces stay in the list, and the
 // page warns about them. It returns an Invalid fault if a name is ambiguous.
 func (r *Request) ResolveNamespaces(list []string) error {
-	unknown, err := r.Namespaces.ResolveAll(list, r.Access().SeesNamespace)
+	unknown, err := r.Ops.Namespaces.ResolveAll(r.Caller(), list)
 	if len(unknown) == 0 || r.unknownNamespace != "" {
 		return err
 	}
@@ -98,24 +93,21 @@ func (r *Request) ResolveNamespaces(list []string) error {
 }
 
 // isVisible reports whether the namespace exists and the user may read or write anything in it.
-func (r *Request) isVisible(id string) bool {
-	return (id == resource.DefaultNamespace || r.Namespaces.Get(id) != nil) && r.Access().SeesNamespace(id)
-}
+func (r *Request) isVisible(id string) bool { return r.Ops.Namespaces.Exists(r.Caller(), id) }
 
 // NamespaceName returns the name of a namespace, or its ID if it has none.
-func (d *Deps) NamespaceName(id string) string { return d.Namespaces.NameOf(id) }
+func (d *Deps) NamespaceName(id string) string { return d.Ops.Namespaces.NameOf(id) }
 
-// IsProtected reports whether the ID or name of a namespace looks like production. Risky actions need a typed
-// confirmation there.
-func (d *Deps) IsProtected(id string) bool { return namespace.IsProduction(id, d.NamespaceName(id)) }
+// IsProtected reports whether a namespace is production. Risky actions need a typed confirmation there.
+func (d *Deps) IsProtected(id string) bool { return d.Ops.Namespaces.IsProduction(id) }
 
 // FindNamespaces returns the visible namespaces whose name or ID contains text, ignoring case. The default
 // namespace comes first.
 func (r *Request) FindNamespaces(text string) []*namespace.Namespace {
-	text, access := strings.ToLower(strings.TrimSpace(text)), r.Access()
+	text, c := strings.ToLower(strings.TrimSpace(text)), r.Caller()
 	first := &namespace.Namespace{ID: resource.DefaultNamespace, Name: resource.DefaultNamespace, Desc: namespaces.TextsIn(r.Words).DefaultDesc}
-	return slices.DeleteFunc(append([]*namespace.Namespace{first}, r.Namespaces.All()...), func(n *namespace.Namespace) bool {
-		return !strings.Contains(strings.ToLower(n.Name+" "+n.ID), text) || !access.SeesNamespace(n.ID)
+	return slices.DeleteFunc(append([]*namespace.Namespace{first}, r.Ops.Namespaces.List(c)...), func(n *namespace.Namespace) bool {
+		return !strings.Contains(strings.ToLower(n.Name+" "+n.ID), text) || n == first && !c.SeesNamespace(n.ID)
 	})
 }
 
@@ -131,9 +123,9 @@ func (r *Request) NamespaceMenu(section string) (all []layout.Namespace, current
 	if slices.ContainsFunc(r.sections, func(s *Section) bool { return s.Path == section && s.PerNamespace }) {
 		at = section
 	}
-	access := r.Access()
+	c := r.Caller()
 	add := func(id, name string) {
-		if !access.SeesNamespace(id) {
+		if !c.SeesNamespace(id) {
 			return
 		}
 		n := r.NamespaceItem(id, name, at)
@@ -142,7 +134,7 @@ func (r *Request) NamespaceMenu(section string) (all []layout.Namespace, current
 		}
 	}
 	add(resource.DefaultNamespace, resource.DefaultNamespace)
-	for _, n := range r.Namespaces.All() {
+	for _, n := range r.Ops.Namespaces.List(c) {
 		if len(all) < maxNamespaces && n.ID != resource.DefaultNamespace {
 			add(n.ID, n.Name)
 		}
@@ -162,8 +154,8 @@ func (r *Request) NamespaceItem(id, name, at string) layout.Namespace {
 		ID: id, Name: name, Current: id == r.Namespace, Protected: r.IsProtected(id),
 		Href: at + "?" + url.Values{"ns": {id}}.Encode(), Hue: "prod",
 	}
-	if r.CanRead(auth.Resource{Namespace: id, Kind: auth.Configs}) {
-		n.Count = r.Words.Number(r.Configs.CountIn(id))
+	if c := r.Caller(); c.May(auth.View, auth.Resource{Namespace: id, Kind: auth.Configs}) {
+		n.Count = r.Words.Number(r.Ops.Namespaces.CountConfigs(c, id))
 	}
 	if !n.Protected {
 		h := fnv.New32a()

@@ -157,12 +157,11 @@ func (v *view) manual(text string) (list []entry) {
 // namespaces returns the namespaces whose name or ID contains text.
 func (v *view) namespaces(text string) (list []entry) {
 	text = strings.ToLower(text)
-	access := v.Access()
-	for _, n := range v.Namespaces.All() {
+	for _, n := range v.Ops.Namespaces.List(v.Caller()) {
 		if len(list) == maxEntries {
 			break
 		}
-		if (strings.Contains(strings.ToLower(n.Name), text) || strings.Contains(strings.ToLower(n.ID), text)) && access.SeesNamespace(n.ID) {
+		if strings.Contains(strings.ToLower(n.Name), text) || strings.Contains(strings.ToLower(n.ID), text) {
 			list = append(list, entry{Text: v.NamespaceName(n.ID), Where: n.ID, Href: page.ListURL(n.ID, "", false)})
 		}
 	}
@@ -173,7 +172,7 @@ func (v *view) namespaces(text string) (list []entry) {
 // followed by those in the default namespace.
 func (v *view) services(text string) (list []entry) {
 	ids := []string{v.Namespace, resource.DefaultNamespace}
-	for _, n := range v.Namespaces.All() {
+	for _, n := range v.Ops.Namespaces.List(v.Caller()) {
 		ids = append(ids, n.ID)
 	}
 	access := v.Access()

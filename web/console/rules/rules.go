@@ -13,10 +13,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/domain/schema/check"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
@@ -53,36 +52,9 @@ func routes(r *page.Router) {
 
 type view struct{ *page.Request }
 
-// sees reports whether the user may read at least one configuration that the rule can apply to.
-func (v *view) sees(r *schema.Rule) bool {
-	access := v.Access()
-	return slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return access.MaySome(auth.Read, auth.OfConfig(k)) })
-}
-
-// canChange reports whether the user has write and read access, including secrets, to everything that the rule
-// applies to. Without this check, a user could use schema conditions to guess hidden values step by step.
-func (v *view) canChange(r *schema.Rule) bool {
-	return !slices.ContainsFunc(r.Scopes(), func(k resource.ConfigKey) bool { return !v.CanWrite(auth.OfConfig(k)) || !v.Secrets.Readable(k) })
-}
-
-// requireChange is like canChange, but returns a Denied fault and records it.
-func (v *view) requireChange(r *schema.Rule) error {
-	for _, k := range r.Scopes() {
-		if err := v.RequireWrite(auth.OfConfig(k)); err != nil {
-			return err
-		}
-		if !v.Secrets.Readable(k) {
-			err := v.Auth.Allow(v.User, auth.Read, auth.OfConfig(k))
-			v.ReportDenied(err)
-			return err
-		}
-	}
-	return nil
-}
-
 func (v *view) list() error {
 	w := views.TextsIn(v.Words)
-	found := slices.DeleteFunc(v.Rules.All(), func(r *schema.Rule) bool { return !v.sees(r) })
+	found := v.Ops.Rules.List(v.Caller())
 	pageNo := paging.Number(v.Ctx, "page")
 	m := views.List{
 		Page: v.Frame(w.Title, page.PathRules), Texts: w, Pager: paging.Links(v.Request, page.PathRules, url.Values{}, pageNo, len(found)),
@@ -129,13 +101,13 @@ func (v *view) editPage() error {
 	if name == "" {
 		return v.show(fiber.StatusOK, &schema.Rule{Namespaces: []string{v.Namespace}, Group: "*", Schema: example}, "", nil)
 	}
-	r := v.Rules.Get(name)
-	if r == nil || !v.sees(r) {
-		return fault.New(fault.NotFound, "validation rule %s not found", name)
+	r, err := v.Ops.Rules.Get(v.Caller(), name)
+	if err != nil {
+		return err
 	}
 	var report *schema.Report
-	if v.canChange(r) { // implies read access to all of the rule's configurations
-		found, err := v.Rules.Scan(v.Ctx.UserContext(), *r, v.Ctx.Query("from"), scanTime)
+	if v.Ops.Rules.MayChange(v.Caller(), r) {
+		found, err := v.Ops.Rules.Scan(v.Ctx.UserContext(), v.Caller(), *r, v.Ctx.Query("from"), scanTime)
 		if err != nil {
 			return err
 		}
@@ -163,7 +135,8 @@ const example = `{
 func (v *view) show(status int, r *schema.Rule, problem string, report *schema.Report) error {
 	w, parts := views.TextsIn(v.Words), v.Words.Parts
 	_ = v.ResolveNamespaces(slices.Clone(r.Namespaces)) // only for the warning about unknown ones
-	heading, saved := w.NewTitle, v.Rules.Get(r.Name)
+	heading := w.NewTitle
+	saved, _ := v.Ops.Rules.Get(v.Caller(), r.Name)
 	if r.Version > 0 {
 		heading = r.Name
 	}
@@ -172,7 +145,7 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 		Preloads: static.Preloads("edit.js"), Problem: problem, Version: strconv.FormatUint(r.Version, 10), Schema: r.Schema, Enforced: r.Enforced, OwnSchema: r.OwnSchema,
 		CheckURL: pathCheck, Phrases: encode(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
 	}
-	m.ReadOnly = r.Version > 0 && saved != nil && !v.canChange(saved)
+	m.ReadOnly = r.Version > 0 && saved != nil && !v.Ops.Rules.MayChange(v.Caller(), saved)
 	names := make([]string, 0, 10)
 	for _, n := range v.FindNamespaces("") {
 		if names = append(names, n.ID); len(names) == cap(names) {
@@ -256,7 +229,7 @@ func (v *view) typed() schema.Rule {
 	value := func(name string) string { return strings.TrimSpace(v.Ctx.FormValue(name)) }
 	r := schema.Rule{
 		Name: value("name"), Desc: value("desc"), Namespaces: page.SplitTags(value("namespaces")), Group: value("group"), DataID: value("dataId"),
-		Schema: strings.ReplaceAll(v.Ctx.FormValue("schema"), "\r\n", "\n"), OwnSchema: value("own") != "", Enforced: value("enforced") != "",
+		Schema: strings.ReplaceAll(v.Ctx.FormValue("schema"), "\r\n", "\n"), OwnSchema: value("own") != "", Enforced: value("enforced") == "1",
 	}
 	r.Version, _ = strconv.ParseUint(value("version"), 10, 64)
 	if r.OwnSchema {
@@ -282,18 +255,12 @@ func (v *view) save() error {
 		}
 		return v.show(fiber.StatusBadRequest, &r, text, nil)
 	}
-	if err := v.requireChange(&r); err != nil {
-		return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
-	}
-	if before := v.Rules.Get(r.Name); before != nil {
-		if err := v.requireChange(before); err != nil {
-			return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
-		}
-	}
 	onlyCheck := v.Ctx.FormValue("do") == "check"
 	if onlyCheck || r.Enforced && v.Ctx.FormValue("anyway") == "" {
-		report, err := v.Rules.Scan(v.Ctx.UserContext(), r, "", 2*scanTime)
+		report, err := v.Ops.Rules.Scan(v.Ctx.UserContext(), v.Caller(), r, "", 2*scanTime)
 		switch {
+		case fault.KindOf(err) == fault.Denied:
+			return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
 		case err != nil:
 			return err
 		case onlyCheck:
@@ -302,8 +269,11 @@ func (v *view) save() error {
 			return v.show(fiber.StatusConflict, &r, i18n.Fill(w.BrokenText, v.Count(report.Broken)), &report)
 		}
 	}
-	by := v.Actor()
-	_, err := v.Rules.Save(v.Ctx.UserContext(), schema.Actor{User: by.User, IP: by.IP}, r, &r.Version)
+	keep := !r.Enforced && v.Ctx.FormValue("enforced") != "0"
+	_, err := v.Ops.Rules.Save(v.Ctx.UserContext(), v.Caller(), ops.RuleChange{Rule: r, KeepEnforced: keep, IfVersion: &r.Version})
+	if fault.KindOf(err) == fault.Denied {
+		return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
+	}
 	if fault.CodeOf(err) == schema.CodeChanged {
 		return v.show(fiber.StatusConflict, &r, i18n.Fill(w.Conflict, r.Name), nil)
 	}
@@ -314,14 +284,9 @@ func (v *view) save() error {
 }
 
 func (v *view) remove() error {
-	name, by := v.Ctx.FormValue("name"), v.Actor()
-	if r := v.Rules.Get(name); r != nil {
-		if err := v.requireChange(r); err != nil {
-			return err
-		}
-		if _, err := v.Rules.Delete(v.Ctx.UserContext(), schema.Actor{User: by.User, IP: by.IP}, name); err != nil {
-			return err
-		}
+	name := v.Ctx.FormValue("name")
+	if _, err := v.Ops.Rules.Delete(v.Ctx.UserContext(), v.Caller(), name); err != nil {
+		return err
 	}
 	return v.Done(page.PathRules, i18n.Fill(views.TextsIn(v.Words).Removed, name), "")
 }

@@ -65,7 +65,7 @@ func (b *builder) value(v *format.Value, c *scope, depth int) *place {
 		}
 	case format.String:
 		p.value = v.Text
-		if i := strings.Index(v.Text, "${"); i >= 0 && strings.Contains(v.Text[i:], "}") {
+		if i := strings.Index(v.Text, "${"); i >= 0 && strings.Contains(v.Text[i:], "}") || strings.Contains(v.Text, "((hidden") {
 			p.open = true
 		} else if v.Untyped {
 			p.value = typed(v.Text, c, 0)

@@ -2,9 +2,7 @@ package textview
 
 import (
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
@@ -27,23 +25,16 @@ func ScriptProblems(r *page.Request, list []format.Problem) []ScriptProblem {
 }
 
 // RuleProblems returns the validation rule violations in a configuration's content. `own` is the configuration's
-// "schema" attribute. It returns nil if the user has no access to the configuration.
+// "schema" attribute, "" for the stored one. It returns nil if the user has no access to the configuration.
 func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte) (list []format.Problem) {
-	if x := auth.OfConfig(k); !r.CanRead(x) && !r.CanWrite(x) {
+	c := r.Caller()
+	if !r.Ops.Rules.Apply(c, k) {
 		return nil
 	}
-	if !r.Secrets.Readable(k) { // a custom schema would let users guess hidden values
-		own = SchemaOf(r, k)
-	}
-	it := r.Configs.Item(k)
-	found, err := r.Rules.Find(r.Ctx.UserContext(), &schema.Content{
-		Key: k, Type: typ, Text: r.Configs.Secrets.Complete(k, typ, content), Schema: own, Encrypted: it != nil && it.Formal != nil && it.Formal.Opaque(),
-	})
+	found, err := r.Ops.Rules.Check(r.Ctx.UserContext(), c, k, typ, own, content)
 	if err != nil {
 		r.Log.Warn("validation failed", "config", k.String(), "error", err)
-	}
-	if page.HasHidden(content) && !r.Secrets.Readable(k) {
-		schema.HideLines(found, format.Type(TypeOf(typ, k, content)), content)
+		return []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Warning, Text: r.ErrorText(err)}}
 	}
 	for _, f := range found {
 		list = append(list, f.Problem.Problem)
@@ -53,8 +44,5 @@ func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte
 
 // SchemaOf returns the "schema" attribute of a configuration, "" if it has none.
 func SchemaOf(r *page.Request, k config.Key) string {
-	if it := r.Configs.Item(k); it != nil && it.Formal != nil {
-		return it.Formal.Get(config.FieldSchema)
-	}
-	return ""
+	return r.Ops.Rules.SchemaOf(r.Caller(), k)
 }

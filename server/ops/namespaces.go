@@ -1,0 +1,196 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/review"
+)
+
+// List returns the namespaces that the caller sees, except the default one; see namespace.Service.All.
+func (o Namespaces) List(c Caller) []*namespace.Namespace {
+	return slices.DeleteFunc(o.d.Namespaces.All(), func(n *namespace.Namespace) bool { return !c.SeesNamespace(n.ID) })
+}
+
+// Named returns the IDs of the namespaces in List that have this name, ignoring case.
+func (o Namespaces) Named(c Caller, name string) (ids []string) {
+	for _, n := range o.List(c) {
+		if strings.EqualFold(n.Name, name) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// Get returns a namespace, which may be the default one, or nil if there is none. It returns a Denied fault unless the
+// caller sees a namespace with this ID.
+func (o Namespaces) Get(c Caller, id string) (*namespace.Namespace, error) {
+	if !c.SeesNamespace(id) {
+		return nil, cmp.Or(c.allow(auth.Read, auth.InNamespace(id)), error(errLogin))
+	}
+	if id == resource.DefaultNamespace {
+		return &namespace.Namespace{ID: id, Name: id}, nil
+	}
+	return o.d.Namespaces.Get(id), nil
+}
+
+// Exists reports whether a namespace was created or is in use, and the caller sees it.
+func (o Namespaces) Exists(c Caller, id string) bool {
+	return c.SeesNamespace(id) && o.d.Namespaces.Exists(id)
+}
+
+// Created is like Exists, but false for a namespace that exists only because clients use it.
+func (o Namespaces) Created(c Caller, id string) bool {
+	return c.SeesNamespace(id) && o.d.Namespaces.Created(id)
+}
+
+// Resolve looks up an ID or name among the namespaces that the caller sees; see namespace.Service.Resolve.
+func (o Namespaces) Resolve(c Caller, text string) (namespace.Match, error) {
+	return o.d.Namespaces.Resolve(text, c.SeesNamespace)
+}
+
+// ResolveAll is like Resolve for a list; see namespace.Service.ResolveAll.
+func (o Namespaces) ResolveAll(c Caller, list []string) (unknown []namespace.Match, err error) {
+	return o.d.Namespaces.ResolveAll(list, c.SeesNamespace)
+}
+
+// CountConfigs returns the number of configurations in a namespace, 0 if the caller doesn't see it.
+func (o Namespaces) CountConfigs(c Caller, id string) int64 {
+	if !c.SeesNamespace(id) {
+		return 0
+	}
+	return o.d.Configs.CountIn(id)
+}
+
+// CountServices is like CountConfigs for services and their instances.
+func (o Namespaces) CountServices(c Caller, id string) (services, instances int) {
+	if !c.SeesNamespace(id) {
+		return 0, 0
+	}
+	return o.d.Naming.Queries.CountIn(id)
+}
+
+// Len returns the number of created namespaces.
+func (o Namespaces) Len() int { return o.d.Namespaces.Len() }
+
+// NameOf returns the name of a namespace, or its ID if it has none. It labels objects that the caller already sees.
+func (o Namespaces) NameOf(id string) string { return o.d.Namespaces.NameOf(id) }
+
+// IsProduction reports whether a namespace is marked as production or, without a mark, looks like it.
+func (o Namespaces) IsProduction(id string) bool {
+	suggested := namespace.IsProduction(id, o.NameOf(id))
+	if o.d.Requests == nil {
+		return suggested
+	}
+	return o.d.Requests.Production(id, suggested)
+}
+
+// isProtected reports whether a namespace is production or requires an approval. A pattern is protected if it looks like
+// production or matches such a namespace.
+func (o Namespaces) isProtected(pattern string, matches func(id string) bool) bool {
+	protected := func(id string) bool { return matches(id) && (o.IsProduction(id) || Requests(o).Requires(id)) }
+	if protected(pattern) {
+		return true
+	}
+	return strings.Contains(pattern, "*") && (protected(resource.DefaultNamespace) ||
+		slices.ContainsFunc(o.d.Namespaces.All(), func(n *namespace.Namespace) bool { return protected(n.ID) }) ||
+		o.d.Requests != nil && slices.ContainsFunc(o.d.Requests.Policies(), matches))
+}
+
+// NamespaceChange has the wanted properties of a namespace.
+type NamespaceChange struct {
+	ID, Name, Desc string
+	// Production is nil to keep what the namespace has, or what the name of a new one suggests. Only signed-in
+	// administrators may change it.
+	Production *bool
+}
+
+// mark stores whether a namespace is production before it gets its new name. Nothing is stored if no administrator chose
+// the value and it follows from the name or the mark anyway.
+func (o Namespaces) mark(ctx context.Context, c Caller, n NamespaceChange, production bool) error {
+	chosen := n.Production != nil && c.IsAdmin()
+	if o.d.Requests == nil || !chosen && o.d.Requests.Production(n.ID, namespace.IsProduction(n.ID, n.Name)) == production {
+		return nil
+	}
+	return o.d.Requests.SetProduction(ctx, review.Actor(c.actor()), n.ID, production)
+}
+
+// allowMark returns what a namespace is to be after a change. `now` is what it would be otherwise.
+func (c Caller) allowMark(want *bool, now bool) (production bool, err error) {
+	if want == nil || *want == now {
+		return now, nil
+	}
+	return *want, c.allowAdmin()
+}
+
+// Create creates a namespace, or only checks that it could; see namespace.Service.Create. It reports whether the
+// namespace is production.
+func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dryRun bool) (production bool, err error) {
+	if err := c.allowOperator(); err != nil {
+		return false, err
+	}
+	if production, err = c.allowMark(n.Production, o.IsProduction(n.ID) || namespace.IsProduction(n.ID, n.Name)); err != nil {
+		return false, err
+	}
+	if err = o.d.Namespaces.CheckNew(n.ID, n.Name, n.Desc); dryRun {
+		return production, err
+	}
+	if err == nil { // otherwise Create returns the fault in Nacos' words
+		if err := o.mark(ctx, c, n, production); err != nil {
+			return false, err
+		}
+	}
+	return production, o.d.Namespaces.Create(ctx, namespace.Actor(c.actor()), n.ID, n.Name, n.Desc)
+}
+
+// Update changes a namespace; see namespace.Service.Update. A production namespace stays one under any name.
+func (o Namespaces) Update(ctx context.Context, c Caller, n NamespaceChange) (existed bool, err error) {
+	if err := cmp.Or(c.allowOperator(), namespace.CheckUpdate(n.ID, n.Name, n.Desc)); err != nil {
+		return false, err
+	}
+	if err := o.d.Strong(ctx); err != nil || o.d.Namespaces.Get(n.ID) == nil {
+		return false, err
+	}
+	production, err := c.allowMark(n.Production, o.IsProduction(n.ID))
+	if err == nil && (production || n.Production != nil) {
+		err = o.mark(ctx, c, n, production)
+	}
+	if err != nil {
+		return true, err
+	}
+	return o.d.Namespaces.Update(ctx, namespace.Actor(c.actor()), n.ID, n.Name, n.Desc)
+}
+
+// SetProduction marks a namespace, which may be the default one. It needs a signed-in administrator.
+func (o Namespaces) SetProduction(ctx context.Context, c Caller, id string, production bool) error {
+	if err := c.allowAdmin(); err != nil {
+		return err
+	}
+	if !o.d.Namespaces.Exists(id) {
+		return fault.New(fault.NotFound, "namespace %q not found", id)
+	}
+	return o.d.Requests.SetProduction(ctx, review.Actor(c.actor()), id, production)
+}
+
+// Remove deletes a namespace and reports whether it existed. Its configurations stay, and so does their protection. It
+// returns a Conflict fault if the namespace has registered instances.
+func (o Namespaces) Remove(ctx context.Context, c Caller, id string) (existed bool, err error) {
+	if err := c.allowOperator(); err != nil {
+		return false, err
+	}
+	if services, instances := o.d.Naming.Queries.CountIn(id); instances > 0 && o.d.Namespaces.Get(id) != nil {
+		return true, fault.New(fault.Conflict, "namespace %s is in use: it has %d services with %d instances; deregister them first", id, services, instances)
+	}
+	if o.IsProduction(id) && o.d.Configs.CountIn(id) > 0 {
+		if err := o.mark(ctx, c, NamespaceChange{ID: id}, true); err != nil {
+			return true, err
+		}
+	}
+	return o.d.Namespaces.Remove(ctx, namespace.Actor(c.actor()), id)
+}
