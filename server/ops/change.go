@@ -249,7 +249,7 @@ func (o Configs) Promote(ctx context.Context, c Caller, k config.Key, gray strin
 	if g.Opaque() {
 		ch.Give(config.FieldDataKey, g.EncryptedDataKey)
 	}
-	if err := o.checkPromotion(ctx, c, it, g); err != nil {
+	if err := o.checkLoneCanary(ctx, c, k); err != nil {
 		return Result{}, err
 	}
 	if err := cmp.Or(o.enforceRules(ctx, c, &ch.PublishRequest), o.checkApproval(c, &ch)); err != nil {

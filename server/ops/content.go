@@ -2,6 +2,7 @@ package ops
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -38,8 +39,16 @@ func (c Content) Masked() []byte {
 	case v.whole:
 		return []byte(mask.Placeholder)
 	default:
-		return v.secrets.HideText(v.key, v.gray != "", v.typ, v.md5, v.text)
+		return v.secrets.Show(c.version(), v.md5)
 	}
+}
+
+// version returns the content in the form that package mask needs.
+func (c Content) version() mask.Version {
+	if c.v == nil {
+		return mask.Version{}
+	}
+	return config.MaskVersion(c.v.key, c.v.gray, c.v.revision, c.v.typ, c.v.text)
 }
 
 // HasSecrets reports whether Masked hides anything.
@@ -163,16 +172,16 @@ func (l Lens) Pair(before, after Content) (a, b []byte) {
 	case l.ShowsAll(), before.v == nil && after.v == nil:
 		return a, b
 	case before.IsSecret() || after.IsSecret():
-		same := bytes.Equal(a, b)
+		changed := len(a) > 0 && !bytes.Equal(a, b)
 		if len(a) > 0 {
 			a = []byte(mask.Placeholder)
 		}
-		if same {
-			return a, a
+		if len(b) > 0 {
+			if b = []byte(mask.Placeholder); changed {
+				b = []byte("((hidden-changed))")
+			}
 		}
-		return a, []byte("((hidden-changed))")
-	case after.v == nil:
-		return before.v.secrets.HidePair(before.v.typ, a, b, l.only)
+		return a, b
 	}
-	return after.v.secrets.HidePair(after.v.typ, a, b, l.only)
+	return cmp.Or(before.v, after.v).secrets.Rules().HidePair(before.version(), after.version(), l.only)
 }

@@ -2,7 +2,9 @@ package ops
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -13,33 +15,115 @@ import (
 
 // fillSecrets gives a change its real content: the stored one that it copies, or the typed one with its placeholders
 // replaced. It returns the content as the caller knows it.
-func (o Configs) fillSecrets(_ context.Context, c Caller, ch *Change) (known []byte, err error) {
+func (o Configs) fillSecrets(ctx context.Context, c Caller, ch *Change) (known []byte, err error) {
 	if v := ch.From.v; v != nil {
-		if ch.Content = ch.From.Masked(); v.key == ch.Key || c.reads(v.key) {
-			if known, ch.Content = ch.Content, v.text; c.reads(v.key) {
-				known = v.text
-			}
-			return known, nil
+		switch ch.Content = v.text; {
+		case c.reads(v.key):
+			return v.text, nil
+		case v.key == ch.Key:
+			return ch.From.Masked(), nil
+		}
+		positions := *v // the placeholders get the values that the target has
+		positions.revision = 0
+		ch.Content = Content{&positions}.Masked()
+	}
+	if known = ch.Content; !mask.Suspect(known) {
+		return known, nil
+	}
+	if o.resolve(ctx, c, ch) == nil {
+		return known, nil
+	}
+	// The caller may have read from a node that was more up to date.
+	if err := o.d.Strong(ctx); err != nil {
+		return nil, err
+	}
+	if err = o.resolve(ctx, c, ch); fault.CodeOf(err) == mask.CodeHidden {
+		err = fault.New(fault.Invalid, "%s, %s", ch.Key.DataID, fault.TextOf(err)).WithCode(mask.CodeHidden)
+	}
+	return known, err
+}
+
+// resolve replaces the placeholders in a change with the values of the version that it replaces; a new canary gets
+// those of the configuration. If the change has no condition, it gets one, so that it fails if the values change first.
+func (o Configs) resolve(ctx context.Context, c Caller, ch *Change) (err error) {
+	k, now, typ := ch.Key, o.current(ch.Key, ch.gray()), ch.Type
+	formal := o.current(k, "")
+	if formal.v != nil && (ch.Gray != nil || ch.Keep&config.FieldType != 0) {
+		typ = formal.v.typ
+	}
+	base := cmp.Or(now, formal)
+	content := base.clear()
+	switch whole := base.IsSecret(); {
+	case whole && string(bytes.TrimSpace(ch.Content)) == mask.Placeholder:
+	case whole && !c.reads(k) && mask.Has(ch.Content):
+		return placeholderFault(mask.Placeholder + " stands for the whole content, which is secret; enter a new content, or leave it as it is")
+	default:
+		if whole && !c.reads(k) {
+			base = Content{}
+		}
+		content, err = o.d.Configs.Secrets.Rules().Resolve(mask.Edit{
+			Version: config.MaskVersion(k, "", 0, typ, ch.Content), Now: base.version(), Reads: c.reads(k),
+			Past: func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
+		})
+		if err != nil || bytes.Equal(content, ch.Content) {
+			return err
 		}
 	}
-	known = ch.Content
-	return known, o.d.Configs.Secrets.PutBack(&ch.PublishRequest)
+	if ch.Content = content; now.v != nil && ch.IfRevision == 0 && ch.CASMD5 == "" {
+		ch.IfRevision = now.v.revision
+	}
+	return nil
+}
+
+// referenced returns the version that a placeholder names: one of k, of the canary `gray`, or of a current canary.
+func (o Configs) referenced(ctx context.Context, k config.Key, gray string, n mask.Ref) (none mask.Version, _ error) {
+	names := []string{"", gray}
+	if it := o.d.Configs.Item(k); it != nil {
+		for _, g := range it.Grays {
+			names = append(names, g.Name)
+		}
+	}
+	i := slices.IndexFunc(names, func(name string) bool { return n.Of(config.MaskVersion(k, name, 0, "", nil).Name) })
+	if i < 0 {
+		return none, placeholderFault("stands for a hidden value of another configuration, or of a canary that has ended")
+	}
+	if now := o.current(k, names[i]); now.v != nil && now.v.revision == n.Revision() {
+		return now.version(), nil
+	}
+	v, err := o.d.Configs.Versions.At(ctx, k, names[i], n.Revision())
+	var past Content
+	if err == nil && v != nil && v.After != nil {
+		past, err = o.pastContent(ctx, k, names[i], n.Revision(), v.After)
+	}
+	if err == nil && (past.v == nil || past.IsSecret()) {
+		err = placeholderFault(fmt.Sprintf("stands for a hidden value of revision %d, which is no longer available", n.Revision()))
+	}
+	return past.version(), err
+}
+
+func placeholderFault(text string) error {
+	return fault.New(fault.Invalid, "%s", text).WithCode(mask.CodeHidden)
 }
 
 func hiddenFault(k config.Key, problem string) error {
-	return fault.New(fault.Invalid, "%s: %s", k.DataID, problem).WithCode(mask.CodeHidden)
+	return placeholderFault(k.DataID + ": " + problem)
 }
 
 // keepHidden keeps a change from revealing secrets. The tag secret stays unless somebody who may read the content
 // removes it on purpose. The attribute schema needs that permission too, because its findings tell of hidden values.
 func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) error {
+	e, reads := o.formal(ch.Key), c.reads(ch.Key)
+	// A copy of a secret content is secret. Callers who may not read the original copy only its placeholder.
+	copied := ch.From.IsSecret() && (ch.From.v.key == ch.Key || c.reads(ch.From.v.key))
 	if ch.Gray != nil {
+		if copied && !reads && (e == nil || !e.IsSecret()) {
+			return hiddenFault(ch.Key, "this version is secret, and nothing would have the tag "+config.TagSecret+" that hides it")
+		}
 		if ch.From.v != nil {
 			return o.checkLoneCanary(ctx, c, ch.Key)
 		}
 		return nil
 	}
-	e, reads := o.formal(ch.Key), c.reads(ch.Key)
 	var before config.Attributes
 	switch {
 	case e != nil:
@@ -52,9 +136,12 @@ func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) error {
 	}
 	kept := ch.Keep&config.FieldTags != 0
 	switch {
-	case !before.IsSecret(), kept && e != nil, !kept && ch.IsSecret():
+	case !before.IsSecret() && !copied, kept && e != nil && e.IsSecret(), !kept && ch.IsSecret():
 	case kept:
-		ch.Give(config.FieldTags, config.TagSecret)
+		if ch.Tags, ch.Keep = nil, ch.Keep&^config.FieldTags; e != nil {
+			ch.Tags = e.Tags
+		}
+		fallthrough
 	case !ch.Unhide:
 		ch.Tags = append(slices.Clip(ch.Tags), config.TagSecret)
 	case reads:
@@ -66,6 +153,28 @@ func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) error {
 		o.d.Rules != nil && slices.ContainsFunc(o.d.Rules.Rules(ch.Key), func(r *schema.Rule) bool { return r.OwnSchema }) {
 		return hiddenFault(ch.Key, "the attribute schema is a validation rule, which can only be changed with the permission to read the content")
 	}
+	return o.keepType(c, ch)
+}
+
+// keepType keeps the type of a configuration if secrets in the new content or in a canary are found only with that
+// type. It refuses the change instead if the caller may not read them.
+func (o Configs) keepType(c Caller, ch *Change) error {
+	it := o.d.Configs.Item(ch.Key)
+	if it == nil || it.Formal == nil || ch.Keep&config.FieldType != 0 || it.Formal.IsSecret() {
+		return nil
+	}
+	was, typ := config.KnownType(it.Formal.Type), config.KnownType(ch.Type)
+	exposes := func(text []byte) bool {
+		a, b := config.MaskVersion(ch.Key, "", 0, was, text).Type, config.MaskVersion(ch.Key, "", 0, typ, text).Type
+		return a != b && o.d.Configs.Secrets.Rules().Exposes(a, b, text)
+	}
+	if was == typ || !exposes(ch.Content) && !slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return exposes(g.Content) }) {
+		return nil
+	}
+	if !c.reads(ch.Key) {
+		return hiddenFault(ch.Key, "the type "+typ+" doesn't hide all secrets that the type "+was+" hides; keep the type")
+	}
+	ch.Keep, ch.warning = ch.Keep|config.FieldType, "keeps the type "+was+", because the type "+typ+" doesn't hide all its secrets"
 	return nil
 }
 
@@ -82,17 +191,6 @@ func (o Configs) checkLoneCanary(ctx context.Context, c Caller, k config.Key) er
 	return err
 }
 
-// checkPromotion refuses a promotion that would reveal secrets of the canary to a caller who may not read them. That
-// happens if the configuration's type has changed to one in which they aren't found.
-func (o Configs) checkPromotion(ctx context.Context, c Caller, it *config.Item, g *config.Gray) error {
-	before := o.grayContent(it, g)
-	after := *before.v
-	if after.gray = ""; c.reads(g.Key) || bytes.Equal(before.Masked(), Content{&after}.Masked()) {
-		return o.checkLoneCanary(ctx, c, g.Key)
-	}
-	return hiddenFault(g.Key, "the type "+after.typ+" doesn't hide all secrets of the canary "+g.Name+"; change the type, or let a user promote it who may read the content")
-}
-
 // compare reports whether publishing a complete change would leave a content as it is. `known` is the new content as
 // the caller knows it. For those who may not read the secrets, only placeholders are equal to them: anything else
 // would confirm a guess. `unsure` says that nothing but secrets can differ.
@@ -100,10 +198,11 @@ func (o Configs) compare(c Caller, now Content, ch *Change, known []byte) (same,
 	if c.reads(ch.Key) || !now.HasSecrets() {
 		return bytes.Equal(now.v.text, ch.Content), false
 	}
-	if bytes.Equal(known, now.Masked()) && bytes.Equal(now.v.text, ch.Content) && mask.Has(known) {
+	shown := mask.Plain(now.Masked())
+	if mask.Has(known) && bytes.Equal(mask.Plain(known), shown) && bytes.Equal(now.v.text, ch.Content) {
 		return true, false
 	}
 	next := *now.v
 	next.text, next.md5 = ch.Content, ""
-	return false, bytes.Equal(now.Masked(), Content{&next}.Masked())
+	return false, bytes.Equal(shown, mask.Plain(Content{&next}.Masked()))
 }

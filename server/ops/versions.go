@@ -52,7 +52,7 @@ func summariesOf(c Caller, list []config.Version) []Version {
 // pastContent returns the content of an old version.
 func (o Configs) pastContent(ctx context.Context, k config.Key, gray string, revision uint64, b *config.Body) (Content, error) {
 	secrets := &o.d.Configs.Secrets
-	whole, err := secrets.HidesVersions(ctx, k)
+	whole, err := secrets.HidesVersion(ctx, k, gray, revision)
 	v := &stored{secrets: secrets, key: k, gray: gray, revision: revision, typ: b.Type, text: b.Content, md5: b.MD5, whole: whole || err != nil || b.IsSecret()}
 	if e := o.formal(k); gray != "" && e != nil {
 		v.typ = e.Type

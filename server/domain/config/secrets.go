@@ -56,15 +56,40 @@ func (s *Secrets) LastAttributes(ctx context.Context, k Key) (Attributes, error)
 	return Attributes{}, err
 }
 
-// HideText returns the content of a version of k with its secrets replaced by placeholders. typ is the type of the
-// configuration, which a canary may not have. The result is cached unless md5 is "".
-func (s *Secrets) HideText(k Key, canary bool, typ, md5 string, content []byte) []byte {
-	t := formatOf(k, typ, content)
-	if canary {
-		t = mask.Either(t)
+// HidesVersion is like HidesVersions for one version, which also stays hidden if the configuration was later deleted
+// with TagSecret and created again.
+func (s *Secrets) HidesVersion(ctx context.Context, k Key, gray string, revision uint64) (bool, error) {
+	if hides, err := s.HidesVersions(ctx, k); hides || err != nil || revision != 0 && revision == s.service.state.Get(k).revisionOf(gray) {
+		return hides, err
 	}
-	return s.hidden.get(s.service.opts.Secrets, t, md5, content)
+	for before, most := uint64(0), 20; ; most = 500 {
+		rows, err := s.service.Queries.Revisions(ctx, k, before, most)
+		for i := range rows {
+			switch h := &rows[i].History; {
+			case h.Op == OpDelete && h.GrayName == "" && h.body().IsSecret():
+				return true, err
+			case h.Op != OpDelete && h.GrayName == gray && h.At() == revision:
+				return false, err
+			}
+		}
+		if err != nil || len(rows) < most {
+			return false, err
+		}
+		before = rows[len(rows)-1].At()
+	}
 }
+
+// Rules returns the rules that find secrets.
+func (s *Secrets) Rules() *mask.Rules { return s.service.opts.Secrets }
+
+// MaskVersion returns a content of k, or of its canary `gray`, in the form that package mask needs. typ is the type of
+// the configuration.
+func MaskVersion(k Key, gray string, revision uint64, typ string, content []byte) mask.Version {
+	return mask.Version{Type: formatOf(k, typ, content), Text: content, Name: k.Namespace + "\x00" + k.Group + "\x00" + k.DataID + "\x00" + gray, Revision: revision}
+}
+
+// Show returns a version with placeholders for its secrets; see mask.Rules.Show. The result is cached unless md5 is "".
+func (s *Secrets) Show(v mask.Version, md5 string) []byte { return s.hidden.get(s.Rules(), v, md5) }
 
 // Hide returns a content of k with its secrets replaced by placeholders. typ is the type of the configuration.
 func (s *Secrets) Hide(k Key, typ string, content []byte) []byte {
@@ -101,27 +126,18 @@ func (s *Secrets) HideHistory(ctx context.Context, h *History) ([]byte, error) {
 // HidePair is like Hide for two versions that are compared. Secrets that differ have different placeholders. typ is ""
 // if the type is unknown. visibleKey names a secret that stays readable, "" for none.
 func (s *Secrets) HidePair(typ string, before, after []byte, visibleKey string) (a, b []byte) {
-	t := formatOf(Key{}, typ, after)
-	if len(after) == 0 {
-		t = formatOf(Key{}, typ, before)
-	}
-	return s.service.opts.Secrets.HidePair(t, before, after, visibleKey)
+	return s.Rules().HidePair(MaskVersion(Key{}, "", 0, typ, before), MaskVersion(Key{}, "", 0, typ, after), visibleKey)
 }
 
-// HideUnchanged hides the secrets in `edited` that are the same as in `stored`, the published content. Set `canary`
-// if the content belongs to a canary.
-func (s *Secrets) HideUnchanged(k Key, canary bool, typ string, edited, stored []byte) []byte {
+// HideUnchanged hides the secrets in `edited` that are the same as in `stored`, the published content.
+func (s *Secrets) HideUnchanged(k Key, _ bool, typ string, edited, stored []byte) []byte {
 	if s.IsSecret(k) {
 		if bytes.Equal(edited, stored) {
 			return []byte(mask.Placeholder)
 		}
 		return edited
 	}
-	t := formatOf(k, typ, edited)
-	if canary {
-		t = mask.Either(t)
-	}
-	return s.service.opts.Secrets.HideUnchanged(t, edited, stored)
+	return s.Rules().HideUnchanged(MaskVersion(k, "", 0, typ, edited), MaskVersion(k, "", 0, typ, stored))
 }
 
 // HasHidden reports whether a content has placeholders for secrets.
@@ -131,9 +147,9 @@ func HasHidden(content []byte) bool { return mask.Has(content) }
 // because their client doesn't send a type.
 func formatOf(k Key, typ string, content []byte) format.Type {
 	if t := format.Type(typ); t.Valid() && t != format.Text {
-		return t
+		return mask.Either(t)
 	}
-	return format.Detect(k.DataID, content)
+	return mask.Either(format.Detect(k.DataID, content))
 }
 
 // HideItem returns a configuration and its canaries with their secrets hidden. It caches the result.
@@ -162,14 +178,14 @@ func (s *Secrets) HideGray(it *Item, g *Gray) []byte {
 	if it.hasFormal() && it.Formal.IsSecret() {
 		return []byte(mask.Placeholder)
 	}
-	return s.hidden.get(s.service.opts.Secrets, mask.Either(formatOf(g.Key, it.formalType(), g.Content)), g.MD5, g.Content)
+	return s.Show(mask.Version{Type: formatOf(g.Key, it.formalType(), g.Content), Text: g.Content}, g.MD5)
 }
 
 // HideEntry returns a configuration with its secrets hidden, or e itself if it has no secrets.
 func (s *Secrets) HideEntry(e *Entry) *Entry {
 	content := []byte(mask.Placeholder)
 	if !e.IsSecret() {
-		content = s.hidden.get(s.service.opts.Secrets, formatOf(e.Key, e.Type, e.Content), e.MD5, e.Content)
+		content = s.Show(mask.Version{Type: formatOf(e.Key, e.Type, e.Content), Text: e.Content}, e.MD5)
 	}
 	if len(content) == len(e.Content) && !mask.Has(content) {
 		return e
@@ -204,8 +220,9 @@ type hiddenContents struct {
 }
 
 type hiddenKey struct {
-	md5 string
-	t   format.Type
+	md5, name string
+	revision  uint64
+	t         format.Type
 }
 
 const (
@@ -213,18 +230,23 @@ const (
 	maxHiddenBytes = 64 << 20
 )
 
-func (h *hiddenContents) get(rules *mask.Rules, t format.Type, md5 string, content []byte) []byte {
-	key := hiddenKey{md5, t}
+func (h *hiddenContents) get(rules *mask.Rules, v mask.Version, md5 string) []byte {
+	key := hiddenKey{md5, v.Name, v.Revision, v.Type}
 	h.mu.Lock()
 	known, ok := h.known[key]
 	h.mu.Unlock()
 	if ok && md5 != "" {
 		if known == nil {
-			return content
+			return v.Text
 		}
 		return known
 	}
-	shown := rules.Hide(t, content)
+	var shown []byte
+	if v.Revision == 0 {
+		shown = rules.Hide(v.Type, v.Text)
+	} else {
+		shown = rules.Show(v)
+	}
 	if known = shown; !mask.Has(shown) {
 		known = nil
 	}
@@ -260,7 +282,7 @@ func (s *Secrets) PutBack(d *PublishRequest) error {
 	t := formatOf(d.Key, typ, d.Content)
 	if d.Gray != nil {
 		if g := it.Gray(d.Gray.Name); g != nil {
-			stored, revision, t = g.Content, g.Revision, mask.Either(t)
+			stored, revision = g.Content, g.Revision
 		}
 	}
 	content, err := stored, error(nil)

@@ -49,8 +49,8 @@ type candidate struct {
 // find returns the secrets in the content, in order and without overlaps. `parsed` is false if the content was
 // searched line by line, because it is plain text or has a syntax error.
 func (r *Rules) find(t format.Type, text []byte) (spans []span, parsed bool) {
-	if declared, ok := strings.CutPrefix(string(t), either); ok {
-		return r.findEither(format.Type(declared), text)
+	if declared(t) != t {
+		return r.findEither(declared(t), text)
 	}
 	f := &finder{matcher: matcher{r, make(map[string]part)}, text: text, quotes: t == format.JSON || t == format.TOML, typ: t, named: make(map[string]level)}
 	if t == format.Text || t == format.HTML || format.Locate(t, text, f.visit) != nil {
@@ -146,7 +146,7 @@ func (f *finder) visit(p format.Pair, from, to int) {
 	if !hidden && !holdsValue(name) && !f.mayHoldSecret(p.Value) || isHarmless(p.Value) { // the common case
 		return
 	}
-	s := span{from, to, indexes.ReplaceAllLiteralString(p.Key, ""), f.quotes}
+	s := span{from, to, KeyOf(p.Key), f.quotes}
 	if hidden {
 		f.spans = append(f.spans, s)
 		return

@@ -4,15 +4,17 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
+	"sort"
 	"strconv"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
 )
 
-// Placeholder replaces a hidden value in a content. If several values have the same key, as in a list, the
-// placeholder is numbered: ((hidden-2)). In comparisons, ((hidden-changed)) marks a value that differs from the
-// previous version.
+// Placeholder replaces a hidden value in a content. Where its key doesn't identify the value, as in a list, it has a
+// number: a Ref in texts that can be edited, otherwise a position, as in ((hidden-2)). In comparisons,
+// ((hidden-changed)) marks a value that differs from the previous version.
 const Placeholder = "((hidden))"
 
 // CodeHidden is the fault code of content with a placeholder that can't be replaced.
@@ -26,8 +28,8 @@ var (
 // either marks the types that Either returns.
 const either = "either "
 
-// Either returns a type that makes the search parse content twice: as t and as its detected format. Use it for
-// content that may not be in format t, such as a canary whose configuration has since changed its type.
+// Either returns a type that makes the search parse content twice: as t and as its detected format. Publishers choose
+// the type, and the content may not be in that format.
 func Either(t format.Type) format.Type { return either + t }
 
 // Has reports whether content contains a placeholder.
@@ -42,25 +44,26 @@ func Blank(content []byte) []byte {
 	return placeholders.ReplaceAllFunc(content, func(p []byte) []byte { return bytes.Repeat([]byte{0x7f}, len(p)) })
 }
 
-// secret is a hidden value.
-type secret struct {
-	id
-	raw     []byte
-	at, end int // its placeholder in the masked content
+// Plain returns content without the numbers in its placeholders.
+func Plain(content []byte) []byte {
+	return placeholders.ReplaceAllLiteral(content, []byte(Placeholder))
 }
 
-// id identifies a secret within a content.
-type id struct {
-	key    string
-	number string // "" if the key is unique
+// secret is a hidden value.
+type secret struct {
+	span
+	number  string // its position among the secrets with this key, "" if there are no others
+	raw     []byte
+	at, end int // its placeholder in the masked content
+	place
 }
 
 // name returns the display name of a secret.
-func (i id) name() string {
-	if i.number == "" {
-		return i.key
+func (s *secret) name() string {
+	if s.number == "" {
+		return s.key
 	}
-	return i.key + " (" + i.number + ")"
+	return s.key + " (" + s.number + ")"
 }
 
 // Secret is a secret in the result of HideExcept.
@@ -98,66 +101,118 @@ func (r *Rules) HideExcept(t format.Type, content []byte, shown string) ([]byte,
 	return append(out, masked[at:]...), list
 }
 
-// KeyOf returns the key of the secret at a path, which is the path without list indexes. Several secrets can share
-// a key.
-func KeyOf(path string) string { return indexes.ReplaceAllLiteralString(path, "") }
+// KeyOf returns the key of the secret at a path, which is the path without its document and list indexes. Several
+// secrets can share a key.
+func KeyOf(path string) string {
+	return strings.TrimPrefix(indexes.ReplaceAllLiteralString(path, ""), "---.")
+}
 
-// HidePair hides the secrets in two versions of a content. Secrets with the key KeyOf(shown) stay visible. A secret
-// that changed gets a different placeholder in the second version. t is the type of one version; the other may have
-// a different type.
-func (r *Rules) HidePair(t format.Type, before, after []byte, shown string) (a, b []byte) {
-	find := func(content []byte) []span {
-		spans, _ := r.findEither(t, content)
-		if shown == "" {
-			return spans
+// HidePair hides the secrets in two versions of a content. Secrets with the key KeyOf(shown) stay visible. In the
+// second version, a secret has the placeholder that it has in the first, unless it changed.
+func (r *Rules) HidePair(before, after Version, shown string) (a, b []byte) {
+	var sheets [2]*sheet
+	for i, v := range []Version{before, after} {
+		spans, _ := r.find(v.Type, v.Text)
+		sheets[i] = r.sheetOf(v, slices.DeleteFunc(spans, func(s span) bool { return shown != "" && s.key == KeyOf(shown) }))
+	}
+	was, now := sheets[0], sheets[1]
+	r.align(was, now)
+	labels, used, count := make(map[int]string), make(map[int]bool), make(map[string]int)
+	for _, by := range []func(*secret) group{(*secret).bySiblings, (*secret).byName, (*secret).byKey, func(s *secret) group { return group{key: s.key} }} {
+		free := make(map[group][]int)
+		for i := range was.secrets {
+			if g := by(&was.secrets[i]); !used[i] && g.key != "" {
+				free[g] = append(free[g], i)
+			}
 		}
-		return slices.DeleteFunc(spans, func(s span) bool { return s.key == KeyOf(shown) })
+		for i := range now.secrets {
+			g := by(&now.secrets[i])
+			if _, done := labels[i]; !done && len(free[g]) > 0 {
+				old := &was.secrets[free[g][0]]
+				used[free[g][0]], free[g], labels[i] = true, free[g][1:], old.number
+				if !bytes.Equal(old.raw, now.secrets[i].raw) {
+					labels[i] = "changed"
+				}
+			}
+		}
 	}
-	a, secrets := hide(find(before), before, nil)
-	old := make(map[id][]byte, len(secrets))
-	for _, s := range secrets {
-		old[s.id] = s.raw
+	for i := range was.secrets {
+		count[was.secrets[i].key]++
 	}
-	b, _ = hide(find(after), after, func(s id, raw []byte) bool {
-		was, known := old[s]
-		return known && !bytes.Equal(was, raw)
+	return was.masked, now.print(func(i int, s *secret) string {
+		label, done := labels[i]
+		switch {
+		case isHidden(s.raw):
+			return string(s.raw)
+		case done:
+		case count[s.key] == 0:
+			label = s.number
+		default:
+			count[s.key]++
+			label = strconv.Itoa(count[s.key])
+		}
+		return s.placeholder(label)
 	})
-	return a, b
 }
 
 // findEither returns the secrets of a content, parsed both as format t and as its detected format. Format t alone
 // could miss some: many formats also parse as properties, which loses the nesting of values under a secret key.
 func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed bool) {
 	spans, parsed = r.find(t, content)
-	if own := format.Detect("", content); own != t {
-		more, ownParsed := r.find(own, content)
-		spans, parsed = merge(append(spans, more...)), parsed || ownParsed
+	if parsed && t != format.Properties && t != format.YAML { // the others accept no foreign syntax
+		return spans, true
 	}
-	return spans, parsed
+	own := format.Detect("", content)
+	if own == t || !parsed && own == format.Text {
+		return spans, parsed
+	}
+	more, ownParsed := r.find(own, content)
+	if parsed && t == format.YAML && !ownParsed {
+		return spans, true
+	}
+	return merge(append(more, spans...)), parsed || ownParsed
 }
 
-// HideUnchanged hides the secrets in `edited` that have the same key and value in `stored`. New and changed secrets
-// stay visible.
-func (r *Rules) HideUnchanged(t format.Type, edited, stored []byte) []byte {
-	_, secrets := r.hide(t, stored)
-	spans, _ := r.find(t, edited)
-	if len(secrets) == 0 || len(spans) == 0 {
-		return edited
+// Exposes reports whether a content has a secret that is found with the type `was`, but not with the type t.
+func (r *Rules) Exposes(was, t format.Type, content []byte) bool {
+	if format.Locate(declared(was), content, func(format.Pair, int, int) {}) != nil || declared(t) == format.Detect("", content) {
+		return false
 	}
-	type value struct{ key, raw string }
-	numbers := make(map[value]string, len(secrets))
-	for _, s := range secrets {
-		numbers[value{s.key, string(s.raw)}] = s.number
+	before, _ := r.find(was, content)
+	after, _ := r.find(t, content)
+	return slices.ContainsFunc(before, func(s span) bool { return overlap(after, s.from, s.to) < 0 })
+}
+
+func declared(t format.Type) format.Type { return format.Type(strings.TrimPrefix(string(t), either)) }
+
+// overlap returns the index of the first of the sorted spans that overlaps a range, or -1 if there is none.
+func overlap(spans []span, from, to int) int {
+	i := sort.Search(len(spans), func(i int) bool { return spans[i].to > from })
+	if i == len(spans) || spans[i].from >= to {
+		return -1
 	}
-	var out []byte
-	at := 0
-	for _, s := range spans {
-		if number, same := numbers[value{s.key, string(edited[s.from:s.to])}]; same {
-			out = append(append(out, edited[at:s.from]...), s.placeholder(number)...)
-			at = s.to
+	return i
+}
+
+// HideUnchanged hides the secrets in `edited` that have the same place and value in `stored`, as Show does. New and
+// changed secrets stay visible.
+func (r *Rules) HideUnchanged(edited, stored Version) []byte {
+	now, was := r.read(edited), r.read(stored)
+	r.align(now, was)
+	used := make(map[*secret]bool)
+	return now.print(func(_ int, s *secret) string {
+		near := was.near(s)
+		if len(near) == 0 {
+			near = was.unknownTo(now, s)
 		}
-	}
-	return append(out, edited[at:]...)
+		for _, old := range near {
+			if !used[old] && bytes.Equal(old.raw, s.raw) {
+				used[old] = true
+				return s.placeholder(was.label(old))
+			}
+		}
+		return string(s.raw)
+	})
 }
 
 // placeholder returns the text that stands for the secret.
@@ -174,12 +229,11 @@ func (s *span) placeholder(number string) string {
 
 func (r *Rules) hide(t format.Type, content []byte) ([]byte, []secret) {
 	spans, _ := r.find(t, content)
-	return hide(spans, content, nil)
+	return hide(spans, content)
 }
 
-// hide replaces the given spans of the content with placeholders. The callback `changed` reports whether a secret
-// differs from the one in another version of the content. If it is nil, no secret counts as changed.
-func hide(spans []span, content []byte, changed func(id, []byte) bool) ([]byte, []secret) {
+// hide replaces the given spans of the content with placeholders that have positions.
+func hide(spans []span, content []byte) ([]byte, []secret) {
 	if len(spans) == 0 {
 		return content, nil
 	}
@@ -193,14 +247,10 @@ func hide(spans []span, content []byte, changed func(id, []byte) bool) ([]byte, 
 	at := 0
 	for _, s := range spans {
 		raw := content[s.from:s.to]
-		one := id{key: s.key}
+		number := ""
 		if total[s.key] > 1 {
 			count[s.key]++
-			one.number = strconv.Itoa(count[s.key])
-		}
-		number := one.number
-		if changed != nil && changed(one, raw) {
-			number = "changed"
+			number = strconv.Itoa(count[s.key])
 		}
 		out = append(out, content[at:s.from]...)
 		from := len(out)
@@ -209,75 +259,9 @@ func hide(spans []span, content []byte, changed func(id, []byte) bool) ([]byte, 
 		} else {
 			out = append(out, s.placeholder(number)...)
 		}
-		secrets = append(secrets, secret{one, raw, from, len(out)})
+		secrets = append(secrets, secret{span: s, number: number, raw: raw, at: from, end: len(out)})
 	}
 	return append(out, content[at:]...), secrets
-}
-
-// Restore replaces the placeholders in `edited` with the secrets in `stored`. `edited` must be derived from
-// Hide(stored). Each placeholder gets the stored value with the same key. Restore returns an Invalid fault with
-// CodeHidden if there is no such value, or if the placeholder is at a position where the value would be visible.
-func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
-	marks := placeholders.FindAllSubmatchIndex(edited, -1)
-	if len(marks) == 0 {
-		return edited, nil
-	}
-	masked, secrets := r.hide(t, stored)
-	if bytes.Equal(masked, edited) {
-		return stored, nil
-	}
-	spans, parsed := r.find(t, edited)
-	values := r.byKey(t, masked, secrets, parsed)
-	var out []byte
-	var placed [][2]int
-	at, next := 0, 0
-	for _, m := range marks {
-		for next < len(spans) && spans[next].to < m[1] {
-			next++
-		}
-		if next == len(spans) || spans[next].from > m[0] || !isAlone(edited[spans[next].from:spans[next].to], edited[m[0]:m[1]]) {
-			return nil, misplaced(edited, m[0], "stands for a hidden value, which can't be moved to this place or be part of a text; enter the value")
-		}
-		s := spans[next]
-		number := ""
-		if m[2] >= 0 {
-			number = string(edited[m[2]:m[3]])
-		}
-		raw, known := values[id{s.key, number}]
-		if !known {
-			return nil, misplaced(edited, m[0], "stands for a hidden value of the published version, which has none for this key; enter the value")
-		}
-		out = append(out, edited[at:s.from]...)
-		placed = append(placed, [2]int{len(out), len(out) + len(raw)})
-		out = append(out, raw...)
-		at = s.to
-	}
-	out = append(out, edited[at:]...)
-	if i := r.visible(t, out, placed); i >= 0 {
-		return nil, misplaced(edited, marks[i][0], "stands for a hidden value, which would be visible here; enter the value")
-	}
-	return out, nil
-}
-
-// byKey returns the values of the secrets, indexed by their keys in the masked content. These keys can differ from
-// those in the original content if only one of the two can be parsed. If `parsed` is false, the keys come from a
-// line-by-line search.
-func (r *Rules) byKey(t format.Type, masked []byte, secrets []secret, parsed bool) map[id][]byte {
-	spans := r.findLines(masked)
-	if parsed {
-		spans, _ = r.find(t, masked)
-	}
-	values := make(map[id][]byte, len(secrets))
-	next := 0
-	for _, s := range secrets {
-		for next < len(spans) && spans[next].to <= s.at {
-			next++
-		}
-		if next < len(spans) && spans[next].from <= s.at {
-			values[id{spans[next].key, s.number}] = s.raw
-		}
-	}
-	return values
 }
 
 // isHidden reports whether a value is a placeholder.
@@ -291,24 +275,4 @@ func isAlone(value, placeholder []byte) bool {
 		value = value[1 : n-1]
 	}
 	return bytes.Equal(value, placeholder)
-}
-
-// visible returns the index of the first byte range in `places` that Hide would leave visible, or -1 if there is
-// none.
-func (r *Rules) visible(t format.Type, content []byte, places [][2]int) int {
-	spans, _ := r.find(t, content)
-	next := 0
-	for i, p := range places {
-		for next < len(spans) && spans[next].to < p[1]-1 { // a span can leave out the quotes
-			next++
-		}
-		if next == len(spans) || spans[next].from > p[0]+1 {
-			return i
-		}
-	}
-	return -1
-}
-
-func misplaced(content []byte, at int, problem string) error {
-	return fault.New(fault.Invalid, "line %d: %s %s", bytes.Count(content[:at], []byte("\n"))+1, placeholders.Find(content[at:]), problem).WithCode(CodeHidden)
 }

@@ -95,7 +95,7 @@ func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 	for _, c := range []struct{ name, edited, want, problem string }{
 		{"another value changed", "db:\n  user: me\n  password: ((hidden))\n", "db:\n  user: me\n  password: hunter2\n", ""},
 		{"a new password", "db:\n  password: new\n", "db:\n  password: new\n", ""},
-		{"a list without its first element", "users:\n- password: ((hidden-2))\n", "users:\n- password: b2\n", ""},
+		{"a list without its first element", "users:\n- password: ((hidden-2))\n", "", "don't tell for which"},
 		{"in quotes", "db:\n  password: \"((hidden))\"\n", "db:\n  password: hunter2\n", ""},
 		{"in JSON style", "{db: {password: ((hidden))}}", "{db: {password: hunter2}}", ""},
 		{"under a visible key", "note: ((hidden))\n", "", "line 1: ((hidden)) stands for a hidden value"},
@@ -103,8 +103,8 @@ func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 		{"in a comment", "# ((hidden))\n", "", "line 1"},
 		{"within a value", "db:\n  password: x((hidden))\n", "", "line 2"},
 		{"URL password as a whole value", "db:\n  url: ((hidden))\n", "", "line 2"},
-		{"from another version", "db:\n  password: ((hidden-changed))\n", "", "none for this key"},
-		{"ambiguous", "users:\n- password: ((hidden))\n", "", "none for this key"},
+		{"from another version", "db:\n  password: ((hidden-changed))\n", "", "stands for no value"},
+		{"ambiguous", "users:\n- password: ((hidden))\n", "", "don't tell for which"},
 		{"in invalid content", "db:\n  password: ((hidden))\n b: 1\n", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -117,7 +117,7 @@ func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 			}
 		})
 	}
-	a, b := Default().HidePair(format.YAML, []byte(stored), []byte(strings.Replace(stored, "hunter2", "hunter3", 1)), "")
+	a, b := hidePair(format.YAML, []byte(stored), []byte(strings.Replace(stored, "hunter2", "hunter3", 1)), "")
 	if !bytes.Contains(a, []byte("  password: ((hidden))\n")) || string(b) != strings.Replace(string(a), "((hidden))", "((hidden-changed))", 1) {
 		t.Errorf("compared:\n%s\n%s", a, b)
 	}
@@ -127,11 +127,11 @@ func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 // YAML were parsed as properties, "db" would look like a harmless key.
 func TestVersionsOfAnotherTypeAreHidden(t *testing.T) {
 	yaml, properties := []byte("passwords:\n  db: hunter2\nport: 80\n"), []byte("port=80\n")
-	a, b := Default().HidePair(format.Properties, yaml, properties, "")
+	a, b := hidePair(format.Properties, yaml, properties, "")
 	if want := "passwords:\n  db: ((hidden))\nport: 80\n"; string(a) != want || string(b) != string(properties) {
 		t.Errorf("the versions are shown as %q and %q", a, b)
 	}
-	if _, b = Default().HidePair(format.Properties, properties, yaml, ""); strings.Contains(string(b), "hunter2") {
+	if _, b = hidePair(format.Properties, properties, yaml, ""); strings.Contains(string(b), "hunter2") {
 		t.Errorf("the second version is shown as %q", b)
 	}
 }
@@ -319,7 +319,7 @@ func TestOneSecretIsShown(t *testing.T) {
 	if all[0].Name != "db.password" || all[4].Name != "users.token (2)" {
 		t.Errorf("%+v", all)
 	}
-	a, b := Default().HidePair(format.YAML, []byte(content), []byte(strings.Replace(content, "t2", "t3", 1)), "users[1].token")
+	a, b := hidePair(format.YAML, []byte(content), []byte(strings.Replace(content, "t2", "t3", 1)), "users[1].token")
 	if !strings.Contains(string(a), "t2") || !strings.Contains(string(b), "t3") || strings.Contains(string(a)+string(b), "hunter2") {
 		t.Errorf("%s%s", a, b)
 	}
@@ -333,4 +333,8 @@ func TestBlankRemovesPlaceholders(t *testing.T) {
 			t.Errorf("%q becomes %q, not %q", text, got, want)
 		}
 	}
+}
+
+func hidePair(t format.Type, before, after []byte, shown string) (a, b []byte) {
+	return Default().HidePair(Version{Type: Either(t), Text: before}, Version{Type: Either(t), Text: after}, shown)
 }

@@ -23,7 +23,7 @@ var (
 	duration = regexp.MustCompile(`^(?i:(?:\d{1,5} ?(?:[nµum]?s|[mhdwy]|(?:sec|second|min|minute|hour|day)s?|[kmg]i?b))+|p(?:\d+d)?t?(?:\d+[hms])*)$`)
 )
 
-// hides reports whether a value is secret at this level. That is true of placeholders, so that Restore finds them.
+// hides reports whether a value is secret at this level. That is true of placeholders, so that Resolve finds them.
 func (l level) hides(value string) bool {
 	switch {
 	case l == never || l == always:
@@ -38,7 +38,7 @@ func (l level) hides(value string) bool {
 
 // isRandom reports whether a value looks generated, unlike a name or a sentence.
 func isRandom(value string) bool {
-	if strings.HasPrefix(value, string(placeholderStart)) {
+	if strings.HasPrefix(value, "(") && damaged.MatchString(value) {
 		return true
 	}
 	return len(value) >= 10 && !strings.ContainsAny(value, " :{") && strings.ContainsAny(value, "0123456789") && strings.Trim(value, "0123456789.") != "" ||

@@ -1,0 +1,290 @@
+package mask
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
+)
+
+// Version is a content with its type.
+type Version struct {
+	Type format.Type
+	Text []byte
+	// Name identifies the configuration or canary. Revision is 0 for a text that isn't stored, or to get positions.
+	Name     string
+	Revision uint64
+}
+
+// Ref is the number in a placeholder that stands for one value of one version. Its digits are a check of the version's
+// name (5), a check of its masked text and the following digits (4), the length of the secret's index (1), that
+// index, and the revision. None of them depends on a secret.
+type Ref string
+
+const minRef = 12
+
+func check(digits int, parts ...any) string {
+	sum := sha256.Sum256(fmt.Appendln(nil, parts...))
+	return fmt.Sprintf("%020d", binary.BigEndian.Uint64(sum[:]))[20-digits:]
+}
+
+// Of reports whether the version has this name.
+func (n Ref) Of(name string) bool { return string(n[:5]) == check(5, name) }
+
+// Revision returns the revision of the version.
+func (n Ref) Revision() uint64 {
+	_, revision := n.split()
+	return revision
+}
+
+func (n Ref) split() (index int, revision uint64) {
+	end := min(len(n), 10+int(n[9]-'0'))
+	index, _ = strconv.Atoi(string(n[10:end]))
+	revision, _ = strconv.ParseUint(string(n[end:]), 10, 64)
+	return index, revision
+}
+
+// label returns the number in the placeholder of a secret, "" if its key identifies it.
+func (h *sheet) label(s *secret) string {
+	if h.Revision == 0 || s.number == "" && !s.listed {
+		return s.number
+	}
+	return h.ref(s)
+}
+
+func (h *sheet) ref(s *secret) string {
+	if h.digest == nil {
+		sum := sha256.Sum256(h.print(func(int, *secret) string { return "" }))
+		h.digest = sum[:8]
+	}
+	i, _ := slices.BinarySearchFunc(h.secrets, s.from, func(s secret, from int) int { return s.from - from })
+	index := strconv.Itoa(i)
+	rest := fmt.Sprint(len(index)) + index + fmt.Sprint(h.Revision)
+	return check(5, h.Name) + check(4, h.digest, rest) + rest
+}
+
+// Show is like Hide for a text that may be edited and published later: its numbers are Refs.
+func (r *Rules) Show(v Version) []byte {
+	h := r.read(v)
+	return h.print(func(_ int, s *secret) string { return s.placeholder(h.label(s)) })
+}
+
+// damaged matches placeholders, and what is left of one after a slip.
+var damaged = regexp.MustCompile(`(?i)\(\s*hidden\b|hidden[-\w]*\s*\)\s*\)`)
+
+// Suspect is a quick check of whether a content may have a placeholder, even a damaged one.
+func Suspect(content []byte) bool {
+	return (bytes.Contains(content, []byte("idden")) || bytes.Contains(content, []byte("IDDEN"))) && damaged.Match(content)
+}
+
+// Edit is a text to publish, which may have placeholders.
+type Edit struct {
+	Version
+	// Now is the current version, which has the values.
+	Now Version
+	// Past returns the version that a Ref names, or a fault that completes the sentence "The placeholder …".
+	Past func(Ref) (Version, error)
+	// Reads means that the author may read the secrets, so that the result may depend on them.
+	Reads bool
+}
+
+// maxVersions limits the versions that the placeholders of one text may come from.
+const maxVersions = 20
+
+// resolver finds the values for the placeholders of an Edit.
+type resolver struct {
+	*Rules
+	Edit
+	edited, now *sheet
+	past        map[string]*sheet
+}
+
+// Resolve returns the text with the current values in place of its placeholders. It returns an Invalid fault with
+// CodeHidden if a placeholder is damaged, if it is uncertain which value it stands for, or if the value would move to
+// another key or list item, change, or be visible.
+func (r *Rules) Resolve(e Edit) ([]byte, error) {
+	x := &resolver{r, e, r.read(e.Version), r.read(e.Now), make(map[string]*sheet)}
+	if e.Reads && bytes.Equal(e.Text, e.Now.Text) || e.Type == e.Now.Type && bytes.Equal(e.Text, x.now.masked) {
+		return e.Now.Text, nil
+	}
+	if text := bytes.TrimSpace(e.Text); len(text) < 40 && bytes.HasPrefix(text, []byte("(")) && !placeholders.Match(text) && Suspect(text) {
+		return nil, x.refuse(0, text, problem("is a damaged placeholder"))
+	}
+	// The text may have words that look like placeholders, as often as the current version shows them.
+	words := make(map[string]int)
+	for _, m := range x.now.words() {
+		words[string(e.Now.Text[m[0]:m[1]])]++
+	}
+	for _, m := range x.edited.words() {
+		word := e.Text[m[0]:m[1]]
+		if words[string(word)]--; words[string(word)] < 0 {
+			return nil, x.refuse(m[0], word, errMisplaced)
+		}
+	}
+	r.align(x.edited, x.now)
+	converted := x.edited.syntax != x.now.syntax && format.Detect("", x.edited.masked) != format.Detect("", x.now.masked)
+	var placed []span
+	var marks []*secret
+	var failed error
+	used, shift := make(map[*secret]bool), 0
+	out := x.edited.print(func(_ int, s *secret) string {
+		if failed != nil || !Suspect(s.raw) || x.isStored(s) {
+			return string(s.raw)
+		}
+		from, err := x.source(s)
+		switch {
+		case err != nil:
+		case used[from]:
+			err = problem("stands for a hidden value that the text already has in another place")
+		case converted:
+			err = problem("stands for a hidden value, which can't be converted to another format")
+		}
+		if err != nil {
+			failed = x.refuse(s.from, placeholders.Find(s.raw), err)
+			return ""
+		}
+		used[from], marks = true, append(marks, s)
+		placed = append(placed, span{from: s.from + shift, to: s.from + shift + len(from.raw)})
+		shift += len(from.raw) - len(s.raw)
+		return string(from.raw)
+	})
+	if failed != nil {
+		return nil, failed
+	}
+	spans, _ := r.find(e.Type, out)
+	for i, p := range placed { // a span can leave out the quotes
+		if at := overlap(spans, p.from, p.to); at < 0 || spans[at].from > p.from+1 || spans[at].to < p.to-1 {
+			return nil, x.refuse(marks[i].from, placeholders.Find(marks[i].raw), problem("stands for a hidden value, which would be visible here"))
+		}
+	}
+	return out, nil
+}
+
+// Restore is Resolve for placeholders with positions.
+func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
+	return r.Resolve(Edit{Version: Version{Type: t, Text: edited}, Now: Version{Type: t, Text: stored}})
+}
+
+// words returns the ranges of the placeholders in the text that aren't in a secret.
+func (h *sheet) words() [][]int {
+	next := 0
+	return slices.DeleteFunc(placeholders.FindAllIndex(h.Text, -1), func(m []int) bool {
+		for next < len(h.secrets) && h.secrets[next].to < m[1] {
+			next++
+		}
+		return next < len(h.secrets) && h.secrets[next].from <= m[0]
+	})
+}
+
+// isStored reports whether a value that looks like a placeholder is the real, current value.
+func (x *resolver) isStored(s *secret) bool {
+	near := x.now.groups[s.byKey()]
+	if len(near) > 1 {
+		near = x.now.near(s)
+	}
+	return x.Reads && slices.ContainsFunc(near, func(now *secret) bool { return bytes.Equal(now.raw, s.raw) })
+}
+
+// problem completes the sentence "The placeholder …".
+func problem(text string) error { return fault.New(fault.Invalid, "%s", text).WithCode(CodeHidden) }
+
+var errMisplaced = problem("stands for a hidden value, which can't be moved to this place or be part of a text")
+
+func (x *resolver) refuse(at int, mark []byte, err error) error {
+	if fault.CodeOf(err) != CodeHidden {
+		return err
+	}
+	if mark == nil {
+		mark = []byte("the value")
+	}
+	return problem(fmt.Sprintf("line %d: %s %s; enter the value, or edit a new copy of the content", bytes.Count(x.Text[:at], []byte("\n"))+1, mark, fault.TextOf(err)))
+}
+
+// source returns the secret that a value of the edited text stands for.
+func (x *resolver) source(s *secret) (*secret, error) {
+	m := placeholders.FindSubmatch(s.raw)
+	switch {
+	case m == nil:
+		return nil, problem("is a damaged placeholder")
+	case !isAlone(s.raw, m[0]):
+		return nil, errMisplaced
+	case string(m[1]) == "changed":
+		return nil, problem("marks a change in a comparison, and stands for no value")
+	case len(x.now.groups[s.byKey()]) == 0:
+		return nil, problem("stands for a hidden value of the published version, which has none for this key")
+	case len(m[1]) >= minRef && x.Past != nil:
+		return x.byRef(s, Ref(m[1]))
+	}
+	number := string(m[1])
+	// pair returns the secrets of a group, if both texts have equally many.
+	pair := func(g group) []*secret {
+		if now := x.now.groups[g]; len(now) == len(x.edited.groups[g]) {
+			return now
+		}
+		return nil
+	}
+	if now := pair(s.byKey()); len(now) == 1 && !s.listed && !now[0].listed && (number == "" || s.scope != 0) {
+		return now[0], nil
+	}
+	if now := pair(s.byName()); len(now) == 1 {
+		return now[0], nil
+	}
+	if now := pair(s.bySiblings()); len(now) > 0 {
+		i, _ := slices.BinarySearchFunc(x.edited.groups[s.bySiblings()], s.from, func(s *secret, from int) int { return s.from - from })
+		if len(now) == 1 && s.siblings != 0 || now[i].number == number && now[i].lead == s.lead { // nothing moves
+			return now[i], nil
+		}
+	}
+	return nil, problem("stands for a hidden value, but the visible values don't tell for which")
+}
+
+// byRef returns the secret that a Ref names, if it is still in its place and current.
+func (x *resolver) byRef(s *secret, n Ref) (*secret, error) {
+	index, revision := n.split()
+	name := string(n[:5]) + fmt.Sprint(revision)
+	base := x.past[name]
+	if base == nil {
+		if len(x.past) == maxVersions {
+			return nil, problem(fmt.Sprintf("comes from yet another version, and at most %d are allowed", maxVersions))
+		}
+		v, err := x.Past(n)
+		if err != nil {
+			return nil, err
+		}
+		base = x.read(v)
+		x.past[name] = base
+	}
+	if index >= len(base.secrets) || base.ref(&base.secrets[index]) != string(n) {
+		return nil, problem("has a damaged number, or comes from another server")
+	}
+	was := &base.secrets[index]
+	if x.edited.syntax == format.Text && base.syntax != format.Text {
+		x.locate(base, format.Text)
+	}
+	if was.byKey() != s.byKey() {
+		return nil, problem("stands for a hidden value of another key, section or profile")
+	}
+	if near := base.near(s); len(near) > 0 && !slices.Contains(near, was) {
+		return nil, problem("stands for a hidden value of another list item")
+	}
+	// The item may have been edited since, by this very text or by somebody else.
+	groups := [][]*secret{x.now.groups[s.bySiblings()]}
+	if len(groups[0]) == 0 {
+		groups = slices.DeleteFunc([][]*secret{x.now.near(s), x.now.near(was)}, func(g []*secret) bool { return len(g) == 0 })
+	}
+	if len(groups) == 0 {
+		groups = append(groups, x.now.unknownTo(base, s))
+	}
+	for _, g := range groups {
+		if !slices.ContainsFunc(g, func(now *secret) bool { return bytes.Equal(now.raw, was.raw) }) {
+			return nil, problem(fmt.Sprintf("stands for a hidden value of revision %d, which has been changed or removed since", revision))
+		}
+	}
+	return was, nil
+}

@@ -1,0 +1,81 @@
+package ops
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
+)
+
+func TestPlaceholdersNameTheirVersion(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	const a, b = "- name: a\n  password: A1\n", "- name: b\n  password: B2\n"
+	k, other := keyIn("dev", "a.yaml"), keyIn("dev", "b.yaml")
+	write := func(user string, ch Change) error {
+		_, err := r.Configs.Write(t.Context(), r.as(user), ch)
+		return err
+	}
+	r.must(write("rw", put(k, a+b)))
+	r.must(write("rw", put(other, a+b)))
+	lines := strings.SplitAfter(r.Configs.current(k, "").String(), "\n")
+	reordered := strings.Join(append(lines[2:4:4], lines[:2]...), "")
+	gray := put(k, reordered)
+	gray.Gray = &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}
+	for _, ch := range []Change{put(k, reordered), put(k, reordered), gray, gray} {
+		if r.must(write("vw", ch)); string(r.Configs.current(k, ch.gray()).clear()) != b+a {
+			t.Errorf("published %s", r.Configs.current(k, ch.gray()).clear())
+		}
+	}
+	plan, err := r.Configs.Plan(t.Context(), r.as("vw"), []Change{put(k, reordered)}, Options{})
+	if r.must(err); plan.Rows[0].State != Same {
+		t.Errorf("the same file is planned as %+v", plan.Rows[0])
+	}
+	r.must(write("rw", put(k, strings.Replace(a+b, "A1", "A3", 1))))
+	for key, want := range map[config.Key]string{k: "changed or removed since", other: "another configuration"} {
+		if err := write("vw", put(key, reordered)); fault.CodeOf(err) != mask.CodeHidden || !strings.Contains(fault.TextOf(err), want) {
+			t.Errorf("%s: %v", key, err)
+		}
+	}
+}
+
+func TestSecretsStayHidden(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	write := func(ch Change) uint64 {
+		out, err := r.Configs.Write(t.Context(), r.as("rw"), ch)
+		r.must(err)
+		return out.Revision
+	}
+	for _, text := range []string{"passwords:\n  db: Tulip\n", "{passwords: {db: Tulip}}"} {
+		for _, typ := range []string{"", "properties", "json", "xml"} {
+			ch := put(keyIn("dev", "typed"), text)
+			ch.Give(config.FieldType, "yaml")
+			write(ch)
+			ch.Give(config.FieldType, typ)
+			if write(ch); strings.Contains(r.Configs.current(ch.Key, "").String(), "Tulip") {
+				t.Errorf("the type %q shows the secret in %s", typ, text)
+			}
+		}
+	}
+
+	k := keyIn("dev", "license")
+	first, tagged := write(put(k, "Tulip")), put(k, "Maple")
+	tagged.Give(config.FieldTags, config.TagSecret)
+	write(tagged)
+	write(Removal(k, "", config.Note{}))
+	for range 22 { // more than one page of history
+		write(put(k, "public"))
+	}
+	if v, err := r.Configs.Version(t.Context(), r.as("v"), k, "", first); err != nil || !v.After.Content.IsSecret() || r.Configs.current(k, "").IsSecret() {
+		t.Errorf("after a delete and a publish, the first version is %v, %v", v, err)
+	}
+	ch, err := r.Configs.Rollback(t.Context(), r.as("vw"), k, "", first, config.Note{})
+	r.must(err)
+	if _, err = r.Configs.Write(t.Context(), r.as("vw"), ch); err != nil || !r.Configs.current(k, "").IsSecret() {
+		t.Errorf("a rollback shows the secret version: %v", err)
+	}
+}
