@@ -168,7 +168,8 @@ func (o Configs) keepType(c Caller, ch *Change) error {
 		a, b := config.MaskVersion(ch.Key, "", 0, was, text).Type, config.MaskVersion(ch.Key, "", 0, typ, text).Type
 		return a != b && o.d.Configs.Secrets.Rules().Exposes(a, b, text)
 	}
-	if was == typ || !exposes(ch.Content) && !slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return exposes(g.Content) }) {
+	restored := ch.From.v != nil && ch.From.v.typ == typ // it is already shown with this type
+	if was == typ || (restored || !exposes(ch.Content)) && !slices.ContainsFunc(it.Grays, func(g *config.Gray) bool { return exposes(g.Content) }) {
 		return nil
 	}
 	if !c.reads(ch.Key) {

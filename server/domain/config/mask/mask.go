@@ -205,8 +205,8 @@ func (r *Rules) HideUnchanged(edited, stored Version) []byte {
 		if len(near) == 0 {
 			near = was.unknownTo(now, s)
 		}
-		for _, old := range near {
-			if !used[old] && bytes.Equal(old.raw, s.raw) {
+		for _, old := range was.withValue(near, s.raw) {
+			if !used[old] {
 				used[old] = true
 				return s.placeholder(was.label(old))
 			}

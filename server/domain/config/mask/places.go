@@ -47,7 +47,9 @@ type sheet struct {
 	secrets []secret
 	syntax  format.Type // in which the places were found, Text for a search by lines
 	groups  map[group][]*secret
-	digest  []byte // see ref
+	unknown map[*sheet]map[group][]*secret    // see unknownTo
+	values  map[**secret]map[string][]*secret // see withValue
+	digest  []byte                            // see ref
 }
 
 func (r *Rules) read(v Version) *sheet {
@@ -56,7 +58,7 @@ func (r *Rules) read(v Version) *sheet {
 }
 
 func (r *Rules) sheetOf(v Version, spans []span) *sheet {
-	h := &sheet{Version: v}
+	h := &sheet{Version: v, unknown: make(map[*sheet]map[group][]*secret), values: make(map[**secret]map[string][]*secret)}
 	if h.masked, h.secrets = hide(spans, v.Text); len(spans) > 0 {
 		r.locate(h, v.Type)
 	}
@@ -83,7 +85,31 @@ func (h *sheet) near(s *secret) []*secret {
 
 // unknownTo returns the secrets with the key of s whose list items another sheet doesn't have.
 func (h *sheet) unknownTo(other *sheet, s *secret) []*secret {
-	return slices.DeleteFunc(slices.Clone(h.groups[s.byKey()]), func(own *secret) bool { return len(other.near(own)) > 0 })
+	if h.unknown[other] == nil {
+		h.unknown[other] = make(map[group][]*secret)
+		for i := range h.secrets {
+			if own := &h.secrets[i]; len(other.near(own)) == 0 {
+				h.unknown[other][own.byKey()] = append(h.unknown[other][own.byKey()], own)
+			}
+		}
+	}
+	return h.unknown[other][s.byKey()]
+}
+
+// withValue returns the secrets of a group that have a value. It indexes the group, so that long lists take linear time.
+func (h *sheet) withValue(of []*secret, raw []byte) []*secret {
+	if len(of) == 0 {
+		return nil
+	}
+	index := h.values[&of[0]]
+	if index == nil {
+		index = make(map[string][]*secret)
+		for _, s := range of {
+			index[string(s.raw)] = append(index[string(s.raw)], s)
+		}
+		h.values[&of[0]] = index
+	}
+	return index[string(raw)]
 }
 
 // print returns the text with other texts in place of its secrets.

@@ -76,11 +76,16 @@ func (r *Rules) Show(v Version) []byte {
 }
 
 // damaged matches placeholders, and what is left of one after a slip.
-var damaged = regexp.MustCompile(`(?i)\(\s*hidden\b|hidden[-\w]*\s*\)\s*\)`)
+var damaged = regexp.MustCompile(`(?i)\(\s*\(\s*hidden|hidden[-\w]*\s*\)\s*\)`)
 
 // Suspect is a quick check of whether a content may have a placeholder, even a damaged one.
 func Suspect(content []byte) bool {
 	return (bytes.Contains(content, []byte("idden")) || bytes.Contains(content, []byte("IDDEN"))) && damaged.Match(content)
+}
+
+// isMark reports whether a value has a placeholder or is a damaged one. A long value may be program code.
+func isMark(value []byte) bool {
+	return Suspect(value) && (len(value) < 60 || placeholders.Match(value))
 }
 
 // Edit is a text to publish, which may have placeholders.
@@ -113,7 +118,7 @@ func (r *Rules) Resolve(e Edit) ([]byte, error) {
 	if e.Reads && bytes.Equal(e.Text, e.Now.Text) || e.Type == e.Now.Type && bytes.Equal(e.Text, x.now.masked) {
 		return e.Now.Text, nil
 	}
-	if text := bytes.TrimSpace(e.Text); len(text) < 40 && bytes.HasPrefix(text, []byte("(")) && !placeholders.Match(text) && Suspect(text) {
+	if text := bytes.TrimSpace(e.Text); bytes.HasPrefix(text, []byte("(")) && !placeholders.Match(text) && isMark(text) {
 		return nil, x.refuse(0, text, problem("is a damaged placeholder"))
 	}
 	// The text may have words that look like placeholders, as often as the current version shows them.
@@ -134,7 +139,7 @@ func (r *Rules) Resolve(e Edit) ([]byte, error) {
 	var failed error
 	used, shift := make(map[*secret]bool), 0
 	out := x.edited.print(func(_ int, s *secret) string {
-		if failed != nil || !Suspect(s.raw) || x.isStored(s) {
+		if failed != nil || !isMark(s.raw) || x.isStored(s) {
 			return string(s.raw)
 		}
 		from, err := x.source(s)
@@ -188,7 +193,7 @@ func (x *resolver) isStored(s *secret) bool {
 	if len(near) > 1 {
 		near = x.now.near(s)
 	}
-	return x.Reads && slices.ContainsFunc(near, func(now *secret) bool { return bytes.Equal(now.raw, s.raw) })
+	return x.Reads && len(x.now.withValue(near, s.raw)) > 0
 }
 
 // problem completes the sentence "The placeholder …".
@@ -270,7 +275,7 @@ func (x *resolver) byRef(s *secret, n Ref) (*secret, error) {
 	if was.byKey() != s.byKey() {
 		return nil, problem("stands for a hidden value of another key, section or profile")
 	}
-	if near := base.near(s); len(near) > 0 && !slices.Contains(near, was) {
+	if near := base.near(s); len(near) > 0 && was.siblings != s.siblings && (near[0].siblings == s.siblings || was.item != s.item) {
 		return nil, problem("stands for a hidden value of another list item")
 	}
 	// The item may have been edited since, by this very text or by somebody else.
@@ -282,7 +287,7 @@ func (x *resolver) byRef(s *secret, n Ref) (*secret, error) {
 		groups = append(groups, x.now.unknownTo(base, s))
 	}
 	for _, g := range groups {
-		if !slices.ContainsFunc(g, func(now *secret) bool { return bytes.Equal(now.raw, was.raw) }) {
+		if len(x.now.withValue(g, was.raw)) == 0 {
 			return nil, problem(fmt.Sprintf("stands for a hidden value of revision %d, which has been changed or removed since", revision))
 		}
 	}
