@@ -60,7 +60,8 @@ func (h *sheet) label(s *secret) string {
 
 func (h *sheet) ref(s *secret) string {
 	if h.digest == nil {
-		sum := sha256.Sum256(h.print(func(int, *secret) string { return "" }))
+		visible := h.print(func(int, *secret) string { return "" })
+		sum := sha256.Sum256(bytes.ReplaceAll(visible, []byte("\r"), nil)) // editors convert line endings
 		h.digest = sum[:8]
 	}
 	i, _ := slices.BinarySearchFunc(h.secrets, s.from, func(s secret, from int) int { return s.from - from })

@@ -107,6 +107,17 @@ func TestDamagedPlaceholdersAreRefused(t *testing.T) {
 	}
 }
 
+func TestRevealedSecretsGetTheirPlaceholdersBack(t *testing.T) {
+	var h versions
+	h.add(format.YAML, "- {id: a, pwd: A1}\r\n- {id: b, pwd: B2}\r\n")
+	marks, stored := placeholders.FindAllString(string(Default().Show(h[0])), -1), h[0]
+	stored.Text = []byte(strings.ReplaceAll(string(stored.Text), "\r", ""))
+	got := Default().HideUnchanged(Version{Type: stored.Type, Text: []byte("- {id: c, pwd: B2}\n- {id: a, pwd: A3}\n")}, stored)
+	if want := "- {id: c, pwd: " + marks[1] + "}\n- {id: a, pwd: A3}\n"; string(got) != want {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestComparisonsFollowListItems(t *testing.T) {
 	_, b := hidePair(format.YAML, []byte("- {id: a, pwd: A1}\n- {id: b, pwd: B2}\n"), []byte("- {id: c, pwd: C3}\n- {id: b, pwd: B2}\n- {id: a, pwd: A4}\n"), "")
 	if want := "- {id: c, pwd: ((hidden-3))}\n- {id: b, pwd: ((hidden-2))}\n- {id: a, pwd: ((hidden-changed))}\n"; string(b) != want {
