@@ -14,12 +14,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
 	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
-	"github.com/nacre-server/nacre/web/api/nacre"
 )
 
-var _ nacre.Encryption = (*encryption)(nil)
-
-// Status implements nacre.Encryption.
+// Status implements ops.Encryption.
 func (e *encryption) Status() secret.Status {
 	s := secret.Status{Enabled: e.keyring.Active()}
 	s.Encrypted, s.Total = e.server.configs.SealedCount()
@@ -31,7 +28,7 @@ func (e *encryption) Status() secret.Status {
 	return s
 }
 
-// Rotate implements nacre.Encryption.
+// Rotate implements ops.Encryption.
 func (e *encryption) Rotate(ctx context.Context, by config.Actor) (secret.Status, error) {
 	missing := e.missingOn(ctx, true)
 	switch {

@@ -41,8 +41,8 @@ func (s *Server) buildServers() (err error) {
 		Requests: s.requests,
 		Naming:   s.naming, Locks: s.locks, Nodes: s.nodes,
 		Notify: s.notify, Feed: s.feed,
-		Backups: archives,
-		Clock:   s.opts.Clock, Log: s.opts.Log, Strong: s.fresh.Strong, Audit: s.recordAction,
+		Backups: archives, Encryption: s.encryption,
+		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.fresh.Strong, Audit: s.recordAction,
 	})
 	var clientUsers *auth.Service // nil: clients don't have to log in
 	if set.Auth {

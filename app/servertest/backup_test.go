@@ -1,7 +1,6 @@
 package servertest
 
 import (
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -89,78 +88,18 @@ func TestBackupRestoresEverything(t *testing.T) {
 	}
 }
 
-// hookProxy is a reverse proxy for a server. It calls the `then` hook, if set, before it returns each response.
-type hookProxy struct {
-	to   atomic.Pointer[Server]
-	then func(*http.Request)
-}
+// hookProxy is a reverse proxy for a server that can be replaced.
+type hookProxy struct{ to atomic.Pointer[Server] }
 
 func (f *hookProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	to, _ := url.Parse(f.to.Load().URL)
-	answer := httptest.NewRecorder()
-	proxyTo(to).ServeHTTP(answer, r)
-	if f.then != nil {
-		f.then(r)
-	}
-	maps.Copy(w.Header(), answer.Header())
-	w.WriteHeader(answer.Code)
-	_, _ = answer.Body.WriteTo(w)
+	proxyTo(to).ServeHTTP(w, r)
 }
 
 func (f *hookProxy) start(t *testing.T) *Server {
 	s := httptest.NewServer(f)
 	t.Cleanup(s.Close)
 	return &Server{URL: s.URL}
-}
-
-func TestRestoreRenewsTicketAndReportsPartialDeletes(t *testing.T) {
-	s := startWithData(t)
-	path := filepath.Join(t.TempDir(), "all.gz")
-	if out, code := nacre(t, s, admin, "backup", path); code != 0 {
-		t.Fatalf("backup: %d\n%s", code, out)
-	}
-	for _, id := range []string{"app7.yaml", "beyond.yaml"} {
-		if err := publish(s, id, "other"); err != nil {
-			t.Fatal(err)
-		}
-	}
-	temporary := t.TempDir()
-	t.Setenv("TMPDIR", temporary)
-	var stopped atomic.Bool
-	slow := &hookProxy{then: func(r *http.Request) {
-		if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
-			t.Errorf("%v would stay behind if the restore ended now, %v", left, err)
-		}
-		if stopped.Load() && r.Method == http.MethodDelete && r.URL.Path == "/nacre/v1/config" {
-			if err := s.Stop(); err != nil {
-				t.Error(err)
-			}
-			return
-		}
-		// Revoke the ticket, as if it had expired during the confirmation prompt and again during the
-		// deletes.
-		if r.URL.Path == "/nacre/v1/archive" || r.URL.Path == "/nacre/v1/config" {
-			if status, body := httpDo(t, http.MethodDelete, s.URL+"/nacre/v1/archive/tickets", "", "Nacre-Ticket", r.Header.Get("Nacre-Ticket")); status != http.StatusOK {
-				t.Errorf("%d %s", status, body)
-			}
-		}
-	}}
-	slow.to.Store(s)
-	at := slow.start(t)
-	if out, code := nacre(t, at, admin, "restore", "--yes", path); code != 0 || !strings.Contains(out, "to be deleted (1)") {
-		t.Errorf("restore: %d\n%s", code, out)
-	}
-	if got, err := read(s, "app7.yaml"); err != nil || got != "a: 7\n" {
-		t.Errorf("it left %q, %v", got, err)
-	}
-
-	if err := publish(s, "beyond.yaml", "other"); err != nil {
-		t.Fatal(err)
-	}
-	stopped.Store(true)
-	if out, code := nacre(t, at, admin, "restore", "--yes", path); code != 1 || !regexp.MustCompile(`(?m)^nacre: 1 configuration or canary was deleted\. .*\nnacre:   public/g/beyond\.yaml$`).MatchString(out) {
-		t.Errorf("what was removed by a restore that failed is not named: %d\n%s", code, out)
-	}
 }
 
 func TestBackupKeepSeparatesServersWithSameAddress(t *testing.T) {

@@ -25,6 +25,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
@@ -209,6 +210,9 @@ func (s *Server) Delivery() *delivery.Ledger { return s.srv.Delivery() }
 
 // Configs returns the server's configuration service, for tests that bypass the APIs.
 func (s *Server) Configs() *config.Service { return s.srv.Configs() }
+
+// Ops returns the operations that the edges use.
+func (s *Server) Ops() *ops.Ops { return s.srv.Ops() }
 
 // Users returns the server's user service, for tests that bypass the APIs.
 func (s *Server) Users() *auth.Service { return s.srv.Users() }

@@ -1,35 +1,36 @@
 package backups
 
 import (
-	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/cli/internal/archive"
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
 // RestoreCmd restores a server to the state of a backup.
 type RestoreCmd struct {
-	File    string `arg:"" help:"File written by nacre backup, by nacre export --everything or on the cluster page of the console; - for standard input."`
-	DryRun  bool   `help:"Preview the changes without writing them."`
-	Yes     bool   `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
-	Verbose bool   `short:"v" help:"List all entries."`
+	File      string `arg:"" help:"File written by nacre backup, by nacre export --everything or on the cluster page of the console; - for standard input."`
+	Namespace string `short:"n" placeholder:"NAME" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
+	DryRun    bool   `help:"Preview the changes without writing them."`
+	Yes       bool   `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
+	Verbose   bool   `short:"v" help:"List all entries."`
 	client.ServerFlags
 }
 
 // Help implements kong.HelpProvider.
 func (*RestoreCmd) Help() string {
-	return `Restores the state of the backup: missing data is added, different data is replaced, and configurations and canaries that the backup does not contain are deleted. Replaced and deleted configurations stay in the history. Other data that the backup does not contain, such as users, namespaces and instances, is kept.
+	return `Restores the state of the backup: missing data is added and different data is replaced. Configurations, canaries, users, permissions, API tokens and validation rules that the backup does not contain are deleted, and newer requests are withdrawn. Replaced and deleted configurations stay in the history. The command lists all other data that it keeps.
 
 To add a backup to existing data without deleting anything, use nacre import --everything.
 
@@ -37,7 +38,7 @@ The file is verified before anything changes; a truncated or damaged file, or on
 
 It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. On a new server without an administrator, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log. Passwords are restored from the backup, too.
 
-Exit codes: 0 restored (or --dry-run), 1 failed completely or in part, 2 invalid usage.`
+Exit codes: 0 restored (or --dry-run), 1 failed completely or in part, 2 invalid usage, 3 the backup lacks the namespace, 5 the data changed during the confirmation.`
 }
 
 // Run implements the command.
@@ -45,157 +46,129 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if !c.Yes && !c.DryRun && !(output.IsTerminal(env.Stdin) && output.IsTerminal(env.Stderr)) {
 		return command.Usage("cannot ask for confirmation without a terminal: preview with --dry-run, then run with --yes")
 	}
-	f, all, err := archive.Open(env, c.File)
-	if err != nil {
-		return err
+	in, name := env.Stdin, "standard input"
+	if c.File != "-" {
+		f, err := os.Open(c.File)
+		if err != nil {
+			return command.Usage("%v", err)
+		}
+		defer f.Close()
+		if info, err := f.Stat(); err != nil || info.IsDir() {
+			return command.Usage("%s is a folder, not an archive written by nacre backup", c.File)
+		}
+		in, name = f, c.File
+	} else if in == nil || output.IsTerminal(in) {
+		return command.Usage("- means standard input: redirect it from a file or a pipe")
 	}
 	server, err := c.ProvideClient(env)
 	if err != nil {
 		return err
 	}
+	server.Transport.ResponseHeaderTimeout = 0 // the server responds when it has finished
 	if err := server.OpenTicket(env); err != nil {
 		return err
 	}
 	defer server.CloseTicket()
-	m := restorer{&archive.Importer{Env: env, Server: server, File: f, Overwrite: true, Verbose: c.Verbose}}
-	if _, err := m.SendAll("planning", true); err != nil {
-		return err
+	var preview, result backup.RestoreReport
+	request := map[string]string{"namespace": c.Namespace}
+	if err = upload(env.Context(), server, in); err == nil {
+		err = server.Call(env.Context(), http.MethodPost, "/archive/restore", url.Values{"dryRun": {"true"}}, request, &preview)
 	}
-	extra, err := m.extraConfigs()
 	if err != nil {
-		return err
+		return client.AsNotFound(fmt.Errorf("%s: %w", name, err))
 	}
-	created := time.UnixMilli(all.Header.MadeMs).Format("2006-01-02 15:04:05 -0700")
-	fmt.Fprintf(env.Stdout, "restore %s from %s, created %s at revision %d\n\n", server.URL, c.File, created, all.Revision)
-	m.Show()
-	m.showExtraConfigs(extra)
-	added, replaced, refused := m.Count(backup.StateNew), m.Count(backup.StateReplaced), m.Count(backup.StateRefused)
-	switch {
-	case refused > 0:
-		return fmt.Errorf("%s restored, see the reasons above; nothing was changed\nTo import the others, run nacre import --everything --policy overwrite.", output.Plural(int(refused), "row cannot be", "rows cannot be"))
-	case added+replaced == 0 && len(extra) == 0:
-		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup.")
+	target := server.URL
+	if preview.Namespace != "" {
+		target = "namespace " + preview.Namespace + " of " + target
+	}
+	fmt.Fprintf(env.Stdout, "restore %s from %s, created %s at revision %d\n", target, name, time.UnixMilli(preview.MadeMs).Format("2006-01-02 15:04:05 -0700"), preview.Revision)
+	switch n := c.show(env.Stdout, &preview); {
+	case n[backup.StateRefused] > 0:
+		return fmt.Errorf("%s restored, see the reasons above; nothing was changed\nTo import the others, run nacre import --everything --policy overwrite.", output.Plural(n[backup.StateRefused], "row cannot be", "rows cannot be"))
+	case len(preview.Rows) == n[backup.StateKept] && preview.History == 0:
+		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup, except for what it keeps.")
 		return nil
 	case c.DryRun:
 		fmt.Fprintln(env.Stdout, "\nDry run: nothing was changed.")
 		return nil
-	case !c.Yes && !env.Confirm(fmt.Sprintf("Add %s, replace %s and delete %s?", output.Plural(int(added), "row", "rows"), output.Plural(int(replaced), "row", "rows"), output.Plural(len(extra), "configuration or canary", "configurations and canaries"))):
+	case c.Yes:
+	case env.Confirm("Make these changes?"):
+		request["seen"] = preview.ID
+	default:
 		return errors.New("nothing was changed")
 	}
-	if err := m.renew(); err != nil { // the ticket may have expired during the confirmation
-		return fmt.Errorf("%w\nNothing was changed.", err)
+	if err := server.Call(env.Context(), http.MethodPost, "/archive/restore", nil, request, &result); err != nil {
+		return client.AsConflict(err)
 	}
-	// Delete first, because the import may change the password of this user.
-	for i, k := range extra {
-		var resp struct{ Existed bool }
-		if err := server.Call(env.Context(), http.MethodDelete, "/config", k.query(server.User), nil, &resp); err != nil {
-			return fmt.Errorf("delete %s: %w\nNothing was added or replaced.%s", k, err, m.removed(extra[:i]))
-		}
+	w := io.Discard
+	if result.ID != preview.ID {
+		w = env.Stdout
+		fmt.Fprintln(w, "\nThe data changed after this preview. The restore used this list instead:")
 	}
-	if len(extra) > 0 {
-		if err := m.renew(); err != nil {
-			return fmt.Errorf("%w%s", err, m.removed(extra))
-		}
-	}
-	if err := m.WriteAndCompare(all); err != nil {
-		return fmt.Errorf("%w%s", err, m.removed(extra))
-	}
+	n := c.show(w, &result)
+	fmt.Fprintf(env.Stdout, "\nRestored: %d added, %d replaced, %d deleted, %d withdrawn, %d kept.\n",
+		n[backup.StateNew], n[backup.StateReplaced], n[backup.StateDeleted], n[backup.StateWithdrawn], n[backup.StateKept])
 	return nil
 }
 
-// restorer is an import that also deletes the configurations that the archive doesn't contain.
-type restorer struct{ *archive.Importer }
+// partSize keeps the requests of an upload below 1 MiB, a common limit of proxies.
+const partSize = 512 << 10
 
-// renew replaces the ticket, which expires when it is not used for a while.
-func (m restorer) renew() error {
-	m.Server.CloseTicket()
-	return m.Server.OpenTicket(m.Env)
-}
-
-// removed returns text to append to the error of a failed restore. It lists the configurations that the
-// restore had already deleted, and is empty if there are none.
-func (m restorer) removed(list []configName) string {
-	if len(list) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "\n%s deleted. Restore them from the history if necessary:", output.Plural(len(list), "configuration or canary was", "configurations and canaries were"))
-	for i, k := range list {
-		if i == output.MaxShown && !m.Verbose {
-			fmt.Fprintf(&b, "\n  … and %d more", len(list)-output.MaxShown)
-			break
+// upload sends a backup to the server in parts.
+func upload(ctx context.Context, server *client.Client, in io.Reader) error {
+	r, w := io.Pipe() // so that an interrupt doesn't wait for standard input
+	defer r.Close()
+	defer context.AfterFunc(ctx, func() { w.CloseWithError(errors.New("interrupted")) })()
+	go func() {
+		_, err := io.Copy(w, in)
+		w.CloseWithError(err)
+	}()
+	for sent := (struct{ Size int64 }{}); ; {
+		part, err := io.ReadAll(io.LimitReader(r, partSize))
+		if err == nil {
+			err = server.Call(ctx, http.MethodPost, "/archive/parts", nil, map[string]any{"offset": sent.Size, "data": part}, &sent)
 		}
-		fmt.Fprintf(&b, "\n  %s", k)
-	}
-	return b.String()
-}
-
-// configName identifies a configuration or, if Name is set, one of its canary releases. The fields are named
-// as in the rows of an archive.
-type configName struct {
-	Namespace, Group, DataID, Name string
-}
-
-func (k configName) query(operator string) url.Values {
-	q := url.Values{"namespace": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}, "operator": {operator}, "comment": {"not in the backup that was restored"}}
-	if k.Name != "" {
-		q.Set("gray", k.Name)
-	}
-	return q
-}
-
-// String implements fmt.Stringer.
-func (k configName) String() string {
-	text := k.Namespace + "/" + k.Group + "/" + k.DataID
-	if k.Name != "" {
-		text += " (" + k.Name + ")"
-	}
-	return output.Printable(text)
-}
-
-// extraConfigs returns the configurations and canary releases on the server that are missing from the archive.
-func (m restorer) extraConfigs() ([]configName, error) {
-	archived := make(map[configName]bool)
-	var list []configName
-	each := func(f func(configName)) func(backup.Line, journal.Change) error {
-		return func(l backup.Line, _ journal.Change) error {
-			if l.Kind != backup.Configs && l.Kind != backup.Grays {
-				return nil
-			}
-			var k configName
-			err := json.Unmarshal(l.Row, &k)
-			if l.Kind == backup.Configs {
-				k.Name = ""
-			}
-			f(k)
+		if client.HasKind(err, fault.NotFound) {
+			return errors.New("the server is too old for this command: upgrade it, or run nacre restore of the server's version; nothing was changed")
+		}
+		if err != nil || len(part) < partSize {
 			return err
 		}
 	}
-	if _, err := archive.Read(m.File, each(func(k configName) { archived[k] = true })); err != nil {
-		return nil, err
-	}
-	_, _, err := archive.Stream(m.Env, m.Server, io.Discard, each(func(k configName) {
-		if !archived[k] {
-			list = append(list, k)
-		}
-	}))
-	return list, err
 }
 
-func (m restorer) showExtraConfigs(list []configName) {
-	if len(list) == 0 {
-		return
+// show prints a report and returns the number of its rows in each state.
+func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]int {
+	counts := make(map[string]int)
+	for _, row := range report.Rows {
+		counts[row.State]++
 	}
-	fmt.Fprintf(m.Env.Stdout, "\nnot in the backup, to be deleted (%d)\n", len(list))
-	t := output.NewTable(m.Env.Stdout)
-	for i, k := range list {
-		if i == output.MaxShown && !m.Verbose {
-			break
+	for _, group := range [][2]string{
+		{backup.StateNew, "to be added"}, {backup.StateReplaced, "to be replaced"}, {backup.StateDeleted, "not in the backup, to be deleted"},
+		{backup.StateWithdrawn, "newer than the backup, to be withdrawn"}, {backup.StateKept, "not in the backup, kept"}, {backup.StateRefused, "cannot be restored"},
+	} {
+		if counts[group[0]] > 0 {
+			fmt.Fprintf(w, "\n%s (%d)\n", group[1], counts[group[0]])
 		}
-		t.Row(k)
+		t, many := output.NewTable(w), 0
+		for _, row := range report.Rows {
+			if row.State != group[0] {
+				continue
+			}
+			if !c.Verbose && (row.Kind == backup.Configs || row.Kind == backup.Grays || row.Kind == backup.History) {
+				if many++; many > output.MaxShown {
+					continue
+				}
+			}
+			t.Row(row.Kind, output.Printable(row.Name), output.Printable(row.Reason))
+		}
+		if t.Flush(); many > output.MaxShown {
+			fmt.Fprintf(w, "  … and %d more; use --verbose to list all\n", many-output.MaxShown)
+		}
 	}
-	t.Flush()
-	if more := len(list) - output.MaxShown; more > 0 && !m.Verbose {
-		fmt.Fprintf(m.Env.Stdout, "  … and %d more; use --verbose to list all\n", more)
+	if len(report.SkipsApproval) > 0 {
+		fmt.Fprintf(w, "\nThis skips the approval that these namespaces require: %s\n", strings.Join(report.SkipsApproval, ", "))
 	}
+	fmt.Fprintf(w, "\nAlways kept: closed requests, drafts, locks and the history, which gets %s from the backup.\n", output.Plural(report.History, "version", "versions"))
+	return counts
 }

@@ -35,6 +35,8 @@ type Change struct {
 
 	known     []byte  // the content as the caller knows it
 	oldSchema *string // the attribute schema, if it changes while a rule uses it
+	// restores means that the change comes from a backup: its content is literal, and no rule or approval applies.
+	restores bool
 }
 
 // Removal returns the change that deletes a canary or, for "", a configuration.
@@ -81,6 +83,9 @@ func (o Configs) complete(ctx context.Context, c Caller, ch *Change) (known []by
 	if ch.Remove {
 		return nil, config.CheckRemoval(ch.Key, ch.gray(), ch.Note)
 	}
+	if ch.restores {
+		return ch.Content, o.d.Configs.Check(ch.PublishRequest)
+	}
 	if ch.KeepAttributes && o.formal(ch.Key) != nil {
 		ch.Keep |= config.AllFields &^ config.FieldDataKey
 	}
@@ -104,6 +109,10 @@ func (o Configs) complete(ctx context.Context, c Caller, ch *Change) (known []by
 
 // vet applies the validation rules and the approval policy to a complete change. `approved` assumes an approval.
 func (o Configs) vet(ctx context.Context, c Caller, ch *Change, approved bool) error {
+	if ch.restores {
+		ch.Note.Emergency = Requests(o).Requires(ch.Key.Namespace)
+		return nil
+	}
 	if !ch.Remove {
 		if err := o.checkRules(ctx, c, ch); err != nil {
 			return err

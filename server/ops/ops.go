@@ -51,7 +51,8 @@ type Deps struct {
 	Notify *notify.Service
 	Feed   *feed.Feed
 
-	Backups *backup.Service
+	Backups    *backup.Service
+	Encryption Encryption
 
 	Clock clock.Clock
 	Log   *slog.Logger

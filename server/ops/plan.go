@@ -190,7 +190,7 @@ func (p *planner) decide(ctx context.Context, ch *Change, r *Row) error {
 		return importexport.MissingKey
 	}
 	r.Approval = Requests(p.Configs).Requires(k.Namespace)
-	if err := p.vet(ctx, p.c, ch, p.Approved); err != nil || p.room == nil {
+	if err := p.vet(ctx, p.c, ch, p.Approved); err != nil || p.room == nil || ch.restores {
 		return err
 	}
 	return p.room.Take(ch.setItem())

@@ -64,7 +64,7 @@ type ActionNames struct {
 	EmergencyPublish, EmergencyRemove, EmergencyPromote, ApprovalOn, ApprovalOff                               string
 	RequestOpen, RequestComment, RequestApprove, RequestReject, RequestWithdraw, RequestSchedule               string
 	RequestCancel, RequestPublished, RequestStale, RequestFailed, MasterKeyRotate                              string
-	ServerLog, ServerTransferLeader, ServerRemove, ServerClients, ServerBackup, ServerSupport                  string
+	ServerLog, ServerTransferLeader, ServerRemove, ServerClients, ServerBackup, ServerRestore, ServerSupport   string
 	AuditStart, AuditStop, AuditTruncated, AuditGap, TwoFactorRequire                                          string
 }
 
@@ -87,7 +87,7 @@ func (d *ActionNames) byAction() map[string]string {
 		"notify.save": d.NotifySave, "notify.remove": d.NotifyRemove, "notify.test": d.NotifyTest, "notify.retry": d.NotifyRetry,
 		"token.create": d.TokenCreate, "token.revoke": d.TokenRevoke,
 		"twofactor.enable": d.TwoFactorEnable, "twofactor.disable": d.TwoFactorDisable, "twofactor.recovery": d.TwoFactorRecovery, "twofactor.require": d.TwoFactorRequire,
-		"server.log": d.ServerLog, "server.lead": d.ServerTransferLeader, "server.remove": d.ServerRemove, "server.clients": d.ServerClients, "server.backup": d.ServerBackup, "server.support": d.ServerSupport,
+		"server.log": d.ServerLog, "server.lead": d.ServerTransferLeader, "server.remove": d.ServerRemove, "server.clients": d.ServerClients, "server.backup": d.ServerBackup, "server.restore": d.ServerRestore, "server.support": d.ServerSupport,
 		"emergency.publish": d.EmergencyPublish, "emergency.remove": d.EmergencyRemove, "emergency.promote": d.EmergencyPromote,
 		"namespace.approvalOn": d.ApprovalOn, "namespace.approvalOff": d.ApprovalOff,
 		"request.open": d.RequestOpen, "request.comment": d.RequestComment, "request.approve": d.RequestApprove, "request.reject": d.RequestReject,
@@ -171,7 +171,7 @@ var english = Texts{
 		RequestPublished: "Published a request", RequestStale: "Closed a stale request", RequestFailed: "Failed to publish a request",
 		MasterKeyRotate: "Rotated the master key",
 		ServerLog:       "Changed the log level", ServerTransferLeader: "Transferred leadership", ServerRemove: "Removed a node", ServerClients: "Redirected clients",
-		ServerBackup: "Downloaded a backup", ServerSupport: "Downloaded a support bundle",
+		ServerBackup: "Downloaded a backup", ServerRestore: "Restored a backup", ServerSupport: "Downloaded a support bundle",
 		AuditStart: "Server started", AuditStop: "Server stopped", AuditTruncated: "Latest entries lost in a crash", AuditGap: "Entries missing",
 	},
 }
@@ -224,7 +224,7 @@ var chinese = Texts{
 		RequestPublished: "发布审批单", RequestStale: "关闭过期的审批单", RequestFailed: "审批单发布失败",
 		MasterKeyRotate: "更换主密钥",
 		ServerLog:       "修改日志级别", ServerTransferLeader: "转移 Leader", ServerRemove: "移除节点", ServerClients: "将客户端转到其他节点",
-		ServerBackup: "下载备份", ServerSupport: "下载诊断包",
+		ServerBackup: "下载备份", ServerRestore: "恢复备份", ServerSupport: "下载诊断包",
 		AuditStart: "服务器启动", AuditStop: "服务器停止", AuditTruncated: "最新的记录因崩溃丢失", AuditGap: "记录缺失",
 	},
 }

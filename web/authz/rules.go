@@ -264,8 +264,9 @@ var rules = withCommon(map[string]rule{
 	"/nacos/v1/ns/operator/metrics": reader(everyone), "/nacos/v1/ns/ops/metrics": reader(everyone),
 	"/nacre/openapi.json": reader(everyone),
 	"/nacos/":             reader(everyone), "/nacos/index.html": reader(everyone), // redirects to the console
-	// The handlers for full exports and imports do their own check of a password or the initial setup secret.
+	// These operations check a password, the setup token or a ticket.
 	"/nacre/v1/archive": requireAudience(everyone), "/nacre/v1/archive/tickets": requireAudience(everyone), "/nacre/v1/archive/rows": requireAudience(everyone),
+	"/nacre/v1/archive/parts": requireAudience(everyone), "/nacre/v1/archive/restore": requireAudience(everyone),
 
 	"/nacre/v1/notifications": requireAudience(admin),
 	"/nacre/v1/audit":         requireAudience(admin),

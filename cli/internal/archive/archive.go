@@ -21,7 +21,7 @@ import (
 // output, the data is verified on its way there and never touches the disk.
 func Save(env *command.Env, server *client.Client, out string, move func(from, to string) error) (*Summary, int64, error) {
 	if command.IsStdout(out) {
-		return Stream(env, server, env.Stdout, nil)
+		return stream(env, server, env.Stdout)
 	}
 	f, err := CreateTemp(filepath.Dir(filepath.Clean(out)))
 	if err != nil {
@@ -70,16 +70,15 @@ func open(env *command.Env, server *client.Client) (io.ReadCloser, error) {
 	return server.Open(env.Context(), "/archive", nil)
 }
 
-// Stream copies all data of a server to w while it verifies it, and calls f, unless it is nil, for each row. It
-// returns a summary and the size in bytes.
-func Stream(env *command.Env, server *client.Client, w io.Writer, f func(backup.Line, journal.Change) error) (*Summary, int64, error) {
+// stream copies all data of a server to w while it verifies it. It returns a summary and the size in bytes.
+func stream(env *command.Env, server *client.Client, w io.Writer) (*Summary, int64, error) {
 	body, err := open(env, server)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer body.Close()
 	in := &copier{from: io.TeeReader(body, w)}
-	summary, err := readRows(in, f)
+	summary, err := readRows(in, nil)
 	if err == nil {
 		_, err = io.Copy(io.Discard, in) // what follows the last row
 	}

@@ -42,7 +42,7 @@ func (c *Client) noAnswer(ctx context.Context, err error) error {
 // isWrite reports whether a request can change stored data.
 func isWrite(method, path string, query url.Values) bool {
 	switch path {
-	case "/imports/plan", "/validate", "/archive/tickets":
+	case "/imports/plan", "/validate", "/archive/tickets", "/archive/parts":
 		return false
 	}
 	return method != http.MethodGet && query.Get("dryRun") != "true"

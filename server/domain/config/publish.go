@@ -85,6 +85,11 @@ func (s *Service) publishCommand(ctx context.Context, by Actor, d *PublishReques
 			p.CasMd5 = was.MD5
 		}
 	}
+	if d.Unlimited {
+		if p.Quota = nil; p.Gray != nil {
+			p.Gray.MaxPerConfig *= 2
+		}
+	}
 	return p, seal.publish(ctx, p)
 }
 

@@ -45,6 +45,8 @@ type PublishRequest struct {
 	Gray       *GrayTarget
 	// Note is the reason for the change. History stores it.
 	Note Note
+	// Unlimited exempts the restore of a backup from quotas, and from the limit of canaries until it has deleted others.
+	Unlimited bool
 }
 
 // IfPresent is the policy of a batch publish for configurations that already exist.

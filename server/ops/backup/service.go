@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -64,6 +65,7 @@ type ticket struct {
 	user       string
 	by         *auth.User // user as of login; nil if the setup link was used
 	made, used time.Time
+	upload     atomic.Pointer[upload]
 }
 
 const (
@@ -77,7 +79,11 @@ const (
 )
 
 func (t *ticket) expired(now time.Time) bool {
-	return now.Sub(t.used) > ticketLife || t.by == nil && now.Sub(t.made) > setupTicketLife
+	life := ticketLife
+	if t.upload.Load() != nil {
+		life = uploadLife
+	}
+	return now.Sub(t.used) > life || t.by == nil && now.Sub(t.made) > setupTicketLife
 }
 
 // New creates a Service.
@@ -140,14 +146,25 @@ func (s *Service) issue(user string, by *auth.User) (string, error) {
 // Holder returns the user of a ticket and extends the ticket's life. It returns a Denied fault if the ticket
 // is unknown or has expired, or if its user is no longer an administrator.
 func (s *Service) Holder(text string) (string, error) {
+	t, err := s.use(text)
+	if err != nil {
+		return "", err
+	}
+	return t.user, nil
+}
+
+func (s *Service) use(text string) (*ticket, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t, now := s.tickets[text], s.cfg.Clock.Now()
 	if t == nil || t.expired(now) || t.by != nil && !s.administers(t.by) {
-		return "", fault.New(fault.Denied, "invalid or expired ticket; start again, and send all requests to the same node")
+		return nil, fault.New(fault.Denied, "invalid or expired ticket; start again, and send all requests to the same node")
+	}
+	if u := t.upload.Load(); u != nil {
+		u.idle.Reset(uploadLife)
 	}
 	t.used = now
-	return t.user, nil
+	return t, nil
 }
 
 // administers reports whether u is still an administrator and, if u used a token, whether the token is still
@@ -157,10 +174,13 @@ func (s *Service) administers(u *auth.User) bool {
 	return s.cfg.Users.AccessTokens.StillValid(u) && now != nil && !now.Disabled() && now.HasRole(auth.RoleAdmin)
 }
 
-// Revoke revokes a ticket.
+// Revoke revokes a ticket and discards its upload.
 func (s *Service) Revoke(text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if t := s.tickets[text]; t != nil {
+		t.upload.Swap(nil).discard()
+	}
 	delete(s.tickets, text)
 }
 

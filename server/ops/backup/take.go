@@ -58,20 +58,10 @@ const (
 // should be of one kind and not exceed a few MiB. If writing is not possible now, Import returns an
 // Unavailable fault; some of the rows may already be imported.
 func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*ImportResult, error) {
-	t := &importRun{Service: s, ctx: ctx, options: o, out: &ImportResult{Rows: make([]Row, len(lines)), Existing: Counts{}}, rows: make([]journal.Change, len(lines))}
+	t := s.newRun(ctx, o, len(lines))
 	for i, l := range lines {
 		c, err := Decode(l.Kind, l.Row)
-		if err == nil {
-			c, err = s.cfg.Configs.OpenRow(c)
-		}
-		if err == nil {
-			err = t.check(c)
-		}
-		if err != nil {
-			t.refuse(i, c, err)
-			continue
-		}
-		t.rows[i] = c
+		t.load(i, c, err)
 	}
 	if o.Write {
 		s.importMu.Lock()
@@ -94,6 +84,23 @@ type importRun struct {
 	options ImportOptions
 	rows    []journal.Change // nil for rejected rows
 	out     *ImportResult
+}
+
+func (s *Service) newRun(ctx context.Context, o ImportOptions, rows int) *importRun {
+	return &importRun{Service: s, ctx: ctx, options: o, out: &ImportResult{Rows: make([]Row, rows), Existing: Counts{}}, rows: make([]journal.Change, rows)}
+}
+
+// load decrypts and checks row i. err is the error of decoding it.
+func (t *importRun) load(i int, c journal.Change, err error) {
+	if err == nil {
+		c, err = t.cfg.Configs.OpenRow(c)
+	}
+	if err == nil {
+		err = t.check(c)
+	}
+	if t.rows[i] = c; err != nil {
+		t.refuse(i, c, err)
+	}
 }
 
 func (t *importRun) refuse(i int, c journal.Change, err error) {
@@ -133,6 +140,11 @@ func (t *importRun) check(c journal.Change) error {
 func (t *importRun) existing(c journal.Change) journal.Change {
 	switch c := c.(type) {
 	case setting:
+		if o, ok := c.(owned); ok {
+			if name, _ := o.owner(); t.cfg.Users.User(name) == nil {
+				return nil // importing the user drops what is left of a deleted one
+			}
+		}
 		return c.existing(t)
 	case rootkey.Change:
 		return c

@@ -1,12 +1,12 @@
 package nacre
 
 import (
+	"encoding/base64"
 	"encoding/json"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
@@ -28,28 +28,21 @@ type ticketAnswer struct {
 }
 
 func (a *api) openArchive(c *fiber.Ctx, in *ticketIn) (*ticketAnswer, error) {
-	text, err := a.Archives.Open(c.UserContext(), backup.Credentials(in.Body), a.ClientIP(c))
+	text, server, err := a.Ops.Backups.OpenTicket(c.UserContext(), a.Caller(c), backup.Credentials(in.Body))
 	if err != nil {
 		return nil, err
 	}
-	return &ticketAnswer{text, a.Archives.ID()}, nil
+	return &ticketAnswer{text, server}, nil
 }
 
-// archiveIn is a request for a full export.
+// archiveIn is a request with a ticket.
 type archiveIn struct {
 	Ticket string `header:"Nacre-Ticket" required:"true" doc:"ticket returned by openArchive"`
 }
 
 // archive responds with all data as of a single revision.
 func (a *api) archive(c *fiber.Ctx, in *archiveIn) error {
-	user, err := a.Archives.Holder(in.Ticket)
-	if err != nil {
-		return err
-	}
-	f, size, err := a.Archives.Create(c.UserContext())
-	if a.OnAction != nil {
-		a.OnAction(journal.ByOwnAPI, journal.AuditRecord{Action: "server.backup", User: user, IP: a.ClientIP(c)}, err)
-	}
+	f, size, err := a.Ops.Backups.Export(c.UserContext(), a.Caller(c), in.Ticket)
 	if err != nil {
 		return err
 	}
@@ -59,9 +52,6 @@ func (a *api) archive(c *fiber.Ctx, in *archiveIn) error {
 }
 
 const mediaGzip = "application/gzip"
-
-// maxRows is the maximum number of rows per request.
-const maxRows = 5000
 
 // takeIn is a request to import rows.
 type takeIn struct {
@@ -98,18 +88,11 @@ type heldCount struct {
 }
 
 func (a *api) importRows(c *fiber.Ctx, in *takeIn) (*takeAnswer, error) {
-	user, err := a.Archives.Holder(in.Ticket)
-	if err != nil {
-		return nil, err
-	}
-	if n := len(in.Body.Rows); n == 0 || n > maxRows {
-		return nil, fault.New(fault.Invalid, "the list has %d rows, must have 1 to %d", n, maxRows)
-	}
 	lines := make([]backup.Line, len(in.Body.Rows))
 	for i, r := range in.Body.Rows {
 		lines[i] = backup.Line{Kind: backup.Kind(r.Kind), Row: r.Row}
 	}
-	result, err := a.Archives.Import(c.UserContext(), backup.ImportOptions{Write: !in.DryRun, Replace: in.Policy == "overwrite", User: user, IP: a.ClientIP(c)}, lines)
+	result, err := a.Ops.Backups.Import(c.UserContext(), a.Caller(c), in.Ticket, !in.DryRun, in.Policy == "overwrite", lines)
 	if err != nil {
 		return nil, err
 	}
@@ -125,13 +108,43 @@ func (a *api) importRows(c *fiber.Ctx, in *takeIn) (*takeAnswer, error) {
 	return out, nil
 }
 
-// closeArchiveIn is a request to invalidate a ticket.
-type closeArchiveIn struct {
-	Ticket string `header:"Nacre-Ticket" required:"true" doc:"ticket returned by openArchive"`
+func (a *api) closeArchive(_ *fiber.Ctx, in *archiveIn) (*existedAnswer, error) {
+	return &existedAnswer{Existed: a.Ops.Backups.CloseTicket(in.Ticket)}, nil
 }
 
-func (a *api) closeArchive(_ *fiber.Ctx, in *closeArchiveIn) (*existedAnswer, error) {
-	_, err := a.Archives.Holder(in.Ticket)
-	a.Archives.Revoke(in.Ticket)
-	return &existedAnswer{Existed: err == nil}, nil
+type uploadIn struct {
+	archiveIn
+	Body uploadBody `body:"true"`
+}
+
+type uploadBody struct {
+	Offset int64  `json:"offset" doc:"number of bytes uploaded so far; 0 starts a new file"`
+	Data   string `json:"data" doc:"next part of the file in base64; the first must contain the file's first line"`
+}
+
+type uploadAnswer struct {
+	Size int64 `json:"size" doc:"offset of the next part"`
+}
+
+func (a *api) uploadArchive(_ *fiber.Ctx, in *uploadIn) (*uploadAnswer, error) {
+	part, err := base64.StdEncoding.DecodeString(in.Body.Data)
+	if err != nil {
+		return nil, fault.Wrap(fault.Invalid, err, "data must be base64: %v", err)
+	}
+	return &uploadAnswer{in.Body.Offset + int64(len(part))}, a.Ops.Backups.Upload(in.Ticket, in.Body.Offset, part)
+}
+
+type restoreArchiveIn struct {
+	archiveIn
+	DryRun bool               `query:"dryRun" doc:"preview the result without writing anything"`
+	Body   restoreArchiveBody `body:"true"`
+}
+
+type restoreArchiveBody struct {
+	Namespace string `json:"namespace" optional:"true" doc:"ID or name of the only namespace to restore"`
+	Seen      string `json:"seen" optional:"true" doc:"id of a preview; the restore fails if its changes differ"`
+}
+
+func (a *api) restoreArchive(c *fiber.Ctx, in *restoreArchiveIn) (*backup.RestoreReport, error) {
+	return a.Ops.Backups.Restore(c.UserContext(), a.Caller(c), in.Ticket, backup.RestoreOptions{Namespace: in.Body.Namespace, Seen: in.Body.Seen, DryRun: in.DryRun})
 }

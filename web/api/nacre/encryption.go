@@ -1,36 +1,25 @@
 package nacre
 
 import (
-	"context"
 	"net/http"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
-// Encryption gives access to the keys that encrypt stored contents.
-type Encryption interface {
-	// Status returns the state of the encryption. It doesn't block.
-	Status() secret.Status
-	// Rotate reads the master key again on all nodes and retires the former one. It returns a Conflict fault if
-	// no master key or a retired one is configured, and an Unavailable fault if a node doesn't have the new key.
-	Rotate(ctx context.Context, by config.Actor) (secret.Status, error)
-}
-
 type encryptionIn struct{}
 
-func (a *api) encryption(_ *fiber.Ctx, _ *encryptionIn) (*secret.Status, error) {
-	s := a.Encryption.Status()
-	return &s, nil
+func (a *api) encryption(c *fiber.Ctx, _ *encryptionIn) (*secret.Status, error) {
+	s, err := a.Ops.Backups.KeyStatus(a.Caller(c))
+	return &s, err
 }
 
 type rotateIn struct{ operatorIn }
 
 func (a *api) rotateMasterKey(c *fiber.Ctx, in *rotateIn) (*secret.Status, error) {
-	s, err := a.Encryption.Rotate(c.UserContext(), a.actor(c, in.Operator))
+	s, err := a.Ops.Backups.RotateKey(c.UserContext(), a.CallerAs(c, in.Operator))
 	return &s, err
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	rules "github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -56,7 +57,7 @@ type Deps struct {
 	Locks    *lock.Service
 	Rules    *rules.Service
 	// Encryption gives access to the keys of stored contents.
-	Encryption Encryption
+	Encryption ops.Encryption
 	// Requests manages the approval requests.
 	Requests *approval.Service
 	// Search is the index of the configurations.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -260,6 +261,16 @@ func archiveOperations(a *api) []endpoint {
 			Text:   "Existing identical rows are skipped, so requests can be repeated. Subscribed clients are notified of changes.",
 			Faults: faults, Example: takeAnswer{Rows: []takenRow{{State: "new"}}, Held: []heldCount{{"config", 1, "5eb63bbbe01eeed093cb22bb8f5acdc3"}}},
 		}, a.importRows),
+		jsonEndpoint(openapi.Operation{
+			ID: "uploadArchive", Method: http.MethodPost, Path: "/archive/parts", Summary: "Upload a part of a backup to restore.",
+			Text: "The server discards the file with the ticket, or after an hour without use.", Faults: faults, Example: uploadAnswer{524288},
+		}, a.uploadArchive),
+		jsonEndpoint(openapi.Operation{
+			ID: "restoreArchive", Method: http.MethodPost, Path: "/archive/restore", Summary: "Restore the uploaded backup or one of its namespaces, or preview the result.",
+			Text:    "Lists each row that differs, also those that are kept. The history, closed requests, drafts and locks always stay.",
+			Faults:  append([]int{http.StatusNotFound, http.StatusConflict}, faults...),
+			Example: backup.RestoreReport{ID: "5eb63bbbe01eeed093cb22bb", MadeMs: exampleMs, Revision: 42, Rows: []backup.RestoreRow{{State: backup.StateDeleted, Kind: backup.Users, Name: "anna"}}},
+		}, a.restoreArchive),
 	}
 }
 

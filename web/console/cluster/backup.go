@@ -38,8 +38,8 @@ func (v *view) downloads() *cluster.Downloads {
 
 // backup sends a consistent backup of all data, like `nacre export --everything`.
 func (v *view) backup() error {
-	f, size, err := v.Archives.Create(v.Ctx.UserContext())
-	if v.Audit("server.backup", "", err) != nil {
+	f, size, err := v.Ops.Backups.Create(v.Ctx.UserContext(), v.Caller())
+	if err != nil {
 		return err
 	}
 	v.Log.Info("backup created", "bytes", size, "user", v.User.Name, "ip", v.ClientIP(v.Ctx))

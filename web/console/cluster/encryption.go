@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -11,9 +12,12 @@ const pathRotateKey = page.PathCluster + "/rotate-key"
 
 // encryption returns the state of the encryption of stored contents.
 func (v *view) encryption() *cluster.Encryption {
-	w, s := cluster.EncryptionTextsIn(v.Words), v.Encryption.Status()
+	w := cluster.EncryptionTextsIn(v.Words)
+	s, err := v.Ops.Backups.KeyStatus(v.Caller())
 	m := &cluster.Encryption{Texts: w, Manual: v.ManualLink(page.HelpEncryption)}
 	switch {
+	case err != nil:
+		m.State = fault.TextOf(err)
 	case s.Waiting != "":
 		m.State = i18n.Fill(w.Waiting, s.Waiting)
 	case !s.Enabled:
@@ -32,8 +36,12 @@ func (v *view) encryption() *cluster.Encryption {
 
 // rotateKey makes all nodes reload the master key and use the new one.
 func (v *view) rotateKey() error {
-	w, before := cluster.EncryptionTextsIn(v.Words), v.Encryption.Status()
-	s, err := v.Encryption.Rotate(v.Ctx.UserContext(), v.Actor())
+	w := cluster.EncryptionTextsIn(v.Words)
+	before, err := v.Ops.Backups.KeyStatus(v.Caller())
+	if err != nil {
+		return err
+	}
+	s, err := v.Ops.Backups.RotateKey(v.Ctx.UserContext(), v.Caller())
 	if err != nil {
 		return err
 	}

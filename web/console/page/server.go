@@ -14,7 +14,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -59,7 +58,7 @@ type Deps struct {
 	Notify     *notify.Service
 	Ops        *ops.Ops
 	Archives   *backup.Service
-	Encryption Encryption
+	Encryption ops.Encryption
 	Settings   settings.Settings
 	Clock      clock.Clock
 	Log        *slog.Logger
@@ -112,12 +111,4 @@ func Register(r fiber.Router, d Deps, signIn Handler, sections ...*Section) []Ro
 	}
 	r.All("/console/*", s.handler(AdminsWrite, (*Request).NotFound))
 	return s.registered
-}
-
-// Encryption gives access to the key that encrypts stored contents.
-type Encryption interface {
-	// Status returns the state of the encryption. It doesn't block.
-	Status() secret.Status
-	// Rotate reads the master key again on all nodes and uses it from now on.
-	Rotate(ctx context.Context, by config.Actor) (secret.Status, error)
 }

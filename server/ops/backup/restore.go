@@ -1,0 +1,308 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/schema"
+)
+
+// RestoreOptions say what a restore does.
+type RestoreOptions struct {
+	// Namespace is the ID or name of the only namespace to restore, "" for all data.
+	Namespace string
+	// Seen is the ID of a preview that the restore must keep to, "" for none.
+	Seen   string
+	DryRun bool
+}
+
+// Planner publishes or removes configurations and canaries as recorded changes or, unless `write` is set, only checks
+// them. It returns the refusal of each row, nil for none.
+type Planner func(rows []journal.Change, remove, write bool) ([]*fault.Error, error)
+
+type restore struct {
+	*Service
+	RestoreOptions
+	ctx        context.Context
+	ticket     *ticket
+	ticketText string
+	upload     *upload
+	by         auth.Actor
+	planner    Planner
+	// steps are the backup's rows in their order, except for the history. extras are all other rows of the report.
+	steps, extras []*step
+	report        RestoreReport
+	started       bool // something may have been written
+	done, total   int
+}
+
+// Restore returns the server to the state of the archive that was uploaded with a ticket. It writes nothing unless all
+// of the archive is valid, and returns a Conflict fault if the changes differ from RestoreOptions.Seen. A restore that
+// stopped midway returns fault.CodeUnconfirmed and can be repeated.
+func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptions, p Planner) (*RestoreReport, error) {
+	t, err := s.use(ticket)
+	if err != nil {
+		return nil, err
+	}
+	r := &restore{Service: s, RestoreOptions: o, ctx: ctx, ticket: t, ticketText: ticket, upload: t.upload.Load(), by: auth.Actor{User: t.user, IP: ip}, planner: p}
+	if r.report.Rows = []RestoreRow{}; r.upload == nil {
+		return nil, errNoUpload
+	}
+	r.upload.mu.Lock()
+	defer r.upload.mu.Unlock()
+	if !o.DryRun {
+		if !s.importMu.TryLock() {
+			return nil, fault.New(fault.Limited, "another restore or import is in progress; try again when it has finished")
+		}
+		defer s.importMu.Unlock()
+	}
+	if o.Namespace != "" {
+		if r.report.Namespace, err = r.findNamespace(o.Namespace); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.plan(); err != nil || o.DryRun {
+		return &r.report, err
+	}
+	if i := slices.IndexFunc(r.report.Rows, func(row RestoreRow) bool { return row.State == StateRefused }); i >= 0 {
+		row := r.report.Rows[i]
+		return nil, fault.New(fault.Invalid, "nothing was changed: %s %s: %s", row.Kind, row.Name, row.Reason)
+	}
+	if o.Seen != "" && o.Seen != r.report.ID {
+		return nil, fault.New(fault.Conflict, "nothing was changed: the server's data has changed since the preview")
+	}
+	if err = r.write(); err != nil && r.started {
+		err = fault.Wrap(fault.Unavailable, err, "the restore stopped after at least %d of %d changes: %s; run it again to continue", r.done, r.total, fault.TextOf(err)).
+			WithCode(fault.CodeUnconfirmed)
+	}
+	return &r.report, err
+}
+
+func (r *restore) covers(s *step) bool {
+	return r.report.Namespace == "" || s.namespace == r.report.Namespace || s.Kind == RootKeys
+}
+
+// scan reads the backup and calls do for each batch of the rows to restore.
+func (r *restore) scan(do func([]*step) error) error {
+	in, err := r.upload.open()
+	if err != nil {
+		return err
+	}
+	var list []*step
+	for size, second := 0, int64(0); ; {
+		line, c, err := in.Next()
+		end := errors.Is(err, io.EOF)
+		if err != nil && !end {
+			return err
+		}
+		// Identical history rows are counted per batch, so those of one second stay together if possible.
+		if end || size > 4*commandBytes || size > commandBytes && (line.Kind != History || SecondOf(c) != second) {
+			if _, err := r.use(r.ticketText); err != nil {
+				return err
+			}
+			if err := do(list); err != nil || end {
+				r.report.MadeMs, r.report.Revision = in.Header.MadeMs, in.Revision
+				return err
+			}
+			list, size = nil, 0
+		}
+		if s := newStep(c); r.covers(s) {
+			list, size, second = append(list, s), size+len(line.Row), SecondOf(c)
+		}
+	}
+}
+
+// existing returns the server's row with the name of s, nil if there is none.
+func (r *restore) existing(s *step) journal.Change {
+	if s.Kind == History || s.Kind == requests {
+		return nil
+	}
+	return (&importRun{Service: r.Service}).existing(s.row)
+}
+
+func (r *restore) digest(s *step) Digest {
+	if now := r.existing(s); now != nil {
+		return DigestOf(now, Milliseconds)
+	}
+	return Digest{}
+}
+
+// compare compares rows of the backup with the server and, if `write` is set, writes those that differ. A whole backup
+// is imported with its authors, times and history. The configurations of a single namespace go through the planner.
+func (r *restore) compare(list []*step, write bool) ([]Row, error) {
+	t := r.newRun(r.ctx, ImportOptions{Replace: true, User: r.by.User, IP: r.by.IP}, len(list))
+	for i, s := range list {
+		if g, ok := s.row.(config.GrayChange); ok && write && r.cfg.Requests.Len() > 0 {
+			g.After.Revision = 0 // with its old revision, a stopped canary would match its used approval again
+		}
+		t.load(i, s.row, nil)
+	}
+	if err := t.plan(); err != nil {
+		return nil, err
+	}
+	var rows []journal.Change
+	var places []int
+	for i, c := range t.rows {
+		if c == nil || r.report.Namespace == "" || !list[i].isConfig() {
+			continue
+		}
+		if t.rows[i] = nil; sameContent(c, r.existing(list[i])) {
+			t.out.Rows[i].State = StateSame
+		} else {
+			rows, places = append(rows, c), append(places, i)
+		}
+	}
+	if write {
+		if err := t.write(); err != nil {
+			return nil, err
+		}
+	}
+	refusals, err := r.planner(rows, false, write)
+	for j, f := range refusals {
+		if f != nil {
+			t.refuse(places[j], rows[j], f)
+		}
+	}
+	return t.out.Rows, err
+}
+
+// sameContent reports whether two configurations or canaries differ at most in their authors and times.
+func sameContent(c, now journal.Change) bool {
+	switch now := now.(type) {
+	case config.EntryChange:
+		a, b := *c.(config.EntryChange).After, now.After
+		a.SrcUser, a.SrcIP, a.CreatedMs, a.ModifiedMs = b.SrcUser, b.SrcIP, b.CreatedMs, b.ModifiedMs
+		c = config.EntryChange{After: &a}
+	case config.GrayChange:
+		a, b := *c.(config.GrayChange).After, now.After
+		a.SrcUser, a.SrcIP, a.CreatedMs, a.ModifiedMs = b.SrcUser, b.SrcIP, b.CreatedMs, b.ModifiedMs
+		c = config.GrayChange{After: &a}
+	}
+	return now != nil && DigestOf(c, Seconds) == DigestOf(now, Seconds)
+}
+
+// isAccount reports whether a row is written last, because that may end the rights of the restoring administrator.
+func (s *step) isAccount() bool { return s.Kind == Users || s.Kind == Tokens || s.Kind == Factors }
+
+// write carries out the plan: it adds and replaces data, then deletes, and then writes the accounts.
+func (r *restore) write() error {
+	if err := r.deleteExtras(true); err != nil {
+		return err
+	}
+	next, accounts := 0, []*step(nil)
+	err := r.scan(func(read []*step) error {
+		var list []*step
+		for _, s := range read {
+			if s.Kind != History {
+				s.State, s.before = r.steps[next].State, r.steps[next].before
+				next++
+			}
+			switch {
+			case !s.changes(), s.Kind == History && r.report.History == 0:
+			case s.isAccount():
+				accounts = append(accounts, s)
+			default:
+				list = append(list, s)
+			}
+		}
+		return r.put(list)
+	})
+	if err != nil {
+		return err
+	}
+	if err := r.deleteExtras(false); err != nil {
+		return err
+	}
+	for _, s := range accounts { // sessions must not outlive the password that opened them
+		u, ok := s.row.(UserRow)
+		if now := r.cfg.Users.User(s.Name); ok && now != nil && now.Hash != u.After.Hash && r.ticket.by != nil {
+			if _, err := r.cfg.Users.Sessions.EndAll(r.ctx, r.by, s.Name, ""); err != nil {
+				return err
+			}
+		}
+	}
+	return r.put(accounts)
+}
+
+// begin returns a fault if a restore with a preview would overwrite a change that was made since.
+func (r *restore) begin(list []*step) error {
+	for _, s := range list {
+		if now := r.digest(s); r.Seen != "" && now != s.before && now != (Digest{}) {
+			return fault.New(fault.Conflict, "%s %s has changed since the preview", s.Kind, s.Name)
+		}
+	}
+	r.started = r.started || len(list) > 0
+	return nil
+}
+
+// put adds and replaces rows.
+func (r *restore) put(list []*step) error {
+	if err := r.begin(list); err != nil {
+		return err
+	}
+	results, err := r.compare(list, true)
+	for i, result := range results {
+		switch s := list[i]; {
+		case result.State == StateRefused || result.State == StateConflict:
+			err = cmp.Or[error](err, fault.New(fault.Invalid, "%s %s: %s", s.Kind, s.Name, cmp.Or(result.Reason, "it conflicts with other data of its service")))
+		case s.Kind != History && err == nil:
+			r.done++
+		}
+	}
+	return err
+}
+
+// deleteExtras deletes the rows that must go first, or all others.
+func (r *restore) deleteExtras(first bool) error {
+	for list := range slices.Chunk(slices.DeleteFunc(slices.Clone(r.extras), func(s *step) bool { return !s.changes() || s.first != first }), commandRows) {
+		if _, err := r.use(r.ticketText); err != nil {
+			return err
+		}
+		if err := r.begin(list); err != nil {
+			return err
+		}
+		var rows []journal.Change
+		for _, s := range list {
+			if s.isConfig() {
+				rows = append(rows, s.row)
+			} else if err := r.remove(s); err != nil {
+				return err
+			}
+		}
+		refusals, err := r.planner(rows, true, true)
+		if err != nil {
+			return err
+		}
+		if f := cmp.Or(refusals...); f != nil {
+			return f
+		}
+		r.done += len(list)
+	}
+	return nil
+}
+
+func (r *restore) remove(s *step) (err error) {
+	switch c := s.row.(type) {
+	case review.Change:
+		_, err = r.cfg.Requests.Act(r.ctx, review.Actor{User: r.by.User, IP: r.by.IP}, c.After.Request.ID, review.Action{Name: review.ActWithdraw, Text: "opened after the backup that was restored"})
+	case schema.Change:
+		_, err = r.cfg.Rules.Delete(r.ctx, schema.Actor{User: r.by.User, IP: r.by.IP}, s.Name)
+	case TokenRow:
+		_, err = r.cfg.Users.APITokens.Revoke(r.ctx, r.by, c.After.ID)
+	case PermissionRow:
+		_, err = r.cfg.Users.Accounts.Permit(r.ctx, r.by, true, c.Permission)
+	case UserRow:
+		if _, err = r.cfg.Users.Accounts.SetRole(r.ctx, r.by, auth.RoleAdmin, true, s.Name); err == nil {
+			err = r.cfg.Users.Accounts.RemoveUser(r.ctx, r.by, s.Name)
+		}
+	}
+	return err
+}

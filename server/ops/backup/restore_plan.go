@@ -1,0 +1,243 @@
+package backup
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/review"
+)
+
+// The states that only rows of a restore have. These rows are not in the backup.
+const (
+	StateDeleted   = "deleted"
+	StateWithdrawn = "withdrawn"
+	StateKept      = "kept"
+)
+
+// RestoreRow is a difference between the server and a backup.
+type RestoreRow struct {
+	State  string `json:"state" enum:"new,replaced,deleted,withdrawn,kept,refused"`
+	Kind   Kind   `json:"kind" doc:"kind of row in an archive, or request"`
+	Name   string `json:"name"`
+	Reason string `json:"reason,omitempty" doc:"why the row is kept or refused"`
+}
+
+// RestoreReport is the preview or the result of a restore.
+type RestoreReport struct {
+	ID        string       `json:"id" doc:"differs if the changes do"`
+	MadeMs    int64        `json:"madeMs" doc:"time of the backup"`
+	Revision  uint64       `json:"revision" doc:"revision of the backup"`
+	Namespace string       `json:"namespace,omitempty" doc:"ID of the only namespace that is restored"`
+	History   int          `json:"history" doc:"number of versions that are added to the history"`
+	Rows      []RestoreRow `json:"rows"`
+	// SkipsApproval lists the namespaces whose configurations change without the approval that they require.
+	SkipsApproval []string `json:"skipsApproval,omitempty" doc:"namespaces that change without the approval that they require"`
+}
+
+// step is the plan for one row of the backup or of the server.
+type step struct {
+	RestoreRow
+	row       journal.Change
+	id        rowID
+	namespace string
+	// before is the digest of the server's row, zero if there is none.
+	before Digest
+	// first means that the row is deleted before any other is written.
+	first bool
+}
+
+// rowID identifies the rows that a restore can delete. It may be ambiguous for others.
+type rowID struct {
+	kind Kind
+	key  config.Key
+	name string
+}
+
+func newStep(c journal.Change) *step {
+	kind, _ := rowOf(c)
+	s := &step{RestoreRow: RestoreRow{Kind: kind, Name: nameOf(c)}, row: c}
+	s.id = rowID{kind: kind, name: s.Name}
+	switch c := c.(type) {
+	case config.EntryChange:
+		s.id.key, s.namespace = c.After.Key, c.After.Key.Namespace
+	case config.GrayChange:
+		s.id.key, s.namespace, s.Name = c.After.Key, c.After.Key.Namespace, fmt.Sprintf("%s (%s)", c.After.Key, c.After.Name)
+	case config.CapacityChange:
+		if s.namespace = c.After.Namespace; c.After.Group != "" { // only the default namespace has quotas per group
+			s.namespace = resource.DefaultNamespace
+		}
+	case namespace.Change:
+		s.namespace = c.After.ID
+	case ApprovalRow:
+		s.namespace = c.Namespace
+	case ProductionRow:
+		s.namespace = c.Namespace
+	case naming.InstanceChange:
+		s.namespace = c.After.Key.Namespace
+	case naming.ServiceChange:
+		s.namespace = c.After.Key.Namespace
+	case naming.ClusterChange:
+		s.namespace = c.After.Key.Namespace
+	case naming.OverrideChange:
+		s.namespace = c.After.Key.Namespace
+	case TokenRow:
+		s.id.name = c.After.ID
+	case PermissionRow:
+		s.id.name = fmt.Sprintf("%q", []string{c.Role, c.Resource, c.Action})
+	}
+	return s
+}
+
+func (s *step) isConfig() bool { return s.Kind == Configs || s.Kind == Grays }
+
+func (s *step) changes() bool { return s.State != StateSame && s.State != StateKept }
+
+// findNamespace returns the ID of a namespace of the backup, given its ID or its name there or on the server.
+func (r *restore) findNamespace(text string) (string, error) {
+	ids, named := map[string]bool{resource.DefaultNamespace: true}, map[string]bool{}
+	err := r.scan(func(list []*step) error {
+		for _, s := range list {
+			ids[s.namespace] = true
+			for _, c := range []journal.Change{s.row, r.existing(s)} {
+				if n, ok := c.(namespace.Change); ok && strings.TrimSpace(n.After.Name) == text {
+					named[s.namespace] = true
+				}
+			}
+		}
+		return nil
+	})
+	switch all := slices.Sorted(maps.Keys(named)); {
+	case err != nil || ids[text]:
+		return text, err
+	case len(all) == 0 || r.cfg.Namespaces.Created(text):
+		return "", fault.New(fault.NotFound, "the backup has no namespace %.128q", text)
+	case len(all) > 1:
+		return "", fault.New(fault.Invalid, "%d namespaces have the name %q; use one of their IDs: %s", len(all), text, strings.Join(all, ", "))
+	default:
+		return all[0], nil
+	}
+}
+
+// plan verifies the backup, compares it with the server and completes the report.
+func (r *restore) plan() error {
+	err := r.scan(func(list []*step) error {
+		for _, s := range list { // before the comparison, so that no change in between is missed
+			s.before = r.digest(s)
+		}
+		results, err := r.compare(list, false)
+		for i, result := range results {
+			s := list[i]
+			switch s.State, s.Reason = result.State, result.Reason; {
+			case s.Kind != History:
+				r.steps = append(r.steps, s)
+			case s.State == StateNew:
+				r.report.History++
+			case s.State == StateRefused:
+				r.extras = append(r.extras, s)
+			}
+			s.row = nil // the contents are read again for writing
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := r.planExtras(); err != nil {
+		return err
+	}
+	id := sha256.New()
+	fmt.Fprintln(id, r.report.MadeMs, r.report.Revision)
+	for _, s := range slices.Concat(r.steps, r.extras) {
+		if s.State != StateSame {
+			r.report.Rows = append(r.report.Rows, s.RestoreRow)
+		}
+		if !s.changes() {
+			continue
+		}
+		fmt.Fprintln(id, s.State, s.id, s.before)
+		if r.total++; s.isConfig() && r.cfg.Requests.Requires(s.namespace) && !slices.Contains(r.report.SkipsApproval, s.namespace) {
+			r.report.SkipsApproval = append(r.report.SkipsApproval, s.namespace)
+		}
+	}
+	r.report.ID = fmt.Sprintf("%.12x", id.Sum(nil))
+	return nil
+}
+
+// planExtras decides about the server's rows that the backup doesn't have.
+func (r *restore) planExtras() error {
+	archived, doomed := make(map[rowID]bool), make(map[config.Key]*step)
+	for _, s := range r.steps {
+		archived[s.id] = true
+	}
+	_, err := r.cfg.Read(r.ctx, func(c journal.Change) {
+		s := newStep(cmp.Or(settingOf(c, nil), c))
+		if c, ok := c.(review.Change); ok && c.After.Request != nil && !c.After.Request.Status.IsClosed() {
+			q := c.After.Request
+			s.Kind, s.namespace, s.Name = requests, q.Namespace, fmt.Sprintf("%d by %s in %s (%s)", q.ID, q.Author, q.Namespace, q.Status)
+			s.id = rowID{kind: requests, name: s.Name}
+		}
+		if s.Kind != "" && s.Kind != History && s.Kind != RootKeys && r.covers(s) && !archived[s.id] {
+			r.extras = append(r.extras, s)
+		}
+	})
+	slices.SortStableFunc(r.extras, func(a, b *step) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
+	for _, s := range r.extras {
+		if s.State == "" {
+			s.State, s.Reason = r.fate(s, archived)
+			s.before, s.first = r.digest(s), s.State == StateWithdrawn // so that no schedule fires meanwhile
+		}
+		if s.Kind == Configs {
+			doomed[s.id.key] = s
+		}
+	}
+	for _, s := range r.steps { // a configuration is deleted with its canaries, so they must be written after that
+		if formal := doomed[s.id.key]; formal != nil && s.State != StateRefused {
+			formal.first, s.State, s.before = true, StateNew, Digest{}
+		}
+	}
+	return err
+}
+
+// requests is the kind of the requests for approval in a report. Backups have none, so closed ones stay closed.
+const requests Kind = "request"
+
+// fate returns what happens to a row that the backup doesn't have and, if it is kept, why.
+func (r *restore) fate(s *step, archived map[rowID]bool) (state, reason string) {
+	by := r.ticket.by
+	switch s.Kind {
+	case Configs, Grays, Rules:
+		return StateDeleted, ""
+	case requests:
+		if s.row.(review.Change).After.Request.CreatedMs > r.report.MadeMs {
+			return StateWithdrawn, ""
+		}
+		return StateKept, "it is older than the backup, which has no requests"
+	case Users, Permissions, Tokens:
+		switch {
+		case by == nil:
+			return StateKept, "deleting it needs an administrator's login"
+		case s.Kind == Users && s.Name == by.Name,
+			s.Kind == Tokens && by.Token != nil && (s.id.name == by.Token.ID || slices.Contains(by.Token.Parents, s.id.name)):
+			return StateKept, "this restore runs with it"
+		}
+		return StateDeleted, ""
+	case Factors, FactorPolicies, Approvals:
+		if s.Kind == Factors && by != nil && s.Name != by.Name && !archived[rowID{kind: Users, name: s.Name}] {
+			return StateDeleted, "" // with its user
+		}
+		return StateKept, "a restore never turns off second factors or approvals"
+	case Namespaces, Production, Limits, Targets:
+		return StateKept, "a restore deletes no namespaces, production marks, quotas or notification targets"
+	}
+	return StateKept, "running services may depend on it"
+}

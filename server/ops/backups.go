@@ -1,0 +1,151 @@
+package ops
+
+import (
+	"context"
+	"io"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/secret"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops/backup"
+)
+
+// Encryption gives access to the keys that encrypt stored contents.
+type Encryption interface {
+	// Status returns the state of the encryption. It doesn't block.
+	Status() secret.Status
+	// Rotate reads the master key again on all nodes and retires the former one. It returns a Conflict fault if
+	// no master key or a retired one is configured, and an Unavailable fault if a node doesn't have the new key.
+	Rotate(ctx context.Context, by config.Actor) (secret.Status, error)
+}
+
+// KeyStatus returns the state of the encryption. It needs the permission to view everything.
+func (o Backups) KeyStatus(c Caller) (secret.Status, error) {
+	if err := c.allow(auth.View, auth.All("")); err != nil {
+		return secret.Status{}, err
+	}
+	return o.d.Encryption.Status(), nil
+}
+
+// RotateKey is Encryption.Rotate for operators.
+func (o Backups) RotateKey(ctx context.Context, c Caller) (secret.Status, error) {
+	if err := c.allowOperator(); err != nil {
+		return secret.Status{}, err
+	}
+	return o.d.Encryption.Rotate(ctx, c.actor())
+}
+
+// Create returns a backup and its size to an administrator, who must close it.
+func (o Backups) Create(ctx context.Context, c Caller) (io.ReadCloser, int64, error) {
+	if err := c.allowAdmin(); err != nil {
+		return nil, 0, err
+	}
+	f, size, err := o.d.Backups.Create(ctx)
+	c.audit(journal.AuditRecord{Action: "server.backup"}, err)
+	return f, size, err
+}
+
+// OpenTicket returns a ticket for the credentials of an administrator, and the server's ID; see backup.Service.Open.
+func (o Backups) OpenTicket(ctx context.Context, c Caller, login backup.Credentials) (ticket, server string, err error) {
+	ticket, err = o.d.Backups.Open(ctx, login, c.from.IP)
+	return ticket, o.d.Backups.ID(), err
+}
+
+// CloseTicket ends a ticket, and reports whether it was valid.
+func (o Backups) CloseTicket(ticket string) bool {
+	defer o.d.Backups.Revoke(ticket)
+	_, err := o.d.Backups.Holder(ticket)
+	return err == nil
+}
+
+// holder returns c with the name and the rights of a ticket.
+func (o Backups) holder(c Caller, ticket string) (_ Caller, err error) {
+	if c.from.Operator, err = o.d.Backups.Holder(ticket); err != nil {
+		return Caller{}, err
+	}
+	return Caller{d: o.d, mode: system, from: c.from}, nil
+}
+
+// Export is Create for the holder of a ticket.
+func (o Backups) Export(ctx context.Context, c Caller, ticket string) (io.ReadCloser, int64, error) {
+	c, err := o.holder(c, ticket)
+	if err != nil {
+		return nil, 0, err
+	}
+	return o.Create(ctx, c)
+}
+
+// maxRows is the maximum number of rows of one import.
+const maxRows = 5000
+
+// Import imports rows of an archive for the holder of a ticket; see backup.Service.Import.
+func (o Backups) Import(ctx context.Context, c Caller, ticket string, write, replace bool, rows []backup.Line) (*backup.ImportResult, error) {
+	c, err := o.holder(c, ticket)
+	if err != nil {
+		return nil, err
+	}
+	if n := len(rows); n == 0 || n > maxRows {
+		return nil, fault.New(fault.Invalid, "the list has %d rows, must have 1 to %d", n, maxRows)
+	}
+	return o.d.Backups.Import(ctx, backup.ImportOptions{Write: write, Replace: replace, User: c.Name(), IP: c.from.IP}, rows)
+}
+
+// Upload adds a part to the backup that a ticket will restore; see backup.Service.Upload.
+func (o Backups) Upload(ticket string, offset int64, part []byte) error {
+	return o.d.Backups.Upload(ticket, offset, part)
+}
+
+// Restore restores the backup that was uploaded with a ticket; see backup.Service.Restore.
+func (o Backups) Restore(ctx context.Context, c Caller, ticket string, opts backup.RestoreOptions) (*backup.RestoreReport, error) {
+	c, err := o.holder(c, ticket)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.d.Strong(ctx); err != nil {
+		return nil, err
+	}
+	report, err := o.d.Backups.Restore(ctx, ticket, c.from.IP, opts, func(rows []journal.Change, remove, write bool) ([]*fault.Error, error) {
+		return Configs(o).restoreRows(ctx, c, rows, remove, write)
+	})
+	if !opts.DryRun {
+		c.audit(journal.AuditRecord{Action: "server.restore", Name: opts.Namespace}, err)
+	}
+	return report, err
+}
+
+// restoreRows implements backup.Planner.
+func (o Configs) restoreRows(ctx context.Context, c Caller, rows []journal.Change, remove, write bool) (refusals []*fault.Error, err error) {
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	want := make([]Change, len(rows))
+	for i, row := range rows {
+		r := config.PublishRequest{Note: config.Note{Kind: config.NoteRestore, Comment: "restored from a backup"}, Unlimited: true}
+		switch row := row.(type) {
+		case config.EntryChange:
+			r.Key, r.Content, r.Attributes = row.After.Key, row.After.Content, row.After.Attributes
+		case config.GrayChange:
+			g := row.After
+			r.Key, r.Content, r.AppName, r.EncryptedDataKey, r.Gray = g.Key, g.Content, g.AppName, g.EncryptedDataKey, &config.GrayTarget{Name: g.Name, Rule: g.Rule}
+		}
+		if want[i].PublishRequest = r; remove {
+			want[i] = Removal(r.Key, want[i].gray(), config.Note{Comment: "not in the backup that was restored"})
+		}
+		want[i].restores = true
+	}
+	var plan *Plan
+	if write {
+		plan, err = o.Apply(ctx, c, want, Options{Each: true}, "")
+	} else {
+		plan, err = o.Plan(ctx, c, want, Options{Each: true})
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i := range plan.Rows {
+		refusals = append(refusals, plan.Rows[i].Fault)
+	}
+	return refusals, nil
+}
