@@ -65,6 +65,7 @@ func (o Backups) holder(c Caller, ticket string) (_ Caller, err error) {
 	if c.from.Operator, err = o.d.Backups.Holder(ticket); err != nil {
 		return Caller{}, err
 	}
+	c.from.Via = journal.ByOwnAPI
 	return Caller{d: o.d, mode: system, from: c.from}, nil
 }
 

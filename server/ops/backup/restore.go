@@ -140,7 +140,7 @@ func (r *restore) digest(s *step) Digest {
 func (r *restore) compare(list []*step, write bool) ([]Row, error) {
 	t := r.newRun(r.ctx, ImportOptions{Replace: true, User: r.by.User, IP: r.by.IP}, len(list))
 	for i, s := range list {
-		if g, ok := s.row.(config.GrayChange); ok && write && r.cfg.Requests.Len() > 0 {
+		if g, ok := s.row.(config.GrayChange); ok && write && r.cfg.Requests.Len() > 0 && g.After.Revision <= r.cfg.Configs.Revision() {
 			g.After.Revision = 0 // with its old revision, a stopped canary would match its used approval again
 		}
 		t.load(i, s.row, nil)
