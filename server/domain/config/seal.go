@@ -413,6 +413,7 @@ func (s *Service) SealStored(ctx context.Context, history int64) (upTo int64, er
 		seal, m := s.sealer(), &configpb.Seal{}
 		for _, h := range rows {
 			p := &configpb.Seal_Past{Nid: h.NID, ConfigId: h.ConfigID, Row: historyPB(h)}
+			p.Row.ExtInfo = h.ExtInfo // the row is not imported, so it gets no mark
 			if p.Row.EncryptedDataKey, p.Row.Content, err = seal.seal(ctx, h.Key, h.EncryptedDataKey, h.Content); err != nil {
 				return history, err
 			}
