@@ -7,10 +7,9 @@ import (
 
 	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacre"
-	"github.com/nacre-server/nacre/web/console/page"
 )
 
 // clusterOperator implements nacre.Cluster, the operators' view of the cluster.
@@ -87,7 +86,7 @@ func (o clusterOperator) lostFolders() map[string]string {
 	return lost
 }
 
-// Remove implements nacre.Cluster.
+// Remove implements ops.Membership.
 func (o clusterOperator) Remove(ctx context.Context, member string, force bool) error {
 	id, err := o.find(member)
 	if err != nil {
@@ -102,7 +101,7 @@ func (o clusterOperator) Remove(ctx context.Context, member string, force bool) 
 	return nil
 }
 
-// Transfer implements nacre.Cluster.
+// Transfer implements ops.Membership.
 func (o clusterOperator) Transfer(ctx context.Context, member string) error {
 	if member == "" {
 		return o.backend.Transfer(ctx, "")
@@ -131,11 +130,10 @@ func (o clusterOperator) find(name string) (string, error) {
 	return "", fault.New(fault.Conflict, "%d members match %s: %s; use the full ID", len(found), name, strings.Join(found, ", "))
 }
 
-// operator returns the membership operations for the console, or nil if there are none: on a standalone node
-// or with MySQL.
-func (s *Server) operator() page.Operator {
-	if s.cluster == nil || s.settings.Storage == settings.StorageMySQL {
+// membership returns nil on a standalone node.
+func (s *Server) membership() ops.Membership {
+	if s.cluster == nil {
 		return nil
 	}
-	return s.backend
+	return clusterOperator{s}
 }

@@ -6,7 +6,6 @@ import (
 	"net"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -15,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -58,13 +58,10 @@ func (s clusterMembers) Members() []nacos.Member {
 	return list
 }
 
-// raftTimeout limits an operation on the raft group.
-const raftTimeout = 10 * time.Second
-
-// Raft implements nacos.Cluster.
-func (s clusterMembers) Raft(ctx context.Context, command, address string) error {
+// RaftID implements nacos.Cluster.
+func (s clusterMembers) RaftID(address string) (string, error) {
 	if s.settings.Storage == settings.StorageMySQL {
-		return errNoRaft
+		return "", errNoRaft
 	}
 	id := ""
 	for _, m := range s.cluster.members.All() {
@@ -73,14 +70,9 @@ func (s clusterMembers) Raft(ctx context.Context, command, address string) error
 		}
 	}
 	if id == "" {
-		return fault.New(fault.NotFound, "unknown member %s", address)
+		return "", fault.New(fault.NotFound, "unknown member %s", address)
 	}
-	ctx, cancel := context.WithTimeout(ctx, raftTimeout)
-	defer cancel()
-	if command == nacos.RaftTransfer {
-		return s.backend.Transfer(ctx, id)
-	}
-	return s.backend.Remove(ctx, id, false)
+	return id, nil
 }
 
 // SwitchLookup implements nacos.Cluster. All configured sources are always used, so it only checks that the
@@ -120,8 +112,8 @@ func (a standaloneMembers) Members() []nacos.Member {
 
 var errStandalone = fault.New(fault.Invalid, "this is a standalone server without other members")
 
-// Raft implements nacos.Cluster.
-func (a standaloneMembers) Raft(context.Context, string, string) error { return errStandalone }
+// RaftID implements nacos.Cluster.
+func (a standaloneMembers) RaftID(string) (string, error) { return "", errStandalone }
 
 // SwitchLookup implements nacos.Cluster.
 func (a standaloneMembers) SwitchLookup(string) error {
@@ -131,22 +123,22 @@ func (a standaloneMembers) SwitchLookup(string) error {
 // clients gives the APIs access to gRPC clients without depending on package rpc.
 type clients struct{ *Server }
 
-var _ nacos.Clients = clients{}
+var _ ops.ClientConnections = clients{}
 
-// Connected implements nacos.Clients.
-func (c clients) Connected() []nacos.Connected {
+// Connected implements ops.ClientConnections.
+func (c clients) Connected() []ops.ConnectedClient {
 	conns := c.rpc.Conns()
-	out := make([]nacos.Connected, len(conns))
+	out := make([]ops.ConnectedClient, len(conns))
 	for i, x := range conns {
-		out[i] = nacos.Connected{Client: x.Client, SDK: x.SDK(), LastActiveMs: x.LastActiveMs()}
+		out[i] = ops.ConnectedClient{Client: x.Client, SDK: x.SDK(), LastActiveMs: x.LastActiveMs()}
 	}
 	return out
 }
 
-// LimitClients implements nacos.Clients.
+// LimitClients implements ops.ClientConnections.
 func (c clients) LimitClients(keep int, ip, port string) { c.rpc.Reload(keep, ip, port) }
 
-// Redirect implements nacos.Clients.
+// Redirect implements ops.ClientConnections.
 func (c clients) Redirect(id, ip, port string) bool {
 	x := c.rpc.Conn(id)
 	if x == nil {
@@ -156,7 +148,7 @@ func (c clients) Redirect(id, ip, port string) bool {
 	return true
 }
 
-// QueryCache implements nacos.Clients.
+// QueryCache implements ops.ClientConnections.
 func (c clients) QueryCache(ctx context.Context, id string, k config.Key) (json.RawMessage, error) {
 	return c.rpc.ClientMetrics(ctx, id, []rpc.MetricKey{{Kind: rpc.MetricCache, Key: k}, {Kind: rpc.MetricSnapshot, Key: k}})
 }

@@ -41,6 +41,7 @@ func (s *Server) buildServers() (err error) {
 		Requests: s.requests,
 		Naming:   s.naming, Locks: s.locks, Nodes: s.nodes,
 		Notify: s.notify, Feed: s.feed,
+		Connections: clients{s}, Members: s.membership(), SetLogLevel: s.setLogLevel,
 		Backups: archives, Encryption: s.encryption,
 		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.fresh.Strong, Audit: s.recordAction,
 	})
@@ -85,7 +86,7 @@ func (s *Server) buildServers() (err error) {
 		SSO:     provider,
 		Configs: s.configs, Namespaces: s.namespaces, Naming: s.naming, Locks: s.locks, Rules: s.rules, Requests: s.requests, Auth: s.users, Drafts: s.drafts, Delivery: s.ledger, Feed: s.feed, Search: s.search, Ops: s.ops, Archives: archives, Encryption: s.encryption,
 		Notify: s.notify, Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Started: s.started, Version: version.String(),
-		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Nodes: s.nodes, Operator: s.operator(), Note: s.recordAction,
+		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Nodes: s.nodes, Note: s.recordAction,
 	}
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.All
@@ -99,6 +100,10 @@ func (s *Server) buildServers() (err error) {
 	if set.ConsoleShared && !set.Auth {
 		authz.AddToConsolePort(app, guard)
 	}
+	authz.AddToFeed(app, feedws.Path, guard)
+	if !set.Auth {
+		authz.AddToFeed(app, nacre.Prefix+"/feed", guard)
+	}
 	if s.settings.Metrics {
 		s.web.ServeMetrics(http.HandlerFunc(s.serveMetrics))
 	}
@@ -106,15 +111,14 @@ func (s *Server) buildServers() (err error) {
 	v1.Register(app, v1.Deps{Deps: s.deps("v1"), Park: s.web.Parker(), AcceptsListeners: s.redirector.AcceptPolls})
 	v2.Register(app, v2.Deps{Deps: s.deps("v2")})
 	v3.Register(app, v3.Deps{Deps: s.deps("v3")})
-	readers := consolefeed.Readers(pages)
-	nacreDeps := nacre.Deps{Deps: own, Notify: s.notify, Version: version.String(), Node: nodeStatus{s}.apiNode, Feed: s.feed, Draining: s.web.Draining(), Readers: readers,
+	nacreDeps := nacre.Deps{Deps: own, Notify: s.notify, Version: version.String(), Node: nodeStatus{s}.apiNode, Draining: s.web.Draining(),
 		Search: s.search, Archives: archives, Locks: s.locks, Encryption: s.encryption, Rules: s.rules, Requests: s.requests}
 	if s.cluster != nil {
 		nacreDeps.Members = clusterOperator{s}
 	}
 	nacre.Register(app, nacreDeps)
 	console.Register(app, pages)
-	feedws.Register(app, feedws.Deps{Feed: s.feed, Log: s.opts.Log, Permit: readers, Rows: consolefeed.Renderer, Draining: s.web.Draining()})
+	feedws.Register(app, feedws.Deps{Log: s.opts.Log, Subscribe: own.Subscribe, Rows: consolefeed.Renderer, Draining: s.web.Draining()})
 	return nil
 }
 
@@ -122,9 +126,9 @@ func (s *Server) buildServers() (err error) {
 func (s *Server) deps(api string) nacos.Deps {
 	set := s.settings
 	deps := nacos.Deps{
-		Configs: s.configs, Naming: s.naming, Delivery: s.ledger, Clients: clients{s}, Nodes: s.nodes, Cluster: s.nacosMembers(), Machine: s.machine, Namespaces: s.namespaces, Users: s.users, Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log,
+		Configs: s.configs, Naming: s.naming, Delivery: s.ledger, Nodes: s.nodes, Cluster: s.nacosMembers(), Machine: s.machine, Namespaces: s.namespaces, Users: s.users, Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log,
 		Switches: nacos.Switches{Clients: set.APICompatClient, Admins: set.APICompatAdmin, Console: set.APICompatConsole},
-		ClientIP: s.web.ClientIP, Ready: s.Ready, Reads: s.metrics.Reads(api), SetLogLevel: s.setLogLevel, OnAction: s.recordAction,
+		ClientIP: s.web.ClientIP, Ready: s.Ready, Reads: s.metrics.Reads(api), OnAction: s.recordAction,
 		Info: nacos.ServerInfo{
 			Version: version.String(), Cluster: set.Mode == settings.ModeCluster, Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Address: s.Addr(), AuthEnabled: set.Auth,
 			MySQL: set.Storage == settings.StorageMySQL, RetentionDays: set.HistoryRetention, CapacityCheck: set.CapacityCheck,

@@ -52,7 +52,10 @@ func (h *testFeed) serve(t *testing.T) string {
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true})
 	namespaces, _ := namespace.New(clock.System{}, namespace.Options{Used: func() []string { return []string{"dev"} }})
 	configs, _ := config.New(clock.System{}, config.Options{})
-	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{Ops: ops.New(ops.Deps{Configs: configs, Namespaces: namespaces}), ClientIP: (*fiber.Ctx).IP, Configs: configs, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler)}, Feed: h.Feed, Draining: draining})
+	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{
+		Ops: ops.New(ops.Deps{Feed: h.Feed, Namespaces: namespaces, Configs: configs}), ClientIP: (*fiber.Ctx).IP,
+		Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
+	}, Draining: draining})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

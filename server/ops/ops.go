@@ -46,7 +46,12 @@ type Deps struct {
 	Naming *naming.Registry
 	Locks  *lock.Service
 
-	Nodes *clusterquery.Nodes
+	Nodes       *clusterquery.Nodes
+	Connections ClientConnections
+	// Members is nil on a standalone server.
+	Members Membership
+	// SetLogLevel returns an Invalid fault for an unknown level.
+	SetLogLevel func(level string) error
 
 	Notify *notify.Service
 	Feed   *feed.Feed
@@ -68,6 +73,8 @@ type Ops struct {
 
 	Configs Configs
 	Clients Clients
+	Nodes   Nodes
+	Feed    Feed
 
 	Drafts Drafts
 
@@ -90,6 +97,10 @@ type (
 	Configs struct{ d *Deps }
 	// Clients tells which clients listen to configurations, and what they have fetched.
 	Clients struct{ d *Deps }
+	// Nodes inspects and operates the nodes of the cluster, and reads their audit logs.
+	Nodes struct{ d *Deps }
+	// Feed reads the live feed.
+	Feed struct{ d *Deps }
 	// Drafts keeps the unpublished texts of console users.
 	Drafts struct{ d *Deps }
 	// Requests opens, reviews and publishes requests for approval.
@@ -122,5 +133,6 @@ func New(deps Deps) *Ops {
 	return &Ops{
 		d: d, Configs: Configs{d}, Clients: Clients{d}, Drafts: Drafts{d}, Requests: Requests{d}, Rules: Rules{d}, Namespaces: Namespaces{d},
 		Services: Services{d}, Locks: Locks{d}, Accounts: Accounts{d}, Notifications: Notifications{d}, Backups: Backups{d},
+		Nodes: Nodes{d}, Feed: Feed{d},
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
@@ -35,7 +36,8 @@ func newRig(t *testing.T) *rig {
 	t.Cleanup(func() { r.must(db.Close()) })
 
 	configs, configState := config.New(r.now, config.Options{})
-	users, userState := auth.New(r.now, auth.Options{PasswordCost: passwords.MinCost})
+	tokens := apitoken.NewState()
+	users, userState := auth.New(r.now, auth.Options{Tokens: tokens, PasswordCost: passwords.MinCost})
 	requests, requestState := review.New(r.now, review.Options{})
 	rules, ruleState := schema.New(r.now, schema.Options{Contents: func(f func(*schema.Content) bool) {
 		configState.Each(func(k config.Key, it *config.Item) bool {
@@ -51,7 +53,7 @@ func newRig(t *testing.T) *rig {
 	r.Ops = New(Deps{Auth: true, Users: users, Configs: configs, Rules: rules, Namespaces: namespaces, Clock: r.now, Log: slog.New(slog.DiscardHandler)})
 	r.d.Requests = approval.New(approval.Config{Configs: configs, Requests: requests, Users: users, Clock: r.now, Validate: r.Configs.EnforceRules})
 
-	j := journaltest.New(configState, userState, requestState, ruleState, namespaceState)
+	j := journaltest.New(configState, userState, tokens, requestState, ruleState, namespaceState)
 	var index uint64
 	j.OnApply(func(_ journal.Command, changes []journal.Change) {
 		index++

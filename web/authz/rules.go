@@ -288,11 +288,11 @@ var rules = withCommon(map[string]rule{
 
 	"/nacre/v1/config": nacreRule(auth.Configs, "dataId"), "/nacre/v1/history": nacreRule(auth.Configs, "dataId"), "/nacre/v1/versions": nacreRule(auth.Configs, "dataId"),
 	"/nacre/v1/version": nacreRule(auth.Configs, "dataId"), "/nacre/v1/restore": nacreRule(auth.Configs, "dataId"), "/nacre/v1/promote": nacreRule(auth.Configs, "dataId"),
-	"/nacre/v1/delivery": nacreRule(auth.Configs, "dataId"),
+	"/nacre/v1/delivery": requireAudience(signedIn),
 	"/nacre/v1/configs":  nacreListRule(auth.Configs, ""), "/nacre/v1/deleted": nacreListRule(auth.Configs, ""), "/nacre/v1/export": nacreExport,
 	"/nacre/v1/imports": nacreListRule(auth.Configs, ""), "/nacre/v1/imports/plan": nacreListRule(auth.Configs, ""), "/nacre/v1/changes": changesNacre, "/nacre/v1/changes/revert": anyOf(auth.Configs),
-	"/nacre/v1/search": nacreListRule(auth.Configs, everywhere), "/nacre/v1/delivery/clients": anyOf(auth.Configs),
-	"/nacre/v1/feed": readOnly(anyOf("")), "/nacre/v1/validate": requireAudience(signedIn),
+	"/nacre/v1/search": nacreListRule(auth.Configs, everywhere), "/nacre/v1/delivery/clients": requireAudience(signedIn),
+	"/nacre/v1/feed": reader(signedIn), "/nacre/v1/validate": requireAudience(signedIn),
 	"/nacre/v1/naming/service": nacreRule(auth.Services, "service"), "/nacre/v1/naming/instances": nacreRule(auth.Services, "service"),
 	"/nacre/v1/naming/instances/events": nacreRule(auth.Services, "service"), "/nacre/v1/naming/overrides": nacreRule(auth.Services, "service"),
 	"/nacre/v1/naming/override": nacreRule(auth.Services, "service"), "/nacre/v1/naming/drain": nacreRule(auth.Services, "service"),
@@ -349,7 +349,7 @@ var prefixRules = []struct {
 	{"/nacre/v1/namespaces/", reader(signedIn)},
 	{"/nacre/v1/notifications/", requireAudience(admin)},
 	{"/nacre/v1/history/", readOnly(anyOf(auth.Configs))},
-	{"/nacre/v1/delivery/clients/", readOnly(anyOf(auth.Configs))},
+	{"/nacre/v1/delivery/clients/", reader(signedIn)},
 	{"/nacre/v1/naming/clients/", readOnly(anyOf(auth.Services))},
 	{"/nacos/prometheus/", readOnly(anyOf(auth.Services))},
 	{"/nacos/v2/ns/instance/statuses/", read(func(c *fiber.Ctx, _ *nacos.Params) requirement {

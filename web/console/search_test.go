@@ -17,7 +17,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/signin"
 )
@@ -45,7 +44,7 @@ func TestPagePreparesSearchIndex(t *testing.T) {
 	namespaces, _ := namespace.New(s.clock, namespace.Options{})
 	app := fiber.New()
 	page.Register(app, page.Deps{
-		Search: index, Configs: s.Configs(), Auth: s.Users(), Ops: ops.New(ops.Deps{Users: s.Users(), Configs: s.Configs(), Search: index, Namespaces: namespaces}), ClientIP: (*fiber.Ctx).IP, Nodes: &clusterquery.Nodes{}, Clock: s.clock, Ready: func() error { return nil },
+		Search: index, Configs: s.Configs(), Auth: s.Users(), Ops: ops.New(ops.Deps{Users: s.Users(), Configs: s.Configs(), Search: index, Namespaces: namespaces}), ClientIP: (*fiber.Ctx).IP, Clock: s.clock, Ready: func() error { return nil },
 	}, signin.Require, &signin.Section)
 
 	req := httptest.NewRequest(http.MethodGet, "/console/account", nil)

@@ -6,6 +6,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/static"
+	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/mount"
 )
@@ -21,7 +22,10 @@ import (
 func Separate(r fiber.Router, d page.Deps) {
 	user, at := page.SignedInUser(d.Auth), d.Settings.ConsoleAddr
 	signedIn := func(c *fiber.Ctx) bool {
-		u, _ := user(c)
+		u, session := user(c)
+		if u != nil && !d.Settings.Auth { // no guard runs, and the request must not count as anonymous
+			nacos.SetLogin(c, &nacos.Login{User: u, Session: session.ID})
+		}
 		return u != nil
 	}
 	r.Use(func(c *fiber.Ctx) error {

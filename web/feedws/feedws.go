@@ -32,6 +32,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/origin"
 )
@@ -62,11 +63,9 @@ type Config struct {
 
 // Deps are the dependencies of the feed.
 type Deps struct {
-	Feed *feed.Feed
-	Log  *slog.Logger
-	// Permit returns which events the user may read, or an error if the user may read none. It is called
-	// before the upgrade. If Permit is nil, everyone may read all events.
-	Permit func(*fiber.Ctx) (feed.Reader, error)
+	Log *slog.Logger
+	// Subscribe returns the events for the sender of a request. It is called before the upgrade.
+	Subscribe func(*fiber.Ctx) (*ops.Subscription, error)
 	// Rows returns a function that renders events as HTML, or nil if the client wants the events
 	// themselves. It is called before the upgrade. If Rows itself is nil, all clients get events.
 	Rows func(*fiber.Ctx) func([]feed.Event) string
@@ -75,7 +74,7 @@ type Deps struct {
 	Config   Config
 }
 
-// Keys of the values that the handler passes to the upgraded connection: the result of Permit, the connection, and
+// Keys of the values that the handler passes to the upgraded connection: the subscription, the connection, and
 // the result of Rows.
 const localReader, localConn, localRows = "reader", "conn", "rows"
 
@@ -118,20 +117,18 @@ func (d *Deps) enter(c *fiber.Ctx) error {
 	if !origin.OwnOrigin(&c.Request().Header) {
 		return refuse(c, fiber.StatusForbidden, "pages of "+strconv.Quote(clip(c.Get(fiber.HeaderOrigin)))+" must not read the feed of this server")
 	}
-	if d.Permit != nil {
-		reader, err := d.Permit(c)
-		if err != nil {
-			return refuse(c, fiber.StatusForbidden, fault.TextOf(err))
-		}
-		c.Locals(localReader, reader)
+	sub, err := d.Subscribe(c)
+	if err != nil {
+		return refuse(c, fiber.StatusForbidden, fault.TextOf(err))
 	}
+	c.Locals(localReader, sub)
 	if d.Draining.Err() != nil {
 		return refuse(c, fiber.StatusServiceUnavailable, "the server is stopping")
 	}
 	if _, _, err := parse(c.Query); err != nil {
 		return refuse(c, fiber.StatusBadRequest, fault.TextOf(err))
 	}
-	if d.Feed.Full() {
+	if sub.Full() {
 		return refuse(c, fiber.StatusServiceUnavailable, "too many clients read the feed; try again later")
 	}
 	c.Locals(localConn, c.Context().Conn())
@@ -208,7 +205,7 @@ type reader struct {
 	filter       feed.Filter
 	at           uint64
 	reportedNext uint64 // last `next` value sent to the client
-	sees         feed.Reader
+	sub          *ops.Subscription
 	rows         func([]feed.Event) string // nil to send events
 	paused       bool
 	held         heldEvents
@@ -226,7 +223,8 @@ func (d *Deps) serve(c *websocket.Conn) {
 			d.Log.Error("live feed panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 		}
 	}()
-	leave, err := d.Feed.Enter()
+	sub, _ := c.Locals(localReader).(*ops.Subscription)
+	leave, err := sub.Enter()
 	if err != nil { // the limit was reached after `enter` checked it
 		_ = c.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseTryAgainLater, fault.TextOf(err)), clock.Mono().Add(time.Second))
 		return
@@ -238,15 +236,13 @@ func (d *Deps) serve(c *websocket.Conn) {
 	if err != nil {
 		return // can't happen: `enter` has already validated it
 	}
-	r := &reader{Deps: d, conn: c, ctx: ctx, filter: filter, at: d.Feed.Last(), requests: make(chan clientRequest), pongs: make(chan int64, 1), ended: make(chan struct{})}
+	r := &reader{Deps: d, sub: sub, conn: c, ctx: ctx, filter: filter, at: sub.Last(), requests: make(chan clientRequest), pongs: make(chan int64, 1), ended: make(chan struct{})}
 	if since != nil {
 		r.at = *since
 		if r.at == 0 {
-			r.at = d.Feed.First() - 1
+			r.at = sub.First() - 1
 		}
 	}
-	r.sees, _ = c.Locals(localReader).(feed.Reader)
-	r.filter.Show = r.sees.Show
 	r.rows, _ = c.Locals(localRows).(func([]feed.Event) string)
 	go func() {
 		defer close(r.ended)
@@ -345,7 +341,7 @@ func parseRequest(b []byte) (clientRequest, error) {
 
 // write sends messages until the connection should be closed, and returns the reason.
 func (r *reader) write() error {
-	if err := r.send(message{Type: "hello", Epoch: r.Feed.Epoch(), First: r.Feed.First(), Last: r.Feed.Last(), Next: r.at}); err != nil {
+	if err := r.send(message{Type: "hello", Epoch: r.sub.Epoch(), First: r.sub.First(), Last: r.sub.Last(), Next: r.at}); err != nil {
 		return err
 	}
 	r.reportedNext = r.at
@@ -384,31 +380,26 @@ func (r *reader) write() error {
 			}
 		case <-news:
 		}
-		if err := r.checkAccess(); err != nil {
-			return err
-		}
-		if r.paused {
-			continue
-		}
 		if err := r.catchUp(); err != nil {
 			return err
 		}
 	}
 }
 
-// checkAccess returns an error if the user may no longer read the feed.
-func (r *reader) checkAccess() error {
-	if r.sees.StillPermitted != nil && !r.sees.StillPermitted() {
-		return closeError{CloseEnded, "the session has expired or its user has no read access"}
+// since returns the matching events after a number, or a closeError if the user may no longer read the feed.
+func (r *reader) since(at uint64) (feed.Batch, error) {
+	b, err := r.sub.Since(at, r.filter, maxBatch)
+	if err != nil {
+		return b, closeError{CloseEnded, fault.TextOf(err)}
 	}
-	return nil
+	return b, nil
 }
 
 // wait signals the `news` channel whenever there are new events.
 func (r *reader) wait(ctx context.Context, at uint64, news chan<- struct{}, done chan<- struct{}) {
 	defer close(done)
-	for r.Feed.Wait(ctx, at) == nil {
-		at = r.Feed.Last() // read before the notification, so that later events cause another one
+	for r.sub.Wait(ctx, at) == nil {
+		at = r.sub.Last() // read before the notification, so that later events cause another one
 		select {
 		case news <- struct{}{}:
 		case <-ctx.Done():
@@ -428,7 +419,6 @@ func (r *reader) apply(w clientRequest) error {
 		if err != nil {
 			return closeError{CloseInvalid, clip(fault.TextOf(err))}
 		}
-		f.Show = r.sees.Show
 		r.filter = f
 		r.pause(r.paused)
 	}
@@ -438,10 +428,10 @@ func (r *reader) apply(w clientRequest) error {
 // catchUp sends all events that the client has not received yet.
 func (r *reader) catchUp() error {
 	for r.ctx.Err() == nil && !r.paused {
-		if err := r.checkAccess(); err != nil {
+		b, err := r.since(r.at)
+		if err != nil {
 			return err
 		}
-		b := r.Feed.Since(r.at, &r.filter, maxBatch)
 		if b.Missed > 0 {
 			if err := r.send(message{Type: "gap", Missed: b.Missed, Next: b.Next}); err != nil {
 				return err
@@ -484,10 +474,10 @@ func (r *reader) place() error {
 
 // finish sends the last events before the shutdown, unless the client is far behind.
 func (r *reader) finish() {
-	if r.paused || r.checkAccess() != nil || r.sent-r.acked > int64(r.Config.Unread)/2 {
+	if r.paused || r.sent-r.acked > int64(r.Config.Unread)/2 {
 		return
 	}
-	if b := r.Feed.Since(r.at, &r.filter, maxBatch); len(b.Events) > 0 && b.Missed == 0 {
+	if b, err := r.since(r.at); err == nil && len(b.Events) > 0 && b.Missed == 0 {
 		_ = r.send(message{Type: "events", Events: b.Events, Next: b.Next}) // errors don't matter, as the connection is closed next
 	}
 }
@@ -513,7 +503,7 @@ func (r *reader) room() error {
 		case <-r.ctx.Done():
 			return nil
 		case <-late.C:
-			r.Feed.CutOff()
+			r.sub.CutOff()
 			return closeError{CloseSlow, "too slow: reconnect with since, or use a narrower filter"}
 		}
 	}
@@ -536,7 +526,7 @@ func (r *reader) send(m message) error {
 	r.sent += int64(len(b))
 	err = r.conn.WriteMessage(websocket.TextMessage, b)
 	if errors.Is(err, os.ErrDeadlineExceeded) { // no close message is possible, as part of this message may have been sent
-		r.Feed.CutOff()
+		r.sub.CutOff()
 	}
 	return err
 }

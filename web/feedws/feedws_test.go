@@ -18,6 +18,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
 )
@@ -41,7 +42,8 @@ func start(t *testing.T, size int, change ...func(*feedws.Deps)) *rig {
 	ctx, stop := context.WithCancel(context.Background())
 	r := &rig{feed: feed.New(clock.System{}, size), stop: stop}
 	r.feed.Open()
-	d := feedws.Deps{Feed: r.feed, Draining: ctx}
+	o := ops.New(ops.Deps{Feed: r.feed})
+	d := feedws.Deps{Draining: ctx, Subscribe: func(*fiber.Ctx) (*ops.Subscription, error) { return o.Feed.Subscribe(o.System()) }}
 	for _, f := range change {
 		f(&d)
 	}
@@ -296,11 +298,12 @@ func TestShutdownIsAnnouncedToReaders(t *testing.T) {
 func TestInvalidRequestsAreRejectedBeforeUpgrade(t *testing.T) {
 	t.Parallel()
 	r := start(t, 10, func(d *feedws.Deps) {
-		d.Permit = func(c *fiber.Ctx) (feed.Reader, error) {
+		subscribe := d.Subscribe
+		d.Subscribe = func(c *fiber.Ctx) (*ops.Subscription, error) {
 			if c.Get("X-Token") == "bad" {
-				return feed.Reader{}, errors.New("no")
+				return nil, errors.New("no")
 			}
-			return feed.Reader{}, nil
+			return subscribe(c)
 		}
 	})
 	for _, tc := range []struct {

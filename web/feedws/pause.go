@@ -32,8 +32,14 @@ func (r *reader) pause(on bool) {
 // reportHeld reports the number of held events if it changed.
 func (r *reader) reportHeld() error {
 	h := &r.held
-	for h.count < maxHeld {
-		b := r.Feed.Since(h.last, &r.filter, maxBatch)
+	for {
+		b, err := r.since(h.last)
+		if err != nil {
+			return err
+		}
+		if h.count >= maxHeld {
+			break
+		}
 		h.count += len(b.Events)
 		if b.Next == h.last {
 			break

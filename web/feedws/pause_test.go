@@ -2,7 +2,6 @@ package feedws_test
 
 import (
 	"errors"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -10,6 +9,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
 )
@@ -63,21 +65,32 @@ func TestPausedReaderReceivesPendingCount(t *testing.T) {
 
 func TestRevokedReaderReceivesNoMoreEvents(t *testing.T) {
 	t.Parallel()
-	var may atomic.Bool
-	may.Store(true)
-	r := start(t, 100, func(d *feedws.Deps) {
-		d.Permit = func(*fiber.Ctx) (feed.Reader, error) { return feed.Reader{StillPermitted: may.Load}, nil }
-	})
-	c := r.dial(t, "")
-	r.feed.Append(feed.Event{Kind: feed.ServerState})
-	if m := read(t, c); len(m.Events) != 1 {
-		t.Fatalf("%+v", m)
-	}
-	may.Store(false)
-	r.feed.Append(feed.Event{Kind: feed.ServerState})
-	_ = c.SetReadDeadline(time.Now().Add(await.Limit))
-	var bye *websocket.CloseError
-	if _, b, err := c.ReadMessage(); !errors.As(err, &bye) || bye.Code != feedws.CloseEnded {
-		t.Errorf("it was sent %s, %v", b, err)
+	users, state := auth.New(clock.System{}, auth.Options{})
+	for _, pause := range []bool{false, true} {
+		state.LoadUser(&auth.User{Name: "anna", Roles: []string{auth.RoleAdmin}})
+		events := feed.New(clock.System{}, 100)
+		events.Open()
+		o := ops.New(ops.Deps{Auth: true, Users: users, Feed: events})
+		c := start(t, 1, func(d *feedws.Deps) {
+			d.Subscribe = func(*fiber.Ctx) (*ops.Subscription, error) {
+				return o.Feed.Subscribe(o.CallerOf(users.User("anna"), ops.Origin{}))
+			}
+		}).dial(t, "")
+		if pause {
+			if err := c.WriteJSON(map[string]string{"type": "pause"}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		events.Append(feed.Event{Kind: feed.ServerState})
+		if m := read(t, c); len(m.Events)+m.Count != 1 {
+			t.Fatalf("%+v", m)
+		}
+		state.LoadUser(&auth.User{Name: "anna"})
+		events.Append(feed.Event{Kind: feed.ServerState})
+		_ = c.SetReadDeadline(time.Now().Add(await.Limit))
+		var bye *websocket.CloseError
+		if _, b, err := c.ReadMessage(); !errors.As(err, &bye) || bye.Code != feedws.CloseEnded {
+			t.Errorf("it was sent %s, %v", b, err)
+		}
 	}
 }

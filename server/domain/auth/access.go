@@ -45,6 +45,14 @@ func (a Access) User() string {
 	return a.user.Name
 }
 
+// TokenID returns the ID of the API token that limits the access, "" for none.
+func (a Access) TokenID() string {
+	if a.user == nil || a.user.Token == nil {
+		return ""
+	}
+	return a.user.Token.ID
+}
+
 // currentUser returns the user with its current roles, or nil if the user was deleted.
 func (a Access) currentUser() *User {
 	if a.user == nil {

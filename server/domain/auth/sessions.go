@@ -74,6 +74,13 @@ func (s *Sessions) find(token string, used bool) (*User, *Session, bool) {
 	return s.state.useSession(id[:], clock.Millis(s.clock), used)
 }
 
+// Admits reports whether the session with this ID is active and its user doesn't have to set up a second factor first.
+// It doesn't count as use of the session.
+func (s *Sessions) Admits(id string) bool {
+	u, n, ok := s.state.useSession([]byte(id), clock.Millis(s.clock), false)
+	return ok && !s.twoFactor.SetupRequired(u, n)
+}
+
 // Logout ends the session of a token. An unknown token is not an error.
 func (s *Sessions) Logout(ctx context.Context, token string) error {
 	user, n, ok := s.Use(token)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
@@ -29,11 +30,16 @@ func (n *Nodes) For(access auth.Access) View { return View{n, access} }
 // themselves, because these are the same on all nodes.
 type userClientsRequest struct {
 	User  string                `json:"user"`
+	Token string                `json:"token,omitempty"` // ID of the API token
 	Where delivery.ClientFilter `json:"where"`
 }
 
 func (n *Nodes) localUserClients(_ context.Context, q pageRequest[userClientsRequest]) (clientsResponse, error) {
-	return n.localClients(n.cfg.Auth.AccessOf(n.cfg.Auth.User(q.Of.User)), q.Of.Where, q.Page, q.Size), nil
+	u := n.cfg.Auth.User(q.Of.User)
+	if q.Of.Token != "" {
+		u = n.cfg.Auth.Current(&auth.User{Token: &apitoken.Token{ID: q.Of.Token}})
+	}
+	return n.localClients(n.cfg.Auth.AccessOf(u).Masked(), q.Of.Where, q.Page, q.Size), nil
 }
 
 // Clients does the same as Nodes.Clients, but only for clients that the user may see.
@@ -41,7 +47,7 @@ func (v View) Clients(ctx context.Context, f delivery.ClientFilter, page, size i
 	if v.access.ReadsAll() {
 		return v.nodes.Clients(ctx, f, page, size)
 	}
-	return clientsOf(ctx, v.nodes, &v.nodes.userClients, userClientsRequest{v.access.User(), f}, f.Sort, page, size)
+	return clientsOf(ctx, v.nodes, &v.nodes.userClients, userClientsRequest{v.access.User(), v.access.TokenID(), f}, f.Sort, page, size)
 }
 
 // Client is like Nodes.Client, but reports a client as not found if the user may not see it.

@@ -166,15 +166,6 @@ type Filter struct {
 	lower string
 }
 
-// Reader limits what a reader of the feed may see. The zero value permits everything.
-type Reader struct {
-	// StillPermitted reports whether the reader still has permission to read the feed. It is called before anything is
-	// sent, and must not block. Nil means that the permission never ends.
-	StillPermitted func() bool
-	// Show is used as the Filter.Show of the reader's filters.
-	Show func(*Event) bool
-}
-
 // Limits on a filter.
 const (
 	maxFilterText  = 256

@@ -20,9 +20,8 @@ import (
 type Cluster interface {
 	// Members returns all members, this node first. It must not block.
 	Members() []Member
-	// Raft runs an operator's command on the raft group. The command must be one of the Raft constants;
-	// address is the ip:port of the member's HTTP or raft listener. It may block for several seconds.
-	Raft(ctx context.Context, command, address string) error
+	// RaftID returns the ID of the member of the raft group whose HTTP or raft listener is at ip:port.
+	RaftID(address string) (string, error)
 	// SwitchLookup changes how members are discovered: "file" or "address-server".
 	SwitchLookup(kind string) error
 }
@@ -263,16 +262,40 @@ func (d *Deps) OperateRaft(c *fiber.Ctx, body []byte) RestResult {
 		return RestOf(500, w.Command+" takes one address", nil)
 	}
 	for _, address := range addresses {
-		address = strings.TrimSpace(address)
-		action := "server.remove"
-		if w.Command == RaftTransfer {
-			action = "server.lead"
-		}
-		if err := d.RecordAction(c, action, address, d.Cluster.Raft(c.UserContext(), w.Command, address)); err != nil {
+		if err := d.changeMember(c, w.Command, strings.TrimSpace(address)); err != nil {
 			return RestOf(500, fault.TextOf(err), nil)
 		}
 	}
 	return Rest("", nil)
+}
+
+// raftTimeout limits an operation on the raft group.
+const raftTimeout = 10 * time.Second
+
+func (d *Deps) changeMember(c *fiber.Ctx, command, address string) error {
+	op, err := d.Ops.Nodes.Operate(d.Caller(c))
+	if err != nil {
+		return err
+	}
+	id, err := d.Cluster.RaftID(address)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(c.UserContext(), raftTimeout)
+	defer cancel()
+	if command == RaftTransfer {
+		return op.Transfer(ctx, id)
+	}
+	return op.Remove(ctx, id, false)
+}
+
+// SetLogLevel sets the minimum log level of this node.
+func (d *Deps) SetLogLevel(c *fiber.Ctx, level string) error {
+	op, err := d.Ops.Nodes.Operate(d.Caller(c))
+	if err != nil {
+		return err
+	}
+	return op.SetLogLevel(level)
 }
 
 // idGeneratorState is the state of an ID generator.
@@ -292,7 +315,7 @@ var generators = []string{
 func (d *Deps) IDsByName() map[string]any {
 	all := make(map[string]any, len(generators))
 	for _, name := range generators {
-		all[name] = idGeneratorState{CurrentID: d.Configs.Revision()}
+		all[name] = idGeneratorState{CurrentID: d.Ops.Configs.Revision()}
 	}
 	return all
 }
@@ -301,7 +324,7 @@ func (d *Deps) IDsByName() map[string]any {
 func (d *Deps) IDList() []any {
 	list := make([]any, len(generators))
 	for i, name := range generators {
-		list[i] = map[string]any{"resource": name, "info": idGeneratorState{CurrentID: d.Configs.Revision()}}
+		list[i] = map[string]any{"resource": name, "info": idGeneratorState{CurrentID: d.Ops.Configs.Revision()}}
 	}
 	return list
 }
@@ -337,9 +360,13 @@ type Loads[Node, Threshold any] struct {
 }
 
 // LoadsOf asks all nodes for their number of SDK clients.
-func LoadsOf[Node any, Threshold ~string](ctx context.Context, d *Deps, show func(NodeLoad) Node) Loads[Node, Threshold] {
-	out := Loads[Node, Threshold]{Detail: []Node{}}
-	for _, answer := range d.Nodes.Loads(ctx) {
+func LoadsOf[Node any, Threshold ~string](c *fiber.Ctx, d *Deps, show func(NodeLoad) Node) (*Loads[Node, Threshold], error) {
+	nodes, err := d.Ops.Nodes.Inspect(d.Caller(c))
+	if err != nil {
+		return nil, err
+	}
+	out := &Loads[Node, Threshold]{Detail: []Node{}}
+	for _, answer := range nodes.Loads(c.UserContext()) {
 		out.MemberCount++
 		if answer.Err != nil {
 			continue
@@ -356,7 +383,7 @@ func LoadsOf[Node any, Threshold ~string](ctx context.Context, d *Deps, show fun
 		out.Avg = out.Total / out.MetricsCount
 	}
 	out.Threshold = Threshold(strconv.FormatFloat(float64(out.Avg)*1.1, 'f', 1, 64))
-	return out
+	return out, nil
 }
 
 // BalanceFailed is the result of Balance if a node could not be reached.
@@ -364,12 +391,16 @@ const BalanceFailed = "Fail"
 
 // Balance moves clients away from nodes that have more than their share. It returns "Ok" or BalanceFailed, as
 // Nacos does.
-func (d *Deps) Balance(ctx context.Context, p *Params) (string, error) {
+func (d *Deps) Balance(c *fiber.Ctx, p *Params) (string, error) {
 	share, err := p.LoadFactor()
 	if err != nil {
 		return "", err
 	}
-	if _, err := d.Nodes.Balance(ctx, share); err != nil {
+	op, err := d.Ops.Nodes.Operate(d.Caller(c))
+	if err != nil {
+		return "", err
+	}
+	if err := op.Balance(c.UserContext(), share); err != nil {
 		d.Log.Warn("rebalance clients failed", "error", err)
 		return BalanceFailed, nil
 	}

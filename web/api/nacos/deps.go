@@ -27,7 +27,6 @@ type Services struct{ *Deps }
 type Deps struct {
 	Configs  *config.Service
 	Delivery *delivery.Ledger
-	Clients  Clients
 	// Nodes queries all nodes for their local state. Cluster lists the members.
 	Nodes      *clusterquery.Nodes
 	Cluster    Cluster
@@ -53,9 +52,6 @@ type Deps struct {
 	Reads interface{ Inc() }
 	// Naming is the service registry. If it is nil, its paths are not registered.
 	Naming *naming.Registry
-	// SetLogLevel sets the minimum log level: debug, info, warn or error. It returns an Invalid fault for
-	// other values.
-	SetLogLevel func(level string) error
 	// OnAction, if not nil, records an operator's action in the audit log. Use it only for actions that aren't
 	// journal commands, because the journal records those itself. `via` is the interface that the request came
 	// through, and `err` is set if the action was refused.

@@ -1,18 +1,14 @@
 package nacos
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // The functions below restrict lists to what the user may read. Users who may read everything in a list skip
@@ -84,31 +80,4 @@ func (d *Deps) ServicesOfClient(c *fiber.Ctx, id string) (naming.ClientState, bo
 // may read at least one of its services.
 func (d *Deps) NamingClients(c *fiber.Ctx, text string, page, size int) ([]naming.ClientSummary, int) {
 	return d.Nodes.For(d.AccessOf(c)).RegistryClients(naming.ClientFilter{Text: text}, (page-1)*size, size)
-}
-
-// VisibleTo returns a function for feed.Filter.Show that hides events the user may not read, and the tokens of
-// other users' locks.
-func VisibleTo(access auth.Access) func(*feed.Event) bool {
-	return func(e *feed.Event) bool {
-		namespace := cmp.Or(e.Namespace, resource.DefaultNamespace)
-		switch {
-		case e.Lock != "":
-			if e.User == "" || e.User != access.User() {
-				e.Token = 0
-				return access.May(auth.Read, auth.OfLock(e.Lock))
-			}
-			return true
-		case e.Service != "":
-			return access.May(auth.Read, auth.OfService(naming.Key{Namespace: namespace, Group: e.Group, Name: e.Service}))
-		case e.DataID != "":
-			return access.May(auth.Read, auth.OfConfig(config.Key{Namespace: namespace, Group: e.Group, DataID: e.DataID}))
-		case e.Kind == feed.ServerState:
-			return true
-		case delivery.IsPollClient(e.ClientID): // polling clients have no known namespace
-			return access.May(auth.Read, auth.All(auth.Configs))
-		case e.ClientID != "": // a client can use any configuration or service of its namespace
-			return access.May(auth.Read, auth.Resource{Namespace: namespace, Kind: auth.Configs}) || access.May(auth.Read, auth.Resource{Namespace: namespace, Kind: auth.Services})
-		}
-		return access.SeesNamespace(namespace)
-	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -74,8 +75,7 @@ type auditPage struct {
 }
 
 func (a *api) audit(c *fiber.Ctx, in *auditIn) error {
-	ctx := nacos.Context(c)
-	page, err := a.Nodes.Audit(ctx, in.filter(), in.Next, in.Size)
+	page, err := a.Ops.Nodes.Audit(nacos.Context(c), a.Caller(c), in.filter(), in.Next, in.Size)
 	if err != nil {
 		return err
 	}
@@ -119,20 +119,20 @@ func (a *api) exportAudit(c *fiber.Ctx, f audit.Filter, page clusterquery.AuditP
 	c.Set(fiber.HeaderContentType, media)
 	now := a.Clock.Now()
 	c.Set(fiber.HeaderContentDisposition, "attachment; filename=nacre-audit-"+now.UTC().Format("20060102-150405")+"."+format)
-	nodes, draining, log := a.Nodes, a.Draining, a.Log // the writer runs after the handler has returned
+	nodes, by, draining, log := a.Ops.Nodes, a.Caller(c).Lasting(), a.Draining, a.Log // the writer runs after the handler has returned
 	c.Context().SetBodyStreamWriter(func(w *bufio.Writer) {
 		defer func() {
 			if p := recover(); p != nil { // an unrecovered panic would end the process
 				log.Error("audit log export panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			}
 		}()
-		if err := writeAudit(draining, w, nodes, f, page, format, now.UnixMilli()); err != nil {
+		if err := writeAudit(draining, w, nodes, by, f, page, format, now.UnixMilli()); err != nil {
 			log.Warn("audit log export incomplete", "error", err)
 		}
 	})
 }
 
-func writeAudit(ctx context.Context, w *bufio.Writer, nodes *clusterquery.Nodes, f audit.Filter, page clusterquery.AuditPage, format string, atMs int64) (err error) {
+func writeAudit(ctx context.Context, w *bufio.Writer, nodes ops.Nodes, by ops.Caller, f audit.Filter, page clusterquery.AuditPage, format string, atMs int64) (err error) {
 	sheet, lines, unreached := csv.NewWriter(w), json.NewEncoder(w), make(map[string]auditLine)
 	write := func(l auditLine) {
 		if format != "csv" {
@@ -171,7 +171,7 @@ func writeAudit(ctx context.Context, w *bufio.Writer, nodes *clusterquery.Nodes,
 		if last {
 			return ctx.Err()
 		}
-		if page, err = nodes.Audit(ctx, f, page.Next, 500); err != nil {
+		if page, err = nodes.Audit(ctx, by, f, page.Next, 500); err != nil {
 			return err
 		}
 	}

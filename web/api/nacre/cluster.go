@@ -1,25 +1,16 @@
 package nacre
 
 import (
-	"context"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
-// Cluster gives access to the cluster members and the operations on them.
+// Cluster lists the cluster members.
 type Cluster interface {
 	// State returns the members as this node and the leader see them. It blocks for up to a second.
 	State() ClusterState
-	// Remove removes a member, given by ID or address, from the cluster. It returns a NotFound fault for an
-	// unknown member, a Conflict fault if the remaining members would have no quorum, and an Unavailable
-	// fault if there is no leader.
-	Remove(ctx context.Context, member string, force bool) error
-	// Transfer makes another member the leader. The member is given by ID or address; "" selects any suitable
-	// member. It returns a NotFound fault for an unknown member, a Conflict fault if the member can't become
-	// the leader now, and an Unavailable fault if there is no leader.
-	Transfer(ctx context.Context, member string) error
 }
 
 // ClusterState is the state of the cluster.
@@ -55,13 +46,11 @@ type clusterIn struct{}
 
 func (a *api) cluster(_ *fiber.Ctx, _ *clusterIn) (*ClusterState, error) {
 	if a.Members == nil {
-		return nil, errStandalone
+		return nil, ops.ErrStandalone
 	}
 	s := a.Members.State()
 	return &s, nil
 }
-
-var errStandalone = fault.New(fault.Conflict, "this is a standalone server without other members")
 
 type removeMemberIn struct {
 	Body removeMemberBody `body:"true"`
@@ -77,13 +66,14 @@ type memberAnswer struct {
 }
 
 func (a *api) removeMember(c *fiber.Ctx, in *removeMemberIn) (*memberAnswer, error) {
-	if a.Members == nil {
-		return nil, errStandalone
+	op, err := a.Ops.Nodes.Operate(a.Caller(c))
+	if err != nil {
+		return nil, err
 	}
 	if in.Body.Member == "" {
 		return nil, fault.New(fault.Invalid, "member is required: the ID or host:port of a node")
 	}
-	if err := a.RecordAction(c, "server.remove", in.Body.Member, a.Members.Remove(c.UserContext(), in.Body.Member, in.Body.Force)); err != nil {
+	if err := op.Remove(c.UserContext(), in.Body.Member, in.Body.Force); err != nil {
 		return nil, err
 	}
 	a.Log.Info("cluster member removed", "member", in.Body.Member, "force", in.Body.Force, "from", a.ClientIP(c))
@@ -99,10 +89,11 @@ type transferBody struct {
 }
 
 func (a *api) transferLeader(c *fiber.Ctx, in *transferIn) (*memberAnswer, error) {
-	if a.Members == nil {
-		return nil, errStandalone
+	op, err := a.Ops.Nodes.Operate(a.Caller(c))
+	if err != nil {
+		return nil, err
 	}
-	if err := a.RecordAction(c, "server.lead", in.Body.To, a.Members.Transfer(c.UserContext(), in.Body.To)); err != nil {
+	if err := op.Transfer(c.UserContext(), in.Body.To); err != nil {
 		return nil, err
 	}
 	a.Log.Info("leadership transferred", "to", in.Body.To, "from", a.ClientIP(c))

@@ -1,7 +1,6 @@
 package nacre
 
 import (
-	"context"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -35,7 +34,7 @@ type listeningBody struct {
 	DataID     string `json:"dataId"`
 	State      string `json:"state" enum:"inSync,behind,looping,neverAcked" doc:"behind: has not confirmed the latest revision; looping: polls repeatedly with an outdated MD5; neverAcked: notified repeatedly without an acknowledgment"`
 	Connected  bool   `json:"connected" doc:"false for long-polling clients between two polls"`
-	MD5        string `json:"md5" doc:"MD5 reported by the client, empty for none"`
+	MD5        string `json:"md5" doc:"MD5 reported by the client, empty for none; users who may not read secrets get a checksum, and only for a current version"`
 	WantMD5    string `json:"wantMd5" doc:"expected MD5, empty for none"`
 	Gray       string `json:"gray" doc:"canary that applies to the client, empty for none"`
 	Revision   uint64 `json:"revision" doc:"revision of the last change delivered or pending, 0 if nothing changed since the client connected"`
@@ -96,14 +95,17 @@ func unreached(list []clusterquery.MissingNode) []unreachedNode {
 
 func (a *api) delivery(c *fiber.Ctx, in *deliveryIn) (*deliveryPage, error) {
 	k := in.key()
-	x := a.Nodes.Listeners(nacos.Context(c), k, delivery.ListenerFilter{State: delivery.State(in.State)}, in.Page, in.Size)
+	x, err := a.Ops.Clients.Listeners(nacos.Context(c), a.Caller(c), k, delivery.ListenerFilter{State: delivery.State(in.State)}, in.Page, in.Size)
+	if err != nil {
+		return nil, err
+	}
 	rows, total := x.Rows, x.Total
 	out := &deliveryPage{
 		Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, standing: standing(x.All), Unreached: unreached(x.Missing),
 		Total: total, Page: in.Page, Pages: in.pageCount(total), Rows: make([]deliveryRow, len(rows)),
 	}
-	if it := a.Configs.Item(k); it != nil && it.Formal != nil {
-		out.MD5, out.Revision = it.Formal.MD5, it.Formal.Revision
+	if e := a.Ops.Configs.Find(a.Caller(c), k).Published(); e != nil {
+		out.MD5, out.Revision = e.MD5, e.Revision
 	}
 	now := a.Clock.Now().UnixMilli()
 	for i := range rows {
@@ -159,7 +161,11 @@ type clientPage struct {
 }
 
 func (a *api) clients(c *fiber.Ctx, in *clientsIn) (*clientPage, error) {
-	list, total, gone := a.Nodes.For(a.AccessOf(c)).Clients(nacos.Context(c), delivery.ClientFilter{Text: in.Text, Transport: in.Transport, Behind: in.Behind}, in.Page, in.Size)
+	visible, err := a.Ops.Clients.Browse(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
+	list, total, gone := visible.Clients(nacos.Context(c), delivery.ClientFilter{Text: in.Text, Transport: in.Transport, Behind: in.Behind}, in.Page, in.Size)
 	out := &clientPage{Total: total, Page: in.Page, Pages: in.pageCount(total), Clients: make([]clientRow, len(list)), Unreached: unreached(gone)}
 	for i := range list {
 		out.Clients[i] = clientRowOf(&list[i].ClientState, list[i].Node.ID)
@@ -185,7 +191,11 @@ type clientDetail struct {
 }
 
 func (a *api) client(ctx *fiber.Ctx, in *clientIn) (*clientDetail, error) {
-	c, ok, _ := a.Nodes.For(a.AccessOf(ctx)).Client(nacos.Context(ctx), in.Node, in.ID)
+	visible, err := a.Ops.Clients.Browse(a.Caller(ctx))
+	if err != nil {
+		return nil, err
+	}
+	c, ok, _ := visible.Client(nacos.Context(ctx), in.Node, in.ID)
 	if !ok {
 		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)
 	}
@@ -217,7 +227,11 @@ type deliverySummary struct {
 }
 
 func (a *api) deliverySummary(c *fiber.Ctx, _ *deliverySummaryIn) (*deliverySummary, error) {
-	x, missing := a.Nodes.Summary(nacos.Context(c))
+	nodes, err := a.Ops.Nodes.Inspect(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
+	x, missing := nodes.Summary(nacos.Context(c))
 	return &deliverySummary{
 		Node: a.Node().Name, GRPCClients: x.GRPCClients, HTTPClients: x.HTTPClients, Listenings: x.Listenings,
 		InSync: max(x.Listenings-x.Behind, 0), Behind: x.Behind, Looping: x.Looping, NeverAcked: x.NeverAcked,
@@ -256,10 +270,10 @@ type syncAnswer struct {
 
 // sync blocks until all subscribers of k are in sync with a revision, for at most `wait`. If `wait` is 0, it
 // returns immediately.
-func (a *api) sync(ctx context.Context, k config.Key, revision uint64, wait time.Duration) syncAnswer {
+func (a *api) sync(c *fiber.Ctx, k config.Key, revision uint64, wait time.Duration) syncAnswer {
 	if wait <= 0 {
 		return syncAnswer{}
 	}
-	x := a.Nodes.WaitSync(ctx, k, revision, wait)
+	x := a.Ops.Clients.WaitSync(c.UserContext(), a.Caller(c), k, revision, wait)
 	return syncAnswer{&x.InSync, &x.Listeners, unreached(x.Missing)}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/httpconn"
 )
@@ -38,6 +39,10 @@ const (
 
 // feed streams events as server-sent events until the client disconnects or the server stops.
 func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
+	sub, err := a.Subscribe(c)
+	if err != nil {
+		return err
+	}
 	kinds := ""
 	for _, k := range in.Kind {
 		kinds += k + ","
@@ -50,30 +55,19 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	if from == "" {
 		name, from = "since", in.Since
 	}
-	at := a.Feed.Last()
+	at := sub.Last()
 	if from != "" {
 		if at, err = strconv.ParseUint(from, 10, 64); err != nil {
 			return fault.New(fault.Invalid, "%s is %.40q, must be an event number", name, from)
 		}
 		if at == 0 {
-			at = a.Feed.First() - 1
+			at = sub.First() - 1
 		}
 	}
 	if a.Draining.Err() != nil {
 		return fault.New(fault.Unavailable, "the server is stopping")
 	}
-	permitted := func() bool { return true }
-	if a.Readers != nil {
-		r, err := a.Readers(c)
-		if err != nil {
-			return err
-		}
-		if r.StillPermitted != nil {
-			permitted = r.StillPermitted
-		}
-		filter.Show = r.Show
-	}
-	leave, err := a.Feed.Enter()
+	leave, err := sub.Enter()
 	if err != nil {
 		return err
 	}
@@ -81,8 +75,7 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	c.Set(fiber.HeaderContentType, mediaEvents)
 	c.Set(fiber.HeaderCacheControl, "no-cache")
 	c.Set("X-Accel-Buffering", "no")
-	f, draining := a.Feed, a.Draining // the writer runs after the handler has returned
-	log := a.Log
+	draining, log := a.Draining, a.Log // the writer runs after the handler has returned
 	hurried := func() bool { return true }
 	if nc, ok := httpconn.Of(c.Context()); ok {
 		hurried = context.AfterFunc(draining, func() { nc.LimitWriteTime(shutdownWriteTimeout) })
@@ -95,14 +88,13 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 				log.Error("live feed panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			}
 		}()
-		stream(draining, w, f, filter, at, permitted)
+		stream(draining, w, sub, filter, at)
 	})
 	return nil
 }
 
-// stream writes events until ctx ends or the client disconnects. It also stops when `permitted` returns false,
-// which means that the user may no longer read events.
-func stream(ctx context.Context, w *bufio.Writer, f *feed.Feed, filter feed.Filter, at uint64, permitted func() bool) {
+// stream writes events until ctx ends, the client disconnects, or its login or permission ends.
+func stream(ctx context.Context, w *bufio.Writer, sub *ops.Subscription, filter feed.Filter, at uint64) {
 	// The current event ID is sent first, and again with each heartbeat. A client that reconnects continues
 	// from this ID, even if it has received no events because its filter excluded them.
 	writePosition := func() { w.WriteString("id: " + strconv.FormatUint(at, 10) + "\n\n") }
@@ -111,9 +103,12 @@ func stream(ctx context.Context, w *bufio.Writer, f *feed.Feed, filter feed.Filt
 	if w.Flush() != nil {
 		return
 	}
-	for permitted() {
+	for {
 		last := ctx.Err() != nil // events about the shutdown are still sent
-		b := f.Since(at, &filter, feedBatch)
+		b, err := sub.Since(at, filter, feedBatch)
+		if err != nil {
+			return
+		}
 		if b.Missed > 0 {
 			w.WriteString("id: " + strconv.FormatUint(b.Next, 10) + "\nevent: gap\ndata: {\"missed\":" + strconv.FormatUint(b.Missed, 10) + "}\n\n")
 		}
@@ -140,7 +135,7 @@ func stream(ctx context.Context, w *bufio.Writer, f *feed.Feed, filter feed.Filt
 			continue
 		}
 		wait, cancel := context.WithTimeout(ctx, heartbeat)
-		err := f.Wait(wait, at)
+		err = sub.Wait(wait, at)
 		cancel()
 		if err != nil && ctx.Err() == nil {
 			w.WriteString(": nothing new\n")

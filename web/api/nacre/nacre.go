@@ -23,7 +23,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/backup"
-	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -41,13 +40,8 @@ type Deps struct {
 	Version string
 	// Node returns the state of this node. It must not block.
 	Node func() Node
-	// Feed provides the events.
-	Feed *feed.Feed
 	// Draining is canceled when the server starts to shut down, which ends all event streams.
 	Draining context.Context
-	// Readers returns which events the user may read, or an error if the user may read none. If Readers is
-	// nil, everyone may read all events.
-	Readers func(*fiber.Ctx) (feed.Reader, error)
 	// Members gives access to the cluster. It is nil on a standalone server.
 	Members Cluster
 	// Notify provides the targets of notifications.

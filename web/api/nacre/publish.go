@@ -84,7 +84,7 @@ func (a *api) published(c *fiber.Ctx, k config.Key, wait time.Duration, out ops.
 		return nil, err
 	}
 	return &publishAnswer{
-		ID: out.ID, MD5: out.MD5, Revision: out.Revision, Created: !out.Existed, NotRestored: out.NotRestored, syncAnswer: a.sync(c.UserContext(), k, out.Revision, wait),
+		ID: out.ID, MD5: out.MD5, Revision: out.Revision, Created: !out.Existed, NotRestored: out.NotRestored, syncAnswer: a.sync(c, k, out.Revision, wait),
 	}, nil
 }
 
@@ -158,7 +158,7 @@ func (a *api) remove(c *fiber.Ctx, in *removeIn) (*removeAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &removeAnswer{Existed: out.Revision > 0, Revision: out.Revision, syncAnswer: a.sync(c.UserContext(), in.key(), out.Revision, wait)}, nil
+	return &removeAnswer{Existed: out.Revision > 0, Revision: out.Revision, syncAnswer: a.sync(c, in.key(), out.Revision, wait)}, nil
 }
 
 type validateBody struct {

@@ -80,7 +80,7 @@ func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
 	defer cancel()
 	var missing []clusterquery.MissingNode
 	if q.Listener != "" {
-		q.HasListener, missing = a.Nodes.Listened(ctx, q.Listener == search.ListenerBehind)
+		q.HasListener, missing = a.Ops.Clients.Listened(ctx, a.Caller(c), q.Listener == search.ListenerBehind)
 	}
 	found, err := a.Search.Find(ctx, q, in.Page, in.Size)
 	if err != nil {

@@ -98,7 +98,11 @@ type seriesAnswer struct {
 }
 
 func (a *api) series(c *fiber.Ctx, in *seriesIn) (*seriesAnswer, error) {
-	t, err := a.Nodes.Series(nacos.Context(c), in.Node, in.Range, in.Names)
+	nodes, err := a.Ops.Nodes.Inspect(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
+	t, err := nodes.Series(nacos.Context(c), in.Node, in.Range, in.Names)
 	if err != nil {
 		return nil, err
 	}

@@ -444,7 +444,7 @@ func (a *servicesAPI) setNamingLogLevel(c *fiber.Ctx, p *nacos.Params) error {
 	if err := require(p, unbound, "logName", "logLevel"); err != nil {
 		return err
 	}
-	return sendOK(c, a.RecordAction(c, "server.log", p.Text("logLevel"), a.SetLogLevel(p.Text("logLevel"))))
+	return sendOK(c, a.SetLogLevel(c, p.Text("logLevel")))
 }
 
 // pushes are the statistics of notifications.

@@ -3,7 +3,6 @@ package v1
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -51,16 +50,11 @@ func (a *api) listeners(c *fiber.Ctx, p *nacos.Params) error {
 	if k.Group == "" {
 		k.Group = "DEFAULT_GROUP"
 	}
-	out := listening{CollectStatus: fiber.StatusOK, Status: map[string]string{}}
-	// If several clients share an address, the response contains the MD5 of an outdated client, if there is
-	// one.
-	for _, l := range slices.Backward(a.Nodes.OfConfig(nacos.Context(c), k)) {
-		if !l.Connected {
-			continue
-		}
-		out.Status[l.Client.IP] = l.MD5
+	status, err := a.ListenerMD5s(c, k)
+	if err != nil {
+		return err
 	}
-	return sendJSON(c, fiber.StatusOK, out)
+	return sendJSON(c, fiber.StatusOK, listening{fiber.StatusOK, status})
 }
 
 // listenersOf responds with the configurations that the clients at an IP address listen to. Unless all=true, it
@@ -72,9 +66,12 @@ func (a *api) listenersOf(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	tenant, all := p.Text("tenant"), strings.EqualFold(p.Text("all"), "true")
 	out := listening{CollectStatus: fiber.StatusOK, Status: map[string]string{}}
-	readable := a.ReadableConfigs(c, "")
-	for _, l := range a.Nodes.SubscriptionsByIP(nacos.Context(c), ip) {
-		if !l.Connected || readable != nil && !readable(l.Key) {
+	list, err := a.Ops.Clients.AtAddress(nacos.Context(c), a.Caller(c), ip)
+	if err != nil {
+		return err
+	}
+	for _, l := range list {
+		if !l.Connected {
 			continue
 		}
 		shown := nacos.LegacyTenant(l.Key.Namespace)
@@ -101,7 +98,11 @@ func (a *api) clientMetrics(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return sendJSON(c, fiber.StatusOK, a.ClientMetrics(nacos.Context(c), ip, k))
+	caches, err := a.Ops.Clients.Caches(nacos.Context(c), a.Caller(c), ip, k)
+	if err != nil {
+		return err
+	}
+	return sendJSON(c, fiber.StatusOK, caches)
 }
 
 // health responds with UP if configurations can be served, otherwise with DOWN and the reason.
@@ -121,7 +122,7 @@ func (a *api) setLogLevel(c *fiber.Ctx, p *nacos.Params) error {
 	if err := require(p, missing, "logName", "logLevel"); err != nil {
 		return err
 	}
-	if err := a.RecordAction(c, "server.log", p.Text("logLevel"), a.SetLogLevel(p.Text("logLevel"))); err != nil {
+	if err := a.SetLogLevel(c, p.Text("logLevel")); err != nil {
 		return err
 	}
 	return sendText(c, fiber.StatusOK, "200")

@@ -29,7 +29,7 @@ func (a *api) registerCluster(rt nacos.Router) {
 func (a *api) setLogLevel(c *fiber.Ctx, p *nacos.Params) error {
 	_, level, err := nacos.LogChange(c, p)
 	if err == nil {
-		err = a.RecordAction(c, "server.log", level, a.SetLogLevel(level))
+		err = a.SetLogLevel(c, level)
 	}
 	if err != nil {
 		return err

@@ -40,7 +40,11 @@ func ownGet(h nacos.Handler) nacos.Handler {
 }
 
 func (a *api) connections(c *fiber.Ctx, _ *nacos.Params) error {
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, a.Connections())
+	all, err := a.Connections(c)
+	if err != nil {
+		return err
+	}
+	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, all)
 }
 
 type nodeLoad struct {
@@ -59,14 +63,18 @@ func (a *api) loads(c *fiber.Ctx, _ *nacos.Params) error {
 	show := func(n nacos.NodeLoad) nodeLoad {
 		return nodeLoad{n.Address, loadText{n.Load, strconv.Itoa(n.SDKs), n.CPU, strconv.Itoa(n.Connections)}}
 	}
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, nacos.LoadsOf[nodeLoad, json.Number](nacos.Context(c), &a.Deps.Deps, show))
+	loads, err := nacos.LoadsOf[nodeLoad, json.Number](c, &a.Deps.Deps, show)
+	if err != nil {
+		return err
+	}
+	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, loads)
 }
 
 func (a *api) reload(c *fiber.Ctx, p *nacos.Params) error {
 	if !p.Has("count") {
 		return nacos.MissingArgument("count", "Integer")
 	}
-	if err := a.RecordAction(c, "server.clients", "", a.Reload(p)); err != nil {
+	if err := a.Reload(c, p); err != nil {
 		return err
 	}
 	return nacos.SendText(c, fiber.StatusOK, nacos.Text, "success")
@@ -74,8 +82,8 @@ func (a *api) reload(c *fiber.Ctx, p *nacos.Params) error {
 
 // balance moves clients away from nodes that have more than their share.
 func (a *api) balance(c *fiber.Ctx, p *nacos.Params) error {
-	word, err := a.Balance(nacos.Context(c), p)
-	if a.RecordAction(c, "server.clients", "", err) != nil {
+	word, err := a.Balance(c, p)
+	if err != nil {
 		return err
 	}
 	return nacos.SendText(c, fiber.StatusOK, nacos.Text, word)
@@ -86,7 +94,7 @@ func (a *api) reloadClient(c *fiber.Ctx, p *nacos.Params) error {
 	if !p.Has("connectionId") {
 		return nacos.MissingArgument("connectionId", "String")
 	}
-	if err := a.RecordAction(c, "server.clients", id, a.ReloadClient(p, id)); err != nil {
+	if err := a.ReloadClient(c, p, id); err != nil {
 		return err
 	}
 	return nacos.SendText(c, fiber.StatusOK, nacos.Text, "success")

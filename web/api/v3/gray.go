@@ -1,8 +1,6 @@
 package v3
 
 import (
-	"slices"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -70,16 +68,11 @@ func (a *api) listenersOfConfig(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	info := listenerInfo{QueryType: "config", ListenersStatus: make(map[string]string)}
-	// If several clients share an address, the response contains the MD5 of an outdated client, if there is
-	// one.
-	for _, l := range slices.Backward(a.Nodes.OfConfig(nacos.Context(c), k)) {
-		if !l.Connected {
-			continue
-		}
-		info.ListenersStatus[l.Client.IP] = a.ShownMD5(c, k, l.MD5)
+	status, err := a.ListenerMD5s(c, k)
+	if err != nil {
+		return err
 	}
-	return nacos.OK(c, info)
+	return nacos.OK(c, listenerInfo{"config", status})
 }
 
 // listenersOfAddress responds with the configurations that the clients at an IP address listen to, in one
@@ -94,13 +87,16 @@ func (a *api) listenersOfAddress(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	ns, all := nacos.Namespace(p.Text("namespaceId")), boolParam(p, "all")
 	info := listenerInfo{QueryType: "ip", ListenersStatus: make(map[string]string)}
-	readable := a.ReadableConfigs(c, "")
-	for _, l := range a.Nodes.SubscriptionsByIP(nacos.Context(c), ip) {
-		if !l.Connected || readable != nil && !readable(l.Key) {
+	list, err := a.Ops.Clients.AtAddress(nacos.Context(c), a.Caller(c), ip)
+	if err != nil {
+		return err
+	}
+	for _, l := range list {
+		if !l.Connected {
 			continue
 		}
 		if all || l.Key.Namespace == ns {
-			info.ListenersStatus[nacos.GroupKey(l.Key.DataID, l.Key.Group, l.Key.Namespace)] = a.ShownMD5(c, l.Key, l.MD5)
+			info.ListenersStatus[nacos.GroupKey(l.Key.DataID, l.Key.Group, l.Key.Namespace)] = l.MD5
 		}
 	}
 	return nacos.OK(c, info)

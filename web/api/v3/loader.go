@@ -6,7 +6,13 @@ import (
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-func (a *api) connections(c *fiber.Ctx, _ *nacos.Params) error { return nacos.OK(c, a.Connections()) }
+func (a *api) connections(c *fiber.Ctx, _ *nacos.Params) error {
+	all, err := a.Connections(c)
+	if err != nil {
+		return err
+	}
+	return nacos.OK(c, all)
+}
 
 type nodeLoad struct {
 	Address     string `json:"address"`
@@ -17,9 +23,13 @@ type nodeLoad struct {
 }
 
 func (a *api) loads(c *fiber.Ctx, _ *nacos.Params) error {
-	return nacos.OK(c, nacos.LoadsOf[nodeLoad, string](nacos.Context(c), &a.Deps.Deps, func(n nacos.NodeLoad) nodeLoad {
+	loads, err := nacos.LoadsOf[nodeLoad, string](c, &a.Deps.Deps, func(n nacos.NodeLoad) nodeLoad {
 		return nodeLoad{n.Address, n.SDKs, n.Connections, n.Load, n.CPU}
-	}))
+	})
+	if err != nil {
+		return err
+	}
+	return nacos.OK(c, loads)
 }
 
 // reload asks surplus clients to reconnect to another server.
@@ -27,7 +37,7 @@ func (a *api) reload(c *fiber.Ctx, p *nacos.Params) error {
 	if _, err := p.Argument("count", "String"); err != nil {
 		return err
 	}
-	if err := a.RecordAction(c, "server.clients", "", a.Reload(p)); err != nil {
+	if err := a.Reload(c, p); err != nil {
 		return err
 	}
 	return nacos.OK(c, "success")
@@ -35,8 +45,8 @@ func (a *api) reload(c *fiber.Ctx, p *nacos.Params) error {
 
 // balance moves clients away from nodes that have more than their share.
 func (a *api) balance(c *fiber.Ctx, p *nacos.Params) error {
-	word, err := a.Balance(nacos.Context(c), p)
-	if a.RecordAction(c, "server.clients", "", err) != nil {
+	word, err := a.Balance(c, p)
+	if err != nil {
 		return err
 	}
 	if word == nacos.BalanceFailed {
@@ -50,7 +60,7 @@ func (a *api) reloadClient(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.RecordAction(c, "server.clients", id, a.ReloadClient(p, id)); err != nil {
+	if err := a.ReloadClient(c, p, id); err != nil {
 		return err
 	}
 	return nacos.OK(c, "success")

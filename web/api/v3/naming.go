@@ -204,5 +204,5 @@ func (a *servicesAPI) logLevel(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return a.RecordAction(c, "server.log", level, a.SetLogLevel(level))
+	return a.SetLogLevel(c, level)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -38,7 +39,8 @@ func FuzzNaming(f *testing.F) {
 	deps := nacos.Deps{
 		Naming: registry, Nodes: clusterquery.New(clusterquery.Config{Naming: registry}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 		Switches: nacos.Switches{Clients: true, Admins: true, Console: true}, Machine: new(machine.Meter),
-		Subscribed: func(nacos.UDPClient, naming.Key, string) {}, SetLogLevel: func(string) error { return nil },
+		Subscribed: func(nacos.UDPClient, naming.Key, string) {},
+		Ops:        ops.New(ops.Deps{SetLogLevel: func(string) error { return nil }}),
 	}
 	app := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, Immutable: true})
 	v1.Register(app, v1.Deps{Deps: deps})

@@ -26,7 +26,7 @@ func (a *api) setLogLevel(c *fiber.Ctx, p *nacos.Params) error {
 	if level == "" {
 		return nacos.MissingArgument("logLevel", "String")
 	}
-	if err := a.RecordAction(c, "server.log", level, a.SetLogLevel(level)); err != nil {
+	if err := a.SetLogLevel(c, level); err != nil {
 		return err
 	}
 	return nacos.OK(c, fmt.Sprintf("Log level updated successfully! Module: %s, Log Level: %s", name, level))
@@ -63,5 +63,9 @@ func (a *api) clientMetrics(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, a.ClientMetrics(nacos.Context(c), ip, k))
+	caches, err := a.Ops.Clients.Caches(nacos.Context(c), a.Caller(c), ip, k)
+	if err != nil {
+		return err
+	}
+	return nacos.OK(c, caches)
 }

@@ -53,7 +53,7 @@ func (v *view) list() error {
 	get := func(name string) string { return strings.TrimSpace(v.Ctx.Query(name)) }
 	f := audit.Filter{Actor: get("actor"), Action: get("action"), Namespace: get("ns"), Text: get("text"), Result: get("result")}
 	m := views.List{
-		Page: v.Frame(w.Title, page.PathAudit), Texts: w, Actor: f.Actor, Text: f.Text, Namespaces: v.NamespaceOptions(f.Namespace), ShowNodes: !v.Nodes.SingleNode(),
+		Page: v.Frame(w.Title, page.PathAudit), Texts: w, Actor: f.Actor, Text: f.Text, Namespaces: v.NamespaceOptions(f.Namespace), ShowNodes: !v.Ops.Nodes.SingleNode(),
 		Actions: actionOptions(w, f.Action), Live: clients.Refresh{URL: v.Here(), IntervalMs: page.PaceCalm},
 		Results: page.Select(f.Result, components.Option{Text: w.AllResults}, components.Option{Value: audit.Done, Text: w.Success},
 			components.Option{Value: audit.Refused, Text: w.DeniedResult}, components.Option{Value: audit.Unknown, Text: w.Unconfirmed}),
@@ -72,7 +72,7 @@ func (v *view) list() error {
 		*to = apiAudit + "?" + q.Encode()
 	}
 	next, began := v.Ctx.Query("next"), clock.Mono()
-	pageNo, err := v.Nodes.Audit(v.Ctx.UserContext(), f, next, auditRows)
+	pageNo, err := v.Ops.Nodes.Audit(v.Ctx.UserContext(), v.Caller(), f, next, auditRows)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,9 @@ func (v *view) list() error {
 	}
 	complete := false
 	if get("verify") != "" && v.Ctx.Get(components.HeaderAutoRefresh) == "" { // automatic refreshes only update the list
-		m.Logs, complete = v.verify()
+		if m.Logs, complete, err = v.verify(); err != nil {
+			return err
+		}
 	}
 	if !complete {
 		m.VerifyHref = page.PathAudit + "?verify=1"
@@ -103,12 +105,13 @@ func (v *view) list() error {
 }
 
 // verify checks the logs of all nodes. `complete` is false if a node needs another request to finish.
-func (v *view) verify() (logs []views.Log, complete bool) {
+func (v *view) verify() (logs []views.Log, complete bool, err error) {
+	checks, err := v.Ops.Nodes.AuditChecks(v.Ctx.UserContext(), v.Caller())
 	complete = true
-	for _, a := range v.Nodes.AuditChecks(v.Ctx.UserContext()) {
+	for _, a := range checks {
 		logs, complete = append(logs, v.logState(a)), complete && a.Value.Left == 0
 	}
-	return logs, complete
+	return logs, complete, err
 }
 
 // parseDay parses a date and adds a number of days to it. It returns the original text and the start of the
@@ -175,7 +178,7 @@ func (v *view) pager(at, next string) *components.Pager {
 func (v *view) logState(a clusterquery.Answer[audit.Checked]) views.Log {
 	w := views.TextsIn(v.Words)
 	l := views.Log{}
-	if !v.Nodes.SingleNode() {
+	if !v.Ops.Nodes.SingleNode() {
 		l.Node = cmp.Or(a.Name, a.ID)
 	}
 	c := &a.Value

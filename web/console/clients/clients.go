@@ -17,7 +17,6 @@ import (
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
-	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/eventview"
@@ -101,7 +100,7 @@ func columns(w *i18n.Clients, order paging.Order, m *views.List) (out []componen
 // set, clients tracked by the `delivery` package come first, followed by those that appear only in the service
 // registry.
 func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, total int, gone []clusterquery.MissingNode) {
-	visible, ctx := v.Nodes.For(v.Access()), v.Ctx.UserContext()
+	visible, ctx := v.Ops.Clients.Visible(v.Caller()), v.Ctx.UserContext()
 	// The `delivery` package tracks all clients with a gRPC connection, so only the others come from the registry.
 	only := naming.ClientFilter{Text: f.Text, Behind: f.Behind, Unconnected: true,
 		Keep: func(c *naming.Client) bool { return f.Transport == "" || f.Transport == c.Kind.String() }}
@@ -183,13 +182,14 @@ func (v *view) registryRow(c *naming.ClientSummary) views.ListRow {
 // figures returns the number of clients by transport. UDP is only listed if it is in use. The result is empty for
 // users with limited permissions, because the counts include all clients.
 func (v *view) figures() []components.Figure {
-	if !v.Access().ReadsAll() {
+	nodes, err := v.Ops.Nodes.Inspect(v.Caller())
+	if err != nil {
 		return nil
 	}
-	s, _ := v.Nodes.Summary(v.Ctx.UserContext())
+	s, _ := nodes.Summary(v.Ctx.UserContext())
 	w, n := &v.Words.Clients, v.Count
 	var beating, udp int // on all nodes
-	v.Naming.Queries.Select(naming.ClientFilter{Keep: func(c *naming.Client) bool {
+	v.Ops.Clients.Visible(v.Caller()).RegistryClients(naming.ClientFilter{Keep: func(c *naming.Client) bool {
 		switch c.Kind {
 		case naming.HeartbeatClient:
 			beating++
@@ -248,7 +248,7 @@ func (v *view) state(c *delivery.ClientState, known *naming.ClientSummary) compo
 func (v *view) detail() error {
 	w := &v.Words.Clients
 	id := v.Ctx.Query("id")
-	visible := v.Nodes.For(v.Access())
+	visible := v.Ops.Clients.Visible(v.Caller())
 	c, ok, gone := visible.Client(v.Ctx.UserContext(), v.Ctx.Query("node"), id)
 	keys := c.Keys
 	known, registers := visible.ServicesOf(v.Ctx.UserContext(), id)
@@ -329,7 +329,7 @@ func (v *view) registryDetail(c *naming.ClientState, gone []clusterquery.Missing
 		m.Facts = append(m.Facts, components.Fact{Name: w.LastSeen, Value: v.RecentMoment(c.SeenMs).Relative})
 	}
 	m.Facts = append(m.Facts, components.Fact{Name: w.NamespaceOf, Value: v.namespacesOf(c.Tenant, namespacesOfServices(c))})
-	m.Facts = append(m.Facts, components.Fact{Name: s.NodeOf, Value: v.Nodes.NameOf(c.Node), Title: c.Node}, components.Fact{Name: w.ID, Value: c.ID, Mono: true, CopyText: c.ID})
+	m.Facts = append(m.Facts, components.Fact{Name: s.NodeOf, Value: v.Ops.Nodes.WithNames(c.Node), Title: c.Node}, components.Fact{Name: w.ID, Value: c.ID, Mono: true, CopyText: c.ID})
 	m.Others, m.MoreOthers = v.sameAddress(c.IP, c.ID)
 	m.Facts = slices.DeleteFunc(m.Facts, func(f components.Fact) bool { return f.Value == "" })
 	return v.Render(views.ClientPage(m))
@@ -362,7 +362,7 @@ func (v *view) sameAddress(ip, but string) (others []views.Link, more *views.Lin
 		}
 		more = &views.Link{Href: page.PathClients + "?" + url.Values{"text": {ip}}.Encode(), Name: v.Words.Clients.ShowAll}
 	}
-	visible := v.Nodes.For(v.Access())
+	visible := v.Ops.Clients.Visible(v.Caller())
 	listening, _, _ := visible.Clients(v.Ctx.UserContext(), delivery.ClientFilter{Text: ip}, 1, paging.PerPage)
 	for i := range listening {
 		if c := &listening[i]; c.IP == ip && c.ID != but {
@@ -420,9 +420,8 @@ func (v *view) events(id string) []views.Event {
 	if err != nil || id == "" {
 		return nil
 	}
-	f.Show = nacos.VisibleTo(v.Access())
 	var out []views.Event
-	events := v.Feed.Latest(&f, maxEvents).Events
+	events := v.Ops.Feed.Latest(v.Caller(), f, maxEvents).Events
 	for i := len(events) - 1; i >= 0; i-- {
 		e := &events[i]
 		if e.ClientID != id {

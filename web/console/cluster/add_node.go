@@ -47,7 +47,11 @@ func (v *view) addNode() error {
 		return v.beginCluster()
 	}
 	w := views.AddTextsIn(v.Words)
-	j := &addition{State: clusterview.Query(v.Request), members: v.Members(), oldID: v.Ctx.Query("replace")}
+	state, err := clusterview.Query(v.Request)
+	if err != nil {
+		return err
+	}
+	j := &addition{State: state, members: v.Members(), oldID: v.Ctx.Query("replace")}
 	if i := slices.IndexFunc(j.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == j.oldID }); i >= 0 {
 		j.old = &j.Answers[i]
 		j.gone = j.old.Err != nil
@@ -350,7 +354,7 @@ func (v *view) addRemoval(l *views.Progress, j *addition, arrived bool) {
 func (v *view) beginCluster() error {
 	w := views.AddTextsIn(v.Words)
 	m := v.addPage(w.SingleTitle, w.SingleLead)
-	mysql := v.Nodes.LocalNode().Database
+	mysql := v.Ops.Nodes.Readiness().Database
 	if m.Changes = i18n.Fill(w.ChangesSame, v.Count(2), v.Count(2), v.Count(0)); mysql != "" {
 		m.Lead, m.Changes = w.SingleShared, w.ChangesShared
 	} else {

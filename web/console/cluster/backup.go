@@ -58,8 +58,12 @@ func (v *view) support() error {
 		return fault.New(fault.Limited, "another support bundle is being created; try again in a few seconds")
 	}
 	defer v.bundling.Unlock()
-	b, err := bundle(v.Version, v.Now, v.Nodes.Reports(v.Ctx.UserContext()))
-	if v.Audit("server.support", "", err) != nil {
+	reports, err := v.Ops.Nodes.Reports(v.Ctx.UserContext(), v.Caller())
+	if err != nil {
+		return err
+	}
+	b, err := bundle(v.Version, v.Now, reports)
+	if err != nil {
 		return err
 	}
 	v.attach("application/zip", "nacre_support_"+v.Now.Format(fileTime)+".zip")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
@@ -35,10 +36,15 @@ func routes(r *page.Router) {
 	admins.Get(pathBackup, on((*view).backup))
 	admins.Get(pathSupport, on((*view).support))
 	admins.Post(pathRotateKey, on((*view).rotateKey))
-	if r.Operator != nil {
+	if hasRaft(&r.Deps) {
 		r.Post(pathTransferLeader, on((*view).transferLeader))
 		r.Post(pathRemoveMember, on((*view).removeMember))
 	}
+}
+
+// hasRaft reports whether there are members to remove and a leader to change.
+func hasRaft(d *page.Deps) bool {
+	return d.Members != nil && d.Settings.Storage != settings.StorageMySQL
 }
 
 type view struct {
@@ -55,7 +61,10 @@ const (
 
 func (v *view) show() error {
 	w := cluster.TextsIn(v.Words)
-	s := clusterview.Query(v.Request)
+	s, err := clusterview.Query(v.Request)
+	if err != nil {
+		return err
+	}
 	m := cluster.Model{
 		Page: v.Frame(w.Title, page.PathCluster), Texts: w, Health: clusterview.Health(v.Request, s), Nodes: v.nodes(s),
 		Ranges: charts.Ranges(v.Request, page.PathCluster+"?"), Downloads: v.downloads(),
@@ -69,7 +78,7 @@ func (v *view) show() error {
 	if m.Charts = charts.List(v.Request, "latency", "fsync", "reads", "memory"); s.Here.Database != "" {
 		m.Charts = charts.List(v.Request, "latency", "reads", "memory")
 	}
-	if v.Nodes.Others == nil {
+	if !v.Ops.Nodes.Clustered() {
 		return v.Render(cluster.Page(m))
 	}
 	m.Matrix = v.matrix(s)
@@ -89,7 +98,7 @@ func (v *view) chartNode() string {
 	if id := v.Ctx.Query("node"); id != "" {
 		return id
 	}
-	return v.Nodes.LocalMember().ID
+	return v.Ops.Nodes.LocalMember().ID
 }
 
 // unreachableSince returns the time at which node n lost contact with a peer, as Unix time in ms. It returns 0 if
@@ -137,7 +146,7 @@ func (v *view) checksum(s *clusterview.State, a *clusterquery.Answer[clusterquer
 }
 
 func (v *view) memberActions(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node]) (list []components.Confirm) {
-	if v.Operator == nil || !v.IsAdmin() {
+	if !hasRaft(&v.Deps) || !v.IsAdmin() {
 		return nil
 	}
 	w := cluster.TextsIn(v.Words)
@@ -209,7 +218,10 @@ func millis(micros int64) string {
 // member returns the member named in the form and the state of the cluster. It returns a NotFound fault if
 // there is no such member.
 func (v *view) member() (id, name string, s *clusterview.State, err error) {
-	id, s = v.Ctx.FormValue("id"), clusterview.Query(v.Request)
+	if s, err = clusterview.Query(v.Request); err != nil {
+		return "", "", nil, err
+	}
+	id = v.Ctx.FormValue("id")
 	i := slices.IndexFunc(s.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == id })
 	if i < 0 {
 		return "", "", nil, fault.New(fault.NotFound, "%s", cluster.TextsIn(v.Words).RemoveUnknown)
@@ -222,9 +234,13 @@ func (v *view) transferLeader() error {
 	if err != nil {
 		return err
 	}
+	op, err := v.Ops.Nodes.Operate(v.Caller())
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), operationTimeout)
 	defer cancel()
-	if err := v.Audit("server.lead", name, v.Operator.Transfer(ctx, id)); err != nil {
+	if err := op.Transfer(ctx, id); err != nil {
 		return err
 	}
 	v.Log.Info("leadership transferred", "to", name, "id", id, "user", v.User.Name)
@@ -243,9 +259,13 @@ func (v *view) removeMember() error {
 	if below && strings.TrimSpace(v.Ctx.FormValue("typed")) != name {
 		return fault.New(fault.Invalid, "%s", i18n.Fill(v.Words.Parts.TypeToConfirm, name))
 	}
+	op, err := v.Ops.Nodes.Operate(v.Caller())
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), operationTimeout)
 	defer cancel()
-	if err := v.Audit("server.remove", name, v.Operator.Remove(ctx, id, below)); err != nil {
+	if err := op.Remove(ctx, id, below); err != nil {
 		return err
 	}
 	v.Log.Info("member removed from the console", "member", name, "id", id, "belowQuorum", below, "user", v.User.Name)

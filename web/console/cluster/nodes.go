@@ -16,7 +16,7 @@ import (
 
 // nodes returns the table of nodes. Nodes that need attention come first.
 func (v *view) nodes(s *clusterview.State) cluster.Nodes {
-	out := cluster.Nodes{Lag: v.Nodes.Others != nil && s.Here.Database == ""}
+	out := cluster.Nodes{Lag: v.Ops.Nodes.Clustered() && s.Here.Database == ""}
 	for i := range s.Answers {
 		out.Rows = append(out.Rows, v.node(s, &s.Answers[i]))
 	}
@@ -27,7 +27,7 @@ func (v *view) nodes(s *clusterview.State) cluster.Nodes {
 
 func (v *view) node(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node]) cluster.Node {
 	w, n := cluster.TextsIn(v.Words), &a.Value
-	out := cluster.Node{ID: a.ID, Name: a.Name, IsSelf: a.Local && v.Nodes.Others != nil, Open: v.Nodes.Others == nil, Actions: v.memberActions(s, a)}
+	out := cluster.Node{ID: a.ID, Name: a.Name, IsSelf: a.Local && v.Ops.Nodes.Clustered(), Open: !v.Ops.Nodes.Clustered(), Actions: v.memberActions(s, a)}
 	if v.IsAdmin() && v.Members != nil {
 		out.Replace = components.Tab{Href: replaceURL(a.ID), Text: cluster.AddTextsIn(v.Words).Replace}
 	}
@@ -40,7 +40,7 @@ func (v *view) node(s *clusterview.State, a *clusterquery.Answer[clusterquery.No
 		return out
 	}
 	roles := map[string]string{"leader": w.Leader, "follower": w.Follower, "candidate": w.Candidate, "starting": w.Starting}
-	out.Role, out.Leader = roles[n.State], n.Leader && v.Nodes.Others != nil
+	out.Role, out.Leader = roles[n.State], n.Leader && v.Ops.Nodes.Clustered()
 	joining := n.Database == "" && !slices.Contains(s.Voters, n.ID)
 	if joining {
 		out.Role = w.NonVoter
@@ -80,7 +80,7 @@ func (v *view) facts(s *clusterview.State, a *clusterquery.Answer[clusterquery.N
 		{Name: w.Configs, Value: v.Words.Number(n.Configs)},
 		{Name: w.Revision, Value: v.number(n.Revision)},
 	}
-	if v.Nodes.Others != nil {
+	if v.Ops.Nodes.Clustered() {
 		facts = append(facts, components.Fact{Name: w.Checksum, Value: v.checksum(s, a), Title: w.ChecksumNote})
 	}
 	if n.Database != "" { // the state is in MySQL, so there is no log and no fsync
@@ -92,7 +92,7 @@ func (v *view) facts(s *clusterview.State, a *clusterquery.Answer[clusterquery.N
 			components.Fact{Name: w.Storage, Value: i18n.Fill(home.TextsIn(v.Words).StorageMySQL, n.Database)},
 			components.Fact{Name: w.Database, Value: connected + " " + i18n.Fill(w.MatrixSince, v.Words.Time.For(time.Duration(n.NowMs-n.DatabaseSinceMs)*time.Millisecond))})
 	}
-	if v.Nodes.Others != nil {
+	if v.Ops.Nodes.Clustered() {
 		facts = append(facts, components.Fact{Name: w.LastContact, Value: v.lastContact(s, n.ID)})
 	}
 	return append(facts, v.logFacts(n)...)

@@ -59,7 +59,7 @@ func (v *view) showCanaries(status int, open *widening) error {
 		}
 		return v.RenderStatus(status, views.CanaryPage(m))
 	}
-	rows := v.Nodes.OfConfig(v.Ctx.UserContext(), k)
+	rows := v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), k)
 	for _, g := range it.Grays {
 		one := v.canary(it, g, rows)
 		if g.Name == open.gray && one.WidenHref != "" {
@@ -178,7 +178,7 @@ func (v *view) widenForm(it *config.Item, rows []delivery.Listening, open *widen
 
 // matchingClients responds with the clients that match the choice in the form.
 func (v *view) matchingClients() error {
-	c := rollout.Canary{Key: v.key, Item: v.Configs.Item(v.key), Gray: v.Ctx.Query("gray"), Listeners: v.Nodes.OfConfig(v.Ctx.UserContext(), v.key)}
+	c := rollout.Canary{Key: v.key, Item: v.Configs.Item(v.key), Gray: v.Ctx.Query("gray"), Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key)}
 	t := rollout.Read(v.Request)
 	return v.Render(publish.MatchingClients(v.Words, c.Matches(v.Request, &t)))
 }

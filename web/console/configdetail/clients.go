@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -49,9 +50,12 @@ func (v *view) listeners() error {
 	k := v.key
 	item := v.Configs.Item(k)
 	state, text, pageNo := v.Ctx.Query("state"), v.Ctx.Query("text"), paging.Number(v.Ctx, "page")
-	x := v.Nodes.Listeners(v.Ctx.UserContext(), k, filter(state, text), pageNo, paging.PerPage)
-	if last := paging.LastPage(pageNo, x.Total); last < pageNo {
-		x = v.Nodes.Listeners(v.Ctx.UserContext(), k, filter(state, text), last, paging.PerPage)
+	x, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, filter(state, text), pageNo, paging.PerPage)
+	if last := paging.LastPage(pageNo, x.Total); err == nil && last < pageNo {
+		x, err = v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, filter(state, text), last, paging.PerPage)
+	}
+	if err != nil {
+		return err
 	}
 	w := &v.Words.Clients
 	m := views.Tab{
@@ -175,14 +179,18 @@ func (v *view) listenersCSV() error {
 	_ = out.Write([]string{w.ID, w.CSVClient, w.CSVAddress, w.App, w.SDK, w.Labels, w.Transport, w.CSVConnected,
 		w.State, w.CSVBehindFor, w.MD5, w.CSVExpectedMD5, p.Revision, w.OnlyCanary, w.Push, w.Ack, w.Node})
 	at := func(ms int64) string { return v.Moment(ms).Absolute }
-	for _, r := range v.Nodes.All(v.Ctx.UserContext(), k, filter(v.Ctx.Query("state"), v.Ctx.Query("text"))).Rows {
+	x, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, filter(v.Ctx.Query("state"), v.Ctx.Query("text")), 1, ops.AllListeners)
+	if err != nil {
+		return err
+	}
+	for _, r := range x.Rows {
 		who, behind := clientview.Listener(v.Request, &r.Client, r.Connected, r.Node), ""
 		if r.SinceMs > 0 {
 			behind = strconv.FormatInt(max(v.Now.UnixMilli()-r.SinceMs, 0)/1000, 10)
 		}
 		row := []string{
 			r.Client.ID, r.Client.Remote, r.Client.IP, r.Client.App, r.Client.SDK, strings.Join(who.Labels, " "), r.Client.Transport, at(r.Client.ConnectedMs),
-			string(r.State), behind, v.Secrets.MD5(k, r.MD5), v.Secrets.MD5(k, r.WantMD5), strconv.FormatUint(r.Revision, 10), r.Gray, at(r.PushedMs), at(r.AckedMs), r.Node.Name,
+			string(r.State), behind, r.MD5, r.WantMD5, strconv.FormatUint(r.Revision, 10), r.Gray, at(r.PushedMs), at(r.AckedMs), r.Node.Name,
 		}
 		for i := range row {
 			row[i] = nacos.NoFormula(row[i])
@@ -202,7 +210,11 @@ func (v *view) listenersCSV() error {
 func (v *view) retry() error {
 	k := v.key
 	text := v.Words.Clients.NotifiedNone
-	if n := v.Nodes.Renotify(v.Ctx.UserContext(), k, v.Value("client")); n > 0 {
+	n, err := v.Ops.Clients.Renotify(v.Ctx.UserContext(), v.Caller(), k, v.Value("client"))
+	if err != nil {
+		return err
+	}
+	if n > 0 {
 		text = i18n.Fill(v.Words.Clients.Notified, v.Count(n))
 	}
 	back := page.LocalPath(v.Value("back"))

@@ -76,7 +76,7 @@ func (v *view) head(k config.Key, item *config.Item, tab string) views.Head {
 		},
 		SyncHref: page.ConfigURL(k, page.TabClients),
 	}
-	standings, _ := v.Nodes.SyncCounts(v.Ctx.UserContext(), []config.Key{k})
+	standings := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), []config.Key{k})
 	standing := standings[0]
 	h.Tabs = []components.Tab{
 		{Text: w.TabContent, Href: page.ConfigURL(k, page.TabContent)},

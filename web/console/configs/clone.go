@@ -189,7 +189,7 @@ func (v *view) showClone(status int, plan []plannedCopy, target, problem string)
 	for i, c := range plan {
 		sources[i] = c.from
 	}
-	clients, _ := v.Nodes.SyncCounts(v.Ctx.UserContext(), sources)
+	clients := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), sources)
 	for i, c := range plan {
 		from := v.Published(c.from)
 		if from == nil {

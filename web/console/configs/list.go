@@ -118,7 +118,7 @@ func (v *view) list() error {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
-	standings, _ := v.Nodes.SyncCounts(v.Ctx.UserContext(), keys)
+	standings := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), keys)
 	for i := range found.Items {
 		m.Rows = append(m.Rows, v.row(&found.Items[i], f, standings[i]))
 	}
@@ -177,7 +177,7 @@ func (v *view) find(f filter, pageNo, size int) (search.Result, error) {
 	q.Shown = func(_ config.Key, it *config.Item) *config.Item { return v.Configs.Secrets.HideItem(it) }
 	v.KeepReadable(&q)
 	if q.Listener != "" {
-		q.HasListener, v.missing = v.Nodes.Listened(v.Ctx.UserContext(), q.Listener == search.ListenerBehind)
+		q.HasListener, v.missing = v.Ops.Clients.Listened(v.Ctx.UserContext(), v.Caller(), q.Listener == search.ListenerBehind)
 	}
 	q.Enough = enoughResults
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)

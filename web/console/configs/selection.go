@@ -169,7 +169,7 @@ func (v *view) deleteSelected(keys []config.Key) error {
 			m.Confirm = confirm.TypedField(v.Request, typed)
 		}
 		m.Reason = reason
-		clients, _ := v.Nodes.SyncCounts(v.Ctx.UserContext(), keys)
+		clients := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), keys)
 		for i, k := range keys {
 			row := v.selectionRow(k)
 			row.Note = v.Count(clients[i].Listeners)

@@ -111,17 +111,18 @@ func (v *view) facts(ns string) []components.Fact {
 // connected describes how many applications are connected, and which one connected last.
 func (v *view) connected() (components.State, string) {
 	w := views.TextsIn(v.Words)
-	_, count, _ := v.Nodes.For(v.Access()).Clients(v.Ctx.UserContext(), delivery.ClientFilter{}, 1, 1)
+	_, count, _ := v.Ops.Clients.Visible(v.Caller()).Clients(v.Ctx.UserContext(), delivery.ClientFilter{}, 1, 1)
 	number := v.Count(count)
 	if count == 0 {
 		return components.State{Kind: "off", Text: number}, w.NoClients
 	}
 	good := components.State{Kind: "good", Text: cluster.TextsIn(v.Words).DatabaseUp}
-	last, ok := v.Delivery.LatestClient()
-	if !ok || !v.Access().ReadsAll() {
-		return good, i18n.Fill(w.Connected, number)
+	if node, err := v.Ops.Nodes.Inspect(v.Caller()); err == nil {
+		if last, ok := node.LatestClient(); ok {
+			return good, i18n.Fill(w.ConnectedLast, number, last.IP, last.SDK, v.Moment(last.ConnectedMs).Relative)
+		}
 	}
-	return good, i18n.Fill(w.ConnectedLast, number, last.IP, last.SDK, v.Moment(last.ConnectedMs).Relative)
+	return good, i18n.Fill(w.Connected, number)
 }
 
 // checks returns commands that test the connection to this server.

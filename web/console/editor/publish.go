@@ -353,7 +353,7 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 	if k := textview.KeyDifference(v.Request, textview.TypeOf(wk.Type, wk.key, wk.content), before.Content, after.Content); k != nil && len(k.Rows) > 0 {
 		m.Keys = (*publish.Keys)(k)
 	}
-	rows := v.Nodes.OfConfig(v.Ctx.UserContext(), wk.key)
+	rows := v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), wk.key)
 	m.Impact = v.impact(rows, wk)
 	m.Comment = components.Field{Name: "comment", Label: w.Comment, Hint: w.CommentHint, Value: p.comment, Error: p.wrongComment, MaxLength: strconv.Itoa(config.MaxComment)}
 	m.Target = v.target(wk, h, p, rows)

@@ -15,7 +15,6 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/feed"
 	"github.com/nacre-server/nacre/views/i18n"
-	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/eventview"
 )
@@ -57,8 +56,7 @@ func (v *view) show() error {
 		m.Empty = components.Empty{Icon: "warning", Title: w.NoneFound, Text: fault.TextOf(err), Href: page.PathFeed, Action: w.ShowAll}
 		return v.Render(views.Page(m))
 	}
-	f.Show = nacos.VisibleTo(v.Access())
-	latest := v.Feed.Latest(&f, maxEvents)
+	latest := v.Ops.Feed.Latest(v.Caller(), f, maxEvents)
 	m.Rows = newWriter(v.Words).rows(latest.Events)
 	slices.Reverse(m.Rows)
 	m.Next = strconv.FormatUint(latest.Next, 10)

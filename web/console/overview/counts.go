@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 const (
@@ -62,17 +63,17 @@ func (c *counts) readableServices(v *view) naming.Health {
 // have been out of date for more than a minute.
 type clientCounts struct{ total, behind, longBehind int }
 
-func (c *counts) allClients(v *view) clientCounts {
+func (c *counts) allClients(v *view, nodes ops.Inspector) clientCounts {
 	changed := func(clientCounts) bool { return true }
 	return c.clients.get(v, false, shortLife, changed, func() (n clientCounts) {
-		ctx := v.Ctx.UserContext()
+		ctx, all := v.Ctx.UserContext(), v.Ops.Clients.Visible(v.Caller())
 		count := func(behind bool) int { // must agree with the list of clients
-			_, listening, _ := v.Nodes.Clients(ctx, delivery.ClientFilter{Behind: behind, Services: behind}, 1, 1)
-			_, others := v.Naming.Queries.Select(naming.ClientFilter{Behind: behind, Unconnected: true}, 0, 0)
+			_, listening, _ := all.Clients(ctx, delivery.ClientFilter{Behind: behind, Services: behind}, 1, 1)
+			_, others := all.RegistryClients(naming.ClientFilter{Behind: behind, Unconnected: true}, 0, 0)
 			return listening + others
 		}
 		if n.total = count(false); n.total > 0 {
-			n.behind, n.longBehind = count(true), v.Nodes.LongBehind(ctx, time.Minute.Milliseconds())
+			n.behind, n.longBehind = count(true), nodes.LongBehind(ctx, time.Minute.Milliseconds())
 		}
 		return n
 	})

@@ -49,16 +49,20 @@ func (v *view) front() error {
 
 func (v *view) show() error {
 	w := home.TextsIn(v.Words)
+	state, err := clusterview.Query(v.Request)
+	if err != nil {
+		return err
+	}
 	configs := v.counts.readableConfigs(v)
 	m := home.Model{
-		Page: v.Frame(w.Title, page.PathHome), Texts: w, Health: v.health(), Figures: v.figures(configs), Empty: configs.total == 0, Latest: v.latest(configs.latest),
+		Page: v.Frame(w.Title, page.PathHome), Texts: w, Health: v.health(state), Figures: v.figures(configs), Empty: configs.total == 0, Latest: v.latest(configs.latest),
 		Steps: v.firstSteps(w, v.APIOrigin()), NewHref: page.PathNew + "?ns=" + resource.DefaultNamespace,
 	}
-	if v.Access().ReadsAll() {
+	if v.Caller().ViewsAll() {
 		m.Ranges, m.Charts = charts.Ranges(v.Request, page.PathHome+"?"), charts.List(v.Request, "publishes", "push", "clients", "reads")
 		m.Links = v.links()
-		if v.Nodes.Others != nil {
-			m.ChartsOf = v.Nodes.LocalMember().Name
+		if v.Ops.Nodes.Clustered() {
+			m.ChartsOf = v.Ops.Nodes.LocalMember().Name
 		}
 	}
 	return v.Render(home.Page(m))
@@ -66,9 +70,9 @@ func (v *view) show() error {
 
 // health returns the health of the server. For users with limited permissions, it omits the list of problems,
 // which contains addresses of nodes.
-func (v *view) health() cluster.Health {
-	h := clusterview.Health(v.Request, clusterview.Query(v.Request))
-	if v.Access().ReadsAll() {
+func (v *view) health(s *clusterview.State) cluster.Health {
+	h := clusterview.Health(v.Request, s)
+	if v.Caller().ViewsAll() {
 		return h
 	}
 	if h.Problems = nil; h.Kind == cluster.Degraded && h.Cause == "" {
@@ -95,10 +99,11 @@ func (v *view) figures(configs *configCounts) []components.Figure {
 		{Label: w.Services, Value: v.Count(services.Services), Href: v.linkTo(page.PathServices, "?all=1")},
 		unhealthy,
 	}
-	if !v.Access().ReadsAll() {
+	nodes, err := v.Ops.Nodes.Inspect(v.Caller())
+	if err != nil {
 		return list
 	}
-	clients := v.counts.allClients(v)
+	clients := v.counts.allClients(v, nodes)
 	behind := components.Figure{Label: w.Behind, Value: v.Count(clients.behind), Href: page.PathClients + "?state=" + page.StateBehind}
 	if clients.longBehind > 0 {
 		behind.Bad, behind.Note = true, i18n.Fill(w.BehindNote, v.Count(clients.longBehind))

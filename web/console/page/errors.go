@@ -1,9 +1,6 @@
 package page
 
 import (
-	"cmp"
-	"strings"
-
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -72,16 +69,7 @@ func StatusOf(err error) int {
 }
 
 // FaultText returns the text of an error, with the names of nodes instead of their IDs.
-func (r *Request) FaultText(err error) string {
-	text := fault.TextOf(err)
-	if r.Nodes == nil || r.Nodes.Others == nil {
-		return text
-	}
-	for _, m := range append(r.Nodes.Others(), r.Nodes.Self()) {
-		text = strings.ReplaceAll(text, m.ID, cmp.Or(m.Name, m.ID))
-	}
-	return text
-}
+func (r *Request) FaultText(err error) string { return r.Ops.Nodes.WithNames(fault.TextOf(err)) }
 
 // ErrorText returns the text of an error for the user. In languages other than English, it is the translated
 // kind of error followed by the original English text.

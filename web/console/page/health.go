@@ -69,10 +69,10 @@ func (d *Deps) condition() Condition {
 	if err := d.Ready(); err != nil {
 		c.NotReady = fault.TextOf(err)
 	}
-	if d.Nodes.Others == nil {
+	if !d.Ops.Nodes.Clustered() {
 		return c
 	}
-	n := d.Nodes.LocalNode()
+	n := d.Ops.Nodes.Readiness()
 	if n.Database != "" {
 		return c
 	}

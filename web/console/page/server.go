@@ -35,13 +35,6 @@ import (
 	"github.com/nacre-server/nacre/web/sso"
 )
 
-// Operator changes cluster membership and leadership. Remove fails if the remaining voters wouldn't form a
-// quorum, unless force is set.
-type Operator interface {
-	Transfer(ctx context.Context, to string) error
-	Remove(ctx context.Context, id string, force bool) error
-}
-
 // Deps contains the console's dependencies. All are required unless a comment allows nil.
 type Deps struct {
 	Configs    *config.Service
@@ -78,8 +71,6 @@ type Deps struct {
 	Draining context.Context
 	// Nodes queries all nodes and merges their responses.
 	Nodes *clusterquery.Nodes
-	// Operator is nil on a standalone node.
-	Operator Operator
 	// Members returns the known cluster members, reachable or not. It is nil on a standalone node.
 	Members func() []cluster.Member
 	// Note adds an action to the audit log. It is only for actions that aren't replicated commands, because

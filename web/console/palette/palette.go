@@ -3,7 +3,6 @@ package palette
 
 import (
 	"context"
-	"math"
 	"slices"
 	"strings"
 
@@ -98,32 +97,14 @@ func (f *results) add(kind string, list []entry) {
 // clients returns the clients whose name, address or application contains `text`. Users with limited permissions
 // see a client only if they can read one of its configurations or services.
 func (v *view) clients(text string) (list []entry) {
-	access, most := v.Access(), maxEntries
-	configs, services := access.ReadableConfigs(""), access.ReadableServices("")
-	if configs != nil || services != nil {
-		most = math.MaxInt
-	}
-	readable := func(id string) bool {
-		if configs == nil && services == nil {
-			return true
-		}
-		_, listened, _ := v.Delivery.ListeningsOfClient(id)
-		client, _ := v.Naming.Queries.ClientOf(id)
-		return slices.ContainsFunc(listened, func(x delivery.Listening) bool { return configs == nil || configs(x.Key) }) ||
-			slices.ContainsFunc(client.Published, func(x naming.Published) bool { return services == nil || services(x.Key) }) ||
-			slices.ContainsFunc(client.Subscribed, func(x naming.Subscribed) bool { return services == nil || services(x.Key) })
-	}
-	clients, _ := v.Delivery.Clients(delivery.ClientFilter{Text: text}, nil, 1, most)
+	visible := v.Ops.Clients.Visible(v.Caller())
+	clients, _, _ := visible.Clients(v.Ctx.UserContext(), delivery.ClientFilter{Text: text}, 1, maxEntries)
 	for _, c := range clients {
-		if len(list) < maxEntries && readable(c.ID) {
-			list = append(list, clientEntry(clientview.Listener(v.Request, &c.Client, true, v.Nodes.LocalMember())))
-		}
+		list = append(list, clientEntry(clientview.Listener(v.Request, &c.Client, true, c.Node)))
 	}
-	others, _ := v.Naming.Queries.Select(naming.ClientFilter{Text: text, Unconnected: true}, 0, most)
+	others, _ := visible.RegistryClients(naming.ClientFilter{Text: text, Unconnected: true}, 0, maxEntries-len(list))
 	for _, c := range others {
-		if len(list) < maxEntries && readable(c.ID) {
-			list = append(list, clientEntry(clientview.Registered(v.Request, &c.Client)))
-		}
+		list = append(list, clientEntry(clientview.Registered(v.Request, &c.Client)))
 	}
 	return list
 }

@@ -67,7 +67,7 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 	for i := range items {
 		keys[i] = items[i].Key()
 	}
-	clients, _ := v.Nodes.SyncCounts(v.Ctx.UserContext(), keys)
+	clients := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), keys)
 	first, from := v.position(r)
 	left := textview.MaxDiffRows
 	for i := range items {

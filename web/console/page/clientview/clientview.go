@@ -23,7 +23,7 @@ import (
 // URL returns the URL of a client's page. In a cluster it includes the node, because the IDs of polling
 // clients are only unique per node.
 func URL(r *page.Request, id string, at clusterquery.Member) string {
-	if r.Nodes.Others == nil {
+	if !r.Ops.Nodes.Clustered() {
 		return page.ClientURL(id)
 	}
 	return page.PathClient + "?" + url.Values{"id": {id}, "node": {at.ID}}.Encode()
@@ -31,7 +31,7 @@ func URL(r *page.Request, id string, at clusterquery.Member) string {
 
 // NodeName returns the name of a node for a table row, "" on a standalone server.
 func NodeName(r *page.Request, m clusterquery.Member) string {
-	if r.Nodes.Others == nil {
+	if !r.Ops.Nodes.Clustered() {
 		return ""
 	}
 	return m.Name
@@ -76,8 +76,7 @@ func name(r *page.Request, id, app, address string) string {
 	if app = AppName(app); app != "" {
 		return app
 	}
-	s, _ := r.Naming.Queries.SummaryOf(id, r.Access().ReadableServices(""))
-	return cmp.Or(s.Service, address)
+	return cmp.Or(r.Ops.Clients.Visible(r.Caller()).ServiceName(id), address)
 }
 
 // trimPort returns an address without its port and without brackets.
@@ -94,7 +93,7 @@ func trimPort(remote string) string {
 
 // Delivery describes whether a listener has received the current content.
 func Delivery(r *page.Request, x *delivery.Listening) views.Delivery {
-	w, md5 := &r.Words.Clients, r.Secrets.MD5(x.Key, x.MD5)
+	w, md5 := &r.Words.Clients, x.MD5
 	s := views.Delivery{State: deliveryState(r, x), MD5: md5[:min(len(md5), 8)], FullMD5: md5,
 		Push: r.RecentMoment(x.PushedMs), Ack: r.RecentMoment(x.AckedMs)}
 	if x.Client.Transport == delivery.HTTP && x.State == delivery.InSync {

@@ -18,8 +18,9 @@ const maxLag = 1000
 
 // State is the state of a cluster as reported by its nodes.
 type State struct {
-	Answers []clusterquery.Answer[clusterquery.Node]
-	Here    *clusterquery.Node
+	Answers     []clusterquery.Answer[clusterquery.Node]
+	Differences []clusterquery.Difference
+	Here        *clusterquery.Node
 	// Leader is the current leader, nil if no responding node is the leader.
 	Leader *clusterquery.Node
 	// Voters contains the IDs of the voting members. Up is the number of voters that respond. Needed is the quorum.
@@ -28,13 +29,17 @@ type State struct {
 }
 
 // Query queries all nodes. It takes at most two seconds. A standalone server is a cluster of one node.
-func Query(r *page.Request) *State {
-	s := &State{Answers: r.Nodes.States(r.Ctx.UserContext())}
+func Query(r *page.Request) (*State, error) {
+	answers, differences, err := r.Ops.Nodes.States(r.Ctx.UserContext(), r.Caller())
+	if err != nil {
+		return nil, err
+	}
+	s := &State{Answers: answers, Differences: differences}
 	s.Here = &s.Answers[0].Value
-	if r.Nodes.Others == nil {
+	if !r.Ops.Nodes.Clustered() {
 		s.Answers[0].Name = s.Here.HTTPAddr
 		s.Voters, s.Up, s.Needed = []string{s.Here.ID}, 1, 1
-		return s
+		return s, nil
 	}
 	for i := range s.Answers {
 		if a := &s.Answers[i]; a.Err == nil && a.Value.Leader && (s.Leader == nil || a.Value.Term > s.Leader.Term) {
@@ -52,7 +57,7 @@ func Query(r *page.Request) *State {
 			}
 		}
 		s.Needed = 1
-		return s
+		return s, nil
 	}
 	for _, id := range s.Voters {
 		i := slices.IndexFunc(s.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == id })
@@ -67,13 +72,13 @@ func Query(r *page.Request) *State {
 	}
 	s.Needed = page.Majority(len(s.Voters))
 	s.Here = &s.Answers[0].Value
-	return s
+	return s, nil
 }
 
 // Health returns the health of the server, with all problems that need attention.
 func Health(r *page.Request, s *State) cluster.Health {
 	c := page.Condition{NotReady: s.Here.NotReady, Members: len(s.Voters), Up: s.Up, Quorum: s.Needed, Database: s.Here.Database}
-	c.Leaderless = r.Nodes.Others != nil && c.Database == "" && s.Leader == nil && s.Here.LeaderID == ""
+	c.Leaderless = r.Ops.Nodes.Clustered() && c.Database == "" && s.Leader == nil && s.Here.LeaderID == ""
 	for i := range s.Answers {
 		a := &s.Answers[i]
 		for _, problem := range Problems(r, s, a) {
@@ -87,7 +92,7 @@ func Health(r *page.Request, s *State) cluster.Health {
 func Problems(r *page.Request, s *State, a *clusterquery.Answer[clusterquery.Node]) (list []string) {
 	w, n := cluster.TextsIn(r.Words), &a.Value
 	add := func(text string, values ...any) { list = append(list, i18n.Fill(text, values...)) }
-	for _, d := range r.Nodes.Differences() {
+	for _, d := range s.Differences {
 		switch revision := r.Words.Number(int64(d.Revision)); {
 		case d.ID != a.ID:
 		case d.Sure:

@@ -1,4 +1,4 @@
-package nacos
+package ops
 
 import (
 	"context"
@@ -25,12 +25,12 @@ type fakeClients struct {
 	asked atomic.Int64
 }
 
-func (a *fakeClients) Connected() []Connected {
-	out := make([]Connected, a.n)
+func (a *fakeClients) Connected() []ConnectedClient {
+	out := make([]ConnectedClient, a.n)
 	for i := range out {
-		out[i] = Connected{Client: delivery.Client{ID: fmt.Sprint(i), IP: "10.1.2.3"}, SDK: true}
+		out[i] = ConnectedClient{Client: delivery.Client{ID: fmt.Sprint(i), IP: "10.1.2.3"}, SDK: true}
 	}
-	return append(out, Connected{Client: delivery.Client{ID: "elsewhere", IP: "10.1.2.4"}})
+	return append(out, ConnectedClient{Client: delivery.Client{ID: "elsewhere", IP: "10.1.2.4"}})
 }
 func (a *fakeClients) LimitClients(int, string, string)     {}
 func (a *fakeClients) Redirect(string, string, string) bool { return false }
@@ -46,7 +46,7 @@ func (a *fakeClients) QueryCache(ctx context.Context, id string, _ config.Key) (
 	return nil, fault.New(fault.Unavailable, "silence")
 }
 
-func TestClientMetricsBoundsTimeAndMemory(t *testing.T) {
+func TestCachesBoundsTimeAndMemory(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		says  func(id string) string
@@ -69,10 +69,10 @@ func TestClientMetricsBoundsTimeAndMemory(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				began := clock.System{}.Now()
-				d := Deps{Clients: &fakeClients{n: 5000, says: tc.says}, Log: slog.New(slog.DiscardHandler)}
-				got := d.ClientMetrics(t.Context(), "10.1.2.3", config.Key{Namespace: "public", Group: "g", DataID: "a"})
-				if took := clock.Since(clock.System{}, began); took > tc.most || !tc.check(got) {
-					t.Errorf("%d answers after %s", len(got), took)
+				o := New(Deps{Connections: &fakeClients{n: 5000, says: tc.says}, Log: slog.New(slog.DiscardHandler)})
+				got, err := o.Clients.Caches(t.Context(), o.System(), "10.1.2.3", config.Key{Namespace: "public", Group: "g", DataID: "a"})
+				if took := clock.Since(clock.System{}, began); err != nil || took > tc.most || !tc.check(got) {
+					t.Errorf("%d answers after %s: %v", len(got), took, err)
 				}
 			})
 		})

@@ -1,0 +1,167 @@
+package ops
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+)
+
+// AllListeners is the size of a page with all listeners of a configuration.
+const AllListeners = 1<<31 - 1
+
+// Listeners returns a page of the listeners of k on all nodes. It needs the permission to view k.
+func (o Clients) Listeners(ctx context.Context, c Caller, k config.Key, f delivery.ListenerFilter, page, size int) (clusterquery.Listeners, error) {
+	if r := auth.OfConfig(k); !c.May(auth.View, r) {
+		return clusterquery.Listeners{}, c.allow(auth.Read, r)
+	}
+	x := o.d.Nodes.Listeners(ctx, k, f, page, size)
+	x.Listeners.Rows = nil // x.Rows has copies
+	for i := range x.Rows {
+		o.hideMD5s(c, &x.Rows[i].Listening)
+	}
+	return x, nil
+}
+
+// hideMD5s replaces the MD5s of a listener with checksums unless the caller may read secrets. The MD5 of a version
+// that isn't current becomes "", because its revision is unknown.
+func (o Clients) hideMD5s(c Caller, l *delivery.Listening) {
+	if c.reads(l.Key) {
+		return
+	}
+	it := o.d.Configs.Item(l.Key)
+	hide := func(md5 string) string {
+		if g := it.Gray(l.Gray); g != nil && g.MD5 == md5 {
+			return checksum(l.Key, g.Name, g.Revision)
+		}
+		if it != nil && it.Formal != nil && it.Formal.MD5 == md5 {
+			return checksum(l.Key, "", it.Formal.Revision)
+		}
+		return ""
+	}
+	l.MD5, l.WantMD5 = hide(l.MD5), hide(l.WantMD5)
+}
+
+// seesDelivery reports whether the caller may know whom a change of k reaches.
+func (c Caller) seesDelivery(k config.Key) bool {
+	return c.May(auth.View, auth.OfConfig(k)) || c.May(auth.Write, auth.OfConfig(k))
+}
+
+// Affected returns all listeners of k, or none if the caller may neither view nor change k.
+func (o Clients) Affected(ctx context.Context, c Caller, k config.Key) []delivery.Listening {
+	if !c.seesDelivery(k) {
+		return nil
+	}
+	rows := o.d.Nodes.OfConfig(ctx, k)
+	for i := range rows {
+		o.hideMD5s(c, &rows[i])
+	}
+	return rows
+}
+
+// SyncCounts counts the listeners of each key. The counts are 0 for keys that the caller may neither view nor change.
+func (o Clients) SyncCounts(ctx context.Context, c Caller, keys []config.Key) []delivery.SyncCounts {
+	counts, _ := o.d.Nodes.SyncCounts(ctx, keys)
+	for i, k := range keys {
+		if !c.seesDelivery(k) {
+			counts[i] = delivery.SyncCounts{}
+		}
+	}
+	return counts
+}
+
+// WaitSync waits until all listeners of k have a revision. It counts none if the caller may neither view nor change k.
+func (o Clients) WaitSync(ctx context.Context, c Caller, k config.Key, revision uint64, wait time.Duration) clusterquery.Sync {
+	if !c.seesDelivery(k) {
+		return clusterquery.Sync{}
+	}
+	return o.d.Nodes.WaitSync(ctx, k, revision, wait)
+}
+
+// Listened is like clusterquery.Nodes.Listened for the configurations that the caller may view.
+func (o Clients) Listened(ctx context.Context, c Caller, behindOnly bool) (func(config.Key) bool, []clusterquery.MissingNode) {
+	has, missing := o.d.Nodes.Listened(ctx, behindOnly)
+	keep := c.configs(auth.View, "")
+	return func(k config.Key) bool { return has(k) && (keep == nil || keep(k)) }, missing
+}
+
+// Renotify notifies the listeners of k that are out of date, or only the one with this ID, and returns their number.
+// It needs the permission to change k.
+func (o Clients) Renotify(ctx context.Context, c Caller, k config.Key, id string) (int, error) {
+	if err := c.allow(auth.Write, auth.OfConfig(k)); err != nil {
+		return 0, err
+	}
+	return o.d.Nodes.Renotify(ctx, k, id), nil
+}
+
+// AtAddress returns the subscriptions of the clients at an IP address to configurations that the caller may view.
+func (o Clients) AtAddress(ctx context.Context, c Caller, ip string) (list []delivery.Listening, _ error) {
+	if _, err := o.Browse(c); err != nil {
+		return nil, err
+	}
+	keep := c.configs(auth.View, "")
+	for _, l := range o.d.Nodes.SubscriptionsByIP(ctx, ip) {
+		if keep == nil || keep(l.Key) {
+			o.hideMD5s(c, &l)
+			list = append(list, l)
+		}
+	}
+	return list, nil
+}
+
+// VisibleClients has the clients that use a configuration or service that a caller may view; see clusterquery.View.
+type VisibleClients struct {
+	clientLists
+	o      Clients
+	c      Caller
+	access auth.Access
+}
+
+// clientLists has the methods of clusterquery.View that return no MD5s.
+type clientLists interface {
+	Clients(ctx context.Context, f delivery.ClientFilter, page, size int) ([]clusterquery.Client, int, []clusterquery.MissingNode)
+	ServicesOf(ctx context.Context, id string) (naming.ClientState, bool)
+	RegistryClients(f naming.ClientFilter, from, most int) ([]naming.ClientSummary, int)
+	AllRegistryClients(f naming.ClientFilter) iter.Seq[naming.ClientSummary]
+}
+
+// Visible returns the clients that the caller may see, which may be none.
+func (o Clients) Visible(c Caller) VisibleClients {
+	access, ok := c.access(auth.View)
+	if !ok {
+		access = o.d.Users.AccessOf(nil)
+	}
+	access = access.Masked()
+	return VisibleClients{o.d.Nodes.For(access), o, c, access}
+}
+
+// Browse is like Visible, but refuses callers who may view no configuration.
+func (o Clients) Browse(c Caller) (VisibleClients, error) {
+	if all := auth.All(auth.Configs); !c.MaySome(auth.View, all) {
+		return VisibleClients{}, c.allow(auth.Read, all)
+	}
+	return o.Visible(c), nil
+}
+
+// Client returns a client with its subscriptions; see clusterquery.Nodes.Client.
+func (v VisibleClients) Client(ctx context.Context, node, id string) (_ clusterquery.ClientDetails, found bool, missing []clusterquery.MissingNode) {
+	x, found, missing := v.o.d.Nodes.For(v.access).Client(ctx, node, id)
+	if !found {
+		return clusterquery.ClientDetails{}, false, missing
+	}
+	for i := range x.Keys {
+		v.o.hideMD5s(v.c, &x.Keys[i])
+	}
+	return x, true, missing
+}
+
+// ServiceName returns the name of the first visible service that a client registers, "" for none.
+func (v VisibleClients) ServiceName(id string) string {
+	s, _ := v.o.d.Naming.Queries.SummaryOf(id, v.access.ReadableServices(""))
+	return s.Service
+}

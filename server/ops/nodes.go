@@ -1,0 +1,212 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
+)
+
+// Membership changes the cluster. A member is given by its ID, a prefix of it, or its address.
+type Membership interface {
+	// Remove returns a Conflict fault if the remaining members would have no quorum, unless force is set.
+	Remove(ctx context.Context, member string, force bool) error
+	// Transfer makes a member the leader; "" selects any suitable member.
+	Transfer(ctx context.Context, member string) error
+}
+
+// ErrStandalone is the error of operations that need a cluster.
+var ErrStandalone = fault.New(fault.Conflict, "this is a standalone server without other members")
+
+// Clustered reports whether the server runs in cluster mode.
+func (o Nodes) Clustered() bool { return o.d.Nodes != nil && o.d.Nodes.Others != nil }
+
+// SingleNode reports whether there are no other nodes.
+func (o Nodes) SingleNode() bool { return o.d.Nodes.SingleNode() }
+
+// LocalMember returns this node.
+func (o Nodes) LocalMember() clusterquery.Member { return o.d.Nodes.LocalMember() }
+
+// WithNames replaces the IDs of members in a text with their names.
+func (o Nodes) WithNames(text string) string {
+	if o.Clustered() {
+		for _, m := range append(o.d.Nodes.Others(), o.d.Nodes.Self()) {
+			text = strings.ReplaceAll(text, m.ID, cmp.Or(m.Name, m.ID))
+		}
+	}
+	return text
+}
+
+// Readiness returns the parts of this node's state that tell whether the cluster accepts writes.
+func (o Nodes) Readiness() clusterquery.Node {
+	n := o.d.Nodes.LocalNode()
+	return clusterquery.Node{Database: n.Database, LeaderID: n.LeaderID, Voters: n.Voters, Reaches: n.Reaches}
+}
+
+// ViewsAll reports whether the caller may view all configurations and services.
+func (c Caller) ViewsAll() bool {
+	return c.May(auth.View, auth.All(auth.Configs)) && c.May(auth.View, auth.All(auth.Services))
+}
+
+// States returns the states of all nodes, and the nodes whose configurations differ. Callers who may view only some
+// things get no addresses and counts, and callers without any permission get nothing.
+func (o Nodes) States(ctx context.Context, c Caller) ([]clusterquery.Answer[clusterquery.Node], []clusterquery.Difference, error) {
+	if !c.MaySome(auth.View, auth.Resource{}) && !c.MaySome(auth.Write, auth.Resource{}) {
+		return nil, nil, c.allow(auth.Read, auth.Resource{})
+	}
+	states, differences := o.d.Nodes.States(ctx), o.d.Nodes.Differences()
+	if !c.May(auth.Read, auth.All(auth.Configs)) {
+		hideSums(states)
+	}
+	if !c.ViewsAll() {
+		for i := range states {
+			n := &states[i].Value
+			states[i].Name, n.HTTPAddr, n.GRPCAddr, n.Configs, n.Clients = "", "", "", 0, delivery.Summary{}
+		}
+		for i := range differences {
+			differences[i].Name = ""
+		}
+	}
+	return states, differences, nil
+}
+
+// hideSums replaces the checksums of all contents, which can confirm a guess of a secret, with numbers that only tell
+// which nodes agree at a revision.
+func hideSums(states []clusterquery.Answer[clusterquery.Node]) {
+	first := map[[2]uint64]int{} // the first node with this revision and sum
+	for i := range states {
+		hide := func(s *config.Sum) {
+			k := [2]uint64{s.Revision, s.Sum}
+			first[k] = cmp.Or(first[k], i+1)
+			s.Sum, _ = strconv.ParseUint(checksum(config.Key{}, strconv.Itoa(first[k]), s.Revision)[:16], 16, 64) // hex digits
+		}
+		sums := &states[i].Value.Sums
+		hide(&sums.Now)
+		for j := range sums.Marks {
+			hide(&sums.Marks[j])
+		}
+	}
+}
+
+// Inspector has the figures of the whole server.
+type Inspector struct {
+	nodeFigures
+	d *Deps
+}
+
+// nodeFigures are methods of clusterquery.Nodes.
+type nodeFigures interface {
+	Loads(ctx context.Context) []clusterquery.Answer[clusterquery.Load]
+	Series(ctx context.Context, node, span string, names []string) (series.Table, error)
+	Summary(ctx context.Context) (clusterquery.Summary, []clusterquery.MissingNode)
+	LongBehind(ctx context.Context, ms int64) int
+}
+
+// Inspect needs the permission to view all configurations and services. A refusal isn't audited, so that pages can
+// leave the figures out.
+func (o Nodes) Inspect(c Caller) (Inspector, error) {
+	for _, all := range []auth.Resource{auth.All(auth.Configs), auth.All(auth.Services)} {
+		if !c.May(auth.View, all) {
+			return Inspector{}, c.denial(auth.Read, all)
+		}
+	}
+	return Inspector{o.d.Nodes, o.d}, nil
+}
+
+// Connected returns the gRPC clients of this node.
+func (i Inspector) Connected() []ConnectedClient { return i.d.Connections.Connected() }
+
+// LatestClient returns the client that connected to this node last.
+func (i Inspector) LatestClient() (delivery.Client, bool) { return i.d.Delivery.LatestClient() }
+
+// Operator changes how the nodes run, and records each action in the audit log.
+type Operator struct{ c Caller }
+
+// Operate needs an administrator, unless authentication is off.
+func (o Nodes) Operate(c Caller) (Operator, error) {
+	if err := c.allowOperator(); err != nil {
+		return Operator{}, err
+	}
+	return Operator{c}, nil
+}
+
+// record audits an action unless its input was invalid, and returns err.
+func (o Operator) record(r journal.AuditRecord, err error) error {
+	if err == nil || fault.KindOf(err) != fault.Invalid {
+		o.c.audit(r, err)
+	}
+	return err
+}
+
+// SetLogLevel sets the minimum log level of this node: debug, info, warn or error.
+func (o Operator) SetLogLevel(level string) error {
+	return o.record(journal.AuditRecord{Action: "server.log", Name: level}, o.c.d.SetLogLevel(level))
+}
+
+// Transfer implements Membership.
+func (o Operator) Transfer(ctx context.Context, member string) error {
+	if o.c.d.Members == nil {
+		return ErrStandalone
+	}
+	return o.record(journal.AuditRecord{Action: "server.lead", Name: o.c.d.Nodes.NameOf(member)}, o.c.d.Members.Transfer(ctx, member))
+}
+
+// Remove implements Membership.
+func (o Operator) Remove(ctx context.Context, member string, force bool) error {
+	if o.c.d.Members == nil {
+		return ErrStandalone
+	}
+	return o.record(journal.AuditRecord{Action: "server.remove", Name: o.c.d.Nodes.NameOf(member)}, o.c.d.Members.Remove(ctx, member, force))
+}
+
+// Balance moves clients away from nodes that exceed the mean by more than a share, such as 0.1.
+func (o Operator) Balance(ctx context.Context, share float64) error {
+	_, err := o.c.d.Nodes.Balance(ctx, share)
+	return o.record(journal.AuditRecord{Action: "server.clients"}, err)
+}
+
+// LimitClients is ClientConnections.LimitClients.
+func (o Operator) LimitClients(keep int, ip, port string) {
+	o.c.d.Connections.LimitClients(keep, ip, port)
+	o.c.audit(journal.AuditRecord{Action: "server.clients"}, nil)
+}
+
+// Redirect is ClientConnections.Redirect.
+func (o Operator) Redirect(id, ip, port string) {
+	o.c.d.Connections.Redirect(id, ip, port)
+	o.c.audit(journal.AuditRecord{Action: "server.clients", Name: id}, nil)
+}
+
+// Reports returns the support reports of all nodes to an administrator, and records that in the audit log.
+func (o Nodes) Reports(ctx context.Context, c Caller) ([]clusterquery.Answer[[]clusterquery.File], error) {
+	if err := c.allowAdmin(); err != nil {
+		return nil, err
+	}
+	c.audit(journal.AuditRecord{Action: "server.support"}, nil)
+	return o.d.Nodes.Reports(ctx), nil
+}
+
+// Audit returns a page of the audit logs of all nodes to an administrator; see clusterquery.Nodes.Audit.
+func (o Nodes) Audit(ctx context.Context, c Caller, f audit.Filter, from string, limit int) (clusterquery.AuditPage, error) {
+	if err := c.allowAdmin(); err != nil {
+		return clusterquery.AuditPage{}, err
+	}
+	return o.d.Nodes.Audit(ctx, f, from, limit)
+}
+
+// AuditChecks verifies the audit logs of all nodes for an administrator.
+func (o Nodes) AuditChecks(ctx context.Context, c Caller) ([]clusterquery.Answer[audit.Checked], error) {
+	if err := c.allowAdmin(); err != nil {
+		return nil, err
+	}
+	return o.d.Nodes.AuditChecks(ctx), nil
+}
