@@ -41,12 +41,12 @@ import (
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/send"
 	"github.com/nacre-server/nacre/server/domain/probe"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/edge/dns"
 	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/activity"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/storage/consensus"
@@ -140,7 +140,7 @@ type Server struct {
 	encryption  *encryption
 	locks       *lock.Service
 	rules       *schema.Service
-	requests    *approval.Service
+	requests    *review.Service
 	metrics     *metrics.Registry
 	series      *series.Series
 	web         *web.Server
@@ -363,11 +363,11 @@ func (s *Server) Run(ctx context.Context) error {
 	run.Go(func() error { return s.whileLeading(runCtx, s.sender.Run) })
 	run.Go(func() error {
 		return s.whileLeading(runCtx, func(ctx context.Context) error {
-			return s.requests.Run(ctx, func(err error) { s.opts.Log.Warn("publishing a request failed, retrying", "error", err) })
+			return s.ops.Requests.Run(ctx, s.ops.System(), func(err error) { s.opts.Log.Warn("publishing a request failed, retrying", "error", err) })
 		})
 	})
 	run.Go(func() error {
-		return s.whileLeading(runCtx, func(ctx context.Context) error { return s.requests.Service.Run(ctx, s.logUpkeep("requests")) })
+		return s.whileLeading(runCtx, func(ctx context.Context) error { return s.requests.Run(ctx, s.logUpkeep("requests")) })
 	})
 	run.Go(func() error { return s.bootstrapMySQLAdmin(runCtx, serving) })
 	run.Go(func() error { return s.events.RunReadiness(runCtx, s.Ready, serving) })

@@ -28,7 +28,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
 	"github.com/nacre-server/nacre/server/domain/schema"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -161,11 +160,8 @@ func (s *Server) buildDomains() *domainStates {
 	}
 	var notifications *notify.State
 	s.notify, notifications = notify.New(s.opts.Clock)
-	reviews, requests := review.New(s.opts.Clock, review.Options{Keys: m.keyring, OnEvent: s.events.RequestChanged})
-	s.requests = approval.New(approval.Config{
-		Validate: func(ctx context.Context, r *config.PublishRequest) error { return s.ops.Configs.EnforceRules(ctx, r) },
-		Configs:  s.configs, Requests: reviews, Users: s.users, Clock: s.opts.Clock, Strong: func(ctx context.Context) error { return s.fresh.Strong(ctx) },
-	})
+	var requests *review.State
+	s.requests, requests = review.New(s.opts.Clock, review.Options{Keys: m.keyring, OnEvent: s.events.RequestChanged})
 	m.Domains = storage.InOrder(roots, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests)
 	s.state = m.Domains
 	return m

@@ -84,7 +84,7 @@ func (s *Server) buildServers() (err error) {
 	}
 	pages := page.Deps{
 		SSO:     provider,
-		Configs: s.configs, Namespaces: s.namespaces, Naming: s.naming, Locks: s.locks, Rules: s.rules, Requests: s.requests, Auth: s.users, Drafts: s.drafts, Delivery: s.ledger, Feed: s.feed, Search: s.search, Ops: s.ops, Archives: archives, Encryption: s.encryption,
+		Configs: s.configs, Namespaces: s.namespaces, Naming: s.naming, Locks: s.locks, Rules: s.rules, Requests: s.ops.Requests, Auth: s.users, Drafts: s.drafts, Delivery: s.ledger, Feed: s.feed, Search: s.search, Ops: s.ops, Archives: archives, Encryption: s.encryption,
 		Notify: s.notify, Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Started: s.started, Version: version.String(),
 		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Nodes: s.nodes, Note: s.recordAction,
 	}
@@ -112,7 +112,7 @@ func (s *Server) buildServers() (err error) {
 	v2.Register(app, v2.Deps{Deps: s.deps("v2")})
 	v3.Register(app, v3.Deps{Deps: s.deps("v3")})
 	nacreDeps := nacre.Deps{Deps: own, Notify: s.notify, Version: version.String(), Node: nodeStatus{s}.apiNode, Draining: s.web.Draining(),
-		Search: s.search, Archives: archives, Locks: s.locks, Encryption: s.encryption, Rules: s.rules, Requests: s.requests}
+		Search: s.search, Archives: archives, Locks: s.locks, Encryption: s.encryption, Rules: s.rules, Requests: s.ops.Requests}
 	if s.cluster != nil {
 		nacreDeps.Members = clusterOperator{s}
 	}

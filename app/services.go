@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
@@ -38,7 +38,7 @@ func (s *Server) Drafts() *draft.Service { return s.drafts }
 func (s *Server) Locks() *lock.Service { return s.locks }
 
 // Requests returns the requests for approval, for tests.
-func (s *Server) Requests() *approval.Service { return s.requests }
+func (s *Server) Requests() *review.Service { return s.requests }
 
 // Routes returns the method and path of every route, for tests.
 func (s *Server) Routes() []string {

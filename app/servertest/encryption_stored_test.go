@@ -22,7 +22,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
@@ -52,12 +52,7 @@ func storeSecrets(t *testing.T, s *Server) storedSecrets {
 	t.Helper()
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	k := config.Key{Namespace: "public", Group: "g", DataID: "proposed.yaml"}
-	r, err := s.Requests().Ask(ctx, config.Actor{User: "alice"}, &approval.Draft{
-		Namespace: "public", Items: []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte("proposed: " + marked)}}},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := s.Propose(t, by.User, ops.NewRequest{Changes: changeTo(k, "proposed: "+marked)})
 	secret := auth.NewFactorSecret()
 	if _, err := s.Users().Logins.EnableTwoFactor(ctx, by, loginPassword, secret, codeOf(t, secret, time.Now())); err != nil {
 		t.Fatal(err)
@@ -72,8 +67,7 @@ func storeSecrets(t *testing.T, s *Server) storedSecrets {
 // checkSecrets checks that the secrets from storeSecrets are still usable.
 func checkSecrets(t *testing.T, s *Server, x storedSecrets) {
 	t.Helper()
-	r := s.Requests().Get(x.request)
-	if items, err := s.Requests().Items(t.Context(), r); err != nil || len(items) != 1 || string(items[0].Publish.Content) != "proposed: "+marked {
+	if items, err := s.Ops().Requests.Proposals(t.Context(), s.Ops().System(), x.request, 0, true); err != nil || len(items) != 1 || string(items[0].New) != "proposed: "+marked {
 		t.Errorf("the request has %+v, %v", items, err)
 	}
 	_, err := s.Users().Logins.WithPassword(t.Context(), "nacos", loginPassword, "127.0.0.1", "test")

@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // access contains the credentials that seedAccess created.
@@ -45,30 +45,16 @@ func seedAccess(t *testing.T, s *Server) (a access) {
 	if err := s.Requests().SetProduction(ctx, review.Actor{User: "nacos"}, "public", true); err != nil {
 		t.Fatal(err)
 	}
-	r, err := openRequest(t, s)
-	if err != nil {
+	if err := actOn(t, s, "nacos", openRequest(t, s).ID, ops.ActPublish); err != nil {
 		t.Fatal(err)
-	}
-	for _, act := range []func() error{
-		func() error {
-			_, err := s.Requests().Review(ctx, review.Actor{User: "nacos"}, r.ID, true, "")
-			return err
-		},
-		func() error { _, err := s.Requests().Publish(ctx, review.Actor{User: "nacos"}, r.ID); return err },
-	} {
-		if err := act(); err != nil {
-			t.Fatal(err)
-		}
 	}
 	return a
 }
 
 // openRequest opens an approval request for one configuration change.
-func openRequest(t *testing.T, s *Server) (*review.Request, error) {
+func openRequest(t *testing.T, s *Server) *review.Request {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "requested"}
-	return s.Requests().Ask(t.Context(), config.Actor{User: "alice"}, &approval.Draft{
-		Namespace: "public", Items: []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte(time.Now().String())}}},
-	})
+	return s.Propose(t, "nacos", ops.NewRequest{Direct: true, PublishMs: time.Now().Add(time.Hour).UnixMilli(), Changes: changeTo(k, time.Now().String())})
 }
 
 // TestRestoreMovesCredentialsAndPolicies restores credentials, notification targets and approval policies on
@@ -105,8 +91,8 @@ func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	if !to.Requests().Requires("prod") || to.Requests().Requires("public") {
 		t.Errorf("approvals are required in %q", to.Requests().Policies())
 	}
-	if r, err := openRequest(t, to); err != nil || r.ID != 2 {
-		t.Errorf("the next request is %+v, %v; the history refers to request 1", r, err)
+	if r := openRequest(t, to); r.ID != 2 {
+		t.Errorf("the next request has the number %d", r.ID)
 	}
 
 	// Restore detects a changed target secret, even though the archive stores it encrypted.

@@ -25,8 +25,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
@@ -226,8 +226,22 @@ func (s *Server) Notify() *notify.Service { return s.srv.Notify() }
 // Drafts returns the server's draft service, for tests that bypass the APIs.
 func (s *Server) Drafts() *draft.Service { return s.srv.Drafts() }
 
+// Ops returns the operations.
+func (s *Server) Ops() *ops.Ops { return s.srv.Ops() }
+
+// Propose opens a request as a user, in the namespace of its changes.
+func (s *Server) Propose(t testing.TB, user string, n ops.NewRequest) *review.Request {
+	t.Helper()
+	n.Namespace = n.Changes[0].Key.Namespace
+	r, err := s.Ops().Requests.Open(t.Context(), s.Ops().CallerOf(s.Users().User(user), ops.Origin{}), n)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
 // Requests returns the requests for approval.
-func (s *Server) Requests() *approval.Service { return s.srv.Requests() }
+func (s *Server) Requests() *review.Service { return s.srv.Requests() }
 
 // Locks returns the server's lock service, for tests that bypass the APIs.
 func (s *Server) Locks() *lock.Service { return s.srv.Locks() }

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // Change is a wanted change of a configuration or, if Gray is set, of a canary. Content is what the caller typed, and
@@ -30,6 +31,8 @@ type Change struct {
 	KeepAttributes bool
 	// Unhide says that the caller chose the tags on purpose. Otherwise the tag secret stays.
 	Unhide bool
+	// Replaces names a canary that Write stops after publishing this one, which takes over its approval.
+	Replaces string
 
 	warning string // for the caller, if the change is made
 
@@ -37,6 +40,10 @@ type Change struct {
 	oldSchema *string // the attribute schema, if it changes while a rule uses it
 	// restores means that the change comes from a backup: its content is literal, and no rule or approval applies.
 	restores bool
+	known    []byte // the content as the caller knows it
+	// single means that the change gets a command of its own, which can consume `approval`.
+	single, promotes bool
+	approval         *review.Request
 }
 
 // Removal returns the change that deletes a canary or, for "", a configuration.
@@ -121,13 +128,13 @@ func (o Configs) vet(ctx context.Context, c Caller, ch *Change, approved bool) e
 	if approved {
 		return nil
 	}
-	return o.checkApproval(c, ch)
+	return o.checkApproval(ctx, c, ch)
 }
 
 // admit completes and vets a single change, and records a missing permission in the audit log.
 func (o Configs) admit(ctx context.Context, c Caller, ch *Change, approved bool) error {
-	_, err := o.complete(ctx, c, ch)
-	if err == nil {
+	known, err := o.complete(ctx, c, ch)
+	if ch.known = known; err == nil {
 		err = o.vet(ctx, c, ch, approved)
 	}
 	if err != nil {
@@ -178,6 +185,8 @@ type Result struct {
 	// MD5 is a checksum instead if the caller may not read secrets. It is "" after a removal.
 	MD5     string
 	Existed bool
+	// Unapproved means that the change skipped an approval; see SkipWarning.
+	Unapproved bool
 	// NotRestored lists the canaries that Undelete left out.
 	NotRestored []config.NotRestored
 }
@@ -194,8 +203,8 @@ func (o Configs) done(c Caller, ch *Change, out config.Outcome) Result {
 			r.MD5 = c.md5Of(now)
 		}
 	}
-	if ch.Note.Emergency {
-		c.warn("published without the approval that namespace %s requires", ch.Key.Namespace)
+	if r.Unapproved = ch.Note.Emergency; r.Unapproved {
+		c.warn("%s", SkipWarning(ch.Key.Namespace))
 	}
 	if ch.warning != "" {
 		c.warn("%s %s", ch.Key.DataID, ch.warning)
@@ -206,6 +215,7 @@ func (o Configs) done(c Caller, ch *Change, out config.Outcome) Result {
 // Write makes one change. It blocks until the change is durable and readable on this node. A failed condition is a
 // Conflict fault with config.CodeCAS. Removing what doesn't exist is no error; see Result.Existed.
 func (o Configs) Write(ctx context.Context, c Caller, ch Change) (Result, error) {
+	ch.single = true
 	err := o.admit(ctx, c, &ch, false)
 	if err != nil {
 		return Result{}, err
@@ -219,6 +229,11 @@ func (o Configs) Write(ctx context.Context, c Caller, ch Change) (Result, error)
 		}
 	case ch.Remove:
 		out, err = o.d.Configs.Remove(ctx, c.actor(), ch.Key, ch.gray(), ch.Note)
+	case ch.Gray != nil:
+		if ch.IfAbsent {
+			ch.CASMD5 = config.AbsentMD5
+		}
+		out, err = o.writeCanary(ctx, c, ch)
 	case ch.IfAbsent:
 		ch.CASMD5 = config.AbsentMD5
 		if out, err = o.d.Configs.Publish(ctx, c.actor(), ch.PublishRequest); fault.CodeOf(err) == config.CodeCAS {
@@ -248,24 +263,29 @@ func (o Configs) Promote(ctx context.Context, c Caller, k config.Key, gray strin
 	if g == nil {
 		return Result{}, fault.New(fault.NotFound, "%s has no canary %s", k, gray)
 	}
-	if ifRevision == 0 { // promote only what was checked here
-		if ifRevision = g.Revision; it.Formal != nil {
-			ifRevision = max(g.Revision, it.Formal.Revision)
-		}
+	checked := g.Revision
+	if it.Formal != nil {
+		checked = max(checked, it.Formal.Revision)
 	}
+	ifRevision = min(cmp.Or(ifRevision, checked), checked) // promote only what was checked here
 	note.Request, note.Emergency = 0, false
 	ch := Change{PublishRequest: config.PublishRequest{Key: k, Content: g.Content, Keep: config.AllFields, Note: note, Gray: &config.GrayTarget{Name: gray}}}
+	ch.known, ch.single, ch.promotes = g.Content, true, true
 	if g.Opaque() {
 		ch.Give(config.FieldDataKey, g.EncryptedDataKey)
 	}
 	if err := o.checkLoneCanary(ctx, c, k); err != nil {
 		return Result{}, err
 	}
-	if err := cmp.Or(o.enforceRules(ctx, c, &ch.PublishRequest), o.checkApproval(c, &ch)); err != nil {
+	if err := cmp.Or(o.enforceRules(ctx, c, &ch.PublishRequest), o.checkApproval(ctx, c, &ch)); err != nil {
 		o.d.Configs.CountRefusal()
 		return Result{}, err
 	}
-	out, err := o.d.Configs.PromoteGray(ctx, c.actor(), k, gray, ifRevision, ch.Note)
+	var out config.Outcome
+	err := Requests(o).consume(ctx, c, ch.approval, review.Action{Canary: gray}, func(ctx context.Context) (err error) {
+		out, err = o.d.Configs.PromoteGray(ctx, c.actor(), k, gray, ifRevision, ch.approved().Note)
+		return err
+	})
 	if ch.Gray = nil; err != nil {
 		return Result{}, err
 	}

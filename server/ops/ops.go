@@ -18,8 +18,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/schema"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -41,7 +41,7 @@ type Deps struct {
 	Rules      *schema.Service
 	Namespaces *namespace.Service
 
-	Requests *approval.Service
+	Requests *review.Service
 
 	Naming *naming.Registry
 	Locks  *lock.Service

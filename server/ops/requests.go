@@ -1,46 +1,18 @@
 package ops
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/ops/approval"
 )
-
-// Requires reports whether changes in a namespace require an approval.
-func (o Requests) Requires(namespace string) bool {
-	return o.d.Requests != nil && o.d.Requests.Requires(namespace)
-}
-
-// checkApproval refuses a change that lacks the approval that its namespace requires, unless the caller may skip it. It
-// then marks the change as an emergency.
-func (o Configs) checkApproval(c Caller, ch *Change) error {
-	k := ch.Key
-	if !Requests(o).Requires(k.Namespace) {
-		return nil
-	}
-	if ch.Gray != nil && (ch.Remove && o.formal(k) != nil || !ch.Remove && o.d.Requests.WasApproved(k, config.MD5(ch.Content))) {
-		return nil
-	}
-	if !c.May(auth.Emergency, auth.OfConfig(k)) {
-		return fault.New(fault.Denied, "changes in namespace %s require an approval: request one in the console, "+
-			"with POST /nacre/v1/requests or with nacre apply --request; only users with the permission e can publish without it", k.Namespace).
-			WithCode(approval.CodeRequired)
-	}
-	reason := cmp.Or(strings.TrimSpace(ch.Note.Comment), strings.TrimSpace(c.from.Reason))
-	if reason == "" && c.from.Via == journal.ByConsole {
-		return fault.New(fault.Invalid, "changes in namespace %s require an approval; to publish without it, enter the reason", k.Namespace).
-			WithCode(approval.CodeReason)
-	}
-	ch.Note.Emergency, ch.Note.Comment = true, reason
-	return nil
-}
 
 // NewRequest is a request to open.
 type NewRequest struct {
@@ -58,26 +30,132 @@ type NewRequest struct {
 
 // Open opens a request. Its changes pass the same checks as if they were made now, except for the approval.
 func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Request, error) {
-	d := &approval.Draft{Namespace: n.Namespace, Title: n.Title, PublishMs: n.PublishMs, Direct: n.Direct}
-	for _, ch := range n.Changes {
-		if ch.Remove && ch.Gray != nil {
+	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
+		return nil, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
+	}
+	r := &review.Request{Namespace: n.Namespace, Title: n.Title, PublishMs: n.PublishMs, Direct: n.Direct}
+	items, seen := make([]storedItem, len(n.Changes)), make(map[config.Key]bool, len(n.Changes))
+	for i, ch := range n.Changes {
+		switch {
+		case ch.Remove && ch.Gray != nil:
 			return nil, fault.New(fault.Invalid, "stopping a canary needs no request")
-		}
-		if n.Direct {
+		case ch.Gray != nil && len(n.Changes) > 1:
+			return nil, fault.New(fault.Invalid, "%s: a canary can't be changed together with other changes", ch.Key)
+		case seen[ch.Key] || ch.Key.Namespace != n.Namespace:
+			return nil, fault.New(fault.Invalid, "%s occurs twice, or is in another namespace", ch.Key)
+		case n.Direct:
 			ch.Note.Comment = n.Title
 		}
+		seen[ch.Key] = true
 		if err := Configs(o).admit(ctx, c, &ch, !n.Direct); err != nil {
 			return nil, err
 		}
-		d.Items, d.Emergency = append(d.Items, ch.setItem()), d.Emergency || ch.Note.Emergency
+		if ch.Note.Emergency {
+			r.Emergency, r.Title = true, ch.Note.Comment
+		}
+		item, err := o.describe(c, &ch, &items[i])
+		if err != nil {
+			return nil, err
+		}
+		r.Items = append(r.Items, item)
 	}
-	if n.Reuse {
-		access, _ := c.access(auth.View)
-		d.Reuse = func(r *review.Request) bool { return approval.Allows(access, auth.View, r) == nil }
+	contents, err := encodeItems(items)
+	var opened *review.Request
+	if err == nil && n.Reuse {
+		opened, err = o.findSame(ctx, c, r, contents, slices.ContainsFunc(items, func(it storedItem) bool { return it.Typed != "" }))
 	}
-	by := journal.Actor{IP: c.from.IP}
-	if c.user != nil { // never a claimed name, under which authors could approve their own changes
-		by.User = c.user.Name
+	if err == nil && opened == nil {
+		opened, err = o.d.Requests.Open(ctx, c.reviewActor(), r, contents)
 	}
-	return o.d.Requests.Ask(ctx, by, d)
+	if err != nil {
+		return nil, err
+	}
+	c.warnOfSchedule(opened)
+	return c.shownRequest(opened), nil
+}
+
+func (c Caller) warnOfSchedule(r *review.Request) {
+	if r.Emergency {
+		c.warn("scheduled without the approval that namespace %s requires", r.Namespace)
+	}
+	if t := c.user.Token; t != nil && t.Expired(r.PublishMs) {
+		c.warn("the API token %q expires before the scheduled time, and the request ends with it", t.Name)
+	}
+}
+
+// findSame returns an open request with the same changes and encoded contents as r, nil if there is none. Schedules
+// and guessed secrets match only the caller's own requests.
+func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, contents []byte, typed bool) (*review.Request, error) {
+	if err := o.d.Strong(ctx); err != nil || c.user == nil {
+		return nil, err
+	}
+	for _, other := range o.d.Requests.All() {
+		if other.Status.IsClosed() || other.Namespace != r.Namespace || other.Direct != r.Direct || r.PublishMs != 0 && other.PublishMs != r.PublishMs ||
+			!slices.Equal(other.Items, r.Items) || (typed || r.Direct) && other.Author != c.Name() || !c.mayAll(auth.View, other) || o.lapsed(other) != nil {
+			continue
+		}
+		switch stored, err := o.d.Requests.Contents(ctx, other.ID); {
+		case fault.KindOf(err) == fault.NotFound: // deleted meanwhile
+		case err != nil:
+			return nil, err
+		case bytes.Equal(stored, contents):
+			return other, nil
+		}
+	}
+	return nil, nil
+}
+
+// lacking returns the first configuration of a request on which the caller may not do an action, nil if there is none.
+func (c Caller) lacking(action string, r *review.Request) *auth.Resource {
+	if c.May(action, auth.Resource{Namespace: r.Namespace, Kind: auth.Configs}) {
+		return nil
+	}
+	for i := range r.Items {
+		if of := auth.OfConfig(r.Key(&r.Items[i])); !c.May(action, of) {
+			return &of
+		}
+	}
+	return nil
+}
+
+func (c Caller) mayAll(action string, r *review.Request) bool { return c.lacking(action, r) == nil }
+
+// shownRequest returns a request without what could confirm a guess of a secret that the caller may not read.
+func (c Caller) shownRequest(r *review.Request) *review.Request {
+	if r == nil || c.mayAll(auth.Read, r) {
+		return r
+	}
+	shown := *r
+	shown.Items = slices.Clone(r.Items)
+	for i := range shown.Items {
+		it := &shown.Items[i]
+		it.MD5 = c.shownMD5(r.Key(it), "\x00request", r.ID, it.MD5)
+	}
+	if r.Status == review.Failed && !strings.HasPrefix(r.Reason, noLongerValid) {
+		shown.Reason = "the server refused the changes; the details need the permission to read secrets"
+	}
+	return &shown
+}
+
+// Get returns a request. It returns a NotFound fault unless the caller may view all its configurations.
+func (o Requests) Get(c Caller, id uint64) (*review.Request, error) {
+	r, err := o.find(c, id)
+	return c.shownRequest(r), err
+}
+
+func (o Requests) find(c Caller, id uint64) (*review.Request, error) {
+	if r := o.d.Requests.Get(id); r != nil && c.mayAll(auth.View, r) {
+		return r, nil
+	}
+	return nil, fault.New(fault.NotFound, "request %d not found", id)
+}
+
+// List returns the requests that the caller may view, newest first: of a namespace or, for "", of all.
+func (o Requests) List(c Caller, namespace string, onlyOpen bool) (list []*review.Request) {
+	for _, r := range o.d.Requests.All() {
+		if r.Namespace == cmp.Or(namespace, r.Namespace) && !(onlyOpen && r.Status.IsClosed()) && c.mayAll(auth.View, r) {
+			list = append(list, c.shownRequest(r))
+		}
+	}
+	return list
 }

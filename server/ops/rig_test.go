@@ -16,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/schema"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
@@ -26,6 +25,11 @@ type rig struct {
 	*Ops
 	t   *testing.T
 	now *clock.Fixed
+
+	db      *sqlite.DB
+	journal journal.Journal
+	// restart replaces all state in memory with what the database has.
+	restart func()
 }
 
 func newRig(t *testing.T) *rig {
@@ -50,11 +54,18 @@ func newRig(t *testing.T) *rig {
 		return nil
 	}})
 	namespaces, namespaceState := namespace.New(r.now, namespace.Options{})
-	r.Ops = New(Deps{Auth: true, Users: users, Configs: configs, Rules: rules, Namespaces: namespaces, Clock: r.now, Log: slog.New(slog.DiscardHandler)})
-	r.d.Requests = approval.New(approval.Config{Configs: configs, Requests: requests, Users: users, Clock: r.now, Validate: r.Configs.EnforceRules})
+	r.Ops = New(Deps{Auth: true, Users: users, Configs: configs, Rules: rules, Namespaces: namespaces, Requests: requests, Clock: r.now, Log: slog.New(slog.DiscardHandler)})
 
-	j := journaltest.New(configState, userState, tokens, requestState, ruleState, namespaceState)
+	domains := journal.Domains{configState, userState, tokens, requestState, ruleState, namespaceState}
+	j := journaltest.New(domains...)
 	var index uint64
+	r.db, r.journal, r.restart = db, j, func() {
+		loaded := domains.Empty()
+		r.must(db.WaitFor(t.Context(), index))
+		_, err := db.Load(t.Context(), loaded.Load)
+		r.must(err)
+		domains.Replace(loaded)
+	}
 	j.OnApply(func(_ journal.Command, changes []journal.Change) {
 		index++
 		if err := db.Write(index, changes); err != nil {

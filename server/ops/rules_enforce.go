@@ -134,12 +134,6 @@ func (o Configs) enforceRules(ctx context.Context, c Caller, r *config.PublishRe
 	return Rules(o).refuse(ctx, c, content, Content{v}.Masked())
 }
 
-// EnforceRules is for requests that are published later than they were checked; see approval.Config.Validate. Its
-// fault may be shown to anybody.
-func (o Configs) EnforceRules(ctx context.Context, r *config.PublishRequest) error {
-	return o.enforceRules(ctx, Caller{}, r)
-}
-
 // edits reports whether the caller may view or change a configuration.
 func (c Caller) edits(k config.Key) bool {
 	return c.May(auth.View, auth.OfConfig(k)) || c.May(auth.Write, auth.OfConfig(k))

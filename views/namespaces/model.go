@@ -36,7 +36,7 @@ type Row struct {
 	// RequiresApproval reports whether configuration changes require approval. Approval is the form that toggles
 	// this setting. It is nil if the form is on another page or the user isn't an administrator.
 	RequiresApproval bool
-	Approval         *components.Confirm
+	Approval, Reason *components.Confirm
 	// DeleteBlocked explains why the namespace can't be deleted, "" if it can.
 	DeleteBlocked string
 }
@@ -61,6 +61,8 @@ type EditForm struct {
 	// Approval is the dialog that sets whether configuration changes require approval.
 	Approval       *components.Confirm
 	ApprovalManual components.Tab
+	// Reason is the dialog that sets whether scripts need a reason to skip the approval, nil for none.
+	Reason *components.Confirm
 	// ApprovalState describes whether configuration changes currently require approval.
 	ApprovalState string
 }

@@ -31,6 +31,8 @@ type Texts struct {
 	ApprovalIsOff                       string
 	ApprovalOnTitle, ApprovalOffTitle   string // name
 	ApprovalOnText, ApprovalOffText     string
+	ReasonOn, ReasonOnText              string
+	ReasonOff, ReasonOffText            string
 	ApprovalStarted, ApprovalEnded      string // name
 }
 
@@ -64,6 +66,8 @@ var english = Texts{
 	ApprovalOnTitle: "Require approval in %s?", ApprovalOffTitle: "Stop requiring approval in %s?",
 	ApprovalOnText:  "Another user must approve each change of a configuration, through the console and all APIs. Only users with the permission to publish without approval can bypass this.",
 	ApprovalOffText: "All users with write permission can change configurations directly again. Open requests stay open.",
+	ReasonOn:        "Require reason", ReasonOnText: "Scripts and SDKs must give a reason to publish without approval. Those that give none are refused.",
+	ReasonOff: "Stop requiring reason", ReasonOffText: "Scripts and SDKs with the permission can publish without approval and without a reason.",
 	ApprovalStarted: "Changes in %s now require approval.", ApprovalEnded: "Changes in %s no longer require approval.",
 }
 
@@ -92,5 +96,7 @@ var chinese = Texts{
 	ApprovalOnTitle: "在 %s 中开启审批？", ApprovalOffTitle: "在 %s 中关闭审批？",
 	ApprovalOnText:  "通过控制台和所有 API 修改配置都需要其他用户批准。只有具备“免审批发布”权限的用户可以绕过。",
 	ApprovalOffText: "所有具备写权限的用户可以再次直接修改配置。已提交的审批单保持不变。",
+	ReasonOn:        "要求填写原因", ReasonOnText: "脚本和 SDK 免审批发布时必须提供原因，否则将被拒绝。",
+	ReasonOff: "不再要求原因", ReasonOffText: "具备权限的脚本和 SDK 免审批发布时无需提供原因。",
 	ApprovalStarted: "%s 中的变更现在需要审批。", ApprovalEnded: "%s 中的变更不再需要审批。",
 }

@@ -40,6 +40,9 @@ type Request struct {
 	Publish components.Moment
 	Problem string
 	Items   []Item
+	// Secrets says that secrets are hidden, "" if none are. Reveal is nil unless the user may show them.
+	Secrets string
+	Reveal  *components.Reveal
 	// Clients describes the affected clients.
 	Clients  []Clients
 	Comments []components.Comment
@@ -60,6 +63,8 @@ type Item struct {
 	Icon, Change, Href, DataID, Group string
 	// Canary describes the clients of a canary, "" for none.
 	Canary string
+	// Note explains the diff, "" for none.
+	Note string
 	history.Difference
 }
 

@@ -34,7 +34,8 @@ type Texts struct {
 	RequestApproval, PublishUnapproved             string
 	RequiresApproval                               string // namespace
 	ReasonMissing, PublishLater, TimeAfter         string
-	MoreLines                                      string
+	MoreLines, SecretsHidden, Unsure, Rollout      string
+	AsCanary                                       string // name
 }
 
 // States contains the names of the states of a request.
@@ -69,7 +70,10 @@ var english = Texts{
 	RequestApproval: "Request approval", PublishUnapproved: "Publish without approval",
 	RequiresApproval: "Changes in %s require the approval of another user.",
 	ReasonMissing:    "Enter the reason for publishing without approval.", PublishLater: "Publish later", TimeAfter: "Leave empty to publish after the approval.",
-	MoreLines: "Too many lines for one page. Select the name to show these changes.",
+	MoreLines:     "Too many lines for one page. Select the name to show these changes.",
+	SecretsHidden: "Secrets are hidden. Those that change are marked.", AsCanary: "First published as the canary %s.",
+	Unsure:  "The author entered secrets without reading the current ones, so all are marked as changed.",
+	Rollout: "The approval also covers widening this canary and promoting it to all clients, until it is stopped.",
 }
 
 var chinese = Texts{
@@ -96,5 +100,8 @@ var chinese = Texts{
 	RequestApproval: "提交审批", PublishUnapproved: "未经审批直接发布",
 	RequiresApproval: "%s 中的变更需要其他用户批准。",
 	ReasonMissing:    "请填写未经审批直接发布的原因。", PublishLater: "定时发布", TimeAfter: "留空则在批准后发布。",
-	MoreLines: "内容过多，本页无法全部显示。点击配置名称查看这些变更。",
+	MoreLines:     "内容过多，本页无法全部显示。点击配置名称查看这些变更。",
+	SecretsHidden: "敏感信息已隐藏，有变更的值已标记。", AsCanary: "已先作为灰度版本 %s 发布。",
+	Unsure:  "提交人在无权读取现有敏感信息的情况下输入了新值，因此所有敏感信息均标记为已变更。",
+	Rollout: "在停止灰度之前，本次批准同时允许扩大灰度范围和全量发布。",
 }

@@ -122,7 +122,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	act("dev", first, "comment", http.StatusNotFound)
 	act("nobody", first, "approve", http.StatusUnauthorized)
 	for _, name := range []string{"ALICE", "LDAP_alice", "ldap_Alice"} {
-		if _, err := s.Requests().Review(ctx, review.Actor{User: name}, first, true, ""); err == nil {
+		if _, err := s.Requests().Act(ctx, review.Actor{User: name}, first, review.Action{Name: review.ActApprove}); err == nil {
 			t.Errorf("the author approves as %s", name)
 		}
 	}
@@ -159,6 +159,18 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	page, err := s.Audit().Find(ctx, audit.Filter{Action: "emergency"}, 0, 9)
 	if err != nil || len(page.Entries) != 1 || page.Entries[0].Action != "emergency.publish" || page.Entries[0].User != "carol" || page.Entries[0].Part != "outage" {
 		t.Errorf("%v: the audit log has %+v", err, page.Entries)
+	}
+	for query, want := range map[string]int{"": http.StatusBadRequest, "&required=": http.StatusBadRequest, "&required=true&reason=required": http.StatusOK} {
+		if status, answer := send(t, s, loginOf("nacos"), "PUT", "/nacre/v1/approvals?namespace=prod"+query, `{"required":true}`); status != want {
+			t.Errorf("the policy %q is answered %d %s", query, status, answer)
+		}
+	}
+	for reason, want := range map[string]string{"": "give the reason", "outage": `"message":"published without the approval`} {
+		answer, err := client.CallWith(ctx, "ConfigPublishRequest", map[string]string{"username": "carol", "password": password, "Nacre-Reason": reason},
+			map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "changed"})
+		if err != nil || !strings.Contains(string(answer.Body), want) {
+			t.Errorf("a publish with the reason %q is answered %s %v", reason, answer.Body, err)
+		}
 	}
 	if status, _ := send(t, s, loginOf("nacos"), "PUT", "/nacre/v1/approvals?namespace=prod&required=false", ""); status != http.StatusOK {
 		t.Errorf("an administrator ends the policy: %d", status)

@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // TestChangeIsApprovedByAnotherUser follows a change in a protected namespace through editing, comments, approval
@@ -22,6 +22,9 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	s.follow(s.post("/console/namespaces/approval", fields("id", "prod", "required", "1"))).is(200, "approval")
 	s.get("/console/namespaces/edit?id=prod").is(200, "Stop requiring approval")
 	alice.post("/console/namespaces/approval", fields("id", "prod")).is(403)
+	s.post("/console/namespaces/approval", fields("id", "prod")).is(400)
+	s.post("/console/namespaces/approval", fields("id", "prod", "required", "1", "scripts", "required")).is(303)
+	s.get("/console/namespaces/edit?id=prod").is(200, "Stop requiring reason")
 
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	const key = "?ns=prod&group=shop&dataId=app.yml"
@@ -97,16 +100,15 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 
 	// The reviewer sees the attributes of a new configuration.
 	k.DataID = "new.yml"
-	_, err := s.Requests().Ask(t.Context(), config.Actor{User: "alice"}, &approval.Draft{
-		Namespace: "prod", Items: []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte("a: 1\n"), Attributes: config.Attributes{Type: "yaml", Tags: []string{"billing"}}}}},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{{PublishRequest: config.PublishRequest{
+		Key: k, Content: []byte("password: Maple0815\n"), Attributes: config.Attributes{Type: "yaml", Tags: []string{"billing"}},
+	}}}})
+	bob.get("/console/requests/request?id=4").is(200, "Reveal secrets").hides("Maple0815")
+	bob.post("/console/requests/request?id=4&do=reveal", fields()).is(200, "Maple0815")
 	s.get("/console/requests/request?id=4").is(200, "new.yml", "billing")
 	approve := fields("id", "4", "do", "approve", "publish", "1", "text", "Looks fine")
 	bob.follow(bob.post("/console/requests/request", approve)).is(200, "Published", "Looks fine")
-	if got := s.content(k); got != "a: 1\n" {
+	if got := s.content(k); got != "password: Maple0815\n" {
 		t.Errorf("published on approval was %q", got)
 	}
 }
@@ -115,17 +117,16 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 func TestReviewersSeeAllOfALargeRequest(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
-	d := &approval.Draft{Namespace: "prod"}
+	var d ops.NewRequest
 	for _, c := range [][2]string{
 		{"long.txt", "password: hunter22\n" + strings.Repeat("line\n", 4499) + "end of the first\n"}, {"short.txt", "all of the second\n"},
 		{"wide.txt", strings.Repeat("x", 9000) + " end of the line"},
 	} {
 		k := config.Key{Namespace: "prod", Group: "shop", DataID: c[0]}
-		d.Items = append(d.Items, config.SetItem{Publish: &config.PublishRequest{Key: k, Content: []byte(c[1]), Attributes: config.Attributes{Type: "text"}}})
+		d.Changes = append(d.Changes, ops.Change{PublishRequest: config.PublishRequest{Key: k, Content: []byte(c[1]), Attributes: config.Attributes{Type: "text"}}})
 	}
-	if _, err := s.Requests().Ask(t.Context(), config.Actor{User: "alice"}, d); err != nil {
-		t.Fatal(err)
-	}
+	s.member(t, "alice", "prod:*:*", "rw")
+	s.Propose(t, "alice", d)
 	const at = "/console/requests/request?id=1"
 	first := s.get(at).is(200, "long.txt", "short.txt", "Select the name").hides("end of the first", "all of the second")
 	for _, link := range []string{"&amp;change=1&amp;from=4000", "&amp;change=2&amp;from=0"} {

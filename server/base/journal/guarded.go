@@ -20,6 +20,8 @@ type Guard interface {
 	// Check returns why cmd is refused as a guard, or nil if Execute will accept it. It changes nothing. An error means
 	// that the command can't be decoded.
 	Check(cmd Command) (*fault.Error, error)
+	// ExecuteGuard is like Execute, after the guarded command was accepted with this outcome.
+	ExecuteGuard(cmd Command, guarded Outcome) (Outcome, []Change, error)
 }
 
 // Guarded is two commands of different domains that take effect together or not at all. The journal checks Guard,
@@ -64,7 +66,8 @@ func (all Domains) executeGuarded(cmd Command) (Outcome, []Change, error) {
 	}
 	var refusal *fault.Error
 	// A command of the guard's own domain could invalidate the check.
-	if guard, ok := domains[0].(Guard); !ok || domains[0].Owns(parts[1].Kind) {
+	guard, ok := domains[0].(Guard)
+	if !ok || domains[0].Owns(parts[1].Kind) {
 		refusal = fault.New(fault.Invalid, "a command of kind %d can't guard one of kind %d", parts[0].Kind, parts[1].Kind)
 	} else if refusal, err = guard.Check(parts[0]); err != nil {
 		return nil, nil, err
@@ -76,7 +79,7 @@ func (all Domains) executeGuarded(cmd Command) (Outcome, []Change, error) {
 	if err != nil || out.Err() != nil {
 		return GuardedOutcome{Outcome: out}, changes, err
 	}
-	guardOut, more, err := domains[0].Execute(parts[0])
+	guardOut, more, err := guard.ExecuteGuard(parts[0], out)
 	return GuardedOutcome{out, guardOut}, append(changes, more...), err
 }
 
@@ -91,6 +94,11 @@ type guardMessage struct {
 // it only to the one call that must be guarded: any other command would use up the guard.
 func WithGuard(ctx context.Context, kind Kind, m proto.Message) context.Context {
 	return context.WithValue(ctx, guardKey{}, guardMessage{kind, m})
+}
+
+// WithoutGuard returns a context for a command that is only a side effect of a guarded call.
+func WithoutGuard(ctx context.Context) context.Context {
+	return context.WithValue(ctx, guardKey{}, nil)
 }
 
 // CanGuard returns a fault with CodeCannotGuard if j has nodes that don't know guarded commands, and otherwise nil.

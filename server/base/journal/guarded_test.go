@@ -40,6 +40,8 @@ func (n names) Check(cmd Command) (*fault.Error, error) {
 	return nil, nil
 }
 
+func (n names) ExecuteGuard(cmd Command, _ Outcome) (Outcome, []Change, error) { return n.Execute(cmd) }
+
 func (n names) Execute(cmd Command) (Outcome, []Change, error) {
 	if f, _ := n.Check(cmd); f != nil {
 		return n.Refused(f), nil, nil

@@ -44,9 +44,26 @@ func (i *SetItem) Key() Key {
 //
 // All changes get a common ID, which is in their notes and in Outcome.Set. Pass it to Versions.OfSet to find them.
 func (s *Service) ChangeSet(ctx context.Context, by Actor, items []SetItem) ([]Outcome, error) {
+	return s.ChangeSetAs(ctx, by, s.NewSet(), items)
+}
+
+// Set is the ID and the time of a change set.
+type Set struct {
+	ID   string
+	atMs int64
+}
+
+// NewSet returns a Set for changes that are made now.
+func (s *Service) NewSet() Set {
+	id, atMs := newSetID(clock.Millis(s.clock))
+	return Set{id, atMs}
+}
+
+// ChangeSetAs is like ChangeSet for callers that need the ID in advance.
+func (s *Service) ChangeSetAs(ctx context.Context, by Actor, set Set, items []SetItem) ([]Outcome, error) {
 	m := &configpb.ChangeSet{Items: make([]*configpb.ChangeSet_Item, 0, len(items))}
 	seen := make(map[Key]bool, len(items))
-	id, at := newSetID(clock.Millis(s.clock))
+	id, at := set.ID, set.atMs
 	for i := range items {
 		item, err := s.setItem(ctx, by, &items[i], id, at)
 		if k := items[i].Key(); err == nil && seen[k] {

@@ -36,3 +36,6 @@ func (s *State) Load(c journal.Change) {
 		s.SetCounters(c)
 	}
 }
+
+// NewRevision returns Revision, for the guard of a command.
+func (o Outcome) NewRevision() uint64 { return o.Revision }

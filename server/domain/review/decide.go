@@ -61,6 +61,11 @@ func Touches(cmd journal.Command) ([]string, error) {
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
 func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
+	return s.decide(cmd, 0)
+}
+
+// decide is like Decide. `revision` is that of the change that cmd guards, 0 for none.
+func (s *State) decide(cmd journal.Command, revision uint64) (Outcome, []journal.Change, error) {
 	m, err := messages.Decode(cmd)
 	if err != nil {
 		return Outcome{}, nil, err
@@ -75,13 +80,17 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		if f != nil {
 			return Outcome{Fault: f, Request: before}, nil, nil
 		}
+		if m.Canary != "" {
+			after.Canary, after.CanaryRevision = m.Canary, revision
+		}
 		return Outcome{Request: after}, s.record(after, m.Action, m.Text, m), nil
 	case *reviewpb.Policy:
-		row := (*Row)(nil)
+		row, was := (*Row)(nil), s.RequiresReason(m.Namespace)
+		reason := m.Required && (m.Reason == ReasonRequired || m.Reason == "" && was)
 		if m.Required {
-			row = &Row{Policy: &Policy{User: m.Actor.GetUser(), AtMs: m.AtMs}}
+			row = &Row{Policy: &Policy{User: m.Actor.GetUser(), AtMs: m.AtMs, Reason: reason}}
 		}
-		if s.Requires(m.Namespace) == m.Required {
+		if s.Requires(m.Namespace) == m.Required && reason == was {
 			return Outcome{}, nil, nil
 		}
 		return Outcome{}, s.apply(rowPolicy+m.Namespace, row, nil), nil
@@ -133,7 +142,10 @@ func (s *State) last() uint64 {
 func (s *State) open(m *reviewpb.Open) (Outcome, []journal.Change) {
 	r := &Request{
 		ID: s.last() + 1, Namespace: m.Namespace, Title: m.Title, Author: m.Actor.GetUser(), AuthorIP: m.Actor.GetIp(), CreatedMs: m.AtMs, Status: Open,
-		PublishMs: m.PublishMs, Direct: m.Direct, Emergency: m.Emergency,
+		PublishMs: m.PublishMs, Direct: m.Direct, Emergency: m.Emergency, AuthorAs: authorityOf(m.Actor),
+	}
+	if m.PublishMs > 0 {
+		r.SchedulerAs = r.AuthorAs
 	}
 	if m.Direct {
 		r.Status = Scheduled
@@ -144,6 +156,13 @@ func (s *State) open(m *reviewpb.Open) (Outcome, []journal.Change) {
 	changes := s.apply(rowLast, &Row{Last: r.ID}, nil)
 	changes = append(changes, s.apply(contentRow(r.ID), contentOf(m.Content, m.ContentKey), m.Content)...)
 	return Outcome{Request: r}, append(changes, s.record(r, ActOpen, r.Title, m)...)
+}
+
+func authorityOf(by *reviewpb.Actor) *Authority {
+	if by.GetAuthority() == nil {
+		return nil
+	}
+	return &Authority{User: by.User, CreatedMs: by.Authority.CreatedMs, Token: by.Authority.Token}
 }
 
 // contentOf returns the row that describes stored contents.
@@ -180,7 +199,7 @@ func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 		if r.IsAuthor(user) || user == "" {
 			return nil, fault.New(fault.Denied, "request %d must be reviewed by another user than its author %s", r.ID, r.Author).WithCode(CodeAuthor)
 		}
-		next.Reviewer, next.ReviewedMs = user, m.AtMs
+		next.Reviewer, next.ReviewerAs, next.ReviewedMs = user, authorityOf(m.Actor), m.AtMs
 		if m.Action == ActApprove && strings.TrimSpace(m.Text) != "" {
 			next.Comments = append(slices.Clip(r.Comments), Comment{User: user, AtMs: m.AtMs, Text: m.Text})
 		}
@@ -196,15 +215,21 @@ func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 	case ActWithdraw:
 		f = set(Withdrawn, Open, Approved, Scheduled)
 	case ActSchedule:
-		next.PublishMs = m.PublishMs
+		next.PublishMs, next.SchedulerAs = m.PublishMs, authorityOf(m.Actor)
 		f = set(Scheduled, Approved, Scheduled)
 	case ActCancel:
-		next.PublishMs = 0
+		next.PublishMs, next.SchedulerAs = 0, nil
 		if f = set(Approved, Scheduled); r.Direct {
 			f = set(Withdrawn, Scheduled)
 		}
 	case ActPublished:
-		next.Set = m.Set
+		if m.Continues {
+			if r.Status != Published || r.CanaryRevision != m.IfRevision {
+				f = fault.New(fault.Conflict, "the canary of request %d has changed", r.ID).WithCode(CodeState)
+			}
+			break
+		}
+		next.Set, next.SchedulerAs = m.Set, nil
 		// The request may have been withdrawn or rejected while its changes were being published.
 		f = set(Published, Approved, Scheduled, Withdrawn, Rejected)
 	case ActStale, ActFailed:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"strconv"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -110,13 +111,16 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 		return []journal.AuditRecord{{Action: action, User: m.User, IP: m.Ip, Namespace: m.Namespace}}
 	case *reviewpb.Open:
 		r := record(ActOpen, m.Actor, 0)
+		if m.Emergency {
+			r.Part = strings.TrimSuffix("without approval: "+m.Title, ": ")
+		}
 		if r.Namespace = m.Namespace; out.Request != nil {
 			r.Name = strconv.FormatUint(out.Request.ID, 10)
 		}
 		return []journal.AuditRecord{r}
 	case *reviewpb.Act:
 		r := record(m.Action, m.Actor, m.Id)
-		if out.Request != nil {
+		if r.Part = m.Canary; out.Request != nil {
 			r.Namespace = out.Request.Namespace
 		}
 		return []journal.AuditRecord{r}
@@ -125,7 +129,11 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 		if m.Required {
 			action = "namespace.approvalOn"
 		}
-		return []journal.AuditRecord{{Action: action, User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Namespace: m.Namespace}}
+		r := journal.AuditRecord{Action: action, User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Namespace: m.Namespace}
+		if m.Reason != "" {
+			r.Part = "reason " + m.Reason
+		}
+		return []journal.AuditRecord{r}
 	}
 	return nil
 }

@@ -1,6 +1,8 @@
 package review
 
 import (
+	"context"
+
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
@@ -17,9 +19,36 @@ func (s *State) Check(cmd journal.Command) (*fault.Error, error) {
 		return fault.New(fault.Invalid, "a command of kind %d can't be a guard", cmd.Kind), err
 	}
 	r := s.Get(act.Id)
-	if r != nil && act.Action == ActPublished && r.Status.IsClosed() {
+	if r != nil && act.Action == ActPublished && !act.Continues && r.Status.IsClosed() {
 		return fault.New(fault.Conflict, "request %d is %s", r.ID, r.Status).WithCode(CodeState), nil
 	}
 	_, f := r.after(act)
 	return f, nil
+}
+
+// ExecuteGuard implements journal.Guard.
+func (s *State) ExecuteGuard(cmd journal.Command, guarded journal.Outcome) (journal.Outcome, []journal.Change, error) {
+	if change, ok := guarded.(interface{ NewRevision() uint64 }); ok {
+		return s.decide(cmd, change.NewRevision())
+	}
+	return s.Decide(cmd)
+}
+
+// Consume runs `write`, which must submit one command. That takes effect only together with closing r as published, with
+// a.Set or a.Canary. If r has already published a canary, it advances the revision that r records instead. While an
+// older node is a member, Consume submits two commands and records no canary.
+func (s *Service) Consume(ctx context.Context, by Actor, r *Request, a Action, write func(context.Context) error) error {
+	if a.Name = ActPublished; journal.CanGuard(s.journal) == nil {
+		m := s.actCommand(by, r.ID, a)
+		m.Canary, m.Continues, m.IfRevision = a.Canary, r.Status == Published, r.CanaryRevision
+		return write(journal.WithGuard(ctx, KindAct, m))
+	}
+	if err := write(ctx); err != nil || r.Status == Published {
+		return err
+	}
+	// The leader may have found the change in the history and closed the request.
+	if after, err := s.Act(ctx, by, r.ID, a); after == nil || after.Status != Published {
+		return err
+	}
+	return nil
 }

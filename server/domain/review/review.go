@@ -1,5 +1,5 @@
 // Package review stores approval requests with their changes, comments, decisions and schedules. It also stores
-// which namespaces require approval. Package approval publishes the requests.
+// which namespaces require approval. Package ops publishes the requests.
 package review
 
 import (
@@ -70,10 +70,29 @@ type Request struct {
 	ClosedMs int64  `json:"closedMs,omitzero"`
 	// Reason says why the request was rejected or failed.
 	Reason string `json:"reason,omitzero"`
+	// AuthorAs, ReviewerAs and SchedulerAs are the authorities on which the request rests. They are nil if there is
+	// none, or if an older version of Nacre was a member.
+	AuthorAs    *Authority `json:"authorAs,omitzero"`
+	ReviewerAs  *Authority `json:"reviewerAs,omitzero"`
+	SchedulerAs *Authority `json:"schedulerAs,omitzero"`
+	// Canary is the name of the canary that the request has published, and CanaryRevision that of its last change. The
+	// approval covers the canary only while it has this revision.
+	Canary         string `json:"canary,omitzero"`
+	CanaryRevision uint64 `json:"canaryRevision,omitzero"`
 	// Set is the ID of the published change set.
 	Set      string    `json:"set,omitzero"`
 	Comments []Comment `json:"comments,omitzero"`
 	Steps    []Step    `json:"steps,omitzero"`
+}
+
+// CoversRollout reports whether approving a request for a canary also permits widening and promoting it.
+func (r *Request) CoversRollout() bool { return !r.Direct && r.Items[0].Gray != "" }
+
+// Authority is the account with which a user acted, and the ID of the API token, if any.
+type Authority struct {
+	User      string `json:"user"`
+	CreatedMs int64  `json:"createdMs,omitzero"`
+	Token     string `json:"token,omitzero"`
 }
 
 // Item is one of the configurations that a request changes.
@@ -160,6 +179,8 @@ type Content struct {
 type Policy struct {
 	User string `json:"user,omitzero"`
 	AtMs int64  `json:"atMs"`
+	// Reason means that scripts, too, must give a reason to skip the approval.
+	Reason bool `json:"reason,omitzero"`
 }
 
 // Names of rows.
@@ -261,6 +282,12 @@ func (s *State) All() []*Request {
 
 // Requires reports whether changes in a namespace require an approval.
 func (s *State) Requires(namespace string) bool { return s.row(rowPolicy+namespace) != nil }
+
+// RequiresReason reports whether the policy of a namespace has Policy.Reason.
+func (s *State) RequiresReason(namespace string) bool {
+	row := s.row(rowPolicy + namespace)
+	return row != nil && row.Policy != nil && row.Policy.Reason
+}
 
 // Policies returns the namespaces that require an approval, sorted.
 func (s *State) Policies() (namespaces []string) {

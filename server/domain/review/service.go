@@ -59,11 +59,21 @@ type Contents interface {
 }
 
 // Actor is the user who requests a change.
-type Actor struct{ User, IP string }
+type Actor struct {
+	User, IP string
+	// As is nil for the server.
+	As *Authority
+}
 
-func (a Actor) pb() *reviewpb.Actor { return &reviewpb.Actor{User: a.User, Ip: a.IP} }
+func (a Actor) pb() *reviewpb.Actor {
+	m := &reviewpb.Actor{User: a.User, Ip: a.IP}
+	if a.As != nil {
+		m.Authority = &reviewpb.Authority{CreatedMs: a.As.CreatedMs, Token: a.As.Token}
+	}
+	return m
+}
 
-// Service provides requests to package approval. It is safe for concurrent use.
+// Service provides requests to package ops. It is safe for concurrent use.
 type Service struct {
 	*State
 	journal  journal.Journal
@@ -174,8 +184,8 @@ type Action struct {
 	Line int
 	// PublishMs is the scheduled publish time. Only ActSchedule uses it.
 	PublishMs int64
-	// Set is the ID of the change set of ActPublished.
-	Set string
+	// Set is the ID of the change set of ActPublished. Canary is the name of the canary; only Consume uses it.
+	Set, Canary string
 }
 
 // Act executes an action on a request and returns the updated request. It returns a NotFound fault if there is no
@@ -202,11 +212,15 @@ func (s *Service) Act(ctx context.Context, by Actor, id uint64, a Action) (*Requ
 			return nil, fault.New(fault.Limited, "limit of %d comments reached", MaxComments)
 		}
 	}
-	out, err := s.submit(ctx, KindAct, &reviewpb.Act{
-		Id: id, Action: a.Name, Text: a.Text, Item: int32(a.Item), Side: a.Side, Line: int32(a.Line), PublishMs: a.PublishMs, Set: a.Set, //nolint:gosec // checked above
-		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true,
-	})
+	out, err := s.submit(ctx, KindAct, s.actCommand(by, id, a))
 	return out.Request, err
+}
+
+func (s *Service) actCommand(by Actor, id uint64, a Action) *reviewpb.Act {
+	return &reviewpb.Act{
+		Id: id, Action: a.Name, Text: a.Text, Item: int32(a.Item), Side: a.Side, Line: int32(a.Line), PublishMs: a.PublishMs, Set: a.Set, //nolint:gosec // Act checks them
+		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true,
+	}
 }
 
 // CheckPolicy returns an Invalid fault if a namespace can't have a policy.
@@ -229,10 +243,24 @@ func (s *Service) Reserve(ctx context.Context, last uint64) error {
 
 // SetPolicy sets whether changes in a namespace require an approval.
 func (s *Service) SetPolicy(ctx context.Context, by Actor, namespace string, required bool) error {
+	return s.SetPolicyAndReason(ctx, by, namespace, required, "")
+}
+
+// The values that set Policy.Reason.
+const (
+	ReasonRequired = "required"
+	ReasonOptional = "optional"
+)
+
+// SetPolicyAndReason is like SetPolicy. `reason` is ReasonRequired, ReasonOptional, or "" to leave that as it is.
+func (s *Service) SetPolicyAndReason(ctx context.Context, by Actor, namespace string, required bool, reason string) error {
+	if reason != "" && reason != ReasonOptional && (reason != ReasonRequired || !required) {
+		return fault.New(fault.Invalid, "reason is %.20q, must be %s or, if an approval is required, %s", reason, ReasonOptional, ReasonRequired)
+	}
 	if err := CheckPolicy(namespace); err != nil {
 		return err
 	}
-	_, err := s.submit(ctx, KindPolicy, &reviewpb.Policy{Namespace: namespace, Required: required, Actor: by.pb(), AtMs: clock.Millis(s.clock)})
+	_, err := s.submit(ctx, KindPolicy, &reviewpb.Policy{Namespace: namespace, Required: required, Reason: reason, Actor: by.pb(), AtMs: clock.Millis(s.clock)})
 	return err
 }
 

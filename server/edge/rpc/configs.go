@@ -2,8 +2,10 @@ package rpc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -195,10 +197,23 @@ func (s *Server) publish(ctx context.Context, c *Conn, m *payload.Message) reply
 	}
 	more.target()
 	more.Key, more.Content, more.CASMD5 = n.key(), content, strings.TrimSpace(more.CASMD5)
-	if _, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, more.srcUser), ops.Change{PublishRequest: more.PublishRequest}); err != nil {
+	switch out, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, more.srcUser).Because(reasonOf(c, m)), ops.Change{PublishRequest: more.PublishRequest}); {
+	case err != nil:
 		return s.fault(typ, err)
+	case out.Unapproved:
+		return unapproved("ConfigPublishResponse", more.Key.Namespace)
 	}
 	return published
+}
+
+// reasonOf returns the reason for skipping an approval. SDKs can't add headers, but they can label their connection.
+func reasonOf(c *Conn, m *payload.Message) string {
+	return cmp.Or(m.Header(ops.HeaderReason), c.Client.Labels["app_nacre_reason"])
+}
+
+// unapproved returns a successful response whose message says that an approval was skipped.
+func unapproved(typ, namespace string) reply {
+	return reply{payload.Encode(typ, "", fmt.Appendf(nil, `{"message":%q,%s`, ops.SkipWarning(namespace), okBody[1:]))}
 }
 
 var (
@@ -256,13 +271,15 @@ func (s *Server) remove(ctx context.Context, c *Conn, m *payload.Message) reply 
 		return s.fail(r)
 	}
 	gray := strings.TrimSpace(tag)
-	out, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, ""), ops.Removal(n.key(), gray, config.Note{}))
+	out, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, "").Because(reasonOf(c, m)), ops.Removal(n.key(), gray, config.Note{}))
 	switch {
 	case err != nil:
 		return s.fault(typ, err)
 	// Removing a missing configuration succeeds, but a wrong variant name is an error.
 	case gray != "" && !out.Existed:
 		return s.fail(typedFailure(typ, codeNotFound, "there is no gray version "+gray+" of "+n.dataID))
+	case out.Unapproved:
+		return unapproved("ConfigRemoveResponse", n.key().Namespace)
 	}
 	return removed
 }

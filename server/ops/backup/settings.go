@@ -34,7 +34,7 @@ func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 	switch c := c.(type) {
 	case review.Change:
 		if namespace, ok := c.After.PolicyNamespace(); ok {
-			return ApprovalRow{Namespace: namespace}
+			return ApprovalRow{Namespace: namespace, Reason: c.After.Policy.Reason}
 		}
 		if namespace, ok := c.After.ProductionNamespace(); ok {
 			return ProductionRow{namespace, *c.After.Production}
@@ -57,6 +57,7 @@ func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 // ApprovalRow says that changes in a namespace require an approval.
 type ApprovalRow struct {
 	Namespace string `json:"namespace"`
+	Reason    bool   `json:"reason,omitzero"`
 }
 
 // Size implements journal.Change.
@@ -68,13 +69,17 @@ func (r ApprovalRow) check(*importRun) error { return review.CheckPolicy(r.Names
 
 func (r ApprovalRow) existing(t *importRun) journal.Change {
 	if t.cfg.Requests.Requires(r.Namespace) {
-		return r
+		return ApprovalRow{r.Namespace, t.cfg.Requests.RequiresReason(r.Namespace)}
 	}
 	return nil
 }
 
 func (r ApprovalRow) adopt(t *importRun) error {
-	return t.cfg.Requests.SetPolicy(t.ctx, review.Actor{User: t.options.User, IP: t.options.IP}, r.Namespace, true)
+	reason := ""
+	if r.Reason != t.cfg.Requests.RequiresReason(r.Namespace) {
+		reason = map[bool]string{true: review.ReasonRequired, false: review.ReasonOptional}[r.Reason]
+	}
+	return t.cfg.Requests.SetPolicyAndReason(t.ctx, review.Actor{User: t.options.User, IP: t.options.IP}, r.Namespace, true, reason)
 }
 
 // TargetRow is a notification target. Its secrets are encrypted if the server has a master key.

@@ -47,7 +47,7 @@ func (d *Deps) Caller(c *fiber.Ctx) ops.Caller { return d.CallerAs(c, "") }
 // CallerAs is like Caller for a request that names its operator. That name counts only if authentication is off.
 func (d *Deps) CallerAs(c *fiber.Ctx, operator string) ops.Caller {
 	l := LoginOf(c)
-	return d.Ops.CallerOf(l.User, ops.Origin{IP: d.ClientIP(c), Via: journal.SourceOf(c.UserContext()), Session: l.Session, Operator: operator, Request: Exchange{c}})
+	return d.Ops.CallerOf(l.User, ops.Origin{IP: d.ClientIP(c), Via: journal.SourceOf(c.UserContext()), Session: l.Session, Operator: operator, Reason: c.Get(ops.HeaderReason), Request: Exchange{c}})
 }
 
 // Exchange is an HTTP request and its response. It implements ops.Request.

@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/lock"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/apitest"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
@@ -74,9 +74,10 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 	}
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer hook.Close()
-	if _, err := s.Requests().Ask(t.Context(), config.Actor{User: "alice"}, &approval.Draft{Namespace: "public", Items: []config.SetItem{{Remove: config.Key{Namespace: "public", Group: "g", DataID: "set"}}}}); err != nil {
+	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "author", "correct horse battery staple", auth.RoleAdmin); err != nil {
 		t.Fatal(err)
 	}
+	s.Propose(t, "author", ops.NewRequest{Changes: []ops.Change{ops.Removal(config.Key{Namespace: "public", Group: "g", DataID: "set"}, "", config.Note{})}})
 	paths := doc["paths"].(map[string]any)
 	seen := make(map[string]bool)
 	for _, one := range []struct{ method, template, path, body string }{
@@ -112,6 +113,7 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 		{"GET", "/requests", "/requests", ""},
 		{"POST", "/requests", asAdmin + "/requests", `{"changes":[{"group":"g","dataId":"a","content":"x"}]}`},
 		{"GET", "/requests/{id}", "/requests/1", ""},
+		{"GET", "/requests/{id}", "/requests/1?contents=true", ""},
 		{"GET", "/requests/{id}", "/requests/9", ""},
 		{"POST", "/requests/{id}", asAdmin + "/requests/1?action=approve", ""},
 		{"GET", "/approvals", "/approvals", ""},

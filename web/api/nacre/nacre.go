@@ -21,7 +21,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/notify"
 	rules "github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
@@ -53,7 +52,7 @@ type Deps struct {
 	// Encryption gives access to the keys of stored contents.
 	Encryption ops.Encryption
 	// Requests manages the approval requests.
-	Requests *approval.Service
+	Requests ops.Requests
 	// Search is the index of the configurations.
 	Search *search.Index
 }

@@ -1,16 +1,16 @@
 package nacre
 
 import (
+	"bytes"
 	"net/http"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -33,6 +33,7 @@ type approvalBody struct {
 	ClosedMs   int64  `json:"closedMs" doc:"0 while the request is open, approved or scheduled"`
 	Reason     string `json:"reason" doc:"why the request was rejected or failed"`
 	Set        string `json:"set" doc:"ID of the published changes, for /changes and /changes/revert"`
+	Rollout    bool   `json:"rollout,omitempty" doc:"whether the approval of this canary also covers widening and promoting it"`
 
 	Changes  []requestChange  `json:"changes"`
 	Comments []requestComment `json:"comments"`
@@ -44,8 +45,30 @@ type requestChange struct {
 	Delete   bool   `json:"delete"`
 	GrayName string `json:"grayName" doc:"name of the canary to publish, empty for the configuration itself"`
 	Revision uint64 `json:"revision" doc:"revision that the change replaces, 0 for a new configuration"`
-	MD5      string `json:"md5" doc:"MD5 of the new content, empty for a delete"`
+	MD5      string `json:"md5" doc:"MD5 of the new content, empty for a delete; a checksum without the permission to read"`
 	Size     int64  `json:"size" doc:"size of that content in bytes"`
+
+	Old *requestSide `json:"old,omitempty" doc:"with contents=true: what the change replaces"`
+	New *requestSide `json:"new,omitempty" doc:"with contents=true: the result"`
+}
+
+type requestSide struct {
+	Content    string            `json:"content" doc:"((hidden-changed)) stands for a secret that changes"`
+	Attributes map[string]string `json:"attributes"`
+	Rule       string            `json:"rule,omitempty" doc:"rule of a canary, as JSON"`
+}
+
+func sideOf(content []byte, a *config.Attributes, rule *canary.Rule) *requestSide {
+	s := &requestSide{Content: string(content), Attributes: make(map[string]string)}
+	for _, f := range config.AttributeFields {
+		if text := a.Get(f.ID); text != "" {
+			s.Attributes[f.Name] = text
+		}
+	}
+	if rule != nil {
+		s.Rule = rule.JSON()
+	}
+	return s
 }
 
 type requestComment struct {
@@ -60,7 +83,7 @@ type requestComment struct {
 func approvalBodyOf(r *review.Request) *approvalBody {
 	b := &approvalBody{
 		ID: r.ID, Namespace: r.Namespace, Comment: r.Title, Author: r.Author, CreatedMs: r.CreatedMs, Status: string(r.Status), PublishMs: r.PublishMs, Emergency: r.Emergency,
-		Reviewer: r.Reviewer, ReviewedMs: r.ReviewedMs, ClosedMs: r.ClosedMs, Reason: r.Reason, Set: r.Set, Changes: []requestChange{}, Comments: []requestComment{},
+		Reviewer: r.Reviewer, ReviewedMs: r.ReviewedMs, ClosedMs: r.ClosedMs, Reason: r.Reason, Set: r.Set, Rollout: r.CoversRollout(), Changes: []requestChange{}, Comments: []requestComment{},
 	}
 	for _, i := range r.Items {
 		b.Changes = append(b.Changes, requestChange{Group: i.Group, DataID: i.DataID, Delete: i.Remove, GrayName: i.Gray, Revision: i.Base, MD5: i.MD5, Size: i.Size})
@@ -86,13 +109,10 @@ type requestPage struct {
 }
 
 func (a requestsAPI) requests(c *fiber.Ctx, in *requestsIn) (*requestPage, error) {
-	access := a.AccessOf(c)
-	var found []*review.Request
-	for _, r := range a.Requests.All() {
-		if (in.Namespace == "" || r.Namespace == nacos.Namespace(in.Namespace)) && (!in.Open || !r.Status.IsClosed()) && approval.Allows(access, auth.View, r) == nil {
-			found = append(found, r)
-		}
+	if in.Namespace != "" {
+		in.Namespace = nacos.Namespace(in.Namespace)
 	}
+	found := a.Requests.List(a.Caller(c), in.Namespace, in.Open)
 	out := &requestPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Requests: []*approvalBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Requests = append(out.Requests, approvalBodyOf(one))
@@ -106,24 +126,25 @@ type requestIn struct {
 
 type getRequestIn struct {
 	requestIn
+	Contents bool `query:"contents" doc:"add the old and the new version of each change, with secrets hidden"`
+	Reveal   bool `query:"reveal" doc:"like contents, with the secrets that the caller may read; this is audited"`
 	readIn
 }
 
-// find returns a request that the caller may view.
-func (a requestsAPI) find(c *fiber.Ctx, id uint64) (*review.Request, error) {
-	r := a.Requests.Get(id)
-	if r == nil || approval.Allows(a.AccessOf(c), auth.View, r) != nil {
-		return nil, fault.New(fault.NotFound, "request %d not found", id)
-	}
-	return r, nil
-}
-
 func (a requestsAPI) getRequest(c *fiber.Ctx, in *getRequestIn) (*approvalBody, error) {
-	r, err := a.find(c, in.ID)
+	r, err := a.Requests.Get(a.Caller(c), in.ID)
 	if err != nil {
 		return nil, err
 	}
-	return approvalBodyOf(r), nil
+	out := approvalBodyOf(r)
+	if !in.Contents && !in.Reveal {
+		return out, nil
+	}
+	list, err := a.Requests.Proposals(c.UserContext(), a.Caller(c), in.ID, 0, in.Reveal)
+	for i, p := range list {
+		out.Changes[i].Old, out.Changes[i].New = sideOf(p.Old, &p.Before, p.OldRule), sideOf(p.New, &p.After, p.Rule)
+	}
+	return out, err
 }
 
 type openRequestIn struct {
@@ -142,23 +163,13 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*approvalBody
 	if err != nil {
 		return nil, err
 	}
-	r, err := a.Ops.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
+	r, err := a.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
 		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Reuse: in.Reuse, Changes: changes,
 	})
 	if err != nil {
 		return nil, err
 	}
 	return approvalBodyOf(r), nil
-}
-
-// signedIn returns the user who sent the HTTP request. Unlike `actor`, it never trusts a client-supplied name, so
-// that authors can't approve their own changes under another name.
-func (a requestsAPI) signedIn(c *fiber.Ctx) config.Actor {
-	by := config.Actor{IP: a.ClientIP(c)}
-	if u := nacos.UserOf(c); u != nil {
-		by.User = u.Name
-	}
-	return by
 }
 
 type actIn struct {
@@ -173,30 +184,9 @@ type actIn struct {
 
 // act reviews, publishes or comments on a request.
 func (a requestsAPI) act(c *fiber.Ctx, in *actIn) (*approvalBody, error) {
-	r, err := a.find(c, in.ID)
-	if err != nil {
-		return nil, err
-	}
-	who := a.signedIn(c)
-	if who.User == "" {
-		return nil, fault.New(fault.Denied, "sign in to work on requests: the server must know who approves")
-	}
-	by := review.Actor{User: who.User, IP: who.IP}
-	if in.Action != review.ActComment && (in.Action != review.ActWithdraw || !r.IsAuthor(by.User)) {
-		if err := approval.Allows(a.AccessOf(c), auth.Write, r); err != nil {
-			return nil, a.Denied(c, auth.OfConfig(r.Key(&r.Items[0])), err)
-		}
-	}
-	switch in.Action {
-	case "publish":
-		r, err = a.Requests.Publish(c.UserContext(), by, in.ID)
-	case review.ActApprove, review.ActReject:
-		r, err = a.Requests.Review(c.UserContext(), by, in.ID, in.Action == review.ActApprove, in.Text)
-	default:
-		r, err = a.Requests.Act(c.UserContext(), by, in.ID, review.Action{
-			Name: in.Action, Text: in.Text, Item: in.Change, Side: in.Side, Line: in.Line, PublishMs: in.PublishMs,
-		})
-	}
+	r, err := a.Requests.Act(c.UserContext(), a.Caller(c), in.ID, review.Action{
+		Name: in.Action, Text: in.Text, Item: in.Change, Side: in.Side, Line: in.Line, PublishMs: in.PublishMs,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -205,13 +195,14 @@ func (a requestsAPI) act(c *fiber.Ctx, in *actIn) (*approvalBody, error) {
 
 type approvalsAnswer struct {
 	Namespaces []string `json:"namespaces" doc:"IDs of the namespaces in which changes require an approval"`
+	Reasons    []string `json:"reasons,omitempty" doc:"those of them in which scripts must give a reason to skip it"`
 }
 
 func (a requestsAPI) approvals(c *fiber.Ctx, _ *readIn) (*approvalsAnswer, error) {
 	out := &approvalsAnswer{Namespaces: []string{}}
-	for _, id := range a.Requests.Policies() {
-		if a.SeesNamespace(c, id) {
-			out.Namespaces = append(out.Namespaces, id)
+	for _, id := range a.Requests.Policies(a.Caller(c)) {
+		if out.Namespaces = append(out.Namespaces, id); a.Requests.RequiresReason(id) {
+			out.Reasons = append(out.Reasons, id)
 		}
 	}
 	return out, nil
@@ -219,17 +210,15 @@ func (a requestsAPI) approvals(c *fiber.Ctx, _ *readIn) (*approvalsAnswer, error
 
 type setApprovalIn struct {
 	Namespace string `query:"namespace" required:"true" doc:"namespace ID or name" example:"prod"`
-	Required  bool   `query:"required" doc:"whether changes in the namespace require an approval"`
+	Required  bool   `query:"required" required:"true" doc:"whether changes in the namespace require an approval" example:"true"`
+	Reason    string `query:"reason" enum:"required,optional" doc:"whether scripts must give a reason to skip the approval (default: as before)"`
 }
 
 func (a requestsAPI) setApproval(c *fiber.Ctx, in *setApprovalIn) (*approvalsAnswer, error) {
-	by := a.signedIn(c)
-	if u := nacos.UserOf(c); u == nil { // the API needs no login
-		return nil, fault.New(fault.Denied, "only an administrator who is signed in can change this; use the console")
-	} else if err := a.Users.RequireAdmin(u); err != nil {
-		return nil, err
+	if bytes.Contains(c.Body(), []byte("reason")) || !in.Required && bytes.Contains(c.Body(), []byte("true")) {
+		return nil, fault.New(fault.Invalid, "this operation has no body; put required and reason in the query")
 	}
-	if err := a.Requests.SetPolicy(c.UserContext(), review.Actor{User: by.User, IP: by.IP}, nacos.Namespace(in.Namespace), in.Required); err != nil {
+	if err := a.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required, in.Reason); err != nil {
 		return nil, err
 	}
 	return a.approvals(c, nil)
@@ -252,8 +241,8 @@ func (a requestsAPI) operations() []endpoint {
 			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable}, Example: example,
 		}, a.openRequest),
 		jsonEndpoint(openapi.Operation{
-			ID: "getRequest", Method: http.MethodGet, Path: "/requests/{id}", Summary: "Get a request for approval, without contents.",
-			Faults: []int{http.StatusNotFound}, Example: example,
+			ID: "getRequest", Method: http.MethodGet, Path: "/requests/{id}", Summary: "Get a request for approval.",
+			Faults: []int{http.StatusForbidden, http.StatusNotFound}, Example: example,
 		}, a.getRequest),
 		jsonEndpoint(openapi.Operation{
 			ID: "actOnRequest", Method: http.MethodPost, Path: "/requests/{id}", Summary: "Approve, reject, publish, schedule, withdraw or comment on a request.",

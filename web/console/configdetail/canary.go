@@ -241,10 +241,11 @@ func (v *view) retarget(g *config.Gray, it *config.Item, rule canary.Rule, revis
 	if d.Gray.Name == g.Name {
 		d.IfRevision = revision
 	}
-	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Change{PublishRequest: d})
-	if err == nil && d.Gray.Name != g.Name {
-		_, err = v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Removal(v.key, g.Name, config.Note{}))
+	ch := ops.Change{PublishRequest: d, Replaces: g.Name}
+	if now := v.Ops.Configs.Find(v.Caller(), v.key).Gray(g.Name); now != nil && now.Revision == revision {
+		ch.From = now.Content
 	}
+	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ch)
 	return d.Gray.Name, out.Revision, err
 }
 

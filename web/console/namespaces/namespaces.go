@@ -103,7 +103,7 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 		r.Count = v.Count(found.Total)
 	}
 	if r.RequiresApproval = v.Requests.Requires(n.ID); r.Default && v.IsAdmin() { // other namespaces have a page to edit them
-		r.Approval = v.approval(n)
+		r.Approval, r.Reason = v.approval(n), v.reason(n)
 	}
 	if r.Default || !v.IsAdmin() {
 		return r, nil
@@ -130,7 +130,20 @@ func (v *view) approval(n *namespace.Namespace) *components.Confirm {
 		Hidden: [][2]string{{"id", n.ID}, {"required", "1"}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 	}
 	if v.Requests.Requires(n.ID) {
-		c.Title, c.Text, c.Button, c.Hidden = i18n.Fill(w.ApprovalOffTitle, n.Name), w.ApprovalOffText, w.ApprovalOff, c.Hidden[:1]
+		c.Title, c.Text, c.Button, c.Hidden[1][1] = i18n.Fill(w.ApprovalOffTitle, n.Name), w.ApprovalOffText, w.ApprovalOff, "0"
+	}
+	return c
+}
+
+// reason returns the form that sets whether scripts must give a reason to skip the approval, nil if none is required.
+func (v *view) reason(n *namespace.Namespace) *components.Confirm {
+	if !v.Requests.Requires(n.ID) {
+		return nil
+	}
+	w, c := views.TextsIn(v.Words), v.approval(n)
+	c.ID, c.Title, c.Text, c.Button = "reason-"+n.ID, n.Name, w.ReasonOnText, w.ReasonOn
+	if c.Hidden = [][2]string{{"id", n.ID}, {"required", "1"}, {"scripts", review.ReasonRequired}}; v.Requests.RequiresReason(n.ID) {
+		c.Text, c.Button, c.Hidden[2][1] = w.ReasonOffText, w.ReasonOff, review.ReasonOptional
 	}
 	return c
 }
@@ -232,7 +245,7 @@ func (v *view) showEdit(status int, n *namespace.Namespace, f views.Form) error 
 	m := views.EditForm{
 		Page: v.Frame(title, page.PathNamespaces), Texts: w, Title: title, Production: v.production(n),
 		Crumbs: []components.Crumb{{Href: page.PathNamespaces, Text: w.Title}, {Text: n.Name}},
-		Form:   v.form(f, pathEdit, v.Words.Parts.Save), Approval: v.approval(n), ApprovalManual: v.ManualLink(page.HelpApproval), ApprovalState: w.ApprovalIsOff,
+		Form:   v.form(f, pathEdit, v.Words.Parts.Save), Approval: v.approval(n), Reason: v.reason(n), ApprovalManual: v.ManualLink(page.HelpApproval), ApprovalState: w.ApprovalIsOff,
 	}
 	if v.Requests.Requires(n.ID) {
 		m.ApprovalState = w.ApprovalIsOn
@@ -259,13 +272,18 @@ func (v *view) save() error {
 }
 
 func (v *view) setApproval() error {
-	w, id, required := views.TextsIn(v.Words), v.Ctx.FormValue("id"), v.Ctx.FormValue("required") != ""
-	by := v.Actor()
-	if err := v.Requests.SetPolicy(v.Ctx.UserContext(), review.Actor{User: by.User, IP: by.IP}, id, required); err != nil {
+	w, id, reason := views.TextsIn(v.Words), v.Ctx.FormValue("id"), v.Ctx.FormValue("scripts")
+	required, err := strconv.ParseBool(v.Ctx.FormValue("required"))
+	if err != nil || id == "" {
+		return fault.New(fault.Invalid, "the form needs the fields id and required (1 or 0); reload the page")
+	}
+	if err := v.Requests.SetPolicy(v.Ctx.UserContext(), v.Caller(), id, required, reason); err != nil {
 		return err
 	}
 	text := w.ApprovalEnded
-	if required {
+	if reason != "" {
+		text = w.Saved
+	} else if required {
 		text = w.ApprovalStarted
 	}
 	return v.Done(page.PathNamespaces, i18n.Fill(text, v.NamespaceName(id)), "")

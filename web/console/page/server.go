@@ -27,7 +27,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -42,7 +41,7 @@ type Deps struct {
 	Naming     *naming.Registry
 	Locks      *lock.Service
 	Rules      *schema.Service
-	Requests   *approval.Service
+	Requests   ops.Requests
 	Auth       *auth.Service
 	Drafts     *draft.Service
 	Delivery   *delivery.Ledger

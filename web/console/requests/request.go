@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -9,11 +10,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/ops/approval"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -24,22 +24,14 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
+// doReveal is the action that shows the page with its secrets.
+const doReveal = "reveal"
+
 // lateAfter is the delay after which a scheduled change counts as published late.
 const lateAfter = time.Minute
 
-// find returns the approval request identified by the HTTP request. It returns a NotFound fault if the user may not
-// view it.
-func (v *view) find() (*review.Request, error) {
-	id := v.Revision("id")
-	r := v.Requests.Get(id)
-	if r == nil || approval.Allows(v.Access(), auth.View, r) != nil {
-		return nil, fault.New(fault.NotFound, "request %d not found", id)
-	}
-	return r, nil
-}
-
 func (v *view) show() error {
-	r, err := v.find()
+	r, err := v.Requests.Get(v.Caller(), v.Revision("id"))
 	if err != nil {
 		return err
 	}
@@ -59,28 +51,32 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 		PublishAt: page.TimeField(v.Ctx, "publishAt", w.PublishAt),
 	}
 	v.describe(&m, r)
-	items, err := v.Requests.Items(v.Ctx.UserContext(), r)
+	first, from := v.position(r)
+	proposals, err := v.Requests.Proposals(v.Ctx.UserContext(), v.Caller(), r.ID, first-1, v.IsWrite() && v.Value("do") == doReveal)
 	if err != nil {
 		return err
 	}
-	keys := make([]config.Key, len(items))
-	for i := range items {
-		keys[i] = items[i].Key()
+	v.Secrets.Revealed = true // the proposals come with their secrets hidden
+	keys := make([]config.Key, len(r.Items))
+	for i := range keys {
+		keys[i] = r.Key(&r.Items[i])
 	}
 	clients := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), keys)
-	first, from := v.position(r)
 	left := textview.MaxDiffRows
-	for i := range items {
+	for i, k := range keys {
 		if n := clients[i].Listeners; n > 0 {
-			m.Clients = append(m.Clients, views.Clients{Name: items[i].Key().DataID, Number: v.Count(n)})
+			m.Clients = append(m.Clients, views.Clients{Name: k.DataID, Number: v.Count(n)})
 		}
 		if i+1 < first {
 			continue
 		}
-		item, next, err := v.item(r, i, &items[i], from)
-		if err != nil {
-			return err
+		p := &proposals[i+1-first]
+		if p.Hidden {
+			if m.Secrets = w.SecretsHidden; v.Caller().May(auth.Read, auth.OfConfig(k)) {
+				m.Reveal = &components.Reveal{Action: v.address(r) + "&do=" + doReveal, CSRF: v.CSRF(), Text: components.SecretTextsIn(v.Words).Reveal}
+			}
 		}
+		item, next := v.item(r, i, p, from)
 		from = 0
 		if left <= 0 && item.Diff.Message == "" { // the page is full: show a summary and a link to the diff
 			if item.Keys != nil {
@@ -156,6 +152,11 @@ func (v *view) describe(m *views.Request, r *review.Request) {
 	} else if r.Direct {
 		m.Notes = append(m.Notes, w.Direct)
 	}
+	if r.CoversRollout() {
+		m.Notes = append(m.Notes, w.Rollout)
+	} else if r.Items[0].Gray == "" {
+		note(w.AsCanary, r.Canary)
+	}
 	if r.PublishMs > 0 && !r.Status.IsClosed() {
 		m.Publish = v.Moment(r.PublishMs)
 	}
@@ -168,8 +169,8 @@ func (v *view) describe(m *views.Request, r *review.Request) {
 	if r.Status.IsClosed() {
 		return
 	}
-	mayWrite, own := approval.Allows(v.Auth.AccessOf(v.User), auth.Write, r) == nil, r.IsAuthor(v.User.Name)
-	m.Withdraw = own || v.IsAdmin()
+	mayWrite, own := v.Requests.May(v.Caller(), r, review.ActCancel), r.IsAuthor(v.User.Name)
+	m.Withdraw = own || v.Caller().IsAdmin()
 	if r.Status == review.Open {
 		if m.Review = v.canReview(r); own {
 			m.WhyNot = w.NeedsOther
@@ -178,52 +179,44 @@ func (v *view) describe(m *views.Request, r *review.Request) {
 		}
 		return
 	}
-	m.PublishNow, m.Schedule, m.Cancel = mayWrite, mayWrite, mayWrite && r.Status == review.Scheduled
+	m.PublishNow = v.Requests.May(v.Caller(), r, ops.ActPublish)
+	m.Schedule, m.Cancel = m.PublishNow, mayWrite && r.Status == review.Scheduled
 }
 
 // item shows the change to one configuration. It compares with the version that the request is based on, even if
 // the configuration has changed since. The diff starts at line `from`. If it is too long for one page, `next` is
 // the line where it continues, otherwise 0.
-func (v *view) item(r *review.Request, i int, change *config.SetItem, from int) (item views.Item, next int, err error) {
-	w, k := views.TextsIn(v.Words), change.Key()
+func (v *view) item(r *review.Request, i int, p *ops.Proposal, from int) (item views.Item, next int) {
+	w, k := views.TextsIn(v.Words), r.Key(&r.Items[i])
 	item = views.Item{Icon: "edit", Change: w.Edits, Href: page.ConfigURL(k, page.TabContent), DataID: k.DataID, Group: k.Group}
-	before, after, typ := textview.Side{Name: w.Nothing}, textview.Side{Name: w.Nothing}, config.TypeText
-	var old *config.Version
+	before, after := textview.Side{Name: w.Nothing, Content: p.Old}, textview.Side{Name: w.After, Content: p.New}
 	if base := r.Items[i].Base; base != 0 {
-		if old, err = v.Configs.Versions.At(v.Ctx.UserContext(), k, "", base); err != nil {
-			return item, 0, err
-		}
-		if old != nil && old.After != nil {
-			before, typ = textview.Side{Name: i18n.Fill(w.Before, page.RevisionName(base)), Content: old.After.Content}, old.After.Type
-		}
+		before.Name = i18n.Fill(w.Before, page.RevisionName(base))
 	} else {
 		item.Icon, item.Change = "plus", w.Creates
 	}
-	if p := change.Publish; p != nil {
-		after = textview.Side{Name: w.After, Content: p.Content}
-		if typ = textview.TypeOf(p.Type, k, p.Content); p.Gray == nil && (r.Items[i].Base == 0 || old != nil && old.After != nil) {
-			was, wasType, now := config.Attributes{}, "", p.Attributes
-			if old != nil {
-				was, wasType = old.After.Attributes, config.KnownType(old.After.Type)
-			}
-			now.Copy(p.Keep, &was)
-			kind := [3]string{v.Words.Parts.Type, wasType, config.KnownType(now.Type)}
-			if rows := textview.Pairs(v.Request, append([][3]string{kind}, configview.AttributePairs(v.Words, &was, &now)...)); rows != nil {
-				item.Attributes = &history.Keys{Summary: history.TextsIn(v.Words).Attributes, Rows: rows}
-			}
-		}
-		if p.Gray != nil {
-			item.Icon, item.Canary = "canary", i18n.Fill(w.Canary, rollout.Describe(v.Words, p.Gray.Rule))
-		}
-	} else {
-		item.Icon, item.Change = "deleted", w.Deletes
+	pairs := append([][3]string{{v.Words.Parts.Type, p.Before.Type, p.After.Type}}, configview.AttributePairs(v.Words, &p.Before, &p.After)...)
+	if p.OldRule != nil {
+		pairs = append(pairs, [3]string{w.Clients, rollout.Describe(v.Words, *p.OldRule), rollout.Describe(v.Words, *p.Rule)})
 	}
-	v.Secrets.HideAll = v.Configs.Secrets.IsSecret(k) || old != nil && old.After.IsSecret() || change.Publish != nil && change.Publish.IsSecret()
+	if rows := textview.Pairs(v.Request, pairs); rows != nil {
+		item.Attributes = &history.Keys{Summary: history.TextsIn(v.Words).Attributes, Rows: rows}
+	}
+	if p.Rule != nil {
+		item.Icon, item.Canary = "canary", i18n.Fill(w.Canary, rollout.Describe(v.Words, *p.Rule))
+	}
+	if p.Unsure {
+		item.Note = w.Unsure
+	}
+	typ := textview.TypeOf(p.Type, k, p.New)
+	if r.Items[i].Remove {
+		item.Icon, item.Change, after.Name, typ = "deleted", w.Deletes, w.Nothing, cmp.Or(p.Type, config.TypeText)
+	}
 	next = textview.ComparePart(v.Request, &item.Difference, before, after, textview.Options{
 		Type: typ, Start: from, Files: textview.Files{Address: positionURL(r, i+1, 0), Name: k.DataID, Number: i + 1},
 	})
 	v.addComments(&item.Diff, r, i+1)
-	return item, next, nil
+	return item, next
 }
 
 // addComments adds the comments on the lines of a configuration, and the links to comment on each line.
@@ -280,56 +273,42 @@ func (v *view) commentForm(r *review.Request, item int, side string, line int, b
 
 // act executes the action in the form field "do".
 func (v *view) act() error {
-	r, err := v.find()
+	r, err := v.Requests.Get(v.Caller(), v.Revision("id"))
 	if err != nil {
 		return err
 	}
-	w, do := views.TextsIn(v.Words), v.Ctx.FormValue("do")
-	by := review.Actor{User: v.User.Name, IP: v.Actor().IP}
-	if do != review.ActComment && (do != review.ActWithdraw || !r.IsAuthor(v.User.Name) && !v.IsAdmin()) {
-		for i := range r.Items {
-			if err := v.RequireWrite(auth.OfConfig(r.Key(&r.Items[i]))); err != nil {
-				return v.render(fiber.StatusForbidden, r, v.ErrorText(err))
-			}
-		}
-	}
+	w, do := views.TextsIn(v.Words), v.Value("do")
 	ctx, text := v.Ctx.UserContext(), strings.ReplaceAll(strings.TrimSpace(v.Ctx.FormValue("text")), "\r\n", "\n")
 	said := map[string]string{
 		review.ActApprove: w.Approved, review.ActReject: w.Rejected, review.ActWithdraw: w.Withdrawn, review.ActSchedule: w.Scheduled, review.ActCancel: w.Canceled,
-		review.ActComment: w.Commented, "publish": w.Published,
+		review.ActComment: w.Commented, ops.ActPublish: w.Published,
 	}[do]
-	to := v.address(r)
-	switch a := (review.Action{Name: do, Text: text}); do {
-	case "publish":
-		_, err = v.Requests.Publish(ctx, by, r.ID)
-	case review.ActApprove, review.ActReject:
-		var after *review.Request
-		after, err = v.Requests.Review(ctx, by, r.ID, do == review.ActApprove, text)
-		if err == nil && after.Status == review.Approved && v.Ctx.FormValue("publish") != "" {
-			said = w.Published
-			_, err = v.Requests.Publish(ctx, by, r.ID)
-		}
-	case review.ActComment:
+	a := review.Action{Name: do, Text: text}
+	switch {
+	case do == doReveal:
+		return v.render(fiber.StatusOK, r, "")
+	case said == "":
+		return v.NotFound()
+	case do == review.ActComment:
 		a.Side = v.Ctx.FormValue("side")
 		a.Item, _ = strconv.Atoi(v.Ctx.FormValue("item"))
 		a.Line, _ = strconv.Atoi(v.Ctx.FormValue("line"))
 		a.Text = strings.ReplaceAll(strings.TrimSpace(v.Ctx.FormValue(fmt.Sprintf("comment-%d-%s-%d", a.Item, a.Side, a.Line))), "\r\n", "\n")
-		_, err = v.Requests.Act(ctx, by, r.ID, a)
-	case review.ActSchedule:
+	case do == review.ActSchedule:
 		if a.PublishMs = page.FormTime(v.Ctx, "publishAt"); a.PublishMs == 0 {
 			return v.render(fiber.StatusBadRequest, r, w.TimeMissing)
 		}
-		_, err = v.Requests.Act(ctx, by, r.ID, a)
-	case review.ActWithdraw, review.ActCancel:
-		_, err = v.Requests.Act(ctx, by, r.ID, a)
-	default:
-		return v.NotFound()
+	}
+	after, err := v.Requests.Act(ctx, v.Caller(), r.ID, a)
+	if err == nil && do == review.ActApprove && after.Status == review.Approved && v.Ctx.FormValue("publish") != "" {
+		said = w.Published
+		_, err = v.Requests.Act(ctx, v.Caller(), r.ID, review.Action{Name: ops.ActPublish})
 	}
 	if err != nil {
-		if status := page.StatusOf(err); status != fiber.StatusInternalServerError {
-			return v.render(status, v.Requests.Get(r.ID), v.ErrorText(err))
+		if now, _ := v.Requests.Get(v.Caller(), r.ID); now != nil && page.StatusOf(err) != fiber.StatusInternalServerError {
+			return v.render(page.StatusOf(err), now, v.ErrorText(err))
 		}
 		return err
 	}
-	return v.Done(to, i18n.Fill(said, strconv.FormatUint(r.ID, 10)), "")
+	return v.Done(v.address(r), i18n.Fill(said, strconv.FormatUint(r.ID, 10)), "")
 }

@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/ops/approval"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/requests"
@@ -43,27 +41,25 @@ const (
 	showClosed  = "closed"
 )
 
-// visible returns the requests about configurations that the user may view, newest first.
-func (v *view) visible(keep func(*review.Request) bool) []*review.Request {
-	access := v.Access()
-	return slices.DeleteFunc(v.Requests.All(), func(r *review.Request) bool { return !keep(r) || approval.Allows(access, auth.View, r) != nil })
-}
-
 // waiting returns the requests that the user can approve.
-func (v *view) waiting() []*review.Request { return v.visible(v.canReview) }
+func (v *view) waiting() []*review.Request {
+	return slices.DeleteFunc(v.Requests.List(v.Caller(), "", true), func(r *review.Request) bool { return !v.canReview(r) })
+}
 
 // canReview reports whether a request is open and the user may approve it.
 func (v *view) canReview(r *review.Request) bool {
-	return r.Status == review.Open && !r.IsAuthor(v.User.Name) && approval.Allows(v.Auth.AccessOf(v.User), auth.Write, r) == nil
+	return r.Status == review.Open && !r.IsAuthor(v.User.Name) && v.Requests.May(v.Caller(), r, review.ActApprove)
 }
 
 func (v *view) list() error {
 	w := views.TextsIn(v.Words)
-	lists := map[string][]*review.Request{
-		showWaiting: v.waiting(),
-		showMine:    v.visible(func(r *review.Request) bool { return r.IsAuthor(v.User.Name) && !r.Status.IsClosed() }),
-		showOpen:    v.visible(func(r *review.Request) bool { return !r.Status.IsClosed() }),
-		showClosed:  v.visible(func(r *review.Request) bool { return r.Status.IsClosed() }),
+	lists := map[string][]*review.Request{showWaiting: v.waiting(), showMine: nil, showOpen: nil, showClosed: nil}
+	for _, r := range v.Requests.List(v.Caller(), "", false) {
+		if r.Status.IsClosed() {
+			lists[showClosed] = append(lists[showClosed], r)
+		} else if lists[showOpen] = append(lists[showOpen], r); r.IsAuthor(v.User.Name) {
+			lists[showMine] = append(lists[showMine], r)
+		}
 	}
 	show := v.Ctx.Query("show")
 	if _, known := lists[show]; !known {

@@ -27,6 +27,7 @@ type Actor struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Ip            string                 `protobuf:"bytes,2,opt,name=ip,proto3" json:"ip,omitempty"`
+	Authority     *Authority             `protobuf:"bytes,3,opt,name=authority,proto3" json:"authority,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -75,6 +76,66 @@ func (x *Actor) GetIp() string {
 	return ""
 }
 
+func (x *Actor) GetAuthority() *Authority {
+	if x != nil {
+		return x.Authority
+	}
+	return nil
+}
+
+// Authority is the account and the API token with which a user acts.
+type Authority struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	CreatedMs     int64                  `protobuf:"varint,1,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"` // of the account
+	Token         string                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`                           // ID, empty for none
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Authority) Reset() {
+	*x = Authority{}
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Authority) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Authority) ProtoMessage() {}
+
+func (x *Authority) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Authority.ProtoReflect.Descriptor instead.
+func (*Authority) Descriptor() ([]byte, []int) {
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Authority) GetCreatedMs() int64 {
+	if x != nil {
+		return x.CreatedMs
+	}
+	return 0
+}
+
+func (x *Authority) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
 // Item is one of the configurations that a request changes.
 type Item struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -91,7 +152,7 @@ type Item struct {
 
 func (x *Item) Reset() {
 	*x = Item{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[1]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -103,7 +164,7 @@ func (x *Item) String() string {
 func (*Item) ProtoMessage() {}
 
 func (x *Item) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[1]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -116,7 +177,7 @@ func (x *Item) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Item.ProtoReflect.Descriptor instead.
 func (*Item) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{1}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Item) GetGroup() string {
@@ -187,7 +248,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[2]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -199,7 +260,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[2]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -212,7 +273,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{2}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Open) GetNamespace() string {
@@ -305,14 +366,17 @@ type Act struct {
 	Set           string                 `protobuf:"bytes,8,opt,name=set,proto3" json:"set,omitempty"`                               // published: ID of the change set
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"` // the action gets a step
+	Canary        string                 `protobuf:"bytes,11,opt,name=canary,proto3" json:"canary,omitempty"`                            // published, as a guard: name of the canary that the command publishes or promotes
+	Continues     bool                   `protobuf:"varint,12,opt,name=continues,proto3" json:"continues,omitempty"`                     // the request has already published a canary
+	IfRevision    uint64                 `protobuf:"varint,13,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // continues: the revision that the request has recorded for it
+	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`                       // the action gets a step
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[3]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -324,7 +388,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[3]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -337,7 +401,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{3}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Act) GetId() uint64 {
@@ -410,6 +474,27 @@ func (x *Act) GetAtMs() int64 {
 	return 0
 }
 
+func (x *Act) GetCanary() string {
+	if x != nil {
+		return x.Canary
+	}
+	return ""
+}
+
+func (x *Act) GetContinues() bool {
+	if x != nil {
+		return x.Continues
+	}
+	return false
+}
+
+func (x *Act) GetIfRevision() uint64 {
+	if x != nil {
+		return x.IfRevision
+	}
+	return 0
+}
+
 func (x *Act) GetNumbered() bool {
 	if x != nil {
 		return x.Numbered
@@ -424,13 +509,14 @@ type Policy struct {
 	Required      bool                   `protobuf:"varint,2,opt,name=required,proto3" json:"required,omitempty"`
 	Actor         *Actor                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,4,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Reason        string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"` // whether skipping the approval needs a reason: "required", "optional", or empty to keep it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[4]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -442,7 +528,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[4]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -455,7 +541,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{4}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Policy) GetNamespace() string {
@@ -486,6 +572,13 @@ func (x *Policy) GetAtMs() int64 {
 	return 0
 }
 
+func (x *Policy) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 // Sweep deletes closed requests.
 type Sweep struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -497,7 +590,7 @@ type Sweep struct {
 
 func (x *Sweep) Reset() {
 	*x = Sweep{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -509,7 +602,7 @@ func (x *Sweep) String() string {
 func (*Sweep) ProtoMessage() {}
 
 func (x *Sweep) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -522,7 +615,7 @@ func (x *Sweep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sweep.ProtoReflect.Descriptor instead.
 func (*Sweep) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{5}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Sweep) GetIds() []uint64 {
@@ -552,7 +645,7 @@ type Seal struct {
 
 func (x *Seal) Reset() {
 	*x = Seal{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -564,7 +657,7 @@ func (x *Seal) String() string {
 func (*Seal) ProtoMessage() {}
 
 func (x *Seal) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -577,7 +670,7 @@ func (x *Seal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seal.ProtoReflect.Descriptor instead.
 func (*Seal) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{6}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Seal) GetId() uint64 {
@@ -618,7 +711,7 @@ type Reserve struct {
 
 func (x *Reserve) Reset() {
 	*x = Reserve{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -630,7 +723,7 @@ func (x *Reserve) String() string {
 func (*Reserve) ProtoMessage() {}
 
 func (x *Reserve) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -643,7 +736,7 @@ func (x *Reserve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reserve.ProtoReflect.Descriptor instead.
 func (*Reserve) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{7}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Reserve) GetLast() uint64 {
@@ -657,10 +750,15 @@ var File_server_domain_review_reviewpb_review_proto protoreflect.FileDescriptor
 
 const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\n" +
-	"*server/domain/review/reviewpb/review.proto\x12\fnacre.review\"+\n" +
+	"*server/domain/review/reviewpb/review.proto\x12\fnacre.review\"b\n" +
 	"\x05Actor\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x0e\n" +
-	"\x02ip\x18\x02 \x01(\tR\x02ip\"\x9b\x01\n" +
+	"\x02ip\x18\x02 \x01(\tR\x02ip\x125\n" +
+	"\tauthority\x18\x03 \x01(\v2\x17.nacre.review.AuthorityR\tauthority\"@\n" +
+	"\tAuthority\x12\x1d\n" +
+	"\n" +
+	"created_ms\x18\x01 \x01(\x03R\tcreatedMs\x12\x14\n" +
+	"\x05token\x18\x02 \x01(\tR\x05token\"\x9b\x01\n" +
 	"\x04Item\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x17\n" +
 	"\adata_id\x18\x02 \x01(\tR\x06dataId\x12\x16\n" +
@@ -683,7 +781,7 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\x05actor\x18\t \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\n" +
 	" \x01(\x03R\x04atMs\x12\x1a\n" +
-	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x8a\x02\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\xe1\x02\n" +
 	"\x03Act\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\x12\x12\n" +
@@ -696,13 +794,18 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\x03set\x18\b \x01(\tR\x03set\x12)\n" +
 	"\x05actor\x18\t \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\n" +
-	" \x01(\x03R\x04atMs\x12\x1a\n" +
-	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x82\x01\n" +
+	" \x01(\x03R\x04atMs\x12\x16\n" +
+	"\x06canary\x18\v \x01(\tR\x06canary\x12\x1c\n" +
+	"\tcontinues\x18\f \x01(\bR\tcontinues\x12\x1f\n" +
+	"\vif_revision\x18\r \x01(\x04R\n" +
+	"ifRevision\x12\x1a\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x9a\x01\n" +
 	"\x06Policy\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1a\n" +
 	"\brequired\x18\x02 \x01(\bR\brequired\x12)\n" +
 	"\x05actor\x18\x03 \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
-	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\".\n" +
+	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\".\n" +
 	"\x05Sweep\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\x04R\x03ids\x12\x13\n" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\"n\n" +
@@ -727,27 +830,29 @@ func file_server_domain_review_reviewpb_review_proto_rawDescGZIP() []byte {
 	return file_server_domain_review_reviewpb_review_proto_rawDescData
 }
 
-var file_server_domain_review_reviewpb_review_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_server_domain_review_reviewpb_review_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_server_domain_review_reviewpb_review_proto_goTypes = []any{
-	(*Actor)(nil),   // 0: nacre.review.Actor
-	(*Item)(nil),    // 1: nacre.review.Item
-	(*Open)(nil),    // 2: nacre.review.Open
-	(*Act)(nil),     // 3: nacre.review.Act
-	(*Policy)(nil),  // 4: nacre.review.Policy
-	(*Sweep)(nil),   // 5: nacre.review.Sweep
-	(*Seal)(nil),    // 6: nacre.review.Seal
-	(*Reserve)(nil), // 7: nacre.review.Reserve
+	(*Actor)(nil),     // 0: nacre.review.Actor
+	(*Authority)(nil), // 1: nacre.review.Authority
+	(*Item)(nil),      // 2: nacre.review.Item
+	(*Open)(nil),      // 3: nacre.review.Open
+	(*Act)(nil),       // 4: nacre.review.Act
+	(*Policy)(nil),    // 5: nacre.review.Policy
+	(*Sweep)(nil),     // 6: nacre.review.Sweep
+	(*Seal)(nil),      // 7: nacre.review.Seal
+	(*Reserve)(nil),   // 8: nacre.review.Reserve
 }
 var file_server_domain_review_reviewpb_review_proto_depIdxs = []int32{
-	1, // 0: nacre.review.Open.items:type_name -> nacre.review.Item
-	0, // 1: nacre.review.Open.actor:type_name -> nacre.review.Actor
-	0, // 2: nacre.review.Act.actor:type_name -> nacre.review.Actor
-	0, // 3: nacre.review.Policy.actor:type_name -> nacre.review.Actor
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	1, // 0: nacre.review.Actor.authority:type_name -> nacre.review.Authority
+	2, // 1: nacre.review.Open.items:type_name -> nacre.review.Item
+	0, // 2: nacre.review.Open.actor:type_name -> nacre.review.Actor
+	0, // 3: nacre.review.Act.actor:type_name -> nacre.review.Actor
+	0, // 4: nacre.review.Policy.actor:type_name -> nacre.review.Actor
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_review_reviewpb_review_proto_init() }
@@ -761,7 +866,7 @@ func file_server_domain_review_reviewpb_review_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_review_reviewpb_review_proto_rawDesc), len(file_server_domain_review_reviewpb_review_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   8,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

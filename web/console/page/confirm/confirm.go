@@ -88,7 +88,7 @@ func RequireTyped(r *page.Request, ns string) error {
 
 // MayBypass reports whether the user may publish in a namespace without the approval that it requires.
 func MayBypass(r *page.Request, ns string) bool {
-	return r.Auth.MaySome(r.User, auth.Emergency, auth.Resource{Namespace: ns, Kind: auth.Configs})
+	return r.Caller().MaySome(auth.Emergency, auth.Resource{Namespace: ns, Kind: auth.Configs})
 }
 
 // AsksApproval reports whether a configuration change must be submitted for approval. That is the case if the

@@ -1,0 +1,349 @@
+package ops
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/domain/review"
+)
+
+// modelUsers are the users of the model, with their permissions.
+var modelUsers = map[string]string{"ann": "rw", "bob": "rw", "vic": "vw", "eve": "rwe"}
+
+// TestModelOfAProtectedNamespace plays random actions of several users. After each, the oracle checks what clients get.
+func TestModelOfAProtectedNamespace(t *testing.T) {
+	t.Parallel()
+	r, runs, worked := newRig(t), 0, make(map[string]int)
+	for name := range modelUsers {
+		r.must(r.d.Users.Accounts.AddUser(t.Context(), auth.Actor{User: "admin"}, name, "correct horse battery staple", name))
+	}
+	var names []string
+	for _, a := range modelActions {
+		names = append(names, slices.Repeat([]string{a.name}, a.weight)...)
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		runs++
+		m := newModel(r, rt, fmt.Sprint("prod", runs))
+		for range 40 {
+			name := pick(m, "action", names)
+			m.user, m.warned = pick(m, "user", slices.Sorted(maps.Keys(modelUsers))), nil
+			err := modelActions[slices.IndexFunc(modelActions, func(a modelAction) bool { return a.name == name })].do(m)
+			if rt.Logf("%s by %s: %v", name, m.user, err); err != nil && fault.KindOf(err) == fault.Internal {
+				rt.Fatal(err)
+			}
+			if m.check(); err == nil {
+				if worked[name]++; len(m.warned) == 0 {
+					worked[name+" with an approval"]++
+				}
+			}
+		}
+	})
+	t.Log(worked)
+	for _, name := range append(slices.Compact(names), "canary with an approval", "widen with an approval", "promote with an approval") {
+		if worked[name] == 0 && runs >= 100 && !t.Failed() {
+			t.Errorf("%s never succeeded", name)
+		}
+	}
+}
+
+// model is one run in a namespace of its own.
+type model struct {
+	*rig
+	oracle
+	ns     string
+	keys   []config.Key
+	serial int
+	// texts are the contents that users have sent or seen, to send them again.
+	texts []string
+}
+
+// pick draws evenly. The generators of rapid prefer small values, which would starve most actions.
+func pick[T any](m *model, label string, of []T) T {
+	n := 0
+	for _, bit := range rapid.SliceOfN(rapid.Bool(), 8, 8).Draw(m.rt, label) {
+		if n *= 2; bit {
+			n++
+		}
+	}
+	return of[n%len(of)]
+}
+
+func (m *model) oneIn(n int, label string) bool {
+	return pick(m, label, append(make([]bool, n-1), true))
+}
+
+func newModel(r *rig, rt *rapid.T, ns string) *model {
+	m := &model{rig: r, ns: ns, keys: []config.Key{keyIn(ns, "a.yaml"), keyIn(ns, "b.yaml")}}
+	m.oracle = oracle{r: r, rt: rt, revoked: make(map[string]bool), typed: make(map[[3]string]bool)}
+	m.need(r.d.Namespaces.Create(r.t.Context(), namespace.Actor{}, ns, ns, ""))
+	for name := range modelUsers {
+		m.permit(name, false)
+	}
+	for _, k := range m.keys {
+		m.serial++
+		text := fmt.Sprintf("version: %[1]d\npassword: pw-top-%[1]d\nsources:\n- name: orders\n  password: pw-orders-%[1]d\n- name: billing\n  password: pw-billing-%[1]d\n", m.serial)
+		_, err := r.Configs.Write(r.t.Context(), r.as("admin"), put(k, m.sent(k, text)))
+		m.need(err)
+	}
+	m.need(r.Requests.SetPolicy(r.t.Context(), r.as("admin"), ns, true, ""))
+	m.served = m.serve(m.keys)
+	return m
+}
+
+func (m *model) check() { m.judge(m.serve(m.keys)) }
+
+func (m *model) permit(user string, revoke bool) {
+	_, err := m.d.Users.Accounts.Permit(m.t.Context(), auth.Actor{User: "admin"}, revoke, auth.Permission{Role: user, Resource: m.ns + ":*:*", Action: modelUsers[user]})
+	m.need(err)
+	m.revoked[user] = revoke
+}
+
+func (m *model) caller() Caller {
+	return m.CallerOf(m.d.Users.User(m.user), Origin{Request: &m.warned})
+}
+
+func (m *model) key() config.Key { return pick(m, "key", m.keys) }
+
+var errNothing = fault.New(fault.NotFound, "nothing to act on")
+
+// text returns an earlier text, or an edit of the current content with its secrets hidden.
+func (m *model) text(k config.Key) string {
+	it := m.Configs.Find(m.as("admin"), k).Published()
+	if it == nil || len(m.texts) > 0 && m.oneIn(5, "again") {
+		return m.sent(k, pick(m, "text", append([]string{"version: 0\npassword: pw-top-0\n"}, m.texts...)))
+	}
+	m.serial++
+	lines := strings.SplitAfter(it.Content.String(), "\n")
+	lines[0] = fmt.Sprintf("version: %d\n", m.serial)
+	switch edit := pick(m, "edit", []string{"", "", "top", "entry", "reorder", "drop"}); {
+	case edit == "top":
+		lines[1] = fmt.Sprintf("password: pw-top-%d\n", m.serial)
+	case len(lines) < 7:
+	case edit == "entry":
+		lines[4] = fmt.Sprintf("  password: pw-%s-%d\n", strings.Fields(lines[3])[2], m.serial)
+	case edit == "reorder":
+		lines[3], lines[4], lines[5], lines[6] = lines[5], lines[6], lines[3], lines[4]
+	case edit == "drop":
+		lines = slices.Delete(lines, 3, 5)
+	}
+	m.texts = append(m.texts, strings.Join(lines, ""))
+	return m.sent(k, m.texts[len(m.texts)-1])
+}
+
+// ticket returns a request, mostly one for which `likely` is true.
+func (m *model) ticket(likely func(*ticket) bool) *ticket {
+	list := slices.DeleteFunc(slices.Clone(m.tickets), func(x *ticket) bool { return !likely(x) })
+	if len(list) == 0 || m.oneIn(6, "any request") {
+		list = m.tickets
+	}
+	if len(list) == 0 {
+		return &ticket{}
+	}
+	return pick(m, "request", list[max(len(list)-3, 0):])
+}
+
+func (m *model) act(x *ticket, action string, publishMs int64) error {
+	_, err := m.Requests.Act(m.t.Context(), m.caller(), x.id, review.Action{Name: action, PublishMs: publishMs})
+	return err
+}
+
+func (m *model) open(direct bool, changes ...Change) error {
+	n := NewRequest{Namespace: m.ns, Direct: direct, Changes: changes}
+	if direct {
+		n.PublishMs = m.now.Now().Add(90 * time.Minute).UnixMilli()
+	}
+	r, err := m.Requests.Open(m.t.Context(), m.caller(), n)
+	if err != nil {
+		return err
+	}
+	shown, err := m.Requests.Proposals(m.t.Context(), m.as("admin"), r.ID, 0, true)
+	m.need(err)
+	x := &ticket{id: r.ID, author: m.user, direct: direct, dueMs: n.PublishMs, texts: make(map[config.Key]string), bases: make(map[config.Key]string)}
+	for i, p := range shown {
+		k := changes[i].Key
+		x.texts[k], x.bases[k] = string(p.New), m.served[view{k, ordinary}]
+	}
+	m.tickets = append(m.tickets, x)
+	return nil
+}
+
+// submit makes a change at once or asks for an approval.
+func (m *model) submit(ch Change) error {
+	if m.oneIn(2, "ask") {
+		return m.open(false, ch)
+	}
+	_, err := m.Configs.Write(m.t.Context(), m.caller(), ch)
+	return err
+}
+
+func (m *model) target() *config.GrayTarget {
+	return pick(m, "clients", []*config.GrayTarget{
+		{Name: "beta", Rule: canary.BetaRule("10.0.0.1")}, {Name: "beta", Rule: canary.BetaRule("10.0.0.1,10.0.0.2")}, {Name: "tag_x", Rule: canary.TagRule("x")},
+	})
+}
+
+// withCanary returns an action on a running canary.
+func withCanary(do func(*model, *Canary) error) func(*model) error {
+	return func(m *model) error {
+		var all []*Canary
+		for _, k := range m.keys {
+			if it := m.Configs.Find(m.as("admin"), k); it != nil {
+				all = append(all, it.Grays...)
+			}
+		}
+		if len(all) == 0 {
+			return errNothing
+		}
+		return do(m, pick(m, "canary", all))
+	}
+}
+
+type modelAction struct {
+	name   string
+	weight int
+	do     func(*model) error
+}
+
+var modelActions = []modelAction{
+	{"request", 7, func(m *model) error {
+		k := m.key()
+		changes := []Change{put(k, m.text(k))}
+		switch pick(m, "kind", []string{"", "", "canary", "canary", "both", "both", "delete"}) {
+		case "canary":
+			changes[0].Gray = m.target()
+		case "both":
+			other := m.keys[1-slices.Index(m.keys, k)]
+			changes = append(changes, put(other, m.text(other)))
+		case "delete":
+			changes[0] = Removal(k, "", config.Note{})
+		}
+		return m.open(false, changes...)
+	}},
+	{"approve", 9, func(m *model) error {
+		x := m.ticket(func(x *ticket) bool { return x.reviewer == "" && !x.direct && !x.ended })
+		err := m.act(x, review.ActApprove, 0)
+		if err == nil {
+			x.reviewer = m.user
+		}
+		return err
+	}},
+	{"publish a request", 5, func(m *model) error { return m.act(m.ticket((*ticket).ready), ActPublish, 0) }},
+	{"withdraw", 1, func(m *model) error {
+		x := m.ticket((*ticket).ready)
+		err := m.act(x, review.ActWithdraw, 0)
+		x.ended = x.ended || err == nil
+		return err
+	}},
+	{"schedule", 2, func(m *model) error {
+		x, at := m.ticket((*ticket).ready), m.now.Now().Add(time.Minute).UnixMilli()
+		err := m.act(x, review.ActSchedule, at)
+		if err == nil && m.maySkip(m.user) {
+			x.dueMs = at
+		}
+		return err
+	}},
+	{"schedule without approval", 3, func(m *model) error {
+		k := m.key()
+		return m.open(true, put(k, m.text(k)))
+	}},
+	{"wait", 2, func(m *model) error {
+		m.now.Add(time.Hour)
+		m.user = ""
+		for _, x := range m.tickets {
+			m.need(m.Requests.tend(m.t.Context(), x.id))
+			m.check()
+			x.ended = x.ended || !x.used && (m.revoked[x.author] || m.revoked[x.reviewer])
+		}
+		return nil
+	}},
+	{"publish", 2, func(m *model) error {
+		k := m.key()
+		_, err := m.Configs.Write(m.t.Context(), m.caller(), put(k, m.text(k)))
+		return err
+	}},
+	{"canary", 6, func(m *model) error {
+		k, x := m.key(), m.ticket(func(x *ticket) bool { return x.reviewer != "" })
+		ch := put(k, m.sent(k, cmp.Or(x.texts[k], m.text(k))))
+		ch.Gray = m.target()
+		_, err := m.Configs.Write(m.t.Context(), m.caller(), ch)
+		return err
+	}},
+	{"widen", 3, withCanary(func(m *model, g *Canary) error {
+		ch := put(g.Key, "")
+		ch.From, ch.Gray, ch.Replaces = g.Content, m.target(), g.Name
+		_, err := m.Configs.Write(m.t.Context(), m.caller(), ch)
+		return err
+	})},
+	{"stop", 3, withCanary(func(m *model, g *Canary) error {
+		_, err := m.Configs.Write(m.t.Context(), m.caller(), Removal(g.Key, g.Name, config.Note{}))
+		return err
+	})},
+	{"promote", 3, withCanary(func(m *model, g *Canary) error {
+		_, err := m.Configs.Promote(m.t.Context(), m.caller(), g.Key, g.Name, 0, config.Note{})
+		return err
+	})},
+	{"rollback", 2, func(m *model) error {
+		k := m.key()
+		list, err := m.Configs.Versions(m.t.Context(), m.as("admin"), k, 0, 5)
+		m.need(err)
+		v := pick(m, "version", list)
+		ch, err := m.Configs.Rollback(m.t.Context(), m.caller(), k, v.GrayName, v.Revision, config.Note{})
+		if err != nil {
+			return err
+		}
+		return m.submit(ch)
+	}},
+	{"clone", 1, func(m *model) error {
+		from := m.Configs.formal(m.keys[0])
+		if from == nil {
+			return errNothing
+		}
+		return succeeded(m.Configs.Clone(m.t.Context(), m.caller(), m.ns, []importexport.Pick{{ID: from.ID, Name: nameOf(m.keys[1])}}, config.Overwrite))
+	}},
+	{"import", 1, func(m *model) error {
+		var b bytes.Buffer
+		z := zip.NewWriter(&b)
+		for _, k := range m.keys {
+			w, err := z.CreateHeader(&zip.FileHeader{Name: k.Group + "/" + k.DataID})
+			m.need(err)
+			fmt.Fprint(w, m.text(k))
+		}
+		m.need(z.Close())
+		return succeeded(m.Configs.Import(m.t.Context(), m.caller(), Upload{Namespace: m.ns, File: bytes.NewReader(b.Bytes()), Size: int64(b.Len())}, config.Overwrite, false))
+	}},
+	{"revoke", 2, func(m *model) error {
+		for _, user := range slices.Sorted(maps.Keys(modelUsers)) { // one at a time, or little else would succeed
+			if m.revoked[user] {
+				m.permit(user, false)
+			}
+		}
+		m.permit(m.user, true)
+		return nil
+	}},
+	{"restart", 1, func(m *model) error {
+		m.restart()
+		return nil
+	}},
+}
+
+func succeeded(r importexport.Report, err error) error {
+	if err == nil && r.Succeeded == 0 {
+		return errNothing
+	}
+	return err
+}

@@ -1,0 +1,296 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
+)
+
+// ActPublish is the action that publishes an approved or scheduled request, atomically and only once.
+const ActPublish = "publish"
+
+// reviewActor returns the caller with its authority. It never has a claimed name, under which authors could approve
+// their own changes.
+func (c Caller) reviewActor() review.Actor {
+	by := review.Actor{IP: c.from.IP}
+	if u := c.user; u != nil {
+		if by.User, by.As = u.Name, (&review.Authority{User: u.Name, CreatedMs: u.CreatedMs}); u.Token != nil {
+			by.As.Token = u.Token.ID
+		}
+	}
+	return by
+}
+
+// May reports whether the caller has the permissions for an action on a request. Pages use it to hide buttons.
+func (o Requests) May(c Caller, r *review.Request, action string) bool {
+	_, lacks := o.missing(c, r, action)
+	return lacks == nil
+}
+
+// missing returns a permission that the caller lacks for an action on a request. The resource is nil if there is none.
+func (o Requests) missing(c Caller, r *review.Request, action string) (string, *auth.Resource) {
+	if action == review.ActComment || action == review.ActWithdraw && r.IsAuthor(c.Name()) {
+		return "", nil
+	}
+	if of := c.lacking(auth.Write, r); of != nil || !r.Emergency || !o.Requires(r.Namespace) || action != ActPublish && action != review.ActSchedule {
+		return auth.Write, of
+	}
+	return auth.Emergency, c.lacking(auth.Emergency, r)
+}
+
+// Act approves, rejects, withdraws, schedules, cancels, publishes or comments on a request. A request that is outdated
+// or refused is closed with the reason, which Act returns as a fault. After a temporary fault, it can be retried.
+func (o Requests) Act(ctx context.Context, c Caller, id uint64, a review.Action) (*review.Request, error) {
+	if err := o.d.Strong(ctx); err != nil {
+		return nil, err
+	}
+	r, err := o.find(c, id)
+	switch {
+	case err != nil:
+		return nil, err
+	case c.user == nil:
+		return nil, fault.New(fault.Denied, "sign in to work on requests: the server must know who approves")
+	case !slices.Contains([]string{ActPublish, review.ActApprove, review.ActReject, review.ActWithdraw, review.ActSchedule, review.ActCancel, review.ActComment}, a.Name):
+		return nil, fault.New(fault.Invalid, "unknown action %.40q", a.Name)
+	}
+	if action, of := o.missing(c, r, a.Name); of != nil {
+		err = c.allow(action, *of)
+	}
+	if err = cmp.Or(err, o.d.Users.RequireWriteScope(c.user)); err != nil {
+		return nil, err
+	}
+	if a.Name == ActPublish {
+		err = o.publish(ctx, c, r)
+	} else if (a.Name == review.ActApprove || a.Name == review.ActSchedule) && !r.Status.IsClosed() {
+		_, err = o.recheck(ctx, Caller{}, r)
+	}
+	if err == nil && a.Name != ActPublish {
+		if r, err = o.d.Requests.Act(ctx, c.reviewActor(), id, a); err == nil && a.Name == review.ActSchedule {
+			c.warnOfSchedule(r)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return o.Get(c, id)
+}
+
+// noLongerValid starts the reason of a request that has lost its authority.
+const noLongerValid = "no longer valid: "
+
+// lapsed returns a Denied fault if the author, the reviewer or the user who scheduled a request could no longer do so.
+func (o Requests) lapsed(r *review.Request) *fault.Error {
+	fail := func(format string, args ...any) *fault.Error {
+		return fault.New(fault.Denied, noLongerValid+format, args...).WithCode(CodeApproval)
+	}
+	switch {
+	case r.Direct && !r.Emergency && o.Requires(r.Namespace):
+		return fail("namespace %s requires an approval since this was scheduled", r.Namespace)
+	case r.Emergency && r.Title == "" && o.RequiresReason(r.Namespace):
+		return fail("namespace %s requires a reason since this was scheduled", r.Namespace)
+	}
+	// Older versions of Nacre record no authority. The account must then be older than the action.
+	since := func(name string, atMs int64) *review.Authority {
+		if u := o.d.Users.User(name); u != nil {
+			atMs = min(atMs, u.CreatedMs)
+		}
+		return &review.Authority{User: name, CreatedMs: atMs}
+	}
+	for i, as := range []*review.Authority{cmp.Or(r.AuthorAs, since(r.Author, r.CreatedMs)), cmp.Or(r.ReviewerAs, since(r.Reviewer, r.ReviewedMs)), r.SchedulerAs} {
+		if as == nil || as.User == "" {
+			continue
+		}
+		u := o.d.Users.User(as.User)
+		if u == nil || u.CreatedMs != as.CreatedMs || u.Disabled() {
+			return fail("the user %s was deleted or disabled", as.User)
+		}
+		holder := *u
+		if as.Token != "" {
+			holder.Token = o.d.Users.APITokens.Get(as.Token)
+			// A request can wait for its review longer than the short-lived token of a pipeline lasts.
+			if i == 0 && !r.Direct && holder.Token != nil && holder.Token.Expired(clock.Millis(o.d.Clock)) {
+				holder.Token = nil
+			} else if holder.Token == nil || o.d.Users.Current(&holder) == nil {
+				return fail("the API token of %s was revoked or has expired", as.User)
+			}
+		}
+		c := Caller{d: o.d, mode: signedIn, user: &holder}
+		if action, of := o.missing(c, r, ActPublish); of != nil {
+			return fail("%s", fault.TextOf(c.denial(action, *of)))
+		}
+	}
+	return nil
+}
+
+// changed returns a Conflict fault (config.CodeCAS) if configurations of a request have changed since it was made.
+// Without the stored items, it misses what other programs changed in the database while no server was running.
+func (o Requests) changed(r *review.Request, items []storedItem) *fault.Error {
+	var names []string
+	for i := range r.Items {
+		k, revision, md5 := r.Key(&r.Items[i]), uint64(0), ""
+		if e := Configs(o).formal(k); e != nil {
+			revision, md5 = e.Revision, e.MD5
+		}
+		if revision != r.Items[i].Base || items != nil && items[i].BaseMD5 != "" && items[i].BaseMD5 != md5 {
+			names = append(names, k.Group+"/"+k.DataID)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return fault.New(fault.Conflict, "changed since the request was made: %s", strings.Join(names, ", ")).WithCode(config.CodeCAS)
+}
+
+// recheck returns the changes of a request. If it is outdated or has lost its authority, recheck closes it instead.
+func (o Requests) recheck(ctx context.Context, c Caller, r *review.Request) ([]storedItem, error) {
+	items, err := o.load(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if f := cmp.Or(o.changed(r, items), o.lapsed(r)); f != nil {
+		return nil, o.end(ctx, c, r, f)
+	}
+	return items, nil
+}
+
+// publish builds one command from a stored request, and consumes the request with it.
+func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) error {
+	k := r.Key(&r.Items[0])
+	if r.Status == review.Published && r.Items[0].Gray == "" && o.starter(o.d.Configs.Item(k).Gray(r.Canary)) == r { // approved for all clients, and tried on some
+		_, err := Configs(o).Promote(ctx, c, k, r.Canary, 0, config.Note{Comment: r.Title})
+		return err
+	}
+	if r.Status != review.Approved && r.Status != review.Scheduled {
+		return fault.New(fault.Conflict, "request %d is %s", r.ID, r.Status).WithCode(review.CodeState)
+	}
+	stored, err := o.recheck(ctx, c, r)
+	if stored == nil {
+		return err
+	}
+	items := make([]config.SetItem, len(stored))
+	for i := range stored {
+		if items[i] = stored[i].setItem(r, i); items[i].Publish != nil && err == nil {
+			err = Configs(o).enforceRules(ctx, Caller{}, items[i].Publish) // the reason is stored for all to see
+		}
+	}
+	author, set, a := journal.Actor{User: r.Author, IP: r.AuthorIP}, o.d.Configs.NewSet(), review.Action{}
+	if len(items) == 1 {
+		a.Canary = r.Items[0].Gray
+	}
+	if a.Canary == "" {
+		a.Set = set.ID
+	}
+	if err == nil { // attributed to the author, not to the publisher's token
+		err = o.consume(journal.WithToken(ctx, ""), c, r, a, func(ctx context.Context) (err error) {
+			if a.Canary != "" {
+				_, err = o.d.Configs.Publish(ctx, author, *items[0].Publish)
+			} else {
+				_, err = o.d.Configs.ChangeSetAs(ctx, author, set, items)
+			}
+			return err
+		})
+	}
+	// A Limited fault is temporary if it has no code (too many pending writes), and permanent if it has one (quotas).
+	if f, ok := errors.AsType[*fault.Error](err); ok && f.Code != review.CodeState && f.Kind != fault.Unavailable && f.Kind != fault.Internal && (f.Kind != fault.Limited || f.Code != "") {
+		return o.end(ctx, c, r, f)
+	}
+	if err == nil && r.Emergency {
+		c.warn("%s", SkipWarning(r.Namespace))
+	}
+	return err
+}
+
+// end closes a request that can't be published, as stale or failed, and returns the reason. Older versions of Nacre
+// publish and close in two commands. If the history shows that the first was made, end makes the second and returns nil.
+func (o Requests) end(ctx context.Context, c Caller, r *review.Request, reason *fault.Error) error {
+	const searched = 200 // enough, because a request is closed within seconds after its configuration changes
+	list, err := o.d.Configs.Versions.List(ctx, r.Key(&r.Items[0]), 0, searched)
+	if err != nil {
+		return err
+	}
+	a, result := review.Action{Name: review.ActFailed, Text: reason.Text}, error(reason)
+	if reason.Code == config.CodeCAS {
+		a.Name = review.ActStale
+	}
+	if text := []rune(a.Text); len(text) > review.MaxText {
+		a.Text = string(text[:review.MaxText-1]) + "…"
+	}
+	for i := range list {
+		// Imported history may contain another server's request with the same ID.
+		if v := &list[i]; v.Request == r.ID && v.Revision > r.Items[0].Base && (v.User == r.Author || v.GrayName != "") && r.Status != review.Open {
+			a, result = review.Action{Name: review.ActPublished, Set: v.Set}, nil
+		}
+	}
+	if _, err := o.d.Requests.Act(ctx, c.reviewActor(), r.ID, a); err != nil && fault.CodeOf(err) != review.CodeState {
+		return err
+	}
+	return result
+}
+
+// Run publishes scheduled requests when they are due, and closes those that are outdated or have lost their authority,
+// until ctx ends. Only the leader may run it, as the system. On error, it calls `failed` and retries.
+func (o Requests) Run(ctx context.Context, c Caller, failed func(error)) error {
+	const retryDelay = 5 * time.Second
+	if c.mode != system {
+		return errLogin
+	}
+	t := time.NewTicker(time.Second)
+	defer t.Stop()
+	retry := make(map[uint64]time.Time)
+	for {
+		for _, r := range o.d.Requests.All() {
+			if r.Status.IsClosed() || clock.Mono().Before(retry[r.ID]) {
+				continue
+			}
+			if err := o.tend(ctx, r.ID); err != nil && ctx.Err() == nil {
+				retry[r.ID] = clock.Mono().Add(retryDelay)
+				failed(fmt.Errorf("request %d: %w", r.ID, err))
+			} else {
+				delete(retry, r.ID)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-t.C:
+		}
+	}
+}
+
+// tend publishes a request if it is due, or closes it if it can't be published. It returns only errors that need a retry.
+func (o Requests) tend(ctx context.Context, id uint64) (err error) {
+	for _, strong := range []bool{true, false} { // look twice: a new leader must know what the former one did
+		r := o.d.Requests.Get(id)
+		if r == nil || r.Status.IsClosed() {
+			return nil
+		}
+		due, f := r.Status == review.Scheduled && r.PublishMs <= clock.Millis(o.d.Clock), cmp.Or(o.changed(r, nil), o.lapsed(r))
+		switch {
+		case !due && f == nil:
+			return nil
+		case strong:
+			if err := o.d.Strong(ctx); err != nil {
+				return err
+			}
+		case f != nil:
+			err = o.end(ctx, Caller{}, r, f)
+		default:
+			err = o.publish(ctx, Caller{}, r)
+		}
+	}
+	if r := o.d.Requests.Get(id); r == nil || r.Status.IsClosed() {
+		return nil
+	}
+	return err
+}

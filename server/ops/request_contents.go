@@ -1,0 +1,249 @@
+package ops
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"regexp"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/review"
+)
+
+// maxRequestBytes limits the total size of the contents in a request, which is stored by one command. A request for a
+// single configuration may be larger.
+const maxRequestBytes = 8 << 20
+
+// storedItem describes a change in the stored contents of a request.
+type storedItem struct {
+	Size       int               `json:"size"`
+	Attributes config.Attributes `json:"attributes"`
+	Keep       config.Fields     `json:"keep,omitzero"`
+	Gray       string            `json:"gray,omitzero"`
+	Rule       *canary.Rule      `json:"rule,omitzero"`
+	// GrayBase is the revision of the canary that is replaced, 0 if there is none.
+	GrayBase uint64 `json:"grayBase,omitzero"`
+	// BaseMD5 is the MD5 of the content that is replaced. It detects changes that other programs made in the MySQL
+	// database while no server was running. Such changes leave the revision unchanged, because only a running
+	// server increments it.
+	BaseMD5 string `json:"baseMd5,omitzero"`
+	// Typed is the result of typedSecrets for the author.
+	Typed string `json:"typed,omitzero"`
+
+	content []byte
+}
+
+var anyPlaceholder = regexp.MustCompile(`\(\(hidden(-\w+)?\)\)`)
+
+// typedSecrets returns a digest of what the caller typed, if that has secrets although the caller may not read the
+// current ones. These may be guesses. Otherwise it returns "".
+func (o Configs) typedSecrets(c Caller, ch *Change) string {
+	if ch.Remove || c.reads(ch.Key) {
+		return ""
+	}
+	plain := func(text []byte) []byte { return anyPlaceholder.ReplaceAll(text, []byte("((hidden))")) }
+	if bytes.Equal(plain(ch.known), plain(o.proposed(&ch.PublishRequest).Masked())) {
+		return ""
+	}
+	return config.MD5(ch.known)
+}
+
+// proposed returns the content that a publish would store.
+func (o Configs) proposed(p *config.PublishRequest) Content {
+	v := &stored{secrets: &o.d.Configs.Secrets, key: p.Key, typ: p.Type, text: p.Content, whole: p.IsSecret()}
+	if e := o.formal(p.Key); e != nil {
+		if v.whole = v.whole || e.IsSecret(); p.Gray != nil || p.Keep&config.FieldType != 0 {
+			v.typ = e.Type
+		}
+	}
+	if p.Gray != nil {
+		v.gray = p.Gray.Name
+	}
+	return Content{v}
+}
+
+// describe returns the item of a request for a complete change, and fills in its stored form.
+func (o Requests) describe(c Caller, ch *Change, it *storedItem) (review.Item, error) {
+	k, now := ch.Key, o.d.Configs.Item(ch.Key)
+	out := review.Item{Group: k.Group, DataID: k.DataID, Remove: ch.Remove, Gray: ch.gray()}
+	if !ch.Remove {
+		out.MD5, out.Size = config.MD5(ch.Content), int64(len(ch.Content))
+		*it = storedItem{Size: len(ch.Content), Attributes: ch.Attributes, Keep: ch.Keep, Typed: Configs(o).typedSecrets(c, ch), content: ch.Content}
+	}
+	if now != nil && now.Formal != nil {
+		out.Base, it.BaseMD5 = now.Formal.Revision, now.Formal.MD5
+	}
+	replaced := out.Base
+	if ch.Gray != nil {
+		if it.Gray, it.Rule = ch.Gray.Name, &ch.Gray.Rule; now.Gray(it.Gray) != nil {
+			it.GrayBase = now.Gray(it.Gray).Revision
+		}
+		replaced = it.GrayBase
+	}
+	switch {
+	case ch.IfRevision != 0 && ch.IfRevision != replaced:
+		return out, conflict("%s no longer has revision %d", k, ch.IfRevision)
+	case ch.IfAbsent && replaced != 0:
+		return out, conflict("configuration %s already exists", k)
+	case ch.Remove && now == nil:
+		return out, fault.New(fault.NotFound, "configuration %s not found", k)
+	}
+	return out, nil
+}
+
+// encodeItems returns changes in their stored form: a line of JSON, followed by all contents.
+func encodeItems(items []storedItem) ([]byte, error) {
+	out, err := json.Marshal(items)
+	out = append(out, '\n')
+	head := len(out)
+	for i := range items {
+		out = append(out, items[i].content...)
+	}
+	if size := len(out) - head; size > maxRequestBytes && len(items) > 1 {
+		return nil, fault.New(fault.Limited, "the contents have %d bytes, one request can have %d; make several", size, maxRequestBytes)
+	}
+	return out, err
+}
+
+// load reads the changes of a request from the database.
+func (o Requests) load(ctx context.Context, r *review.Request) (items []storedItem, err error) {
+	all, err := o.d.Requests.Contents(ctx, r.ID)
+	if err != nil {
+		return nil, err
+	}
+	head, rest, _ := bytes.Cut(all, []byte("\n"))
+	if err := json.Unmarshal(head, &items); err != nil {
+		return nil, fmt.Errorf("contents of request %d: %w", r.ID, err)
+	}
+	if len(items) != len(r.Items) {
+		return nil, fmt.Errorf("contents of request %d have %d changes, not %d", r.ID, len(items), len(r.Items))
+	}
+	for i := range items {
+		n := items[i].Size
+		if n > len(rest) {
+			return nil, fmt.Errorf("contents of request %d are too short", r.ID)
+		}
+		items[i].content, rest = rest[:n:n], rest[n:]
+	}
+	return items, nil
+}
+
+// setItem returns change i of a request. It fails if what it replaces has changed since the request was made.
+func (it *storedItem) setItem(r *review.Request, i int) config.SetItem {
+	k, base := r.Key(&r.Items[i]), r.Items[i].Base
+	note := config.Note{Comment: r.Title, Request: r.ID, Emergency: r.Emergency}
+	if r.Items[i].Remove {
+		return config.SetItem{Remove: k, IfRevision: base, Note: note}
+	}
+	p := &config.PublishRequest{Key: k, Content: it.content, Attributes: it.Attributes, Keep: it.Keep, IfRevision: base, CASMD5: it.BaseMD5, Note: note}
+	if it.Rule != nil {
+		if p.Gray, p.IfRevision, p.CASMD5 = (&config.GrayTarget{Name: it.Gray, Rule: *it.Rule}), it.GrayBase, ""; it.GrayBase == 0 {
+			p.CASMD5 = config.AbsentMD5
+		}
+	}
+	return config.SetItem{Publish: p, IfAbsent: base == 0}
+}
+
+// changesAttributes reports whether a change does more than promoting its content would. e may be nil.
+func (it *storedItem) changesAttributes(e *config.Entry) bool {
+	was, now := config.Attributes{}, it.Attributes
+	if e != nil {
+		was = e.Attributes
+	}
+	was.Type, now.Type = config.KnownType(was.Type), config.KnownType(now.Type)
+	return was.Differ(&now)&^it.Keep&^config.FieldDataKey != 0
+}
+
+// Proposal is one change of a request, compared with the version that it is based on.
+type Proposal struct {
+	// Old and New are the two sides for a diff; see Lens.Pair. Type is the type of the new one.
+	Old, New []byte
+	Type     string
+	// Before and After are the attributes. They are equal for canaries, for deletions, and if the base has expired.
+	Before, After config.Attributes
+	// Rule selects the clients of a canary, and OldRule those of the canary that it replaces. Both may be nil.
+	Rule, OldRule *canary.Rule
+	// Hidden means that secrets are hidden, and Unsure that all are marked, because the caller may not know which change.
+	Hidden, Unsure bool
+}
+
+// Proposals returns the changes of a request, starting at index `from`. `reveal` shows the secrets that the caller may
+// read, which is audited. It is refused if secrets are hidden and the caller may read none of them.
+func (o Requests) Proposals(ctx context.Context, c Caller, id uint64, from int, reveal bool) (list []Proposal, err error) {
+	r, err := o.find(c, id)
+	if err != nil {
+		return nil, err
+	}
+	items, err := o.load(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	var denied error
+	shown := false
+	for i := from; i < len(items); i++ {
+		k := r.Key(&r.Items[i])
+		p, before, after, err := o.proposal(ctx, r, i, &items[i])
+		if err != nil {
+			return nil, err
+		}
+		p.Old, p.New = Lens{}.Pair(before, after)
+		if p.Hidden = !bytes.Equal(p.Old, before.clear()) || after.v != nil && !bytes.Equal(p.New, after.clear()); p.Hidden && reveal {
+			err := c.denial(auth.Read, auth.OfConfig(k))
+			if c.audit(revealRecord(k, 0, fmt.Sprint("request ", id)), err); err == nil {
+				p.Old, p.New, p.Hidden, shown = before.clear(), after.clear(), false, true
+			}
+			denied = cmp.Or(denied, err)
+		}
+		switch {
+		case !p.Hidden:
+		case after.v == nil:
+			p.New = nil
+		case items[i].Typed != "" && !c.reads(k) && before.v != nil:
+			p.New, p.Unsure = anyPlaceholder.ReplaceAll(p.New, []byte("((hidden-changed))")), true
+		}
+		list = append(list, p)
+	}
+	if denied != nil && !shown {
+		return nil, denied
+	}
+	return list, nil
+}
+
+// proposal returns change i of a request without the sides of its diff, and their contents.
+func (o Requests) proposal(ctx context.Context, r *review.Request, i int, it *storedItem) (p Proposal, before, after Content, err error) {
+	k, base, versions := r.Key(&r.Items[i]), r.Items[i].Base, o.d.Configs.Versions.At
+	var old *config.Version
+	if it.GrayBase != 0 {
+		if old, err = versions(ctx, k, it.Gray, it.GrayBase); old != nil && old.After != nil {
+			p.OldRule = &old.After.Rule
+		}
+	}
+	if old = nil; base != 0 && err == nil {
+		old, err = versions(ctx, k, "", base)
+	}
+	if old != nil && old.After != nil {
+		p.Before = old.After.Attributes
+		before, err = Configs(o).pastContent(ctx, k, "", base, old.After)
+	}
+	p.After, p.Type, p.Rule = p.Before, p.Before.Type, it.Rule
+	if err != nil || r.Items[i].Remove {
+		return p, before, after, err
+	}
+	a := it.Attributes
+	if it.Rule != nil {
+		a = p.Before
+	} else if a.Copy(it.Keep, &p.Before); base == 0 || before.v != nil {
+		a.Type = config.KnownType(a.Type)
+		p.After = a
+	}
+	p.Type = a.Type
+	after = Configs(o).proposed(&config.PublishRequest{Key: k, Content: it.content, Attributes: a, Gray: it.setItem(r, i).Publish.Gray})
+	hides, err := o.d.Configs.Secrets.HidesVersions(ctx, k)
+	after.v.whole = after.v.whole || hides || base != 0 && before.v == nil // an expired base may have been secret
+	return p, before, after, err
+}
