@@ -40,7 +40,6 @@ type Change struct {
 	oldSchema *string // the attribute schema, if it changes while a rule uses it
 	// restores means that the change comes from a backup: its content is literal, and no rule or approval applies.
 	restores bool
-	known    []byte // the content as the caller knows it
 	// single means that the change gets a command of its own, which can consume `approval`.
 	single, promotes bool
 	approval         *review.Request
@@ -133,8 +132,8 @@ func (o Configs) vet(ctx context.Context, c Caller, ch *Change, approved bool) e
 
 // admit completes and vets a single change, and records a missing permission in the audit log.
 func (o Configs) admit(ctx context.Context, c Caller, ch *Change, approved bool) error {
-	known, err := o.complete(ctx, c, ch)
-	if ch.known = known; err == nil {
+	_, err := o.complete(ctx, c, ch)
+	if err == nil {
 		err = o.vet(ctx, c, ch, approved)
 	}
 	if err != nil {
