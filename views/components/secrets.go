@@ -16,7 +16,9 @@ type SecretTexts struct {
 	// content.
 	Edit, ReadOnly string
 	OnlySecrets    string
-	Denied         string // user, configuration
+	// Notes for pages that compare, copy or search contents with hidden values.
+	Differ, NotCompared, NotCopied, NotSearched string
+	DraftHidden                                 string
 }
 
 var secretTexts = i18n.Add(&SecretTexts{
@@ -24,13 +26,17 @@ var secretTexts = i18n.Add(&SecretTexts{
 	Edit:        "Secrets are hidden. Keep a placeholder such as ((hidden)) to leave its value unchanged, or replace it with a new value.",
 	ReadOnly:    "Secrets are hidden.",
 	OnlySecrets: "Only hidden values differ.",
-	Denied:      "User %s may not read the secrets of %s.",
+	Differ:      "Hidden values differ.", NotCompared: "Hidden values are not compared.", NotCopied: "Hidden values are not copied.",
+	NotSearched: "Hidden values are not searched.",
+	DraftHidden: "Your draft is hidden because it contains secrets.",
 }, &SecretTexts{
 	Reveal: "显示敏感值", Download: "下载", RevealOne: "显示 %s",
 	Edit:        "敏感值已隐藏。保留 ((hidden)) 等占位符则原值不变，也可将其替换为新值。",
 	ReadOnly:    "敏感值已隐藏。",
 	OnlySecrets: "仅隐藏的敏感值不同。",
-	Denied:      "用户 %s 无权读取 %s 的敏感值。",
+	Differ:      "隐藏的敏感值不同。", NotCompared: "不对比隐藏的敏感值。", NotCopied: "不复制隐藏的敏感值。",
+	NotSearched: "不查找隐藏的敏感值。",
+	DraftHidden: "您的草稿包含敏感值，已被隐藏。",
 })
 
 // SecretTextsIn returns the texts in the language of w.

@@ -172,7 +172,7 @@ func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
 	file := zipOf(t, [2]string{"shop/new", "x"}, [2]string{"pay/cards", "x"})
 	form := importForm(shop.follow(shop.upload("dev", file)).is(200, "No permission 1"))
 	form.Add("row", "1") // the preview has no checkbox for this row
-	shop.follow(shop.post("/console/transfer/confirm", form)).is(200, "Imported 1", "no permission to change cards")
+	shop.follow(shop.post("/console/transfer/confirm", form)).is(200, "Imported 1", "Failed", "cards")
 	if got := s.entry("dev", "pay", "cards"); string(got.Content) != "v: 1" {
 		t.Errorf("the import changed it to %s", got.Content)
 	}

@@ -202,14 +202,10 @@ func SecretKey(path string) string { return mask.KeyOf(path) }
 // Secret describes one secret in a masked content.
 type Secret = mask.Secret
 
-// HideExcept is like HideEntry, but returns only the content and leaves one secret visible. `shown` is the name of
-// that secret; pass "" to hide all. It also returns the list of secrets, which is empty if the whole content is
-// secret.
-func (s *Service) HideExcept(e *Entry, shown string) ([]byte, []Secret) {
-	if e.IsSecret() {
-		return []byte(mask.Placeholder), nil
-	}
-	return s.opts.Secrets.HideExcept(formatOf(e.Key, e.Type, e.Content), e.Content, shown)
+// HideExcept is like HideText, but leaves the secret with the name `shown` visible; pass "" to hide all. It also returns
+// the list of secrets.
+func (s *Secrets) HideExcept(k Key, typ string, content []byte, shown string) ([]byte, []Secret) {
+	return s.service.opts.Secrets.HideExcept(formatOf(k, typ, content), content, shown)
 }
 
 // hiddenContents caches contents with hidden secrets for searches and lists.

@@ -31,7 +31,7 @@ const maxCanaryClients = 12
 // canary's clients.
 func (v *view) canaries() error {
 	open := widening{gray: v.Ctx.Query("widen")}
-	if g := v.Configs.Item(v.key).Gray(open.gray); g != nil {
+	if g := v.Item(v.key).Gray(open.gray); g != nil {
 		open.target, open.revision = rollout.Of(g), g.Revision
 	}
 	return v.showCanaries(fiber.StatusOK, &open)
@@ -49,7 +49,7 @@ type widening struct {
 
 func (v *view) showCanaries(status int, open *widening) error {
 	k := v.key
-	it := v.Configs.Item(k)
+	it := v.Item(k)
 	m := views.Canary{Head: v.head(k, it, page.TabCanary)}
 	if it == nil || len(it.Grays) == 0 {
 		w := publish.TextsIn(v.Words)
@@ -70,7 +70,7 @@ func (v *view) showCanaries(status int, open *widening) error {
 	return v.RenderStatus(status, views.CanaryPage(m))
 }
 
-func (v *view) canary(it *config.Item, g *config.Gray, rows []delivery.Listening) views.Variant {
+func (v *view) canary(it *ops.Item, g *ops.Canary, rows []delivery.Listening) views.Variant {
 	w := publish.TextsIn(v.Words)
 	id := strconv.FormatInt(g.ID, 10)
 	m := views.Variant{
@@ -82,17 +82,19 @@ func (v *view) canary(it *config.Item, g *config.Gray, rows []delivery.Listening
 		return m
 	}
 	newest, typ := g.Revision, config.TypeText
-	all := textview.Side{Name: w.Nothing}
+	all, own, formal := textview.Side{Name: w.Nothing}, textview.Side{Name: i18n.Fill(w.CanaryContent, g.Name)}, ops.Content{}
 	if e := it.Formal; e != nil {
 		newest, typ = max(newest, e.Revision), e.Type
-		all = textview.Side{Name: i18n.Fill(w.CanaryFormal, strconv.FormatUint(e.Revision, 10)), Content: e.Content}
+		all.Name, formal = i18n.Fill(w.CanaryFormal, strconv.FormatUint(e.Revision, 10)), e.Content
 	} else {
 		m.OnlyCanary = w.CanaryOnly
 	}
-	m.Diff, _ = textview.DifferenceOf(v.Request, all, textview.Side{Name: i18n.Fill(w.CanaryContent, g.Name), Content: g.Content}, textview.Options{
+	textview.Fill(v.Request, &all, &own, formal, g.Content)
+	m.Rule += v.notCompared(formal, g.Content)
+	m.Diff, _ = textview.DifferenceOf(v.Request, all, own, textview.Options{
 		Files: textview.Files{Address: page.ConfigURL(g.Key, page.TabCanary), Name: g.Key.DataID, Number: int(g.ID)},
 	})
-	if keys := textview.KeyDifference(v.Request, textview.TypeOf(typ, g.Key, g.Content), all.Content, g.Content); keys != nil {
+	if keys := textview.KeyDifference(v.Request, textview.TypeOf(typ, g.Key, own.Content), all.Content, own.Content); keys != nil {
 		m.KeySummary, m.Keys, m.MoreKeys = keys.Summary, keys.Rows, keys.More
 	}
 	if !v.canWrite() {
@@ -160,7 +162,7 @@ func (v *view) addCanaryClients(m *views.Variant, name string, rows []delivery.L
 }
 
 // widenForm returns the form that changes the clients of a canary.
-func (v *view) widenForm(it *config.Item, rows []delivery.Listening, open *widening) *views.Widen {
+func (v *view) widenForm(it *ops.Item, rows []delivery.Listening, open *widening) *views.Widen {
 	c := rollout.Canary{Key: v.key, Item: it, Gray: open.gray, Listeners: rows}
 	m := &views.Widen{
 		Action: pathWiden, Hidden: append(page.KeyFields(v.key), [2]string{"gray", open.gray}, [2]string{"revision", strconv.FormatUint(open.revision, 10)}),
@@ -178,7 +180,7 @@ func (v *view) widenForm(it *config.Item, rows []delivery.Listening, open *widen
 
 // matchingClients responds with the clients that match the choice in the form.
 func (v *view) matchingClients() error {
-	c := rollout.Canary{Key: v.key, Item: v.Configs.Item(v.key), Gray: v.Ctx.Query("gray"), Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key)}
+	c := rollout.Canary{Key: v.key, Item: v.Item(v.key), Gray: v.Ctx.Query("gray"), Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key)}
 	t := rollout.Read(v.Request)
 	return v.Render(publish.MatchingClients(v.Words, c.Matches(v.Request, &t)))
 }
@@ -187,7 +189,7 @@ func (v *view) matchingClients() error {
 func (v *view) widen() error {
 	w := publish.TextsIn(v.Words)
 	open := widening{gray: v.Value("gray"), revision: v.Revision("revision"), target: rollout.Read(v.Request)}
-	it := v.Configs.Item(v.key)
+	it := v.Item(v.key)
 	g := it.Gray(open.gray)
 	if g == nil {
 		return v.DoneWith(page.ConfigURL(v.key, page.TabCanary), page.Flash{Text: w.CanaryNotFound, Bad: true})
@@ -230,22 +232,17 @@ func (v *view) widen() error {
 // retarget changes the rule of canary g and returns the name of the canary that has the new rule. If the rule type
 // changes, it publishes a new canary before removing g. This way, clients that match both rules never fall back to
 // the non-canary content. It returns a Conflict fault (CodeCAS) if g is not at the given revision.
-func (v *view) retarget(g *config.Gray, it *config.Item, rule canary.Rule, revision uint64) (name string, now uint64, err error) {
+func (v *view) retarget(g *ops.Canary, it *ops.Item, rule canary.Rule, revision uint64) (name string, now uint64, err error) {
 	if g.Revision != revision {
 		return "", 0, fault.New(fault.Conflict, "canary %s has changed", g.Name).WithCode(config.CodeCAS)
 	}
 	d := config.PublishRequest{
-		Key: v.key, Content: g.Content, Attributes: config.Attributes{AppName: g.AppName, EncryptedDataKey: g.EncryptedDataKey},
-		Gray: &config.GrayTarget{Name: rollout.NameFor(it, g.Name, rule), Rule: rule},
+		Key: v.key, Attributes: g.Attributes, Gray: &config.GrayTarget{Name: rollout.NameFor(it, g.Name, rule), Rule: rule},
 	}
 	if d.Gray.Name == g.Name {
 		d.IfRevision = revision
 	}
-	ch := ops.Change{PublishRequest: d, Replaces: g.Name}
-	if now := v.Ops.Configs.Find(v.Caller(), v.key).Gray(g.Name); now != nil && now.Revision == revision {
-		ch.From = now.Content
-	}
-	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ch)
+	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Change{PublishRequest: d, From: g.Content, Replaces: g.Name})
 	return d.Gray.Name, out.Revision, err
 }
 

@@ -16,13 +16,14 @@ import (
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
 // setSizes returns the number of configurations in each change set of the list. A set can continue on the next page, so
 // the sizes of the first and the last set are looked up.
-func (v *view) setSizes(list []config.Version) (map[string]int, error) {
+func (v *view) setSizes(list []ops.Version) (map[string]int, error) {
 	sizes := make(map[string]int)
 	for i := range list {
 		if x := &list[i]; x.Set != "" && x.GrayName == "" {
@@ -44,15 +45,13 @@ func (v *view) setSizes(list []config.Version) (map[string]int, error) {
 
 // readableSet returns the changes in a change set that the user may read, and the number of hidden changes. It
 // ignores changes to canaries.
-func (v *view) readableSet(id string) (list []config.Version, hidden int, err error) {
-	all, err := v.Configs.Versions.OfSet(v.Ctx.UserContext(), id)
-	all = slices.DeleteFunc(all, func(x config.Version) bool { return x.GrayName != "" })
-	list = slices.DeleteFunc(slices.Clone(all), func(x config.Version) bool { return !v.CanRead(auth.OfConfig(x.Key)) })
-	return list, len(all) - len(list), err
+func (v *view) readableSet(id string) (list []ops.Version, hidden int, err error) {
+	list, hidden, err = v.Ops.Configs.OfSet(v.Ctx.UserContext(), v.Caller(), id)
+	return slices.DeleteFunc(list, func(x ops.Version) bool { return x.GrayName != "" }), hidden, err
 }
 
 // setRow returns the header row for the change set that x belongs to.
-func (v *view) setRow(x *config.Version, n int) history.Change {
+func (v *view) setRow(x *ops.Version, n int) history.Change {
 	w := history.TextsIn(v.Words)
 	r := v.changeRow(x)
 	r.Icon, r.Change = "swap", w.SetChanged
@@ -113,7 +112,14 @@ func (v *view) changeSet(status int, problem string) error {
 	if !mayRevert {
 		return v.RenderStatus(status, history.SetPage(m))
 	}
-	switch _, err := v.Ops.Configs.Revert(v.Ctx.UserContext(), v.Caller(), id, ""); {
+	changes, err := v.Ops.Configs.Revert(v.Ctx.UserContext(), v.Caller(), id, "")
+	var rows []ops.Row
+	if err == nil {
+		rows, err = configview.Plan(v.Request, changes...)
+	}
+	switch refusal := configview.Refusal(v.Request, rows...); {
+	case refusal != "":
+		m.Changed = refusal
 	case fault.CodeOf(err) == config.CodeCAS:
 		_, names, _ := strings.Cut(fault.TextOf(err), ": ")
 		m.Changed = i18n.Fill(w.SetStale, names)
@@ -131,36 +137,37 @@ func (v *view) changeSet(status int, problem string) error {
 
 // setItem shows the change to one configuration. `number` is its position in the set, starting at 1. `left` is the
 // number of diff lines that still fit on the page.
-func (v *view) setItem(x *config.Version, number int, left *int) (item history.SetItem, err error) {
+func (v *view) setItem(x *ops.Version, number int, left *int) (item history.SetItem, err error) {
 	row := v.changeRow(x)
 	item = history.SetItem{Icon: row.Icon, Change: row.Change, Href: row.Href, DataID: row.DataID, Group: row.Group, Namespace: row.Namespace}
 	files := textview.Files{Address: changeSetURL(x.Set), Name: x.Key.DataID, Number: number}
 	if *left <= 0 && !files.Requested(v.Request) {
-		item.Diff.Message, v.Secrets.HideAll = v.Words.Parts.DiffCut, v.Configs.Secrets.IsSecret(x.Key)
+		item.Diff.Message = v.Words.Parts.DiffCut
 		files.Offer(v.Request, &item.Diff, true)
 		return item, nil
 	}
 	w, ctx := history.TextsIn(v.Words), v.Ctx.UserContext()
 	before, after := textview.Side{Name: w.Nothing}, textview.Side{Name: w.Nothing}
-	old, err := v.Configs.Versions.Replaced(ctx, x.Key, "", x.Revision)
+	var was, is ops.Content
+	old, err := v.Ops.Configs.Replaced(ctx, v.Caller(), x.Key, "", x.Revision)
 	if err != nil {
 		return item, err
 	}
 	if old != nil && old.After != nil {
-		before = textview.Side{Name: v.versionName(old.Revision, ""), Content: old.After.Content}
+		before.Name, was = v.versionName(old.Revision, ""), old.After.Content
 	}
-	now, err := v.Configs.Versions.At(ctx, x.Key, "", x.Revision)
+	now, err := v.Ops.Configs.Version(ctx, v.Caller(), x.Key, "", x.Revision)
 	if err != nil {
 		return item, err
 	}
 	typ := config.TypeText
 	if now != nil && now.After != nil {
-		after, typ = textview.Side{Name: v.versionName(x.Revision, ""), Content: now.After.Content}, now.After.Type
+		after.Name, is, typ = v.versionName(x.Revision, ""), now.After.Content, now.After.Type
 		if old != nil && old.After != nil {
 			item.Attributes = v.changedAttributes(old.After, now.After)
 		}
 	}
-	v.Secrets.HideAll = v.Configs.Secrets.IsSecret(x.Key) || old != nil && old.After.IsSecret() || now != nil && now.After.IsSecret()
+	textview.Fill(v.Request, &before, &after, was, is)
 	textview.ComparePart(v.Request, &item.Difference, before, after, textview.Options{Type: typ, Files: files})
 	textview.Limit(&item.Diff, left)
 	return item, nil
@@ -176,16 +183,16 @@ func (v *view) revertSet() error {
 	if len(list) == 0 || hidden > 0 {
 		return fault.New(fault.NotFound, "%s", w.SetMissing)
 	}
+	comment := strings.TrimSpace(v.Ctx.FormValue("comment"))
+	changes, err := v.Ops.Configs.Revert(v.Ctx.UserContext(), v.Caller(), id, comment)
+	if fault.KindOf(err) == fault.Denied {
+		return err
+	}
 	for i := range list {
-		if err := v.RequireWrite(auth.OfConfig(list[i].Key)); err != nil {
-			return err
-		}
 		if ns := list[i].Key.Namespace; !confirm.Given(v.Request, ns) {
 			return v.changeSet(fiber.StatusBadRequest, i18n.Fill(v.Words.Parts.TypeToConfirm, v.NamespaceName(ns)))
 		}
 	}
-	comment := strings.TrimSpace(v.Ctx.FormValue("comment"))
-	changes, err := v.Ops.Configs.Revert(v.Ctx.UserContext(), v.Caller(), id, comment)
 	var plan *ops.Plan
 	if err == nil {
 		if confirm.AsksApproval(v.Request, list[0].Key.Namespace) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -40,10 +40,8 @@ func (v *view) changes() error {
 	}
 	if m.All {
 		f.Namespace = ""
-	} else if all := (auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}); !v.Access().MaySome(auth.Read, all) {
-		return v.RequireRead(all)
 	}
-	list, next, err := v.Configs.Versions.Recent(v.Ctx.UserContext(), f, v.Access().ReadableConfigs(f.Namespace), paging.PerPage)
+	list, next, err := v.Ops.Configs.RecentChanges(v.Ctx.UserContext(), v.Caller(), f, paging.PerPage)
 	if err != nil {
 		return err
 	}
@@ -111,7 +109,7 @@ func parsePosition(text string) config.ChangePosition {
 	return config.ChangePosition{Ms: at, NID: id}
 }
 
-func (v *view) changeRow(x *config.Version) history.Change {
+func (v *view) changeRow(x *ops.Version) history.Change {
 	r := history.Change{
 		DataID: x.Key.DataID, Group: x.Key.Group, Namespace: v.NamespaceName(x.Key.Namespace), User: v.Subject(x.User, x.IP), Comment: x.Comment,
 		Time: v.Moment(x.AtMs), Clock: time.UnixMilli(x.AtMs).UTC().Format("15:04"),

@@ -9,7 +9,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/clients"
@@ -48,7 +47,7 @@ func filter(state, text string) delivery.ListenerFilter {
 // "published" contains the new revision.
 func (v *view) listeners() error {
 	k := v.key
-	item := v.Configs.Item(k)
+	item := v.Item(k)
 	state, text, pageNo := v.Ctx.Query("state"), v.Ctx.Query("text"), paging.Number(v.Ctx, "page")
 	x, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, filter(state, text), pageNo, paging.PerPage)
 	if last := paging.LastPage(pageNo, x.Total); err == nil && last < pageNo {
@@ -91,7 +90,7 @@ func (v *view) listeners() error {
 	return v.Render(views.ListenersPage(m))
 }
 
-func newestRevision(i *config.Item) (rev uint64) {
+func newestRevision(i *ops.Item) (rev uint64) {
 	if i == nil {
 		return 0
 	}

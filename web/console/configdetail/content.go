@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/configs"
@@ -38,7 +39,7 @@ func (v *view) content() error {
 }
 
 func (v *view) showContent(status int, k config.Key, problem string) error {
-	item := v.Configs.Item(k)
+	item := v.Item(k)
 	if item == nil {
 		return v.missing(k, page.TabContent)
 	}
@@ -50,29 +51,27 @@ func (v *view) showContent(status int, k config.Key, problem string) error {
 	if len(item.Grays) > 0 {
 		m.Variants, m.VariantsHref = w.VariantsNotice, page.ConfigURL(k, page.TabCanary)
 	}
-	if e := v.Secrets.HideEntry(item.Formal); e != nil {
-		if v.addReveal(&m, e); !v.Secrets.Revealed && page.HasHidden(e.Content) {
-			v.showSecrets(&m, e, item.Formal)
-		} else {
-			v.showEntry(&m, e)
-		}
+	if e := item.Formal; e != nil {
+		text, secrets := v.Lens.Secrets(e.Content)
+		v.showEntry(&m, e, text)
+		v.addReveal(&m, e, secrets)
 	} else {
 		m.Variants, m.RawHref, m.GetHref = w.OnlyCanary, "", ""
 	}
 	return v.RenderStatus(status, views.ContentPage(m))
 }
 
-func (v *view) showEntry(m *views.Content, e *config.Entry) {
-	w, md5 := v.Words, v.Secrets.MD5(e.Key, e.MD5)
-	m.Lines, m.CanCopy = splitLines(e.Content)
+func (v *view) showEntry(m *views.Content, e *ops.Config, text []byte) {
+	w, md5 := v.Words, e.MD5
+	m.Lines, m.CanCopy = splitLines(text)
 	m.Language = e.Type
 	switch {
-	case !utf8.Valid(e.Content):
+	case !utf8.Valid(text):
 		m.Lines, m.CanCopy, m.Note = nil, false, views.TextsIn(w).NotText
 	case !m.CanCopy:
-		m.Note = i18n.Fill(views.TextsIn(w).Truncated, w.Number(int64(len(m.Lines))), w.Size(int64(len(e.Content))))
+		m.Note = i18n.Fill(views.TextsIn(w).Truncated, w.Number(int64(len(m.Lines))), w.Size(int64(len(text))))
 	}
-	v.addErrors(m, e)
+	v.addErrors(m, e, text)
 	m.Changed, m.ChangedBy, m.Created = v.Moment(e.ModifiedMs), v.Author(e.SrcUser, e.SrcIP), v.Moment(e.CreatedMs)
 	if e.SrcUser != "" && e.SrcIP != "" {
 		m.ChangedBy += " · " + e.SrcIP
@@ -87,7 +86,7 @@ func (v *view) showEntry(m *views.Content, e *config.Entry) {
 	m.Facts = []components.Fact{
 		{Name: w.Parts.Group, Value: k.Group, CopyText: k.Group},
 		{Name: w.Parts.Namespace, Value: k.Namespace}, {Name: w.Parts.Type, Value: e.Type},
-		{Name: w.Parts.Size, Value: w.Size(int64(len(e.Content))), Title: i18n.Fill(w.Parts.BytesUnit, w.Number(int64(len(e.Content))))},
+		{Name: w.Parts.Size, Value: w.Size(int64(len(text))), Title: i18n.Fill(w.Parts.BytesUnit, w.Number(int64(len(text))))},
 		{Name: w.Parts.MD5, Value: md5, Mono: true, CopyText: md5}, {Name: w.Parts.Revision, Value: strconv.FormatUint(e.Revision, 10)},
 	}
 	shown := config.FieldType | config.FieldDesc | config.FieldTags | config.FieldDataKey | config.FieldOwner
@@ -96,18 +95,18 @@ func (v *view) showEntry(m *views.Content, e *config.Entry) {
 			m.Facts = append(m.Facts, components.Fact{Name: configview.Label(w, &f), Value: value})
 		}
 	}
-	if e.Opaque() {
+	if e.Opaque {
 		m.Facts = append(m.Facts, components.Fact{Name: views.TextsIn(w).Encrypted, Value: views.TextsIn(w).EncryptedText})
 	}
 }
 
 // addErrors adds the syntax errors in the content. Warnings are only shown in the editor.
-func (v *view) addErrors(m *views.Content, e *config.Entry) {
-	if !m.CanCopy || len(e.Content) > maxChecked {
+func (v *view) addErrors(m *views.Content, e *ops.Config, text []byte) {
+	if !m.CanCopy || len(text) > maxChecked || ops.IsPlaceholder(text) {
 		return
 	}
 	m.ErrorsTitle = i18n.Fill(views.TextsIn(v.Words).ParseErrors, e.Type)
-	for _, p := range textview.Problems(v.Request, e.Type, e.Key, e.Content) {
+	for _, p := range textview.Problems(v.Request, e.Type, e.Key, text) {
 		if p.Severity == format.Error && len(m.Errors) < maxMistakes {
 			line := strconv.Itoa(p.Line)
 			m.Errors = append(m.Errors, views.Link{Text: i18n.Fill(configs.TextsIn(v.Words).HitLine, line) + ": " + textview.ProblemText(v.Request, p), Href: "#l" + line})
@@ -152,23 +151,11 @@ func (v *view) missing(k config.Key, tab string) error {
 // the response a download.
 func (v *view) raw() error {
 	k := v.key
-	item := v.Configs.Item(k)
-	if item == nil {
+	body, revision := configview.CurrentBody(v.Item(k), v.Ctx.Query("gray"))
+	if revision == 0 {
 		return v.missing(k, page.TabContent)
 	}
-	var content []byte
-	switch name := v.Ctx.Query("gray"); {
-	case name != "":
-		g := item.Gray(name)
-		if g == nil {
-			return v.missing(k, page.TabContent)
-		}
-		content = v.Secrets.HideGray(item, g)
-	case item.Formal == nil:
-		return v.missing(k, page.TabContent)
-	default:
-		content = v.Secrets.HideEntry(item.Formal).Content
-	}
+	content := v.Lens.Text(body.Content)
 	page.SetSecurityHeaders(v.Ctx, "")
 	v.Ctx.Set(fiber.HeaderContentSecurityPolicy, "default-src 'none'; sandbox; frame-ancestors 'none'")
 	v.Ctx.Set(fiber.HeaderCacheControl, "no-store")
@@ -190,7 +177,7 @@ func (v *view) delete() error {
 
 func (v *view) snippetsPage() error {
 	k := v.key
-	item := v.Configs.Item(k)
+	item := v.Item(k)
 	if item == nil {
 		return v.missing(k, page.TabSnippets)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -30,8 +31,6 @@ func routes(r *page.Router) {
 			if err != nil {
 				return err
 			}
-			hides, err := r.Configs.Secrets.HidesVersions(r.Ctx.UserContext(), k)
-			r.Secrets.HideAll = hides || err != nil // on error, hide all; pages with old versions report the error
 			return serve(&view{r, k})
 		}
 	}
@@ -65,7 +64,7 @@ func (v *view) canWrite() bool { return v.CanWrite(auth.OfConfig(v.key)) }
 
 // head returns the header and tabs of a configuration's pages. item is nil if the configuration doesn't
 // exist.
-func (v *view) head(k config.Key, item *config.Item, tab string) views.Head {
+func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	w := views.TextsIn(v.Words)
 	h := views.Head{
 		Page: v.Frame(k.DataID, page.PathConfigs), DataID: k.DataID,

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/history"
@@ -51,11 +52,11 @@ func (v *view) history() error {
 	before := v.Revision("before")
 	// Load one version more than the page shows, so that the last version can be compared with its
 	// predecessor.
-	list, err := v.Configs.Versions.List(v.Ctx.UserContext(), k, before, historySize+1)
+	list, err := v.Ops.Configs.Versions(v.Ctx.UserContext(), v.Caller(), k, before, historySize+1)
 	if err != nil {
 		return err
 	}
-	item := v.Configs.Item(k)
+	item := v.Item(k)
 	w := history.TextsIn(v.Words)
 	m := history.History{
 		Head: v.head(k, item, page.TabHistory), Texts: w, CompareURL: pathCompare,
@@ -96,7 +97,7 @@ func (v *view) history() error {
 
 // wholeChanges returns the number of versions to show on a page. It returns `size`, unless that would split
 // versions with the same revision across two pages.
-func wholeChanges(list []config.Version, size int) int {
+func wholeChanges(list []ops.Version, size int) int {
 	parts := func(n int) bool { return n < len(list) && list[n-1].Revision == list[n].Revision }
 	n := min(size, len(list))
 	for n > 1 && parts(n) {
@@ -110,14 +111,14 @@ func wholeChanges(list []config.Version, size int) int {
 
 // lineCounts describes the number of added and removed lines of each version. The text is "" if the content
 // or the previous content is unknown or too large.
-func (v *view) lineCounts(k config.Key, list []config.Version) ([]string, error) {
-	texts := make([][]byte, len(list))
+func (v *view) lineCounts(k config.Key, list []ops.Version) ([]string, error) {
+	texts := make([]ops.Content, len(list))
 	known := make([]bool, len(list))
 	for i := range list {
 		if !list[i].Known || list[i].Size > maxDelta {
 			continue
 		}
-		at, err := v.Configs.Versions.At(v.Ctx.UserContext(), k, list[i].GrayName, list[i].Revision)
+		at, err := v.Ops.Configs.Version(v.Ctx.UserContext(), v.Caller(), k, list[i].GrayName, list[i].Revision)
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +131,7 @@ func (v *view) lineCounts(k config.Key, list []config.Version) ([]string, error)
 		if !known[i] {
 			continue
 		}
-		var old []byte
+		var old ops.Content
 		if list[i].Op != config.OpInsert {
 			j := i + 1
 			for j < len(list) && list[j].GrayName != list[i].GrayName {
@@ -141,7 +142,8 @@ func (v *view) lineCounts(k config.Key, list []config.Version) ([]string, error)
 			}
 			old = texts[j]
 		}
-		c := diff.Lines(old, texts[i], diff.Options{})
+		a, b := v.Ops.Configs.Sides(v.Caller(), v.Lens, old, texts[i])
+		c := diff.Lines(a, b, diff.Options{})
 		if c.Added+c.Removed == 0 { // only attributes changed
 			continue
 		}
@@ -150,7 +152,7 @@ func (v *view) lineCounts(k config.Key, list []config.Version) ([]string, error)
 	return out, nil
 }
 
-func (v *view) historyRow(k config.Key, x *config.Version, delta string) history.Row {
+func (v *view) historyRow(k config.Key, x *ops.Version, delta string) history.Row {
 	w := history.TextsIn(v.Words)
 	id := page.VersionID(x.Revision, x.GrayName)
 	revision := v.versionName(x.Revision, "")
@@ -175,7 +177,7 @@ func (v *view) historyRow(k config.Key, x *config.Version, delta string) history
 }
 
 // changeKind returns the icon and description of a change.
-func (v *view) changeKind(x *config.Version) (icon, text string) {
+func (v *view) changeKind(x *ops.Version) (icon, text string) {
 	w := history.TextsIn(v.Words)
 	if x.GrayName != "" && x.Kind == "" {
 		switch x.Op {
@@ -208,16 +210,15 @@ func (v *view) changeKind(x *config.Version) (icon, text string) {
 
 // versionFor returns a version with its content. It returns a NotFound fault if the content is no longer
 // stored.
-func (v *view) versionFor(k config.Key, id string) (*config.Version, error) {
+func (v *view) versionFor(k config.Key, id string) (*ops.Version, error) {
 	revision, gray := parseVersionID(id)
-	x, err := v.Configs.Versions.At(v.Ctx.UserContext(), k, gray, revision)
+	x, err := v.Ops.Configs.Version(v.Ctx.UserContext(), v.Caller(), k, gray, revision)
 	if err != nil {
 		return nil, err
 	}
 	if x == nil || x.After == nil {
 		return nil, fault.New(fault.NotFound, "%s", i18n.Fill(history.TextsIn(v.Words).Missing, page.RevisionName(revision)))
 	}
-	v.Secrets.HideAll = v.Secrets.HideAll || x.After.IsSecret()
 	return x, nil
 }
 
@@ -229,10 +230,10 @@ func (v *view) compare() error {
 		return err
 	}
 	w := history.TextsIn(v.Words)
-	item := v.Configs.Item(k)
+	item := v.Item(k)
 	m := history.Comparison{Head: v.head(k, item, page.TabHistory), Texts: w, Title: w.CompareTitle}
-	left := textview.Side{Name: v.versionName(from.Revision, from.GrayName), Content: from.After.Content}
-	right, body := textview.Side{Name: w.CompareNow}, config.Body{}
+	left := textview.Side{Name: v.versionName(from.Revision, from.GrayName)}
+	right, body := textview.Side{Name: w.CompareNow}, ops.Body{}
 	if id := v.Ctx.Query("to"); id != "" {
 		to, err := v.versionFor(k, id)
 		if err != nil {
@@ -243,11 +244,11 @@ func (v *view) compare() error {
 		body, _ = configview.CurrentBody(item, from.GrayName)
 	}
 	m.Attributes = v.changedAttributes(from.After, &body)
-	right.Content = body.Content
-	m.Text = left.Name + " → " + right.Name
-	m.Reveal = v.revealComparison(ofCompare, left.Content, right.Content)
+	textview.Fill(v.Request, &left, &right, from.After.Content, body.Content)
+	m.Text = left.Name + " → " + right.Name + v.notCompared(from.After.Content, body.Content)
+	m.Reveal = v.revealComparison(ofCompare, from.After.Content, body.Content)
 	textview.Compare(v.Request, &m.Difference, left, right, pathCompare+page.KeyQuery(k, "from", v.Ctx.Query("from"), "to", v.Ctx.Query("to")), body.Type)
-	v.addKeyButtons(&m)
+	v.addKeyButtons(&m, from.After.Content, body.Content)
 	return v.Render(history.ComparisonPage(m))
 }
 
@@ -259,41 +260,50 @@ func (v *view) version() error {
 		return err
 	}
 	w := history.TextsIn(v.Words)
-	m := history.Comparison{Head: v.head(k, v.Configs.Item(k), page.TabHistory), Texts: w, Title: v.versionName(x.Revision, x.GrayName), AttributesTitle: w.Attributes}
+	m := history.Comparison{Head: v.head(k, v.Item(k), page.TabHistory), Texts: w, Title: v.versionName(x.Revision, x.GrayName), AttributesTitle: w.Attributes}
 	_, what := v.changeKind(x)
 	m.Text, m.Time = what+" · "+page.WithToken(v.Author(x.User, x.IP), x.Token), v.Moment(x.AtMs)
 	if x.Comment != "" {
 		m.Text += " · " + x.Comment
 	}
-	left := textview.Side{Name: w.Nothing}
-	var older *config.Version
+	left, right, was := textview.Side{Name: w.Nothing}, textview.Side{Name: m.Title}, ops.Content{}
+	var older *ops.Version
 	if x.Op != config.OpInsert {
-		if older, err = v.Configs.Versions.Replaced(v.Ctx.UserContext(), k, x.GrayName, x.Revision); err != nil {
+		if older, err = v.Ops.Configs.Replaced(v.Ctx.UserContext(), v.Caller(), k, x.GrayName, x.Revision); err != nil {
 			return err
 		}
-		if older != nil {
-			v.Secrets.HideAll = v.Secrets.HideAll || older.After.IsSecret()
-			left = textview.Side{Name: v.versionName(older.Revision, older.GrayName), Content: older.After.Content}
+		if older != nil && older.After != nil {
+			left.Name, was = v.versionName(older.Revision, older.GrayName), older.After.Content
 		}
 	}
 	if err := v.addVersionLinks(&m, x, older); err != nil {
 		return err
 	}
-	textview.Compare(v.Request, &m.Difference, left, textview.Side{Name: m.Title, Content: x.After.Content}, page.PathVersion+page.KeyQuery(k, "v", v.Ctx.Query("v")), x.After.Type)
-	m.Facts = v.attributeFacts(x.After)
-	m.Reveal = v.revealComparison(ofVersion, left.Content, x.After.Content)
-	v.addKeyButtons(&m)
+	textview.Fill(v.Request, &left, &right, was, x.After.Content)
+	m.Text += v.notCompared(was, x.After.Content)
+	textview.Compare(v.Request, &m.Difference, left, right, page.PathVersion+page.KeyQuery(k, "v", v.Ctx.Query("v")), x.After.Type)
+	m.Facts = v.attributeFacts(x.After, x.MD5)
+	m.Reveal = v.revealComparison(ofVersion, was, x.After.Content)
+	v.addKeyButtons(&m, was, x.After.Content)
 	return v.Render(history.ComparisonPage(m))
+}
+
+// notCompared returns a note to append if the user may not compare the secrets of two contents, otherwise "".
+func (v *view) notCompared(a, b ops.Content) string {
+	if v.Caller().MayCompare(a, b) {
+		return ""
+	}
+	return " · " + components.SecretTextsIn(v.Words).NotCompared
 }
 
 // addVersionLinks adds links to the previous and next version, and to the pages that undo the change or restore the
 // version. `older` is the previous version, nil if there is none.
-func (v *view) addVersionLinks(m *history.Comparison, x, older *config.Version) error {
+func (v *view) addVersionLinks(m *history.Comparison, x, older *ops.Version) error {
 	w := history.TextsIn(v.Words)
 	at := func(path string, revision uint64) string {
 		return path + page.KeyQuery(v.key, "v", page.VersionID(revision, x.GrayName))
 	}
-	newer, err := v.Configs.Versions.NextRevision(v.Ctx.UserContext(), v.key, x.GrayName, x.Revision)
+	newer, err := v.Ops.Configs.NextRevision(v.Ctx.UserContext(), v.Caller(), v.key, x.GrayName, x.Revision)
 	if err != nil {
 		return err
 	}
@@ -309,15 +319,15 @@ func (v *view) addVersionLinks(m *history.Comparison, x, older *config.Version) 
 	if older != nil {
 		m.Actions = append(m.Actions, views.Link{Href: at(page.PathRestore, older.Revision), Text: w.Undo})
 	}
-	if _, now := configview.CurrentBody(v.Configs.Item(v.key), x.GrayName); now != x.Revision {
+	if _, now := configview.CurrentBody(v.Item(v.key), x.GrayName); now != x.Revision {
 		m.Actions = append(m.Actions, views.Link{Href: at(page.PathRestore, x.Revision), Text: w.Restore})
 	}
 	return nil
 }
 
-func (v *view) attributeFacts(b *config.Body) []components.Fact {
-	w, md5 := &v.Words.Parts, v.Secrets.MD5(v.key, b.MD5)
-	facts := []components.Fact{{Name: w.MD5, Value: md5, Mono: true, CopyText: md5}, {Name: w.Size, Value: v.Words.Size(int64(len(b.Content)))}}
+func (v *view) attributeFacts(b *ops.Body, md5 string) []components.Fact {
+	w := &v.Words.Parts
+	facts := []components.Fact{{Name: w.MD5, Value: md5, Mono: true, CopyText: md5}, {Name: w.Size, Value: v.Words.Size(int64(b.Content.Size()))}}
 	for _, p := range append([][3]string{{w.Type, "", b.Type}}, configview.AttributePairs(v.Words, &config.Attributes{}, &b.Attributes)...) {
 		if p[2] != "" {
 			facts = append(facts, components.Fact{Name: p[0], Value: p[2]})
@@ -337,7 +347,7 @@ func (v *view) askRestore(status int, problem string) error {
 		return err
 	}
 	w := history.TextsIn(v.Words)
-	item := v.Configs.Item(k)
+	item := v.Item(k)
 	now, revision := configview.CurrentBody(item, x.GrayName)
 	called := page.RevisionName(x.Revision)
 	m := history.Comparison{
@@ -351,16 +361,30 @@ func (v *view) askRestore(status int, problem string) error {
 	m.Restore.Confirm = confirm.Field(v.Request, k.Namespace)
 	if revision != 0 {
 		m.Attributes = v.changedAttributes(&now, x.After)
-		if m.Attributes == nil && now.MD5 == x.After.MD5 {
+		if m.Attributes == nil && v.Ops.Configs.Likeness(v.Caller(), now.Content, x.After.Content) == ops.Alike {
 			m.Restore.NoChange = w.RestoreSame
 		}
 	}
-	textview.Compare(v.Request, &m.Difference, textview.Side{Name: w.CompareNow, Content: now.Content}, textview.Side{Name: v.versionName(x.Revision, x.GrayName), Content: x.After.Content}, page.PathRestore+page.KeyQuery(k, "v", id), x.After.Type)
+	if problem == "" && v.canWrite() {
+		change, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), k, x.GrayName, x.Revision, config.Note{})
+		if err != nil {
+			return err
+		}
+		rows, err := configview.Plan(v.Request, change)
+		if err != nil {
+			return err
+		}
+		m.Restore.Problem = configview.Refusal(v.Request, rows...)
+	}
+	left, right := textview.Side{Name: w.CompareNow}, textview.Side{Name: v.versionName(x.Revision, x.GrayName)}
+	textview.Fill(v.Request, &left, &right, now.Content, x.After.Content)
+	m.Text += v.notCompared(now.Content, x.After.Content)
+	textview.Compare(v.Request, &m.Difference, left, right, page.PathRestore+page.KeyQuery(k, "v", id), x.After.Type)
 	return v.RenderStatus(status, history.ComparisonPage(m))
 }
 
 // changedAttributes returns the attributes that differ between two versions, nil if there are none.
-func (v *view) changedAttributes(a, b *config.Body) *history.Keys {
+func (v *view) changedAttributes(a, b *ops.Body) *history.Keys {
 	w := &v.Words.Parts
 	rule := func(r canary.Rule) string {
 		if r == (canary.Rule{}) {
@@ -378,25 +402,21 @@ func (v *view) changedAttributes(a, b *config.Body) *history.Keys {
 
 func (v *view) restore() error {
 	k := v.key
-	if err := v.RequireWrite(auth.OfConfig(k)); err != nil {
-		if !v.CanRead(auth.OfConfig(k)) {
-			return err
-		}
+	revision, gray := parseVersionID(v.Ctx.FormValue("v"))
+	change, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), k, gray, revision, config.Note{Comment: v.Ctx.FormValue("comment")})
+	if fault.KindOf(err) == fault.Denied && v.Caller().May(auth.View, auth.OfConfig(k)) {
 		return v.askRestore(fiber.StatusForbidden, v.ErrorText(err))
+	} else if err != nil {
+		return err
 	}
 	if !confirm.Given(v.Request, k.Namespace) {
 		return v.askRestore(fiber.StatusBadRequest, i18n.Fill(v.Words.Parts.TypeToConfirm, v.NamespaceName(k.Namespace)))
 	}
-	revision, gray := parseVersionID(v.Ctx.FormValue("v"))
 	seen := v.Revision("now")
 	// Restore skips the conflict check if `seen` is 0, so check here whether the configuration was created in the
 	// meantime.
-	if _, now := configview.CurrentBody(v.Configs.Item(k), gray); seen == 0 && now != 0 {
+	if _, now := configview.CurrentBody(v.Item(k), gray); seen == 0 && now != 0 {
 		return v.askRestore(fiber.StatusConflict, history.TextsIn(v.Words).RestoreChanged)
-	}
-	change, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), k, gray, revision, config.Note{Comment: v.Ctx.FormValue("comment")})
-	if err != nil {
-		return err
 	}
 	change.IfRevision, change.IfAbsent = seen, seen == 0 && gray == ""
 	if gray == "" && confirm.AsksApproval(v.Request, k.Namespace) {

@@ -4,6 +4,7 @@ import (
 	"net/url"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/history"
@@ -33,16 +34,11 @@ func (v *view) reveal() error {
 	case ofCompare:
 		revision, _ = parseVersionID(v.Ctx.Query("from"))
 	}
-	var err error
-	if name := v.Ctx.FormValue(fieldSecret); name != "" {
-		if of == ofVersion || of == ofCompare {
-			name = config.SecretKey(name) // diffs identify secrets by key; use it in the audit log
-		}
-		err = v.Secrets.RevealOne(v.key, revision, name)
-	} else {
-		err = v.Secrets.Reveal(v.key, revision)
+	name := v.Ctx.FormValue(fieldSecret)
+	if of == ofVersion || of == ofCompare {
+		name = config.SecretKey(name) // diffs identify secrets by key; use it in the audit log
 	}
-	if err != nil {
+	if err := v.Reveal(v.key, revision, name); err != nil {
 		return err
 	}
 	switch of {
@@ -56,37 +52,27 @@ func (v *view) reveal() error {
 	return v.content()
 }
 
-// showSecrets shows the content with a button to reveal each secret. e is the unmasked configuration.
-func (v *view) showSecrets(m *views.Content, shown, e *config.Entry) {
-	own := *shown
-	var all []config.Secret
-	own.Content, all = v.Configs.HideExcept(e, v.Secrets.Shown)
-	v.showEntry(m, &own)
-	if m.Reveal == nil {
-		return
-	}
-	for _, s := range all {
-		m.Secrets = append(m.Secrets, views.Secret{Name: s.Name, Title: i18n.Fill(components.SecretTextsIn(v.Words).RevealOne, s.Name), From: s.From, To: s.To, Shown: s.Shown})
-	}
-}
-
 // addKeyButtons adds a reveal button to each secret in the list of changed keys.
-func (v *view) addKeyButtons(m *history.Comparison) {
-	if m.Reveal == nil || m.Keys == nil || v.Secrets.HideAll {
+func (v *view) addKeyButtons(m *history.Comparison, before, after ops.Content) {
+	if m.Reveal == nil || m.Keys == nil || before.IsSecret() || after.IsSecret() {
 		return
 	}
 	for i := range m.Keys.Rows {
-		if c := &m.Keys.Rows[i]; page.HasHidden([]byte(c.Before + c.After)) {
+		if c := &m.Keys.Rows[i]; ops.HasPlaceholders([]byte(c.Before + c.After)) {
 			c.Reveal = i18n.Fill(components.SecretTextsIn(v.Words).RevealOne, config.SecretKey(c.Key))
 		}
 	}
 }
 
-// addReveal adds a button that reveals the secrets in the content. If they are already revealed, the button
+// addReveal adds buttons that reveal all secrets in the content, or one. If they are already revealed, a button
 // downloads the content with its secrets instead.
-func (v *view) addReveal(m *views.Content, e *config.Entry) {
-	if !v.Secrets.Revealed {
-		m.Reveal = v.Secrets.RevealForm(v.key, pathReveal+page.KeyQuery(v.key), page.HasHidden(e.Content))
+func (v *view) addReveal(m *views.Content, e *ops.Config, secrets []config.Secret) {
+	if !v.Lens.ShowsAll() {
+		if m.Reveal = v.RevealForm(v.key, pathReveal+page.KeyQuery(v.key), e.Content.HasSecrets()); m.Reveal != nil {
+			for _, s := range secrets {
+				m.Secrets = append(m.Secrets, views.Secret{Name: s.Name, Title: i18n.Fill(components.SecretTextsIn(v.Words).RevealOne, s.Name), From: s.From, To: s.To, Shown: s.Shown})
+			}
+		}
 		return
 	}
 	m.RawHref, m.GetHref = "", ""
@@ -95,15 +81,11 @@ func (v *view) addReveal(m *views.Content, e *config.Entry) {
 
 // revealComparison returns the form that reveals the secrets in a comparison of contents, or nil if there are none
 // to reveal.
-func (v *view) revealComparison(of string, contents ...[]byte) *components.Reveal {
-	hidden := v.Secrets.HideAll
-	for _, c := range contents {
-		hidden = hidden || page.HasHidden(v.Secrets.Hide(v.key, "", c))
-	}
+func (v *view) revealComparison(of string, before, after ops.Content) *components.Reveal {
 	q, err := url.ParseQuery(string(v.Ctx.Context().URI().QueryString()))
 	if err != nil {
 		return nil
 	}
 	q.Set("of", of)
-	return v.Secrets.RevealForm(v.key, pathReveal+"?"+q.Encode(), hidden)
+	return v.RevealForm(v.key, pathReveal+"?"+q.Encode(), before.HasSecrets() || after.HasSecrets())
 }

@@ -5,7 +5,6 @@ import (
 	"hash/fnv"
 	"net/url"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -13,10 +12,12 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
@@ -28,8 +29,10 @@ func (v *view) clone(keys []config.Key) error {
 	if v.Caller().SeesNamespace(target) && !v.Ops.Namespaces.Exists(v.Caller(), target) {
 		target = ""
 	}
-	if in := (auth.Resource{Namespace: target, Kind: auth.Configs}); target != "" && !v.CanWriteSome(in) {
-		return v.RequireWrite(in)
+	if target != "" {
+		if err := v.Ops.Configs.AllowAdd(v.Caller(), target); err != nil {
+			return err
+		}
 	}
 	plan := v.planCopies(keys, target)
 	seen := v.Ctx.FormValue("seen")
@@ -41,36 +44,27 @@ func (v *view) clone(keys []config.Key) error {
 	case !confirm.Given(v.Request, target):
 		return v.showClone(fiber.StatusBadRequest, plan, target, i18n.Fill(w.ConfirmMismatch, v.NamespaceName(target)))
 	}
-	added, replaced, stale := v.copies(plan)
-	if stale {
+	changes, stale := v.copies(plan)
+	switch {
+	case stale:
 		return v.showClone(fiber.StatusConflict, plan, target, w.CloneStale)
-	}
-	for _, d := range slices.Concat(added, replaced) {
-		if err := v.RequireWrite(auth.OfConfig(d.Key)); err != nil {
-			return err
-		}
-	}
-	if len(added)+len(replaced) == 0 {
+	case len(changes) == 0:
 		return v.DoneWith(v.backToListURL(), page.Flash{Text: w.CloneNone, Bad: true})
 	}
-	if confirm.AsksApproval(v.Request, target) {
-		return v.askTogether(slices.Concat(added, replaced))
-	}
-	done, err := v.publishTogether(slices.Concat(added, replaced))
-	if done == 0 && err != nil {
-		return v.refuse(err, w.CloneStale, func(problem string) error { return v.showClone(fiber.StatusConflict, plan, target, problem) })
-	}
-	said := i18n.Fill(w.Cloned, v.Count(done), v.NamespaceName(target))
-	if done == 1 {
-		said = i18n.Fill(w.ClonedOne, v.NamespaceName(target))
-	}
-	to := page.ListURL(target, "", false)
-	if back := v.backToListURL(); strings.HasPrefix(back, page.PathCompare) {
-		to = back
-	} else if len(plan) == 1 && done == 1 {
-		to = page.ConfigURL(plan[0].to, page.TabContent)
-	}
-	return v.finish(to, said, err)
+	return v.submit(changes, submission{
+		stale: w.CloneStale, show: func(status int, problem string) error { return v.showClone(status, plan, target, problem) },
+		done: func(n int) (to, said string) {
+			if to, said = page.ListURL(target, "", false), i18n.Fill(w.Cloned, v.Count(n), v.NamespaceName(target)); n == 1 {
+				said = i18n.Fill(w.ClonedOne, v.NamespaceName(target))
+			}
+			if back := v.backToListURL(); strings.HasPrefix(back, page.PathCompare) {
+				to = back
+			} else if len(plan) == 1 && n == 1 {
+				to = page.ConfigURL(plan[0].to, page.TabContent)
+			}
+			return to, said
+		},
+	})
 }
 
 // plannedCopy is a selected configuration and its copy.
@@ -105,7 +99,7 @@ func (v *view) freeName(k config.Key) string {
 		if n > 1 {
 			k.DataID = base + "-copy-" + strconv.Itoa(n) + extension
 		}
-		if v.Configs.Item(k) == nil {
+		if v.Item(k) == nil {
 			return k.DataID
 		}
 	}
@@ -136,9 +130,9 @@ func (v *view) selectedRows(target string) map[config.Key]bool {
 	return keys
 }
 
-// copies returns publish requests for the ticked rows, separated into new and existing configurations. `stale`
-// reports whether a configuration has changed since the page was loaded.
-func (v *view) copies(plan []plannedCopy) (added, replaced []config.PublishRequest, stale bool) {
+// copies returns the changes for the ticked rows, each tied to the revisions that the preview showed. `stale` reports
+// whether an original has changed since.
+func (v *view) copies(plan []plannedCopy) (changes []ops.Change, stale bool) {
 	targets := make(map[config.Key]config.Key, len(plan))
 	for _, c := range plan {
 		targets[c.from] = c.to
@@ -147,24 +141,15 @@ func (v *view) copies(plan []plannedCopy) (added, replaced []config.PublishReque
 		q, _ := url.ParseQuery(row)
 		k, err := rowKey(row)
 		from, target := v.Published(k), targets[k]
-		to := page.RevisionOf(v.Published(target))
-		if err != nil || from == nil || target == (config.Key{}) || strconv.FormatUint(from.Revision, 10) != q.Get("from") || strconv.FormatUint(to, 10) != q.Get("to") {
-			return nil, nil, true
+		to, wrong := strconv.ParseUint(q.Get("to"), 10, 64)
+		if err != nil || wrong != nil || from == nil || target == (config.Key{}) || strconv.FormatUint(from.Revision, 10) != q.Get("from") {
+			return nil, true
 		}
-		d := republish(v.Secrets.ForUse(from))
-		d.Key, d.IfRevision, d.Note = target, to, config.Note{Kind: config.NoteClone, From: from.Revision}
-		if to == 0 {
-			added = append(added, d)
-		} else {
-			replaced = append(replaced, d)
-		}
+		ch := ops.Copy(from, target)
+		ch.IfRevision, ch.IfAbsent = to, to == 0
+		changes = append(changes, ch)
 	}
-	return added, replaced, false
-}
-
-// republish returns a request that publishes an entry unchanged.
-func republish(e *config.Entry) config.PublishRequest {
-	return config.PublishRequest{Key: e.Key, Content: e.Content, Attributes: e.Attributes, IfRevision: e.Revision}
+	return changes, false
 }
 
 // showClone shows the selected configurations and, once a target is chosen, what would change there.
@@ -184,43 +169,50 @@ func (v *view) showClone(status int, plan []plannedCopy, target, problem string)
 		m.Target = i18n.Fill(w.CloneState, v.NamespaceName(target))
 		m.Confirm = confirm.Field(v.Request, target)
 	}
-	taken := map[config.Key]bool{}
-	sources := make([]config.Key, len(plan))
-	for i, c := range plan {
-		sources[i] = c.from
+	var sources []config.Key
+	var changes []ops.Change
+	for _, c := range plan {
+		if from := v.Published(c.from); from != nil {
+			sources, changes = append(sources, c.from), append(changes, ops.Copy(from, c.to))
+		}
+	}
+	var rows []ops.Row
+	if target != "" {
+		var err error
+		if rows, err = configview.Plan(v.Request, changes...); err != nil {
+			return err
+		}
 	}
 	clients := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), sources)
-	for i, c := range plan {
-		from := v.Published(c.from)
-		if from == nil {
-			continue
+	taken, notCopied := map[config.Key]bool{}, ""
+	for i, from := range sources {
+		row, ch := v.selectionRow(from), &changes[i]
+		if row.Note = v.Count(clients[i].Listeners); !v.Caller().May(auth.Read, auth.OfConfig(from)) && ch.From.HasSecrets() {
+			notCopied = components.SecretTextsIn(v.Words).NotCopied
 		}
-		row := v.selectionRow(c.from)
-		row.Note = v.Count(clients[i].Listeners)
 		if target != "" {
-			row.NameField, row.NewName, row.NameLabel = nameField(c.from), c.to.DataID, w.CloneName+": "+c.from.DataID
-			to := v.Published(c.to)
-			row.CheckboxValue = page.RowID(c.from) + "&" + url.Values{"from": {strconv.FormatUint(from.Revision, 10)}, "to": {strconv.FormatUint(page.RevisionOf(to), 10)}}.Encode()
-			switch err := v.CheckKey(c.to); {
-			case err != nil:
-				row.State, row.CheckboxValue = components.State{Kind: "bad", Text: v.ErrorText(err)}, ""
-			case taken[c.to]:
+			row.NameField, row.NewName, row.NameLabel = nameField(from), ch.Key.DataID, w.CloneName+": "+from.DataID
+			row.CheckboxValue = page.RowID(from) + "&" + url.Values{"from": {strconv.FormatUint(ch.Note.From, 10)}, "to": {strconv.FormatUint(rows[i].Base, 10)}}.Encode()
+			switch state := rows[i].State; {
+			case taken[ch.Key]:
 				row.State, row.CheckboxValue = components.State{Kind: "bad", Text: w.CloneTwice}, ""
-			case !v.CanWrite(auth.OfConfig(c.to)):
+			case state == ops.Denied:
 				row.State, row.CheckboxValue = components.State{Kind: "off", Text: w.CloneDenied}, ""
-			case to == nil:
+			case state == ops.Invalid:
+				row.State, row.CheckboxValue = components.State{Kind: "bad", Text: configview.Refusal(v.Request, rows[i])}, ""
+			case state == ops.Created:
 				row.State = components.State{Kind: "good", Text: w.CloneNew}
-			case to.MD5 == from.MD5:
+			case state == ops.Same:
 				row.State, row.Checked = components.State{Kind: "off", Text: w.CloneSame}, false
 			default:
 				row.State = components.State{Kind: "warn", Text: w.CloneDiffers}
 			}
-			taken[c.to] = true
-			if ticked != nil && problem != w.CloneRenamed {
-				row.Checked = ticked[c.from]
+			if taken[ch.Key] = true; ticked != nil && problem != w.CloneRenamed {
+				row.Checked = ticked[from]
 			}
 		}
 		m.Rows = append(m.Rows, row)
 	}
+	addNotes(&m, notCopied, configview.ApprovalNote(v.Request, rows))
 	return v.RenderStatus(status, configs.ClonePage(m))
 }

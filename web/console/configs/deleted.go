@@ -31,11 +31,10 @@ func (v *view) deleted() error {
 	w := history.TextsIn(v.Words)
 	text := v.Ctx.Query("q")
 	number := paging.Number(v.Ctx, "page")
-	access := v.Access()
-	if !access.SeesNamespace(v.Namespace) {
-		return v.RequireRead(auth.Resource{Namespace: v.Namespace, Kind: auth.Configs})
+	if err := v.Ops.Configs.AllowBrowse(v.Caller(), v.Namespace); err != nil {
+		return err
 	}
-	list, err := v.Configs.Versions.Deleted(v.Ctx.UserContext(), config.DeletedFilter{Namespace: v.Namespace, Text: text}, access.ReadableConfigs(v.Namespace), number, paging.PerPage)
+	list, err := v.Ops.Configs.Deleted(v.Ctx.UserContext(), v.Caller(), config.DeletedFilter{Namespace: v.Namespace, Text: text}, number, paging.PerPage)
 	if err != nil {
 		return err
 	}
@@ -50,7 +49,7 @@ func (v *view) deleted() error {
 			HistoryHref: page.ConfigURL(h.Key, page.TabHistory),
 		}
 		if v.CanWrite(auth.OfConfig(h.Key)) {
-			row.Hidden, row.Label = configview.RestoreFields(h.Key, h.At()), w.DeletedRestore+": "+h.Key.DataID
+			row.Hidden, row.Label = configview.RestoreFields(h.Key, h.Revision), w.DeletedRestore+": "+h.Key.DataID
 		}
 		m.Rows = append(m.Rows, row)
 	}

@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"bytes"
 	"cmp"
 	"net/url"
 	"slices"
@@ -10,10 +9,9 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -32,18 +30,16 @@ func (v *view) draftsURL() string {
 
 // ownDrafts returns the user's drafts in the current namespace, most recently saved first. It omits drafts that the
 // user may not publish.
-func (v *view) ownDrafts() []draft.Info {
-	return slices.DeleteFunc(v.Drafts.Of(v.User.Name), func(d draft.Info) bool {
-		on := auth.OfConfig(d.Key)
-		return d.Key.Namespace != v.Namespace || !v.CanRead(on) || !v.CanWrite(on)
-	})
+func (v *view) ownDrafts() []ops.DraftInfo {
+	return slices.DeleteFunc(v.Ops.Drafts.All(v.Caller()), func(d ops.DraftInfo) bool { return d.Key.Namespace != v.Namespace || !v.offers(auth.Write, d.Key) })
 }
 
 // draftChange is a draft and the change that it makes.
 type draftChange struct {
-	draft   *draft.Draft
-	request config.PublishRequest
-	before  []byte // published content, with secrets hidden as required
+	draft   *ops.Draft
+	now     *ops.Config // nil for a new configuration
+	change  ops.Change
+	plan    ops.Row
 	problem string // reason why the draft can't be published on this page, "" if it can
 	// attributes describes the changed attributes, which the comparison of the contents doesn't show.
 	attributes []string
@@ -51,50 +47,40 @@ type draftChange struct {
 
 // id identifies the configuration and the version of the draft that the user reviewed.
 func (c *draftChange) id() string {
-	return page.RowID(c.draft.Key) + "&" + url.Values{"from": {strconv.FormatUint(c.draft.BaseRevision, 10)}, "draft": {c.draft.Digest()}}.Encode()
+	return page.RowID(c.draft.Key) + "&" + url.Values{"from": {strconv.FormatUint(c.draft.Base, 10)}, "draft": {strconv.FormatUint(c.draft.Version, 10)}}.Encode()
 }
 
 // draftChanges returns the changes of the user's drafts in the current namespace.
-func (v *view) draftChanges() (list []draftChange, err error) {
+func (v *view) draftChanges() (list []draftChange, _ error) {
+	w := configs.TextsIn(v.Words)
+	var changes []ops.Change
 	for _, info := range v.ownDrafts() {
-		d, err := v.Drafts.Get(v.Ctx.UserContext(), v.User.Name, info.Key)
+		d, err := v.Ops.Drafts.Get(v.Ctx.UserContext(), v.Caller(), info.Key)
 		if err != nil {
 			return nil, err
+		} else if d == nil {
+			continue
 		}
-		if d != nil {
-			list = append(list, v.changeOf(d))
+		c := draftChange{draft: d, now: v.Published(d.Key)}
+		c.change = d.Change(c.now)
+		switch c.attributes = v.changedAttributes(c.now, &c.change.Attributes); {
+		case c.now != nil && c.now.Opaque:
+			c.problem = w.ReplaceEncrypted
+		case page.RevisionOf(c.now) != d.Base, d.Broken:
+			c.problem = w.DraftProblem
 		}
+		list, changes = append(list, c), append(changes, c.change)
 	}
-	return list, nil
-}
-
-func (v *view) changeOf(d *draft.Draft) draftChange {
-	w := configs.TextsIn(v.Words)
-	c := draftChange{draft: d, request: config.PublishRequest{Key: d.Key, Content: d.Content, IfRevision: d.BaseRevision}}
-	now := v.Published(d.Key)
-	if now != nil {
-		c.before = v.Secrets.HideEntry(now).Content
-		c.request.Attributes, c.request.Content = now.Attributes, withLineEnds(d.Content, now.Content)
+	rows, err := configview.Plan(v.Request, changes...)
+	for i, row := range rows {
+		list[i].plan, list[i].problem = row, cmp.Or(list[i].problem, configview.Refusal(v.Request, row))
 	}
-	own := configview.DraftAttributes(d)
-	if own.Type == "" {
-		own.Type = string(format.Detect(d.Key.DataID, d.Content))
-	}
-	c.request.Copy(configview.Edited, &own)
-	c.attributes = v.changedAttributes(now, &c.request.Attributes)
-	switch {
-	case now != nil && now.Opaque():
-		c.problem = w.ReplaceEncrypted
-	case page.RevisionOf(now) != d.BaseRevision, len(bytes.TrimSpace(d.Content)) == 0, len(textview.ConflictMarks(d.Content)) > 0,
-		textview.HasErrors(textview.Problems(v.Request, own.Type, d.Key, d.Content)):
-		c.problem = w.DraftProblem
-	}
-	return c
+	return list, err
 }
 
 // changedAttributes describes how `after` differs from the attributes of `now`, the published configuration. `now`
 // is nil for a new configuration.
-func (v *view) changedAttributes(now *config.Entry, after *config.Attributes) (list []string) {
+func (v *view) changedAttributes(now *ops.Config, after *config.Attributes) (list []string) {
 	var before config.Attributes
 	if now != nil {
 		before = now.Attributes
@@ -115,21 +101,11 @@ func (v *view) changedAttributes(now *config.Entry, after *config.Attributes) (l
 	return list
 }
 
-// withLineEnds converts content to the line endings of the published content. Drafts have LF, because browsers
-// normalize line endings in forms.
-func withLineEnds(content, published []byte) []byte {
-	n := bytes.Count(published, []byte("\r\n"))
-	if n == 0 || n != bytes.Count(published, []byte("\n")) || n != bytes.Count(published, []byte("\r")) {
-		return content
-	}
-	return bytes.ReplaceAll(content, []byte("\n"), []byte("\r\n"))
-}
-
 // publishDrafts shows the user's drafts in a namespace and publishes the selected ones as one change.
 func (v *view) publishDrafts() error {
 	w := configs.TextsIn(v.Words)
-	if !v.Access().SeesNamespace(v.Namespace) {
-		return v.RequireRead(auth.Resource{Namespace: v.Namespace, Kind: auth.Configs})
+	if err := v.Ops.Configs.AllowBrowse(v.Caller(), v.Namespace); err != nil {
+		return err
 	}
 	all, err := v.draftChanges()
 	switch {
@@ -141,53 +117,38 @@ func (v *view) publishDrafts() error {
 		return v.showDrafts(fiber.StatusBadRequest, all, i18n.Fill(w.ConfirmMismatch, v.NamespaceName(v.Namespace)))
 	}
 	taken := v.Values("take")
-	var requests []config.PublishRequest
-	for i := range all {
-		c := &all[i]
-		if c.problem != "" || !slices.Contains(taken, c.id()) {
-			continue
+	var changes []ops.Change
+	var drafts []*ops.Draft
+	for _, c := range all {
+		if c.problem == "" && slices.Contains(taken, c.id()) {
+			c.change.Note.Comment = strings.TrimSpace(v.Ctx.FormValue("comment"))
+			changes, drafts = append(changes, c.change), append(drafts, c.draft)
 		}
-		c.request.Note = config.Note{Comment: strings.TrimSpace(v.Ctx.FormValue("comment"))}
-		if err := v.Configs.Check(c.request); err != nil {
-			return v.showDrafts(fiber.StatusBadRequest, all, c.draft.Key.DataID+": "+v.ErrorText(err))
-		}
-		requests = append(requests, c.request)
 	}
 	switch {
-	case len(requests) < len(taken): // a draft or a configuration has changed since the review
+	case len(changes) < len(taken): // a draft or a configuration has changed since the review
 		return v.showDrafts(fiber.StatusConflict, all, w.ReplaceStale)
-	case len(requests) == 0:
+	case len(changes) == 0:
 		return v.showDrafts(fiber.StatusBadRequest, all, w.NoneSelected)
 	}
-	if v.asksApproval(requests) {
-		if err := v.askTogether(requests); err != nil {
-			return v.refuse(err, w.ReplaceStale, func(problem string) error { return v.showDrafts(fiber.StatusConflict, all, problem) })
-		}
-		v.dropDrafts(all, requests)
-		return nil
-	}
-	done, err := v.publishTogether(requests)
-	if done == 0 && err != nil {
-		return v.refuse(err, w.ReplaceStale, func(problem string) error { return v.showDrafts(fiber.StatusConflict, all, problem) })
-	}
-	v.dropDrafts(all, requests[:done])
-	return v.finish(v.backToListURL(), i18n.Fill(w.Replaced, v.Count(done)), err)
+	return v.submit(changes, submission{
+		stale: w.ReplaceStale, show: func(status int, problem string) error { return v.showDrafts(status, all, problem) },
+		asked: func() { v.dropDrafts(drafts) },
+		done: func(n int) (string, string) {
+			v.dropDrafts(drafts[:n])
+			return v.backToListURL(), i18n.Fill(w.Replaced, v.Count(n))
+		},
+	})
 }
 
-// dropDrafts deletes the drafts whose changes were published. It keeps a draft if another browser tab has saved it
-// again in the meantime.
-func (v *view) dropDrafts(all []draftChange, published []config.PublishRequest) {
-	versions := make(map[config.Key]uint64, len(all))
-	for i := range all {
-		versions[all[i].draft.Key] = all[i].draft.Version
-	}
-	for i := range published {
-		k := published[i].Key
-		if own := configview.OwnDraft(v.Request, k); own == nil || own.Version != versions[k] {
+// dropDrafts deletes published drafts. It keeps a draft if another browser tab has saved it again in the meantime.
+func (v *view) dropDrafts(published []*ops.Draft) {
+	for _, d := range published {
+		if own := configview.OwnDraft(v.Request, d.Key); own == nil || own.Version != d.Version {
 			continue
 		}
-		if err := v.Drafts.Drop(v.Ctx.UserContext(), v.User.Name, k); err != nil {
-			v.Log.Warn("delete published draft failed", "key", k.String(), "error", err)
+		if err := v.Ops.Drafts.Drop(v.Ctx.UserContext(), v.Caller(), d.Key); err != nil {
+			v.Log.Warn("delete published draft failed", "key", d.Key.String(), "error", err)
 		}
 	}
 }
@@ -201,7 +162,7 @@ func (v *view) showDrafts(status int, all []draftChange, problem string) error {
 	m.Confirm = confirm.Field(v.Request, v.Namespace)
 	m.Comment = components.Field{Name: "comment", Label: w.ReplaceComment, Value: v.Ctx.FormValue("comment"), MaxLength: strconv.Itoa(config.MaxComment)}
 	taken := v.Values("take")
-	left := textview.MaxDiffRows
+	left, rows := textview.MaxDiffRows, []ops.Row(nil)
 	for i := range all {
 		c := &all[i]
 		row := configs.Replacement{SelectedRow: v.selectionRow(c.draft.Key), Problem: c.problem, Matches: strings.Join(append([]string{v.Moment(c.draft.SavedMs).Relative}, c.attributes...), " · ")}
@@ -209,15 +170,11 @@ func (v *view) showDrafts(status int, all []draftChange, problem string) error {
 			row.CheckboxValue, row.Checked = c.id(), !v.IsWrite() || slices.Contains(taken, c.id())
 		}
 		files := textview.Files{Address: v.draftsURL(), Name: c.draft.Key.DataID, Number: i + 1}
-		if left > 0 || files.Requested(v.Request) {
-			before, after := textview.Side{Name: c.draft.Key.DataID, Content: c.before}, textview.Side{Name: w.Draft, Content: c.request.Content}
-			row.Diff, _ = textview.DifferenceOf(v.Request, before, after, textview.Options{Type: c.request.Type, Files: files})
-		} else {
-			row.Diff.Message = v.Words.Parts.DiffCut
-			files.Offer(v.Request, &row.Diff, true)
+		if err := v.addPreview(&row, c.now, c.change, w.Draft, files, &left); err != nil {
+			return err
 		}
-		textview.Limit(&row.Diff, &left)
-		m.Changes = append(m.Changes, row)
+		m.Changes, rows = append(m.Changes, row), append(rows, c.plan)
 	}
+	addNotes(&m.Selection, configview.ApprovalNote(v.Request, rows))
 	return v.RenderStatus(status, configs.ReplacePage(m))
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
@@ -93,12 +92,7 @@ func (v *view) addFilters(m *configs.List, f filter) {
 		m.Types = append(m.Types, components.Option{Value: f.kind, Text: f.kind, Selected: true})
 	}
 	m.Group, m.Owner, m.Sort = f.group, f.owner, f.sort
-	access := v.Access()
-	for _, g := range v.Search.Groups(v.Namespace, maxGroups) {
-		if access.MaySome(auth.Read, auth.Resource{Namespace: v.Namespace, Group: g, Kind: auth.Configs}) {
-			m.Groups = append(m.Groups, g)
-		}
-	}
+	m.Groups = v.Ops.Configs.GroupNames(v.Caller(), v.Namespace, maxGroups)
 	m.Sorting = map[string]configs.Sorting{}
 	for column := range orders {
 		s, next := configs.Sorting{}, f

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
@@ -86,9 +87,10 @@ const (
 func (v *view) list() error {
 	w := configs.TextsIn(v.Words)
 	f := v.filter()
-	in := auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}
-	if !f.all && !v.Access().SeesNamespace(v.Namespace) {
-		return v.RequireRead(in)
+	if !f.all {
+		if err := v.Ops.Configs.AllowBrowse(v.Caller(), v.Namespace); err != nil {
+			return err
+		}
 	}
 	m := configs.List{
 		Page: v.Frame(w.Title, page.PathConfigs), Texts: w, NamespaceID: v.Namespace, Text: f.text, All: f.all, Address: f.href(v.Namespace), Help: v.searchHelp(f.all),
@@ -165,24 +167,22 @@ func (v *view) showList(m configs.List) error {
 }
 
 // find searches the current namespace or every namespace.
-func (v *view) find(f filter, pageNo, size int) (search.Result, error) {
+func (v *view) find(f filter, pageNo, size int) (ops.Found, error) {
 	q, err := f.query(v.Now.UnixMilli())
 	if err != nil {
-		return search.Result{}, err
+		return ops.Found{}, err
 	}
 	q.NameNamespaces(func(name string) []string { return v.Ops.Namespaces.Named(v.Caller(), name) })
 	if !f.all {
 		q.Within = v.Namespace
 	}
-	q.Shown = func(_ config.Key, it *config.Item) *config.Item { return v.Configs.Secrets.HideItem(it) }
-	v.KeepReadable(&q)
 	if q.Listener != "" {
 		q.HasListener, v.missing = v.Ops.Clients.Listened(v.Ctx.UserContext(), v.Caller(), q.Listener == search.ListenerBehind)
 	}
 	q.Enough = enoughResults
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
-	return v.Search.Find(ctx, q, pageNo, size)
+	return v.Ops.Configs.Search(ctx, v.Caller(), q, pageNo, size)
 }
 
 // countReadable returns the number of configurations that the user may read, in one or all namespaces.
@@ -191,19 +191,16 @@ func (v *view) countReadable(all bool) (string, error) {
 	if all {
 		ns = ""
 	}
-	switch {
-	case v.Access().ReadableConfigs(ns) != nil:
-		found, err := v.find(filter{all: all}, 1, 1)
-		return v.total(found), err
-	case all:
-		return v.Words.Number(v.Configs.Stats().Configs), nil
+	if n, ok := v.Ops.Configs.Total(v.Caller(), ns); ok {
+		return v.Words.Number(n), nil
 	}
-	return v.Words.Number(v.Configs.CountIn(ns)), nil
+	found, err := v.find(filter{all: all}, 1, 1)
+	return v.total(found), err
 }
 
 // total formats the number of results, with a "+" if the search stopped counting. Without a filter, counting stops
 // early only if the user's permissions are patterns such as *.yml, which must be checked name by name.
-func (v *view) total(r search.Result) string {
+func (v *view) total(r ops.Found) string {
 	if r.More {
 		return v.Count(r.Total) + "+"
 	}
@@ -211,7 +208,7 @@ func (v *view) total(r search.Result) string {
 }
 
 // addCount adds the number of results. If there are none, it suggests what to do.
-func (v *view) addCount(m *configs.List, f filter, result search.Result) error {
+func (v *view) addCount(m *configs.List, f filter, result ops.Found) error {
 	w, found := m.Texts, result.Total
 	searched := f.String()
 	var among string
@@ -263,7 +260,7 @@ func (v *view) firstSteps(newHref string) *configs.FirstSteps {
 	}
 }
 
-func (v *view) row(r *search.Row, f filter, standing delivery.SyncCounts) configs.Row {
+func (v *view) row(r *ops.Match, f filter, standing delivery.SyncCounts) configs.Row {
 	w := configs.TextsIn(v.Words)
 	k := r.Key
 	row := configs.Row{
@@ -277,12 +274,12 @@ func (v *view) row(r *search.Row, f filter, standing delivery.SyncCounts) config
 	if f.all {
 		row.Namespace = v.NamespaceName(k.Namespace)
 	}
-	changed := config.Entry{}
+	changed := ops.Config{}
 	if e := r.Item.Formal; e != nil {
 		changed = *e
 		row.Type = v.filterLink(f, "type", e.Type)
 		row.Owner = v.filterLink(f, "owner", e.Get(config.FieldOwner))
-		row.Size = v.Words.Size(int64(len(e.Content)))
+		row.Size = v.Words.Size(int64(e.Content.Size()))
 		if e.Desc != nil {
 			row.Desc = *e.Desc
 		}

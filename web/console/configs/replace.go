@@ -1,7 +1,7 @@
 package configs
 
 import (
-	"bytes"
+	"cmp"
 	"net/url"
 	"slices"
 	"strconv"
@@ -11,18 +11,21 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
 // replacement is a configuration in which a text was replaced.
 type replacement struct {
-	entry   *config.Entry
-	content []byte
+	entry   *ops.Config
+	change  ops.Change
+	plan    ops.Row
 	matches int
 	problem string // reason why the new content can't be published, "" if it can
 }
@@ -39,8 +42,10 @@ func (v *view) replace(keys []config.Key) error {
 			return v.showReplace(fiber.StatusBadRequest, keys, nil, w.ReplaceNothing)
 		}
 	}
-	found := v.replacements(keys, find, with)
+	found, err := v.replacements(keys, find, with)
 	switch {
+	case err != nil:
+		return err
 	case len(found) == 0:
 		return v.showReplace(fiber.StatusOK, keys, nil, i18n.Fill(w.ReplaceNone, find))
 	case v.Ctx.FormValue("step") == "review":
@@ -50,8 +55,7 @@ func (v *view) replace(keys []config.Key) error {
 	for _, id := range v.Values("take") {
 		taken[id] = true
 	}
-	comment := strings.TrimSpace(v.Ctx.FormValue("comment"))
-	var drafts []config.PublishRequest
+	var changes []ops.Change
 	for _, r := range found {
 		if !confirm.Given(v.Request, r.entry.Key.Namespace) {
 			return v.showReplace(fiber.StatusBadRequest, keys, found, i18n.Fill(w.ConfirmMismatch, v.NamespaceName(r.entry.Key.Namespace)))
@@ -60,64 +64,65 @@ func (v *view) replace(keys []config.Key) error {
 			continue
 		}
 		delete(taken, r.id())
-		d := republish(r.entry)
-		d.Content, d.Note = r.content, config.Note{Comment: comment}
-		if err := v.Configs.Check(d); err != nil {
-			return v.showReplace(fiber.StatusBadRequest, keys, found, d.Key.DataID+": "+v.ErrorText(err))
-		}
-		drafts = append(drafts, d)
+		r.change.Note.Comment = strings.TrimSpace(v.Ctx.FormValue("comment"))
+		changes = append(changes, r.change)
 	}
 	switch {
 	case len(taken) > 0: // a configuration has changed since the review
 		return v.showReplace(fiber.StatusConflict, keys, found, w.ReplaceStale)
-	case len(drafts) == 0:
+	case len(changes) == 0:
 		return v.showReplace(fiber.StatusBadRequest, keys, found, w.NoneSelected)
 	}
-	if v.asksApproval(drafts) {
-		return v.askTogether(drafts)
-	}
-	done, err := v.publishTogether(drafts)
-	if done == 0 && err != nil {
-		return v.refuse(err, w.ReplaceStale, func(problem string) error {
-			return v.showReplace(fiber.StatusConflict, keys, v.replacements(keys, find, with), problem)
-		})
-	}
-	return v.finish(v.backToListURL(), i18n.Fill(w.Replaced, v.Count(done)), err)
+	return v.submit(changes, submission{
+		stale: w.ReplaceStale,
+		show: func(status int, problem string) error {
+			if found, err = v.replacements(keys, find, with); err != nil {
+				return err
+			}
+			return v.showReplace(status, keys, found, problem)
+		},
+		done: func(n int) (string, string) { return v.backToListURL(), i18n.Fill(w.Replaced, v.Count(n)) },
+	})
 }
 
 // id identifies the configuration, its revision and the new content that the user reviewed.
 func (r *replacement) id() string {
-	return page.RowID(r.entry.Key) + "&" + url.Values{"from": {strconv.FormatUint(r.entry.Revision, 10)}, "md5": {config.MD5(r.content)}}.Encode()
+	return page.RowID(r.entry.Key) + "&" + url.Values{"from": {strconv.FormatUint(r.entry.Revision, 10)}, "md5": {config.MD5(r.change.Content)}}.Encode()
 }
 
 // replacements returns the configurations that contain the text.
-func (v *view) replacements(keys []config.Key, find, with string) (found []replacement) {
-	w := configs.TextsIn(v.Words)
+func (v *view) replacements(keys []config.Key, find, with string) (found []replacement, _ error) {
+	var changes []ops.Change
 	for _, k := range keys {
-		e := v.Secrets.HideEntry(v.Published(k))
-		if e == nil {
+		r := replacement{entry: v.Published(k)}
+		if r.entry == nil {
 			continue
 		}
-		r := replacement{entry: e, matches: bytes.Count(e.Content, []byte(find))}
-		if r.matches == 0 {
+		var err error
+		switch r.change, r.matches, err = v.Ops.Configs.Substitute(r.entry, find, with); {
+		case r.matches == 0:
 			continue
+		case r.entry.Opaque:
+			r.change.Content, r.problem = r.entry.Content.Masked(), configs.TextsIn(v.Words).ReplaceEncrypted
+		case err != nil:
+			r.problem = v.ErrorText(err)
+		default:
+			r.problem = v.breaks(r.entry, r.change.Content)
 		}
-		if e.Opaque() {
-			r.content, r.problem = e.Content, w.ReplaceEncrypted
-		} else {
-			r.content = bytes.ReplaceAll(e.Content, []byte(find), []byte(with))
-			r.problem = v.breaks(e, r.content)
-		}
-		found = append(found, r)
+		found, changes = append(found, r), append(changes, r.change)
 	}
-	return found
+	rows, err := configview.Plan(v.Request, changes...)
+	for i, row := range rows {
+		found[i].plan, found[i].problem = row, cmp.Or(found[i].problem, configview.Refusal(v.Request, row))
+	}
+	return found, err
 }
 
 // breaks returns the first error that the replacement causes in the content, "" for none. It also returns ""
 // if the published content already has errors.
-func (v *view) breaks(e *config.Entry, content []byte) string {
+func (v *view) breaks(e *ops.Config, content []byte) string {
 	problems := textview.Problems(v.Request, e.Type, e.Key, content)
-	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, e.Type, e.Key, e.Content)) {
+	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, e.Type, e.Key, e.Content.Masked())) {
 		return ""
 	}
 	p := problems[slices.IndexFunc(problems, func(p format.Problem) bool { return p.Severity == format.Error })]
@@ -135,6 +140,9 @@ func (v *view) showReplace(status int, keys []config.Key, found []replacement, p
 	for _, k := range keys {
 		m.Rows = append(m.Rows, v.selectionRow(k))
 	}
+	if slices.ContainsFunc(keys, func(k config.Key) bool { e := v.Published(k); return e != nil && e.Content.HasSecrets() }) {
+		addNotes(&m.Selection, components.SecretTextsIn(v.Words).NotSearched)
+	}
 	var taken map[string]bool
 	if v.Ctx.FormValue("step") == "publish" {
 		taken = map[string]bool{}
@@ -142,7 +150,7 @@ func (v *view) showReplace(status int, keys []config.Key, found []replacement, p
 			taken[id] = true
 		}
 	}
-	left := textview.MaxDiffRows
+	left, rows := textview.MaxDiffRows, []ops.Row(nil)
 	for i, r := range found {
 		e := r.entry
 		if c := confirm.Field(v.Request, e.Key.Namespace); c != nil {
@@ -153,14 +161,11 @@ func (v *view) showReplace(status int, keys []config.Key, found []replacement, p
 			c.CheckboxValue, c.Checked = r.id(), taken == nil || taken[r.id()]
 		}
 		files := textview.Files{Address: pathReplace + "?step=review", Name: e.Key.DataID, Number: i + 1, Posts: true}
-		if left > 0 || files.Requested(v.Request) {
-			c.Diff, _ = textview.DifferenceOf(v.Request, textview.Side{Name: e.Key.DataID, Content: e.Content}, textview.Side{Name: w.ReplaceAfter, Content: r.content}, textview.Options{Files: files})
-		} else {
-			c.Diff.Message = v.Words.Parts.DiffCut
-			files.Offer(v.Request, &c.Diff, true)
+		if err := v.addPreview(&c, e, r.change, w.ReplaceAfter, files, &left); err != nil {
+			return err
 		}
-		textview.Limit(&c.Diff, &left)
-		m.Changes = append(m.Changes, c)
+		m.Changes, rows = append(m.Changes, c), append(rows, r.plan)
 	}
+	addNotes(&m.Selection, configview.ApprovalNote(v.Request, rows))
 	return v.RenderStatus(status, configs.ReplacePage(m))
 }

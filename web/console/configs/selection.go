@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,18 +44,19 @@ func withSelected(action string, serve func(*view, []config.Key) error) func(*vi
 		if len(keys) == 0 {
 			return v.DoneWith(v.backToListURL(), page.Flash{Text: configs.TextsIn(v.Words).NoneSelected, Bad: true})
 		}
-		allowed := slices.DeleteFunc(slices.Clone(keys), func(k config.Key) bool {
-			return !v.CanRead(auth.OfConfig(k)) || action == auth.Write && !v.CanWrite(auth.OfConfig(k))
-		})
+		allowed := slices.DeleteFunc(slices.Clone(keys), func(k config.Key) bool { return !v.offers(action, k) })
 		if len(allowed) == 0 {
-			if err := v.RequireRead(auth.OfConfig(keys[0])); err != nil {
-				return err
-			}
-			return v.RequireWrite(auth.OfConfig(keys[0]))
+			return cmp.Or(v.Ops.Configs.AllowEdit(v.Caller(), keys[0]), error(fiber.ErrForbidden))
 		}
 		v.omitted = len(keys) - len(allowed)
 		return serve(v, allowed)
 	}
+}
+
+// offers reports whether a page lists a configuration for an action: the user may view it and, for auth.Write, change it.
+func (v *view) offers(action string, k config.Key) bool {
+	c := v.Caller()
+	return c.May(auth.View, auth.OfConfig(k)) && (action != auth.Write || c.May(auth.Write, auth.OfConfig(k)))
 }
 
 func (v *view) backToList() error { return v.Redirect(page.ListURL(v.Namespace, "", false)) }
@@ -93,7 +95,7 @@ func (v *view) backToListURL() string {
 func (v *view) exportSelected(keys []config.Key) error {
 	var entries []*ops.Config
 	for _, k := range keys {
-		if e := v.Ops.Configs.Find(v.Caller(), k).Published(); e != nil {
+		if e := v.Published(k); e != nil {
 			entries = append(entries, e)
 		}
 	}
@@ -151,17 +153,26 @@ func (v *view) deleteSelected(keys []config.Key) error {
 		typed = strconv.Itoa(len(keys))
 	}
 	var reason *components.Field
-	asks := false
-	for _, k := range keys {
-		if v.Requests.Requires(k.Namespace) {
-			reason, asks = confirm.Field(v.Request, k.Namespace), asks || confirm.AsksApproval(v.Request, k.Namespace)
+	changes := make([]ops.Change, len(keys))
+	for i, k := range keys {
+		if changes[i] = ops.Removal(k, "", config.Note{}); v.Requests.Requires(k.Namespace) {
+			reason = confirm.Field(v.Request, k.Namespace)
 		} else if v.IsProtected(k.Namespace) {
 			typed = v.NamespaceName(k.Namespace)
 		}
 	}
-	if given := v.Ctx.FormValue("typed"); given != typed || v.omitted > 0 {
-		m := v.selectionPage(pathDeleteMany, w.DeleteTitleOne, w.DeleteTitle, len(keys))
-		if given != "" {
+	plan, err := v.Ops.Configs.Plan(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{SkipSame: true, Approved: true})
+	if err != nil {
+		return err
+	}
+	seen := v.Value("seen")
+	if given, stale := v.Ctx.FormValue("typed"), seen != "" && seen != plan.ID; given != typed || v.omitted > 0 || stale {
+		m := v.selectionPage(pathDeleteMany+"?seen="+plan.ID, w.DeleteTitleOne, w.DeleteTitle, len(keys))
+		addNotes(&m, configview.ApprovalNote(v.Request, plan.Rows))
+		if stale {
+			m.Problem = w.CloneStale
+			v.Ctx.Status(fiber.StatusConflict)
+		} else if given != "" {
 			m.Problem = i18n.Fill(w.ConfirmMismatch, typed)
 			v.Ctx.Status(fiber.StatusBadRequest)
 		}
@@ -183,22 +194,22 @@ func (v *view) deleteSelected(keys []config.Key) error {
 	if confirm.WantsDialog(v.Request) {
 		return confirm.NoDialog(v.Request)
 	}
-	changes := make([]ops.Change, len(keys))
-	for i, k := range keys {
-		changes[i] = ops.Removal(k, "", config.Note{})
-	}
-	if asks {
-		return confirm.AskApproval(v.Request, "", changes...)
-	}
 	if len(keys) == 1 {
 		return configview.Remove(v.Request, keys[0], v.backToListURL())
 	}
-	plan, err := v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{SkipSame: true}, "")
-	if err != nil {
-		return err
+	var existing []ops.Change
+	for i, row := range plan.Rows {
+		if changes[i].IfRevision = row.Base; row.State != ops.Same {
+			existing = append(existing, changes[i])
+		}
 	}
-	if plan.Written == 0 {
+	if len(existing) == 0 {
 		return v.Done(v.backToListURL(), w.DeletedNone, "")
 	}
-	return v.Done(v.backToListURL(), i18n.Fill(w.DeletedMany, v.Count(plan.Written)), "")
+	return v.submit(existing, submission{
+		stale: w.TagStale, show: func(_ int, problem string) error {
+			return v.DoneWith(v.backToListURL(), page.Flash{Text: problem, Bad: true})
+		},
+		done: func(n int) (string, string) { return v.backToListURL(), i18n.Fill(w.DeletedMany, v.Count(n)) },
+	})
 }

@@ -7,10 +7,12 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
@@ -25,7 +27,7 @@ func (v *view) tag(keys []config.Key) error {
 	if len(add)+len(remove) == 0 {
 		return v.showTag(fiber.StatusBadRequest, keys, w.TagNone)
 	}
-	var drafts []config.PublishRequest
+	var changes []ops.Change
 	for _, k := range keys {
 		if !confirm.Given(v.Request, k.Namespace) {
 			return v.showTag(fiber.StatusBadRequest, keys, i18n.Fill(w.ConfirmMismatch, v.NamespaceName(k.Namespace)))
@@ -34,31 +36,30 @@ func (v *view) tag(keys []config.Key) error {
 		if e == nil {
 			continue
 		}
-		d := republish(v.Secrets.ForUse(e))
-		d.Tags = changeTags(e.Tags, add, remove)
-		if slices.Equal(d.Tags, e.Tags) {
-			continue
+		ch := ops.Change{From: e.Content, Unhide: true, PublishRequest: config.PublishRequest{Key: k, Attributes: e.Attributes, IfRevision: e.Revision}}
+		if ch.Tags = changeTags(e.Tags, add, remove); !slices.Equal(ch.Tags, e.Tags) {
+			changes = append(changes, ch)
 		}
-		if err := v.Configs.Check(d); err != nil {
-			return v.showTag(fiber.StatusBadRequest, keys, k.DataID+": "+v.ErrorText(err))
-		}
-		drafts = append(drafts, d)
 	}
-	if len(drafts) == 0 {
+	if len(changes) == 0 {
 		return v.DoneWith(v.backToListURL(), page.Flash{Text: w.TagSame})
 	}
-	if v.asksApproval(drafts) {
-		return v.askTogether(drafts)
+	rows, err := configview.Plan(v.Request, changes...)
+	if err != nil {
+		return err
 	}
-	done, err := v.publishTogether(drafts)
-	if done == 0 && err != nil {
-		return v.refuse(err, w.TagStale, func(problem string) error { return v.showTag(fiber.StatusConflict, keys, problem) })
+	if i := slices.IndexFunc(rows, func(r ops.Row) bool { return r.State == ops.Invalid }); i >= 0 {
+		return v.showTag(page.StatusOf(rows[i].Fault), keys, rows[i].Key.DataID+": "+configview.Refusal(v.Request, rows[i]))
 	}
-	said := i18n.Fill(w.Tagged, v.Count(done))
-	if done == 1 {
-		said = w.TaggedOne
-	}
-	return v.finish(v.backToListURL(), said, err)
+	return v.submit(changes, submission{
+		stale: w.TagStale, show: func(status int, problem string) error { return v.showTag(status, keys, problem) },
+		done: func(n int) (string, string) {
+			if n == 1 {
+				return v.backToListURL(), w.TaggedOne
+			}
+			return v.backToListURL(), i18n.Fill(w.Tagged, v.Count(n))
+		},
+	})
 }
 
 func changeTags(held, add, remove []string) []string {

@@ -1,61 +1,83 @@
 package configs
 
 import (
-	"errors"
 	"slices"
+	"strings"
+
+	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
+	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
-// publishTogether publishes the requests and returns how many were published. A request without IfRevision is rejected
-// if the configuration exists.
-func (v *view) publishTogether(requests []config.PublishRequest) (done int, err error) {
-	plan, err := v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changesOf(requests), ops.Options{}, "")
-	return plan.Written, err
+// submission is what a form that changes several configurations does with its result.
+type submission struct {
+	// show shows the form again with the reason why nothing was changed. stale is that reason if a configuration has
+	// changed since the preview.
+	show  func(status int, problem string) error
+	stale string
+	// done returns the next page and its message after the first n changes were made.
+	done func(n int) (to, said string)
+	// asked is called after a request was opened. It may be nil.
+	asked func()
 }
 
-func changesOf(requests []config.PublishRequest) []ops.Change {
-	changes := make([]ops.Change, len(requests))
-	for i, r := range requests {
-		changes[i] = ops.Change{PublishRequest: r, IfAbsent: r.IfRevision == 0, Unhide: r.Note.Kind == ""}
+// submit makes all changes or none, or opens one request for them if they need an approval. Each change must be tied to
+// the revision that the user saw.
+func (v *view) submit(changes []ops.Change, s submission) (err error) {
+	if slices.ContainsFunc(changes, func(ch ops.Change) bool { return confirm.AsksApproval(v.Request, ch.Key.Namespace) }) {
+		if err = confirm.AskApproval(v.Request, changes[0].Note.Comment, changes...); err == nil {
+			if s.asked != nil {
+				s.asked()
+			}
+			return nil
+		}
+	} else {
+		var plan *ops.Plan
+		if plan, err = v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{}, ""); err == nil || plan.Written > 0 {
+			to, said := s.done(plan.Written)
+			if err != nil {
+				said += " " + i18n.Fill(configs.TextsIn(v.Words).Stopped, v.ErrorText(err))
+			}
+			return v.DoneWith(to, page.Flash{Text: said, Bad: err != nil})
+		}
 	}
-	return changes
-}
-
-// asksApproval reports whether the changes must be submitted for approval.
-func (v *view) asksApproval(requests []config.PublishRequest) bool {
-	return slices.ContainsFunc(requests, func(r config.PublishRequest) bool { return confirm.AsksApproval(v.Request, r.Key.Namespace) })
-}
-
-// askTogether opens one request for approval with all changes.
-func (v *view) askTogether(requests []config.PublishRequest) error {
-	return confirm.AskApproval(v.Request, requests[0].Note.Comment, changesOf(requests)...)
-}
-
-// refuse shows the form again with the reason why nothing was published. `stale` is the message to show if a
-// configuration has changed since the form was loaded.
-func (v *view) refuse(err error, stale string, show func(problem string) error) error {
-	var refused *fault.Error
-	switch {
-	case !errors.As(err, &refused):
+	switch status := page.StatusOf(err); {
+	case status == fiber.StatusInternalServerError, fault.CodeOf(err) == auth.CodeMayNot:
 		return err
-	case refused.Code == config.CodeCAS:
-		return show(stale)
+	case fault.CodeOf(err) == config.CodeCAS:
+		return s.show(fiber.StatusConflict, s.stale)
+	default:
+		return s.show(status, v.ErrorText(err))
 	}
-	return show(v.ErrorText(err))
 }
 
-// finish redirects to a page and shows the message `said` there. If err isn't nil, only some of the changes were
-// published, and the message also contains the reason.
-func (v *view) finish(to, said string, err error) error {
-	if err != nil {
-		said += " " + i18n.Fill(configs.TextsIn(v.Words).Stopped, v.ErrorText(err))
+// addNotes adds sentences to the note at the top of a page.
+func addNotes(m *configs.Selection, notes ...string) {
+	m.Omitted = strings.Join(strings.Fields(m.Omitted+" "+strings.Join(notes, " ")), " ")
+}
+
+// addPreview adds the diff of a change to its row. `left` is the number of lines that still fit on the page.
+func (v *view) addPreview(row *configs.Replacement, now *ops.Config, ch ops.Change, name string, files textview.Files, left *int) (err error) {
+	if *left <= 0 && !files.Requested(v.Request) {
+		row.Diff.Message = v.Words.Parts.DiffCut
+		files.Offer(v.Request, &row.Diff, true)
+		return nil
 	}
-	return v.DoneWith(to, page.Flash{Text: said, Bad: err != nil})
+	before, after, from := textview.Side{Name: ch.Key.DataID}, textview.Side{Name: name}, ops.Content{}
+	if now != nil {
+		from = now.Content
+	}
+	if before.Content, after.Content, err = v.Ops.Configs.Preview(v.Caller(), from, ch); err == nil {
+		row.Diff, _ = textview.DifferenceOf(v.Request, before, after, textview.Options{Files: files})
+		textview.Limit(&row.Diff, left)
+	}
+	return err
 }

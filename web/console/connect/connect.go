@@ -47,7 +47,7 @@ func (v *view) show() error {
 	m := views.Model{Texts: w, Group: components.Field{Name: "group", Label: w.Group, Value: k.Group},
 		DataID: components.Field{Name: "dataId", Label: w.DataID, Value: k.DataID}}
 	// The snippets are pasted into shells, so they must not contain invalid names.
-	if err := v.Configs.Check(config.PublishRequest{Key: k, Content: []byte("x")}); err != nil {
+	if err := v.CheckKey(k); err != nil {
 		m.DataID.Error = v.ErrorText(err)
 		v.Namespace = resource.DefaultNamespace
 		k = config.Key{Namespace: resource.DefaultNamespace, Group: resource.DefaultGroup, DataID: page.FirstDataID}

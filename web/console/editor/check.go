@@ -10,7 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/mask"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page/configview"
@@ -62,7 +62,7 @@ func (v *view) format() error {
 
 // formatted returns the formatted content, or an error text if it can't be formatted.
 func (v *view) formatted(wk form) (laid []byte, problem string) {
-	laid, err := format.Pretty(format.Type(wk.Type), wk.content)
+	laid, err := v.Ops.Configs.Formatted(v.Ctx.UserContext(), v.Caller(), wk.change())
 	if err == nil {
 		return laid, ""
 	}
@@ -118,11 +118,11 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 	switch {
 	case len(bytes.TrimSpace(wk.content)) == 0:
 		m.content = w.ContentEmpty
-	case size > v.Configs.MaxContent():
-		m.content = i18n.Fill(w.ContentTooLarge, v.Words.Size(int64(size)), v.Words.Size(int64(v.Configs.MaxContent())))
+	case size > v.Ops.Configs.MaxContent():
+		m.content = i18n.Fill(w.ContentTooLarge, v.Words.Size(int64(size)), v.Words.Size(int64(v.Ops.Configs.MaxContent())))
 	case !utf8.Valid(wk.content):
 		m.content = w.NotTextText
-	case string(bytes.TrimSpace(wk.content)) == mask.Placeholder: // the whole content is secret
+	case ops.IsPlaceholder(wk.content): // the whole content is secret
 	default:
 		m.problems = textview.Problems(v.Request, wk.Type, wk.key, wk.content)
 		if left := textview.ConflictMarks(wk.content); len(left) > 0 {

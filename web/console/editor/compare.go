@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/compare"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -50,7 +51,7 @@ const (
 
 // readsConfigs reports whether the user may read any configuration of a namespace.
 func (v *comparison) readsConfigs(ns string) bool {
-	return v.Access().MaySome(auth.Read, auth.Resource{Namespace: ns, Kind: auth.Configs})
+	return v.Caller().MaySome(auth.View, auth.Resource{Namespace: ns, Kind: auth.Configs})
 }
 
 // sourceNamespace returns the source namespace of the comparison. The default is the first namespace that
@@ -157,15 +158,18 @@ func (v *comparison) pairRow(c *pair, from string, left *int) compare.Row {
 	row.Href = linesURL(page.InNamespace(k, v.Namespace), page.InNamespace(c.sourceKey(), from), "")
 	switch c.state() {
 	case onlyInSource:
-		row.State, row.Difference = components.State{Kind: "warn", Text: w.StateMissing}, v.Words.Size(int64(len(c.from.Content)))
+		row.State, row.Difference = components.State{Kind: "warn", Text: w.StateMissing}, v.Words.Size(int64(c.from.Content.Size()))
 	case onlyInTarget:
 		row.State, row.Href = components.State{Kind: "off", Text: i18n.Fill(w.StateOnlyInSource, v.NamespaceName(v.Namespace))}, page.ConfigURL(k, page.TabContent)
 	case same:
 		row.State, row.Href = components.State{Kind: "good", Text: w.StateSame}, page.ConfigURL(k, page.TabContent)
 	default:
 		row.State = components.State{Kind: "warn", Text: w.StateDiffers}
-		if *left -= len(c.from.Content) + len(c.into.Content); *left >= 0 {
-			if d := textview.KeyDifference(v.Request, textview.TypeOf(c.into.Type, k, c.into.Content), c.into.Content, c.from.Content); d != nil {
+		if c.like == ops.Unknown {
+			row.State = components.State{Kind: "off", Text: components.SecretTextsIn(v.Words).NotCompared}
+		} else if *left -= c.from.Content.Size() + c.into.Content.Size(); *left >= 0 {
+			here, there := v.Ops.Configs.Sides(v.Caller(), v.Lens, c.into.Content, c.from.Content)
+			if d := textview.KeyDifference(v.Request, textview.TypeOf(c.into.Type, k, here), here, there); d != nil {
 				row.Difference = d.Summary
 			}
 		}
@@ -208,7 +212,7 @@ func (v *comparison) sourceOf(k config.Key) config.Key {
 
 // readPair reads the target and source keys from the request and returns their published versions, or nil for a
 // missing one. It returns an Invalid fault if a key is malformed.
-func (v *comparison) readPair() (k config.Key, from, into *config.Entry, err error) {
+func (v *comparison) readPair() (k config.Key, from, into *ops.Config, err error) {
 	if k, err = v.ConfigKey(); err != nil {
 		return k, nil, nil, err
 	}
@@ -219,12 +223,12 @@ func (v *comparison) readPair() (k config.Key, from, into *config.Entry, err err
 	if other == k {
 		return k, nil, nil, fault.New(fault.Invalid, "source and target must differ")
 	}
-	for _, x := range []config.Key{k, other} {
-		if err = v.RequireRead(auth.OfConfig(x)); err != nil {
-			return k, nil, nil, err
-		}
+	target, err := v.Ops.Configs.Get(v.Caller(), k)
+	if err != nil {
+		return k, nil, nil, err
 	}
-	return k, v.Published(other), v.Published(k), nil
+	source, err := v.Ops.Configs.Get(v.Caller(), other)
+	return k, source.Published(), target.Published(), err
 }
 
 func (v *comparison) compareLines() error {
@@ -236,7 +240,7 @@ func (v *comparison) compareLines() error {
 }
 
 // showLines shows the differences between two configurations, with a checkbox for each change.
-func (v *comparison) showLines(status int, k config.Key, from, into *config.Entry, problem string) error {
+func (v *comparison) showLines(status int, k config.Key, from, into *ops.Config, problem string) error {
 	w := compare.TextsIn(v.Words)
 	source := v.sourceOf(k)
 	giver := source.Namespace
@@ -262,18 +266,33 @@ func (v *comparison) showLines(status int, k config.Key, from, into *config.Entr
 		m.Empty = &components.Empty{Icon: "locks", Title: w.Encrypted, Text: w.EncryptedText, Href: page.ConfigURL(k, page.TabContent), Action: w.OpenConfig}
 		return v.Render(compare.LinesPage(m))
 	}
-	here, places, few := differences(v.Secrets.HideEntry(from), v.Secrets.HideEntry(into))
+	here, places, few := differences(from, into)
+	secrets, now := components.SecretTextsIn(v.Words), ops.Content{}
+	if into != nil {
+		now = into.Content
+	}
+	like, hiddenDiffer := v.Ops.Configs.Likeness(v.Caller(), now, from.Content), v.Ops.Configs.SecretsDiffer(v.Caller(), now, from.Content)
+	if hiddenDiffer {
+		m.Lead += " " + secrets.Differ
+	} else if !v.Caller().MayCompare(now, from.Content) {
+		m.Lead += " " + secrets.NotCompared
+	}
+	if from.Content.HasSecrets() {
+		m.Lead += " " + secrets.NotCopied
+	}
 	switch {
 	case !few:
 		m.Empty = &components.Empty{Icon: "compare", Title: w.Differs, Text: i18n.Fill(w.TooManyLines, v.Words.Number(textview.MaxDiffRows)), Href: page.ConfigURL(k, page.TabContent), Action: w.OpenConfig}
 		return v.Render(compare.LinesPage(m))
 	case !slices.ContainsFunc(places, func(p diff.Place) bool { return p.Differs() }):
 		m.Empty = &components.Empty{Icon: "good", Title: w.NoDifferences, Text: v.Words.Parts.NoDifference, Href: page.ConfigURL(k, page.TabContent), Action: w.OpenConfig}
-		if from.MD5 != into.MD5 {
+		switch {
+		case !v.Caller().MayCompare(now, from.Content):
+			m.Empty.Icon, m.Empty.Title, m.Empty.Text = "locks", secrets.ReadOnly, secrets.NotCompared
+		case hiddenDiffer:
+			m.Empty.Title, m.Empty.Text = w.Differs, secrets.OnlySecrets
+		case like != ops.Alike:
 			m.Empty.Title, m.Empty.Text = w.LineEndings, w.LineEndingsText
-			if page.HasHidden(here) {
-				m.Empty.Title, m.Empty.Text = w.Differs, components.SecretTextsIn(v.Words).OnlySecrets
-			}
 		}
 		return v.Render(compare.LinesPage(m))
 	}
@@ -296,15 +315,18 @@ func (v *comparison) showLines(status int, k config.Key, from, into *config.Entr
 }
 
 // isEncrypted reports whether the content was encrypted by a client. Such content can't be merged by line.
-func isEncrypted(e *config.Entry) bool { return e != nil && e.Opaque() }
+func isEncrypted(e *ops.Config) bool { return e != nil && e.Opaque }
 
 // differences compares two entries, ignoring line endings. It returns the target's content and, in `places`, the
 // changed and unchanged sections. `few` is false if there are too many differences to list.
-func differences(from, into *config.Entry) (here []byte, places []diff.Place, few bool) {
+func differences(from, into *ops.Config) (here []byte, places []diff.Place, few bool) {
 	if into != nil {
-		here, _ = unixLines(into.Content)
+		here, _ = ops.UnixLines(into.Content.Masked())
 	}
-	there, _ := unixLines(from.Content)
+	there, _ := ops.UnixLines(from.Content.Masked())
+	if ops.SameMasked(here, there) {
+		there = here
+	}
 	if bytes.Count(here, textview.LineEnd)+bytes.Count(there, textview.LineEnd) > textview.MaxCompared {
 		return here, nil, false
 	}
@@ -364,13 +386,13 @@ func (v *comparison) takeLines() error {
 	if err != nil {
 		return err
 	}
-	if err := v.RequireWrite(auth.OfConfig(k)); err != nil {
+	if err := v.Ops.Configs.AllowEdit(v.Caller(), k); err != nil {
 		return v.showLines(fiber.StatusForbidden, k, from, into, v.ErrorText(err))
 	}
 	if from == nil || from.Revision != v.Revision("given") || page.RevisionOf(into) != v.Revision("base") {
 		return v.showLines(fiber.StatusConflict, k, from, into, compare.TextsIn(v.Words).Stale)
 	}
-	_, places, few := differences(v.Secrets.HideEntry(from), v.Secrets.HideEntry(into))
+	_, places, few := differences(from, into)
 	if !few || isEncrypted(from) || isEncrypted(into) {
 		return v.showLines(fiber.StatusBadRequest, k, from, into, "")
 	}

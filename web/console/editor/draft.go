@@ -9,20 +9,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 )
-
-// asDraft converts the form to a draft of the current user.
-func (v *view) asDraft(wk *form) draft.Draft {
-	d := configview.NewDraft(&wk.Attributes)
-	d.User, d.Key, d.Content, d.BaseRevision = v.User.Name, wk.key, wk.content, wk.base
-	if h := v.publishedOf(wk.key, ""); h != nil && h.revision == wk.base {
-		d.BaseMD5 = h.entry.MD5
-	}
-	return d
-}
 
 // saveDraft saves the editor's content as a draft. If the content equals the published content, saveDraft
 // deletes the draft instead. Users can still change an existing draft after their permissions were revoked.
@@ -30,7 +21,7 @@ func (v *view) saveDraft() error {
 	wk := v.readForm()
 	wk.draft = v.Revision("version")
 	own := configview.OwnDraft(v.Request, wk.key)
-	if own == nil {
+	if own == nil { // also if there is nothing to save
 		if err := v.allow(wk.key); err != nil {
 			return err
 		}
@@ -43,13 +34,13 @@ func (v *view) saveDraft() error {
 			return v.JSON(fiber.StatusOK, fiber.Map{"version": 0})
 		}
 		if own.Version == wk.draft {
-			if err := v.Drafts.Drop(v.Ctx.UserContext(), v.User.Name, wk.key); err != nil {
+			if err := v.Ops.Drafts.Drop(v.Ctx.UserContext(), v.Caller(), wk.key); err != nil {
 				return err
 			}
 			return v.JSON(fiber.StatusOK, fiber.Map{"version": 0})
 		}
 	}
-	version, err := v.Drafts.Save(v.Ctx.UserContext(), v.asDraft(&wk), wk.draft)
+	version, err := v.Ops.Drafts.Save(v.Ctx.UserContext(), v.Caller(), wk.change(), wk.draft)
 	if fault.CodeOf(err) == draft.CodeStale {
 		var now uint64
 		if own != nil {
@@ -68,7 +59,7 @@ func (v *view) dropDraft() error {
 	if err != nil {
 		return err
 	}
-	if err := v.Drafts.Drop(v.Ctx.UserContext(), v.User.Name, k); err != nil {
+	if err := v.Ops.Drafts.Drop(v.Ctx.UserContext(), v.Caller(), k); err != nil {
 		return err
 	}
 	to := page.ConfigURL(k, page.TabContent)
@@ -84,12 +75,11 @@ func (v *view) keepDraft(ctx context.Context, wk *form) {
 	if wk.gray != "" {
 		return
 	}
-	d := v.asDraft(wk)
-	if own := configview.OwnDraft(v.Request, wk.key); own != nil && own.Digest == d.Digest() && own.BaseRevision == d.BaseRevision {
+	if own := configview.OwnDraft(v.Request, wk.key); own != nil && own.Base == wk.base && v.Ops.Drafts.Holds(v.Caller(), wk.change()) {
 		wk.draft = own.Version
 		return
 	}
-	if version, err := v.Drafts.Save(ctx, d, wk.draft); err == nil {
+	if version, err := v.Ops.Drafts.Save(ctx, v.Caller(), wk.change(), wk.draft); err == nil {
 		wk.draft = version
 	}
 }
@@ -101,11 +91,10 @@ func (v *view) dropPublishedDraft(wk *form) {
 	if own == nil || wk.gray != "" {
 		return
 	}
-	d := v.asDraft(wk)
-	if own.Version != wk.draft && own.Digest != d.Digest() {
+	if own.Version != wk.draft && !v.Ops.Drafts.Holds(v.Caller(), wk.change()) {
 		return
 	}
-	if err := v.Drafts.Drop(v.Ctx.UserContext(), v.User.Name, wk.key); err != nil {
+	if err := v.Ops.Drafts.Drop(v.Ctx.UserContext(), v.Caller(), wk.key); err != nil {
 		v.Log.Warn("delete published draft failed", "key", wk.key.String(), "error", err)
 	}
 }
@@ -116,9 +105,9 @@ const (
 )
 
 // draftFor returns the user's draft of a configuration, nil if there is none. Canaries have no drafts.
-func (v *view) draftFor(k config.Key, gray string) (*draft.Draft, error) {
-	if gray != "" || configview.OwnDraft(v.Request, k) == nil {
+func (v *view) draftFor(k config.Key, gray string) (*ops.Draft, error) {
+	if gray != "" {
 		return nil, nil
 	}
-	return v.Drafts.Get(v.Ctx.UserContext(), v.User.Name, k)
+	return v.Ops.Drafts.Get(v.Ctx.UserContext(), v.Caller(), k)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
@@ -121,41 +122,52 @@ func (w *form) publishedContent() []byte {
 	return w.content
 }
 
+// change returns the form for the operations on an editor's text.
+func (w *form) change() ops.Change {
+	ch := ops.Change{PublishRequest: config.PublishRequest{Key: w.key, Content: w.content, Attributes: w.Attributes, IfRevision: w.base}}
+	if w.gray != "" {
+		ch.Gray = &config.GrayTarget{Name: w.gray}
+	}
+	return ch
+}
+
+// toPublish is like change, with the line endings to publish.
+func (w *form) toPublish() ops.Change {
+	ch := w.change()
+	ch.Content = w.publishedContent()
+	return ch
+}
+
 // published is the current version of the edited configuration or canary.
 type published struct {
 	config.Attributes
+	stored   ops.Content
 	content  []byte // as the page may show it, with placeholders for secrets
 	revision uint64
 	by       string
 	ms       int64
-	entry    *config.Entry // the published configuration, nil if it has only canaries
-	gray     *config.Gray  // the canary, nil when the configuration itself is edited
+	entry    *ops.Config // the published configuration, nil if it has only canaries
+	gray     *ops.Canary // the canary, nil when the configuration itself is edited
 }
 
 // publishedOf returns the published version of configuration k or, if `gray` is set, of the canary with that name.
 // It returns nil if that version doesn't exist or the user may not read it.
 func (v *view) publishedOf(k config.Key, gray string) *published {
-	it := v.Configs.Item(k)
-	if it == nil || !v.CanRead(auth.OfConfig(k)) {
+	it := v.Item(k)
+	if it == nil {
 		return nil
 	}
 	h := &published{entry: it.Formal}
 	if e := it.Formal; e != nil {
 		h.Attributes = e.Attributes
 	}
-	if gray != "" {
-		g := it.Gray(gray)
-		if g == nil {
-			return nil
-		}
-		h.content, h.revision, h.by, h.ms, h.gray = v.Secrets.HideGray(it, g), g.Revision, v.Subject(g.SrcUser, g.SrcIP), g.ModifiedMs, g
-		return h
-	}
-	if h.entry == nil {
+	e := it.Formal
+	if h.gray = it.Gray(gray); h.gray != nil {
+		e = &h.gray.Config
+	} else if gray != "" || e == nil {
 		return nil
 	}
-	e := h.entry
-	h.content, h.revision, h.by, h.ms = v.Secrets.HideEntry(e).Content, e.Revision, v.Subject(e.SrcUser, e.SrcIP), e.ModifiedMs
+	h.stored, h.content, h.revision, h.by, h.ms = e.Content, v.Lens.Text(e.Content), e.Revision, v.Subject(e.SrcUser, e.SrcIP), e.ModifiedMs
 	return h
 }
 
@@ -164,19 +176,9 @@ func formOf(k config.Key, gray string, h *published) form {
 	w := form{key: k, gray: gray, detect: true}
 	if h != nil {
 		w.Attributes, w.base, w.detect = h.Attributes, h.revision, false
-		w.content, w.crlf = unixLines(h.content)
+		w.content, w.crlf = ops.UnixLines(h.content)
 	}
 	return w
-}
-
-// unixLines converts line endings to LF. crlf reports whether every line ended with CRLF.
-func unixLines(content []byte) (lf []byte, crlf bool) {
-	if bytes.IndexByte(content, '\r') < 0 {
-		return content, false
-	}
-	lf = bytes.ReplaceAll(content, []byte("\r\n"), []byte("\n"))
-	crlf = len(content)-len(lf) == bytes.Count(lf, []byte("\n"))
-	return bytes.ReplaceAll(lf, []byte("\r"), []byte("\n")), crlf && bytes.IndexByte(lf, '\r') < 0
 }
 
 // readForm reads the editor's form, which the page or its script submits.
@@ -190,7 +192,7 @@ func (v *view) readForm() form {
 		w.key.Namespace = resource.DefaultNamespace
 	}
 	v.Namespace = w.key.Namespace
-	w.content, _ = unixLines([]byte(v.Ctx.FormValue("content")))
+	w.content, _ = ops.UnixLines([]byte(v.Ctx.FormValue("content")))
 	if w.Type == "" {
 		w.detect, w.Type = true, string(format.Detect(w.key.DataID, w.content))
 	}
@@ -199,13 +201,13 @@ func (v *view) readForm() form {
 }
 
 func (v *view) newPage() error {
-	if all := (auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}); !v.CanWriteSome(all) {
-		return v.RequireWrite(all)
+	if err := v.Ops.Configs.AllowAdd(v.Caller(), v.Namespace); err != nil {
+		return err
 	}
 	group := v.Ctx.Query("group", resource.DefaultGroup)
 	w := form{key: config.Key{Namespace: v.Namespace, Group: group, DataID: v.Ctx.Query("dataId")}, detect: true}
 	m := v.editor(w, formErrors{})
-	for _, d := range v.Drafts.Of(v.User.Name) {
+	for _, d := range v.Ops.Drafts.All(v.Caller()) {
 		if d.Key.Namespace == v.Namespace && v.publishedOf(d.Key, "") == nil {
 			m.Drafts = append(m.Drafts, edit.DraftLink{Href: page.PathEdit + page.KeyQuery(d.Key), Text: d.Key.DataID, Note: d.Key.Group, When: v.Moment(d.SavedMs)})
 		}
@@ -222,7 +224,7 @@ func (v *view) editPage() error {
 	h := v.publishedOf(k, gray)
 	readOnly := !v.CanWrite(auth.OfConfig(k))
 	if h == nil && readOnly { // nothing to show, and the user can't create it
-		return v.RequireWrite(auth.OfConfig(k))
+		return v.Ops.Configs.AllowEdit(v.Caller(), k)
 	}
 	if h == nil && gray != "" {
 		return v.Done(page.ConfigURL(k, page.TabCanary), publish.TextsIn(v.Words).CanaryNotFound, "")
@@ -241,11 +243,13 @@ func (v *view) editPage() error {
 	}
 	m := v.editor(w, formErrors{})
 	if saved != nil {
-		w.Attributes = configview.DraftAttributes(saved)
-		w.content, w.base, w.draft, w.detect = saved.Content, saved.BaseRevision, saved.Version, saved.Type == ""
-		v.hideUnchanged(&w)
-		m = v.editor(w, formErrors{})
-		m.DraftNotice, m.DiscardURL, m.DiscardFields = i18n.Fill(edit.TextsIn(v.Words).DraftLoaded, v.Moment(saved.SavedMs).Relative), pathDrop, page.KeyFields(k)
+		notice := components.SecretTextsIn(v.Words).DraftHidden
+		if text, ok := saved.Text(v.Lens); ok {
+			w.Attributes, w.content, w.base, w.draft, w.detect = saved.Attributes, text, saved.Base, saved.Version, saved.Type == ""
+			v.hideUnchanged(&w)
+			m, notice = v.editor(w, formErrors{}), i18n.Fill(edit.TextsIn(v.Words).DraftLoaded, v.Moment(saved.SavedMs).Relative)
+		}
+		m.DraftNotice, m.DiscardURL, m.DiscardFields = notice, pathDrop, page.KeyFields(k)
 	}
 	v.addSecretsNotice(&m, &w)
 	if readOnly {
@@ -316,7 +320,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	} else {
 		m.Back = page.ConfigURL(wk.key, page.TabContent)
 		m.Hidden = append(m.Hidden, [2]string{"group", wk.key.Group}, [2]string{"dataId", wk.key.DataID})
-		if v.CanRead(auth.OfConfig(wk.key)) {
+		if v.Caller().May(auth.View, auth.OfConfig(wk.key)) {
 			m.Live = v.liveState(wk)
 		}
 	}
@@ -378,9 +382,9 @@ func (v *view) typeName(t string) string {
 
 func (h *published) isEncrypted() bool {
 	if h.gray != nil {
-		return h.gray.Opaque()
+		return h.gray.Opaque
 	}
-	return h.entry != nil && h.entry.Opaque()
+	return h.entry != nil && h.entry.Opaque
 }
 
 // liveState returns who else is editing, and whether a newer version was published.

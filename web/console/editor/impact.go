@@ -72,7 +72,7 @@ func (v *view) target(wk *form, h *published, p decision, rows []delivery.Listen
 		}
 		t.Fixed = true
 	}
-	c := rollout.Canary{Key: wk.key, Item: v.Configs.Item(wk.key), Gray: wk.gray, Listeners: rows}
+	c := rollout.Canary{Key: wk.key, Item: v.Item(wk.key), Gray: wk.gray, Listeners: rows}
 	t.Clients = c.Form(v.Request, &p.target, p.wrongTarget, true)
 	t.Clients.ShowURL = pathReview
 	return t

@@ -3,12 +3,15 @@ package editor
 import (
 	"bytes"
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page/configview"
@@ -33,19 +36,30 @@ func (v *view) merge(wk *form, h *published) error {
 			text = w.MergeExists
 		}
 		told.Text = i18n.Fill(text, h.by, v.Moment(h.ms).Relative)
-		theirs, _ := unixLines(h.content)
+		theirs, _ := ops.UnixLines(h.content)
 		var base []byte
+		now := textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(h.revision, 10))}
 		if began != nil {
-			base, _ = unixLines(v.Configs.Secrets.HideBody(wk.key, began)) // the whole base version may have been secret
-			v.addChanges(told, wk.base, h.revision, base, mine, theirs)
+			base, _ = ops.UnixLines(began.Content.Masked())
+			opened := textview.Side{Name: i18n.Fill(w.MergeBase, strconv.FormatUint(wk.base, 10))}
+			told.Mine = v.typedDifference(opened, began.Content, wk)
+			textview.Fill(v.Request, &opened, &now, began.Content, h.stored)
+			told.Theirs = v.unixDifference(opened, now)
 			wk.Attributes = mergeAttributes(began.Attributes, wk.Attributes, h.Attributes)
+			if v.Ops.Configs.SecretsDiffer(v.Caller(), began.Content, h.stored) { // the merge can't see that
+				if told.Warning = components.SecretTextsIn(v.Words).Differ; h.stored.IsSecret() && !ops.IsPlaceholder(mine) {
+					base = nil
+				}
+			}
 		} else {
 			base = commonLines(mine, theirs)
 			if wk.base != 0 {
 				told.Warning = w.MergeNoBase
 			}
-			d := textview.Difference(v.Request, textview.Side{Name: w.MergeYours, Content: mine}, textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(h.revision, 10)), Content: theirs})
-			told.Theirs = &d
+			told.Theirs = v.typedDifference(now, h.stored, wk)
+		}
+		if h.IsSecret() && !wk.IsSecret() && (began == nil || !began.IsSecret()) { // the user hasn't seen the tag
+			wk.Tags = append(slices.Clip(wk.Tags), config.TagSecret)
 		}
 		result := diff.Merge(base, mine, theirs)
 		wk.content, wk.base = result.Text, h.revision
@@ -59,24 +73,29 @@ func (v *view) merge(wk *form, h *published) error {
 	return v.RenderStatus(fiber.StatusConflict, edit.EditorPage(m))
 }
 
-// addChanges adds two diffs to the merge notice: from the base version to the published one, and from the
-// base version to the user's.
-func (v *view) addChanges(told *edit.Merge, from, to uint64, base, mine, theirs []byte) {
-	w := edit.TextsIn(v.Words)
-	opened := textview.Side{Name: i18n.Fill(w.MergeBase, strconv.FormatUint(from, 10)), Content: base}
-	their := textview.Difference(v.Request, opened, textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(to, 10)), Content: theirs})
-	my := textview.Difference(v.Request, opened, textview.Side{Name: w.MergeYours, Content: mine})
-	told.Theirs, told.Mine = &their, &my
+// typedDifference returns the diff from a stored content to the user's text.
+func (v *view) typedDifference(left textview.Side, from ops.Content, wk *form) *components.Diff {
+	right := textview.Side{Name: edit.TextsIn(v.Words).MergeYours}
+	left.Content, right.Content, _ = v.Ops.Configs.Preview(v.Caller(), from, wk.change()) // only Change.Load can fail
+	return v.unixDifference(left, right)
+}
+
+// unixDifference returns a diff that ignores line endings.
+func (v *view) unixDifference(left, right textview.Side) *components.Diff {
+	left.Content, _ = ops.UnixLines(left.Content)
+	right.Content, _ = ops.UnixLines(right.Content)
+	d := textview.Difference(v.Request, left, right)
+	return &d
 }
 
 // baseVersion returns the version that the user started from. It returns nil if the configuration is new or
 // the history no longer contains that version.
-func (v *view) baseVersion(ctx context.Context, wk *form) *config.Body {
+func (v *view) baseVersion(ctx context.Context, wk *form) *ops.Body {
 	if wk.base == 0 {
 		return nil
 	}
 	// If the history can't be read, the merge works without a base version and reports more conflicts.
-	at, err := v.Configs.Versions.At(ctx, wk.key, wk.gray, wk.base)
+	at, err := v.Ops.Configs.Version(ctx, v.Caller(), wk.key, wk.gray, wk.base)
 	if err != nil || at == nil {
 		return nil
 	}
@@ -86,7 +105,7 @@ func (v *view) baseVersion(ctx context.Context, wk *form) *config.Body {
 // deletedBy returns who deleted the configuration or canary, and the Unix time of the deletion in ms. The
 // time is 0 if it is unknown.
 func (v *view) deletedBy(ctx context.Context, wk *form) (by string, ms int64) {
-	list, err := v.Configs.Versions.List(ctx, wk.key, 0, 20)
+	list, err := v.Ops.Configs.Versions(ctx, v.Caller(), wk.key, 0, 20)
 	if err != nil {
 		return v.Subject("", ""), 0
 	}

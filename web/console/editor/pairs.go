@@ -7,6 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Values of the query parameter "match", which selects how configurations are paired for comparison. By default,
@@ -20,7 +21,10 @@ const (
 
 // pair is a configuration in the source and target namespaces. An entry is nil if the configuration doesn't
 // exist in that namespace.
-type pair struct{ from, into *config.Entry }
+type pair struct {
+	from, into *ops.Config
+	like       ops.Likeness
+}
 
 func (c *pair) key() config.Key {
 	if c.into != nil {
@@ -43,7 +47,7 @@ func (c *pair) state() string {
 		return onlyInSource
 	case c.from == nil:
 		return onlyInTarget
-	case c.from.MD5 == c.into.MD5:
+	case c.like == ops.Alike:
 		return same
 	}
 	return differs
@@ -57,32 +61,24 @@ func (c *pair) renamed() bool {
 // pairs returns the readable configurations of both namespaces, sorted by group and data ID. It includes only those
 // whose group or data ID contains `text`.
 func (v *comparison) pairs(from, into, text, match string) []pair {
-	list := pairByName(v.published(from), v.published(into))
+	caller := v.Caller()
+	list := pairByName(v.Ops.Configs.AllIn(caller, from), v.Ops.Configs.AllIn(caller, into))
 	if match != matchSameName {
 		list = v.matchProfiles(list, from, into, match == matchDefault)
 	}
-	if text = strings.ToLower(text); text == "" {
-		return list
+	if text = strings.ToLower(text); text != "" {
+		list = slices.DeleteFunc(list, func(c pair) bool { return !c.contains(text) })
 	}
-	return slices.DeleteFunc(list, func(c pair) bool { return !c.contains(text) })
-}
-
-// published returns the configurations of a namespace that the user may read, sorted by group and data ID.
-func (v *comparison) published(ns string) (list []*config.Entry) {
-	readable := v.Access().ReadableConfigs(ns)
-	for k := range v.Search.Keys(ns) {
-		if readable != nil && !readable(k) {
-			continue
-		}
-		if e := v.Published(k); e != nil {
-			list = append(list, e)
+	for i := range list {
+		if c := &list[i]; c.from != nil && c.into != nil {
+			c.like = v.Ops.Configs.Likeness(caller, c.into.Content, c.from.Content)
 		}
 	}
 	return list
 }
 
 // pairByName merges two lists, which must be sorted by group and data ID.
-func pairByName(from, into []*config.Entry) []pair {
+func pairByName(from, into []*ops.Config) []pair {
 	list := make([]pair, 0, max(len(from), len(into)))
 	for len(from) > 0 || len(into) > 0 {
 		order := 0
@@ -109,7 +105,7 @@ func pairByName(from, into []*config.Entry) []pair {
 
 // contains reports whether the group or one of the data IDs contains `text`. `text` must be in lower case.
 func (c *pair) contains(text string) bool {
-	for _, e := range []*config.Entry{c.from, c.into} {
+	for _, e := range []*ops.Config{c.from, c.into} {
 		if e != nil && strings.Contains(strings.ToLower(e.Key.Group+"\n"+e.Key.DataID), text) {
 			return true
 		}
@@ -154,7 +150,8 @@ func (v *comparison) matchProfiles(list []pair, from, into string, bare bool) []
 	}
 	// Index the smaller namespace first. Names in the larger one are stored only if they have a counterpart,
 	// because the rest can't match.
-	if v.Configs.CountIn(from) <= v.Configs.CountIn(into) {
+	sources, _ := v.Ops.Configs.Total(v.Caller(), from)
+	if targets, _ := v.Ops.Configs.Total(v.Caller(), into); sources <= targets {
 		add(0, from, false)
 		add(1, into, true)
 	} else {

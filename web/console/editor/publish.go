@@ -68,17 +68,14 @@ func (v *view) allow(k config.Key) error {
 	if resource.CheckKey(k) != nil {
 		return nil
 	}
-	if err := v.RequireRead(auth.OfConfig(k)); err != nil {
-		return err
-	}
-	return v.RequireWrite(auth.OfConfig(k))
+	return v.Ops.Configs.AllowEdit(v.Caller(), k)
 }
 
 // showDenied responds to a user who may not publish the form, and keeps everything they typed.
 func (v *view) showDenied(wk *form, err error) error {
 	wrong, ok := v.validate(wk)
 	h := v.publishedOf(wk.key, wk.gray)
-	if !ok || wk.isStale(h) || !v.CanRead(auth.OfConfig(wk.key)) { // the review needs the published content
+	if !ok || wk.isStale(h) || !v.Caller().May(auth.View, auth.OfConfig(wk.key)) { // the review needs the published content
 		wrong.problem = v.deniedText(err, wk)
 		return v.showEditor(fiber.StatusForbidden, *wk, wrong)
 	}
@@ -112,8 +109,7 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 	h := v.publishedOf(wk.key, wk.gray)
 	if !wk.isStale(h) {
 		// Check the secrets now, so that the user gets the error in the editor and not after the review.
-		d := config.PublishRequest{Key: wk.key, Content: wk.publishedContent(), Attributes: wk.Attributes}
-		if err := v.Configs.Secrets.PutBack(&d); err != nil && wk.gray == "" {
+		if _, err := v.Ops.Configs.Filled(v.Ctx.UserContext(), v.Caller(), wk.toPublish()); err != nil {
 			wrong.content = v.ErrorText(err)
 			return v.showEditor(fiber.StatusBadRequest, *wk, wrong)
 		}
@@ -146,11 +142,11 @@ type decision struct {
 }
 
 func (v *view) newDecision(wk *form, h *published) decision {
-	it := v.Configs.Item(wk.key)
+	it := v.Item(wk.key)
 	p := decision{canary: wk.gray != "" || v.Ctx.FormValue("for") == "some", latest: rollout.Latest(it)}
 	now := it.Gray(wk.gray)
 	if wk.gray == "" && it != nil {
-		if i := slices.IndexFunc(it.Grays, func(g *config.Gray) bool { return rollout.IsEditable(g.Rule) }); i >= 0 {
+		if i := slices.IndexFunc(it.Grays, func(g *ops.Canary) bool { return rollout.IsEditable(g.Rule) }); i >= 0 {
 			now = it.Grays[i]
 		}
 	}
@@ -165,7 +161,7 @@ func (v *view) readDecision(wk *form, h *published) (p decision, ok bool) {
 		comment: strings.TrimSpace(strings.ReplaceAll(v.Ctx.FormValue("comment"), "\r\n", "\n")),
 		canary:  wk.gray != "" || v.Ctx.FormValue("for") == "some", target: rollout.Read(v.Request), latest: v.Revision("canary"),
 	}
-	if v.Configs.Check(config.PublishRequest{Key: wk.key, Content: []byte("x"), Note: config.Note{Comment: p.comment}}) != nil {
+	if v.Ops.Configs.Check(config.PublishRequest{Key: wk.key, Content: []byte("x"), Note: config.Note{Comment: p.comment}}) != nil {
 		p.wrongComment = i18n.Fill(w.CommentLong, v.Words.Number(config.MaxComment))
 	}
 	if !confirm.Given(v.Request, wk.key.Namespace) {
@@ -250,7 +246,7 @@ func (v *view) save(ctx context.Context, wk *form, h *published, p *decision) (u
 	if err != nil {
 		return 0, err
 	}
-	out, err := v.Ops.Configs.Write(ctx, v.Caller(), ops.Change{PublishRequest: d, IfAbsent: wk.base == 0 && !p.canary, Unhide: true})
+	out, err := v.Ops.Configs.Write(ctx, v.Caller(), d)
 	return out.Revision, err
 }
 
@@ -258,7 +254,7 @@ func (v *view) save(ctx context.Context, wk *form, h *published, p *decision) (u
 func (v *view) ask(wk *form, h *published, warnings []format.Problem, p *decision) error {
 	d, err := v.request(wk, h, p)
 	if err == nil {
-		err = confirm.OpenRequest(v.Request, ops.NewRequest{Title: p.comment, PublishMs: p.publishMs, Direct: p.scheduled, Changes: []ops.Change{{PublishRequest: d, Unhide: true, IfAbsent: wk.base == 0 && !p.canary}}})
+		err = confirm.OpenRequest(v.Request, ops.NewRequest{Title: p.comment, PublishMs: p.publishMs, Direct: p.scheduled, Changes: []ops.Change{d}})
 	}
 	switch status := page.StatusOf(err); {
 	case err == nil:
@@ -272,17 +268,18 @@ func (v *view) ask(wk *form, h *published, warnings []format.Problem, p *decisio
 	}
 }
 
-// request returns the request that publishes the form.
-func (v *view) request(wk *form, h *published, p *decision) (config.PublishRequest, error) {
-	d := config.PublishRequest{
+// request returns the change that publishes the form.
+func (v *view) request(wk *form, h *published, p *decision) (d ops.Change, err error) {
+	d.PublishRequest = config.PublishRequest{
 		Key: wk.key, Content: wk.publishedContent(), IfRevision: wk.base, Note: config.Note{Comment: p.comment},
 	}
+	d.IfAbsent = wk.base == 0 && !p.canary
 	if h != nil && h.entry != nil {
-		d.Attributes = h.entry.Attributes
+		d.Attributes, d.Unhide = h.entry.Attributes, len(v.Values("tags")) > 0 && !slices.Equal(wk.Tags, h.Tags)
 	}
 	d.Copy(configview.Edited, &wk.Attributes)
 	if p.canary {
-		it := v.Configs.Item(wk.key)
+		it := v.Item(wk.key)
 		if d.Gray = v.canaryTarget(it, wk, h, p); wk.gray != "" {
 			d.Keep = config.FieldAppName
 			if h != nil {
@@ -291,6 +288,13 @@ func (v *view) request(wk *form, h *published, p *decision) (config.PublishReque
 		} else {
 			if rollout.Latest(it) != p.latest {
 				return d, fault.New(fault.Conflict, "the canaries of %s have changed; reload and try again", wk.key).WithCode(config.CodeCAS)
+			}
+			if h != nil && ops.HasPlaceholders(d.Content) { // they stand for the configuration's secrets, not for those of the canary
+				typed := wk.toPublish()
+				typed.Type = h.Type
+				if d.From, err = v.Ops.Configs.Filled(v.Ctx.UserContext(), v.Caller(), typed); err != nil {
+					return d, err
+				}
 			}
 			d.IfRevision = 0
 			if g := it.Gray(d.Gray.Name); g != nil {
@@ -301,7 +305,7 @@ func (v *view) request(wk *form, h *published, p *decision) (config.PublishReque
 	return d, nil
 }
 
-func (v *view) canaryTarget(it *config.Item, wk *form, h *published, p *decision) *config.GrayTarget {
+func (v *view) canaryTarget(it *ops.Item, wk *form, h *published, p *decision) *config.GrayTarget {
 	if rule, fixed := fixedRule(wk, h); fixed {
 		return &config.GrayTarget{Name: wk.gray, Rule: rule}
 	}
@@ -343,10 +347,14 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 	for _, one := range v.problemList(warnings) {
 		m.Warnings = append(m.Warnings, publish.Warning{Place: one.Place, Text: one.Text})
 	}
-	before, after := textview.Side{Name: w.Nothing}, textview.Side{Name: w.Yours, Content: wk.publishedContent()}
+	before, after, now := textview.Side{Name: w.Nothing}, textview.Side{Name: w.Yours}, ops.Content{}
 	if h != nil {
-		before = textview.Side{Name: i18n.Fill(w.Before, strconv.FormatUint(h.revision, 10)), Content: h.content}
+		before.Name, now = i18n.Fill(w.Before, strconv.FormatUint(h.revision, 10)), h.stored
 		m.Attributes = v.changedAttributes(&h.Attributes, wk)
+	}
+	var err error
+	if before.Content, after.Content, err = v.Ops.Configs.Preview(v.Caller(), now, wk.toPublish()); err != nil {
+		return err
 	}
 	m.Diff, _ = textview.DifferenceOf(v.Request, before, after, textview.Options{Files: textview.Files{Address: pathReview + "?", Name: wk.key.DataID, Posts: true}})
 	m.Views = v.diffViews()

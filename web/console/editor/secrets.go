@@ -2,13 +2,13 @@ package editor
 
 import (
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// The editor works with placeholders for secrets. Publishing replaces them; see config.Secrets.PutBack.
+// The editor works with placeholders for secrets. Publishing replaces them.
 
 const pathReveal = page.PathEdit + "/reveal"
 
@@ -18,7 +18,7 @@ func (v *view) revealSecrets() error {
 	if err != nil {
 		return err
 	}
-	if err := v.Secrets.Reveal(k, 0); err != nil {
+	if err := v.Reveal(k, 0, ""); err != nil {
 		return err
 	}
 	return v.editPage()
@@ -28,42 +28,22 @@ func (v *view) revealSecrets() error {
 // The form can contain plaintext secrets after the user revealed them. If the current request is one to reveal
 // secrets, hideUnchanged does the opposite and replaces the placeholders with the secrets.
 func (v *view) hideUnchanged(w *form) {
-	if !v.Secrets.Readable(w.key) {
-		return
+	ctx := v.Ctx.UserContext()
+	if !v.Lens.ShowsAll() {
+		w.content = v.Ops.Configs.Concealed(ctx, v.Caller(), w.change())
+	} else if filled, err := v.Ops.Configs.Filled(ctx, v.Caller(), w.change()); err == nil {
+		w.content, _ = ops.UnixLines(v.Lens.Text(filled))
 	}
-	if v.Secrets.Revealed {
-		d := config.PublishRequest{Key: w.key, Content: w.content, Attributes: w.Attributes}
-		if w.gray != "" {
-			d.Gray = &config.GrayTarget{Name: w.gray}
-		}
-		if v.Configs.Secrets.PutBack(&d) == nil {
-			w.content, _ = unixLines(d.Content)
-		}
-		return
-	}
-	it := v.Configs.Item(w.key)
-	if it == nil {
-		return
-	}
-	var stored []byte
-	g := it.Gray(w.gray)
-	if g != nil {
-		stored = g.Content
-	} else if it.Formal != nil {
-		stored = it.Formal.Content
-	}
-	stored, _ = unixLines(stored)
-	w.content = v.Configs.Secrets.HideUnchanged(w.key, g != nil, w.Type, w.content, stored)
 }
 
 // addSecretsNotice explains the placeholders in the content, and offers to reveal the secrets.
 func (v *view) addSecretsNotice(m *edit.Model, w *form) {
-	if !page.HasHidden(w.content) {
+	if !ops.HasPlaceholders(w.content) {
 		return
 	}
 	m.SecretsNotice = components.SecretTextsIn(v.Words).Edit
 	if !v.CanWrite(auth.OfConfig(w.key)) {
 		m.SecretsNotice = components.SecretTextsIn(v.Words).ReadOnly
 	}
-	m.Reveal = v.Secrets.RevealForm(w.key, pathReveal+page.KeyQuery(w.key, "gray", w.gray), true)
+	m.Reveal = v.RevealForm(w.key, pathReveal+page.KeyQuery(w.key, "gray", w.gray), true)
 }

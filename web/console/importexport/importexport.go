@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -64,8 +65,8 @@ func (v *view) start() error { return v.showStart(fiber.StatusOK, "", "") }
 func (v *view) showStart(status int, problem, exportProblem string) error {
 	w := views.TextsIn(v.Words)
 	in := auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}
-	if !v.Access().SeesNamespace(v.Namespace) {
-		return v.RequireRead(in)
+	if err := v.Ops.Configs.AllowBrowse(v.Caller(), v.Namespace); err != nil {
+		return err
 	}
 	v.Ctx.Status(status)
 	backup := ""
@@ -114,8 +115,8 @@ func (v *view) upload() error {
 		v.Namespace = resource.DefaultNamespace
 		return v.showStart(fiber.StatusNotFound, i18n.Fill(w.NoNamespace, name), "")
 	}
-	if in := (auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}); !v.CanWriteSome(in) {
-		return v.RequireWrite(in)
+	if err := v.Ops.Configs.AllowAdd(v.Caller(), v.Namespace); err != nil {
+		return err
 	}
 	header, err := v.Ctx.FormFile("file")
 	if err != nil || header.Size == 0 {
@@ -132,23 +133,21 @@ func (v *view) upload() error {
 	if err = errors.Join(err, file.Close()); err != nil {
 		return err
 	}
-	if _, err := v.open(content); err != nil {
+	u := &upload{id: page.NewSecret(), name: header.Filename, session: v.Session.ID, ns: v.Namespace, content: content}
+	if _, _, err := v.unpack(u); err != nil {
 		if text := v.fileError(err); text != "" {
 			return v.showStart(fiber.StatusBadRequest, text, "")
 		}
 		return err
 	}
-	u := &upload{id: page.NewSecret(), name: header.Filename, session: v.Session.ID, ns: v.Namespace, content: content}
 	if !v.uploads.add(v.Clock, u, v.Settings.ImportMaxZip) {
 		return v.showStart(fiber.StatusTooManyRequests, w.TooManyImports, "")
 	}
 	return v.Redirect(importURL(u))
 }
 
-func (v *view) open(content []byte) (*importexport.Archive, error) {
-	limits := v.Ops.Configs.Limits()
-	limits.Loose = true
-	return importexport.Open(bytes.NewReader(content), int64(len(content)), limits)
+func (v *view) unpack(u *upload) (*importexport.Archive, []ops.Change, error) {
+	return v.Ops.Configs.Unpack(v.Caller(), ops.Upload{Namespace: u.ns, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true})
 }
 
 // fileError explains why a file can't be imported. It returns "" if the error isn't caused by the file.
@@ -195,60 +194,38 @@ func (v *view) importPage(u *upload, title, text string) views.Import {
 	}
 }
 
-// comparison is the result of comparing a configuration in the file with the published one.
-type comparison uint8
-
-const (
-	isNew comparison = iota
-	isSame
-	isOther
-	isDenied
-	isIllegal
-)
-
-// compare compares a configuration in the file with the published one. They are equal if they have the same
-// content, unless only the one in the file has an EncryptedDataKey. An error means that the configuration can't be
-// imported: it is invalid, or the user may not change it.
-func (v *view) compare(ns string, it *importexport.Item) (comparison, *config.Entry, error) {
-	if err := v.Configs.Check(config.PublishRequest{Key: config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}, Attributes: it.Attributes, Content: []byte("-")}); err != nil {
-		return isIllegal, nil, err
+// plan returns an upload with one change and one row for each of its items. It assumes an approval, because the form
+// asks for one if needed.
+func (v *view) plan(u *upload, keepKeys bool) (*importexport.Archive, []ops.Change, []ops.Row, error) {
+	archive, changes, err := v.unpack(u)
+	if err != nil {
+		return nil, nil, nil, err
 	}
-	k := config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}
-	if !v.CanWrite(auth.OfConfig(k)) {
-		return isDenied, nil, fault.New(fault.Denied, "no permission to change %s", k.DataID)
+	plan, err := v.Ops.Configs.Plan(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{Each: true, SkipSame: true, Approved: true, KeepKeys: keepKeys})
+	if err != nil {
+		return nil, nil, nil, err
 	}
-	held := v.Published(k)
-	if held == nil {
-		return isNew, nil, nil
-	}
-	same := held.Digest()
-	if !v.Secrets.Readable(k) {
-		// Compare with the masked content. Otherwise the user could confirm guessed secrets.
-		same = config.MD5(v.Secrets.ForUse(held).Content)
-	}
-	if same == it.MD5 && (it.EncryptedDataKey == "" || held.EncryptedDataKey != "") {
-		return isSame, held, nil
-	}
-	return isOther, held, nil
+	return archive, changes, plan.Rows, nil
 }
 
 func (v *view) showPreview(status int, u *upload, problem string) error {
 	w := views.TextsIn(v.Words)
-	archive, err := v.open(u.content)
+	seen := v.Ops.Configs.Revision() // before the plan, so that any change that it misses has a higher one
+	archive, changes, rows, err := v.plan(u, false)
 	if err != nil {
 		return err
 	}
 	m := views.Preview{
 		Import: v.importPage(u, i18n.Fill(w.PreviewTitle, v.NamespaceName(u.ns)), i18n.Fill(w.PreviewText, u.name)),
-		ID:     u.id, Problem: problem, Revision: strconv.FormatUint(v.Configs.Revision(), 10),
+		ID:     u.id, Problem: problem, Revision: strconv.FormatUint(seen, 10),
 	}
 	chosen := v.selectedRows()
-	var counts [isIllegal + 1]int64
+	counts := map[ops.State]int64{}
 	unlisted := 0 // number of existing configurations that aren't listed
-	add := func(st comparison, r views.Row) {
+	add := func(st ops.State, r views.Row) {
 		if counts[st]++; len(m.Rows) < maxRows {
 			m.Rows = append(m.Rows, r)
-		} else if st == isOther {
+		} else if st == ops.Changed {
 			unlisted++
 		}
 	}
@@ -256,33 +233,34 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 		it := &archive.Items[i]
 		id := strconv.Itoa(i)
 		r := views.Row{DataID: it.DataID, Group: it.Group}
-		st, held, err := v.compare(u.ns, it)
+		st, held := rows[i].State, v.Published(rows[i].Key)
 		switch st {
-		case isIllegal:
-			r.State, r.Reason = components.State{Kind: "bad", Text: w.Invalid}, v.ErrorText(err)
-		case isDenied:
+		case ops.Invalid:
+			r.State, r.Reason = components.State{Kind: "bad", Text: w.Refused}, configview.Refusal(v.Request, rows[i])
+		case ops.Denied:
 			r.State = components.State{Kind: "off", Text: w.Denied}
-		case isSame:
-			r.State, r.Href = components.State{Kind: "off", Text: w.Same}, page.ConfigURL(config.Key{Namespace: u.ns, Group: it.Group, DataID: it.DataID}, page.TabContent)
-		case isNew:
+		case ops.Same:
+			r.State, r.Href = components.State{Kind: "off", Text: w.Same}, page.ConfigURL(rows[i].Key, page.TabContent)
+		case ops.Created:
 			r.State, r.Href, r.ID = components.State{Kind: "good", Text: w.New}, importURL(u, "row", id), id
 		default:
 			r.State, r.ID = components.State{Kind: "warn", Text: w.Conflict}, id
-			if v.CanRead(auth.OfConfig(held.Key)) {
+			if held != nil {
 				r.Href, r.Reason = importURL(u, "row", id), v.lastChange(held)
 			}
 		}
-		if r.ID != "" && importexport.IsEncrypted(it.DataID) && it.EncryptedDataKey == "" || importexport.LosesKey(held, it.MD5, it.EncryptedDataKey) {
-			r.Reason, m.AllowKeys = w.NoKey, m.AllowKeys || importexport.LosesKey(held, it.MD5, it.EncryptedDataKey)
+		loses := held != nil && held.Opaque && changes[i].EncryptedDataKey == ""
+		if r.ID != "" && (loses || importexport.IsEncrypted(it.DataID) && changes[i].EncryptedDataKey == "") {
+			r.Reason, m.AllowKeys = w.NoKey, m.AllowKeys || loses
 		}
 		if r.ID != "" && i < maxRows {
-			if err := v.checkRow(archive, i, it.Request(u.ns, it.MD5, held), &r); err != nil {
+			if err := v.addNotes(archive, i, &r); err != nil {
 				return err
 			}
 		}
 		if r.ID != "" {
-			r.Action, r.Selected = w.Import, chosen == nil && st == isNew || chosen[i]
-			if st == isOther {
+			r.Action, r.Selected = w.Import, chosen == nil && st == ops.Created || chosen[i]
+			if st == ops.Changed {
 				r.Action = w.Overwrite
 			}
 			r.Label = r.Action + ": " + it.DataID
@@ -291,7 +269,7 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 	}
 	m.ListedCount = strconv.Itoa(len(m.Rows)) // listed rows have the same indexes as the items in the file
 	for _, x := range archive.Unrecognized {
-		add(isIllegal, views.Row{DataID: x.Item, State: components.State{Kind: "bad", Text: w.Invalid}, Reason: v.unrecognized(x)})
+		add(ops.Invalid, views.Row{DataID: x.Item, State: components.State{Kind: "bad", Text: w.Invalid}, Reason: v.unrecognized(x)})
 	}
 	for _, x := range archive.Ignored[:min(len(archive.Ignored), maxRows-len(m.Rows))] {
 		m.Rows = append(m.Rows, v.ignoredRow(x))
@@ -299,39 +277,30 @@ func (v *view) showPreview(status int, u *upload, problem string) error {
 	if all := len(archive.Items) + len(archive.Unrecognized) + len(archive.Ignored); all > len(m.Rows) {
 		m.More = i18n.Fill(w.MoreRows, v.Count(all-len(m.Rows)))
 	}
-	figure := func(st comparison, label, note string) components.Figure {
-		return components.Figure{Label: label, Value: v.Words.Number(counts[st]), Note: note, Bad: st == isIllegal && counts[st] > 0}
+	figure := func(st ops.State, label, note string) components.Figure {
+		return components.Figure{Label: label, Value: v.Words.Number(counts[st]), Note: note, Bad: st == ops.Invalid && counts[st] > 0}
 	}
-	m.Figures = []components.Figure{figure(isNew, w.New, w.NewNote), figure(isOther, w.Conflict, w.ConflictNote), figure(isSame, w.Same, w.SameNote), figure(isIllegal, w.Invalid, w.InvalidNote)}
-	if counts[isDenied] > 0 {
-		m.Figures = append(m.Figures, figure(isDenied, w.Denied, w.DeniedNote))
+	m.Figures = []components.Figure{figure(ops.Created, w.New, w.NewNote), figure(ops.Changed, w.Conflict, w.ConflictNote), figure(ops.Same, w.Same, w.SameNote), figure(ops.Invalid, w.Invalid, w.InvalidNote)}
+	if counts[ops.Denied] > 0 {
+		m.Figures = append(m.Figures, figure(ops.Denied, w.Denied, w.DeniedNote))
 	}
-	if m.Nothing = counts[isNew]+counts[isOther] == 0; m.Nothing {
+	if m.Nothing = counts[ops.Created]+counts[ops.Changed] == 0; m.Nothing {
 		m.Text = w.Nothing
 	}
 	if m.More != "" && unlisted > 0 {
 		m.Rest = i18n.Fill(w.OverwriteRest, v.Count(unlisted))
 	}
 	if !m.Nothing {
-		m.Confirm = confirm.Field(v.Request, u.ns)
+		m.Confirm, m.Text = confirm.Field(v.Request, u.ns), strings.TrimSpace(m.Text+" "+configview.ApprovalNote(v.Request, rows))
 	}
 	return v.RenderStatus(status, views.PreviewPage(m))
 }
 
-// checkRow adds to the row of item i whether its content is converted, its first slip, and why the server would refuse
-// it. d is the request for the item, without the content.
-func (v *view) checkRow(archive *importexport.Archive, i int, d config.PublishRequest, r *views.Row) (err error) {
+// addNotes adds to the row of item i whether its content is converted, and its first slip.
+func (v *view) addNotes(archive *importexport.Archive, i int, r *views.Row) error {
 	w := views.TextsIn(v.Words)
-	if d.Content, err = archive.Content(i); err != nil {
-		return err
-	}
-	d.Note.Comment = "preview" // stands in for the reason that an emergency change needs
-	plan, err := v.Ops.Configs.Plan(v.Ctx.UserContext(), v.Caller(), []ops.Change{{PublishRequest: d}}, ops.Options{})
+	content, err := archive.Content(i)
 	if err != nil {
-		return err
-	}
-	if refused := plan.Rows[0].Fault; refused != nil {
-		r.State, r.Reason = components.State{Kind: "bad", Text: w.Refused}, v.ErrorText(refused)
 		return err
 	}
 	var notes []string
@@ -339,11 +308,11 @@ func (v *view) checkRow(archive *importexport.Archive, i int, d config.PublishRe
 	if it.Encoding != "" {
 		notes = append(notes, i18n.Fill(w.Converted, it.Encoding))
 	}
-	if problems := it.Problems(d.Content); len(problems) > 0 {
+	if problems := it.Problems(content); len(problems) > 0 {
 		notes = append(notes, i18n.Fill(w.Slip, strconv.Itoa(problems[0].Line), textview.ProblemText(v.Request, problems[0])))
 	}
 	r.Reason = strings.TrimSuffix(strings.Join(append(notes, r.Reason), " · "), " · ")
-	return err
+	return nil
 }
 
 func (v *view) ignoredRow(x importexport.Ignored) views.Row {
@@ -371,7 +340,7 @@ func (v *view) selectedRows() map[int]bool {
 // showRow shows what would change for one configuration in the file.
 func (v *view) showRow(u *upload, id string) error {
 	w := views.TextsIn(v.Words)
-	archive, err := v.open(u.content)
+	archive, changes, err := v.unpack(u)
 	if err != nil {
 		return err
 	}
@@ -380,27 +349,30 @@ func (v *view) showRow(u *upload, id string) error {
 		return v.NotFound()
 	}
 	it := &archive.Items[i]
-	k := config.Key{Namespace: u.ns, Group: it.Group, DataID: it.DataID}
-	if err := v.RequireRead(auth.OfConfig(k)); err != nil {
-		return err
-	}
-	content, err := archive.Content(i)
+	item, err := v.Ops.Configs.Get(v.Caller(), changes[i].Key)
 	if err != nil {
 		return err
 	}
-	now, _ := configview.CurrentBody(v.Configs.Item(k), "")
-	v.Secrets.HideAll = now.IsSecret()
-	if e := v.Published(k); e != nil {
-		now.Content = v.Secrets.ForUse(e).Content // with secrets hidden if the user may not read them
+	now, _ := configview.CurrentBody(item, "")
+	left, right := textview.Side{Name: history.TextsIn(v.Words).CompareNow}, textview.Side{Name: u.name}
+	if left.Content, right.Content, err = v.Ops.Configs.Preview(v.Caller(), now.Content, changes[i]); err != nil {
+		return err
 	}
 	m := views.Comparison{Import: v.importPage(u, it.DataID, it.Group+" · "+i18n.Fill(w.PreviewText, u.name))}
 	m.Crumbs = append(m.Crumbs[:1], components.Crumb{Href: importURL(u), Text: w.ImportTitle}, components.Crumb{Text: it.DataID})
-	textview.Compare(v.Request, &m.Difference, textview.Side{Name: history.TextsIn(v.Words).CompareNow, Content: now.Content}, textview.Side{Name: u.name, Content: content}, importURL(u, "row", id), it.Type)
+	textview.Compare(v.Request, &m.Difference, left, right, importURL(u, "row", id), it.Type)
+	if after := changes[i].Attributes; m.Keys == nil && item.Published() != nil {
+		after.Copy(changes[i].Keep, &now.Attributes)
+		pairs := append(configview.AttributePairs(v.Words, &now.Attributes, &after), [3]string{v.Words.Parts.Type, now.Type, after.Type})
+		if rows := textview.Pairs(v.Request, pairs); rows != nil {
+			m.Keys = &history.Keys{Summary: history.TextsIn(v.Words).Attributes, Rows: rows}
+		}
+	}
 	return v.Render(views.ComparisonPage(m))
 }
 
 // lastChange returns when the published configuration was last changed, and by whom.
-func (v *view) lastChange(e *config.Entry) string {
+func (v *view) lastChange(e *ops.Config) string {
 	return v.Moment(e.ModifiedMs).Relative + " · " + v.Author(e.SrcUser, e.SrcIP)
 }
 
@@ -435,47 +407,57 @@ func (v *view) run() error {
 	case !confirm.Given(v.Request, u.ns):
 		return v.showPreview(fiber.StatusBadRequest, u, i18n.Fill(v.Words.Parts.TypeToConfirm, v.NamespaceName(u.ns)))
 	}
+	keepKeys := v.Ctx.FormValue("keys") != "allow"
+	changes, report, err := v.choose(u, keepKeys)
+	if err != nil {
+		return err
+	}
+	if len(changes) > 0 && confirm.AsksApproval(v.Request, u.ns) {
+		if i := slices.IndexFunc(report.Failed, func(f importexport.Failure) bool { return f.Fault.Kind == fault.Conflict }); i >= 0 {
+			return v.showPreview(fiber.StatusConflict, u, report.Failed[i].DataID+": "+v.ErrorText(report.Failed[i].Fault))
+		}
+		if err = confirm.OpenRequest(v.Request, ops.NewRequest{Changes: changes, Reuse: true}); err != nil && page.StatusOf(err) != fiber.StatusInternalServerError {
+			return v.showPreview(page.StatusOf(err), u, v.ErrorText(err))
+		}
+		return err
+	}
 	if u = v.uploads.take(v.Clock, id, v.Session.ID); u == nil {
 		return v.Redirect(page.PathImportExport)
 	}
-	archive, all, err := v.Ops.Configs.Unpack(v.Caller(), ops.Upload{Namespace: u.ns, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true})
-	var report importexport.Report
-	if err == nil {
-		var changes []ops.Change
-		choose := v.choice(u.ns)
-		for i, ch := range all {
-			if take, ifRevision := choose(i, &archive.Items[i]); take {
-				ch.IfRevision = ifRevision
-				changes = append(changes, ch)
-			}
-		}
-		var plan *ops.Plan
-		plan, err = v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{Each: true, KeepKeys: v.Ctx.FormValue("keys") != "allow"}, "")
-		report = plan.Report(changes)
-		report.Unrecognized, report.Ignored = archive.Unrecognized, archive.Ignored
-	}
+	plan, err := v.Ops.Configs.Apply(v.Ctx.UserContext(), v.Caller(), changes, ops.Options{Each: true, KeepKeys: keepKeys}, "")
+	made := plan.Report(changes)
+	report.Succeeded, report.WithoutKey = made.Succeeded, made.WithoutKey
+	report.Failed, report.Skipped = append(report.Failed, made.Failed...), append(report.Skipped, made.Skipped...)
 	v.uploads.finish(u, report, err)
 	return v.Redirect(importURL(u))
 }
 
-// choice decides which configurations in the file are imported. The preview lists only the first maxRows
-// configurations, which are imported if they are ticked. Unlisted configurations are imported if they are new, and
-// overwrite existing ones only if the user selected that option. Configurations that are unchanged or were
-// published after the preview are skipped.
-func (v *view) choice(ns string) func(int, *importexport.Item) (take bool, ifRevision uint64) {
-	rows, seen := v.selectedRows(), v.Revision("seen")
+// choose returns the changes to make, each tied to the revision that the preview showed, and a report of the other
+// items. The preview lists only the first maxRows items, which are imported if they are ticked. Unlisted ones are
+// imported if they are new, and overwrite existing ones only if the user selected that option.
+func (v *view) choose(u *upload, keepKeys bool) (chosen []ops.Change, left importexport.Report, _ error) {
+	archive, changes, rows, err := v.plan(u, keepKeys)
+	if err != nil {
+		return nil, left, err
+	}
+	left.Unrecognized, left.Ignored = archive.Unrecognized, archive.Ignored
+	ticked, seen := v.selectedRows(), v.Revision("seen")
 	listed, _ := strconv.Atoi(v.Ctx.FormValue("last"))
 	rest := v.Ctx.FormValue("rest") == "overwrite"
-	return func(i int, it *importexport.Item) (take bool, ifRevision uint64) {
-		st, held, _ := v.compare(ns, it)
-		switch {
-		case st == isSame, i < listed && !rows[i], st == isOther && i >= listed && !rest:
-			return false, 0
-		case st == isOther:
-			return true, min(held.Revision, seen)
+	for i, r := range rows {
+		switch name := (importexport.Name{Group: r.Key.Group, DataID: r.Key.DataID}); {
+		case r.State == ops.Same, i < listed && !ticked[i] && (r.Fault == nil || r.Fault == importexport.MissingKey), i >= listed && r.Existed && !rest:
+			left.Skipped = append(left.Skipped, name)
+		case r.Fault != nil:
+			left.Failed = append(left.Failed, importexport.Failure{Name: name, Fault: r.Fault})
+		case r.Base > seen:
+			left.Failed = append(left.Failed, importexport.Failure{Name: name, Fault: fault.New(fault.Conflict, "%s has changed since the preview", name.DataID)})
+		default:
+			changes[i].IfRevision, changes[i].IfAbsent = r.Base, r.Base == 0
+			chosen = append(chosen, changes[i])
 		}
-		return true, 0
 	}
+	return chosen, left, nil
 }
 
 func (v *view) showResult(u *upload) error {

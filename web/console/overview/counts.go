@@ -1,14 +1,11 @@
 package overview
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
@@ -26,31 +23,17 @@ const (
 // counts caches results that are expensive to compute, because open pages refresh every few seconds. Users
 // with the same roles share the cached results.
 type counts struct {
-	configs  cache[*configCounts]
+	configs  cache[*ops.Tally]
 	services cache[naming.Health]
 	clients  cache[clientCounts]
 }
 
-// configCounts contains the numbers and latest changes of the configurations that a user may read.
-type configCounts struct {
-	revision uint64
-	// changed is the number of configurations that were changed in the last 24 hours.
-	total, changed int
-	// latest contains the most recently changed configurations, newest first.
-	latest []change
-}
-
-type change struct {
-	revision uint64
-	key      config.Key
-	ms       int64
-	user, ip string
-}
-
-func (c *counts) readableConfigs(v *view) *configCounts {
-	keep := v.Access().ReadableConfigs("")
-	changed := func(held *configCounts) bool { return held.revision != v.Configs.Revision() }
-	return c.configs.get(v, keep != nil, 0, changed, func() *configCounts { return countConfigs(v.Configs, keep, v.Now.Add(-24*time.Hour).UnixMilli()) })
+func (c *counts) readableConfigs(v *view) *ops.Tally {
+	_, all := v.Ops.Configs.Total(v.Caller(), "")
+	changed := func(held *ops.Tally) bool { return held.Revision != v.Ops.Configs.Revision() }
+	return c.configs.get(v, !all, 0, changed, func() *ops.Tally {
+		return v.Ops.Configs.Tally(v.Caller(), v.Now.Add(-24*time.Hour).UnixMilli(), maxChanges)
+	})
 }
 
 func (c *counts) readableServices(v *view) naming.Health {
@@ -124,37 +107,4 @@ func (c *cache[T]) get(v *view, part bool, life time.Duration, changed func(T) b
 		r.took = clock.Mono().Sub(begin)
 	}
 	return r.value
-}
-
-// countConfigs counts the configurations for which keep returns true, or all configurations if keep is nil.
-// Changes since sinceMs count as recent. It scans all configurations, which takes about 10 ms for 100,000.
-func countConfigs(configs *config.Service, keep func(config.Key) bool, sinceMs int64) *configCounts {
-	out := &configCounts{revision: configs.Revision(), latest: make([]change, 0, maxChanges+1)}
-	configs.Each(func(k config.Key, it *config.Item) bool {
-		if keep != nil && !keep(k) {
-			return true
-		}
-		c := change{key: k}
-		if e := it.Formal; e != nil {
-			c.revision, c.ms, c.user, c.ip = e.Revision, e.ModifiedMs, e.SrcUser, e.SrcIP
-		}
-		for _, g := range it.Grays {
-			if g.Revision > c.revision {
-				c.revision, c.ms, c.user, c.ip = g.Revision, g.ModifiedMs, g.SrcUser, g.SrcIP
-			}
-		}
-		if out.total++; c.ms >= sinceMs {
-			out.changed++
-		}
-		if len(out.latest) == maxChanges && c.revision < out.latest[maxChanges-1].revision {
-			return true
-		}
-		at, _ := slices.BinarySearchFunc(out.latest, c.revision, func(held change, revision uint64) int {
-			return cmp.Compare(revision, held.revision)
-		})
-		out.latest = slices.Insert(out.latest, at, c)
-		out.latest = out.latest[:min(len(out.latest), maxChanges)]
-		return true
-	})
-	return out
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/home"
@@ -55,7 +56,7 @@ func (v *view) show() error {
 	}
 	configs := v.counts.readableConfigs(v)
 	m := home.Model{
-		Page: v.Frame(w.Title, page.PathHome), Texts: w, Health: v.health(state), Figures: v.figures(configs), Empty: configs.total == 0, Latest: v.latest(configs.latest),
+		Page: v.Frame(w.Title, page.PathHome), Texts: w, Health: v.health(state), Figures: v.figures(configs), Empty: configs.Total == 0, Latest: v.latest(configs.Latest),
 		Steps: v.firstSteps(w, v.APIOrigin()), NewHref: page.PathNew + "?ns=" + resource.DefaultNamespace,
 	}
 	if v.Caller().ViewsAll() {
@@ -83,7 +84,7 @@ func (v *view) health(s *clusterview.State) cluster.Health {
 
 // figures returns counts of the objects that the user may read, such as configurations and services. Each count
 // links to the corresponding list if the user can open it.
-func (v *view) figures(configs *configCounts) []components.Figure {
+func (v *view) figures(configs *ops.Tally) []components.Figure {
 	w, services := home.TextsIn(v.Words), v.counts.readableServices(v)
 	unhealthy := components.Figure{Label: w.Unhealthy, Value: v.Count(services.Unhealthy), Href: v.linkTo(page.PathServices, "?all=1&show="+page.ShowUnhealthy)}
 	if services.Unhealthy > 0 {
@@ -94,8 +95,8 @@ func (v *view) figures(configs *configCounts) []components.Figure {
 	}
 	list := []components.Figure{
 		{Label: w.Namespaces, Value: v.Count(len(v.FindNamespaces(""))), Href: v.linkTo(page.PathNamespaces, "")},
-		{Label: w.Configs, Value: v.Count(configs.total), Href: v.linkTo(page.PathConfigs, "?all=1")},
-		{Label: w.Changed, Value: v.Count(configs.changed), Href: v.linkTo(page.PathConfigs, "?all=1&q=changed:%3C1d")},
+		{Label: w.Configs, Value: v.Count(configs.Total), Href: v.linkTo(page.PathConfigs, "?all=1")},
+		{Label: w.Changed, Value: v.Count(configs.Changed), Href: v.linkTo(page.PathConfigs, "?all=1&q=changed:%3C1d")},
 		{Label: w.Services, Value: v.Count(services.Services), Href: v.linkTo(page.PathServices, "?all=1")},
 		unhealthy,
 	}
@@ -120,14 +121,14 @@ func (v *view) linkTo(section, query string) string {
 }
 
 // latest returns the rows of the latest changes. It skips configurations that the user may no longer read.
-func (v *view) latest(list []change) (rows []home.Change) {
+func (v *view) latest(list []ops.Version) (rows []home.Change) {
 	for _, c := range list {
-		if v.Configs.Item(c.key) == nil || !v.CanRead(auth.OfConfig(c.key)) {
+		if v.Item(c.Key) == nil {
 			continue
 		}
 		rows = append(rows, home.Change{
-			DataID: c.key.DataID, Group: c.key.Group, Namespace: v.NamespaceName(c.key.Namespace), Href: page.ConfigURL(c.key, page.TabContent),
-			When: v.Moment(c.ms), By: v.Author(c.user, c.ip),
+			DataID: c.Key.DataID, Group: c.Key.Group, Namespace: v.NamespaceName(c.Key.Namespace), Href: page.ConfigURL(c.Key, page.TabContent),
+			When: v.Moment(c.AtMs), By: v.Author(c.User, c.IP),
 		})
 	}
 	return rows

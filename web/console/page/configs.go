@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/layout"
 )
 
@@ -30,23 +31,20 @@ func (r *Request) ConfigKey() (config.Key, error) {
 
 // CheckKey returns an Invalid fault if a configuration key is malformed.
 func (d *Deps) CheckKey(k config.Key) error {
-	return d.Configs.Check(config.PublishRequest{Key: k, Content: []byte("x")})
+	return d.Ops.Configs.Check(config.PublishRequest{Key: k, Content: []byte("x")})
 }
 
 // RowID encodes a configuration key as the value of a form field.
 func RowID(k config.Key) string { return strings.TrimPrefix(KeyQuery(k), "?") }
 
-// Published returns the published version of a configuration. It returns nil if the configuration doesn't
-// exist or has only canaries.
-func (d *Deps) Published(k config.Key) *config.Entry {
-	if it := d.Configs.Item(k); it != nil {
-		return it.Formal
-	}
-	return nil
-}
+// Item returns a configuration with its canaries, nil if it doesn't exist or the user may not view it.
+func (r *Request) Item(k config.Key) *ops.Item { return r.Ops.Configs.Find(r.Caller(), k) }
 
-// RevisionOf returns the revision of an entry, 0 for nil.
-func RevisionOf(e *config.Entry) uint64 {
+// Published is like Item for the published version. It is also nil if the configuration has only canaries.
+func (r *Request) Published(k config.Key) *ops.Config { return r.Item(k).Published() }
+
+// RevisionOf returns the revision of a configuration, 0 for nil.
+func RevisionOf(e *ops.Config) uint64 {
 	if e == nil {
 		return 0
 	}

@@ -6,12 +6,19 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
 )
 
 // cookieFlash is the cookie with the message for the next page.
 const cookieFlash = "nacre_flash"
+
+// maxFlashText is the length in bytes after which a message gets no more warnings.
+const maxFlashText = 1200
 
 // Flash is a message about the last action, shown on the next page.
 type Flash struct {
@@ -33,12 +40,19 @@ func (r *Request) Done(path, text, to string, undo ...layout.Field) error {
 // DoneWith redirects to path and shows the message f there.
 func (r *Request) DoneWith(path string, f Flash) error {
 	r.SetFlash(f)
-	return r.Redirect(path)
+	return r.Ctx.Redirect(path, fiber.StatusSeeOther)
 }
 
-// SetFlash shows a message on the next page. If the message is too large for a cookie, SetFlash drops the
-// undo form.
+// SetFlash shows a message on the next page, followed by the warnings about this request. If the message is too large
+// for a cookie, SetFlash drops the undo form.
 func (r *Request) SetFlash(f Flash) {
+	for _, warning := range r.Ctx.Response().Header.PeekAll(nacos.HeaderWarning) {
+		if len(f.Text) > maxFlashText {
+			f.Text += " …"
+			break
+		}
+		f.Text = strings.TrimSpace(f.Text + " " + edit.TextsIn(r.Words).Warning + ": " + string(warning) + ".")
+	}
 	if !f.Fits() {
 		f.To, f.Undo = "", nil
 	}

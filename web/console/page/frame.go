@@ -46,7 +46,7 @@ func (r *Request) Frame(title, section string) layout.Page {
 	p.UnknownNamespace = r.unknownNamespace
 	p.Nav = r.navigation(section)
 	p.Help = helpURL(r.Ctx.Path(), section)
-	r.Search.Prepare() // each page has the command palette
+	r.Ops.Configs.PrepareSearch() // each page has the command palette
 	return p
 }
 

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/feed"
@@ -154,8 +153,8 @@ func (r *Request) NamespaceItem(id, name, at string) layout.Namespace {
 		ID: id, Name: name, Current: id == r.Namespace, Protected: r.IsProtected(id),
 		Href: at + "?" + url.Values{"ns": {id}}.Encode(), Hue: "prod",
 	}
-	if c := r.Caller(); c.May(auth.View, auth.Resource{Namespace: id, Kind: auth.Configs}) {
-		n.Count = r.Words.Number(r.Ops.Namespaces.CountConfigs(c, id))
+	if total, ok := r.Ops.Configs.Total(r.Caller(), id); ok {
+		n.Count = r.Words.Number(total)
 	}
 	if !n.Protected {
 		h := fnv.New32a()

@@ -28,8 +28,8 @@ type Request struct {
 	Session *auth.Session
 	Token   string
 
-	// Secrets hides the secrets in configuration content that the page shows.
-	Secrets Secrets
+	// Lens hides the secrets in configuration content until Reveal is called.
+	Lens ops.Lens
 
 	// File is sent instead of the page, nil for none.
 	File *File
@@ -43,7 +43,6 @@ type Request struct {
 
 func (s *Server) newRequest(c *fiber.Ctx) *Request {
 	r := &Request{Server: s, Ctx: c, Format: Format{Now: s.Clock.Now()}, nonce: NewSecret()}
-	r.Secrets.request = r
 	SetSecurityHeaders(c, r.nonce)
 	c.Set(fiber.HeaderCacheControl, "no-store")
 	language := c.Query("lang")
@@ -82,8 +81,14 @@ func (r *Request) WantsJSON() bool {
 // JSON responds with body encoded as JSON.
 func (r *Request) JSON(status int, body any) error { return r.Ctx.Status(status).JSON(body) }
 
-// Redirect sends the browser to another page with status 303, so that it uses GET.
-func (r *Request) Redirect(path string) error { return r.Ctx.Redirect(path, fiber.StatusSeeOther) }
+// Redirect sends the browser to another page with status 303, so that it uses GET. That page shows the warnings about
+// this request.
+func (r *Request) Redirect(path string) error {
+	if len(r.Ctx.Response().Header.Peek(nacos.HeaderWarning)) > 0 {
+		r.SetFlash(Flash{})
+	}
+	return r.Ctx.Redirect(path, fiber.StatusSeeOther)
+}
 
 // Caller returns the signed-in user for operations. Without one, it may do nothing.
 func (r *Request) Caller() ops.Caller {

@@ -9,8 +9,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/configs"
@@ -64,17 +64,16 @@ func (v *view) search() error {
 	}
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
-	names, err := v.Search.Names(ctx, text, v.Access().ReadableConfigs(""), 4*maxEntries)
+	names, err := v.Ops.Configs.Named(ctx, v.Caller(), text, 4*maxEntries)
 	if err != nil {
 		return err
 	}
-	isElsewhere := func(m search.Match) bool { return m.Key.Namespace != v.Namespace }
+	isElsewhere := func(k config.Key) bool { return k.Namespace != v.Namespace }
 	here := slices.DeleteFunc(slices.Clone(names), isElsewhere) // matches in the current namespace come first
-	names = append(here, slices.DeleteFunc(names, func(m search.Match) bool { return !isElsewhere(m) })...)
+	names = append(here, slices.DeleteFunc(names, func(k config.Key) bool { return !isElsewhere(k) })...)
 	var list []entry
-	for _, n := range names[:min(len(names), maxEntries)] {
-		list = append(list, entry{Text: n.Key.DataID, Where: n.Key.Group + " · " + v.NamespaceName(n.Key.Namespace),
-			Href: page.ConfigURL(n.Key, page.TabContent)})
+	for _, k := range names[:min(len(names), maxEntries)] {
+		list = append(list, entry{Text: k.DataID, Where: k.Group + " · " + v.NamespaceName(k.Namespace), Href: page.ConfigURL(k, page.TabContent)})
 	}
 	out.add("configs", list)
 	out.add("services", v.services(text))

@@ -7,6 +7,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/views/login"
@@ -39,6 +40,14 @@ var omittedFields = []string{"csrf", "password", "old", "new", "again", "code", 
 // forms.
 func (f *keptForm) omits(name string) bool {
 	return slices.Contains(omittedFields, name) || strings.HasPrefix(f.action, page.PathNotify) && (name == "url" || name == "key")
+}
+
+// value returns the value of a field, "" if there is none.
+func (f *keptForm) value(name string) string {
+	if i := slices.IndexFunc(f.fields, func(x layout.Field) bool { return x.Name == name }); i >= 0 {
+		return f.fields[i].Value
+	}
+	return ""
 }
 
 // keepForm returns the submitted form without files and secrets.
@@ -138,6 +147,9 @@ func (v *view) offerForm(status int, f *keptForm, text string) error {
 		}
 		if x.Name == page.PasswordTyped {
 			continue
+		}
+		if x.Name == "content" { // the user may have revealed its secrets in an editor
+			x.Value = v.Ops.Configs.AsContent(config.Key{Namespace: f.value("ns"), Group: f.value("group"), DataID: f.value("dataId")}, f.value("type"), []byte(x.Value)).String()
 		}
 		if shown := strings.ToValidUTF8(x.Value[:min(len(x.Value), maxFieldShown)], ""); shown != "" {
 			if len(x.Value) > maxFieldShown {

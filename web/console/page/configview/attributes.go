@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/draft"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -20,7 +20,7 @@ type Attribute struct {
 
 // Edited contains the attributes that users can change in the console: the type and those returned by
 // Attributes.
-const Edited = config.FieldType | config.FieldDesc | config.FieldTags | config.FieldAppName | config.FieldOwner
+const Edited = ops.DraftFields
 
 // Attributes returns the attributes edited in text fields, in the order of the form.
 func Attributes(w *i18n.Words) []Attribute {
@@ -54,26 +54,6 @@ func ReadAttributes(r *page.Request) config.Attributes {
 		case text != "":
 			a.Set(one.Field, text)
 		}
-	}
-	return a
-}
-
-// NewDraft returns a draft with the attributes that users can edit.
-func NewDraft(a *config.Attributes) draft.Draft {
-	return draft.Draft{
-		Type: a.Type, Desc: a.Get(config.FieldDesc), AppName: a.AppName, Tags: config.JoinTags(a.Tags),
-		Owner: a.Get(config.FieldOwner),
-	}
-}
-
-// DraftAttributes returns the attributes of a draft.
-func DraftAttributes(d *draft.Draft) config.Attributes {
-	a := config.Attributes{Type: d.Type, AppName: d.AppName, Tags: page.SplitTags(d.Tags)}
-	if d.Desc != "" {
-		a.Set(config.FieldDesc, d.Desc)
-	}
-	if d.Owner != "" {
-		a.Set(config.FieldOwner, d.Owner)
 	}
 	return a
 }

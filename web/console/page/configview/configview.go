@@ -7,29 +7,29 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	configviews "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
 // CurrentBody returns the published content and attributes of a canary, or of the configuration itself if `canary`
 // is "". The result is empty if that version doesn't exist.
-func CurrentBody(item *config.Item, canary string) (body config.Body, revision uint64) {
+func CurrentBody(item *ops.Item, canary string) (body ops.Body, revision uint64) {
 	switch {
 	case item == nil:
 	case canary != "":
 		if g := item.Gray(canary); g != nil {
-			return config.Body{Content: g.Content, MD5: g.MD5, Attributes: config.Attributes{AppName: g.AppName}, Rule: g.Rule}, g.Revision
+			return ops.Body{Content: g.Content, Attributes: config.Attributes{AppName: g.AppName}, Rule: g.Rule}, g.Revision
 		}
 	case item.Formal != nil:
 		e := item.Formal
-		return config.Body{Content: e.Content, MD5: e.MD5, Attributes: e.Attributes}, e.Revision
+		return ops.Body{Content: e.Content, Attributes: e.Attributes}, e.Revision
 	}
-	return config.Body{}, 0
+	return ops.Body{}, 0
 }
 
 // SyncState describes how many listeners are in sync.
@@ -45,12 +45,34 @@ func SyncState(r *page.Request, inSync, all int) components.State {
 }
 
 // OwnDraft returns the user's draft of a configuration, nil if there is none.
-func OwnDraft(r *page.Request, k config.Key) *draft.Info {
-	all := r.Drafts.Editing(k)
-	if i := slices.IndexFunc(all, func(d draft.Info) bool { return d.User == r.User.Name }); i >= 0 {
-		return &all[i]
+func OwnDraft(r *page.Request, k config.Key) *ops.DraftInfo {
+	own, _ := r.Ops.Drafts.Editing(r.Caller(), k)
+	return own
+}
+
+// Plan returns what each of these changes would do. It assumes an approval, because the forms ask for one if needed.
+func Plan(r *page.Request, changes ...ops.Change) ([]ops.Row, error) {
+	plan, err := r.Ops.Configs.Plan(r.Ctx.UserContext(), r.Caller(), changes, ops.Options{Each: true, Approved: true})
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	return plan.Rows, nil
+}
+
+// Refusal returns why the first refused row of a plan is refused, "" if none is.
+func Refusal(r *page.Request, rows ...ops.Row) string {
+	if i := slices.IndexFunc(rows, func(row ops.Row) bool { return row.Fault != nil }); i >= 0 {
+		return r.ErrorText(rows[i].Fault)
+	}
+	return ""
+}
+
+// ApprovalNote says that changes of a plan need an approval, "" if none does.
+func ApprovalNote(r *page.Request, rows []ops.Row) string {
+	if i := slices.IndexFunc(rows, func(row ops.Row) bool { return row.Approval }); i >= 0 {
+		return i18n.Fill(requests.TextsIn(r.Words).RequiresApproval, r.NamespaceName(rows[i].Key.Namespace))
+	}
+	return ""
 }
 
 // editingFor is how long a user counts as editing after saving a draft, in ms.
@@ -59,8 +81,9 @@ const editingFor = 2 * 60 * 1000
 // OtherEditors returns a notice naming the other users who are editing a configuration, "" if there are none.
 func OtherEditors(r *page.Request, k config.Key) string {
 	var names []string
-	for _, d := range r.Drafts.Editing(k) {
-		if d.User != r.User.Name && r.Now.UnixMilli()-d.SavedMs < editingFor {
+	_, others := r.Ops.Drafts.Editing(r.Caller(), k)
+	for _, d := range others {
+		if r.Now.UnixMilli()-d.SavedMs < editingFor {
 			names = append(names, d.User)
 		}
 	}

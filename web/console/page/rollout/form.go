@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -29,7 +30,7 @@ const (
 // release.
 type Canary struct {
 	Key  config.Key
-	Item *config.Item
+	Item *ops.Item
 	Gray string
 	// Listeners are all clients that listen to the configuration.
 	Listeners []delivery.Listening
@@ -80,13 +81,12 @@ func (c *Canary) Matches(r *page.Request, t *Target) publish.Matches {
 	if problem != "" {
 		return publish.Matches{Text: problem}
 	}
-	name := NameFor(c.Item, c.Gray, rule)
-	after := c.Item.WithRule(name, rule)
+	receives := c.Item.Receivers(NameFor(c.Item, c.Gray, rule), rule)
 	count := 0
 	var m publish.Matches
 	for i := range c.Listeners {
 		l := &c.Listeners[i]
-		if g := after.Match(canary.Client{IP: l.Client.IP, Tag: l.Client.Tag, Labels: l.Client.Labels}); g == nil || g.Name != name {
+		if !receives(canary.Client{IP: l.Client.IP, Tag: l.Client.Tag, Labels: l.Client.Labels}) {
 			continue
 		}
 		if count++; count > maxMatches {

@@ -11,8 +11,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -58,7 +58,7 @@ func Read(r *page.Request) Target {
 
 // Of returns the selection that corresponds to the rule of g. If g is nil or the form doesn't support its
 // rule, it returns the suggestion for a new canary.
-func Of(g *config.Gray) Target {
+func Of(g *ops.Canary) Target {
 	t := Target{by: byPercent, percent: defaultPercent}
 	if g == nil {
 		return t
@@ -200,7 +200,7 @@ func Describe(words *i18n.Words, r canary.Rule) string {
 
 // Replaced returns the existing canary that a new canary with this rule type would replace, or nil if there is
 // none. The console starts at most one canary of each type.
-func Replaced(it *config.Item, ruleType string) *config.Gray {
+func Replaced(it *ops.Item, ruleType string) *ops.Canary {
 	if it != nil {
 		for _, g := range it.Grays {
 			if g.Rule.Type == ruleType {
@@ -218,7 +218,7 @@ const maxName = 64
 // the same type. Otherwise it returns the name of the canary being replaced, or a new name. A canary is always
 // renamed when its rule type changes, because a Nacos server that doesn't know the new type would continue to apply
 // the old rule.
-func NameFor(it *config.Item, gray string, r canary.Rule) string {
+func NameFor(it *ops.Item, gray string, r canary.Rule) string {
 	if g := it.Gray(gray); g != nil && g.Rule.Type == r.Type {
 		return gray
 	}
@@ -236,7 +236,7 @@ func NameFor(it *config.Item, gray string, r canary.Rule) string {
 }
 
 // Latest returns the revision of the most recently changed canary, 0 if there is none.
-func Latest(it *config.Item) (revision uint64) {
+func Latest(it *ops.Item) (revision uint64) {
 	if it != nil {
 		for _, g := range it.Grays {
 			revision = max(revision, g.Revision)

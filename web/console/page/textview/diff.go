@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -32,14 +33,19 @@ const MaxCompared = 1_000_000
 
 var LineEnd = []byte("\n")
 
-// Side is one of the two texts in a comparison.
+// Side is one of the two texts in a comparison. Package ops must have hidden its secrets.
 type Side struct {
 	Name    string
 	Content []byte
 }
 
+// Fill sets the texts of two sides to stored contents, as the user may see them.
+func Fill(r *page.Request, left, right *Side, before, after ops.Content) {
+	left.Content, right.Content = r.Ops.Configs.Sides(r.Caller(), r.Lens, before, after)
+}
+
 // Difference compares two texts by line. The query parameter view=split shows them side by side, space=ignore
-// ignores whitespace. Secrets are hidden.
+// ignores whitespace.
 func Difference(r *page.Request, a, b Side) components.Diff {
 	d, _ := DifferenceOf(r, a, b, Options{})
 	return d
@@ -61,13 +67,13 @@ type Options struct {
 func DifferenceOf(r *page.Request, a, b Side, o Options) (d components.Diff, next int) {
 	w := &r.Words.Parts
 	d = components.Diff{Left: a.Name, Right: b.Name, Split: r.Value("view") == "split"}
-	start, long := o.Start, (!r.Secrets.HideAll || r.Secrets.Revealed) && bytes.Count(a.Content, LineEnd)+bytes.Count(b.Content, LineEnd) > MaxCompared && !bytes.Equal(a.Content, b.Content)
+	start, long := o.Start, bytes.Count(a.Content, LineEnd)+bytes.Count(b.Content, LineEnd) > MaxCompared && !bytes.Equal(a.Content, b.Content)
 	if long && o.Files.requested(r) == "" {
 		d.Message = i18n.Fill(w.DiffLong, r.Words.Number(MaxCompared))
 		o.Files.Offer(r, &d, !long)
 		return d, 0
 	}
-	left, right := r.Secrets.HidePair(o.Type, a.Content, b.Content)
+	left, right := a.Content, b.Content
 	if o.Files.send(r, left, right, !long) {
 		return d, 0
 	}
@@ -236,7 +242,6 @@ type KeyChanges struct {
 // KeyDifference compares two contents by key. It returns nil for types without keys, such as plain text, and
 // for invalid content.
 func KeyDifference(r *page.Request, typ string, a, b []byte) *KeyChanges {
-	a, b = r.Secrets.HidePair(typ, a, b)
 	changes, err := diff.Keys(format.Type(typ), a, b)
 	if err != nil {
 		return nil

@@ -18,7 +18,7 @@ import (
 func newRequest(query string) *page.Request {
 	ctx := fiber.New().AcquireCtx(&fasthttp.RequestCtx{})
 	ctx.Request().SetRequestURI("/?" + query)
-	return &page.Request{Ctx: ctx, Secrets: page.Secrets{Revealed: true}, Format: page.Format{Words: i18n.All[0]}}
+	return &page.Request{Ctx: ctx, Format: page.Format{Words: i18n.All[0]}}
 }
 
 // sideLines returns the lines on one side of a diff and checks their line numbers.

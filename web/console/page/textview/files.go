@@ -44,7 +44,7 @@ func (f Files) Requested(r *page.Request) bool { return f.requested(r) != "" }
 // Offer adds the download links to a diff. The diff file is only offered if `comparable` is set, which means that
 // the texts are short enough to compare.
 func (f Files) Offer(r *page.Request, d *components.Diff, comparable bool) {
-	if f.Address == "" || r.Secrets.HideAll { // files would be only a placeholder, even after a reveal
+	if f.Address == "" || r.Lens.ShowsAll() { // files would have placeholders, even after a reveal
 		return
 	}
 	w := &r.Words.Parts

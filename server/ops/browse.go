@@ -1,0 +1,137 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+)
+
+// AllowBrowse returns a Denied fault unless the caller may view or change anything in a namespace.
+func (o Configs) AllowBrowse(c Caller, namespace string) error {
+	if c.SeesNamespace(namespace) {
+		return nil
+	}
+	return c.allow(auth.View, auth.Resource{Namespace: namespace, Kind: auth.Configs})
+}
+
+// AllowAdd returns a Denied fault unless the caller may create some configuration in a namespace.
+func (o Configs) AllowAdd(c Caller, namespace string) error {
+	return c.allowSome(auth.Write, auth.Resource{Namespace: namespace, Kind: auth.Configs})
+}
+
+// PrepareSearch starts to build the index, because a search is likely to follow. It doesn't block.
+func (o Configs) PrepareSearch() { o.d.Search.Prepare() }
+
+// Named returns the configurations that the caller may view and whose names match a text; see search.Index.Names.
+func (o Configs) Named(ctx context.Context, c Caller, text string, most int) (keys []config.Key, _ error) {
+	found, err := o.d.Search.Names(ctx, text, c.configs(auth.View, ""), most)
+	for _, m := range found {
+		keys = append(keys, m.Key)
+	}
+	return keys, err
+}
+
+// GroupNames returns those of the first groups of a namespace in which the caller may view something.
+func (o Configs) GroupNames(c Caller, namespace string, most int) []string {
+	return slices.DeleteFunc(o.d.Search.Groups(namespace, most), func(g string) bool {
+		return !c.MaySome(auth.View, auth.Resource{Namespace: namespace, Group: g, Kind: auth.Configs})
+	})
+}
+
+// AllIn returns the published configurations of a namespace that the caller may view, sorted by group and data ID.
+func (o Configs) AllIn(c Caller, namespace string) (list []*Config) {
+	keep := c.configs(auth.View, namespace)
+	for k := range o.d.Search.Keys(namespace) {
+		if e := o.formal(k); e != nil && (keep == nil || keep(k)) {
+			list = append(list, o.configOf(c, e))
+		}
+	}
+	return list
+}
+
+// Total returns the number of configurations in a namespace or, for "", in all. It returns false unless the caller may
+// view all of them.
+func (o Configs) Total(c Caller, namespace string) (int64, bool) {
+	switch {
+	case c.configs(auth.View, namespace) != nil:
+		return 0, false
+	case namespace == "":
+		return o.d.Configs.Stats().Configs, true
+	}
+	return o.d.Configs.CountIn(namespace), true
+}
+
+// RecentChanges returns a page of the changes that the caller may view; see config.Versions.Recent.
+func (o Configs) RecentChanges(ctx context.Context, c Caller, f config.ChangeFilter, most int) ([]Version, config.ChangePosition, error) {
+	if f.Namespace != "" {
+		if err := c.allowSome(auth.View, auth.Resource{Namespace: f.Namespace, Kind: auth.Configs}); err != nil {
+			return nil, config.ChangePosition{}, err
+		}
+	}
+	list, next, err := o.d.Configs.Versions.Recent(ctx, f, c.configs(auth.View, f.Namespace), most)
+	return summariesOf(c, list), next, err
+}
+
+// NextRevision returns the revision that replaced a version, 0 if it is the current one or was deleted.
+func (o Configs) NextRevision(ctx context.Context, c Caller, k config.Key, gray string, revision uint64) (uint64, error) {
+	if err := c.allow(auth.View, auth.OfConfig(k)); err != nil {
+		return 0, err
+	}
+	return o.d.Configs.Versions.NextRevision(ctx, k, gray, revision)
+}
+
+// Receivers returns a test for the clients that the named canary would have with the rule r. i may be nil.
+func (i *Item) Receivers(name string, r canary.Rule) func(canary.Client) bool {
+	rules := &config.Item{}
+	if i != nil {
+		for _, g := range i.Grays {
+			rules = rules.WithRule(g.Name, g.Rule)
+		}
+	}
+	rules = rules.WithRule(name, r)
+	return func(c canary.Client) bool {
+		g := rules.Match(c)
+		return g != nil && g.Name == name
+	}
+}
+
+// Tally counts the configurations that a caller may view.
+type Tally struct {
+	Revision uint64
+	// Changed is the number of those that were changed recently.
+	Total, Changed int
+	// Latest has the last change of the most recently changed ones, newest first. Only key, revision, time and author are set.
+	Latest []Version
+}
+
+// Tally counts changes since sinceMs as recent. It scans all configurations, which takes about 10 ms for 100,000.
+func (o Configs) Tally(c Caller, sinceMs int64, latest int) *Tally {
+	out, keep := &Tally{Revision: o.Revision()}, c.configs(auth.View, "")
+	o.d.Configs.Each(func(k config.Key, it *config.Item) bool {
+		if keep != nil && !keep(k) {
+			return true
+		}
+		v := Version{Key: k}
+		if e := it.Formal; e != nil {
+			v.Revision, v.AtMs, v.User, v.IP = e.Revision, e.ModifiedMs, e.SrcUser, e.SrcIP
+		}
+		for _, g := range it.Grays {
+			if g.Revision > v.Revision {
+				v.Revision, v.AtMs, v.User, v.IP = g.Revision, g.ModifiedMs, g.SrcUser, g.SrcIP
+			}
+		}
+		if out.Total++; v.AtMs >= sinceMs {
+			out.Changed++
+		}
+		if len(out.Latest) < latest || v.Revision >= out.Latest[latest-1].Revision {
+			at, _ := slices.BinarySearchFunc(out.Latest, v.Revision, func(held Version, revision uint64) int { return cmp.Compare(revision, held.Revision) })
+			out.Latest = slices.Insert(out.Latest, at, v)[:min(len(out.Latest)+1, latest)]
+		}
+		return true
+	})
+	return out
+}

@@ -1,0 +1,76 @@
+package ops
+
+import (
+	"bytes"
+	"regexp"
+
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+// Secrets is like Text for a lens that may show a single secret. It also lists the secrets of the content.
+func (l Lens) Secrets(of Content) ([]byte, []config.Secret) {
+	if of.v == nil || of.v.whole || l.ShowsAll() {
+		return l.Text(of), nil
+	}
+	if !l.covers(of) {
+		l = Lens{}
+	}
+	return of.v.secrets.HideExcept(of.v.key, of.v.typ, of.v.text, l.only)
+}
+
+// Likeness says whether two contents are equal, as far as a caller may know.
+type Likeness uint8
+
+// The results of Configs.Likeness.
+const (
+	Unlike Likeness = iota
+	Alike
+	// Unknown means that at most secrets differ, which the caller may not compare.
+	Unknown
+)
+
+// MayCompare reports whether the caller may learn if the secrets of two contents are equal. Without the permission to
+// read them, that is only so for versions of one configuration. A guess in another configuration, or in a canary that no
+// client receives, would cost nothing.
+func (c Caller) MayCompare(a, b Content) bool {
+	if a.v == nil || b.v == nil || c.reads(a.v.key) && c.reads(b.v.key) || !a.HasSecrets() && !b.HasSecrets() {
+		return true
+	}
+	return a.v.key == b.v.key && (a.v.gray+b.v.gray == "" || !c.May(auth.Write, auth.OfConfig(a.v.key)))
+}
+
+var placeholderNumbers = regexp.MustCompile(`\(\(hidden-\d+\)\)`)
+
+// SameMasked reports whether two masked texts are equal except for the numbers of their placeholders.
+func SameMasked(a, b []byte) bool {
+	plain := func(text []byte) []byte { return placeholderNumbers.ReplaceAllLiteral(text, []byte("((hidden-0))")) }
+	return bytes.Equal(a, b) || HasPlaceholders(a) && bytes.Equal(plain(a), plain(b))
+}
+
+// Likeness compares two contents.
+func (o Configs) Likeness(c Caller, a, b Content) Likeness {
+	switch known := c.MayCompare(a, b); {
+	case known && bytes.Equal(a.clear(), b.clear()):
+		return Alike
+	case !known && (a.IsSecret() || b.IsSecret() || SameMasked(a.Masked(), b.Masked())):
+		return Unknown
+	}
+	return Unlike
+}
+
+// Sides is like Lens.Pair, but marks no secret as changed unless the caller may compare them.
+func (o Configs) Sides(c Caller, l Lens, before, after Content) (a, b []byte) {
+	if c.MayCompare(before, after) {
+		return l.Pair(before, after)
+	}
+	a, _ = l.Pair(before, before)
+	b, _ = l.Pair(after, after)
+	return a, b
+}
+
+// SecretsDiffer reports whether Sides would mark a secret as changed.
+func (o Configs) SecretsDiffer(c Caller, before, after Content) bool {
+	_, b := o.Sides(c, Lens{}, before, after)
+	return bytes.Contains(b, []byte("((hidden-changed))"))
+}

@@ -1,0 +1,158 @@
+package ops
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
+)
+
+// The operations in this file take the state of an editor as a Change, whose IfRevision is the version that the user
+// started from.
+
+// HasPlaceholders reports whether a text has placeholders for secrets.
+func HasPlaceholders(text []byte) bool { return mask.Has(text) }
+
+// IsPlaceholder reports whether a text only stands for a content that is secret as a whole.
+func IsPlaceholder(text []byte) bool { return string(bytes.TrimSpace(text)) == mask.Placeholder }
+
+// UnixLines converts line endings to LF, as browsers do in forms. crlf reports whether every line ended with CRLF.
+func UnixLines(content []byte) (lf []byte, crlf bool) {
+	if bytes.IndexByte(content, '\r') < 0 {
+		return content, false
+	}
+	lf = bytes.ReplaceAll(content, []byte("\r\n"), []byte("\n"))
+	crlf = len(content)-len(lf) == bytes.Count(lf, []byte("\n"))
+	return bytes.ReplaceAll(lf, []byte("\r"), []byte("\n")), crlf && bytes.IndexByte(lf, '\r') < 0
+}
+
+// AsContent returns a text that a user typed for k, so that it can be shown with its secrets hidden.
+func (o Configs) AsContent(k config.Key, typ string, text []byte) Content {
+	secrets := &o.d.Configs.Secrets
+	return Content{&stored{secrets: secrets, key: k, typ: typ, text: text, whole: secrets.IsSecret(k)}}
+}
+
+// AllowEdit returns a Denied fault unless the caller may view and change a configuration.
+func (o Configs) AllowEdit(c Caller, k config.Key) error {
+	if err := c.allow(auth.View, auth.OfConfig(k)); err != nil {
+		return err
+	}
+	return c.allow(auth.Write, auth.OfConfig(k))
+}
+
+// Filled returns the content of a change with its placeholders replaced, or the fault that publishing it would cause.
+func (o Configs) Filled(ctx context.Context, c Caller, ch Change) (Content, error) {
+	if err := c.denial(auth.View, auth.OfConfig(ch.Key)); err != nil {
+		return Content{}, err
+	}
+	if _, err := o.fillSecrets(ctx, c, &ch); err != nil {
+		return Content{}, err
+	}
+	return o.AsContent(ch.Key, ch.Type, ch.Content), nil
+}
+
+// Concealed returns an editor's text with placeholders for the secrets that are as in the version that the user started
+// from, or as in the current one. For callers who may not read secrets it changes nothing, which would confirm a guess.
+func (o Configs) Concealed(ctx context.Context, c Caller, ch Change) []byte {
+	if !c.reads(ch.Key) {
+		return ch.Content
+	}
+	versions := []Content{o.current(ch.Key, ch.gray())}
+	if now := versions[0].v; ch.IfRevision != 0 && (now == nil || now.revision != ch.IfRevision) {
+		// If the history can't be read, the old secrets stay like typed ones, and the merge reports them as conflicts.
+		if base, err := o.Version(ctx, c, ch.Key, ch.gray(), ch.IfRevision); err == nil && base != nil && base.After != nil {
+			versions = slices.Insert(versions, 0, base.After.Content)
+		}
+	}
+	for _, of := range versions {
+		if of.v != nil {
+			ch.Content = hideAsIn(of, ch.Type, ch.Content)
+		}
+	}
+	return ch.Content
+}
+
+// hideAsIn replaces the secrets of a version with its placeholders in a text with LF line endings.
+func hideAsIn(of Content, typ string, text []byte) []byte {
+	was, _ := UnixLines(of.v.text)
+	return of.v.secrets.HideUnchanged(of.v.key, of.v.gray != "", typ, text, was)
+}
+
+// Formatted returns an editor's text as format.Pretty does. It also fails if the new layout would change a hidden
+// value, such as an indented block.
+func (o Configs) Formatted(ctx context.Context, c Caller, ch Change) ([]byte, error) {
+	t := format.Type(ch.Type)
+	laid, err := format.Pretty(t, ch.Content)
+	if err != nil || !mask.Has(laid) {
+		return laid, err
+	}
+	values := func(text []byte) []format.Pair {
+		ch.Content = text
+		filled, _ := o.Filled(ctx, c, ch) // empty after an error
+		pairs, _ := format.Flatten(t, filled.clear())
+		return pairs
+	}
+	if !slices.EqualFunc(values(ch.Content), values(laid), func(a, b format.Pair) bool { return a.Key == b.Key && a.Value == b.Value }) {
+		return nil, hiddenFault(ch.Key, "formatting would change a hidden value")
+	}
+	return laid, nil
+}
+
+// Preview returns the two sides of the diff from a stored content to the text of a change, with all secrets hidden. For
+// callers who may not read secrets, each typed one is marked as changed, whether it is or not.
+func (o Configs) Preview(c Caller, from Content, ch Change) (before, after []byte, err error) {
+	if ch.Load != nil {
+		if ch.Content, err = ch.Load(); err != nil {
+			return nil, nil, err
+		}
+	}
+	if v := from.v; v != nil && (!c.reads(v.key) || mask.Has(ch.Content)) {
+		masked := *v
+		masked.text, masked.md5 = from.Masked(), ""
+		from = Content{&masked}
+	}
+	before, after = Lens{}.Pair(from, o.AsContent(ch.Key, ch.Type, ch.Content))
+	return before, after, nil
+}
+
+// Substitute returns the change that replaces a text in a configuration, and the number of matches. Neither hidden
+// values nor their placeholders are searched. An error means that the change would give a hidden value to another key.
+func (o Configs) Substitute(in *Config, find, with string) (_ Change, matches int, _ error) {
+	masked := in.Content.Masked()
+	ch, blank, at := Change{PublishRequest: config.PublishRequest{Key: in.Key, Attributes: in.Attributes, IfRevision: in.Revision}}, mask.Blank(masked), 0
+	for next := 0; find != ""; {
+		i := bytes.Index(blank[next:], []byte(find))
+		if i < 0 {
+			break
+		}
+		if i += next; !bytes.HasPrefix(masked[i:], []byte(find)) { // find has the characters that blank a placeholder
+			next = i + 1
+			continue
+		}
+		ch.Content = append(append(ch.Content, masked[at:i]...), with...)
+		at, next, matches = i+len(find), i+len(find), matches+1
+		if len(ch.Content) > o.MaxContent() {
+			ch.Content = masked
+			return ch, matches, fault.New(fault.Limited, "the content would be larger than %d bytes", o.MaxContent())
+		}
+	}
+	ch.Content = append(ch.Content, masked[at:]...)
+	if matches == 0 || !in.Content.HasSecrets() {
+		return ch, matches, nil
+	}
+	_, before := Lens{}.Secrets(in.Content)
+	_, after := Lens{}.Secrets(o.AsContent(in.Key, in.Type, ch.Content))
+	for _, s := range before {
+		i := slices.IndexFunc(after, func(t config.Secret) bool { return t.Name == s.Name })
+		if i < 0 {
+			return ch, matches, hiddenFault(in.Key, "the replacement would move the hidden value of "+s.Name)
+		}
+		after = after[i+1:]
+	}
+	return ch, matches, nil
+}

@@ -1,0 +1,118 @@
+package console_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+func TestChangesKeepSecrets(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t, servertest.With(withAuth))
+	for _, id := range []string{"dev", "test"} {
+		s.post("/console/namespaces", fields("id", id, "name", id)).is(303)
+	}
+	s.post("/console/users", fields("name", "vera", "password", password, "access-dev", "vw", "access-test", "rw")).is(303)
+	vera := s.newBrowser(t)
+	vera.tryLogin("vera", password).is(303)
+	vera.csrf = first(csrfField, vera.get("/console/account").body)
+	key := func(dataID string) config.Key { return config.Key{Namespace: "dev", Group: "g", DataID: dataID} }
+	edit := func(dataID string, base uint64, content string, more ...string) url.Values {
+		return fields(append(more, "ns", "dev", "group", "g", "dataId", dataID, "type", "yaml", "base", revision(base), "content", content)...)
+	}
+	startCanary := func(dataID, content string) {
+		s.publishAs("", config.PublishRequest{Key: key(dataID), Content: []byte(content), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}})
+	}
+
+	t.Run("replace", func(t *testing.T) {
+		const path = "/console/configs/replace"
+		s.describe("dev", "g", "r.properties", "lang=en\na.password=Tulip-1\nb.password=Tulip-2\n", "properties", "")
+		form := fields("ns", "dev", "row", rowOf("dev", "g", "r.properties"), "step", "review", "with", "b.")
+		for _, find := range []string{"hidden", "=((", "))\nb", "\x7f", "Tulip"} {
+			form.Set("find", find)
+			s.post(path, form).is(200, "None of the selected configurations contains", "Hidden values are not searched")
+		}
+		form.Set("find", "a.")
+		if s.preview(path, form).is(200, "would move the hidden value"); len(form["take"]) > 0 {
+			t.Error("the page offers to give a secret to another key")
+		}
+		form.Set("find", "en")
+		form.Set("with", "zh")
+		vera.preview(path, form).is(200, "Matches: 1")
+		form.Set("step", "publish")
+		vera.post(path, form).is(303)
+		if got := s.content(key("r.properties")); got != "lang=zh\na.password=Tulip-1\nb.password=Tulip-2\n" {
+			t.Errorf("published %q", got)
+		}
+	})
+	t.Run("a right guess looks like a wrong one", func(t *testing.T) {
+		base, name := s.publish("dev", "g", "g.yml", "password: Tulip-1\n", ""), keyOf(key("g.yml")).Encode()
+		for _, guess := range []string{"password: Tulip-1\n", "password: Tulip-2\n"} {
+			s.publish("test", "g", "g.yml", guess, "")
+			vera.post("/console/config/review", edit("g.yml", base, guess)).is(200, "-changed")
+			vera.get("/console/configs/drafts?ns=dev").is(200, "-changed").hides("Tulip")
+			vera.get("/console/compare?ns=dev&from=test&q=g.yml").is(200, "Hidden values are not compared")
+			vera.get("/console/compare/lines?from=test&"+name).is(200, "Hidden values are not compared").hides("differ.")
+			vera.post(page.PathClone, fields("ns", "test", "row", rowOf("test", "g", "g.yml"), "target", "dev")).is(200, "Will be overwritten")
+			sent := vera.upload("dev", zipOf(t, [2]string{"g/g.yml", guess})).is(303)
+			vera.follow(sent).is(200, "Conflicts 1")
+			vera.get(sent.Header.Get("Location")+"&row=0").is(200, "-changed")
+			startCanary("g.yml", guess)
+			vera.get(page.ConfigURL(key("g.yml"), page.TabCanary)).is(200, "Hidden values are not compared").hides("-changed")
+		}
+		s.get("/console/compare/lines?from=test&"+name).is(200, "Only hidden values differ")
+	})
+	t.Run("a canary from the editor has the secrets of the configuration", func(t *testing.T) {
+		base := s.publish("dev", "g", "c.yml", "password: Tulip-1\nport: 1\n", "")
+		startCanary("c.yml", "password: Tulip-2\n")
+		latest := s.Configs().Item(key("c.yml")).Grays[0].Revision
+		vera.post("/console/config/publish", edit("c.yml", base, "password: ((hidden))\nport: 2\n", "for", "some", "by", "ip", "others", "10.0.0.2", "canary", revision(latest))).is(303)
+		if got := string(s.Configs().Item(key("c.yml")).Gray(canary.GrayBeta).Content); got != "password: Tulip-1\nport: 2\n" {
+			t.Errorf("the canary is %q", got)
+		}
+	})
+	t.Run("a merge keeps a rotated secret and the tag secret", func(t *testing.T) {
+		base := s.publish("dev", "g", "m.yml", "password: Tulip-1\na: 1\nport: 1\n", "")
+		s.publish("dev", "g", "m.yml", "password: Tulip-2\na: 1\nport: 1\n", "")
+		revealed := edit("m.yml", base, "password: Tulip-1\na: 1\nport: 2\n", "tags", "mine")
+		if a := s.post("/console/config/review", revealed).is(409, "Hidden values differ", "port: 2"); strings.Contains(a.body, "Tulip") {
+			t.Error("the conflict page has a secret")
+		}
+		s.describe("dev", "g", "m.yml", "password: Tulip-2\na: 1\nport: 1\n", "yaml", "", config.TagSecret)
+		if a := s.post("/console/config/review", revealed).is(409); !strings.Contains(a.body, "mine,secret") {
+			t.Error("the merge dropped the tag secret")
+		}
+	})
+	t.Run("a draft with revealed secrets needs another reveal", func(t *testing.T) {
+		s.describe("dev", "g", "d.yml", "word: Tulip-1\n", "yaml", "", config.TagSecret)
+		name := keyOf(key("d.yml")).Encode()
+		s.post("/console/draft", edit("d.yml", s.entry("dev", "g", "d.yml").Revision, "word: Tulip-1\nport: 1\n", "tags", "secret")).is(200)
+		for _, path := range []string{page.PathEdit + "?" + name, "/console/configs/drafts?ns=dev"} {
+			if strings.Contains(s.get(path).is(200).body, "Tulip") {
+				t.Errorf("%s has a secret", path)
+			}
+		}
+		s.post(page.PathEdit+"/reveal?"+name, nil).is(200, "word: Tulip-1 port: 1")
+	})
+	t.Run("removing the tag secret shows a warning", func(t *testing.T) {
+		s.describe("dev", "g", "t.yml", "a: 1\n", "yaml", "", config.TagSecret)
+		form := fields("ns", "dev", "row", rowOf("dev", "g", "t.yml"), "step", "tag", "remove", "secret")
+		vera.post("/console/configs/tag", form).is(400, "can only be removed")
+		if a := s.follow(s.post("/console/configs/tag", form)); !strings.Contains(a.body, "Warning: t.yml no longer has the tag secret") {
+			t.Error("the next page has no warning")
+		}
+	})
+	t.Run("a deletion keeps to its preview", func(t *testing.T) {
+		s.publish("dev", "g", "x", "1", "")
+		form := url.Values{"ns": {"dev"}, "row": {rowOf("dev", "g", "x"), rowOf("dev", "g", "y")}}
+		_, seen, _ := strings.Cut(s.post("/console/configs/delete", form).is(200).body, "/delete?seen=")
+		s.publish("dev", "g", "y", "1", "")
+		form.Set("typed", "2")
+		s.post("/console/configs/delete?seen="+seen[:strings.IndexByte(seen, '"')], form).is(409, "Some configurations have changed")
+	})
+}
