@@ -19,6 +19,7 @@ type Texts struct {
 	Deleted                                                  string
 	Problems, NoProblems, Place, NotChecked, TooLargeToCheck string // Place: line, column
 	Error, Warning                                           string
+	ChangeWarning                                            string // warning about a change that was made
 	InvalidContent                                           string // type
 	BreaksRule                                               string
 	NameMissing, NameLong, NameChars                         string // NameLong: maximum length
@@ -56,7 +57,7 @@ var english = Texts{
 	Newer:    "%s published a newer version %s. Both versions are merged when you review.",
 	Deleted:  "This configuration has been deleted. Publishing recreates it.",
 	Problems: "Problems", NoProblems: "No problems found.", Place: "Line %s, column %s", NotChecked: "Validation failed: the server did not respond.", TooLargeToCheck: "Large content is validated on review.",
-	Error: "error", Warning: "warning",
+	Error: "error", Warning: "warning", ChangeWarning: "Warning: %s.",
 	InvalidContent: "This is not valid %s. Fix the errors below, or change the type to Text.",
 	BreaksRule:     "This content breaks a validation rule. Fix the errors below.",
 	NameMissing:    "Enter a name.", NameLong: "Must not exceed %s characters.", NameChars: "Only letters, digits and . : _ - are allowed.",
@@ -96,7 +97,7 @@ var chinese = Texts{
 	Newer:    "已有新版本发布（%s，%s）。预览时会合并两个版本。",
 	Deleted:  "该配置已被删除，发布后会重新创建。",
 	Problems: "问题", NoProblems: "没有发现问题。", Place: "第 %s 行，第 %s 列", NotChecked: "校验失败：服务器没有响应。", TooLargeToCheck: "内容较大，将在预览时校验。",
-	Error: "错误", Warning: "警告",
+	Error: "错误", Warning: "警告", ChangeWarning: "警告：%s。",
 	InvalidContent: "这不是有效的 %s。请修正下面的错误，或将格式改为“文本”。",
 	BreaksRule:     "内容不符合校验规则，请修正下面的错误。",
 	NameMissing:    "请输入名称。", NameLong: "最多 %s 个字符。", NameChars: "只能使用字母、数字和 . : _ -。",

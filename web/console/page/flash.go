@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/views/edit"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
@@ -51,7 +52,7 @@ func (r *Request) SetFlash(f Flash) {
 			f.Text += " …"
 			break
 		}
-		f.Text = strings.TrimSpace(f.Text + " " + edit.TextsIn(r.Words).Warning + ": " + string(warning) + ".")
+		f.Text = strings.TrimSpace(f.Text + " " + i18n.Fill(edit.TextsIn(r.Words).ChangeWarning, string(warning)))
 	}
 	if !f.Fits() {
 		f.To, f.Undo = "", nil
