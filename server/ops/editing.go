@@ -79,8 +79,15 @@ func (o Configs) Concealed(ctx context.Context, c Caller, ch Change) []byte {
 
 // hideAsIn replaces the secrets of a version with its placeholders in a text with LF line endings.
 func hideAsIn(of Content, typ string, text []byte) []byte {
-	was, _ := UnixLines(of.v.text)
-	return of.v.secrets.HideUnchanged(of.v.key, of.v.gray != "", typ, text, was)
+	if of.IsSecret() {
+		if was, _ := UnixLines(of.v.text); bytes.Equal(text, was) {
+			return []byte(mask.Placeholder)
+		}
+		return text
+	}
+	v := of.version()
+	v.Text, _ = UnixLines(v.Text)
+	return of.v.secrets.Rules().HideUnchanged(config.MaskVersion(of.v.key, "", 0, typ, text), v)
 }
 
 // Formatted returns an editor's text as format.Pretty does. It also fails if the new layout would change a hidden
