@@ -56,7 +56,6 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 	if err != nil {
 		return err
 	}
-	v.Secrets.Revealed = true // the proposals come with their secrets hidden
 	keys := make([]config.Key, len(r.Items))
 	for i := range keys {
 		keys[i] = r.Key(&r.Items[i])
