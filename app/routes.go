@@ -35,7 +35,7 @@ func (s *Server) buildServers() (err error) {
 	archives := s.backups()
 	s.ops = ops.New(ops.Deps{
 		Auth: set.Auth, Users: s.users,
-		Configs: s.configs, Search: s.search, Delivery: s.ledger, Drafts: s.drafts,
+		Configs: s.configs, Search: s.search, Delivery: s.ledger, Drafts: s.drafts, ConfigNames: s.configIndex,
 		Limits: importexport.Limits{MaxZIP: set.ImportMaxZip, MaxUnpacked: set.ImportMaxUnpacked},
 		Rules:  s.rules, Namespaces: s.namespaces,
 		Requests: s.requests,

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/edge/rpc"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
@@ -64,7 +65,7 @@ func startBareServer(t *testing.T, ready *atomic.Bool) (addr string) {
 	configs, state := config.New(clock.System{}, config.Options{})
 	ledger := delivery.New(delivery.Config{Clock: clock.System{}, Item: state.Get, Revision: state.Revision})
 	s := rpc.New(rpc.Config{
-		Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Ops: ops.New(ops.Deps{Configs: configs, Delivery: ledger}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		Ready: func() error {
 			if !ready.Load() {
 				return errors.New("the server is starting")

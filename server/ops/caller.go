@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -32,6 +33,8 @@ const (
 // Origin describes the request of a caller.
 type Origin struct {
 	IP string
+	// Peer is the address of the connection if IP is only what the client claims. Refusals are logged with it.
+	Peer string
 	// Via is the interface, such as journal.ByV1.
 	Via string
 	// Session is the ID of the console session that the user came with, "" for none.
@@ -70,7 +73,7 @@ func (o *Ops) System() Caller { return Caller{d: o.d, mode: system} }
 
 // Lasting returns a copy of c that can be kept after its request has ended, as for a subscription.
 func (c Caller) Lasting() Caller {
-	c.from = Origin{IP: c.from.IP, Via: c.from.Via, Session: c.from.Session, Operator: strings.Clone(c.from.Operator)}
+	c.from = Origin{IP: c.from.IP, Peer: c.from.Peer, Via: c.from.Via, Session: c.from.Session, Operator: strings.Clone(c.from.Operator)}
 	return c
 }
 
@@ -193,7 +196,8 @@ func (c Caller) refused(r auth.Resource, err error) error {
 	if err == nil || c.user == nil || fault.CodeOf(err) != auth.CodeMayNot {
 		return err
 	}
-	ctx, attempt := journal.WithSource(context.Background(), c.from.Via), auth.Attempt{Name: c.user.Name, IP: c.from.IP, Resource: r}
+	r.Namespace, r.Group, r.Name = strings.Clone(r.Namespace), strings.Clone(r.Group), strings.Clone(r.Name) // the log outlives the request
+	ctx, attempt := journal.WithSource(context.Background(), c.from.Via), auth.Attempt{Name: c.user.Name, IP: cmp.Or(c.from.Peer, c.from.IP), Resource: r}
 	if c.from.Request != nil {
 		attempt.Request = c.from.Request.Describe()
 	}

@@ -100,19 +100,18 @@ func (c Caller) md5Of(of Content) string {
 	if v == nil {
 		return ""
 	}
-	if c.reads(v.key) || !c.May(auth.View, auth.OfConfig(v.key)) && !of.HasSecrets() {
+	if c.reads(v.key) || v.text != nil && !c.May(auth.View, auth.OfConfig(v.key)) && !of.HasSecrets() {
 		return v.md5
 	}
 	return checksum(v.key, v.gray, v.revision)
 }
 
-// Text returns a content for an API: with its secrets if the caller may read them, otherwise masked. It must not be
-// modified.
+// Text returns a content for an API: with its secrets if the caller may read them, but masked for a console login, as on
+// the pages. It must not be modified.
 func (o Configs) Text(c Caller, of Content) []byte {
-	if of.v == nil || !c.reads(of.v.key) {
+	if of.v == nil || c.from.Session != "" || !c.reads(of.v.key) {
 		return of.Masked()
 	}
-	c.auditRead(of)
 	return of.v.text
 }
 

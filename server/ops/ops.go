@@ -7,6 +7,7 @@ import (
 	"log/slog"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -35,6 +36,8 @@ type Deps struct {
 	Search   *search.Index
 	Delivery *delivery.Ledger
 	Drafts   *draft.Service
+	// ConfigNames is the index for fuzzy watches.
+	ConfigNames *fuzzy.Index[config.Key]
 	// Limits restrict the archives of imports.
 	Limits importexport.Limits
 

@@ -208,7 +208,11 @@ func (p *planner) effect(ch *Change, now Content, known []byte) (_ State, unsure
 	}
 	a := ch.Attributes
 	a.Type = config.KnownType(a.Type)
-	if e := p.formal(ch.Key); ch.Gray != nil || e == nil || e.Differ(&a)&^ch.Keep != 0 {
+	e := p.formal(ch.Key)
+	if e != nil && !e.Opaque() && a.EncryptedDataKey == "" { // the server keeps its own data key
+		a.EncryptedDataKey = e.EncryptedDataKey
+	}
+	if ch.Gray != nil || e == nil || e.Differ(&a)&^ch.Keep != 0 {
 		return Changed, false
 	}
 	same, unsure := p.compare(p.c, now, ch, known)

@@ -91,6 +91,9 @@ func (o Configs) Undelete(ctx context.Context, c Caller, k config.Key, revision 
 // Revert returns the changes that undo a change set; see config.Service.RevertItems. It needs the permission to change
 // all its configurations.
 func (o Configs) Revert(ctx context.Context, c Caller, set, comment string) ([]Change, error) {
+	if err := o.RequireSome(c, auth.Write, ""); err != nil {
+		return nil, err
+	}
 	list, err := o.d.Configs.Versions.OfSet(ctx, set)
 	if err != nil {
 		return nil, err

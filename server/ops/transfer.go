@@ -35,7 +35,7 @@ func (o Configs) Limits() importexport.Limits {
 
 // checkTarget returns a fault unless a namespace exists and the caller may change something in it.
 func (o Configs) checkTarget(c Caller, namespace string) error {
-	if err := c.allowSome(auth.Write, auth.Resource{Namespace: namespace, Kind: auth.Configs}); err != nil {
+	if err := o.RequireSome(c, auth.Write, namespace); err != nil {
 		return err
 	}
 	if namespace == resource.DefaultNamespace || o.d.Namespaces.Exists(namespace) {
@@ -48,13 +48,17 @@ func (o Configs) checkTarget(c Caller, namespace string) error {
 // md5 is the digest of the content, which the caller adds.
 func (o Configs) Described(namespace string, d *importexport.Description, md5 string) Change {
 	k := config.Key{Namespace: namespace, Group: d.Group, DataID: d.DataID}
-	return Change{PublishRequest: d.Request(namespace, md5, o.formal(k))}
+	e := o.formal(k)
+	if e != nil && !e.Opaque() { // the server keeps its own data key; taking it only for an equal content would confirm a guess
+		md5 = ""
+	}
+	return Change{PublishRequest: d.Request(namespace, md5, e)}
 }
 
 // Unpack checks an archive and returns it, with one change for each of its items.
 func (o Configs) Unpack(c Caller, u Upload) (*importexport.Archive, []Change, error) {
 	if u.File == nil {
-		return nil, nil, fault.New(fault.Invalid, "no file uploaded").WithCode(importexport.CodeEmpty)
+		return nil, nil, cmp.Or[error](o.RequireSome(c, auth.Write, u.Namespace), fault.New(fault.Invalid, "no file uploaded").WithCode(importexport.CodeEmpty))
 	}
 	if err := o.checkTarget(c, u.Namespace); err != nil {
 		return nil, nil, err
@@ -148,7 +152,7 @@ func Copy(from *Config, to config.Key) Change {
 // valid and distinct.
 func (o Configs) Clone(ctx context.Context, c Caller, namespace string, picks []importexport.Pick, policy config.IfPresent) (none importexport.Report, _ error) {
 	if len(picks) == 0 {
-		return none, fault.New(fault.Invalid, "no configurations selected").WithCode(importexport.CodeNothingSelected)
+		return none, cmp.Or[error](o.RequireSome(c, auth.Write, namespace), fault.New(fault.Invalid, "no configurations selected").WithCode(importexport.CodeNothingSelected))
 	}
 	if err := o.checkTarget(c, namespace); err != nil {
 		return none, err
@@ -185,8 +189,8 @@ func (o Configs) Clone(ctx context.Context, c Caller, namespace string, picks []
 
 // RemoveIDs deletes the configurations with these row IDs. Unknown IDs are ignored. If one can't be deleted, none is.
 func (o Configs) RemoveIDs(ctx context.Context, c Caller, ids []int64) error {
-	if len(ids) == 0 {
-		return nil
+	if err := o.RequireSome(c, auth.Write, ""); err != nil || len(ids) == 0 {
+		return err
 	}
 	entries, err := o.selected(ctx, importexport.Selection{IDs: ids})
 	if err != nil {
@@ -227,6 +231,12 @@ func (o Configs) selected(ctx context.Context, sel importexport.Selection) (entr
 // Select returns the selected configurations on which the caller may do an action, auth.View or auth.Read. It returns a
 // Denied fault if there are only others.
 func (o Configs) Select(ctx context.Context, c Caller, action string, sel importexport.Selection) (list []*Config, _ error) {
+	if len(sel.IDs) > 0 {
+		sel.Namespace = ""
+	}
+	if err := o.RequireSome(c, action, sel.Namespace); err != nil {
+		return nil, err
+	}
 	entries, err := o.selected(ctx, sel)
 	if err != nil || len(entries) == 0 {
 		return nil, err

@@ -29,6 +29,8 @@ type requirement struct {
 	audience audience
 	action   string
 	resource auth.Resource
+	// unique rejects repeated names, as the audiences with a resource do.
+	unique bool
 }
 
 // rule returns the requirement for a request.
@@ -48,7 +50,7 @@ func requirementOf(c *fiber.Ctx, p *nacos.Params) (requirement, error) {
 	case r != nil:
 		n := r(c, p)
 		// The handlers of /nacre/ reject repeated parameters themselves.
-		if n.audience != permitted && n.audience != partlyPermitted || strings.HasPrefix(path, "/nacre/") {
+		if n.audience != permitted && n.audience != partlyPermitted && !n.unique || strings.HasPrefix(path, "/nacre/") {
 			return n, nil
 		}
 		return n, p.RequireUnique("namespaceId", "tenant", "namespace", "targetNamespaceId", "groupName", "group", "dataId", "serviceName", "key")
@@ -63,6 +65,11 @@ func reads(c *fiber.Ctx) bool { return c.Method() == fiber.MethodGet || c.Method
 // requireAudience returns a rule that requires the audience w for all methods.
 func requireAudience(w audience) rule {
 	return func(*fiber.Ctx, *nacos.Params) requirement { return requirement{audience: w} }
+}
+
+// configs is the rule for the routes of configurations, whose operations check the permissions.
+func configs(*fiber.Ctx, *nacos.Params) requirement {
+	return requirement{audience: signedIn, unique: true}
 }
 
 // reader returns a rule that requires the audience w for reads, and an administrator for other methods.
@@ -112,9 +119,9 @@ func readOnly(r rule) rule {
 // changes something.
 func on(c *fiber.Ctx, r auth.Resource) requirement {
 	if reads(c) {
-		return requirement{permitted, auth.Read, r}
+		return requirement{audience: permitted, action: auth.Read, resource: r}
 	}
-	return requirement{permitted, auth.Write, r}
+	return requirement{audience: permitted, action: auth.Write, resource: r}
 }
 
 // paramNames contains an API version's parameter names for a configuration key, and its namespace parser.
@@ -125,7 +132,6 @@ type paramNames struct {
 
 var (
 	namesV1 = paramNames{"tenant", "group", nacos.LegacyNamespace}
-	namesV2 = paramNames{"namespaceId", "group", nacos.LegacyNamespace}
 	namesV3 = paramNames{"namespaceId", "groupName", nacos.Namespace}
 )
 
@@ -134,32 +140,6 @@ func (n paramNames) config(c *fiber.Ctx, p *nacos.Params) requirement {
 	r := n.of(p)
 	r.Group, r.Name = strings.TrimSpace(p.Text(n.group)), strings.TrimSpace(p.Text("dataId"))
 	return on(c, r)
-}
-
-// configs is the rule for the configurations of a namespace. The handler checks each of them.
-func (n paramNames) configs(c *fiber.Ctx, p *nacos.Params) requirement {
-	r := n.of(p)
-	if strings.Contains(r.Namespace, "*") { // a pattern, which may match any namespace
-		r.Namespace = ""
-	}
-	return requirePartly(c, r)
-}
-
-// configsByID is the rule for configurations selected by row ID, which may be in any namespace. For a request
-// without IDs, it falls back to the `configs` rule.
-func (n paramNames) configsByID(c *fiber.Ctx, p *nacos.Params) requirement {
-	if nacos.Blank(p.Text("ids")) {
-		return n.configs(c, p)
-	}
-	return requirePartly(c, auth.All(auth.Configs))
-}
-
-// quota is the rule for the quota of a namespace or, without one, of a group in all namespaces.
-func (n paramNames) quota(c *fiber.Ctx, p *nacos.Params) requirement {
-	if !nacos.Blank(p.Text(n.namespace)) {
-		return on(c, n.of(p))
-	}
-	return on(c, auth.Resource{Group: strings.TrimSpace(p.Text(n.group)), Kind: auth.Configs})
 }
 
 func (n paramNames) of(p *nacos.Params) auth.Resource {
@@ -191,34 +171,6 @@ func nacreListRule(kind auth.Kind, byDefault string) rule {
 }
 
 const everywhere = "*"
-
-// changesNacre is the rule for /nacre/v1/changes. A write applies to one namespace. A read selects a change set by
-// ID, and that set may be in any namespace.
-func changesNacre(c *fiber.Ctx, p *nacos.Params) requirement {
-	if reads(c) {
-		return anyOf(auth.Configs)(c, p)
-	}
-	return nacreListRule(auth.Configs, "")(c, p)
-}
-
-// configsV1 is the rule for /nacos/v1/cs/configs, where parameters select one of many functions. It must
-// check the same methods, parameters and values in the same order as the routes in web/api/v1. Otherwise, a
-// parameter could select a weaker permission without selecting the corresponding handler.
-func configsV1(c *fiber.Ctx, p *nacos.Params) requirement {
-	switch {
-	case reads(c) && (p.Is("search", "accurate") || p.Is("search", "blur")):
-		return namesV1.configs(c, p)
-	case reads(c) && (p.Is("show", "all") || p.Is("beta", "true")):
-		return namesV1.config(c, p)
-	case reads(c) && (p.Is("export", "true") || p.Is("exportV2", "true")), c.Method() == fiber.MethodDelete && p.Is("delType", "ids"):
-		return namesV1.configsByID(c, p)
-	case c.Method() == fiber.MethodPost && p.Is("import", "true"):
-		return requirePartly(c, auth.Resource{Namespace: nacos.LegacyNamespace(p.Text("namespace")), Kind: auth.Configs})
-	case c.Method() == fiber.MethodPost && p.Is("clone", "true"):
-		return namesV1.configs(c, p)
-	}
-	return namesV1.config(c, p)
-}
 
 // service is the rule for the service that a request names.
 func service(c *fiber.Ctx, p *nacos.Params) requirement {
@@ -286,33 +238,33 @@ var rules = withCommon(map[string]rule{
 	"/nacre/v1/requests": anyUser, "/nacre/v1/approvals": reader(signedIn),
 	"/nacre/v1/schemas": requireAudience(signedIn), // the handlers check the permissions for the configurations of a rule
 
-	"/nacre/v1/config": nacreRule(auth.Configs, "dataId"), "/nacre/v1/history": nacreRule(auth.Configs, "dataId"), "/nacre/v1/versions": nacreRule(auth.Configs, "dataId"),
-	"/nacre/v1/version": nacreRule(auth.Configs, "dataId"), "/nacre/v1/restore": nacreRule(auth.Configs, "dataId"), "/nacre/v1/promote": nacreRule(auth.Configs, "dataId"),
+	"/nacre/v1/config": configs, "/nacre/v1/history": configs, "/nacre/v1/versions": configs,
+	"/nacre/v1/version": configs, "/nacre/v1/restore": configs, "/nacre/v1/promote": configs,
 	"/nacre/v1/delivery": requireAudience(signedIn),
-	"/nacre/v1/configs":  nacreListRule(auth.Configs, ""), "/nacre/v1/deleted": nacreListRule(auth.Configs, ""), "/nacre/v1/export": nacreExport,
-	"/nacre/v1/imports": nacreListRule(auth.Configs, ""), "/nacre/v1/imports/plan": nacreListRule(auth.Configs, ""), "/nacre/v1/changes": changesNacre, "/nacre/v1/changes/revert": anyOf(auth.Configs),
-	"/nacre/v1/search": nacreListRule(auth.Configs, everywhere), "/nacre/v1/delivery/clients": requireAudience(signedIn),
+	"/nacre/v1/configs":  configs, "/nacre/v1/deleted": configs, "/nacre/v1/export": configs,
+	"/nacre/v1/imports": configs, "/nacre/v1/imports/plan": configs, "/nacre/v1/changes": configs, "/nacre/v1/changes/revert": configs,
+	"/nacre/v1/search": configs, "/nacre/v1/delivery/clients": requireAudience(signedIn),
 	"/nacre/v1/feed": reader(signedIn), "/nacre/v1/validate": requireAudience(signedIn),
 	"/nacre/v1/naming/service": nacreRule(auth.Services, "service"), "/nacre/v1/naming/instances": nacreRule(auth.Services, "service"),
 	"/nacre/v1/naming/instances/events": nacreRule(auth.Services, "service"), "/nacre/v1/naming/overrides": nacreRule(auth.Services, "service"),
 	"/nacre/v1/naming/override": nacreRule(auth.Services, "service"), "/nacre/v1/naming/drain": nacreRule(auth.Services, "service"),
 	"/nacre/v1/naming/services": nacreListRule(auth.Services, ""), "/nacre/v1/naming/clients": anyOf(auth.Services), "/nacre/v1/sd/prometheus": readOnly(anyOf(auth.Services)),
 
-	"/nacos/v1/cs/configs": configsV1, "/nacos/v1/cs/configs/listener": listener, "/nacos/v1/cs/configs/catalog": namesV1.config,
-	"/nacos/v1/cs/listener": anyOf(auth.Configs), "/nacos/v1/cs/capacity": readOnly(namesV1.quota),
+	"/nacos/v1/cs/configs": configs, "/nacos/v1/cs/configs/listener": listener, "/nacos/v1/cs/configs/catalog": configs,
+	"/nacos/v1/cs/listener": anyOf(auth.Configs), "/nacos/v1/cs/capacity": readOnly(configs),
 	"/nacos/v1/cs/metrics/cluster": namesV1.config, "/nacos/v1/cs/metrics/current": namesV1.config,
-	"/nacos/v1/cs/history": namesV1.config, "/nacos/v1/cs/history/previous": namesV1.config, "/nacos/v1/cs/history/configs": namesV1.configs,
+	"/nacos/v1/cs/history": configs, "/nacos/v1/cs/history/previous": configs, "/nacos/v1/cs/history/configs": configs,
 
-	"/nacos/v2/cs/config": namesV2.config, "/nacos/v2/cs/config/searchDetail": paramNames{"tenant", "group", nacos.LegacyNamespace}.configs,
-	"/nacos/v2/cs/history": namesV2.config, "/nacos/v2/cs/history/detail": namesV2.config, "/nacos/v2/cs/history/list": namesV2.config,
-	"/nacos/v2/cs/history/previous": namesV2.config, "/nacos/v2/cs/history/configs": namesV2.configs,
+	"/nacos/v2/cs/config": configs, "/nacos/v2/cs/config/searchDetail": configs,
+	"/nacos/v2/cs/history": configs, "/nacos/v2/cs/history/detail": configs, "/nacos/v2/cs/history/list": configs,
+	"/nacos/v2/cs/history/previous": configs, "/nacos/v2/cs/history/configs": configs,
 
 	"/nacos/v3/client/cs/config":      namesV3.config,
-	"/nacos/v3/admin/cs/config/batch": namesV3.configsByID, "/nacos/v3/console/cs/config/batchDelete": namesV3.configsByID,
-	"/nacos/v3/admin/cs/config/export": namesV3.configsByID, "/nacos/v3/console/cs/config/export2": namesV3.configsByID,
-	"/nacos/v3/admin/cs/config/clone": namesV3.configs, "/nacos/v3/console/cs/config/clone": paramNames{"targetNamespaceId", "groupName", nacos.Namespace}.configs,
+	"/nacos/v3/admin/cs/config/batch": configs, "/nacos/v3/console/cs/config/batchDelete": configs,
+	"/nacos/v3/admin/cs/config/export": configs, "/nacos/v3/console/cs/config/export2": configs,
+	"/nacos/v3/admin/cs/config/clone": configs, "/nacos/v3/console/cs/config/clone": configs,
 	"/nacos/v3/admin/cs/listener": anyOf(auth.Configs), "/nacos/v3/console/cs/config/listener/ip": anyOf(auth.Configs),
-	"/nacos/v3/console/cs/config/searchDetail": namesV3.configs, "/nacos/v3/admin/cs/capacity": readOnly(namesV3.quota),
+	"/nacos/v3/console/cs/config/searchDetail": configs, "/nacos/v3/admin/cs/capacity": readOnly(configs),
 	"/nacos/v3/admin/cs/metrics/cluster": namesV3.config, "/nacos/v3/admin/cs/metrics/ip": namesV3.config,
 
 	"/nacos/v1/ns/instance/statuses": read(statuses), "/nacos/v1/ns/service/names": read(serviceNames),
@@ -348,7 +300,7 @@ var prefixRules = []struct {
 	{"/nacre/v1/requests/", anyUser}, // the handlers check the permissions for the configurations
 	{"/nacre/v1/namespaces/", reader(signedIn)},
 	{"/nacre/v1/notifications/", requireAudience(admin)},
-	{"/nacre/v1/history/", readOnly(anyOf(auth.Configs))},
+	{"/nacre/v1/history/", readOnly(configs)},
 	{"/nacre/v1/delivery/clients/", reader(signedIn)},
 	{"/nacre/v1/naming/clients/", readOnly(anyOf(auth.Services))},
 	{"/nacos/prometheus/", readOnly(anyOf(auth.Services))},
@@ -365,8 +317,8 @@ var prefixRules = []struct {
 // space-separated list of path prefixes.
 var common = map[string]map[string]rule{
 	"/nacos/v3/admin/cs /nacos/v3/console/cs": {
-		"/config": namesV3.config, "/config/beta": namesV3.config, "/config/list": namesV3.configs, "/config/listener": namesV3.config, "/config/import": namesV3.configs,
-		"/history": namesV3.config, "/history/list": namesV3.config, "/history/previous": namesV3.config, "/history/configs": namesV3.configs,
+		"/config": configs, "/config/beta": configs, "/config/list": configs, "/config/listener": namesV3.config, "/config/import": configs,
+		"/history": configs, "/history/list": configs, "/history/previous": configs, "/history/configs": configs,
 	},
 	"/nacos/v1/ns /nacos/v2/ns /nacos/v3/admin/ns": {
 		"/instance": service, "/instance/list": service, "/instance/beat": service, "/instance/metadata/batch": service, "/service": service,
@@ -421,12 +373,4 @@ func serviceNames(c *fiber.Ctx, p *nacos.Params) requirement {
 		return requirePartly(c, auth.All(auth.Services))
 	}
 	return allServices(c, p)
-}
-
-// nacreExport is the rule for configurations that a request selects by row ID, or for those of a namespace.
-func nacreExport(c *fiber.Ctx, p *nacos.Params) requirement {
-	if len(c.Context().QueryArgs().Peek("ids")) > 0 {
-		return requirePartly(c, auth.All(auth.Configs))
-	}
-	return nacreListRule(auth.Configs, "")(c, p)
 }

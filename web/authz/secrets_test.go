@@ -105,7 +105,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	}
 	for _, one := range []struct {
 		user, md5, state string
-	}{{"viewer", config.MD5(s.Configs().Secrets.HideEntry(e).Content), "same"}, {"viewer", e.MD5, "conflict"}, {"deployer", e.MD5, "same"}} {
+	}{{"viewer", config.MD5(s.Configs().Secrets.HideEntry(e).Content), "same"}, {"viewer", e.MD5, "conflict"}, {"deployer", e.MD5, "conflict"}} {
 		plan := fmt.Sprintf(`{"configs":[{"group":"g","dataId":"a","md5":%q,"size":1}]}`, one.md5)
 		if _, answer := send(t, s, loginOf(one.user), http.MethodPost, "/nacre/v1/imports/plan?namespace=dev", plan); !strings.Contains(answer, `"state":"`+one.state+`"`) || one.user == "viewer" && strings.Contains(answer, e.MD5) {
 			t.Errorf("a plan of %s is answered with %s, not %s", one.user, answer, one.state)
@@ -113,9 +113,16 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	}
 	for _, one := range []struct {
 		user, md5, result string
-	}{{"viewer", e.MD5, `"refused":1`}, {"viewer", shown.MD5, `"updated":1`}, {"deployer", e.MD5, `"updated":1`}} {
+	}{{"viewer", e.MD5, `"refused":1`}, {"viewer", "", `"updated":1`}, {"deployer", e.MD5, `"refused":1`}} {
 		if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: k, Content: e.Content, Keep: config.AllFields}); err != nil {
 			t.Fatal(err)
+		}
+		if one.md5 == "" { // the checksum changes with each revision
+			_, body := get("/nacre/v1/config?namespace=dev&group=g&dataId=a")
+			if err := json.Unmarshal([]byte(body), &shown); err != nil {
+				t.Fatal(err)
+			}
+			one.md5 = shown.MD5
 		}
 		item := fmt.Sprintf(`{"configs":[{"group":"g","dataId":"a","content":"db:\n  password: ((hidden))\n","type":"yaml","ifMd5":%q}]}`, one.md5)
 		if _, answer := send(t, s, loginOf(one.user), http.MethodPost, "/nacre/v1/imports?namespace=dev&policy=overwrite", item); !strings.Contains(answer, one.result) {
@@ -175,8 +182,8 @@ func TestViewersGetNoSecrets(t *testing.T) {
 		status               int
 	}{
 		{"PUT", "/nacre/v1/config?" + own, `{"content":"new","tags":[]}`, 400},
-		{"POST", "/nacre/v1/restore?" + own + "&revision=" + wireID(int64(first.Revision)), "", 400},
-		{"POST", "/nacos/v1/cs/configs", nacos + "&content=new&config_tags=a", 400},
+		{"POST", "/nacre/v1/restore?" + own + "&revision=" + wireID(int64(first.Revision)), "", 200}, // keeps the tag
+		{"POST", "/nacos/v1/cs/configs", nacos + "&content=new&config_tags=a", 200},
 		{"POST", "/nacos/v1/cs/configs", nacos + "&content=new", 200},
 		{"DELETE", "/nacos/v1/cs/configs?" + nacos, "", 200},
 		{"PUT", "/nacre/v1/config?" + own, `{"content":"new","tags":[]}`, 400},

@@ -2,14 +2,12 @@ package rpc
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/ops"
@@ -25,11 +23,10 @@ type requiredPermission struct {
 // requiredPermissions maps request types to the required permission. Types that are missing here require an
 // administrator.
 var requiredPermissions = map[string]requiredPermission{
-	"ConfigQueryRequest":        {auth.Read, configResource},
-	"ConfigPublishRequest":      {auth.Write, configResource},
-	"ConfigRemoveRequest":       {auth.Write, configResource},
-	"ConfigBatchListenRequest":  {auth.Read, nil}, // readableConfigs checks each configuration
-	"ConfigFuzzyWatchRequest":   {auth.Read, watchResource(auth.Configs)},
+	"ConfigPublishRequest":      {},
+	"ConfigRemoveRequest":       {},
+	"ConfigBatchListenRequest":  {},
+	"ConfigFuzzyWatchRequest":   {},
 	"NamingFuzzyWatchRequest":   {auth.Read, watchResource(auth.Services)},
 	"InstanceRequest":           {auth.Write, serviceResource},
 	"BatchInstanceRequest":      {auth.Write, serviceResource},
@@ -38,11 +35,6 @@ var requiredPermissions = map[string]requiredPermission{
 	"SubscribeServiceRequest":   {auth.Read, serviceResource},
 	"ServiceListRequest":        {auth.Read, groupResource},
 	"LockOperationRequest":      {auth.Write, nil}, // release checks the permission
-}
-
-func configResource(body []byte) (auth.Resource, error) {
-	n, _, err := readTagged(body)
-	return auth.OfConfig(n.key()), err
 }
 
 func serviceResource(body []byte) (auth.Resource, error) {
@@ -61,20 +53,6 @@ func groupResource(body []byte) (auth.Resource, error) {
 	return r, err
 }
 
-// patternResource returns the resource to authorize for a fuzzy watch. The text of the watch pattern, such as
-// app-*, is used as the resource name. If a permission's pattern matches this text, it also covers every name that
-// the watch can match.
-func patternResource(kind auth.Kind, pattern string) auth.Resource {
-	r := auth.Resource{Kind: kind}
-	if parts := strings.Split(pattern, ">>"); len(parts) == 3 { // the handler rejects other formats
-		r.Namespace, r.Group, r.Name = strings.TrimSpace(parts[0]), parts[1], parts[2]
-	}
-	if r.Namespace == "" {
-		r.Namespace = resource.DefaultNamespace
-	}
-	return r
-}
-
 // watchResource returns a function that decodes the resource of a fuzzy watch request.
 func watchResource(kind auth.Kind) func([]byte) (auth.Resource, error) {
 	return func(body []byte) (auth.Resource, error) {
@@ -85,7 +63,7 @@ func watchResource(kind auth.Kind) func([]byte) (auth.Resource, error) {
 			}
 			return nil
 		})
-		return patternResource(kind, pattern), err
+		return auth.OfPattern(kind, pattern), err
 	}
 }
 
@@ -98,9 +76,7 @@ func endsSubscription(m *payload.Message) bool {
 	switch string(m.Type) {
 	case "SubscribeServiceRequest":
 		field = "subscribe"
-	case "ConfigBatchListenRequest":
-		field, on = "listen", true
-	case "ConfigFuzzyWatchRequest", "NamingFuzzyWatchRequest":
+	case "NamingFuzzyWatchRequest":
 		field, word = "watchType", watchCancel
 	default:
 		return false
@@ -131,29 +107,38 @@ func (c *Conn) restrictPushes() {
 	if c.srv.cfg.Users == nil {
 		return
 	}
-	c.Session.SetReadCheck(func(k config.Key) bool { return c.access().May(auth.Read, auth.OfConfig(k)) })
 	if c.naming != nil {
 		c.naming.SetReadPermission(func(k naming.Key) bool { return c.access().May(auth.Read, auth.OfService(k)) })
 	}
 }
 
-// authorize authenticates and authorizes a request. It returns the context for the handler, which contains
-// the user, or the error response and false.
-func (s *Server) authorize(ctx context.Context, c *Conn, m *payload.Message) (context.Context, reply, bool) {
-	if s.cfg.Users == nil || string(m.Type) == "HealthCheckRequest" {
-		return ctx, reply{}, true
+// authenticate returns the user who sent a request, nil if authentication is off.
+func (s *Server) authenticate(ctx context.Context, c *Conn, m *payload.Message) (*auth.User, error) {
+	if s.cfg.Users == nil {
+		return nil, nil
 	}
-	typ := string(m.Type)
 	token := m.Header("accessToken")
 	if scheme, rest, _ := strings.Cut(m.Header("Authorization"), " "); token == "" && strings.EqualFold(scheme, "Bearer") {
 		token = strings.TrimSpace(rest)
 	}
 	u, err := s.cfg.Users.Identify(ctx, auth.Credentials{Token: token, Name: m.Header("username"), Password: m.Header("password"), IP: c.link.ip})
-	if err != nil {
-		return nil, s.authFailure(typ, err), false
-	}
-	if c.user.Load() != u {
+	if err == nil && c.user.Load() != u {
 		c.user.Store(u)
+	}
+	return u, err
+}
+
+// authorize authenticates and authorizes a request. It returns the context for the handler, which contains
+// the user, or the error response and false.
+func (s *Server) authorize(ctx context.Context, c *Conn, m *payload.Message) (context.Context, reply, bool) {
+	// The handler of queries authenticates them itself, which saves the context.
+	if s.cfg.Users == nil || string(m.Type) == "HealthCheckRequest" || string(m.Type) == "ConfigQueryRequest" {
+		return ctx, reply{}, true
+	}
+	typ := string(m.Type)
+	u, err := s.authenticate(ctx, c, m)
+	if err != nil {
+		return nil, s.fault(typ, err), false
 	}
 	if u.Token != nil {
 		ctx = journal.WithToken(ctx, u.Token.Name)
@@ -173,7 +158,7 @@ func (s *Server) authorize(ctx context.Context, c *Conn, m *payload.Message) (co
 		err = s.cfg.Users.RequireWriteScope(u)
 	}
 	if err != nil && !endsSubscription(m) {
-		return nil, s.authFailure(typ, s.cfg.Users.RecordRejection(ctx, auth.Attempt{Name: u.Name, IP: c.link.ip, Request: typ, Resource: on}, err)), false
+		return nil, s.fault(typ, s.cfg.Users.RecordRejection(ctx, auth.Attempt{Name: u.Name, IP: c.link.ip, Request: typ, Resource: on}, err)), false
 	}
 	return auth.WithUser(ctx, u), reply{}, true
 }
@@ -185,17 +170,36 @@ func (s *Server) userDeleted(c *Conn) bool {
 	return u != nil && s.cfg.Users.Current(u) == nil
 }
 
-func (s *Server) authFailure(typ string, err error) reply {
-	if text := auth.Refusal(err); text != "" {
-		return s.fail(typedFailure(typ, codeDenied, text))
-	}
-	return s.fault(typ, err)
+// caller returns the sender of a request, which may be nil. `claimed` is the unverified name in the request, which
+// counts only if authentication is off.
+func (c *Conn) caller(u *auth.User, r ops.Request, claimed string) ops.Caller {
+	return c.srv.cfg.Ops.CallerOf(u, ops.Origin{IP: c.Client.IP, Peer: c.link.ip, Via: journal.ByGRPC, Operator: claimed, Request: r})
 }
 
-// caller returns the sender of a request. `claimed` is the unverified name in the request, which counts only if
-// authentication is off.
-func (s *Server) caller(ctx context.Context, c *Conn, claimed string) ops.Caller {
-	return s.cfg.Ops.CallerOf(auth.UserOf(ctx), ops.Origin{IP: c.Client.IP, Via: journal.ByGRPC, Operator: claimed})
+// latestCaller returns the sender of the latest request.
+func (c *Conn) latestCaller() ops.Caller { return c.caller(c.user.Load(), nil, "") }
+
+// requestType is the ops.Request for a type whose responses have no warnings.
+type requestType string
+
+func (t requestType) Describe() string { return string(t) }
+func (requestType) Warn(string)        {}
+
+// change is the ops.Request for a publish or removal.
+type change struct {
+	requestType
+	warnings []string
+}
+
+func (r *change) Warn(text string) { r.warnings = append(r.warnings, text) }
+
+// done returns `plain`, or a success response with the warnings as its message.
+func (r *change) done(plain reply) reply {
+	if len(r.warnings) == 0 {
+		return plain
+	}
+	b := fastjson.AppendString([]byte(`{"resultCode":200,"errorCode":0,"message":`), strings.Join(slices.Compact(r.warnings), "; "))
+	return reply{payload.Encode(responseType(r.Describe()), "", append(b, `,"success":true}`...))}
 }
 
 // operatorName returns the name of the authenticated user who sent a request. If authentication is off, it returns
@@ -205,22 +209,4 @@ func operatorName(ctx context.Context, claimed string) string {
 		return u.Name
 	}
 	return claimed
-}
-
-// readableConfigs returns the names and watches whose configurations the sender may read. It omits the others
-// instead of failing, so that one unreadable configuration doesn't prevent notifications for the rest of the
-// request.
-func (s *Server) readableConfigs(ctx context.Context, names []configName, watches []delivery.Watch) ([]configName, []delivery.Watch) {
-	u := auth.UserOf(ctx)
-	if u == nil {
-		return names, watches
-	}
-	n := 0
-	for i := range watches {
-		if s.cfg.Users.May(u, auth.Read, auth.OfConfig(watches[i].Key)) {
-			names[n], watches[n] = names[i], watches[i]
-			n++
-		}
-	}
-	return names[:n], watches[:n]
 }

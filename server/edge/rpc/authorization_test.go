@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -82,6 +83,21 @@ func TestClientIsNotifiedOnlyOfReadableConfigs(t *testing.T) {
 	}
 	if m := await.Receive(t, "a push", pushes); m.Type != "ConfigChangeNotifyRequest" || m.Text("tenant") != "" {
 		t.Errorf("it was told of %s", m)
+	}
+}
+
+func TestSkippedApprovalIsInTheResponse(t *testing.T) {
+	t.Parallel()
+	s := startAuthServer(t)
+	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "public", true); err != nil {
+		t.Fatal(err)
+	}
+	c := dial(t, s.GRPC, rpctest.Options{})
+	for _, typ := range []string{"ConfigPublishRequest", "ConfigRemoveRequest"} {
+		m := callAs(t, c, "nacos", password, typ, fields{"dataId": "a", "group": "g", "content": "x"})
+		if m.Int("resultCode") != 200 || !strings.Contains(m.Text("message"), "without the approval") {
+			t.Error(m)
+		}
 	}
 }
 

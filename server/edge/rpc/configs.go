@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -81,7 +80,7 @@ func (n *configName) check(typ string) (reply, bool) {
 }
 
 // checkRead is like check, for reading and listening.
-func (n *configName) checkRead(configs *config.Service, typ string) (reply, bool) {
+func (n *configName) checkRead(configs ops.Configs, typ string) (reply, bool) {
 	if configs.CheckRead(n.tenant, n.dataID, n.group) == "" {
 		return reply{}, true
 	}
@@ -112,46 +111,41 @@ func readTagged(body []byte) (n configName, tag string, err error) {
 }
 
 // query handles ConfigQueryRequest.
-func (s *Server) query(_ context.Context, c *Conn, m *payload.Message) reply {
+func (s *Server) query(ctx context.Context, c *Conn, m *payload.Message) reply {
 	const typ = "ConfigQueryRequest"
+	u, err := s.authenticate(ctx, c, m)
+	if err != nil {
+		return s.fault(typ, err)
+	}
 	n, tag, err := readTagged(m.Body)
 	if err != nil {
 		return s.fail(unparsable(err))
 	}
-	if r, ok := n.checkRead(s.cfg.Configs, typ); !ok {
+	if r, ok := n.checkRead(s.cfg.Ops.Configs, typ); !ok {
 		return s.fail(r)
 	}
 	if strings.TrimSpace(n.dataID) == "" || strings.TrimSpace(n.group) == "" {
 		return s.fail(typedFailure(typ, codeFail, "dataId and group are required"))
 	}
+	client, k := c.configClient(), n.key()
+	if tag = strings.TrimSpace(tag); tag != "" {
+		client.Tag = tag
+	}
+	v, err := s.cfg.Ops.Configs.Serve(c.caller(u, requestType(typ), ""), k, client)
+	if err != nil {
+		return s.fault(typ, err)
+	}
 	if s.cfg.Count != nil {
 		s.cfg.Count.Inc()
 	}
-	c.recordRead(n.key())
-	client := c.configClient()
-	tag = strings.TrimSpace(tag)
-	if tag != "" {
-		client.Tag = tag
-	}
-	item := s.cfg.Configs.Item(n.key())
-	gray := (*config.Gray)(nil)
-	if item != nil && len(item.Grays) > 0 {
-		gray = item.Match(client)
-	}
+	c.recordRead(k)
 	switch {
-	case gray != nil:
-		return s.bodies.gray(item, gray, c.noTag)
-	case item == nil:
-		return s.fail(configNotFound)
-	case tag != "":
-		if c.noTag {
-			return s.fail(configNotFound)
-		}
+	case v.Rule != nil, v.Found && tag == "":
+		return s.bodies.response(&v, c.noTag)
+	case v.Exists && tag != "" && !c.noTag:
 		return s.fail(noVariantForTag(tag))
-	case item.Formal == nil:
-		return s.fail(configNotFound)
 	}
-	return s.bodies.formal(item.Formal)
+	return s.fail(configNotFound)
 }
 
 var configNotFound = reply{payload.Encode("ConfigQueryResponse", "", []byte(
@@ -197,23 +191,16 @@ func (s *Server) publish(ctx context.Context, c *Conn, m *payload.Message) reply
 	}
 	more.target()
 	more.Key, more.Content, more.CASMD5 = n.key(), content, strings.TrimSpace(more.CASMD5)
-	switch out, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, more.srcUser).Because(reasonOf(c, m)), ops.Change{PublishRequest: more.PublishRequest}); {
-	case err != nil:
+	r := &change{requestType: typ}
+	if _, err := s.cfg.Ops.Configs.Write(ctx, c.caller(auth.UserOf(ctx), r, more.srcUser).Because(reasonOf(c, m)), ops.Change{PublishRequest: more.PublishRequest}); err != nil {
 		return s.fault(typ, err)
-	case out.Unapproved:
-		return unapproved("ConfigPublishResponse", more.Key.Namespace)
 	}
-	return published
+	return r.done(published)
 }
 
 // reasonOf returns the reason for skipping an approval. SDKs can't add headers, but they can label their connection.
 func reasonOf(c *Conn, m *payload.Message) string {
 	return cmp.Or(m.Header(ops.HeaderReason), c.Client.Labels["app_nacre_reason"])
-}
-
-// unapproved returns a successful response whose message says that an approval was skipped.
-func unapproved(typ, namespace string) reply {
-	return reply{payload.Encode(typ, "", fmt.Appendf(nil, `{"message":%q,%s`, ops.SkipWarning(namespace), okBody[1:]))}
 }
 
 var (
@@ -270,18 +257,16 @@ func (s *Server) remove(ctx context.Context, c *Conn, m *payload.Message) reply 
 	if r, ok := n.checkRequired(typ); !ok {
 		return s.fail(r)
 	}
-	gray := strings.TrimSpace(tag)
-	out, err := s.cfg.Ops.Configs.Write(ctx, s.caller(ctx, c, "").Because(reasonOf(c, m)), ops.Removal(n.key(), gray, config.Note{}))
+	gray, r := strings.TrimSpace(tag), &change{requestType: typ}
+	out, err := s.cfg.Ops.Configs.Write(ctx, c.caller(auth.UserOf(ctx), r, "").Because(reasonOf(c, m)), ops.Removal(n.key(), gray, config.Note{}))
 	switch {
 	case err != nil:
 		return s.fault(typ, err)
 	// Removing a missing configuration succeeds, but a wrong variant name is an error.
 	case gray != "" && !out.Existed:
 		return s.fail(typedFailure(typ, codeNotFound, "there is no gray version "+gray+" of "+n.dataID))
-	case out.Unapproved:
-		return unapproved("ConfigRemoveResponse", n.key().Namespace)
 	}
-	return removed
+	return r.done(removed)
 }
 
 // maxContexts is the maximum number of configurations in one listen request. The Java SDK sends at most
@@ -316,7 +301,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		return s.fail(unparsable(err))
 	}
 	for i := range names {
-		if r, ok := names[i].checkRead(s.cfg.Configs, typ); !ok {
+		if r, ok := names[i].checkRead(s.cfg.Ops.Configs, typ); !ok {
 			return s.fail(r)
 		}
 	}
@@ -329,11 +314,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		c.Session.Unlisten(keys)
 		return unknownWatch
 	}
-	requested := len(watches)
-	if names, watches = s.readableConfigs(ctx, names, watches); len(watches) == 0 && requested > 0 {
-		return s.fail(typedFailure(typ, codeDenied, auth.NotAuthorized))
-	}
-	changed, err := c.Session.Listen(watches)
+	changed, err := c.Session.Listen(c.caller(auth.UserOf(ctx), requestType(typ), ""), watches)
 	switch {
 	case err != nil:
 		return s.fault(typ, err)
@@ -388,6 +369,9 @@ func (s *Server) fail(r reply) reply {
 // fault converts a domain error to a failure response of the request's type.
 func (s *Server) fault(typ string, err error) reply {
 	s.failed.Add(1)
+	if text := auth.Refusal(err); text != "" {
+		return typedFailure(typ, codeDenied, text)
+	}
 	var f *fault.Error
 	if !errors.As(err, &f) || f.Kind == fault.Internal {
 		s.cfg.Log.Error("gRPC request failed", "type", typ, "error", err)

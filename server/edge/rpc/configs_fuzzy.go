@@ -17,10 +17,8 @@ func newConfigFuzzyHandler(s *Server) *fuzzyHandler[config.Key] {
 		kind:       auth.Configs,
 		watched:    reply{b: payload.Encode("ConfigFuzzyWatchResponse", "", []byte(okBody))},
 		patternsOf: func(c *Conn) *patterns[config.Key] { return &c.configs },
-		watch: func(p fuzzy.Pattern, known []config.Key, initial bool, notify func()) (*fuzzy.Watch[config.Key], bool, error) {
-			return s.cfg.Fuzzy.Watch(p, known, initial, s.cfg.Configs.EachName, notify)
-		},
-		parse: parseGroupKey, encode: encodeConfigWatch,
+		watch:      s.cfg.Ops.Configs.Watch,
+		parse:      parseGroupKey, encode: encodeConfigWatch,
 	}
 }
 

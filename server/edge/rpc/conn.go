@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // maxUnread limits the number of bytes that were sent to a client but not yet acknowledged.
@@ -30,7 +31,7 @@ type Conn struct {
 	// Client identifies the client. It is immutable.
 	Client delivery.Client
 	// Session holds the configurations that the client listens for.
-	Session *delivery.Session
+	Session *ops.Listener
 	// naming holds the client's registrations and subscriptions. It is nil for connections without the label
 	// module=naming.
 	naming *naming.Session

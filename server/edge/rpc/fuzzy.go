@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Error codes of rejected fuzzy watches.
@@ -41,7 +43,7 @@ type fuzzyHandler[K fuzzy.Name] struct {
 	// strict reports whether unknown watch types are rejected. Nacos rejects them for services only.
 	strict     bool
 	patternsOf func(*Conn) *patterns[K]
-	watch      func(p fuzzy.Pattern, known []K, initial bool, notify func()) (*fuzzy.Watch[K], bool, error)
+	watch      func(by ops.Caller, p fuzzy.Pattern, known []K, initial bool, notify func()) (*fuzzy.Watch[K], bool, error)
 	parse      func(text string) (K, bool)
 	encode     func(id uint64, pattern string, m fuzzy.Message[K]) []byte
 }
@@ -102,7 +104,7 @@ func (k *fuzzyHandler[K]) readRequest(body []byte) (r watchRequest[K], err error
 
 // fuzzyWatch returns the handler of fuzzy watch requests of one kind.
 func fuzzyWatch[K fuzzy.Name](s *Server, k *fuzzyHandler[K]) handler {
-	return func(_ context.Context, c *Conn, m *payload.Message) reply {
+	return func(ctx context.Context, c *Conn, m *payload.Message) reply {
 		r, err := k.readRequest(m.Body)
 		if err != nil {
 			return s.fail(unparsable(err))
@@ -113,7 +115,7 @@ func fuzzyWatch[K fuzzy.Name](s *Server, k *fuzzyHandler[K]) handler {
 			if err != nil {
 				return s.fault(k.request, err)
 			}
-			return k.startWatch(s, c, p, &r)
+			return k.startWatch(s, c, c.caller(auth.UserOf(ctx), requestType(k.request), ""), p, &r)
 		case r.kind == watchCancel:
 			k.patternsOf(c).cancel(r.pattern)
 		case k.strict:
@@ -123,13 +125,16 @@ func fuzzyWatch[K fuzzy.Name](s *Server, k *fuzzyHandler[K]) handler {
 	}
 }
 
-func (k *fuzzyHandler[K]) startWatch(s *Server, c *Conn, p fuzzy.Pattern, r *watchRequest[K]) reply {
+func (k *fuzzyHandler[K]) startWatch(s *Server, c *Conn, by ops.Caller, p fuzzy.Pattern, r *watchRequest[K]) reply {
 	watches := k.patternsOf(c)
 	watches.cancel(p.String()) // a repeated watch request replaces the existing watch
 	if !watches.hasRoom() {
 		return s.fail(typedFailure(k.request, codeTooManyPatterns, "fuzzy watch pattern over limit: a client may watch "+strconv.Itoa(maxPatterns)))
 	}
-	w, over, err := k.watch(p, r.known, r.initial, func() { s.pushes.add(c) })
+	w, over, err := k.watch(by, p, r.known, r.initial, func() { s.pushes.add(c) })
+	if fault.KindOf(err) == fault.Denied {
+		return s.fault(k.request, err)
+	}
 	if err != nil {
 		return s.fail(typedFailure(k.request, codeTooManyPatterns, err.Error()))
 	}
@@ -246,7 +251,7 @@ func (k *fuzzyHandler[K]) push(s *Server, c *Conn) {
 				s.pushes.add(c)
 			})
 		}
-		if !c.access().May(auth.Read, patternResource(k.kind, w.Pattern.String())) {
+		if s.cfg.Ops.CheckPush(c.latestCaller(), k.kind, w.Pattern) != nil {
 			complete(false) // not permitted now; retried in case the permission is granted again
 			continue
 		}

@@ -158,7 +158,7 @@ func (s *Server) lockOperation(ctx context.Context, c *Conn, m *payload.Message)
 	case code == lock.CodeHeld || code == lock.CodeLost:
 		return lockResponse(r.kind, lockResult{Position: notWaiting, Message: fault.TextOf(err)})
 	case code == auth.CodeMayNot:
-		return s.authFailure("LockOperationRequest", err)
+		return s.fault("LockOperationRequest", err)
 	case !errors.As(err, &f) || f.Kind == fault.Internal:
 		s.cfg.Log.Error("gRPC request failed", "type", "LockOperationRequest", "error", err)
 		c.lockClient().failures.Add(1)

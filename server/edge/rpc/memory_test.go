@@ -55,7 +55,7 @@ func (s *sink) End(error) {}
 func attachClient(s *Server, ip string) (*link, *Conn) {
 	l := &link{srv: s, conn: s.transport.NewConn(nil, nil), id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}
 	c := &Conn{srv: s, link: l, sdk: true, stream: &sink{}, Client: delivery.Client{ID: l.id, Transport: delivery.GRPC, IP: ip}}
-	c.Session = s.cfg.Ledger.Open(c.Client, c)
+	c.Session = s.cfg.Ops.Configs.Connect(c.Client, c, c.latestCaller)
 	l.registered.Store(c)
 	return l, c
 }

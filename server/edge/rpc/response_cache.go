@@ -3,12 +3,14 @@ package rpc
 import (
 	"hash/maphash"
 	"net/url"
+	"strconv"
 	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // bodyCache caches encoded query responses, so that all clients that read the same version of a configuration
@@ -47,11 +49,9 @@ type bodyKey struct {
 	noTag bool // response for a canary variant with the field tag omitted; see Conn.noTag
 }
 
-// body is an encoded response together with the entries it was encoded from. Entries are immutable, so the response
-// is stale if the configuration's current entry is a different one.
+// body is an encoded response. It is stale if the configuration has another stamp.
 type body struct {
-	source any           // *config.Entry or *config.Gray
-	formal *config.Entry // the formal entry; responses for a canary variant contain its content type
+	source ops.Stamp
 	b      []byte
 }
 
@@ -63,67 +63,37 @@ func newBodyCache() *bodyCache {
 	return c
 }
 
-// formal returns the query response for a formal configuration, as opposed to a canary variant.
-func (c *bodyCache) formal(e *config.Entry) reply {
-	k := bodyKey{key: e.Key}
-	sh := c.shard(k, e.Content)
-	if r, ok := sh.get(k, e, nil); ok {
+// response returns the response to a query. That for a canary has the contentType of the formal configuration, and none
+// if there is no formal configuration.
+func (c *bodyCache) response(v *ops.Served, noTag bool) reply {
+	formal := v.Rule == nil
+	byTag := !formal && v.Rule.Type == canary.RuleTag
+	k := bodyKey{key: v.Key, gray: v.Gray, noTag: noTag && byTag}
+	sh := c.shard(k, v.Content)
+	if r, ok := sh.get(k, v.Stamp); ok {
 		return r
 	}
 	if sh == &c.large {
 		c.encoding.Lock()
 		defer c.encoding.Unlock()
-		if r, ok := sh.get(k, e, nil); ok {
+		if r, ok := sh.get(k, v.Stamp); ok {
 			return r
 		}
 	}
-	b := make([]byte, 0, 256+len(e.Content)+len(e.Content)/8+len(e.EncryptedDataKey))
-	b = appendQuery(b, e.Sealing.Delivered(e.EncryptedDataKey, e.Content), e.MD5, e.ModifiedMs)
-	b = append(b, `,"encryptedDataKey":`...)
-	b = fastjson.AppendString(b, e.EncryptedDataKey)
-	b = append(b, `,"contentType":`...)
-	b = fastjson.AppendString(b, e.Type)
-	return sh.put(k, e, nil, append(b, `,"beta":false,"success":true}`...))
-}
-
-// gray returns the query response for a canary variant. Its contentType is that of the formal configuration,
-// and is omitted if there is no formal configuration.
-func (c *bodyCache) gray(i *config.Item, g *config.Gray, noTag bool) reply {
-	k := bodyKey{key: g.Key, gray: g.Name, noTag: noTag && g.Rule.Type == canary.RuleTag}
-	sh := c.shard(k, g.Content)
-	if r, ok := sh.get(k, g, i.Formal); ok {
-		return r
+	b := make([]byte, 0, 256+len(v.Content)+len(v.Content)/8+len(v.EncryptedDataKey))
+	b = appendQuery(b, v.Delivered(), v.MD5, v.ModifiedMs)
+	if formal || v.EncryptedDataKey != "" {
+		b = fastjson.AppendString(append(b, `,"encryptedDataKey":`...), v.EncryptedDataKey)
 	}
-	if sh == &c.large {
-		c.encoding.Lock()
-		defer c.encoding.Unlock()
-		if r, ok := sh.get(k, g, i.Formal); ok {
-			return r
-		}
+	if v.Published() {
+		b = fastjson.AppendString(append(b, `,"contentType":`...), v.Type)
 	}
-	b := make([]byte, 0, 256+len(g.Content)+len(g.Content)/8)
-	b = appendQuery(b, g.Sealing.Delivered(g.EncryptedDataKey, g.Content), g.MD5, g.ModifiedMs)
-	if g.EncryptedDataKey != "" {
-		b = append(b, `,"encryptedDataKey":`...)
-		b = fastjson.AppendString(b, g.EncryptedDataKey)
+	if byTag && !noTag {
+		b = fastjson.AppendString(append(b, `,"tag":`...), url.QueryEscape(v.Rule.Expr))
 	}
-	if i.Formal != nil {
-		b = append(b, `,"contentType":`...)
-		b = fastjson.AppendString(b, i.Formal.Type)
-	}
-	switch g.Rule.Type {
-	case canary.RuleTag:
-		if !k.noTag {
-			b = append(b, `,"tag":`...)
-			b = fastjson.AppendString(b, url.QueryEscape(g.Rule.Expr))
-		}
-		b = append(b, `,"beta":false`...)
-	case canary.RuleBeta:
-		b = append(b, `,"beta":true`...)
-	default:
-		b = append(b, `,"beta":false`...)
-	}
-	return sh.put(k, g, i.Formal, append(b, `,"success":true}`...))
+	b = strconv.AppendBool(append(b, `,"beta":`...), !formal && v.Rule.Type == canary.RuleBeta)
+	// If another goroutine was faster, add returns its response.
+	return reply{sh.add(k, &body{v.Stamp, payload.Encode("ConfigQueryResponse", "", append(b, `,"success":true}`...))}).b}
 }
 
 func (c *bodyCache) shard(k bodyKey, content []byte) *bodyShard {
@@ -133,16 +103,15 @@ func (c *bodyCache) shard(k bodyKey, content []byte) *bodyShard {
 	return &c.shards[maphash.String(c.seed, k.key.DataID)%bodyShards]
 }
 
-// get returns the cached response for k. It returns false if there is none, or if it wasn't encoded from the
-// entries `source` and `formal`.
-func (sh *bodyShard) get(k bodyKey, source any, formal *config.Entry) (reply, bool) {
+// get returns the cached response for k. It returns false if there is none, or if it has another stamp.
+func (sh *bodyShard) get(k bodyKey, source ops.Stamp) (reply, bool) {
 	sh.mu.RLock()
 	x, recent := sh.recent[k]
 	if !recent {
 		x = sh.old[k]
 	}
 	sh.mu.RUnlock()
-	if x == nil || x.source != source || x.formal != formal {
+	if x == nil || x.source != source {
 		return reply{}, false
 	}
 	if !recent {
@@ -151,18 +120,12 @@ func (sh *bodyShard) get(k bodyKey, source any, formal *config.Entry) (reply, bo
 	return reply{x.b}, true
 }
 
-// put caches and returns the response with body b. If another goroutine was faster, it returns that
-// goroutine's response.
-func (sh *bodyShard) put(k bodyKey, source any, formal *config.Entry, b []byte) reply {
-	return reply{sh.add(k, &body{source: source, formal: formal, b: payload.Encode("ConfigQueryResponse", "", b)}).b}
-}
-
 func (sh *bodyShard) add(k bodyKey, x *body) *body {
 	size := x.size(k)
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if before := sh.recent[k]; before != nil {
-		if before.source == x.source && before.formal == x.formal {
+		if before.source == x.source {
 			return before
 		}
 		sh.bytes -= before.size(k)

@@ -42,7 +42,7 @@ type Limits struct {
 	Rate int
 }
 
-// Config holds the dependencies and settings of a Server. Configs, Ledger, Fuzzy, Naming, Locks, Clock, Log
+// Config holds the dependencies and settings of a Server. Ops, Naming, Locks, Clock, Log
 // and Ready are required.
 type Config struct {
 	Ops     *ops.Ops
@@ -145,10 +145,7 @@ func New(cfg Config) *Server {
 		callContext: journal.WithSource(context.Background(), journal.ByGRPC),
 	}
 	s.closed, s.markClosed = context.WithCancel(context.Background())
-	s.size.max = sdkMaxMessage
-	if cfg.Configs != nil {
-		s.size.max = max(s.size.max, cfg.Configs.MaxContent())
-	}
+	s.size.max = max(sdkMaxMessage, cfg.Ops.Configs.MaxContent())
 	s.transport = transport.NewServer(transport.Config{
 		UnaryPath: "/Request/request", StreamPath: "/BiRequestStream/requestBiStream", MaxMessage: cfg.Limits.Message,
 	})

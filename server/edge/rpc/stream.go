@@ -157,7 +157,7 @@ func (c *Conn) register() error {
 		s.refused.Add(1)
 		return fault.New(fault.Limited, "%s", reason)
 	}
-	c.Session = s.cfg.Ledger.Open(c.Client, c)
+	c.Session = s.cfg.Ops.Configs.Connect(c.Client, c, c.latestCaller)
 	if c.Client.Labels["module"] == moduleNaming {
 		c.naming = s.cfg.Naming.Open(c.namingClient(), c)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // Content types of responses, spelled as Nacos spells them.
@@ -119,12 +120,15 @@ func OK(c *fiber.Ctx, data any) error {
 // Fail responds to err with the envelope of v2 and v3, or like Nacos' parameter check if err is a
 // CheckFailure. Errors that are not faults are logged with the request's method and path, and reported as
 // internal errors.
-func Fail(c *fiber.Ctx, log *slog.Logger, err error) error {
+func (d *Deps) Fail(c *fiber.Ctx, err error) error {
 	var check CheckFailure
 	if errors.As(err, &check) {
 		return SendCheckFailure(c, string(check))
 	}
-	LogInternal(c, log, err)
+	if fault.CodeOf(err) == auth.CodeMayNot {
+		return SendContainerError(c, d.Clock, fiber.StatusForbidden, auth.Refusal(err))
+	}
+	LogInternal(c, d.Log, err)
 	r := RefusalOf(err)
 	return SendJSON(c, r.Status, JSON, Result{Code: r.Code, Message: r.Code.Text(), Data: r.Text})
 }

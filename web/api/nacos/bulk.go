@@ -13,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -169,9 +170,9 @@ func unknownItems(r importexport.Report, texts UnknownTexts) []UnknownItem {
 	return out
 }
 
-// SendExport streams the selected configurations as a ZIP file. `action` is the permission that they need.
-func (d *Deps) SendExport(c *fiber.Ctx, contentType, action string, sel importexport.Selection, form importexport.Form) error {
-	list, err := d.Ops.Configs.Select(c.UserContext(), d.Caller(c), action, sel)
+// SendExport streams the selected configurations that the user may read as a ZIP file.
+func (d *Deps) SendExport(c *fiber.Ctx, contentType string, sel importexport.Selection, form importexport.Form) error {
+	list, err := d.Ops.Configs.Select(c.UserContext(), d.Caller(c), auth.Read, sel)
 	if err != nil {
 		return err
 	}

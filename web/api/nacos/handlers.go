@@ -1,20 +1,15 @@
 package nacos
 
 import (
-	"context"
 	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Handler handles a request. The API version that registers it converts returned errors to responses.
 type Handler func(*fiber.Ctx, *Params) error
-
-// HistoryFinder looks up a history row by an ID. It returns nil if there is none.
-type HistoryFinder func(ctx context.Context, id int64) (*config.History, error)
 
 // OKAfter returns a handler that calls `do` and, if that succeeds, responds with "ok" in the envelope.
 func OKAfter(do Handler) Handler {

@@ -1,13 +1,12 @@
 package nacos
 
 import (
-	"cmp"
 	"regexp"
-	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/ops"
@@ -43,9 +42,8 @@ type ConfigInfo struct {
 	Type             *string `json:"type"`
 }
 
-// ConfigInfoOf converts e with all its fields. The content is not copied.
-func ConfigInfoOf(e *config.Entry) ConfigInfo {
-	content := textOf(e.Content)
+// ConfigInfoOf converts e with all its fields and this content.
+func ConfigInfoOf(e *ops.Config, content string) ConfigInfo {
 	return ConfigInfo{
 		ID: ID(e.ID), DataID: e.Key.DataID, Group: e.Key.Group, Content: &content, MD5: &e.MD5,
 		EncryptedDataKey: &e.EncryptedDataKey, Tenant: LegacyTenant(e.Key.Namespace), AppName: e.AppName, Type: NullText(e.Type),
@@ -59,7 +57,7 @@ type NamedConfig struct {
 }
 
 // namedConfigOf converts e without its ID and content, as in Nacos' list.
-func namedConfigOf(e *config.Entry) NamedConfig {
+func namedConfigOf(e *ops.Config) NamedConfig {
 	return NamedConfig{
 		ConfigInfo: ConfigInfo{
 			ID: "0", DataID: e.Key.DataID, Group: e.Key.Group, Tenant: LegacyTenant(e.Key.Namespace), AppName: e.AppName, Type: NullText(e.Type),
@@ -93,10 +91,10 @@ type HistoryRow struct {
 var replaced = regexp.MustCompile(`,"was":\d+|"was":\d+,?`)
 
 // ExtInfo returns the attributes of a history row, except for those that only Nacre uses.
-func ExtInfo(h *config.History) string { return replaced.ReplaceAllString(h.Info(), "") }
+func ExtInfo(h *ops.HistoryRow) string { return replaced.ReplaceAllString(h.ExtInfo, "") }
 
 // HistoryRowOf converts h without its content, for lists.
-func HistoryRowOf(h *config.History) HistoryRow {
+func HistoryRowOf(h *ops.HistoryRow) HistoryRow {
 	return HistoryRow{
 		ID: ID(h.NID), LastID: -1, DataID: h.Key.DataID, Group: h.Key.Group, Tenant: LegacyTenant(h.Key.Namespace), AppName: h.AppName,
 		SrcIP: h.SrcIP, SrcUser: NullText(h.SrcUser), OpType: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: ExtInfo(h),
@@ -105,9 +103,9 @@ func HistoryRowOf(h *config.History) HistoryRow {
 }
 
 // HistoryDetailOf converts h with its content.
-func HistoryDetailOf(h *config.History) HistoryRow {
-	row, content := HistoryRowOf(h), textOf(h.Content)
-	row.MD5, row.Content, row.EncryptedDataKey = &h.MD5, &content, &h.EncryptedDataKey
+func HistoryDetailOf(h *HistoryText) HistoryRow {
+	row := HistoryRowOf(h.HistoryRow)
+	row.MD5, row.Content, row.EncryptedDataKey = &h.MD5, &h.Text, &h.EncryptedDataKey
 	return row
 }
 
@@ -147,25 +145,11 @@ func (d *Deps) namespaceInfoOf(by ops.Caller, n *namespace.Namespace, kind int) 
 }
 
 // NamedConfigs returns the configurations of a namespace that the user may read, in the format of v1 and v2.
-func (d *Deps) NamedConfigs(c *fiber.Ctx, namespace string) []NamedConfig {
-	out := []NamedConfig{}
-	for _, e := range d.EntriesOf(c, namespace) {
-		out = append(out, namedConfigOf(e))
+func (d *Deps) NamedConfigs(c *fiber.Ctx, namespace string) ([]NamedConfig, error) {
+	list, err := d.Ops.Configs.InNamespace(d.Caller(c), auth.Read, namespace)
+	out := make([]NamedConfig, len(list))
+	for i, e := range list {
+		out[i] = namedConfigOf(e)
 	}
-	return out
-}
-
-// EntriesOf returns the formal (non-canary) configurations of a namespace that the user may read, sorted by row
-// ID. It reads from memory only.
-func (d *Deps) EntriesOf(c *fiber.Ctx, namespace string) []*config.Entry {
-	var all []*config.Entry
-	readable := d.ReadableConfigs(c, namespace)
-	d.Configs.Each(func(k config.Key, it *config.Item) bool {
-		if k.Namespace == namespace && it.Formal != nil && (readable == nil || readable(k)) {
-			all = append(all, it.Formal)
-		}
-		return true
-	})
-	slices.SortFunc(all, func(x, y *config.Entry) int { return cmp.Compare(x.ID, y.ID) })
-	return all
+	return out, err
 }

@@ -3,7 +3,7 @@ package nacos
 import (
 	"testing"
 
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 func TestExtInfoOmitsInternalField(t *testing.T) {
@@ -16,7 +16,7 @@ func TestExtInfoOmitsInternalField(t *testing.T) {
 		`{"c_desc":"it \"was\":1 in"}`: `{"c_desc":"it \"was\":1 in"}`,
 		`{"type":"text","was":5,"comment":",\"was\":6"}`: `{"type":"text","comment":",\"was\":6"}`,
 	} {
-		if got := ExtInfo(&config.History{ExtInfo: held}); got != filter {
+		if got := ExtInfo(&ops.HistoryRow{ExtInfo: held}); got != filter {
 			t.Errorf("%s: %s, want %s", held, got, filter)
 		}
 	}

@@ -72,7 +72,7 @@ func (p *Params) CheckConfig() string { return p.checkConfig(resource.CheckNames
 
 // CheckedRead is like CheckedConfig, for handlers that return a content to clients.
 func (d *Deps) CheckedRead(h Handler) Handler {
-	return checked(func(p *Params) string { return p.checkConfig(d.Configs.CheckRead) }, h)
+	return checked(func(p *Params) string { return p.checkConfig(d.Ops.Configs.CheckRead) }, h)
 }
 
 func (p *Params) checkConfig(checkNames func(namespace, dataID, group string) string) string {

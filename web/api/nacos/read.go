@@ -1,14 +1,16 @@
 package nacos
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/aescipher"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 var (
@@ -21,69 +23,73 @@ var (
 	valueTrue          = []byte("true")
 )
 
-// Find returns the variant of a configuration for the client that sent the request. If `tag` is empty, the
-// Vipserver-Tag header is used. Find returns false if `tag` is set but matches no canary release. It doesn't retain
-// the strings in `key`.
-func (d *Deps) Find(c *fiber.Ctx, key config.Key, tag string) (config.Variant, bool) {
+// Serve returns the version of a configuration for the client that sent the request. If `tag` is empty, the
+// Vipserver-Tag header is used. Nothing is found if `tag` is set but matches no canary release.
+func (d *Deps) Serve(c *fiber.Ctx, key config.Key, tag string) (ops.Served, error) {
 	d.CountRead()
-	item := d.Configs.Item(key)
-	if item == nil {
-		return config.Variant{}, false
+	v, err := d.Ops.Configs.Serve(d.Caller(c), key, canary.Client{Tag: cmp.Or(tag, textOf(c.Request().Header.Peek("Vipserver-Tag")))})
+	if tag != "" && v.Rule == nil {
+		v.Found = false
 	}
-	if len(item.Grays) == 0 {
-		e := item.Formal
-		if tag != "" || e == nil {
-			return config.Variant{}, false
-		}
-		return config.Variant{
-			Content: e.Content, MD5: e.Digest(), Type: e.Type, EncryptedDataKey: e.EncryptedDataKey,
-			ModifiedMs: e.ModifiedMs, Revision: e.Revision,
-		}, true
-	}
-	client := canary.Client{IP: d.ClientIP(c), Tag: tag}
-	if tag == "" {
-		client.Tag = c.Get("Vipserver-Tag")
-	}
-	v, ok := d.Configs.Read(key, client)
-	if !ok || tag != "" && v.Gray == nil {
-		return config.Variant{}, false
-	}
-	v.MD5 = v.Digest()
-	return v, true
+	return v, err
 }
 
-// DeliveredMD5 converts the MD5 sent by a polling client to the MD5 that the delivery ledger expects. The two
-// differ if the content is encrypted for Nacos' client plugins, because HTTP clients receive it as plaintext.
-func (d *Deps) DeliveredMD5(key config.Key, client canary.Client, md5 string) string {
-	if !aescipher.Applies(key.DataID) {
-		return md5
+// HistoryText is a history row with its content in clear text.
+type HistoryText struct {
+	*ops.HistoryRow
+	Text string
+}
+
+// ReadHistory returns the result of ops.Configs.ReadHistoryRow with its text, nil if there is no such row.
+func (d *Deps) ReadHistory(c *fiber.Ctx, k config.Key, id int64, latest bool) (*HistoryText, error) {
+	row, err := d.Ops.Configs.ReadHistoryRow(c.UserContext(), d.Caller(c), k, id, latest)
+	if row == nil || err != nil {
+		return nil, err
 	}
-	if v, ok := d.Configs.Read(key, client); ok && v.Digest() == md5 {
-		return v.MD5
-	}
-	return md5
+	text, err := d.Clear(c, row.Content)
+	return &HistoryText{row, text}, err
+}
+
+// Clear returns a content in clear text, or a Denied fault. Nacos' APIs never send placeholders.
+func (d *Deps) Clear(c *fiber.Ctx, of ops.Content) (string, error) {
+	return d.Ops.Configs.Clear(d.Caller(c), of)
+}
+
+// SearchConfigs returns a page of the configurations that match f and that the user may read, with their contents.
+// `adjust` is called for each of them.
+func (d *Deps) SearchConfigs(c *fiber.Ctx, f config.Filter, adjust func(*ConfigInfo)) (Page[ConfigInfo], error) {
+	by := d.Caller(c)
+	found, err := d.Ops.Configs.List(c.UserContext(), by, auth.Read, f)
+	page := PageOf(found, func(e *ops.Config) ConfigInfo {
+		text, denied := d.Ops.Configs.Clear(by, e.Content)
+		info := ConfigInfoOf(e, text)
+		adjust(&info)
+		err = cmp.Or(err, denied)
+		return info
+	})
+	return page, err
 }
 
 // SetConfigHeaders sets the response headers that v1 and v2 send with the content of a configuration.
-func SetConfigHeaders(c *fiber.Ctx, v *config.Variant) {
+func SetConfigHeaders(c *fiber.Ctx, v *ops.Served) {
 	h := &c.Context().Response.Header
 	kind := v.Type
 	if kind == "" {
 		kind = config.TypeText
 	}
 	h.SetCanonical(headerConfigType, unsafeBytes(kind))
-	h.SetCanonical(headerContentMD5, unsafeBytes(v.MD5))
+	h.SetCanonical(headerContentMD5, unsafeBytes(v.Digest()))
 	NoCache(c)
 	var date [32]byte
 	h.SetCanonical(headerLastModified, fasthttp.AppendHTTPDate(date[:0], modified(v.ModifiedMs)))
-	if v.Gray == nil || v.EncryptedDataKey != "" { // canary releases without a key don't send this header
+	if v.Rule == nil || v.EncryptedDataKey != "" { // canary releases without a key don't send this header
 		h.SetCanonical(headerDataKey, unsafeBytes(v.EncryptedDataKey))
 	}
-	switch g := v.Gray; {
+	switch g := v.Rule; {
 	case g == nil:
-	case g.Rule.Type == canary.RuleBeta:
+	case g.Type == canary.RuleBeta:
 		h.SetCanonical(headerIsBeta, valueTrue)
-	case g.Rule.Type == canary.RuleTag:
-		h.SetCanonical(headerTag, []byte(url.QueryEscape(g.Rule.Expr)))
+	case g.Type == canary.RuleTag:
+		h.SetCanonical(headerTag, []byte(url.QueryEscape(g.Expr)))
 	}
 }

@@ -27,36 +27,6 @@ func (d *Deps) ReadableServices(c *fiber.Ctx, namespace string) func(naming.Key)
 	return d.AccessOf(c).ReadableServices(namespace)
 }
 
-// ListConfigs returns a page of the configurations that match f and that the user may read.
-func (d *Deps) ListConfigs(c *fiber.Ctx, f config.Filter) (config.Page[*config.Entry], error) {
-	namespace := f.Namespace
-	if f.NamespacePattern {
-		namespace = ""
-	}
-	access := d.AccessOf(c)
-	if f.WithContent || f.Content != "" { // a content filter could reveal whether a secret contains a text
-		access = d.ClearAccessOf(c)
-	}
-	readable := access.ReadableConfigs(namespace)
-	if readable == nil {
-		return d.Configs.List(c.UserContext(), f)
-	}
-	no, size, content := max(f.PageNo, 1), f.PageSize, f.WithContent
-	f.PageNo, f.PageSize, f.WithContent = 1, 0, false
-	all, err := d.Configs.List(c.UserContext(), f)
-	if err != nil {
-		return all, err
-	}
-	items := slices.DeleteFunc(all.Items, func(e *config.Entry) bool { return !readable(e.Key) })
-	page := config.Page[*config.Entry]{Total: len(items), Number: no, Size: size, Items: PageOfList(items, no, size)}
-	for i, e := range page.Items {
-		if it := d.Configs.Item(e.Key); content && it != nil && it.Formal != nil {
-			page.Items[i] = it.Formal
-		}
-	}
-	return page, nil
-}
-
 // ServiceNames returns a page of the service names in a group that the user may read, and their total number.
 func (d *Deps) ServiceNames(c *fiber.Ctx, namespace, group string, page, size int) (names []string, total int) {
 	access := d.AccessOf(c)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 )
 
@@ -46,8 +47,11 @@ func (d *Deps) Caller(c *fiber.Ctx) ops.Caller { return d.CallerAs(c, "") }
 
 // CallerAs is like Caller for a request that names its operator. That name counts only if authentication is off.
 func (d *Deps) CallerAs(c *fiber.Ctx, operator string) ops.Caller {
-	l := LoginOf(c)
-	return d.Ops.CallerOf(l.User, ops.Origin{IP: d.ClientIP(c), Via: journal.SourceOf(c.UserContext()), Session: l.Session, Operator: operator, Reason: c.Get(ops.HeaderReason), Request: Exchange{c}})
+	l, via := LoginOf(c), journal.ByConsole
+	if l.Session == "" {
+		via = journal.SourceOf(c.UserContext())
+	}
+	return d.Ops.CallerOf(l.User, ops.Origin{IP: d.ClientIP(c), Via: via, Session: l.Session, Operator: operator, Reason: c.Get(ops.HeaderReason), Request: Exchange{c}})
 }
 
 // Exchange is an HTTP request and its response. It implements ops.Request.
@@ -99,6 +103,24 @@ func (d *Deps) AccessOf(c *fiber.Ctx) auth.Access {
 	return access
 }
 
+// HidesSecrets reports whether a path is open to users who may only view configurations.
+func HidesSecrets(path string) bool {
+	return strings.HasPrefix(path, "/nacre/") || strings.HasSuffix(path, "/cs/config/listener")
+}
+
+// ReadsSecrets reports whether the user who sent a request may see the secrets of a configuration.
+func (d *Deps) ReadsSecrets(c *fiber.Ctx, k config.Key) bool {
+	return d.Caller(c).May(auth.Read, auth.OfConfig(k))
+}
+
+// ShownMD5 returns the MD5 that a client has of k, or "" if the user may not read secrets.
+func (d *Deps) ShownMD5(c *fiber.Ctx, k config.Key, md5 string) string {
+	if d.ReadsSecrets(c, k) {
+		return md5
+	}
+	return ""
+}
+
 // ClearAccessOf is like AccessOf, but requires Read for everything that can contain secrets.
 func (d *Deps) ClearAccessOf(c *fiber.Ctx) auth.Access {
 	if !d.Info.AuthEnabled {
@@ -106,9 +128,6 @@ func (d *Deps) ClearAccessOf(c *fiber.Ctx) auth.Access {
 	}
 	return d.Users.AccessOf(UserOf(c))
 }
-
-// MayRead reports whether the user who sent a request may read everything in r.
-func (d *Deps) MayRead(c *fiber.Ctx, r auth.Resource) bool { return d.AccessOf(c).May(auth.Read, r) }
 
 // Allow returns an error unless the requesting user may perform the action (read or write) on everything in r.
 // Denials are logged.

@@ -42,6 +42,8 @@ type changeRow struct {
 	MD5      string `json:"md5" doc:"MD5 of the new content, empty after a deletion"`
 	Revision uint64 `json:"revision" doc:"revision of the change, 0 if nothing was there to delete"`
 	Refused  string `json:"refused,omitempty" doc:"with dryRun: why the change would be refused"`
+	State    string `json:"state,omitempty" enum:"new,same,changed,deleted,denied,invalid,conflict" doc:"with dryRun: what the change would do; conflict: a condition fails"`
+	Unsure   bool   `json:"unsure,omitempty" doc:"with dryRun: at most secrets change, which the caller may not compare"`
 }
 
 type changesAnswer struct {
@@ -55,18 +57,30 @@ const maxChanges = 1000
 
 // change applies all changes of a request or, if one of them is rejected, none.
 func (a *api) change(c *fiber.Ctx, in *changesIn) (*changesAnswer, error) {
-	list := in.Body.Changes
+	list, ns, by := in.Body.Changes, nacos.Namespace(in.Namespace), a.CallerAs(c, in.Operator)
+	if err := a.Ops.Configs.RequireSome(by, auth.Write, ns); err != nil {
+		return nil, err
+	}
 	if n := len(list); n == 0 || n > maxChanges {
 		return nil, fault.New(fault.Invalid, "the list has %d changes, must have 1 to %d", n, maxChanges)
 	}
-	ns := nacos.Namespace(in.Namespace)
 	changes, err := changesOf(ns, list, in.Comment)
 	if err != nil {
 		return nil, err
 	}
-	by, opts := a.CallerAs(c, in.Operator), ops.Options{Atomic: true, Approved: in.Approved, Added: in.Body.added(ns)}
 	if in.DryRun {
-		return changesAnswerOf(a.Ops.Configs.Plan(c.UserContext(), by, changes, opts))
+		plan, err := a.Ops.Configs.Plan(c.UserContext(), by, changes, ops.Options{Atomic: true, Approved: in.Approved, Added: in.Body.added(ns)})
+		answer, err := changesAnswerOf(plan, err)
+		if err != nil {
+			return nil, err
+		}
+		for i, r := range plan.Rows {
+			row := &answer.Changes[i]
+			if row.State, row.Unsure = string(r.State), r.Unsure; r.Fault != nil && r.Fault.Code == config.CodeCAS {
+				row.State = planConflict
+			}
+		}
+		return answer, nil
 	}
 	return changesAnswerOf(a.Ops.Configs.Apply(c.UserContext(), by, changes, ops.Options{Atomic: true}, ""))
 }
@@ -103,15 +117,17 @@ type setChange struct {
 }
 
 func (a *api) changesOf(c *fiber.Ctx, in *setIn) (*setAnswer, error) {
-	list, err := a.Configs.Versions.OfSet(c.UserContext(), in.Set)
+	if err := a.Ops.Configs.RequireSome(a.Caller(c), auth.View, ""); err != nil {
+		return nil, err
+	}
+	list, _, err := a.Ops.Configs.OfSet(c.UserContext(), a.Caller(c), in.Set)
 	if err != nil {
 		return nil, err
 	}
-	out := &setAnswer{Changes: []setChange{}}
+	out := &setAnswer{}
 	for i := range list {
-		if k := list[i].Key; a.MayRead(c, auth.OfConfig(k)) {
-			out.Changes = append(out.Changes, setChange{k.Namespace, k.Group, k.DataID, versionOf(&list[i])})
-		}
+		k := list[i].Key
+		out.Changes = append(out.Changes, setChange{k.Namespace, k.Group, k.DataID, versionOf(&list[i])})
 	}
 	if len(out.Changes) == 0 {
 		return nil, fault.New(fault.NotFound, "change set %.40s is unknown, or its history has expired", in.Set)

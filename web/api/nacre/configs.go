@@ -6,7 +6,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -67,18 +69,18 @@ func (a *api) list(c *fiber.Ctx, in *listIn) (*configPage, error) {
 	if in.Content != "" {
 		f.Content = "*" + strings.Trim(in.Content, "*") + "*"
 	}
-	p, err := a.ListConfigs(c, f)
+	p, err := a.Ops.Configs.List(c.UserContext(), a.Caller(c), auth.View, f)
 	if err != nil {
 		return nil, err
 	}
-	out := &configPage{Revision: a.Configs.Revision(), Total: p.Total, Page: in.Page, Pages: p.Pages(), Configs: make([]configRow, 0, len(p.Items))}
+	out := &configPage{Revision: a.Ops.Configs.Revision(), Total: p.Total, Page: in.Page, Pages: p.Pages(), Configs: make([]configRow, 0, len(p.Items))}
 	for _, e := range p.Items {
 		out.Configs = append(out.Configs, configRowOf(e))
 	}
 	return out, nil
 }
 
-func configRowOf(e *config.Entry) configRow {
+func configRowOf(e *ops.Config) configRow {
 	return configRow{
 		Namespace: e.Key.Namespace, Group: e.Key.Group, DataID: e.Key.DataID, ID: e.ID, MD5: e.MD5, Type: e.Type, AppName: e.AppName,
 		Tags: notNil(e.Tags), Desc: text(e.Desc), Revision: e.Revision, ModifiedMs: e.ModifiedMs, ModifiedBy: e.SrcUser,
@@ -136,24 +138,24 @@ type getIn struct {
 }
 
 func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
-	k := in.key()
+	k, by := in.key(), a.Caller(c)
 	a.CountRead()
-	it := a.Configs.Item(k)
+	it, err := a.Ops.Configs.Get(by, k)
+	if err != nil {
+		return nil, err
+	}
 	if it == nil {
 		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
 	}
-	if !a.ReadsSecrets(c, k) {
-		it = a.Configs.Secrets.HideItem(it)
-	}
 	out := &configBody{Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, attributes: attributesOf(&config.Attributes{}), Grays: []grayBody{}}
 	if e := it.Formal; e != nil {
-		out.Published, out.ID, out.Content, out.MD5, out.attributes = true, e.ID, string(e.Content), e.MD5, attributesOf(&e.Attributes)
+		out.Published, out.ID, out.Content, out.MD5, out.attributes = true, e.ID, string(a.Ops.Configs.Text(by, e.Content)), e.MD5, attributesOf(&e.Attributes)
 		out.Revision, out.CreatedMs, out.ModifiedMs, out.ModifiedBy, out.ModifiedFrom = e.Revision, e.CreatedMs, e.ModifiedMs, e.SrcUser, e.SrcIP
-		c.Set(fiber.HeaderETag, `"`+a.ShownMD5(c, k, e.MD5)+`"`)
+		c.Set(fiber.HeaderETag, `"`+e.MD5+`"`)
 	}
 	for _, g := range it.Grays {
 		out.Grays = append(out.Grays, grayBody{
-			Name: g.Name, Rule: ruleBody{g.Rule.Type, g.Rule.Expr, int64(g.Rule.Priority)}, Content: string(g.Content),
+			Name: g.Name, Rule: ruleBody{g.Rule.Type, g.Rule.Expr, int64(g.Rule.Priority)}, Content: string(a.Ops.Configs.Text(by, g.Content)),
 			MD5: g.MD5, Revision: g.Revision, ModifiedMs: g.ModifiedMs,
 		})
 	}

@@ -45,14 +45,14 @@ type historyPage struct {
 }
 
 func (a *api) history(c *fiber.Ctx, in *historyIn) (*historyPage, error) {
-	p, err := a.Configs.Queries.History(c.UserContext(), in.key(), "", in.Page, in.Size)
+	p, err := a.Ops.Configs.History(c.UserContext(), a.Caller(c), auth.View, in.key(), "", in.Page, in.Size)
 	if err != nil {
 		return nil, err
 	}
 	return historyPageOf(p, in.Page), nil
 }
 
-func historyPageOf(p config.Page[*config.History], number int) *historyPage {
+func historyPageOf(p config.Page[*ops.HistoryRow], number int) *historyPage {
 	out := &historyPage{Total: p.Total, Page: number, Pages: p.Pages(), Rows: make([]historyRow, 0, len(p.Items))}
 	for _, h := range p.Items {
 		out.Rows = append(out.Rows, rowOf(h))
@@ -60,11 +60,11 @@ func historyPageOf(p config.Page[*config.History], number int) *historyPage {
 	return out
 }
 
-func rowOf(h *config.History) historyRow {
-	n := h.Note()
+func rowOf(h *ops.HistoryRow) historyRow {
+	n := h.Note
 	return historyRow{
-		NID: h.NID, Namespace: h.Key.Namespace, Group: h.Key.Group, DataID: h.Key.DataID, Revision: h.At(), Op: h.Op, PublishType: h.PublishType,
-		GrayName: h.GrayName, MD5: h.MD5, AppName: h.AppName, Operator: h.SrcUser, Token: h.Note().Token, From: h.SrcIP, AtMs: h.ModifiedMs,
+		NID: h.NID, Namespace: h.Key.Namespace, Group: h.Key.Group, DataID: h.Key.DataID, Revision: h.Revision, Op: h.Op, PublishType: h.PublishType,
+		GrayName: h.GrayName, MD5: h.MD5, AppName: h.AppName, Operator: h.SrcUser, Token: n.Token, From: h.SrcIP, AtMs: h.ModifiedMs,
 		Comment: n.Comment, Kind: n.Kind, FromRev: n.From,
 	}
 }
@@ -83,23 +83,15 @@ type historyDetail struct {
 }
 
 func (a *api) historyRow(c *fiber.Ctx, in *historyRowIn) (*historyDetail, error) {
-	h, err := a.Configs.Queries.HistoryRow(c.UserContext(), in.NID)
+	h, err := a.Ops.Configs.HistoryRow(c.UserContext(), a.Caller(c), in.NID)
 	if err != nil {
 		return nil, err
 	}
 	if h == nil {
 		return nil, fault.New(fault.NotFound, "history row %d not found", in.NID)
 	}
-	if err := a.Allow(c, auth.Read, auth.OfConfig(h.Key)); err != nil {
-		return nil, err
-	}
-	content := h.Content
-	if !a.ReadsSecrets(c, h.Key) {
-		if content, err = a.Configs.Secrets.HideHistory(c.UserContext(), h); err != nil {
-			return nil, err
-		}
-	}
-	return &historyDetail{historyRow: rowOf(h), Content: string(content), EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.Info()}, nil
+	content := a.Ops.Configs.Text(a.Caller(c), h.Content)
+	return &historyDetail{historyRow: rowOf(h), Content: string(content), EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.ExtInfo}, nil
 }
 
 type versionsIn struct {
@@ -133,7 +125,7 @@ type versionPage struct {
 }
 
 func (a *api) versions(c *fiber.Ctx, in *versionsIn) (*versionPage, error) {
-	list, err := a.Configs.Versions.List(c.UserContext(), in.key(), in.Before, in.Size)
+	list, err := a.Ops.Configs.Versions(c.UserContext(), a.Caller(c), in.key(), in.Before, in.Size)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +136,7 @@ func (a *api) versions(c *fiber.Ctx, in *versionsIn) (*versionPage, error) {
 	return out, nil
 }
 
-func versionOf(v *config.Version) versionBody {
+func versionOf(v *ops.Version) versionBody {
 	return versionBody{
 		Revision: v.Revision, GrayName: v.GrayName, Op: v.Op, Kind: v.Kind, FromRev: v.From, Comment: v.Comment, Set: v.Set, Request: v.Request, Operator: v.User, Token: v.Token, From: v.IP,
 		AtMs: v.AtMs, Known: v.Known, MD5: v.MD5, Size: v.Size,
@@ -171,7 +163,7 @@ type versionDetail struct {
 }
 
 func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
-	v, err := a.Configs.Versions.At(c.UserContext(), in.key(), in.Gray, in.Revision)
+	v, err := a.Ops.Configs.Version(c.UserContext(), a.Caller(c), in.key(), in.Gray, in.Revision)
 	if err != nil {
 		return nil, err
 	}
@@ -180,13 +172,7 @@ func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
 	}
 	out := &versionDetail{versionBody: versionOf(v), attributes: attributesOf(&config.Attributes{})}
 	if b := v.After; b != nil {
-		content := b.Content
-		if !a.ReadsSecrets(c, in.key()) {
-			if content, err = a.Configs.Secrets.HideVersion(c.UserContext(), in.key(), b); err != nil {
-				return nil, err
-			}
-		}
-		out.Content = string(content)
+		out.Content = string(a.Ops.Configs.Text(a.Caller(c), b.Content))
 		out.attributes = attributesOf(&b.Attributes)
 	}
 	return out, nil
@@ -204,7 +190,10 @@ func (a *api) deleted(c *fiber.Ctx, in *deletedIn) (*historyPage, error) {
 	if in.Namespace != "*" {
 		f.Namespace = nacos.Namespace(in.Namespace)
 	}
-	p, err := a.Configs.Versions.Deleted(c.UserContext(), f, a.ReadableConfigs(c, f.Namespace), in.Page, in.Size)
+	if err := a.Ops.Configs.RequireSome(a.Caller(c), auth.View, f.Namespace); err != nil {
+		return nil, err
+	}
+	p, err := a.Ops.Configs.Deleted(c.UserContext(), a.Caller(c), f, in.Page, in.Size)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package nacre
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -54,6 +53,7 @@ type planRow struct {
 	MD5      string `json:"md5" doc:"MD5 of the existing content, empty for none"`
 	Revision uint64 `json:"revision" doc:"revision of the existing configuration, 0 for none"`
 	Reason   string `json:"reason" doc:"reason if invalid, else empty"`
+	Unsure   bool   `json:"unsure,omitempty" doc:"the content may be the same: it has secrets that the caller may not compare"`
 }
 
 type planAnswer struct {
@@ -66,66 +66,34 @@ type planAnswer struct {
 }
 
 func (a *api) plan(c *fiber.Ctx, in *planIn) (*planAnswer, error) {
+	ns, by := nacos.Namespace(in.Namespace), a.Caller(c)
+	if err := a.Ops.Configs.RequireSome(by, auth.Write, ns); err != nil {
+		return nil, err
+	}
 	if n := len(in.Body.Configs); n == 0 || n > maxPlan {
 		return nil, fault.New(fault.Invalid, "the list has %d configurations, must have 1 to %d", n, maxPlan)
 	}
-	ns := nacos.Namespace(in.Namespace)
-	out := &planAnswer{Revision: a.Configs.Revision(), Configs: make([]planRow, 0, len(in.Body.Configs))}
-	seen, access := make(map[config.Key]bool, len(in.Body.Configs)), a.AccessOf(c)
-	for _, it := range in.Body.Configs {
-		k := config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}
-		row := planRow{Group: it.Group, DataID: it.DataID, State: planInvalid}
-		if err := access.Allow(auth.Write, auth.OfConfig(k)); err != nil {
-			row.Reason = fault.TextOf(err)
-		} else {
-			row = a.planOne(c, k, it, seen)
+	want := make([]ops.Digest, len(in.Body.Configs))
+	for i, it := range in.Body.Configs {
+		want[i] = ops.Digest{Key: config.Key{Namespace: ns, Group: it.Group, DataID: it.DataID}, MD5: it.MD5, Size: it.Size}
+	}
+	rows, err := a.Ops.Configs.PlanDigests(c.UserContext(), by, want)
+	if err != nil {
+		return nil, err
+	}
+	out := &planAnswer{Revision: a.Ops.Configs.Revision(), Configs: make([]planRow, len(rows))}
+	counts := map[string]*int{planNew: &out.New, planSame: &out.Same, planConflict: &out.Conflict, planInvalid: &out.Invalid}
+	for i, r := range rows {
+		row := &out.Configs[i]
+		*row = planRow{Group: r.Key.Group, DataID: r.Key.DataID, State: cmp.Or(planStates[r.State], planInvalid), MD5: r.MD5, Revision: r.Base, Unsure: r.Unsure}
+		if *counts[row.State]++; r.Fault != nil {
+			row.Reason = r.Fault.Text
 		}
-		switch row.State {
-		case planNew:
-			out.New++
-		case planSame:
-			out.Same++
-		case planConflict:
-			out.Conflict++
-		case planInvalid:
-			out.Invalid++
-		}
-		out.Configs = append(out.Configs, row)
 	}
 	return out, nil
 }
 
-func (a *api) planOne(c *fiber.Ctx, k config.Key, it planItem, seen map[config.Key]bool) planRow {
-	row := planRow{Group: it.Group, DataID: it.DataID, State: planNew}
-	invalid := func(format string, args ...any) planRow {
-		row.State, row.Reason = planInvalid, fmt.Sprintf(format, args...)
-		return row
-	}
-	if seen[k] {
-		return invalid("duplicate entry in the list")
-	}
-	seen[k] = true
-	if err := a.Configs.Check(config.PublishRequest{Key: k, Content: []byte("x")}); err != nil {
-		return invalid("%s", fault.TextOf(err))
-	}
-	if limit := int64(a.Configs.MaxContent()); it.Size > limit {
-		return invalid("the content has %d bytes, at most %d are allowed", it.Size, limit)
-	}
-	existing := a.Configs.Item(k)
-	if existing == nil || existing.Formal == nil {
-		return row
-	}
-	row.MD5, row.Revision, row.State = existing.Formal.MD5, existing.Formal.Revision, planConflict
-	same := existing.Formal.MD5
-	if !a.SeesMD5s(c, k) {
-		// Compare with the masked content. Otherwise the user could confirm guessed secrets.
-		same = config.MD5(a.Configs.Secrets.HideEntry(existing.Formal).Content)
-	}
-	if same == it.MD5 {
-		row.State = planSame
-	}
-	return row
-}
+var planStates = map[ops.State]string{ops.Created: planNew, ops.Same: planSame, ops.Changed: planConflict}
 
 // importIn is a request to publish several configurations.
 type importIn struct {
@@ -204,11 +172,13 @@ var policies = map[string]config.IfPresent{"abort": config.Abort, "skip": config
 // importMany publishes in batches. It skips configurations whose content and attributes are unchanged,
 // whatever the policy, so a repeated import changes nothing.
 func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
-	items := in.Body.Configs
+	items, ns, by := in.Body.Configs, nacos.Namespace(in.Namespace), a.CallerAs(c, in.Operator)
+	if err := a.Ops.Configs.RequireSome(by, auth.Write, ns); err != nil {
+		return nil, err
+	}
 	if n := len(items); n == 0 || n > maxImport {
 		return nil, fault.New(fault.Invalid, "the list has %d configurations, must have 1 to %d", n, maxImport)
 	}
-	ns, by := nacos.Namespace(in.Namespace), a.CallerAs(c, in.Operator)
 	changes := make([]ops.Change, len(items))
 	for i := range items {
 		changes[i] = items[i].change(a.Ops.Configs, ns)
@@ -247,7 +217,7 @@ var importResults = map[ops.State]string{
 }
 
 func (a *api) importAnswer(rows []importRow) *importAnswer {
-	out := &importAnswer{Revision: a.Configs.Revision(), Configs: rows}
+	out := &importAnswer{Revision: a.Ops.Configs.Revision(), Configs: rows}
 	counts := map[string]*int{
 		importCreated: &out.Created, importUpdated: &out.Updated, importSame: &out.Same,
 		importSkipped: &out.Skipped, importAborted: &out.Aborted, importRefused: &out.Refused,
@@ -274,9 +244,16 @@ type exportIn struct {
 
 // export streams a ZIP file in Nacos' newest format, which includes tags.
 func (a *api) export(c *fiber.Ctx, in *exportIn) error {
-	return a.SendExport(c, mediaZIP, auth.View, importexport.Selection{
+	list, err := a.Ops.Configs.Select(c.UserContext(), a.Caller(c), auth.View, importexport.Selection{
 		Namespace: nacos.Namespace(in.Namespace), DataID: in.DataID, Group: in.Group, AppName: in.AppName, IDs: in.IDs,
-	}, importexport.FormV2)
+	})
+	if err != nil {
+		return err
+	}
+	if ns, _ := a.ResolveNamespace(c); ns.Unknown && len(in.IDs) == 0 { // serve has resolved it
+		return fault.New(fault.NotFound, "nothing to export")
+	}
+	return nacos.SendZIP(c, a.Clock, mediaZIP, a.Ops.Configs.Export(a.Caller(c), list, importexport.FormV2))
 }
 
 const mediaZIP = "application/zip"

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/notify"
@@ -140,9 +141,11 @@ func (a *api) serve(c *fiber.Ctx, o *endpoint) error {
 		}
 	}
 	out, err := callIn(c, ns, o, in)
+	if fault.CodeOf(err) == auth.CodeMayNot && ns.Nearest != "" {
+		return fault.Wrap(fault.Denied, err, "%s; %s", fault.TextOf(err), ns.Problem())
+	}
 	if err != nil || out == nil {
 		return err
 	}
-	a.hideChecksums(c, out)
 	return c.JSON(out)
 }

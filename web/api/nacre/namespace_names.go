@@ -28,12 +28,8 @@ func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) 
 		return o.Call(c, in)
 	}
 	read := c.Method() == fiber.MethodGet
-	query, _ := in.(*exportIn)
-	switch {
-	case ns.Nearest != "" && resource.CheckNamespace(ns.ID) != nil && !read:
+	if ns.Nearest != "" && resource.CheckNamespace(ns.ID) != nil && !read {
 		return nil, fault.New(fault.Invalid, "%s", ns.Problem())
-	case query != nil && len(query.IDs) == 0:
-		return nil, unknownNamespace(ns)
 	}
 	warnUnknown(c, ns)
 	out, err := o.Call(c, in)

@@ -6,20 +6,11 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/search"
-	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
-const (
-	searchTimeout = 5 * time.Second
-	// maskedSearchLimit limits searches that must hide secrets. Such a search stops after finding this many results
-	// beyond the requested page.
-	maskedSearchLimit = 10_000
-)
+const searchTimeout = 5 * time.Second
 
 type searchIn struct {
 	Q         string `query:"q" doc:"search terms (default: all configurations)" example:"ns:dev type:yaml spring.redis.host"`
@@ -60,33 +51,17 @@ type searchPage struct {
 }
 
 func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
-	q, err := search.Parse(in.Q, clock.Millis(a.Clock))
-	if err != nil {
-		return nil, err
-	}
-	q.NameNamespaces(func(name string) []string { return a.Ops.Namespaces.Named(a.Caller(c), name) })
+	within := ""
 	if in.Namespace != "" {
-		q.Within = nacos.Namespace(in.Namespace)
-	}
-	q.Keep, q.Shown = a.ReadableConfigs(c, q.Within), a.Shown(c)
-	switch {
-	case q.Shown == nil:
-	case a.ClearAccessOf(c).May(auth.Read, auth.Resource{Namespace: q.Within, Kind: auth.Configs}):
-		q.Shown = nil // the user sees all secrets in this namespace
-	case in.Q != "": // hiding the secrets of all matches would take too long
-		q.Enough = maskedSearchLimit
+		within = nacos.Namespace(in.Namespace)
 	}
 	ctx, cancel := context.WithTimeout(c.UserContext(), searchTimeout)
 	defer cancel()
-	var missing []clusterquery.MissingNode
-	if q.Listener != "" {
-		q.HasListener, missing = a.Ops.Clients.Listened(ctx, a.Caller(c), q.Listener == search.ListenerBehind)
-	}
-	found, err := a.Search.Find(ctx, q, in.Page, in.Size)
+	found, missing, err := a.Ops.Configs.SearchText(ctx, a.Caller(c), in.Q, within, in.Page, in.Size)
 	if err != nil {
 		return nil, err
 	}
-	out := &searchPage{Revision: a.Configs.Revision(), Total: found.Total, Page: found.Number, Pages: found.Pages(), More: found.More, Configs: make([]searchRow, 0, len(found.Items))}
+	out := &searchPage{Revision: a.Ops.Configs.Revision(), Total: found.Total, Page: found.Number, Pages: found.Pages(), More: found.More, Configs: make([]searchRow, 0, len(found.Items))}
 	out.Unreached = unreached(missing)
 	for i := range found.Items {
 		out.Configs = append(out.Configs, searchRowOf(&found.Items[i]))
@@ -94,13 +69,13 @@ func (a *api) search(c *fiber.Ctx, in *searchIn) (*searchPage, error) {
 	return out, nil
 }
 
-func searchRowOf(r *search.Row) searchRow {
+func searchRowOf(r *ops.Match) searchRow {
 	e := r.Item.Formal
 	out := searchRow{Published: e != nil, Variants: len(r.Item.Grays), Hits: make([]searchHit, 0, len(r.Hits))}
 	if e == nil {
-		e = &config.Entry{Key: r.Key}
+		e = &ops.Config{Key: r.Key}
 	}
-	out.configRow, out.Size = configRowOf(e), len(e.Content)
+	out.configRow, out.Size = configRowOf(e), e.Content.Size()
 	for _, h := range r.Hits {
 		out.Hits = append(out.Hits, searchHit{
 			Field: h.Field, Variant: h.Gray, Line: h.Line, Path: h.Path, Before: h.Text[:h.From], Match: h.Text[h.From:h.To], After: h.Text[h.To:],

@@ -57,20 +57,22 @@ type writes struct {
 	Failed    uint64 `json:"failed" doc:"writes with an unknown result"`
 }
 
-func (a *api) status(_ *fiber.Ctx, _ *statusIn) (*statusAnswer, error) {
-	st, w := a.Configs.Stats(), a.Configs.WriteStats()
-	clients, keys := a.Delivery.WaitingPolls()
+func (a *api) status(c *fiber.Ctx, _ *statusIn) (*statusAnswer, error) {
+	st, err := a.Ops.Configs.Totals(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
 	reason := ""
 	if err := a.Ready(); err != nil {
 		reason = fault.TextOf(err)
 	}
 	return &statusAnswer{
 		Ready: reason == "", Reason: reason,
-		Version: a.Version, NowMs: a.Clock.Now().UnixMilli(), Revision: a.Configs.Revision(), Node: a.Node(),
-		Counts: counts{st.Configs, st.Grays, st.Bytes, a.Ops.Namespaces.Len() + 1, clients, keys},
-		Writes: writes{w.Published, w.Removed, w.Refused, w.Failed},
+		Version: a.Version, NowMs: a.Clock.Now().UnixMilli(), Revision: a.Ops.Configs.Revision(), Node: a.Node(),
+		Counts: counts{st.Configs, st.Grays, st.Bytes, a.Ops.Namespaces.Len() + 1, st.WaitingPolls, st.WaitingKeys},
+		Writes: writes(st.Writes),
 
-		SecretKeysReplaced: a.Configs.ReplacesSecretKeys(),
+		SecretKeysReplaced: st.SecretKeysReplaced,
 	}, nil
 }
 

@@ -10,8 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/v1"
+	v1 "github.com/nacre-server/nacre/web/api/v1"
 )
 
 // serve runs the app's handler repeatedly on the same request.
@@ -45,7 +46,7 @@ func BenchmarkGet(b *testing.B) {
 		})
 		app := fiber.New(fiber.Config{Immutable: true, StrictRouting: true, CaseSensitive: true})
 		v1.Register(app, v1.Deps{Deps: nacos.Deps{
-			Configs: configs, Clock: clock.System{}, Log: slog.Default(), Switches: nacos.Switches{Clients: true, Admins: true, Console: true},
+			Ops: ops.New(ops.Deps{Configs: configs}), Clock: clock.System{}, Log: slog.Default(), Switches: nacos.Switches{Clients: true, Admins: true, Console: true},
 			ClientIP: func(*fiber.Ctx) string { return "127.0.0.1" },
 		}})
 		serve(b, app, uri, fiber.StatusOK)

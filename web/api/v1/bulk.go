@@ -7,7 +7,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -44,7 +43,7 @@ func (a *api) export(c *fiber.Ctx, p *nacos.Params) error {
 	if p.Is("exportV2", "true") {
 		form = importexport.FormV2
 	}
-	return a.SendExport(c, nacos.JSONUTF8, auth.Read, sel, form)
+	return a.SendExport(c, nacos.JSONUTF8, sel, form)
 }
 
 // importZip publishes the configurations in a ZIP file.

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -64,8 +65,11 @@ func (a *api) get(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	v, ok := a.Find(c, k, tag)
-	if !ok {
+	v, err := a.Serve(c, k, tag)
+	if err != nil {
+		return err
+	}
+	if !v.Found {
 		return nacos.SendText(c, fiber.StatusNotFound, nacos.JSONUTF8, "config data not exist\n")
 	}
 	nacos.SetConfigHeaders(c, &v)
@@ -158,7 +162,7 @@ type advanceInfo struct {
 	ConfigTags *string `json:"configTags"`
 }
 
-func advanceOf(e *config.Entry) advanceInfo {
+func advanceOf(e *ops.Config) advanceInfo {
 	return advanceInfo{
 		CreateTime: e.CreatedMs, ModifyTime: e.ModifiedMs, CreateUser: nacos.NullText(e.SrcUser), CreateIP: nacos.NullText(e.SrcIP),
 		Desc: e.Desc, Use: e.Use, Effect: e.Effect, Type: nacos.NullText(e.Type), Schema: e.Schema, ConfigTags: nacos.NullText(config.JoinTags(e.Tags)),
@@ -179,25 +183,30 @@ type allInfo struct {
 	ConfigTags *string `json:"configTags"`
 }
 
-// formal returns the formal (non-canary) configuration for a key, or nil if there is none.
-func (a *api) formal(k config.Key) *config.Entry {
-	if it := a.Configs.Item(k); it != nil {
-		return it.Formal
+// read returns the configuration that a request names, nil if there is none.
+func (a *api) read(c *fiber.Ctx, p *nacos.Params) (*ops.Item, error) {
+	k, err := checkedKey(p)
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	return a.Ops.Configs.Read(a.Caller(c), k)
 }
 
 // show responds with a configuration and all its attributes, or with an empty body if it doesn't exist.
 func (a *api) show(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := checkedKey(p)
+	it, err := a.read(c, p)
 	if err != nil {
 		return err
 	}
-	e := a.formal(k)
+	e := it.Published()
 	if e == nil {
 		return nacos.SendText(c, fiber.StatusOK, nacos.JSONUTF8, "")
 	}
-	info, x := nacos.ConfigInfoOf(e), advanceOf(e)
+	content, err := a.Clear(c, e.Content)
+	if err != nil {
+		return err
+	}
+	info, x := nacos.ConfigInfoOf(e, content), advanceOf(e)
 	info.Tenant = nacos.AsRequested(c, info.Tenant)
 	return sendJSON(c, fiber.StatusOK, allInfo{
 		ConfigInfo: info, CreateTime: x.CreateTime, ModifyTime: x.ModifyTime, CreateUser: x.CreateUser, CreateIP: x.CreateIP,
@@ -207,11 +216,11 @@ func (a *api) show(c *fiber.Ctx, p *nacos.Params) error {
 
 // catalog responds with the attributes of a configuration, without its content.
 func (a *api) catalog(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := checkedKey(p)
+	it, err := a.read(c, p)
 	if err != nil {
 		return err
 	}
-	if e := a.formal(k); e != nil {
+	if e := it.Published(); e != nil {
 		return sendJSON(c, fiber.StatusOK, nacos.Rest("", advanceOf(e)))
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("", nil))
@@ -223,15 +232,18 @@ type betaInfo struct {
 }
 
 func (a *api) queryBeta(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := checkedKey(p)
+	it, err := a.read(c, p)
 	if err != nil {
 		return err
 	}
-	g := a.Configs.Item(k).Gray(canary.GrayBeta)
+	g := it.Gray(canary.GrayBeta)
 	if g == nil {
 		return sendJSON(c, fiber.StatusOK, nacos.Rest("query beta ok", nil))
 	}
-	content := string(g.Content)
+	content, err := a.Clear(c, g.Content)
+	if err != nil {
+		return err
+	}
 	return sendJSON(c, fiber.StatusOK, nacos.Rest("query beta ok", betaInfo{
 		ConfigInfo: nacos.ConfigInfo{
 			ID: nacos.ID(g.ID), DataID: g.Key.DataID, Group: g.Key.Group, Content: &content, MD5: &g.MD5,

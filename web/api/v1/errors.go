@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
@@ -75,6 +76,9 @@ func (a *api) fail(c *fiber.Ctx, err error) error {
 			return nacos.SendContainerError(c, a.Clock, f.status, f.text)
 		}
 		return sendText(c, f.status, f.text)
+	}
+	if fault.CodeOf(err) == auth.CodeMayNot {
+		return a.Fail(c, err)
 	}
 	var v *resource.Violation
 	if errors.As(err, &v) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -38,7 +39,7 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 	if pageNo < 1 || pageSize < 1 {
 		return caused(fiber.StatusBadRequest, "pageNo and pageSize must be greater than zero")
 	}
-	page, err := a.Configs.Queries.History(nacos.Context(c), k, p.Text("appName"), pageNo, min(pageSize, maxHistoryPage))
+	page, err := a.Ops.Configs.History(nacos.Context(c), a.Caller(c), auth.Read, k, p.Text("appName"), pageNo, min(pageSize, maxHistoryPage))
 	if err != nil {
 		return err
 	}
@@ -47,15 +48,15 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 
 // historyRow responds with a history row and its content.
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	return a.oneRow(c, p, "nid", a.Configs.Queries.HistoryRow)
+	return a.oneRow(c, p, "nid", false)
 }
 
 // historyPrevious responds with the newest history row of the configuration with the given row ID.
 func (a *api) historyPrevious(c *fiber.Ctx, p *nacos.Params) error {
-	return a.oneRow(c, p, "id", a.Configs.Queries.HistoryPrevious)
+	return a.oneRow(c, p, "id", true)
 }
 
-func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, find nacos.HistoryFinder) error {
+func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, latest bool) error {
 	k, err := key(p)
 	if err != nil {
 		return err
@@ -68,14 +69,12 @@ func (a *api) oneRow(c *fiber.Ctx, p *nacos.Params, name string, find nacos.Hist
 	if err != nil {
 		return notNumber(name, text)
 	}
-	row, err := find(nacos.Context(c), id)
+	row, err := a.ReadHistory(c, k, id, latest)
 	switch {
 	case err != nil:
 		return err
 	case row == nil:
 		return nacos.SendText(c, fiber.StatusOK, nacos.JSONUTF8, "")
-	case row.Key != k:
-		return caused(fiber.StatusForbidden, "Please check dataId, group or namespaceId.")
 	}
 	return sendJSON(c, fiber.StatusOK, nacos.HistoryDetailOf(row))
 }
@@ -86,5 +85,9 @@ func (a *api) configsOf(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return missing("tenant")
 	}
-	return sendJSON(c, fiber.StatusOK, a.NamedConfigs(c, nacos.LegacyNamespace(tenant)))
+	list, err := a.NamedConfigs(c, nacos.LegacyNamespace(tenant))
+	if err != nil {
+		return err
+	}
+	return sendJSON(c, fiber.StatusOK, list)
 }

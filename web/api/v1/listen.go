@@ -10,9 +10,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
@@ -46,28 +44,21 @@ func (a *api) listen(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok || nacos.Blank(text) {
 		return caused(fiber.StatusBadRequest, errListening.Error())
 	}
-	set, refused, err := parseListening(text, a.Configs.CheckRead)
+	set, refused, err := parseListening(text, a.Ops.Configs.CheckRead)
 	switch {
 	case err != nil:
 		return caused(fiber.StatusBadRequest, err.Error())
 	case refused != "":
 		return nacos.SendCheckFailure(c, refused)
 	}
-	if err := a.onlyReadable(c, &set); err != nil {
+	slot, changed, err := a.Ops.Configs.Poll(a.Caller(c), a.poller(c), set.watches)
+	if err != nil {
 		return err
-	}
-	client := canary.Client{IP: a.ClientIP(c), Tag: strings.Clone(c.Get("Vipserver-Tag"))}
-	for i := range set.watches {
-		w := &set.watches[i]
-		w.MD5 = a.DeliveredMD5(w.Key, client, w.MD5)
 	}
 	timeout := c.Context().Request.Header.Peek(headerTimeout)
 	if timeout == nil {
-		return a.shortPoll(c, client, &set)
-	}
-	slot, changed, err := a.Delivery.Poll(poller(c, client), set.watches)
-	if err != nil {
-		return err
+		slot.EndPoll(false)
+		return shortPoll(c, &set, set.keys(changed))
 	}
 	if len(changed) > 0 || strings.EqualFold(c.Get(headerNoHangup), "true") {
 		slot.EndPoll(false)
@@ -81,23 +72,13 @@ func (a *api) listen(c *fiber.Ctx, p *nacos.Params) error {
 	return a.hold(c, &set, hold, slot)
 }
 
-// onlyReadable removes the configurations that the client may not read from the set, so that the poll still works
-// for the rest. It returns an error if none are left.
-func (a *api) onlyReadable(c *fiber.Ctx, set *listeningSet) error {
-	set.watches = slices.DeleteFunc(set.watches, func(w delivery.Watch) bool { return !a.MayRead(c, auth.OfConfig(w.Key)) })
-	if len(set.watches) > 0 {
-		return nil
-	}
-	return &failure{status: fiber.StatusForbidden, container: true, text: auth.NotAuthorized}
-}
-
 // poller describes the polling client for the delivery ledger.
-func poller(c *fiber.Ctx, client canary.Client) delivery.Poller {
+func (a *api) poller(c *fiber.Ctx) delivery.Poller {
 	sdk := c.Get(fiber.HeaderUserAgent)
 	if v := c.Get("Client-Version"); v != "" && !strings.HasPrefix(sdk, "Nacos-") {
 		sdk = v
 	}
-	p := delivery.Poller{IP: client.IP, App: c.Get("Client-AppName"), SDK: sdk, Tag: client.Tag}
+	p := delivery.Poller{IP: a.ClientIP(c), App: c.Get("Client-AppName"), SDK: sdk, Tag: strings.Clone(c.Get("Vipserver-Tag"))}
 	if at, ok := c.Context().RemoteAddr().(*net.TCPAddr); ok {
 		p.Port = uint16(at.Port)
 	}
@@ -111,16 +92,7 @@ func (a *api) hold(c *fiber.Ctx, set *listeningSet, hold time.Duration, slot *de
 		spelled := &listeningSet{spelling: set.spelling}
 		encode = func(k config.Key) []byte { return encodeOne(k, spelled.tenantOf(k)) }
 	}
-	if a.Info.AuthEnabled { // configurations that the client may no longer read count as unchanged
-		access, readable := a.AccessOf(c), encode
-		encode = func(k config.Key) []byte {
-			if !access.May(auth.Read, auth.OfConfig(k)) {
-				return nil
-			}
-			return readable(k)
-		}
-	}
-	poll := a.Park.New(encode)
+	poll := a.Park.New(a.Ops.Configs.PollAnswer(a.Caller(c), encode))
 	if changed := slot.Wait(poll); len(changed) > 0 {
 		slot.EndPoll(false)
 		return sendChanged(c, set, changed)
@@ -149,13 +121,7 @@ func sendChanged(c *fiber.Ctx, set *listeningSet, changed []config.Key) error {
 
 // shortPoll responds immediately with the changed configurations: in two headers for the oldest clients, in
 // the body for others.
-func (a *api) shortPoll(c *fiber.Ctx, client canary.Client, set *listeningSet) error {
-	slot, at, err := a.Delivery.Poll(poller(c, client), set.watches)
-	if err != nil {
-		return err
-	}
-	slot.EndPoll(false)
-	changed := set.keys(at)
+func shortPoll(c *fiber.Ctx, set *listeningSet, changed []config.Key) error {
 	nacos.NoCache(c)
 	body := ""
 	if readsHeaders(c.Get("Client-Version")) {

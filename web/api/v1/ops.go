@@ -167,7 +167,7 @@ func (a *api) capacity(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return sendJSON(c, fiber.StatusBadRequest, nacos.RestOf(400, capacityKeyMissing, nil))
 	}
-	use, err := a.Configs.Capacity(nacos.Context(c), a.Actor(c, p), namespace, group)
+	use, err := a.Ops.Configs.Capacity(nacos.Context(c), a.CallerAs(c, p.Operator()), namespace, group)
 	if err != nil {
 		return err
 	}
@@ -208,7 +208,7 @@ func (a *api) setCapacity(c *fiber.Ctx, p *nacos.Params) error {
 		return sendJSON(c, fiber.StatusBadRequest,
 			nacos.RestOf(400, "The parameters quota, maxSize, maxAggrCount, maxAggrSize cannot be empty at the same time", false))
 	}
-	if err := a.Configs.SetCapacity(nacos.Context(c), a.Actor(c, p), namespace, group, limits); err != nil {
+	if err := a.Ops.Configs.SetCapacity(nacos.Context(c), a.CallerAs(c, p.Operator()), namespace, group, limits); err != nil {
 		var f *fault.Error
 		if errors.As(err, &f) && f.Kind == fault.Invalid {
 			return sendJSON(c, fiber.StatusBadRequest, nacos.RestOf(400, f.Text, false))

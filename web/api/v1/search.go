@@ -68,28 +68,20 @@ func (a *api) search(c *fiber.Ctx, p *nacos.Params) error {
 		f.NamespacePattern = strings.Contains(tenant, "*")
 		f.Types = resource.SplitList(p.Text("types"))
 	}
-	page, err := a.ListConfigs(c, f)
+	byTags := len(f.Tags) > 0
+	page, err := a.SearchConfigs(c, f, func(i *nacos.ConfigInfo) { // as in Nacos, some fields are null, depending on the kind of search
+		if i.Tenant = nacos.AsRequested(c, i.Tenant); !blur || byTags {
+			i.EncryptedDataKey = nil
+		}
+		if byTags {
+			i.MD5 = nil
+		}
+		if byTags && !blur {
+			i.Type = nil
+		}
+	})
 	if err != nil {
 		return err
 	}
-	return sendJSON(c, fiber.StatusOK, nacos.PageOf(page, func(e *config.Entry) nacos.ConfigInfo {
-		info := searchResult(e, blur, len(f.Tags) > 0)
-		info.Tenant = nacos.AsRequested(c, info.Tenant)
-		return info
-	}))
-}
-
-// searchResult converts e for search results. As in Nacos, some fields are null, depending on the kind of search.
-func searchResult(e *config.Entry, blur, byTags bool) nacos.ConfigInfo {
-	i := nacos.ConfigInfoOf(e)
-	if !blur || byTags {
-		i.EncryptedDataKey = nil
-	}
-	if byTags {
-		i.MD5 = nil
-	}
-	if byTags && !blur {
-		i.Type = nil
-	}
-	return i
+	return sendJSON(c, fiber.StatusOK, page)
 }

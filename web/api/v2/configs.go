@@ -5,9 +5,10 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -28,8 +29,11 @@ func (a *api) get(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	v, ok := a.Find(c, k, tag)
-	if !ok {
+	v, err := a.Serve(c, k, tag)
+	if err != nil {
+		return err
+	}
+	if !v.Found {
 		return nacos.SendJSON(c, fiber.StatusNotFound, "", nacos.Result{
 			Code: nacos.ResourceNotFound, Message: nacos.ResourceNotFound.Text(), Data: nacos.Absent("config data not exist", k),
 		})
@@ -105,17 +109,15 @@ func (a *api) search(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	defer done()
-	found, err := a.ListConfigs(c, f)
-	if err != nil {
-		return err
-	}
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, nacos.PageOf(found, func(e *config.Entry) nacos.ConfigInfo {
-		i := nacos.ConfigInfoOf(e)
+	found, err := a.SearchConfigs(c, f, func(i *nacos.ConfigInfo) {
 		if accurate {
 			i.EncryptedDataKey = nil
 		}
-		return i
-	}))
+	})
+	if err != nil {
+		return err
+	}
+	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, found)
 }
 
 // historyList responds with the history of a configuration, newest first.
@@ -128,16 +130,15 @@ func (a *api) historyList(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	rows, err := a.Configs.Queries.History(nacos.Context(c), k, p.Text("appName"), no, min(size, maxHistoryPage))
+	rows, err := a.Ops.Configs.History(nacos.Context(c), a.Caller(c), auth.Read, k, p.Text("appName"), no, min(size, maxHistoryPage))
 	if err != nil {
 		return err
 	}
 	return nacos.OK(c, nacos.PageOf(rows, nacos.HistoryRowOf))
 }
 
-// row calls `find` to look up a history row, and returns nil if there is none. `name` is the request parameter that
-// contains the row's ID.
-func (a *api) row(c *fiber.Ctx, p *nacos.Params, name string, find nacos.HistoryFinder) (*config.History, error) {
+// row returns the result of nacos.Deps.ReadHistory. `name` is the request parameter that contains the ID.
+func (a *api) row(c *fiber.Ctx, p *nacos.Params, name string, latest bool) (*nacos.HistoryText, error) {
 	k, err := key(p)
 	if err != nil {
 		return nil, err
@@ -146,26 +147,22 @@ func (a *api) row(c *fiber.Ctx, p *nacos.Params, name string, find nacos.History
 	if err != nil {
 		return nil, err
 	}
-	row, err := find(nacos.Context(c), id)
-	if err == nil && row != nil && row.Key != k {
-		return nil, denied()
-	}
-	return row, err
+	return a.ReadHistory(c, k, id, latest)
 }
 
 // historyRow responds with a history row and its content, or with null if it doesn't exist.
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(c, p, "nid", a.Configs.Queries.HistoryRow)
+	row, err := a.row(c, p, "nid", false)
 	return sendRow(c, row, err)
 }
 
 // historyPrevious responds with the newest history row of the configuration with the given row ID.
 func (a *api) historyPrevious(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(c, p, "id", a.Configs.Queries.HistoryPrevious)
+	row, err := a.row(c, p, "id", true)
 	return sendRow(c, row, err)
 }
 
-func sendRow(c *fiber.Ctx, row *config.History, err error) error {
+func sendRow(c *fiber.Ctx, row *nacos.HistoryText, err error) error {
 	switch {
 	case err != nil:
 		return err
@@ -203,25 +200,24 @@ type pair struct {
 // version contains the fields of one side of a pair: the configuration before or after the change.
 type version struct{ md5, content, dataKey, extInfo *string }
 
-func versionOf(md5 string, content []byte, dataKey, extInfo string) version {
-	text := string(content)
-	return version{&md5, &text, &dataKey, &extInfo}
+func versionOf(h *ops.HistoryRow, text string) version {
+	return version{&h.MD5, &text, &h.EncryptedDataKey, new(nacos.ExtInfo(h))}
 }
 
 // historyDetail responds with a configuration before and after the change in a history row.
 func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
-	row, err := a.row(c, p, "nid", a.Configs.Queries.HistoryRow)
+	row, err := a.row(c, p, "nid", false)
 	switch {
 	case err != nil:
 		return err
 	case row == nil:
 		return nacos.OK(c, nil)
 	}
-	own := versionOf(row.MD5, row.Content, row.EncryptedDataKey, nacos.ExtInfo(row))
+	own := versionOf(row.HistoryRow, row.Text)
 	var before, after version
 	switch row.Op {
 	case config.OpInsert:
-		before, after = versionOf("", nil, "", ""), own
+		before, after = versionOf(&ops.HistoryRow{}, ""), own
 	case config.OpUpdate:
 		before = own
 		if after, err = a.after(c, row); err != nil {
@@ -230,7 +226,7 @@ func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
 	default:
 		before = own
 	}
-	shown := nacos.HistoryRowOf(row)
+	shown := nacos.HistoryRowOf(row.HistoryRow)
 	return nacos.OK(c, pair{
 		ID: shown.ID, LastID: shown.LastID, DataID: shown.DataID, Group: shown.Group, Tenant: shown.Tenant, OpType: shown.OpType,
 		PublishType: shown.PublishType, GrayName: shown.GrayName, AppName: shown.AppName, SrcIP: shown.SrcIP, SrcUser: shown.SrcUser,
@@ -242,24 +238,13 @@ func (a *api) historyDetail(c *fiber.Ctx, p *nacos.Params) error {
 
 // after returns the configuration as it was after the update in `row`. That is the version replaced by the next
 // change, or the current version if there was no later change.
-func (a *api) after(c *fiber.Ctx, row *config.History) (version, error) {
-	next, err := a.Configs.Queries.HistoryNext(nacos.Context(c), row)
+func (a *api) after(c *fiber.Ctx, row *nacos.HistoryText) (version, error) {
+	next, err := a.Ops.Configs.RowAfter(nacos.Context(c), a.Caller(c), row.HistoryRow)
 	if err != nil {
 		return version{}, err
 	}
-	if next != nil {
-		return versionOf(next.MD5, next.Content, next.EncryptedDataKey, nacos.ExtInfo(next)), nil
-	}
-	item := a.Configs.Item(row.Key)
-	if row.GrayName != "" {
-		if g := item.Gray(row.GrayName); g != nil {
-			return versionOf(g.MD5, g.Content, g.EncryptedDataKey, ""), nil
-		}
-	} else if item != nil && item.Formal != nil {
-		e := item.Formal
-		return versionOf(e.MD5, e.Content, e.EncryptedDataKey, ""), nil
-	}
-	return version{}, fault.New(fault.Unavailable, "%s was changed just now, ask again", row.Key)
+	text, err := a.Clear(c, next.Content)
+	return versionOf(next, text), err
 }
 
 // configsOf responds with all configurations of a namespace, without contents.
@@ -268,5 +253,9 @@ func (a *api) configsOf(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return nacos.MissingArgument("namespaceId", "String")
 	}
-	return nacos.OK(c, a.NamedConfigs(c, nacos.LegacyNamespace(namespace)))
+	list, err := a.NamedConfigs(c, nacos.LegacyNamespace(namespace))
+	if err != nil {
+		return err
+	}
+	return nacos.OK(c, list)
 }

@@ -63,7 +63,7 @@ func (a *api) serve(h nacos.Handler) fiber.Handler {
 		p, err := nacos.ParamsOf(c)
 		defer p.Release()
 		if err != nil {
-			return nacos.Fail(c, a.Log, err)
+			return a.Fail(c, err)
 		}
 		err = h(c, p)
 		if err == nil {
@@ -75,7 +75,7 @@ func (a *api) serve(h nacos.Handler) fiber.Handler {
 				return nacos.SendCheckFailure(c, text)
 			}
 		}
-		return nacos.Fail(c, a.Log, p.Explained(err))
+		return a.Fail(c, p.Explained(err))
 	}
 }
 
@@ -136,9 +136,4 @@ func checkedTag(p *nacos.Params, check func(string) string) (string, error) {
 		return "", invalid(text)
 	}
 	return strings.TrimSpace(tag), nil
-}
-
-// denied returns the error for a history row that doesn't belong to the configuration in the request.
-func denied() error {
-	return nacos.Refuse(fiber.StatusForbidden, nacos.AccessDenied, "Please check dataId, group or namespaceId.")
 }

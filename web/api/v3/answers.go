@@ -3,7 +3,7 @@ package v3
 import (
 	"sync/atomic"
 
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Limits of the response cache: number of slots, size of a response in bytes, and total size in bytes.
@@ -27,15 +27,15 @@ type responseCache struct {
 }
 
 type cachedResponse struct {
-	of   *config.Entry
+	of   ops.Stamp
 	body []byte // immutable
 }
 
 // get returns the cached response for e, or nil. If `keep` is true, the caller should create the response and pass
 // it to `put`.
-func (a *responseCache) get(e *config.Entry) (body []byte, keep bool) {
+func (a *responseCache) get(e *ops.Served) (body []byte, keep bool) {
 	s := &a.slots[e.Revision%answerSlots]
-	if h := s.held.Load(); h != nil && h.of == e {
+	if h := s.held.Load(); h != nil && h.of == e.Stamp {
 		return h.body, false
 	}
 	if len(e.Content) > answerBytes {
@@ -50,7 +50,7 @@ func (a *responseCache) get(e *config.Entry) (body []byte, keep bool) {
 
 // put caches body as the response for e, unless this exceeds the limits. The caller must not modify body
 // afterwards.
-func (a *responseCache) put(e *config.Entry, body []byte) {
+func (a *responseCache) put(e *ops.Served, body []byte) {
 	s := &a.slots[e.Revision%answerSlots]
 	before := s.held.Load()
 	grows := int64(len(body))
@@ -60,7 +60,7 @@ func (a *responseCache) put(e *config.Entry, body []byte) {
 	if len(body) > answerBytes || a.bytes.Load()+grows > answersBytes {
 		return
 	}
-	if s.held.CompareAndSwap(before, &cachedResponse{e, body}) {
+	if s.held.CompareAndSwap(before, &cachedResponse{e.Stamp, body}) {
 		a.bytes.Add(grows)
 	}
 }

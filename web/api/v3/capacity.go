@@ -47,7 +47,7 @@ func (a *api) getCapacity(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	row, err := a.Configs.Capacity(c.UserContext(), a.Actor(c, p), ns, group)
+	row, err := a.Ops.Configs.Capacity(c.UserContext(), a.CallerAs(c, p.Operator()), ns, group)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (a *api) setCapacity(c *fiber.Ctx, p *nacos.Params) error {
 	if !hasValue {
 		return nacos.Missing("The parameters quota, maxSize, maxAggrCount, maxAggrSize cannot be empty at the same time")
 	}
-	if err := a.Configs.SetCapacity(c.UserContext(), a.Actor(c, p), ns, group, l); err != nil {
+	if err := a.Ops.Configs.SetCapacity(c.UserContext(), a.CallerAs(c, p.Operator()), ns, group, l); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -26,9 +27,10 @@ const (
 // clientGet responds to a client's read. It is the hot path of v3, so the response is encoded by hand and
 // cached if it is requested often, and nothing of the request is copied.
 func (a *api) clientGet(c *fiber.Ctx) error {
-	var p nacos.Params
-	if err := p.Parse(c); err != nil {
-		return nacos.Fail(c, a.Log, err)
+	p, err := nacos.ParamsOf(c)
+	defer p.Release()
+	if err != nil {
+		return a.Fail(c, err)
 	}
 	if text := p.CheckConfig(); text != "" {
 		return nacos.SendCheckFailure(c, text)
@@ -43,86 +45,56 @@ func (a *api) clientGet(c *fiber.Ctx) error {
 	}
 	ns, _ := p.View("namespaceId")
 	a.CountRead()
-	it := a.Configs.Item(config.Key{Namespace: nacos.Namespace(ns), Group: group, DataID: dataID})
-	if it == nil {
+	v, err := a.Ops.Configs.Serve(a.Caller(c), config.Key{Namespace: nacos.Namespace(ns), Group: group, DataID: dataID}, canary.Client{})
+	switch {
+	case err != nil:
+		return a.Fail(c, err)
+	case !v.Found:
 		return nacos.SendText(c, fiber.StatusOK, nacos.JSON, answerAbsent)
+	case v.Rule != nil:
+		return sendServed(c, &v)
 	}
-	if len(it.Grays) > 0 {
-		if g := it.Match(canary.Client{IP: a.ClientIP(c)}); g != nil {
-			return sendGray(c, g, it.Formal)
-		}
+	body, keep := a.responses.get(&v)
+	switch {
+	case keep:
+		body = appendServed(make([]byte, 0, len(answerHead)+len(v.Content)*9/8+256), &v) // escapes add about an eighth
+		a.responses.put(&v, body)
+	case body == nil:
+		return sendServed(c, &v)
 	}
-	if it.Formal == nil {
-		return nacos.SendText(c, fiber.StatusOK, nacos.JSON, answerAbsent)
-	}
-	return a.sendFormal(c, it.Formal)
+	return nacos.SendRaw(c, fiber.StatusOK, nacos.JSON, body)
 }
 
-// sendFormal responds with the formal (non-canary) content of a configuration.
-func (a *api) sendFormal(c *fiber.Ctx, e *config.Entry) error {
-	body, keep := a.responses.get(e)
-	if body != nil {
-		return nacos.SendRaw(c, fiber.StatusOK, nacos.JSON, body)
-	}
-	v := content{e.Sealing.Delivered(e.EncryptedDataKey, e.Content), e.Type, e.MD5, e.ModifiedMs, &e.EncryptedDataKey, answerFormal}
-	if keep {
-		body = v.append(make([]byte, 0, v.size()))
-		a.responses.put(e, body)
-		return nacos.SendRaw(c, fiber.StatusOK, nacos.JSON, body)
-	}
-	return v.send(c)
-}
-
-// sendGray responds with a canary release. The response has the type of the formal (non-canary) configuration, or
-// "text" if there is none.
-func sendGray(c *fiber.Ctx, g *config.Gray, formal *config.Entry) error {
-	v := content{g.Sealing.Delivered(g.EncryptedDataKey, g.Content), config.TypeText, g.MD5, g.ModifiedMs, nacos.NullText(g.EncryptedDataKey), answerFormal}
-	if formal != nil {
-		v.kind = formal.Type
-	}
-	if g.Rule.Type == canary.RuleBeta {
-		v.end = answerBeta
-	}
-	return v.send(c)
-}
-
-// content contains the variable parts of a response.
-type content struct {
-	text       []byte
-	kind       string
-	md5        string
-	modifiedMs int64
-	key        *string
-	end        string
-}
-
-// size returns the approximate length of the response, assuming that escapes add an eighth to the content.
-func (v *content) size() int { return len(answerHead) + len(v.text)*9/8 + 256 }
-
-// send encodes the response into fasthttp's response buffer, which is reused.
-func (v *content) send(c *fiber.Ctx) error {
+// sendServed encodes the response into fasthttp's response buffer, which is reused.
+func sendServed(c *fiber.Ctx, v *ops.Served) error {
 	if err := nacos.SendRaw(c, fiber.StatusOK, nacos.JSON, nil); err != nil {
 		return err
 	}
 	r := &c.Context().Response
-	r.SwapBody(v.append(r.SwapBody(nil)[:0]))
+	r.SwapBody(appendServed(r.SwapBody(nil)[:0], v))
 	return nil
 }
 
-func (v *content) append(b []byte) []byte {
+func appendServed(b []byte, v *ops.Served) []byte {
 	b = append(b, answerHead...)
-	b = fastjson.AppendUTF8(b, v.text)
+	b = fastjson.AppendUTF8(b, v.Delivered())
 	b = append(b, answerKey...)
-	if v.key == nil {
+	if v.Rule != nil && v.EncryptedDataKey == "" {
 		b = append(b, "null"...)
 	} else {
-		b = fastjson.AppendString(b, *v.key)
+		b = fastjson.AppendString(b, v.EncryptedDataKey)
 	}
 	b = append(b, answerType...)
-	b = append(b, v.kind...)
+	if !v.Published() {
+		b = append(b, config.TypeText...)
+	}
+	b = append(b, v.Type...)
 	b = append(b, answerMD5...)
-	b = append(b, v.md5...)
+	b = append(b, v.MD5...)
 	b = append(b, answerTime...)
-	b = strconv.AppendInt(b, v.modifiedMs, 10)
-	return append(b, v.end...)
+	b = strconv.AppendInt(b, v.ModifiedMs, 10)
+	if v.Rule != nil && v.Rule.Type == canary.RuleBeta {
+		return append(b, answerBeta...)
+	}
+	return append(b, answerFormal...)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -35,7 +36,7 @@ func BenchmarkClientGet(b *testing.B) {
 	}
 	app := fiber.New(fiber.Config{DisableStartupMessage: true, Immutable: true})
 	Register(app, Deps{Deps: nacos.Deps{
-		Configs: s, Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Ops: ops.New(ops.Deps{Configs: s}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 	}})
 	answer := serve(app, "/nacos/v3/client/cs/config?dataId=app.yaml&groupName=DEFAULT_GROUP", new(fasthttp.RequestCtx))

@@ -6,7 +6,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -42,17 +44,17 @@ func basicOf(k config.Key, id int64, md5 string) basicInfo {
 }
 
 // listed converts a configuration for a list. Nacos leaves out the times there.
-func listed(e *config.Entry) basicInfo {
+func listed(e *ops.Config) basicInfo {
 	b := basicOf(e.Key, e.ID, e.MD5)
 	b.Type, b.AppName = nacos.NullText(e.Type), e.AppName
 	return b
 }
 
-func detailOf(e *config.Entry) detailInfo {
+func detailOf(e *ops.Config, content string) detailInfo {
 	b := listed(e)
 	b.CreateTime, b.ModifyTime = e.CreatedMs, e.ModifiedMs
 	return detailInfo{
-		basicInfo: b, Content: string(e.Content), Desc: e.Desc, EncryptedDataKey: &e.EncryptedDataKey,
+		basicInfo: b, Content: content, Desc: e.Desc, EncryptedDataKey: &e.EncryptedDataKey,
 		CreateUser: nacos.NullText(e.SrcUser), CreateIP: nacos.NullText(e.SrcIP), ConfigTags: nacos.NullText(config.JoinTags(e.Tags)),
 	}
 }
@@ -62,10 +64,16 @@ func (a *api) getConfig(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if err != nil {
 		return err
 	}
-	it := a.Configs.Item(k)
-	switch {
-	case it != nil && it.Formal != nil:
-		detail := detailOf(it.Formal)
+	it, err := a.Ops.Configs.Read(a.Caller(c), k)
+	switch e := it.Published(); {
+	case err != nil:
+		return err
+	case e != nil:
+		content, err := a.Clear(c, e.Content)
+		if err != nil {
+			return err
+		}
+		detail := detailOf(e, content)
 		detail.NamespaceID = nacos.AsRequested(c, detail.NamespaceID)
 		return nacos.OK(c, detail)
 	case s == console:
@@ -137,6 +145,10 @@ func (a *api) removeConfigs(c *fiber.Ctx, p *nacos.Params) error {
 // listConfigs responds with a page of search results. The console's path /config/list supports neither
 // search=accurate nor configDetail, but its path /config/searchDetail does.
 func (a *api) listConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
+	action := auth.View
+	if strings.HasSuffix(c.Path(), "/searchDetail") {
+		action = auth.Read
+	}
 	search := p.Text("search")
 	exact := s == admin && search != "" && search != "blur"
 	if exact {
@@ -159,14 +171,13 @@ func (a *api) listConfigs(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if detail := p.Text("configDetail"); s == admin && !nacos.Blank(detail) {
 		f.Content = detail
 	}
-	found, err := a.ListConfigs(c, f)
+	found, err := a.Ops.Configs.List(c.UserContext(), a.Caller(c), action, f)
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, nacos.PageOf(found, func(e *config.Entry) basicInfo {
+	return nacos.OK(c, nacos.PageOf(found, func(e *ops.Config) basicInfo {
 		b := listed(e)
 		b.NamespaceID = nacos.AsRequested(c, b.NamespaceID)
-		b.MD5 = nacos.NullText(a.ShownMD5(c, e.Key, e.MD5))
 		return b
 	}))
 }

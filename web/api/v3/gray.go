@@ -3,8 +3,8 @@ package v3
 import (
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -17,14 +17,14 @@ type grayInfo struct {
 
 // grayOf converts a canary release. Only the console API includes the type, which is taken from the formal
 // (non-canary) configuration.
-func grayOf(g *config.Gray, formal *config.Entry, s side) grayInfo {
+func grayOf(g *ops.Canary, content string, formal *ops.Config, s side) grayInfo {
 	b := basicOf(g.Key, g.ID, g.MD5)
 	b.AppName, b.ModifyTime = g.AppName, g.ModifiedMs
 	if s == console && formal != nil {
 		b.Type = &formal.Type
 	}
 	return grayInfo{
-		detailInfo: detailInfo{basicInfo: b, Content: string(g.Content), EncryptedDataKey: nacos.NullText(g.EncryptedDataKey), CreateUser: nacos.NullText(g.SrcUser)},
+		detailInfo: detailInfo{basicInfo: b, Content: content, EncryptedDataKey: nacos.NullText(g.EncryptedDataKey), CreateUser: nacos.NullText(g.SrcUser)},
 		GrayName:   g.Name, GrayRule: g.Rule.JSON(),
 	}
 }
@@ -34,11 +34,16 @@ func (a *api) getBeta(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if err != nil {
 		return err
 	}
-	it := a.Configs.Item(k)
-	g := it.Gray(canary.GrayBeta)
-	switch {
+	it, err := a.Ops.Configs.Read(a.Caller(c), k)
+	switch g := it.Gray(canary.GrayBeta); {
+	case err != nil:
+		return err
 	case g != nil:
-		return nacos.OK(c, grayOf(g, it.Formal, s))
+		content, err := a.Clear(c, g.Content)
+		if err != nil {
+			return err
+		}
+		return nacos.OK(c, grayOf(g, content, it.Formal, s))
 	case s == console:
 		return nacos.OK(c, nil)
 	}

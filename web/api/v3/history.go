@@ -3,7 +3,8 @@ package v3
 import (
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -28,14 +29,14 @@ type historyDetail struct {
 	ExtInfo          string `json:"extInfo"`
 }
 
-func historyOf(h *config.History) historyInfo {
+func historyOf(h *ops.HistoryRow) historyInfo {
 	b := basicOf(h.Key, h.NID, h.MD5)
 	b.AppName, b.CreateTime, b.ModifyTime = h.AppName, h.CreatedMs, h.ModifiedMs
 	return historyInfo{basicInfo: b, SrcIP: nacos.NullText(h.SrcIP), SrcUser: nacos.NullText(h.SrcUser), OpType: h.Op, PublishType: h.PublishType}
 }
 
-func historyDetailOf(h *config.History) historyDetail {
-	return historyDetail{historyInfo: historyOf(h), Content: string(h.Content), EncryptedDataKey: h.EncryptedDataKey, GrayName: h.GrayName, ExtInfo: nacos.ExtInfo(h)}
+func historyDetailOf(h *nacos.HistoryText) historyDetail {
+	return historyDetail{historyInfo: historyOf(h.HistoryRow), Content: h.Text, EncryptedDataKey: h.EncryptedDataKey, GrayName: h.GrayName, ExtInfo: nacos.ExtInfo(h.HistoryRow)}
 }
 
 func (a *api) listHistory(c *fiber.Ctx, p *nacos.Params) error {
@@ -47,11 +48,11 @@ func (a *api) listHistory(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	found, err := a.Configs.Queries.History(c.UserContext(), k, "", no, min(size, maxHistoryPage))
+	found, err := a.Ops.Configs.History(c.UserContext(), a.Caller(c), auth.View, k, "", no, min(size, maxHistoryPage))
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, nacos.PageOf(found, func(h *config.History) historyInfo {
+	return nacos.OK(c, nacos.PageOf(found, func(h *ops.HistoryRow) historyInfo {
 		row := historyOf(h)
 		row.MD5 = nil
 		return row
@@ -59,16 +60,16 @@ func (a *api) listHistory(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *api) historyRow(c *fiber.Ctx, p *nacos.Params) error {
-	return sendRow(c, p, "nid", "certain config history for nid = %d not exist", a.Configs.Queries.HistoryRow)
+	return a.sendRow(c, p, "nid", "certain config history for nid = %d not exist", false)
 }
 
 func (a *api) previousHistory(c *fiber.Ctx, p *nacos.Params) error {
-	return sendRow(c, p, "id", "previous config history for id = %d not exist", a.Configs.Queries.HistoryPrevious)
+	return a.sendRow(c, p, "id", "previous config history for id = %d not exist", true)
 }
 
-// sendRow responds with a history row. `name` is the request parameter that contains the ID, `find` looks up the
-// row, and `absent` is the error message if there is none. The request must also identify the row's configuration.
-func sendRow(c *fiber.Ctx, p *nacos.Params, name, absent string, find nacos.HistoryFinder) error {
+// sendRow responds with the result of nacos.Deps.ReadHistory. `name` is the request parameter that contains the ID, and
+// `absent` is the error message if there is no such row.
+func (a *api) sendRow(c *fiber.Ctx, p *nacos.Params, name, absent string, latest bool) error {
 	k, err := keyOf(p)
 	if err != nil {
 		return err
@@ -77,14 +78,12 @@ func sendRow(c *fiber.Ctx, p *nacos.Params, name, absent string, find nacos.Hist
 	if err != nil {
 		return err
 	}
-	h, err := find(c.UserContext(), id)
+	h, err := a.ReadHistory(c, k, id, latest)
 	switch {
 	case err != nil:
 		return err
 	case h == nil:
 		return notFound(absent, id)
-	case h.Key != k:
-		return nacos.Refuse(403, nacos.AccessDenied, "Please check dataId, group or namespaceId.")
 	}
 	return nacos.OK(c, historyDetailOf(h))
 }
@@ -99,8 +98,10 @@ func (a *api) historyConfigs(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	ns = nacos.Namespace(ns)
-	entries := a.EntriesOf(c, ns)
+	entries, err := a.Ops.Configs.InNamespace(a.Caller(c), auth.View, nacos.Namespace(ns))
+	if err != nil {
+		return err
+	}
 	out := make([]basicInfo, 0, len(entries))
 	for _, e := range entries {
 		b := basicOf(e.Key, 0, "")

@@ -8,7 +8,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/ops"
@@ -27,7 +26,7 @@ func (a *api) exportConfigs(c *fiber.Ctx, p *nacos.Params) error {
 	sel := importexport.Selection{
 		Namespace: nacos.Namespace(p.Text("namespaceId")), DataID: p.Text("dataId"), Group: p.Text("groupName"), AppName: p.Text("appName"), IDs: ids,
 	}
-	return a.SendExport(c, nacos.Zip, auth.Read, sel, importexport.FormV2)
+	return a.SendExport(c, nacos.Zip, sel, importexport.FormV2)
 }
 
 // adminTexts are the admin API's messages for parts of an archive that were not imported. The console API uses the

@@ -115,12 +115,12 @@ func (a *api) serve(h nacos.Handler) fiber.Handler {
 		p, err := nacos.ParamsOf(c)
 		defer p.Release()
 		if err != nil {
-			return nacos.Fail(c, a.Log, err)
+			return a.Fail(c, err)
 		}
 		if err = h(c, p); err == nil {
 			return nil
 		}
-		return nacos.Fail(c, a.Log, p.Explained(err))
+		return a.Fail(c, p.Explained(err))
 	}
 }
 

@@ -1,0 +1,194 @@
+package ops
+
+import (
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/fuzzy"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/aescipher"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+)
+
+// Served is what an application gets of a configuration.
+type Served struct {
+	// Found means that the client gets a content. Exists is also true if there are only canaries for other clients.
+	Found, Exists bool
+	// Key is the stored key, which remains valid after the request.
+	Key config.Key
+	// Content is the clear text. It must not be modified.
+	Content []byte
+	// MD5 is the digest of Delivered.
+	MD5, EncryptedDataKey string
+	// Type is "" unless the configuration is published.
+	Type       string
+	ModifiedMs int64
+	Revision   uint64
+	// Gray and Rule are those of the canary that matched. Rule is nil if none did.
+	Gray  string
+	Rule  *canary.Rule
+	Stamp Stamp
+
+	sealing config.Sealing
+}
+
+// Stamp is equal for two results of Serve only if they are the same, so that it can validate a cached response.
+type Stamp struct {
+	formal *config.Entry
+	gray   *config.Gray
+}
+
+// Published reports whether the configuration has a content besides its canaries.
+func (s *Served) Published() bool { return s.Stamp.formal != nil }
+
+// Delivered returns Content for SDKs. It is encrypted if their plugin expects that.
+func (s *Served) Delivered() []byte { return s.sealing.Delivered(s.EncryptedDataKey, s.Content) }
+
+// Digest returns the MD5 of Content.
+func (s *Served) Digest() string {
+	if s.sealing.Plugin {
+		return config.MD5(s.Content)
+	}
+	return s.MD5
+}
+
+// Serve returns the version that the application at the caller's address gets, in clear text. It needs the permission
+// to read. It doesn't block, allocate, or retain its arguments.
+func (o Configs) Serve(c Caller, k config.Key, to canary.Client) (s Served, _ error) {
+	if err := c.allow(auth.Read, auth.OfConfig(k)); err != nil {
+		return s, err
+	}
+	it := o.d.Configs.Item(k)
+	if s.Exists = it != nil; !s.Exists {
+		return s, nil
+	}
+	to.IP = c.from.IP
+	e, g := it.Formal, it.Match(to)
+	if s.Found, s.Stamp = e != nil || g != nil, (Stamp{e, g}); e != nil {
+		s.Key, s.Content, s.MD5, s.EncryptedDataKey, s.Type = e.Key, e.Content, e.MD5, e.EncryptedDataKey, e.Type
+		s.ModifiedMs, s.Revision, s.sealing = e.ModifiedMs, e.Revision, e.Sealing
+	}
+	if g != nil {
+		s.Key, s.Content, s.MD5, s.EncryptedDataKey, s.Gray, s.Rule = g.Key, g.Content, g.MD5, g.EncryptedDataKey, g.Name, &g.Rule
+		s.ModifiedMs, s.Revision, s.sealing = g.ModifiedMs, g.Revision, g.Sealing
+	}
+	switch {
+	case c.from.Session == "":
+	case g != nil:
+		c.auditRead(o.grayContent(it, g))
+	case e != nil:
+		c.auditRead(o.formalContent(e))
+	}
+	return s, nil
+}
+
+// CheckRead returns Nacos' message if clients can't read or listen under these names, otherwise "".
+func (o Configs) CheckRead(namespace, dataID, group string) string {
+	return o.d.Configs.CheckRead(namespace, dataID, group)
+}
+
+var errNoneReadable = fault.New(fault.Denied, "permission denied: none of the configurations may be read").WithCode(auth.CodeMayNot)
+
+// listen subscribes to the configurations that the caller may read, and returns the indexes in ws of those that have
+// changed. It leaves out the others, so that one of them doesn't stop all notifications, and fails if none are left.
+func listen(c Caller, ws []delivery.Watch, subscribe func([]delivery.Watch) ([]int, error)) ([]int, error) {
+	if !slices.ContainsFunc(ws, func(w delivery.Watch) bool { return !c.reads(w.Key) }) {
+		return subscribe(ws)
+	}
+	var readable []delivery.Watch
+	var index []int
+	for i, w := range ws {
+		if c.reads(w.Key) {
+			readable, index = append(readable, w), append(index, i)
+		}
+	}
+	if len(readable) == 0 {
+		return nil, errNoneReadable
+	}
+	changed, err := subscribe(readable)
+	for i, at := range changed {
+		changed[i] = index[at]
+	}
+	return changed, err
+}
+
+// Subscriptions are the configurations that a connected client listens to; see delivery.Session.
+type Subscriptions interface {
+	Listens(config.Key) bool
+	Unlisten([]config.Key)
+	TakePending(dst []delivery.Push, most int) []delivery.Push
+	Acked(k config.Key, revision uint64)
+	PushFailed(k config.Key, revision uint64)
+	Close()
+}
+
+// Listener is a connected client.
+type Listener struct {
+	Subscriptions
+	session *delivery.Session
+}
+
+// Connect adds a client that has no subscriptions yet. n is notified of changes. They are withheld while the result of
+// `caller`, which must not block, may not read them.
+func (o Configs) Connect(client delivery.Client, n delivery.Notifier, caller func() Caller) *Listener {
+	s := o.d.Delivery.Open(client, n)
+	if o.d.Auth {
+		s.SetReadCheck(func(k config.Key) bool { return caller().reads(k) })
+	}
+	return &Listener{s, s}
+}
+
+// Listen subscribes to those configurations that the caller may read, and fails if there are only others. It returns
+// the indexes of those that the client must read again.
+func (l *Listener) Listen(c Caller, ws []delivery.Watch) ([]int, error) {
+	return listen(c, ws, l.session.Listen)
+}
+
+// Poll is like Listener.Listen for a polling client, which must call EndPoll. It modifies ws.
+func (o Configs) Poll(c Caller, p delivery.Poller, ws []delivery.Watch) (client *delivery.PollClient, changed []int, err error) {
+	changed, err = listen(c, ws, func(ws []delivery.Watch) (changed []int, err error) {
+		for i, w := range ws {
+			if !aescipher.Applies(w.Key.DataID) {
+				continue
+			}
+			// Polling clients get as clear text what SDKs get encrypted.
+			if v, ok := o.d.Configs.Read(w.Key, canary.Client{IP: p.IP, Tag: p.Tag}); ok && v.Digest() == w.MD5 {
+				ws[i].MD5 = v.MD5
+			}
+		}
+		client, changed, err = o.d.Delivery.Poll(p, ws)
+		return changed, err
+	})
+	return client, changed, err
+}
+
+// PollAnswer returns the function that makes the response to a waiting poll. That is nil, as if nothing had changed,
+// for a configuration that the caller may no longer read.
+func (o Configs) PollAnswer(c Caller, encode func(config.Key) []byte) func(config.Key) []byte {
+	if c.mode == anonymous {
+		return encode
+	}
+	d, mode, user := c.d, c.mode, c.user // less than c, because many polls wait
+	return func(k config.Key) []byte {
+		if !(Caller{d: d, mode: mode, user: user}).reads(k) {
+			return nil
+		}
+		return encode(k)
+	}
+}
+
+// Watch starts a fuzzy watch for the names of configurations; see fuzzy.Index.Watch. It needs the permission to read
+// all that can match.
+func (o Configs) Watch(c Caller, p fuzzy.Pattern, known []config.Key, initial bool, notify func()) (*fuzzy.Watch[config.Key], bool, error) {
+	if err := c.allow(auth.Read, auth.OfPattern(auth.Configs, p.String())); err != nil {
+		return nil, false, err
+	}
+	return o.d.ConfigNames.Watch(p, known, initial, o.d.Configs.EachName, notify)
+}
+
+// CheckPush returns a Denied fault if the caller may no longer get the messages of a fuzzy watch.
+func (o *Ops) CheckPush(c Caller, kind auth.Kind, p fuzzy.Pattern) error {
+	return c.denial(auth.Read, auth.OfPattern(kind, p.String()))
+}
