@@ -72,6 +72,7 @@ type plannedChange struct {
 	Path     string `json:"path,omitempty"`
 	Changes  string `json:"changes,omitempty"`
 	Revision uint64 `json:"revision,omitempty"`
+	Unsure   bool   `json:"unsure,omitempty"`
 	body     map[string]any
 	size     int
 	diff     [2]diffSide
@@ -184,6 +185,9 @@ func (r *applier) compare(i int) error {
 			return err
 		}
 		if tags, ok := p.attributes["tags"].([]string); ok {
+			if len(keepSecret(tags, p.before.Tags)) > len(tags) {
+				r.server.Warn(p.key.String() + " keeps the tag secret, which the metadata lacks; nacre put --unhide removes it")
+			}
 			p.attributes["tags"] = r.withMark(tags, p.before.Tags)
 		}
 		p.attributes["ifRevision"] = p.before.Revision
@@ -261,10 +265,10 @@ func (r *applier) mayDiffer(current *client.ConfigRow, given map[string]any) boo
 	return false
 }
 
-// withMark returns the tags from the metadata, plus the tag for --prune if the configuration already has it. If
+// withMark returns the tags from the metadata, plus secret and the tag for --prune if the configuration has them. If
 // the result differs from the current tags only in order, it returns the current tags.
 func (r *applier) withMark(tags, current []string) []string {
-	if slices.Contains(current, r.Name) && !slices.Contains(tags, r.Name) {
+	if tags = keepSecret(tags, current); slices.Contains(current, r.Name) && !slices.Contains(tags, r.Name) {
 		tags = append(slices.Clone(tags), r.Name)
 	}
 	if slices.Equal(slices.Sorted(slices.Values(tags)), slices.Sorted(slices.Values(current))) {

@@ -4,9 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 )
@@ -54,44 +57,62 @@ func bodiesOf(step []*plannedChange) []map[string]any {
 	return bodies
 }
 
-// check asks the server which changes it would refuse. A real run needs this only if it has several steps, because
-// the server accepts or refuses a step as a whole.
-func (r *applier) check() error {
-	steps := r.steps()
-	if !r.DryRun && len(steps) <= 1 {
-		return nil
+// plannedRow is what the server would do with a change. Older servers only send Refused.
+type plannedRow struct {
+	Refused, State string
+	Unsure         bool
+}
+
+// planChanges sends changes as a dry run. `added` counts the configurations of earlier dry runs by group.
+func planChanges(env *command.Env, server *client.Client, query url.Values, bodies []map[string]any, added map[string]int) ([]plannedRow, error) {
+	var resp struct{ Changes []plannedRow }
+	query.Set("dryRun", "true")
+	err := server.Call(env.Context(), http.MethodPost, "/changes", query, map[string]any{"changes": bodies, "added": added}, &resp)
+	if err == nil && len(resp.Changes) != len(bodies) {
+		err = fmt.Errorf("%s checked %d of %d changes", server.URL, len(resp.Changes), len(bodies))
 	}
-	if r.Request && len(steps) > 0 && r.server.Password == "" && r.server.Token == "" {
+	return resp.Changes, err
+}
+
+// check asks the server what the changes would do. A real run of one step can do without an answer, because the server
+// accepts or refuses a step as a whole.
+func (r *applier) check() error {
+	steps, query := r.steps(), r.query()
+	optional := !r.DryRun && len(steps) <= 1
+	if r.Request && len(steps) > 0 && r.server.Password == "" && r.server.Token == "" && !optional {
 		return errors.New("--request needs a login, because the server must know the author")
 	}
-	query := r.query()
-	query.Set("dryRun", "true")
 	if r.Request {
 		query.Set("approved", "true")
 	}
 	added := make(map[string]int) // by group
+	var same []*plannedChange
 	for _, step := range steps {
-		var resp struct{ Changes []struct{ Refused string } }
-		err := r.server.Call(r.env.Context(), http.MethodPost, "/changes", query, map[string]any{"changes": bodiesOf(step), "added": added}, &resp)
+		rows, err := planChanges(r.env, r.server, query, bodiesOf(step), added)
 		switch status := client.StatusCode(err); {
+		case err != nil && optional:
+			return nil
 		case status == http.StatusForbidden && r.DryRun: // pull requests are often checked with a token that can only read
-			r.warn("with this login, the changes would be refused, so rules and quotas were not checked: %v", err)
+			r.server.Warn("with this login, the changes would be refused, so rules and quotas were not checked: " + err.Error())
 			return nil
 		case client.LacksDryRun(err):
-			r.warn("%s is too old to check rules, permissions and quotas in advance", r.server.URL)
+			r.server.Warn(r.server.URL + " is too old to check rules, permissions and quotas in advance")
 			return nil
 		case status == http.StatusRequestEntityTooLarge && len(step) == 1:
 			r.refuse(step[0].name(), source.KindRefused, "%v", err)
 			continue
 		case err != nil:
 			return err
-		case len(resp.Changes) != len(step):
-			return fmt.Errorf("%s checked %d of %d changes", r.server.URL, len(resp.Changes), len(step))
 		}
 		for i, c := range step {
-			switch reason := resp.Changes[i].Refused; {
-			case reason != "":
-				r.refuse(c.name(), source.KindRefused, "%s", reason)
+			switch row := rows[i]; {
+			case row.State == "conflict" && optional: // the step fails with the exit code for conflicts
+			case row.Refused != "":
+				r.refuse(c.name(), source.KindRefused, "%s", row.Refused)
+			case row.Unsure:
+				c.Unsure, c.Changes, c.diff = true, unsureText, [2]diffSide{}
+			case row.State == "same":
+				same = append(same, c)
 			case c.Action == actionCreate:
 				added[c.Group]++
 			case c.Action == actionDelete:
@@ -99,6 +120,8 @@ func (r *applier) check() error {
 			}
 		}
 	}
+	r.report.Changes = slices.DeleteFunc(r.report.Changes, func(c *plannedChange) bool { return slices.Contains(same, c) })
+	r.report.Unchanged += len(same)
 	return nil
 }
 
@@ -108,8 +131,4 @@ func (c *plannedChange) name() string {
 		return c.Path
 	}
 	return c.Group + "/" + c.DataID
-}
-
-func (r *applier) warn(format string, args ...any) {
-	fmt.Fprintf(r.env.Stderr, "nacre: warning: "+format+"\n", args...)
 }

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,8 +19,10 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
 // changeFlags are the flags of commands that change configurations.
@@ -40,6 +43,8 @@ type publication struct {
 	create     bool
 	// keepFaults makes the syntax errors that the published content already has warnings.
 	keepFaults bool
+	// unsure means that the server can't say whether the content changes.
+	unsure bool
 	changeFlags
 }
 
@@ -61,6 +66,18 @@ func (p *publication) tags() []string {
 	}
 	return p.before.Tags
 }
+
+// keepSecret returns tags with the tag secret if `current` has it.
+func keepSecret(tags, current []string) []string {
+	isSecret := func(tag string) bool { return strings.EqualFold(tag, config.TagSecret) }
+	if i := slices.IndexFunc(current, isSecret); i >= 0 && !slices.ContainsFunc(tags, isSecret) {
+		return append(slices.Clone(tags), current[i])
+	}
+	return tags
+}
+
+// unsureText is the summary of a change that only has secrets where the server has hidden ones.
+const unsureText = "secrets can't be compared without the permission r, so they may be unchanged"
 
 // validate returns an error that lists the syntax errors of the content. Warnings are printed to w.
 func (p *publication) validate(w io.Writer) error {
@@ -203,7 +220,9 @@ func (f *changeFlags) query(k resource.ConfigKey, env *command.Env) url.Values {
 func (p *publication) changes() []string {
 	all := []string{}
 	before := cmp.Or(p.before, &client.Config{})
-	if before.Content != p.content {
+	if p.unsure {
+		all = append(all, unsureText)
+	} else if before.Content != p.content {
 		all = append(all, summarize(p.contentType(), before.Content, p.content))
 	}
 	for _, a := range []struct {
@@ -225,10 +244,18 @@ func (p *publication) changes() []string {
 func summarize(t format.Type, before, after string) string {
 	if keys, err := diff.Keys(t, []byte(before), []byte(after)); err == nil && !keys.Empty() && before != "" {
 		var parts []string
+		var changed, hidden []diff.KeyChange
+		for _, k := range keys.Changed {
+			if mask.Has([]byte(k.Before)) {
+				hidden = append(hidden, k)
+			} else {
+				changed = append(changed, k)
+			}
+		}
 		for _, one := range []struct {
 			name string
 			keys []diff.KeyChange
-		}{{"added", keys.Added}, {"changed", keys.Changed}, {"removed", keys.Removed}} {
+		}{{"added", keys.Added}, {"changed", changed}, {"removed", keys.Removed}, {"can't compare the secret", hidden}} {
 			const most = 5
 			var names []string
 			for _, k := range one.keys[:min(most, len(one.keys))] {
@@ -243,19 +270,21 @@ func summarize(t format.Type, before, after string) string {
 		}
 		return strings.Join(parts, "; ")
 	}
-	added, removed := 0, 0
+	added, removed, note := 0, 0, ""
 	for _, l := range diff.Lines([]byte(before), []byte(after), diff.Options{}).Lines {
 		switch l.Op {
 		case '+':
 			added++
 		case '-':
-			removed++
+			if removed++; mask.Has([]byte(l.Text)) {
+				note = "; secrets can't be compared"
+			}
 		}
 	}
 	if before == "" {
 		return output.Plural(added, "line", "lines")
 	}
-	return fmt.Sprintf("%s added, %d removed", output.Plural(added, "line", "lines"), removed)
+	return fmt.Sprintf("%s added, %d removed%s", output.Plural(added, "line", "lines"), removed, note)
 }
 
 // report prints the result, and returns an error if clients are not in sync yet.

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -12,7 +15,9 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
 // PutCmd publishes a configuration.
@@ -25,7 +30,8 @@ type PutCmd struct {
 	Desc       *string  `aliases:"description" placeholder:"TEXT" help:"Description."`
 	Owner      *string  `placeholder:"TEAM" help:"Responsible team."`
 	App        *string  `placeholder:"NAME" help:"Application."`
-	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones."`
+	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret."`
+	Unhide     bool     `help:"Remove the tag secret, so that viewers can see all versions."`
 	DataKey    string   `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
 	IfMD5      string   `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5."`
 	IfRevision uint64   `placeholder:"N" help:"Publish only if the configuration has this revision."`
@@ -70,6 +76,15 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 		if err := p.validate(env.Stderr); err != nil {
 			return fmt.Errorf("%w\nNothing was published. --no-validate publishes it anyway.", err)
 		}
+	}
+	if c.Tag != nil && len(p.tags()) > len(c.Tag) {
+		server.Warn(k.DataID + " keeps the tag secret; --unhide removes it")
+	}
+	if before != nil && before.Content != content && mask.Has([]byte(before.Content)) { // only the server can tell what changes
+		body := maps.Clone(p.attributes)
+		body["group"], body["dataId"], body["content"] = k.Group, k.DataID, content
+		rows, err := planChanges(env, server, url.Values{"namespace": {k.Namespace}}, []map[string]any{body}, map[string]int{})
+		p.unsure = err == nil && rows[0].Unsure // publishing reports the errors
 	}
 	done, err := p.publish(env, server)
 	if err != nil {
@@ -136,6 +151,12 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) map[str
 	}
 	if c.Tag != nil {
 		given["tags"] = c.Tag
+	}
+	switch {
+	case before != nil && c.Unhide && c.Tag == nil:
+		given["tags"] = slices.DeleteFunc(slices.Clone(before.Tags), func(tag string) bool { return strings.EqualFold(tag, config.TagSecret) })
+	case before != nil && !c.Unhide && c.Tag != nil:
+		given["tags"] = keepSecret(c.Tag, before.Tags)
 	}
 	if before == nil && c.Type == nil {
 		given["type"] = typeOf(k.DataID, c.File)

@@ -96,9 +96,6 @@ func (c *TokenCreateCmd) Run(env *command.Env) error {
 	if err := server.Call(env.Context(), http.MethodPost, "/tokens", nil, in, &t); err != nil {
 		return err
 	}
-	if t.ExpiresMs != expires {
-		fmt.Fprintf(env.Stderr, "nacre: warning: this token expires at %s, together with the API token that created it\n", timeOrNever(t.ExpiresMs))
-	}
 	return c.Print(env.Stdout, t, func() error {
 		if t.scope() == "none" {
 			fmt.Fprintln(env.Stderr, "nacre: warning: this token can't access configurations or services; to allow that, create one with --namespace ID")

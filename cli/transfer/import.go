@@ -131,15 +131,21 @@ func (r *importer) finish() error {
 	return r.write()
 }
 
-// warn prints warnings about missing data keys to standard error.
+// warn prints warnings about missing data keys and hidden secrets to standard error.
 func (r *importer) warn() {
-	keyless := 0
+	keyless, unsure := 0, 0
 	for _, state := range []string{stateNew, stateConflict} {
 		for _, i := range r.byState[state] {
 			if it := &r.src.Items[i]; importexport.IsEncrypted(it.DataID) && it.EncryptedDataKey == "" {
 				keyless++
 			}
+			if r.plan[i].Unsure {
+				unsure++
+			}
 		}
+	}
+	if unsure > 0 {
+		r.server.Warn("secrets can't be compared without the permission r, so " + output.Plural(unsure, "configuration counts", "configurations count") + " as different")
 	}
 	if keyless > 0 {
 		fmt.Fprintf(r.env.Stderr, "nacre: %s encrypted, but %s has no data keys for them: applications cannot decrypt the content\n",

@@ -25,6 +25,7 @@ type planRow struct {
 	State  string `json:"state"`
 	MD5    string `json:"md5"`
 	Reason string `json:"reason"`
+	Unsure bool   `json:"unsure"`
 }
 
 // requestPlan requests a preview of an import. The rows are in the order of the items.

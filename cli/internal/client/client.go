@@ -11,8 +11,11 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/output"
 )
 
 // Client calls the API of one server under /nacre/v1.
@@ -33,14 +36,25 @@ type Client struct {
 	context string
 	// ticket authorizes exporting and importing all data. It is empty until OpenTicket requests one.
 	ticket string
-	// warnings receives warnings for the user.
+	// warnings receives warnings for the user, and `warned` has those that it has received.
 	warnings io.Writer
+	warned   *sync.Map
 	// hintTimeout is command.Env.HintTimeout.
 	hintTimeout time.Duration
 
 	// namespaceIDs caches the results of FindNamespace, and `unknown` has the errors for those that it didn't find.
 	namespaceIDs map[string]string
 	unknown      map[string]error
+}
+
+// Warn prints a warning, unless it was already printed.
+func (c *Client) Warn(text string) {
+	if c.warned == nil {
+		return
+	}
+	if _, again := c.warned.LoadOrStore(text, true); !again {
+		fmt.Fprintf(c.warnings, "nacre: warning: %s\n", output.Printable(text))
+	}
 }
 
 // Anonymous returns a copy of c without credentials.
@@ -193,6 +207,9 @@ func (c *Client) send(
 	case err != nil:
 		return nil, c.ConnectionError(ctx, err)
 	case resp.StatusCode == http.StatusOK:
+		for _, text := range resp.Header.Values("Nacre-Warning") {
+			c.Warn(text)
+		}
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()

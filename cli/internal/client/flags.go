@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -47,7 +48,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.warnings, c.hintTimeout = env.Stderr, env.HintTimeout
+	c.hintTimeout = env.HintTimeout
 	c.Namespace = cmp.Or(found.Namespace, resource.DefaultNamespace)
 	c.User, c.Password = f.User, env.Getenv("NACRE_PASSWORD")
 	switch {
@@ -80,7 +81,7 @@ func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, e
 		MaxIdleConnsPerHost:   4,
 	}
 	env.OnClose(t.CloseIdleConnections)
-	return &Client{URL: u.String(), Transport: t}, nil
+	return &Client{URL: u.String(), Transport: t, warnings: env.Stderr, warned: &sync.Map{}}, nil
 }
 
 // rootCAs returns the CA certificates to trust. nil means the certificates of the system.

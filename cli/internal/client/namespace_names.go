@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/url"
 	"strings"
 
@@ -35,7 +34,7 @@ func (c *Client) FindNamespace(ctx context.Context, text string) (string, error)
 	case err != nil:
 		return "", err
 	case ns.Warning != "":
-		fmt.Fprintf(c.warnings, "nacre: warning: %s\n", ns.Warning)
+		c.Warn(ns.Warning)
 	}
 	c.namespaceIDs[text] = ns.ID
 	return ns.ID, nil
@@ -70,7 +69,8 @@ func (c *Client) permittedNamespace(ctx context.Context, text string) (string, e
 // WarnIfUnknown prints a warning if FindNamespace didn't find id. `effect` says what the command did anyway.
 func (c *Client) WarnIfUnknown(id, effect string) {
 	if err := c.unknown[id]; err != nil {
-		fmt.Fprintf(c.warnings, "nacre: warning: %v\nnacre: warning: %s\n", err, effect)
+		c.Warn(err.Error())
+		c.Warn(effect)
 	}
 }
 

@@ -1,0 +1,48 @@
+package configs_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
+)
+
+func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
+	t.Parallel()
+	const password = "correct horse battery staple"
+	server := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
+	by := auth.Actor{User: "nacos"}
+	if err := server.Users().Accounts.AddUser(t.Context(), by, "ci", password, "cis"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := server.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "cis", Resource: "*:*:*", Action: auth.ViewWrite}); err != nil {
+		t.Fatal(err)
+	}
+	s, dir := clitest.NewShell(t, server.URL), t.TempDir()
+	s.Environ, s.Stdin = append(s.Environ, "NACRE_PASSWORD="+password), "host: db\npassword: hunter2\n"
+	write(t, dir, map[string]string{"shop/db.yaml": s.Stdin})
+	s.Want(0, []string{"apply", dir})
+
+	const unsure = "secrets can't be compared"
+	s.Want(4, []string{"apply", dir, "--dry-run", "--user", "ci"}, unsure)
+	s.Want(0, []string{"import", dir, "--namespace", "public", "--policy", "skip", "--user", "ci"}, unsure)
+	s.Want(0, clitest.Words("put shop/db.yaml --user ci"), unsure)
+	s.Stdin = "host: other\npassword: hunter2\n"
+	s.Want(0, clitest.Words("put shop/db.yaml --user ci"), "changed host; can't compare the secret password")
+
+	s.Want(0, clitest.Words("put shop/db.yaml --tag secret"))
+	s.Want(0, clitest.Words("put shop/db.yaml --tag web"), "keeps the tag secret")
+	write(t, dir, map[string]string{".metadata.yml": "metadata:\n- group: shop\n  dataId: db.yaml\n  type: yaml\n  configTags: other\n"})
+	s.Want(0, []string{"apply", dir}, "keeps the tag secret")
+	if out := s.Want(0, clitest.Words("get shop/db.yaml --user ci")); strings.Contains(out, "host") {
+		t.Errorf("a viewer reads %q", out)
+	}
+	_, _, warnings := s.Run(clitest.Words("put shop/db.yaml --unhide")...)
+	if lines := slices.Collect(strings.Lines(warnings)); len(lines) != 1 || !strings.Contains(warnings, "no longer has the tag secret") {
+		t.Errorf("warnings: %q", lines)
+	}
+}
