@@ -156,6 +156,9 @@ func (c Caller) denial(action string, r auth.Resource) error {
 	if !ok {
 		return errLogin
 	}
+	if action == auth.View { // refusals say "may not read"
+		a, action = a.Masked(), auth.Read
+	}
 	return a.Allow(action, r)
 }
 

@@ -116,7 +116,7 @@ type setChange struct {
 	versionBody
 }
 
-func (a *api) changesOf(c *fiber.Ctx, in *setIn) (*setAnswer, error) {
+func (a *api) changeSet(c *fiber.Ctx, in *setIn) (*setAnswer, error) {
 	if err := a.Ops.Configs.RequireSome(a.Caller(c), auth.View, ""); err != nil {
 		return nil, err
 	}

@@ -120,8 +120,8 @@ type importItem struct {
 	givenAttributes
 }
 
-// change returns the change that imports the item.
-func (it *importItem) change(o ops.Configs, namespace string) ops.Change {
+// toChange returns the change that imports the item.
+func (it *importItem) toChange(o ops.Configs, namespace string) ops.Change {
 	d := importexport.Describe(importexport.Name{Group: it.Group, DataID: it.DataID})
 	a, fields := it.values()
 	if a.Type == "" {
@@ -181,7 +181,7 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*importAnswer, error) {
 	}
 	changes := make([]ops.Change, len(items))
 	for i := range items {
-		changes[i] = items[i].change(a.Ops.Configs, ns)
+		changes[i] = items[i].toChange(a.Ops.Configs, ns)
 		changes[i].Note.Comment = in.Comment
 	}
 	opts := ops.Options{Each: true, Existing: policies[in.Policy], SkipSame: true, KeepKeys: !in.AllowMissingKeys, Added: in.Body.added(ns)}

@@ -114,7 +114,7 @@ func configOperations(a *api) []endpoint {
 			ID: "getChanges", Method: http.MethodGet, Path: "/changes", Summary: "List configurations that were changed together.",
 			Faults:  []int{http.StatusNotFound, http.StatusServiceUnavailable},
 			Example: setAnswer{Changes: []setChange{{Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "app.yaml", versionBody: exampleVersion}}},
-		}, a.changesOf),
+		}, a.changeSet),
 		jsonEndpoint(openapi.Operation{
 			ID: "revertChanges", Method: http.MethodPost, Path: "/changes/revert", Summary: "Revert configurations that were changed together.",
 			Text:    "Restores the contents before the changes and deletes new configurations. If any of them has changed since, nothing changes. Ended canaries stay ended.",
