@@ -379,7 +379,8 @@ func (s *Server) Run(ctx context.Context) error {
 	})
 	if s.dnsAddr != "" {
 		run.Go(func() error {
-			return dns.New(s.naming, s.readiness.canServe, s.opts.Log).ServeWhileReady(runCtx, s.dnsAddr, serving)
+			all := s.ops.Services.Visible(s.ops.System()) // DNS has no logins
+			return dns.New(all, s.readiness.canServe, s.opts.Log).ServeWhileReady(runCtx, s.dnsAddr, serving)
 		})
 	}
 	if s.datagrams != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/edge/dns"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // loadingBackend is a backend that reports "loading" until its `ready` field is set.
@@ -38,7 +39,7 @@ func TestDNSPortIsClosedWhileLoading(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := dns.New(nil, (&readiness{backend: k}).canServe, slog.New(slog.DiscardHandler))
+	d := dns.New(ops.ServiceList{}, (&readiness{backend: k}).canServe, slog.New(slog.DiscardHandler))
 	ctx, stop := context.WithCancel(t.Context())
 	serving, ended := make(chan struct{}), make(chan error, 1)
 	close(serving)

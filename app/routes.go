@@ -73,7 +73,7 @@ func (s *Server) buildServers() (err error) {
 		return err
 	}
 	if s.udpConn != nil {
-		s.datagrams = udp.New(udp.Config{Registry: s.naming, Log: s.opts.Log, Claimed: set.UDPPush == settings.UDPClaimed})
+		s.datagrams = udp.New(udp.Config{Services: s.ops.Services, Log: s.opts.Log, Claimed: set.UDPPush == settings.UDPClaimed})
 	}
 	app := s.web.App()
 	var provider *sso.Provider

@@ -2,7 +2,6 @@ package authz
 
 import (
 	"cmp"
-	"net/url"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -95,16 +94,6 @@ func anyOf(kind auth.Kind) rule {
 	return func(c *fiber.Ctx, _ *nacos.Params) requirement { return requirePartly(c, auth.All(kind)) }
 }
 
-// read returns a rule like r, but always requires permission to read, regardless of the method. It is for
-// paths that never change anything.
-func read(r rule) rule {
-	return func(c *fiber.Ctx, p *nacos.Params) requirement {
-		n := r(c, p)
-		n.action = auth.Read
-		return n
-	}
-}
-
 // readOnly returns a rule that applies r to reads and requires an administrator for other methods.
 func readOnly(r rule) rule {
 	return func(c *fiber.Ctx, p *nacos.Params) requirement {
@@ -172,35 +161,6 @@ func nacreListRule(kind auth.Kind, byDefault string) rule {
 
 const everywhere = "*"
 
-// service is the rule for the service that a request names.
-func service(c *fiber.Ctx, p *nacos.Params) requirement {
-	k, _ := nacos.GroupedKey(p.Text("namespaceId"), p.Text("groupName"), strings.TrimSpace(p.Text("serviceName")))
-	return on(c, auth.OfService(k))
-}
-
-// statuses is the rule for the service named in the `key` parameter: namespace##group@@name or group@@name.
-func statuses(c *fiber.Ctx, p *nacos.Params) requirement { return statusesOf(c, p.Text("key")) }
-
-func statusesOf(c *fiber.Ctx, key string) requirement {
-	namespace, name, ok := strings.Cut(key, "##")
-	if !ok {
-		namespace, name = "", key
-	}
-	k, _ := nacos.GroupedKey(namespace, "", name)
-	return on(c, auth.OfService(k))
-}
-
-// services is the rule for all services of a group.
-func services(c *fiber.Ctx, p *nacos.Params) requirement {
-	group := strings.TrimSpace(p.Text("groupName"))
-	return requirePartly(c, auth.Resource{Namespace: nacos.Namespace(p.Text("namespaceId")), Group: cmp.Or(group, resource.DefaultGroup), Kind: auth.Services})
-}
-
-// allServices is the rule for all services of a namespace.
-func allServices(c *fiber.Ctx, p *nacos.Params) requirement {
-	return requirePartly(c, auth.Resource{Namespace: nacos.Namespace(p.Text("namespaceId")), Kind: auth.Services})
-}
-
 // rules maps paths to their rules.
 var rules = withCommon(map[string]rule{
 	// Logins need no authentication, and neither do health checks by load balancers and SDKs.
@@ -245,10 +205,6 @@ var rules = withCommon(map[string]rule{
 	"/nacre/v1/imports": configs, "/nacre/v1/imports/plan": configs, "/nacre/v1/changes": configs, "/nacre/v1/changes/revert": configs,
 	"/nacre/v1/search": configs, "/nacre/v1/delivery/clients": requireAudience(signedIn),
 	"/nacre/v1/feed": reader(signedIn), "/nacre/v1/validate": requireAudience(signedIn),
-	"/nacre/v1/naming/service": nacreRule(auth.Services, "service"), "/nacre/v1/naming/instances": nacreRule(auth.Services, "service"),
-	"/nacre/v1/naming/instances/events": nacreRule(auth.Services, "service"), "/nacre/v1/naming/overrides": nacreRule(auth.Services, "service"),
-	"/nacre/v1/naming/override": nacreRule(auth.Services, "service"), "/nacre/v1/naming/drain": nacreRule(auth.Services, "service"),
-	"/nacre/v1/naming/services": nacreListRule(auth.Services, ""), "/nacre/v1/naming/clients": anyOf(auth.Services), "/nacre/v1/sd/prometheus": readOnly(anyOf(auth.Services)),
 
 	"/nacos/v1/cs/configs": configs, "/nacos/v1/cs/configs/listener": listener, "/nacos/v1/cs/configs/catalog": configs,
 	"/nacos/v1/cs/listener": anyOf(auth.Configs), "/nacos/v1/cs/capacity": readOnly(configs),
@@ -266,17 +222,6 @@ var rules = withCommon(map[string]rule{
 	"/nacos/v3/admin/cs/listener": anyOf(auth.Configs), "/nacos/v3/console/cs/config/listener/ip": anyOf(auth.Configs),
 	"/nacos/v3/console/cs/config/searchDetail": configs, "/nacos/v3/admin/cs/capacity": readOnly(configs),
 	"/nacos/v3/admin/cs/metrics/cluster": namesV3.config, "/nacos/v3/admin/cs/metrics/ip": namesV3.config,
-
-	"/nacos/v1/ns/instance/statuses": read(statuses), "/nacos/v1/ns/service/names": read(serviceNames),
-	"/nacos/v1/ns/service/subscribers": service, "/nacos/v1/ns/service/selector/types": reader(signedIn), "/nacos/v1/ns/health/checkers": reader(signedIn),
-	"/nacos/v1/ns/catalog/services": allServices, "/nacos/v1/ns/catalog/service": service, "/nacos/v1/ns/catalog/instances": read(service), "/nacos/v1/ns/cluster": service,
-	"/nacos/v1/ns/service/list": services, "/nacos/v2/ns/service/list": services,
-	"/nacos/v2/ns/catalog/instances": read(service),
-	"/nacos/v3/client/ns/instance":   service, "/nacos/v3/client/ns/instance/list": service,
-	"/nacos/v3/admin/ns/instance/partial": service, "/nacos/v3/admin/ns/cluster": service, "/nacos/v3/console/ns/service/cluster": service,
-	"/nacos/v3/admin/ns/health/instance": service, "/nacos/v3/admin/ns/health/checkers": reader(signedIn),
-	"/nacos/v3/console/ns/instance": service, "/nacos/v3/console/ns/instance/list": read(service),
-	"/nacos/prometheus": readOnly(anyOf(auth.Services)),
 })
 
 func withCommon(paths map[string]rule) map[string]rule {
@@ -302,15 +247,7 @@ var prefixRules = []struct {
 	{"/nacre/v1/notifications/", requireAudience(admin)},
 	{"/nacre/v1/history/", readOnly(configs)},
 	{"/nacre/v1/delivery/clients/", reader(signedIn)},
-	{"/nacre/v1/naming/clients/", readOnly(anyOf(auth.Services))},
-	{"/nacos/prometheus/", readOnly(anyOf(auth.Services))},
-	{"/nacos/v2/ns/instance/statuses/", read(func(c *fiber.Ctx, _ *nacos.Params) requirement {
-		_, key, _ := strings.Cut(c.Path(), "/statuses/")
-		if decoded, err := url.PathUnescape(key); err == nil {
-			key = decoded
-		}
-		return statusesOf(c, key)
-	})},
+	{"/nacre/v1/naming/clients/", reader(signedIn)}, {"/nacos/prometheus/", reader(signedIn)}, {"/nacos/v2/ns/instance/statuses/", requireAudience(signedIn)},
 }
 
 // common contains the rules for paths that exist in several versions or parts of Nacos' API. Each key is a
@@ -320,17 +257,25 @@ var common = map[string]map[string]rule{
 		"/config": configs, "/config/beta": configs, "/config/list": configs, "/config/listener": namesV3.config, "/config/import": configs,
 		"/history": configs, "/history/list": configs, "/history/previous": configs, "/history/configs": configs,
 	},
-	"/nacos/v1/ns /nacos/v2/ns /nacos/v3/admin/ns": {
-		"/instance": service, "/instance/list": service, "/instance/beat": service, "/instance/metadata/batch": service, "/service": service,
-		"/health": service, "/health/instance": service,
-	},
-	"/nacos/v3/admin/ns /nacos/v3/console/ns": {
-		"/service": service, "/service/list": allServices, "/service/subscribers": service, "/service/selector/types": reader(signedIn),
-	},
-	"/nacos/v2/ns/client /nacos/v3/admin/ns/client": {
-		"": anyOf(auth.Services), "/list": anyOf(auth.Services), "/publish/list": anyOf(auth.Services), "/subscribe/list": anyOf(auth.Services),
-		"/service/publisher/list": service, "/service/subscriber/list": service,
-	},
+	"/nacre/v1": anySignedIn("/naming/service /naming/services /naming/instances /naming/instances/events /naming/override /naming/overrides /naming/drain /naming/clients /sd/prometheus"),
+	"/nacos":    anySignedIn("/prometheus"),
+
+	"/nacos/v1/ns /nacos/v2/ns /nacos/v3/admin/ns": anySignedIn("/instance /instance/list /instance/beat /instance/metadata/batch /service /service/list /health /health/instance"),
+	"/nacos/v3/admin/ns /nacos/v3/console/ns":      anySignedIn("/instance /instance/list /service /service/list /service/subscribers /service/selector/types"),
+	"/nacos/v2/ns /nacos/v3/admin/ns":              anySignedIn("/client /client/list /client/publish/list /client/subscribe/list /client/service/publisher/list /client/service/subscriber/list"),
+
+	"/nacos/v1/ns": anySignedIn("/instance/statuses /service/names /service/subscribers /service/selector/types /health/checkers /cluster /catalog/services /catalog/service /catalog/instances"),
+	"/nacos/v2/ns": anySignedIn("/catalog/instances"),
+	"/nacos/v3":    anySignedIn("/client/ns/instance /client/ns/instance/list /admin/ns/instance/partial /admin/ns/cluster /admin/ns/health/checkers /console/ns/service/cluster"),
+}
+
+// anySignedIn returns the rules for a space-separated list of paths whose operations check all permissions.
+func anySignedIn(paths string) map[string]rule {
+	of := map[string]rule{}
+	for path := range strings.FieldsSeq(paths) {
+		of[path] = requireAudience(signedIn)
+	}
+	return of
 }
 
 // listener is the rule for a path that serves two purposes. Reads return the listeners of a configuration. Other
@@ -365,12 +310,4 @@ func tokens(c *fiber.Ctx, _ *nacos.Params) requirement {
 		return requirement{audience: signedIn}
 	}
 	return requirement{audience: owner}
-}
-
-// serviceNames is the rule for the service names in one namespace or in all.
-func serviceNames(c *fiber.Ctx, p *nacos.Params) requirement {
-	if nacos.Blank(p.Text("namespaceId")) {
-		return requirePartly(c, auth.All(auth.Services))
-	}
-	return allServices(c, p)
 }

@@ -40,7 +40,7 @@ func (p *Pusher) datagram(v *naming.View) (number uint64, packet []byte) {
 	}
 	b := v.Encoded(formDatagram, func(v *naming.View) []byte {
 		number := rand.Uint64N(maxNumber-1) + 1
-		packet := p.zipped(appendPush(nil, v, p.registry.Switches().DefaultPushCacheMs, number))
+		packet := p.zipped(appendPush(nil, v, p.services.Switches().DefaultPushCacheMs, number))
 		if len(packet) > maxDatagram {
 			packet = nil
 		}

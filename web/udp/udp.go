@@ -22,8 +22,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -44,7 +44,7 @@ const (
 
 // Config configures a Pusher.
 type Config struct {
-	Registry *naming.Registry
+	Services ops.Services
 	Log      *slog.Logger
 	// Claimed reports whether datagrams are sent to the address that a client reports, instead of the
 	// address that its request came from.
@@ -55,7 +55,7 @@ type Config struct {
 //
 // Don't lock mu while holding a registry lock.
 type Pusher struct {
-	registry *naming.Registry
+	services ops.Services
 	log      *slog.Logger
 	claimed  bool
 	epoch    time.Time
@@ -75,9 +75,9 @@ type Pusher struct {
 type client struct {
 	pusher        *Pusher
 	at            netip.AddrPort
-	session       *naming.Session
-	access        atomic.Pointer[auth.Access] // permissions of the user who polled last
-	maxDatagram   int                         // maximum size in bytes of a datagram that the client supports
+	session       ops.ServiceSession
+	caller        atomic.Pointer[ops.Caller] // who polled last
+	maxDatagram   int                        // maximum size in bytes of a datagram that the client supports
 	subscriptions map[naming.Key]*subscription
 	unacked       map[uint64]*subscription // sent and unacknowledged, by datagram number
 	pending       bool                     // the client is in Pusher.pending
@@ -96,7 +96,7 @@ type subscription struct {
 // New returns a Pusher, which sends nothing before Serve is called.
 func New(c Config) *Pusher {
 	return &Pusher{
-		registry: c.Registry, log: c.Log, claimed: c.Claimed, epoch: clock.Mono(), wake: make(chan struct{}, 1),
+		services: c.Services, log: c.Log, claimed: c.Claimed, epoch: clock.Mono(), wake: make(chan struct{}, 1),
 		clients: make(map[netip.AddrPort]*client),
 	}
 }
@@ -125,7 +125,7 @@ func (p *Pusher) Subscribed(from nacos.UDPClient, k naming.Key, clusters string)
 	s := c.subscriptions[k]
 	if s == nil || !c.session.Subscribes(k, clusters) {
 		// Clients without permission, like those beyond maxClients, have to rely on polling.
-		if v, err := c.session.Subscribe(k.Clone(), clusters); err != nil {
+		if v, err := c.subscribe(from.Caller, k.Clone(), clusters); err != nil {
 			p.log.Debug("UDP subscription failed", "client", c.at, "service", k, "why", err)
 			if s == nil {
 				c.closeIfIdle()
@@ -139,13 +139,20 @@ func (p *Pusher) Subscribed(from nacos.UDPClient, k naming.Key, clusters string)
 			c.subscriptions[s.key] = s
 		}
 	}
-	if now := c.access.Load(); *now != from.Access {
-		access := from.Access
-		c.access.Store(&access)
+	if *c.caller.Load() != from.Caller {
+		c.caller.Store(new(from.Caller))
 	}
 	c.session.RecordActivity()
 	s.polled = clock.Mono().Sub(p.epoch)
 	p.byLastPoll.MoveToBack(s.element)
+}
+
+func (c *client) subscribe(by ops.Caller, k naming.Key, clusters string) (*naming.View, error) {
+	s, err := c.pusher.services.Read(by, k)
+	if err != nil {
+		return nil, err
+	}
+	return s.Subscribe(c.session, clusters)
 }
 
 // target returns the address to which a client's datagrams are sent, or false if it is not allowed.
@@ -173,15 +180,16 @@ func (p *Pusher) open(at netip.AddrPort, from *nacos.UDPClient) *client {
 	if claimed == "" {
 		claimed = at.Addr().String()
 	}
-	c.session = p.registry.Open(naming.Client{
+	c.caller.Store(new(from.Caller))
+	c.session = p.services.Open(naming.Client{
 		ID: at.String() + "#udp", Kind: naming.UDPClient, IP: strings.Clone(claimed), Port: int(at.Port()), Remote: at.String(), SDK: strings.Clone(from.Agent),
 	}, c)
-	access := from.Access
-	c.access.Store(&access)
-	c.session.SetReadPermission(func(k naming.Key) bool { return c.access.Load().May(auth.Read, auth.OfService(k)) })
 	p.clients[at] = c
 	return c
 }
+
+// Reader implements ops.Recipient.
+func (c *client) Reader() ops.Caller { return *c.caller.Load() }
 
 // Notify implements naming.Notifier.
 func (c *client) Notify() {
@@ -266,7 +274,7 @@ func (p *Pusher) sendPending(ctx context.Context, conn *net.UDPConn) {
 
 // sweep removes subscriptions that were not polled for two polling intervals.
 func (p *Pusher) sweep() {
-	round := time.Duration(p.registry.Switches().DefaultPushCacheMs) * time.Millisecond
+	round := time.Duration(p.services.Switches().DefaultPushCacheMs) * time.Millisecond
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before := clock.Mono().Sub(p.epoch) - 2*round

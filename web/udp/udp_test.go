@@ -21,6 +21,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -47,10 +48,13 @@ type testPusher struct {
 	push *Pusher
 }
 
+// anybody is a client of a server without authentication.
+var anybody = ops.New(ops.Deps{}).CallerOf(nil, ops.Origin{})
+
 func newTestPusher(t testing.TB, c naming.Config, claimed bool) *testPusher {
 	c.Clock = clock.System{}
 	registry, _ := naming.New(c)
-	w := &testPusher{Registry: registry, t: t, push: New(Config{Registry: registry, Log: slog.New(slog.DiscardHandler), Claimed: claimed})}
+	w := &testPusher{Registry: registry, t: t, push: New(Config{Services: ops.New(ops.Deps{Naming: registry}).Services, Log: slog.New(slog.DiscardHandler), Claimed: claimed})}
 	conn, err := Listen(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
@@ -119,7 +123,7 @@ func (w *testPusher) listener() *listener {
 }
 
 func (w *testPusher) subscribe(l *listener, name, clusters string) {
-	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", ReportedIP: "192.0.2.1", Port: l.port, Agent: java}, key(name), clusters)
+	w.push.Subscribed(nacos.UDPClient{Caller: anybody, Source: "127.0.0.1", ReportedIP: "192.0.2.1", Port: l.port, Agent: java}, key(name), clusters)
 }
 
 // read returns the next new datagram. It skips repeats, which the server sends if the test is slow to acknowledge.
@@ -374,7 +378,7 @@ func TestOversizedPushIsNotSent(t *testing.T) {
 	w := newTestPusher(t, naming.Config{MaxMetadata: 1 << 20}, false)
 	l, short := w.listener(), w.listener()
 	w.subscribe(l, "s", "")
-	w.push.Subscribed(nacos.UDPClient{Source: "127.0.0.1", Port: short.port, Agent: "Nacos-Go-Client:v1.1.4"}, key("s"), "")
+	w.push.Subscribed(nacos.UDPClient{Caller: anybody, Source: "127.0.0.1", Port: short.port, Agent: "Nacos-Go-Client:v1.1.4"}, key("s"), "")
 	random := rand.New(rand.NewPCG(1, 2))
 	noise := func(n int) naming.Instance { // an instance with incompressible metadata
 		b := make([]byte, n)
@@ -513,13 +517,13 @@ func TestConcurrentClientsReceiveLatestState(t *testing.T) {
 // FuzzAck sends arbitrary bytes as an ack. Only a message with the right type and number may confirm a push.
 func FuzzAck(f *testing.F) {
 	registry, _ := naming.New(naming.Config{Clock: clock.System{}})
-	p := New(Config{Registry: registry, Log: slog.New(slog.DiscardHandler)})
+	p := New(Config{Services: ops.New(ops.Deps{Naming: registry}).Services, Log: slog.New(slog.DiscardHandler)})
 	const number = 1234567
 	for _, s := range []string{ack(number), `{"type":"push-ack","lastRefTime":1234567}`, `{"type":"push-ack","lastRefTime":"01234567"}`, `{"type":"dump-ack","lastRefTime":"1234567","data":"{}"}`, `{"type":"push-ack","lastRefTime":""}`, "", "{", `{"lastRefTime":1e3,"type":"push-ack"}`} {
 		f.Add([]byte(s))
 	}
 	at := netip.MustParseAddrPort("127.0.0.1:5000")
-	p.Subscribed(nacos.UDPClient{Source: "127.0.0.1", Port: 5000, Agent: java}, key("s"), "")
+	p.Subscribed(nacos.UDPClient{Caller: anybody, Source: "127.0.0.1", Port: 5000, Agent: java}, key("s"), "")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		c := p.clients[at]
 		v := registry.Lookup(key("s"), naming.Query{})

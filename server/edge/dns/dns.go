@@ -23,6 +23,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Zone is the zone that the server answers for. It refuses queries for names outside this zone.
@@ -44,7 +45,7 @@ const (
 
 // Server answers queries. It is safe for concurrent use.
 type Server struct {
-	registry *naming.Registry
+	services ops.ServiceList
 	canServe func() error
 	log      *slog.Logger
 	names    index
@@ -52,8 +53,8 @@ type Server struct {
 
 // New returns a server that does not listen yet. The function canServe returns an error while the registry may
 // be incomplete. Queries then fail, so that clients ask another server.
-func New(r *naming.Registry, canServe func() error, log *slog.Logger) *Server {
-	return &Server{registry: r, canServe: canServe, log: log}
+func New(services ops.ServiceList, canServe func() error, log *slog.Logger) *Server {
+	return &Server{services: services, canServe: canServe, log: log}
 }
 
 // Listen listens on addr, host:port, over UDP and TCP. Port 0 selects a free one.
@@ -201,7 +202,11 @@ func (s *Server) answer(m *lib.Msg, q lib.Question, labels []string) (exists boo
 // hosts returns the instances of a service that clients should call: the healthy and enabled ones. If the
 // service has a protection threshold and too few are healthy, it returns all enabled ones.
 func (s *Server) hosts(k naming.Key) []*naming.Instance {
-	d := s.registry.State().Service(k)
+	service, ok := s.services.Service(k)
+	if !ok {
+		return nil
+	}
+	d := service.Settings()
 	protected := d != nil && d.ProtectThreshold > 0
-	return s.registry.Lookup(k, naming.Query{HealthyOnly: !protected}).Hosts
+	return service.Lookup(naming.Query{HealthyOnly: !protected}).Hosts
 }

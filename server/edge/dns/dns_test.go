@@ -17,6 +17,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 func TestMain(m *testing.M) {
@@ -26,14 +27,16 @@ func TestMain(m *testing.M) {
 // testServer is a DNS server with one naming client.
 type testServer struct {
 	*Server
+	registry    *naming.Registry
 	client      *naming.Session
 	unavailable error // returned by the readiness check
 }
 
 func newTestServer() *testServer {
 	r, _ := naming.New(naming.Config{})
-	w := &testServer{client: r.Open(naming.Client{ID: "c", IP: "10.0.0.1"}, nil)}
-	w.Server = New(r, func() error { return w.unavailable }, slog.New(slog.DiscardHandler))
+	w := &testServer{registry: r, client: r.Open(naming.Client{ID: "c", IP: "10.0.0.1"}, nil)}
+	o := ops.New(ops.Deps{Naming: r})
+	w.Server = New(o.Services.Visible(o.System()), func() error { return w.unavailable }, slog.New(slog.DiscardHandler))
 	return w
 }
 

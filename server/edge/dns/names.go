@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // labelsOf returns the labels of a name, with escapes replaced.
@@ -102,7 +103,7 @@ func (s *Server) find(labels []string) (k naming.Key, found, exists bool) {
 			}
 		}
 	}
-	keys, exists := s.names.get(s.registry, folded(name))
+	keys, exists := s.names.get(s.services, folded(name))
 	keys = slices.DeleteFunc(slices.Clone(keys), func(k naming.Key) bool { return !s.has(k) })
 	if len(keys) == 0 {
 		return naming.Key{}, false, exists || len(labels) == 1 && strings.EqualFold(name, addressLabel)
@@ -123,7 +124,8 @@ func cutLast(name string) (before, after string, ok bool) {
 
 // has reports whether a service has instances, whatever their state.
 func (s *Server) has(k naming.Key) bool {
-	return len(s.registry.Lookup(k, naming.Query{Disabled: true}).Hosts) > 0
+	service, ok := s.services.Service(k)
+	return ok && len(service.Lookup(naming.Query{Disabled: true}).Hosts) > 0
 }
 
 func nameOf(k naming.Key) string { return k.Name + "." + k.Group + "." + k.Namespace }
@@ -153,12 +155,13 @@ type index struct {
 // indexMaxAge is the maximum age of the index.
 const indexMaxAge = time.Second
 
-func (x *index) get(r *naming.Registry, name string) ([]naming.Key, bool) {
+func (x *index) get(services ops.ServiceList, name string) ([]naming.Key, bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if now := clock.Mono(); x.names == nil || now.Sub(x.builtAt) >= indexMaxAge {
 		x.names, x.builtAt = make(map[string][]naming.Key), now
-		r.Queries.Each(func(k naming.Key) bool {
+		for s := range services.All() {
+			k := s.Key()
 			name := folded(nameOf(k))
 			x.names[name] = append(x.names[name], k)
 			for _, parent, ok := strings.Cut(name, "."); ok; _, parent, ok = strings.Cut(parent, ".") {
@@ -166,8 +169,7 @@ func (x *index) get(r *naming.Registry, name string) ([]naming.Key, bool) {
 					x.names[parent] = nil
 				}
 			}
-			return true
-		})
+		}
 	}
 	keys, ok := x.names[name]
 	return keys, ok

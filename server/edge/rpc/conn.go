@@ -34,7 +34,7 @@ type Conn struct {
 	Session *ops.Listener
 	// naming holds the client's registrations and subscriptions. It is nil for connections without the label
 	// module=naming.
-	naming *naming.Session
+	naming ops.ServiceSession
 	// labels are the client's own labels, sorted.
 	labels naming.Metadata
 
@@ -328,7 +328,7 @@ func (c *Conn) end() {
 	c.configs.end()
 	c.services.end()
 	if c.locks.Load() != nil {
-		c.srv.cfg.Locks.CancelWaits(c.link.id)
+		c.srv.cfg.Ops.Locks.CancelWaits(c.link.id)
 	}
 	switch {
 	case c.naming == nil:

@@ -174,8 +174,11 @@ func (s *Server) lockOperation(ctx context.Context, c *Conn, m *payload.Message)
 
 // changeLock executes a valid request.
 func (s *Server) changeLock(ctx context.Context, c *Conn, r *lockRequest) (result lockResult, err error) {
-	locks, client := s.cfg.Locks, c.lockClient()
-	by, id := lock.Actor{User: operatorName(ctx, ""), IP: c.Client.IP}, lock.WaiterID{Conn: c.link.id, Name: r.owner}
+	locks, err := s.cfg.Ops.Locks.Holder(c.caller(auth.UserOf(ctx), requestType("LockOperationRequest"), ""))
+	if err != nil {
+		return result, err
+	}
+	client, id := c.lockClient(), lock.WaiterID{Conn: c.link.id, Name: r.owner}
 	claim := lock.Claim{
 		Key: r.key, Client: c.clientProgram(), Session: c.link.id + "/" + strconv.FormatUint(client.failures.Load(), 10),
 		Reentrant: r.kind == lockReentrant, AutoRenewed: r.leaseMs < 0, Lease: r.lease(),
@@ -189,20 +192,20 @@ func (s *Server) changeLock(ctx context.Context, c *Conn, r *lockRequest) (resul
 	case r.operation == lockCancelWait:
 		locks.CancelWait(r.key, id)
 	case r.operation == lockRelease && plain:
-		result.Success, err = s.release(ctx, c, by, r.key)
+		result.Success, err = locks.ReleaseUnowned(ctx, r.key)
 	case r.operation == lockRelease:
-		result.Holds, err = locks.Leave(ctx, by, claim)
+		result.Holds, err = locks.Leave(ctx, claim)
 	case r.operation == lockRenew && plain:
 		_, err = locks.Renew(ctx, r.key, client.token(name), claim.Lease)
 	case r.operation == lockRenew:
-		err = locks.Extend(ctx, by, claim)
+		err = locks.Extend(ctx, claim)
 	default:
 		var w *lock.Waiter
 		if r.waitMs > 0 {
 			timeout := time.Duration(min(r.waitMs, lockMaxWait.Milliseconds())) * time.Millisecond
 			w = &lock.Waiter{ID: id, Timeout: timeout, Notify: func(available bool) { c.notifyLock(name, available) }}
 		}
-		l, position, err := locks.Enter(ctx, by, claim, w)
+		l, position, err := locks.Enter(ctx, claim, w)
 		if l == nil {
 			if !c.Open() { // it ended before the client was queued
 				locks.CancelWait(r.key, id)
@@ -214,22 +217,6 @@ func (s *Server) changeLock(ctx context.Context, c *Conn, r *lockRequest) (resul
 		}
 	}
 	return result, err
-}
-
-// release releases a lock without an owner, no matter which client acquired it. If authentication is on, the user must have
-// acquired the lock or have write permission for it.
-func (s *Server) release(ctx context.Context, c *Conn, by lock.Actor, key string) (bool, error) {
-	if s.cfg.Users == nil {
-		return s.cfg.Locks.Release(ctx, by, key, 0)
-	}
-	l, err := s.cfg.Locks.Latest(ctx, key, 0)
-	if l == nil || l.Owner != "" || err != nil {
-		return false, err
-	}
-	if err := c.access().AllowLock(key, l.User); err != nil {
-		return false, s.cfg.Users.RecordRejection(ctx, auth.Attempt{Name: by.User, IP: c.link.ip, Request: "LockOperationRequest", Resource: auth.OfLock(key)}, err)
-	}
-	return s.cfg.Locks.Release(ctx, by, key, l.Token)
 }
 
 // clientProgram returns the name of the client's application, or of its SDK if the application has none.

@@ -1,13 +1,15 @@
 package rpc
 
 import (
+	"cmp"
 	"maps"
+	"math"
 	"sync"
 	"sync/atomic"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
-	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // lockName is a lock as a request names it.
@@ -34,24 +36,21 @@ func (c *Conn) lockClient() *lockClient {
 }
 
 // remember stores the token of a lock without an owner.
-func (l *lockClient) remember(name lockName, token uint64, locks *lock.Service) {
+func (l *lockClient) remember(name lockName, token uint64, locks ops.LockHolder) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.tokens) >= l.pruneAt {
-		maps.DeleteFunc(l.tokens, func(name lockName, token uint64) bool {
-			held, ok := locks.Get(name.key)
-			return !ok || held.Token > token
-		})
+		maps.DeleteFunc(l.tokens, func(name lockName, token uint64) bool { return locks.Ended(name.key, token) })
 		l.pruneAt = 2*len(l.tokens) + 16
 	}
 	l.tokens[name] = token
 }
 
-// token returns the token that remember stored, or 0, which no lock has.
+// token returns the token that remember stored, or one that no lock has.
 func (l *lockClient) token(name lockName) uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.tokens[name]
+	return cmp.Or(l.tokens[name], math.MaxUint64)
 }
 
 // notifyLock queues a notification for a client that waits for a lock. It does not block.

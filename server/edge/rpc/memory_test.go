@@ -29,12 +29,13 @@ func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
 	configs, state := config.New(clock.System{}, config.Options{Changed: []func(config.Key, *config.Item, *config.Item){ledger.Changed}})
 	configs.Use(journaltest.New(state), nil)
 	cfg := Config{
-		Ops: ops.New(ops.Deps{Configs: configs, Delivery: ledger}), Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
+		Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
 		Ready: func() error { return nil },
 	}
 	for _, change := range changes {
 		change(&cfg)
 	}
+	cfg.Ops = ops.New(ops.Deps{Configs: configs, Delivery: ledger, Naming: cfg.Naming})
 	return New(cfg)
 }
 

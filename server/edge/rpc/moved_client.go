@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 const (
@@ -32,7 +33,7 @@ type movedClients struct {
 }
 
 type movedClient struct {
-	session *naming.Session
+	session ops.ServiceSession
 	at      int64 // time of the disconnect, in ns of Server.mono
 	slow    bool  // the SDK may need naming.ReturnTime to register again
 }

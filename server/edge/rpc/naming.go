@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 func registerNaming(s *Server) {
@@ -63,18 +64,24 @@ func (n *serviceName) key() naming.Key {
 	return k
 }
 
-// check validates the names as Nacos does. If they are invalid, it returns the failure response and false.
-func (n *serviceName) check(typ string) (naming.Key, reply, bool) {
+// check returns the failure response and false if the sender was `denied`, or if Nacos would reject the names.
+func (n *serviceName) check(s *Server, typ string, denied error) (reply, bool) {
+	if denied != nil {
+		return s.fault(typ, denied), false
+	}
 	k := n.key()
 	// Nacos' parameter check allows a blank name, but its handler then fails.
 	if strings.TrimSpace(k.Name) == "" {
-		return k, handlerFailure(codeFail, "Param 'serviceName' is illegal, serviceName is blank"), false
+		return s.fail(handlerFailure(codeFail, "Param 'serviceName' is illegal, serviceName is blank")), false
 	}
 	if text, bad := resource.Refusal(resource.CheckServiceKey(k)); bad {
-		return k, invalid(typ, text), false
+		return s.fail(invalid(typ, text)), false
 	}
-	return k, reply{}, true
+	return reply{}, true
 }
+
+// Reader implements ops.Recipient.
+func (c *Conn) Reader() ops.Caller { return c.latestCaller() }
 
 // invalid returns the response for names that Nacos' parameter check rejects.
 func invalid(typ, text string) reply {
@@ -171,7 +178,7 @@ func (s *Server) namingFault(typ string, err error) reply {
 	case naming.CodePort:
 		return s.fail(invalid(typ, resource.PortRange))
 	case naming.CodeMetadata:
-		return s.fail(invalid(typ, resource.TooLong("Metadata", s.cfg.Naming.MaxMetadata())))
+		return s.fail(invalid(typ, resource.TooLong("Metadata", s.cfg.Ops.Services.MaxMetadata())))
 	case naming.CodeName:
 		if text, ok := resource.Refusal(err); ok {
 			return s.fail(invalid(typ, text))
@@ -183,15 +190,16 @@ func (s *Server) namingFault(typ string, err error) reply {
 }
 
 // instance handles InstanceRequest.
-func (s *Server) instance(_ context.Context, c *Conn, m *payload.Message) reply {
+func (s *Server) instance(ctx context.Context, c *Conn, m *payload.Message) reply {
 	const typ = "InstanceRequest"
 	r, err := readInstance(m.Body)
 	if err != nil {
 		return s.fail(unparsable(err))
 	}
-	k, refused, ok := r.check(typ)
+	w, err := s.cfg.Ops.Services.Change(c.caller(auth.UserOf(ctx), requestType(typ), ""), r.key())
+	refused, ok := r.check(s, typ, err)
 	if !ok {
-		return s.fail(refused)
+		return refused
 	}
 	if c.naming == nil {
 		return s.noNamingClient()
@@ -201,11 +209,11 @@ func (s *Server) instance(_ context.Context, c *Conn, m *payload.Message) reply 
 		if !r.hasInstance {
 			return s.fail(missingInstance)
 		}
-		if err := c.naming.Register(k, r.instance); err != nil {
+		if err := w.RegisterIn(c.naming, r.instance); err != nil {
 			return s.namingFault(typ, err)
 		}
 	case typeDeregister:
-		c.naming.DeregisterInstance(k, r.instance)
+		w.DeregisterIn(c.naming, r.instance)
 	default:
 		return s.fail(handlerFailure(codeInvalid, "Unsupported request type "+r.kind))
 	}
@@ -213,7 +221,7 @@ func (s *Server) instance(_ context.Context, c *Conn, m *payload.Message) reply 
 }
 
 // batch handles BatchInstanceRequest.
-func (s *Server) batch(_ context.Context, c *Conn, m *payload.Message) reply {
+func (s *Server) batch(ctx context.Context, c *Conn, m *payload.Message) reply {
 	const typ = "BatchInstanceRequest"
 	var n serviceName
 	var kind string
@@ -236,10 +244,11 @@ func (s *Server) batch(_ context.Context, c *Conn, m *payload.Message) reply {
 	}); err != nil {
 		return s.fail(unparsable(err))
 	}
-	k, refused, ok := n.check(typ)
+	w, err := s.cfg.Ops.Services.Change(c.caller(auth.UserOf(ctx), requestType(typ), ""), n.key())
+	refused, ok := n.check(s, typ, err)
 	switch {
 	case !ok:
-		return s.fail(refused)
+		return refused
 	case c.naming == nil:
 		return s.noNamingClient()
 	case kind != typeBatchRegister:
@@ -247,7 +256,7 @@ func (s *Server) batch(_ context.Context, c *Conn, m *payload.Message) reply {
 	case !hasInstances:
 		return s.fail(handlerFailure(codeFail, "the request has no instances"))
 	}
-	if err := c.naming.RegisterBatch(k, instances); err != nil {
+	if err := w.RegisterBatchIn(c.naming, instances); err != nil {
 		return s.namingFault(typ, err)
 	}
 	return instanceResponse("BatchInstanceResponse", kind)
@@ -260,19 +269,20 @@ func (s *Server) persistent(ctx context.Context, c *Conn, m *payload.Message) re
 	if err != nil {
 		return s.fail(unparsable(err))
 	}
-	k, refused, ok := r.check(typ)
+	w, err := s.cfg.Ops.Services.Change(c.caller(auth.UserOf(ctx), requestType(typ), ""), r.key())
+	refused, ok := r.check(s, typ, err)
 	switch {
 	case !ok:
-		return s.fail(refused)
+		return refused
 	case !r.hasInstance:
 		return s.fail(missingInstance)
 	}
-	by := naming.Actor{User: operatorName(ctx, ""), IP: c.Client.IP, Client: c.Client.ID}
+	w = w.From(c.Client.ID)
 	switch r.kind {
 	case typeRegister:
-		err = s.cfg.Naming.RegisterPersistent(ctx, by, k, r.instance)
+		err = w.Register(ctx, r.instance, false)
 	case typeDeregister:
-		_, err = s.cfg.Naming.DeregisterPersistent(ctx, by, k, r.instance.IP, r.instance.Port)
+		_, err = w.Deregister(ctx, r.instance.IP, r.instance.Port, false)
 	default:
 		return s.fail(handlerFailure(codeInvalid, "Unsupported request type "+r.kind))
 	}
@@ -283,7 +293,7 @@ func (s *Server) persistent(ctx context.Context, c *Conn, m *payload.Message) re
 }
 
 // queryService handles ServiceQueryRequest on connections of any module.
-func (s *Server) queryService(_ context.Context, c *Conn, m *payload.Message) reply {
+func (s *Server) queryService(ctx context.Context, c *Conn, m *payload.Message) reply {
 	const typ = "ServiceQueryRequest"
 	var n serviceName
 	q := naming.Query{Labels: c.labels}
@@ -299,15 +309,15 @@ func (s *Server) queryService(_ context.Context, c *Conn, m *payload.Message) re
 	}); err != nil {
 		return s.fail(unparsable(err))
 	}
-	k, refused, ok := n.check(typ)
-	if !ok {
-		return s.fail(refused)
+	service, err := s.cfg.Ops.Services.Read(c.caller(auth.UserOf(ctx), requestType(typ), ""), n.key())
+	if refused, ok := n.check(s, typ, err); !ok {
+		return refused
 	}
-	return s.serviceResponse("QueryServiceResponse", "", s.cfg.Naming.Lookup(k, q))
+	return s.serviceResponse("QueryServiceResponse", "", service.Lookup(q))
 }
 
 // subscribe handles SubscribeServiceRequest.
-func (s *Server) subscribe(_ context.Context, c *Conn, m *payload.Message) reply {
+func (s *Server) subscribe(ctx context.Context, c *Conn, m *payload.Message) reply {
 	const typ = "SubscribeServiceRequest"
 	var n serviceName
 	var clusters string
@@ -324,21 +334,28 @@ func (s *Server) subscribe(_ context.Context, c *Conn, m *payload.Message) reply
 	}); err != nil {
 		return s.fail(unparsable(err))
 	}
-	k, refused, ok := n.check(typ)
+	k, by := n.key(), c.caller(auth.UserOf(ctx), requestType(typ), "")
+	service, readable := s.cfg.Ops.Services.Visible(by).Service(k)
+	var denied error
+	if subscribe && !readable { // unsubscribing needs no permission
+		service, denied = s.cfg.Ops.Services.Read(by, k)
+	}
+	refused, ok := n.check(s, typ, denied)
 	switch {
 	case !ok:
-		return s.fail(refused)
+		return refused
 	case c.naming == nil:
 		return s.noNamingClient()
 	}
 	if !subscribe {
 		c.naming.Unsubscribe(k)
-		if !c.access().May(auth.Read, auth.OfService(k)) {
-			return s.serviceResponse("SubscribeServiceResponse", `,"message":"success"`, &naming.View{Key: k, Clusters: clusters})
+		view := &naming.View{Key: k, Clusters: clusters}
+		if readable {
+			view = service.Lookup(naming.Query{Clusters: clusters, Labels: c.labels})
 		}
-		return s.serviceResponse("SubscribeServiceResponse", `,"message":"success"`, s.cfg.Naming.Lookup(k, naming.Query{Clusters: clusters, Labels: c.labels}))
+		return s.serviceResponse("SubscribeServiceResponse", `,"message":"success"`, view)
 	}
-	view, err := c.naming.Subscribe(k, clusters)
+	view, err := service.Subscribe(c.naming, clusters)
 	if err != nil {
 		return s.namingFault(typ, err)
 	}
@@ -357,7 +374,8 @@ func (s *Server) serviceResponse(response, more string, v *naming.View) reply {
 
 // listServices handles ServiceListRequest on connections of any module. The page size is unlimited, because
 // clients request all names at once.
-func (s *Server) listServices(_ context.Context, _ *Conn, m *payload.Message) reply {
+func (s *Server) listServices(ctx context.Context, c *Conn, m *payload.Message) reply {
+	const typ = "ServiceListRequest"
 	var n serviceName
 	var page, size int64
 	if err := fastjson.Fields(m.Body, func(field string, v fastjson.Value) error {
@@ -373,7 +391,10 @@ func (s *Server) listServices(_ context.Context, _ *Conn, m *payload.Message) re
 		return s.fail(unparsable(err))
 	}
 	k := n.key()
-	names, total := s.cfg.Naming.Services(k.Namespace, k.Group, int(max(page, 1)), int(size))
+	names, total, err := s.cfg.Ops.Services.Names(c.caller(auth.UserOf(ctx), requestType(typ), ""), k.Namespace, k.Group, true, int(max(page, 1)), int(size))
+	if err != nil {
+		return s.fault(typ, err)
+	}
 	b := append(make([]byte, 0, 128+32*len(names)), `{"resultCode":200,"errorCode":0,"count":`...)
 	b = appendNumber(b, int64(total))
 	b = append(b, `,"serviceNames":[`...)

@@ -9,7 +9,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
-	"github.com/nacre-server/nacre/server/ops"
 )
 
 // newServiceFuzzyHandler returns the fuzzy watch handling for services.
@@ -20,10 +19,8 @@ func newServiceFuzzyHandler(s *Server) *fuzzyHandler[naming.Key] {
 		watched:    reply{b: payload.Encode("NamingFuzzyWatchResponse", "", []byte(okBody))},
 		strict:     true,
 		patternsOf: func(c *Conn) *patterns[naming.Key] { return &c.services },
-		watch: func(_ ops.Caller, p fuzzy.Pattern, known []naming.Key, initial bool, notify func()) (*fuzzy.Watch[naming.Key], bool, error) {
-			return s.cfg.Naming.Watch(p, known, initial, notify)
-		},
-		parse: parseServiceKey, encode: encodeServiceWatch,
+		watch:      s.cfg.Ops.Services.Watch,
+		parse:      parseServiceKey, encode: encodeServiceWatch,
 	}
 }
 

@@ -18,7 +18,7 @@ const namingAckTimeout = 5 * time.Second
 
 // serviceInfo returns the JSON of a view. Each view is encoded once.
 func (s *Server) serviceInfo(v *naming.View) []byte {
-	cacheMs := s.cfg.Naming.Switches().DefaultPushCacheMs
+	cacheMs := s.cfg.Ops.Services.Switches().DefaultPushCacheMs
 	return v.EncodedFor(cacheMs, serviceInfoForm, func(v *naming.View) []byte {
 		return viewjson.Append(make([]byte, 0, 256+320*len(v.Hosts)), v, viewjson.NameAndGroup, cacheMs)
 	})

@@ -159,7 +159,7 @@ func (c *Conn) register() error {
 	}
 	c.Session = s.cfg.Ops.Configs.Connect(c.Client, c, c.latestCaller)
 	if c.Client.Labels["module"] == moduleNaming {
-		c.naming = s.cfg.Naming.Open(c.namingClient(), c)
+		c.naming = s.cfg.Ops.Services.Open(c.namingClient(), c)
 	}
 	c.restrictPushes()
 	if !c.link.registered.CompareAndSwap(nil, c) {

@@ -50,7 +50,7 @@ type Deps struct {
 	Staleness func() time.Duration
 	// Reads counts reads of single configurations through this API version. It may be nil.
 	Reads interface{ Inc() }
-	// Naming is the service registry. If it is nil, its paths are not registered.
+	// Naming is the service registry.
 	Naming *naming.Registry
 	// OnAction, if not nil, records an operator's action in the audit log. Use it only for actions that aren't
 	// journal commands, because the journal records those itself. `via` is the interface that the request came
@@ -70,8 +70,8 @@ type UDPClient struct {
 	Port               int
 	// Agent is the client library and its version.
 	Agent string
-	// Access holds the permissions of the client's user.
-	Access auth.Access
+	// Caller is the sender of the request. It may be kept.
+	Caller ops.Caller
 }
 
 // Fresh sets the response header that tells how stale this node's configurations may be. If `strong` is set, it

@@ -26,12 +26,6 @@ func OKAfter(do Handler) Handler {
 func CheckedConfig(h Handler) Handler  { return checked((*Params).CheckConfig, h) }
 func CheckedConsole(h Handler) Handler { return checked((*Params).CheckConsole, h) }
 
-// CheckedNaming runs Nacos' parameter check for services before h, and converts errors of the registry to
-// Nacos' wording.
-func CheckedNaming(h Handler) Handler {
-	return checked((*Params).CheckNaming, func(c *fiber.Ctx, p *Params) error { return NamingRefusal(h(c, p)) })
-}
-
 func checked(check func(*Params) string, h Handler) Handler {
 	return func(c *fiber.Ctx, p *Params) error {
 		if text := check(p); text != "" {

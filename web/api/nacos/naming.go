@@ -10,8 +10,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/naming/switches"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // CheckFailure is an error of Nacos' parameter check, which runs before the handlers.
@@ -143,9 +145,36 @@ const (
 	maxAgent = 256
 )
 
-// NamingActor returns the user and address behind a change of the registry.
-func (d Services) NamingActor(c *fiber.Ctx, p *Params) naming.Actor {
-	return naming.Actor{User: OperatorOf(c, p.Operator()), IP: d.ClientIP(c)}
+// KeyParser returns the service that a request names. Each API version has its own messages for a bad name.
+type KeyParser func(*Params) (naming.Key, error)
+
+// Read returns the service that a request names, if its sender may read it.
+func (d Services) Read(c *fiber.Ctx, p *Params, key KeyParser) (ops.Service, error) {
+	k, err := key(p)
+	if err != nil {
+		return ops.Service{}, err
+	}
+	return d.Ops.Services.Read(d.Caller(c), k)
+}
+
+// Change returns the writer of the service that a request names, if its sender may change it.
+func (d Services) Change(c *fiber.Ctx, p *Params, key KeyParser) (ops.ServiceWriter, error) {
+	k, err := key(p)
+	if err != nil {
+		return ops.ServiceWriter{}, err
+	}
+	return d.Ops.Services.Change(d.CallerAs(c, p.Operator()), k)
+}
+
+// Checked runs Nacos' parameter check for services before h, and converts its errors to Nacos' wording.
+func (d Services) Checked(h Handler) Handler {
+	return checked((*Params).CheckNaming, func(c *fiber.Ctx, p *Params) error {
+		err := h(c, p)
+		if err != nil && fault.CodeOf(err) == auth.CodeMayNot {
+			return SendContainerError(c, d.Clock, fiber.StatusForbidden, auth.Refusal(err))
+		}
+		return NamingRefusal(err)
+	})
 }
 
 // truncate returns a copy of untrusted text, cut to the given number of bytes and without invalid UTF-8.
@@ -182,12 +211,12 @@ func Weight(text string) (w float64, bad string) {
 }
 
 // maxJSON returns the maximum size in bytes of a metadata parameter before it is parsed.
-func (d Services) maxJSON() int { return max(64<<10, 8*d.Naming.MaxMetadata()) }
+func (d Services) maxJSON() int { return max(64<<10, 8*d.Ops.Services.MaxMetadata()) }
 
 // Metadata parses a metadata parameter: a JSON object with scalar values, or k1=v1,k2=v2. The result may
 // share memory with text.
 func (d Services) Metadata(text string) (naming.Metadata, error) {
-	limit := d.Naming.MaxMetadata()
+	limit := d.Ops.Services.MaxMetadata()
 	if len(text) > d.maxJSON() {
 		return nil, CheckFailure(resource.TooLong("Metadata", limit))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // DefaultPort is the port that Nacos reports for a cluster's instances. It has no effect.
@@ -60,18 +61,18 @@ func InstanceDetailOf(k naming.Key, i *naming.Instance) InstanceDetail {
 	return InstanceDetail{i.IP, i.Port, i.Cluster, Decimal(i.Weight), i.Healthy, id, i.Metadata.Map()}
 }
 
-// ServiceDetailOf converts s for v1 and v2, optionally with its instances.
-func (d Services) ServiceDetailOf(s *naming.Summary, instances bool) ServiceDetail {
+// ServiceDetailOf converts a service with the summary s for v1 and v2, optionally with its instances.
+func (d Services) ServiceDetailOf(service ops.Service, s *naming.Summary, instances bool) ServiceDetail {
 	x := d.SettingsOf(s)
 	out := ServiceDetail{
 		Namespace: s.Key.Namespace, ServiceName: s.Key.Name, GroupName: s.Key.Group, ClusterMap: map[string]ClusterDetail{},
 		Metadata: x.Metadata.Map(), ProtectThreshold: Threshold(x.ProtectThreshold), Selector: SelectorBody(x.Selector), Ephemeral: s.Ephemeral,
 	}
-	for _, one := range d.Naming.Queries.Clusters(s.Key) {
+	for _, one := range service.Clusters() {
 		cluster := ClusterDetail{ClusterName: one.Name, HealthChecker: CheckerBody(one.Checker), Metadata: one.Metadata.Map()}
 		if instances {
 			cluster.Hosts = []HostDetail{}
-			for _, i := range d.Naming.Instances(s.Key, one.Name) {
+			for _, i := range service.Instances(one.Name) {
 				cluster.Hosts = append(cluster.Hosts, HostDetail{i.Healthy, i.Metadata.Map(), i.Port, i.IP, Decimal(i.Weight), i.Enabled})
 			}
 		}
@@ -82,13 +83,13 @@ func (d Services) ServiceDetailOf(s *naming.Summary, instances bool) ServiceDeta
 
 // InstancesOf returns all instances of a service's cluster, or a Refusal if the service or the cluster
 // doesn't exist.
-func (d Services) InstancesOf(k naming.Key, cluster string) ([]*naming.Instance, error) {
-	if !d.Naming.Exists(k) {
-		return nil, Refuse(fiber.StatusNotFound, ServerError, "service "+k.Grouped()+" is not found!")
+func (d Services) InstancesOf(s ops.Service, cluster string) ([]*naming.Instance, error) {
+	if !s.Exists() {
+		return nil, Refuse(fiber.StatusNotFound, ServerError, "service "+s.Key().Grouped()+" is not found!")
 	}
-	list := d.Naming.Instances(k, cluster)
+	list := s.Instances(cluster)
 	if len(list) == 0 {
-		for _, one := range d.Naming.Queries.Clusters(k) {
+		for _, one := range s.Clusters() {
 			if one.Name == cluster {
 				return nil, nil
 			}
@@ -99,11 +100,11 @@ func (d Services) InstancesOf(k naming.Key, cluster string) ([]*naming.Instance,
 }
 
 // SetHealth sets the health of a persistent instance. It fails if the cluster has a health check.
-func (d Services) SetHealth(c *fiber.Ctx, p *Params, k naming.Key, id naming.InstanceID, healthy bool) error {
-	if d.Naming.State().Cluster(k, id.Cluster).Checker.Type != naming.CheckNone {
-		return Refuse(fiber.StatusBadRequest, ServerError, "health check is still working, service: "+k.Grouped()+", cluster: "+id.Cluster)
+func (d Services) SetHealth(c *fiber.Ctx, w ops.ServiceWriter, id naming.InstanceID, healthy bool) error {
+	if w.Cluster(id.Cluster).Checker.Type != naming.CheckNone {
+		return Refuse(fiber.StatusBadRequest, ServerError, "health check is still working, service: "+w.Key().Grouped()+", cluster: "+id.Cluster)
 	}
-	return d.Naming.Commands.SetHealth(Context(c), d.NamingActor(c, p), k, id, healthy)
+	return w.SetHealth(Context(c), id, healthy)
 }
 
 // Addresses lists the instances of a service as ip:port_healthy.
@@ -111,23 +112,26 @@ type Addresses struct {
 	IPs []string `json:"ips"`
 }
 
-// Statuses returns the instances of the service with the given key, namespace##group@@name or group@@name. If the
-// key is invalid, `bad` is the error message.
-func (d Services) Statuses(key string) (out Addresses, bad string) {
+// SendStatuses responds with the instances of the service with the given key, namespace##group@@name or group@@name.
+func (d Services) SendStatuses(c *fiber.Ctx, key string) error {
 	namespace, service, ok := strings.Cut(key, "##")
 	if !ok {
 		namespace, service = "", key
 	}
 	if !strings.Contains(service, "@@") {
-		return out, NotGrouped
+		return invalid(NotGrouped)
 	}
 	k, bad := GroupedKey(namespace, "", service)
 	if bad != "" {
-		return out, bad
+		return invalid(bad)
 	}
-	out.IPs = []string{}
-	for _, i := range d.Naming.Instances(k, "") {
+	s, err := d.Ops.Services.Read(d.Caller(c), k)
+	if err != nil {
+		return err
+	}
+	out := Addresses{[]string{}}
+	for _, i := range s.Instances("") {
 		out.IPs = append(out.IPs, i.IP+":"+strconv.Itoa(i.Port)+"_"+strconv.FormatBool(i.Healthy))
 	}
-	return out, ""
+	return SendJSON(c, fiber.StatusOK, JSON, out)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // The functions below parse the forms of the naming API, which are the same in v2 and v3. Their errors are
@@ -132,14 +133,6 @@ func (p *Params) KeyOf(name string) (naming.Key, error) {
 	return k, nil
 }
 
-// InstanceField returns the service and the ID of the instance that a form names.
-func (p *Params) InstanceField() (k naming.Key, id naming.InstanceID, err error) {
-	if k, err = p.ServiceField(); err == nil {
-		id, err = p.IDField()
-	}
-	return k, id, err
-}
-
 // IDField returns the ID of the instance that a form names.
 func (p *Params) IDField() (id naming.InstanceID, err error) {
 	if id.IP = p.Field("ip", ""); id.IP == "" {
@@ -155,8 +148,8 @@ func (p *Params) IDField() (id naming.InstanceID, err error) {
 
 // InstanceForm parses the description of an instance into f. The last argument is the default for the `ephemeral`
 // field.
-func (d Services) InstanceForm(p *Params, f *InstanceForm, ephemeral bool) (err error) {
-	if f.Key, err = p.ServiceField(); err != nil {
+func (d Services) InstanceForm(c *fiber.Ctx, p *Params, f *InstanceForm, ephemeral bool) (err error) {
+	if f.Service, err = d.Change(c, p, (*Params).ServiceField); err != nil {
 		return err
 	}
 	id, err := p.IDField()
@@ -207,11 +200,8 @@ func (d Services) PatchForm(p *Params) (patch naming.Patch, err error) {
 	return patch, nil
 }
 
-// ServiceForm parses the description of a service.
+// ServiceForm parses the settings of a service.
 func (d Services) ServiceForm(p *Params) (s naming.Service, err error) {
-	if s.Key, err = p.ServiceField(); err != nil {
-		return s, err
-	}
 	threshold := p.Field("protectThreshold", "0")
 	if s.ProtectThreshold, err = strconv.ParseFloat(threshold, 32); err != nil {
 		return s, invalid("Parameter 'protectThreshold' is not a number: \"" + threshold + "\"")
@@ -235,11 +225,15 @@ func (d Services) UpdateHealth(c *fiber.Ctx, p *Params) error {
 	if err != nil {
 		return err
 	}
-	k, id, err := p.InstanceField()
+	w, err := d.Change(c, p, (*Params).ServiceField)
 	if err != nil {
 		return err
 	}
-	return d.SetHealth(c, p, k, id, healthy)
+	id, err := p.IDField()
+	if err != nil {
+		return err
+	}
+	return d.SetHealth(c, w, id, healthy)
 }
 
 // UpdateSwitch sets a switch of the registry from a form. With the parameter debug=true, it changes the
@@ -258,7 +252,7 @@ func (d Services) UpdateSwitch(c *fiber.Ctx, p *Params) error {
 // UpdateMetadata changes the metadata of several instances from a form. If drop is true, it removes the
 // given keys instead.
 func (d Services) UpdateMetadata(c *fiber.Ctx, p *Params, drop bool) (Updated, error) {
-	k, err := p.ServiceField()
+	w, err := d.Change(c, p, (*Params).ServiceField)
 	if err != nil {
 		return Updated{}, err
 	}
@@ -270,19 +264,19 @@ func (d Services) UpdateMetadata(c *fiber.Ctx, p *Params, drop bool) (Updated, e
 	if err != nil {
 		return Updated{}, err
 	}
-	done, err := d.ChangeMetadata(c, p, k, p.Field("instances", ""), m, drop)
+	done, err := d.ChangeMetadata(c, w, p.Field("instances", ""), m, drop)
 	return Updated{Updated: done}, err
 }
 
 // ServiceWithFilter returns the request's service together with the address filter from the `ip` and `port`
-// parameters. Its arguments are the results of ServiceField or ServiceArgument. A non-nil err is returned
+// parameters. Its arguments are the results of Services.Read. A non-nil err is returned
 // unchanged.
-func (p *Params) ServiceWithFilter(k naming.Key, err error) (naming.Key, AddressFilter, error) {
+func (p *Params) ServiceWithFilter(s ops.Service, err error) (ops.Service, AddressFilter, error) {
 	if err != nil {
-		return k, AddressFilter{}, err
+		return s, AddressFilter{}, err
 	}
 	port, err := p.NumberField("port", -1)
-	return k, AddressFilter{p.Field("ip", ""), port}, err
+	return s, AddressFilter{p.Field("ip", ""), port}, err
 }
 
 // AddressFilter filters by address. An empty ip matches any IP address, and a negative port matches any port.

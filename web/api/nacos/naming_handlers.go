@@ -1,54 +1,59 @@
 package nacos
 
 import (
+	"math"
+
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // NamingHandlers are the handlers for services, instances and their clients that v2 and v3 share. Where the
 // versions respond with different fields, a handler takes a function that builds the items of its response.
 type NamingHandlers struct {
 	Services
-	// Service returns the service that a request names. Each API version has its own message for a missing
-	// name.
-	Service func(*Params) (naming.Key, error)
+	Service KeyParser
 }
 
 // ForInstance returns a handler that parses an instance from the form and passes it to `do`.
 func (h *NamingHandlers) ForInstance(do func(*fiber.Ctx, *Params, *InstanceForm) error) Handler {
 	return OKAfter(func(c *fiber.Ctx, p *Params) error {
 		var f InstanceForm
-		if err := h.InstanceForm(p, &f, h.Naming.Switches().DefaultInstanceEphemeral); err != nil {
+		if err := h.InstanceForm(c, p, &f, h.Ops.Services.Switches().DefaultInstanceEphemeral); err != nil {
 			return err
 		}
 		return do(c, p, &f)
 	})
 }
 
-// ForService returns a handler that parses a service from the form and passes it to `do`.
-func (h *NamingHandlers) ForService(do func(*fiber.Ctx, *Params, naming.Service) error) Handler {
+// ForService returns a handler that parses the settings of a service from the form and passes them to `do`.
+func (h *NamingHandlers) ForService(do func(*fiber.Ctx, *Params, ops.ServiceWriter, naming.Service) error) Handler {
 	return OKAfter(func(c *fiber.Ctx, p *Params) error {
+		w, err := h.Change(c, p, (*Params).ServiceField)
+		if err != nil {
+			return err
+		}
 		s, err := h.ServiceForm(p)
 		if err != nil {
 			return err
 		}
-		return do(c, p, s)
+		return do(c, p, w, s)
 	})
 }
 
 // CreateService creates a service.
-func (d Services) CreateService(c *fiber.Ctx, p *Params, s naming.Service) error {
-	return d.Naming.Commands.CreateService(Context(c), d.NamingActor(c, p), s)
+func (d Services) CreateService(c *fiber.Ctx, _ *Params, w ops.ServiceWriter, s naming.Service) error {
+	return w.Create(Context(c), s)
 }
 
 // RemoveService removes a service without instances.
 func (h *NamingHandlers) RemoveService(c *fiber.Ctx, p *Params) error {
-	k, err := h.Service(p)
+	w, err := h.Change(c, p, h.Service)
 	if err != nil {
 		return err
 	}
-	if err := h.Naming.Commands.RemoveService(Context(c), h.NamingActor(c, p), k); err != nil {
+	if err := w.Remove(Context(c)); err != nil {
 		return err
 	}
 	return OK(c, "ok")
@@ -83,7 +88,18 @@ func (h *NamingHandlers) Metrics(legacy bool) Handler {
 }
 
 // Clients responds with the IDs of all clients.
-func (h *NamingHandlers) Clients(c *fiber.Ctx, _ *Params) error { return OK(c, h.ClientIDs(c)) }
+func (h *NamingHandlers) Clients(c *fiber.Ctx, _ *Params) error {
+	list, err := h.Ops.Services.List(h.Caller(c), "")
+	if err != nil {
+		return err
+	}
+	all, _ := list.Clients(naming.ClientFilter{}, 0, math.MaxInt)
+	ids := make([]string, len(all))
+	for i := range all {
+		ids[i] = all[i].ID
+	}
+	return OK(c, ids)
+}
 
 // Client responds with the client that a request names.
 func (h *NamingHandlers) Client(c *fiber.Ctx, p *Params) error {
@@ -94,12 +110,20 @@ func (h *NamingHandlers) Client(c *fiber.Ctx, p *Params) error {
 	return OK(c, ClientInfoOf(&client))
 }
 
-func (h *NamingHandlers) client(c *fiber.Ctx, p *Params) (naming.ClientState, error) {
+func (h *NamingHandlers) client(c *fiber.Ctx, p *Params) (client naming.ClientState, err error) {
+	list, err := h.Ops.Services.List(h.Caller(c), "")
+	if err != nil {
+		return client, err
+	}
 	id, err := p.Argument("clientId", "String")
 	if err != nil {
-		return naming.ClientState{}, err
+		return client, err
 	}
-	return h.ClientOf(c, id)
+	client, ok := list.Client(Context(c), id)
+	if !ok {
+		return client, Refuse(fiber.StatusNotFound, ResourceNotFound, "clientId [ "+id+" ] not exist")
+	}
+	return client, nil
 }
 
 // PublishedBy returns a handler that responds with the instances that a client registered.
@@ -138,12 +162,12 @@ func (h *NamingHandlers) SubscribedBy(item func(naming.Key, Subscriber) any) Han
 // registered them.
 func (h *NamingHandlers) PublishersOf(item func(client string, i *naming.Instance) any) Handler {
 	return func(c *fiber.Ctx, p *Params) error {
-		k, filter, err := p.ServiceWithFilter(h.Service(p))
+		service, filter, err := p.ServiceWithFilter(h.Read(c, p, h.Service))
 		if err != nil {
 			return err
 		}
 		out := []any{}
-		for _, one := range h.Naming.Queries.Publishers(k) {
+		for _, one := range service.Publishers() {
 			for _, i := range one.Instances {
 				if filter.Matches(i.IP, i.Port) {
 					out = append(out, item(one.Client.ID, i))
@@ -170,12 +194,12 @@ func subscriber(c *naming.Client) Subscriber {
 // SubscribersOf returns a handler that responds with the subscribers of a service.
 func (h *NamingHandlers) SubscribersOf(item func(Subscriber) any) Handler {
 	return func(c *fiber.Ctx, p *Params) error {
-		k, filter, err := p.ServiceWithFilter(h.Service(p))
+		service, filter, err := p.ServiceWithFilter(h.Read(c, p, h.Service))
 		if err != nil {
 			return err
 		}
 		out := []any{}
-		subscribers, _ := h.Nodes.Subscribers(Context(c), k)
+		subscribers, _ := service.Subscribers(Context(c))
 		for i := range subscribers {
 			if s := subscriber(&subscribers[i].Client); filter.Matches(s.IP, s.Port) {
 				out = append(out, item(s))

@@ -10,9 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gofiber/fiber/v2"
-
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // Selector is a service selector in responses.
@@ -35,17 +34,14 @@ func SelectorBody(s naming.Selector) Selector {
 // SelectorTypes are the supported selector types.
 var SelectorTypes = []string{"label", "none"}
 
-// CheckerBody converts a cluster's health checker for a response. Passwords are masked.
+// CheckerBody converts a cluster's health checker for a response.
 func CheckerBody(x naming.Checker) map[string]any {
 	out := map[string]any{"type": x.Type}
 	switch x.Type {
 	case naming.CheckHTTP:
 		out["path"], out["headers"], out["expectedResponseCode"] = x.Path, x.Headers, x.Expected
 	case naming.CheckMySQL:
-		out["user"], out["pwd"], out["cmd"] = x.User, "", x.Command
-		if x.Password != "" {
-			out["pwd"] = hiddenPassword
-		}
+		out["user"], out["pwd"], out["cmd"] = x.User, x.Password, x.Command
 	}
 	return out
 }
@@ -113,17 +109,15 @@ var plain = regexp.MustCompile(`^[\w.:/@-]*$`)
 type CatalogQuery struct {
 	Namespace, Group, Name string
 	HideEmpty              bool
-	// Keep, if not nil, reports whether a service may be selected. See naming.Filter.
-	Keep func(naming.Key) bool
 }
 
 // Catalog returns a page of services and their total number. The group and name filters are case-insensitive
 // substrings or regular expressions. For an invalid expression, it returns a Refusal with status 400.
-func (d Services) Catalog(q CatalogQuery, page, size int) (found []naming.Summary, total int, err error) {
-	f := naming.Filter{Namespace: q.Namespace, HasInstances: q.HideEmpty, Keep: q.Keep}
+func (d Services) Catalog(list ops.ServiceList, q CatalogQuery, page, size int) (found []naming.Summary, total int, err error) {
+	f := naming.Filter{Namespace: q.Namespace, HasInstances: q.HideEmpty}
 	if plain.MatchString(q.Group) && plain.MatchString(q.Name) {
 		f.Group, f.Name = q.Group, q.Name
-		found, total = d.Naming.Queries.Catalog(f, page, size)
+		found, total = list.Catalog(f, page, size)
 		return found, total, nil
 	}
 	group, err := Pattern(q.Group)
@@ -134,7 +128,7 @@ func (d Services) Catalog(q CatalogQuery, page, size int) (found []naming.Summar
 	if err != nil {
 		return nil, 0, err
 	}
-	all, _ := d.Naming.Queries.Catalog(f, 1, math.MaxInt)
+	all, _ := list.Catalog(f, 1, math.MaxInt)
 	all = slices.DeleteFunc(all, func(s naming.Summary) bool { return !group.MatchString(s.Key.Group) || !name.MatchString(s.Key.Name) })
 	return PageOfList(all, page, size), len(all), nil
 }
@@ -186,25 +180,6 @@ func SubscriberOf(c *naming.Client) (ip string, port int, address string) {
 	return c.IP, c.Port, c.IP + ":" + strconv.Itoa(c.Port)
 }
 
-// ClientIDs returns the IDs of all clients.
-func (d Services) ClientIDs(c *fiber.Ctx) []string {
-	all, _ := d.NamingClients(c, "", 1, math.MaxInt)
-	ids := make([]string, len(all))
-	for i := range all {
-		ids[i] = all[i].ID
-	}
-	return ids
-}
-
-// ClientOf returns a client, or a Refusal if the ID is unknown.
-func (d Services) ClientOf(ctx *fiber.Ctx, id string) (naming.ClientState, error) {
-	c, ok := d.ServicesOfClient(ctx, id)
-	if !ok {
-		return c, Refuse(fiber.StatusNotFound, ResourceNotFound, "clientId [ "+id+" ] not exist")
-	}
-	return c, nil
-}
-
 // ClientInfo is a client in the responses of v2 and v3.
 type ClientInfo struct {
 	ClientID        string  `json:"clientId"`
@@ -234,7 +209,7 @@ func ClientInfoOf(c *naming.ClientState) ClientInfo {
 
 // NamingStatus returns the server's state as the naming API reports it.
 func (d Services) NamingStatus() string {
-	if s := d.Naming.Switches().OverriddenServerStatus; s != "" {
+	if s := d.Ops.Services.Switches().OverriddenServerStatus; s != "" {
 		return s
 	}
 	if d.Ready != nil && d.Ready() != nil {
@@ -267,7 +242,7 @@ func (d Services) NamingMetrics(onlyStatus, machine bool) Metrics {
 	if onlyStatus {
 		return m
 	}
-	s := d.Naming.Stats()
+	s := d.Ops.Services.Stats()
 	ephemeral := s.HeartbeatClients + s.UDPClients
 	clients := s.Connections + ephemeral + s.PersistentClients
 	m.ServiceCount, m.InstanceCount, m.SubscribeCount = &s.Services, &s.Instances, &s.Subscriptions

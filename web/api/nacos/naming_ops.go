@@ -17,11 +17,12 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/naming/viewjson"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // InstanceForm is the description of an instance in a request.
 type InstanceForm struct {
-	Key       naming.Key
+	Service   ops.ServiceWriter
 	Instance  naming.Instance
 	Ephemeral bool
 	// KindUnspecified is set if the request doesn't specify whether the instance is ephemeral. Ephemeral then has
@@ -44,20 +45,13 @@ func (d Services) SetInstanceID(f *InstanceForm) {
 		if cluster == "" {
 			cluster = resource.DefaultCluster
 		}
-		f.Instance.IDForm, f.Instance.ID = naming.IDGiven, strconv.FormatUint(id, 10)+"#"+cluster+"#"+f.Key.Grouped()
+		f.Instance.IDForm, f.Instance.ID = naming.IDGiven, strconv.FormatUint(id, 10)+"#"+cluster+"#"+f.Service.Key().Grouped()
 	}
 }
 
 // Register registers an instance.
-func (d Services) Register(c *fiber.Ctx, p *Params, f *InstanceForm) error {
-	by := d.NamingActor(c, p)
-	var err error
-	if f.Ephemeral {
-		err = d.Naming.HTTP.Register(by, f.Key, f.Instance)
-	} else {
-		err = d.Naming.RegisterPersistent(Context(c), by, f.Key, f.Instance)
-	}
-	return clusterRefusal(err, f.Instance.Cluster)
+func (d Services) Register(c *fiber.Ctx, _ *Params, f *InstanceForm) error {
+	return clusterRefusal(f.Service.Register(Context(c), f.Instance, f.Ephemeral), f.Instance.Cluster)
 }
 
 // clusterRefusal converts the fault for an invalid cluster name to Nacos' error. Other errors are returned
@@ -71,22 +65,19 @@ func clusterRefusal(err error, cluster string) error {
 
 // Deregister deregisters an instance. A missing instance is not an error. An instance that this request can't remove
 // is one, except for SDKs, which would retry on every server and fail their application's shutdown.
-func (d Services) Deregister(c *fiber.Ctx, p *Params, f *InstanceForm) (err error) {
-	by, ip, port := d.NamingActor(c, p), f.Instance.IP, f.Instance.Port
+func (d Services) Deregister(c *fiber.Ctx, _ *Params, f *InstanceForm) (err error) {
+	ip, port := f.Instance.IP, f.Instance.Port
 	only, existed := &f.Ephemeral, false
-	switch {
-	case f.KindUnspecified:
+	if f.KindUnspecified {
 		only = nil
-		existed, err = d.Naming.DeregisterEither(Context(c), by, f.Key, ip, port, f.Ephemeral)
-	case f.Ephemeral:
-		existed, err = d.Naming.HTTP.Deregister(by, f.Key, ip, port)
-	default:
-		existed, err = d.Naming.DeregisterPersistent(Context(c), by, f.Key, ip, port)
+		existed, err = f.Service.DeregisterEither(Context(c), ip, port, f.Ephemeral)
+	} else {
+		existed, err = f.Service.Deregister(Context(c), ip, port, f.Ephemeral)
 	}
 	if err != nil || existed || fromSDK(c) {
 		return err
 	}
-	if err := d.Naming.CheckDeregistered(Context(c), f.Key, ip, port, only); err != nil {
+	if err := f.Service.CheckDeregistered(Context(c), ip, port, only); err != nil {
 		return Refuse(fiber.StatusBadRequest, InstanceError, fault.TextOf(err))
 	}
 	return nil
@@ -110,9 +101,9 @@ func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error
 	if p.Field("weight", "") != "" {
 		patch.Weight = &i.Weight
 	}
-	err := d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), f.Key, i.Of(), patch)
+	err := f.Service.SetOverride(Context(c), i.Of(), patch)
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
-		k := f.Key
+		k := f.Service.Key()
 		return Refuse(fiber.StatusBadRequest, InstanceError, "service not found, namespace: "+k.Namespace+", service: Service{namespace='"+k.Namespace+
 			"', group='"+k.Group+"', name='"+k.Name+"', ephemeral="+strconv.FormatBool(f.Ephemeral)+", revision=0}")
 	}
@@ -121,34 +112,34 @@ func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error
 
 // FindInstance returns an instance with its overrides applied, even if it is disabled. If the service or
 // the instance doesn't exist, it returns a Refusal.
-func (d Services) FindInstance(k naming.Key, id naming.InstanceID) (*naming.Instance, error) {
+func (d Services) FindInstance(s ops.Service, id naming.InstanceID) (*naming.Instance, error) {
 	if id.Cluster == "" {
 		id.Cluster = resource.DefaultCluster
 	}
-	if i := d.Naming.Instance(k, id); i != nil {
+	if i := s.Instance(id); i != nil {
 		return i, nil
 	}
-	if len(d.Naming.Instances(k, "")) == 0 {
-		return nil, Refuse(fiber.StatusNotFound, ResourceNotFound, "no ips found for cluster "+id.Cluster+" in service "+k.Grouped())
+	if len(s.Instances("")) == 0 {
+		return nil, Refuse(fiber.StatusNotFound, ResourceNotFound, "no ips found for cluster "+id.Cluster+" in service "+s.Key().Grouped())
 	}
 	return nil, Refuse(fiber.StatusNotFound, ResourceNotFound, "no matched ip found!")
 }
 
 // PatchInstance overrides attributes of an existing instance.
-func (d Services) PatchInstance(c *fiber.Ctx, p *Params, k naming.Key, id naming.InstanceID, patch naming.Patch) error {
-	if d.Naming.Instance(k, id) == nil {
-		d.Naming.CatchUp(Context(c), k, id.IP, id.Port)
+func (d Services) PatchInstance(c *fiber.Ctx, w ops.ServiceWriter, id naming.InstanceID, patch naming.Patch) error {
+	if w.Instance(id) == nil {
+		w.CatchUp(Context(c), id.IP, id.Port)
 	}
-	if _, err := d.FindInstance(k, id); err != nil {
+	if _, err := d.FindInstance(w.Service, id); err != nil {
 		return err
 	}
 	patch.Temporary = true
-	return d.Naming.Overrides.Set(Context(c), d.NamingActor(c, p), k, id, patch)
+	return w.SetOverride(Context(c), id, patch)
 }
 
 // Heartbeat is a heartbeat request. A full heartbeat also has the `beat` parameter.
 type Heartbeat struct {
-	Key         naming.Key
+	Service     ops.ServiceWriter
 	IP, Cluster string
 	Port        int
 	// Full is the value of the `beat` parameter. It is "" in a light heartbeat.
@@ -156,9 +147,9 @@ type Heartbeat struct {
 }
 
 // Beat records a heartbeat. A full heartbeat registers an unknown instance.
-func (d Services) Beat(c *fiber.Ctx, p *Params, h Heartbeat) (naming.BeatResponse, error) {
+func (d Services) Beat(h Heartbeat) (naming.BeatResponse, error) {
 	if Blank(h.Full) {
-		return d.Naming.HTTP.Beat(naming.Actor{}, h.Key, naming.Instance{IP: h.IP, Port: h.Port}, false)
+		return h.Service.Beat(naming.Instance{IP: h.IP, Port: h.Port}, false)
 	}
 	if limit := d.maxJSON(); len(h.Full) > limit {
 		return naming.BeatResponse{}, Refuse(fiber.StatusBadRequest, ParameterInvalid, fmt.Sprintf("Param 'beat' is illegal, it has %d bytes, at most %d are allowed", len(h.Full), limit))
@@ -167,17 +158,17 @@ func (d Services) Beat(c *fiber.Ctx, p *Params, h Heartbeat) (naming.BeatRespons
 	if !ok {
 		return naming.BeatResponse{}, Refuse(fiber.StatusBadRequest, ParameterInvalid, "Param 'beat' is illegal, it should be the JSON of a heartbeat")
 	}
-	f := InstanceForm{Key: h.Key, Ephemeral: true, Instance: naming.Instance{
+	f := InstanceForm{Service: h.Service, Ephemeral: true, Instance: naming.Instance{
 		IP: b.IP, Port: b.Port, Cluster: b.Cluster, Weight: b.Weight, Metadata: b.Metadata, Healthy: true, Enabled: true,
 	}}
-	if beaten, err := d.Naming.HTTP.Beat(naming.Actor{}, h.Key, f.Instance, false); beaten.Known || err != nil {
+	if beaten, err := h.Service.Beat(f.Instance, false); beaten.Known || err != nil {
 		return beaten, err
 	}
 	if Blank(f.Instance.Cluster) {
 		f.Instance.Cluster = h.Cluster
 	}
 	d.SetInstanceID(&f)
-	beaten, err := d.Naming.HTTP.Beat(d.NamingActor(c, p), h.Key, f.Instance, true)
+	beaten, err := h.Service.Beat(f.Instance, true)
 	return beaten, clusterRefusal(err, f.Instance.Cluster)
 }
 
@@ -193,7 +184,7 @@ func (d Services) SendBeatResponse(c *fiber.Ctx, beaten naming.BeatResponse) err
 	} else {
 		b = append(b, `,"code":20404,"lightBeatEnabled":`...)
 	}
-	r.SwapBody(append(strconv.AppendBool(b, d.Naming.Switches().LightBeatEnabled), '}'))
+	r.SwapBody(append(strconv.AppendBool(b, d.Ops.Services.Switches().LightBeatEnabled), '}'))
 	return nil
 }
 
@@ -204,7 +195,7 @@ func (d Services) SendView(c *fiber.Ctx, v *naming.View, enveloped bool) error {
 	if enveloped {
 		form = formV2
 	}
-	cacheMs := d.Naming.Switches().DefaultPushCacheMs
+	cacheMs := d.Ops.Services.Switches().DefaultPushCacheMs
 	encode := func(v *naming.View) []byte {
 		b := make([]byte, 0, 256+len(v.Hosts)*384)
 		if !enveloped {
@@ -243,7 +234,7 @@ const maxBatch = 1000
 // their overrides instead. `chosen` is a JSON list of instances. Unknown instances are skipped, and an empty list
 // selects all. The result contains the changed instances in Nacos' notation. It omits those that keep a key because
 // they registered it.
-func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen string, m naming.Metadata, drop bool) ([]string, error) {
+func (d Services) ChangeMetadata(c *fiber.Ctx, w ops.ServiceWriter, chosen string, m naming.Metadata, drop bool) ([]string, error) {
 	var list []struct {
 		IP          string      `json:"ip"`
 		Port        json.Number `json:"port"` // also as a string
@@ -252,8 +243,8 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen s
 	if !Blank(chosen) && json.Unmarshal([]byte(chosen), &list) != nil {
 		return nil, invalid(`Param 'instances' is illegal, it should be a JSON list such as [{"ip":"10.0.0.1","port":8080}]`)
 	}
-	d.Naming.CatchUp(Context(c), k, "", 0)
-	all := d.Naming.Instances(k, "")
+	w.CatchUp(Context(c), "", 0)
+	all := w.Instances("")
 	if len(list) > 0 {
 		if len(list) > maxBatch {
 			return nil, tooManyAtOnce(len(list))
@@ -261,7 +252,7 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen s
 		all = nil
 		for _, one := range list {
 			port, _ := strconv.Atoi(one.Port.String()) // 0 if it is missing
-			if i, err := d.FindInstance(k, naming.InstanceID{IP: one.IP, Port: port, Cluster: one.ClusterName}); err == nil {
+			if i, err := d.FindInstance(w.Service, naming.InstanceID{IP: one.IP, Port: port, Cluster: one.ClusterName}); err == nil {
 				all = append(all, i)
 			}
 		}
@@ -276,11 +267,10 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, p *Params, k naming.Key, chosen s
 			patch.DropKeys = append(patch.DropKeys, one.Key)
 		}
 	}
-	by := d.NamingActor(c, p)
 	done := make([]string, 0, len(all))
 	for _, i := range all {
-		keeps := keepsKey(i, d.Naming.State().Override(k, i.Of()), patch.DropKeys)
-		if err := d.Naming.Overrides.Set(Context(c), by, k, i.Of(), patch); err != nil {
+		keeps := keepsKey(i, w.Override(i.Of()), patch.DropKeys)
+		if err := w.SetOverride(Context(c), i.Of(), patch); err != nil {
 			return nil, err
 		}
 		if keeps {
@@ -309,12 +299,12 @@ func keepsKey(i *naming.Instance, o *naming.Override, keys []string) bool {
 }
 
 // UpdateService changes the settings of a service that a request contains.
-func (d Services) UpdateService(c *fiber.Ctx, p *Params, s naming.Service) error {
+func (d Services) UpdateService(c *fiber.Ctx, p *Params, w ops.ServiceWriter, s naming.Service) error {
 	hasThreshold := p.Field("protectThreshold", "") != ""
 	if !hasThreshold || !p.Has("metadata") || !p.Has("selector") {
-		d.Naming.CatchUp(Context(c), s.Key, "", 0)
+		w.CatchUp(Context(c), "", 0)
 	}
-	if before := d.Naming.State().Service(s.Key); before != nil {
+	if before := w.Settings(); before != nil {
 		if !hasThreshold {
 			s.ProtectThreshold = before.ProtectThreshold
 		}
@@ -325,7 +315,7 @@ func (d Services) UpdateService(c *fiber.Ctx, p *Params, s naming.Service) error
 			s.Selector = before.Selector
 		}
 	}
-	return d.Naming.Commands.UpdateService(Context(c), d.NamingActor(c, p), s)
+	return w.Update(Context(c), s)
 }
 
 func tooManyAtOnce(n int) error {
@@ -342,11 +332,7 @@ func (d Services) SetSwitch(c *fiber.Ctx, p *Params, localOnly bool) error {
 	if len(value) > maxSwitch {
 		return invalid(fmt.Sprintf("the value of the switch has %d bytes, at most %d are allowed", len(value), maxSwitch))
 	}
-	err := d.Naming.SetSwitch(Context(c), d.NamingActor(c, p), entry, value, localOnly)
-	if localOnly { // local changes bypass the journal, so audit them here
-		return d.RecordAction(c, "naming.switch", entry, err)
-	}
-	return err
+	return d.Ops.Services.SetSwitch(Context(c), d.CallerAs(c, p.Operator()), entry, value, localOnly)
 }
 
 // maxSelector is the maximum length of a selector in bytes.
@@ -376,13 +362,9 @@ func SelectorOf(text string) (naming.Selector, error) {
 	return out, nil
 }
 
-// hiddenPassword masks the password of a health checker in responses. In a request, it means that the
-// password is unchanged.
-const hiddenPassword = "******"
-
 // CheckerOf parses the parameter healthChecker of a cluster. An unknown type means no health check, as in
 // Nacos.
-func (d Services) CheckerOf(k naming.Key, cluster, text string) (naming.Checker, error) {
+func CheckerOf(text string) (naming.Checker, error) {
 	var x struct {
 		Type, Path, Headers, User, Pwd, Cmd string
 		ExpectedResponseCode                int
@@ -399,28 +381,25 @@ func (d Services) CheckerOf(k naming.Key, cluster, text string) (naming.Checker,
 		}
 	case naming.CheckMySQL:
 		checker.User, checker.Password, checker.Command = x.User, x.Pwd, x.Cmd
-		if x.Pwd == hiddenPassword {
-			checker.Password = d.Naming.State().Cluster(k, cluster).Checker.Password
-		}
 	}
 	return checker, nil
 }
 
 // DescribeCluster sets the attributes of a cluster. `checker` and `metadata` are the unparsed request values for
 // its health checker and metadata.
-func (d Services) DescribeCluster(c *fiber.Ctx, p *Params, x naming.Cluster, checker, metadata string) (err error) {
-	if x.Checker, err = d.CheckerOf(x.Key, x.Name, checker); err != nil {
+func (d Services) DescribeCluster(c *fiber.Ctx, p *Params, w ops.ServiceWriter, x naming.Cluster, checker, metadata string) (err error) {
+	if x.Checker, err = CheckerOf(checker); err != nil {
 		return err
 	}
 	if x.Metadata, err = d.Metadata(metadata); err != nil {
 		return err
 	}
 	if !p.Has("metadata") {
-		x.Metadata = d.Naming.State().Cluster(x.Key, x.Name).Metadata
+		x.Metadata = w.Cluster(x.Name).Metadata
 	}
-	err = d.Naming.Commands.SetCluster(Context(c), d.NamingActor(c, p), x)
+	err = w.SetCluster(Context(c), x)
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
-		return Refuse(fiber.StatusBadRequest, ServerError, "service not found groupName: "+x.Key.Group+",serviceName: "+x.Key.Name)
+		return Refuse(fiber.StatusBadRequest, ServerError, "service not found groupName: "+w.Key().Group+",serviceName: "+w.Key().Name)
 	}
 	return err
 }
@@ -440,7 +419,7 @@ func (d Services) Subscribe(c *fiber.Ctx, clientIP string, port int, k naming.Ke
 	if checkIP(clientIP) != "" {
 		return
 	}
-	d.Subscribed(UDPClient{Source: d.ClientIP(c), ReportedIP: clientIP, Port: port, Agent: truncate(agent, maxAgent), Access: d.AccessOf(c)}, k, clusters)
+	d.Subscribed(UDPClient{Source: d.ClientIP(c), ReportedIP: clientIP, Port: port, Agent: truncate(agent, maxAgent), Caller: d.Caller(c).Lasting()}, k, clusters)
 }
 
 // agents are the client libraries that support UDP notifications. Each entry names the registry switch that holds
@@ -451,7 +430,7 @@ var agents = [...]struct{ name, minimum string }{
 }
 
 func (d Services) supportsUDPPush(agent string) bool {
-	if !d.Naming.Switches().PushEnabled {
+	if !d.Ops.Services.Switches().PushEnabled {
 		return false
 	}
 	for _, a := range agents {
@@ -459,7 +438,7 @@ func (d Services) supportsUDPPush(agent string) bool {
 			continue
 		}
 		_, version, _ := strings.Cut(agent, ":v")
-		return a.minimum == "" || !older(version, d.Naming.Switches().Texts[a.minimum])
+		return a.minimum == "" || !older(version, d.Ops.Services.Switches().Texts[a.minimum])
 	}
 	return false
 }
@@ -526,7 +505,7 @@ type SwitchDomain struct {
 
 // NamingSwitches returns the registry's switches in Nacos' format.
 func (d Services) NamingSwitches() SwitchDomain {
-	switches := d.Naming.Switches()
+	switches := d.Ops.Services.Switches()
 	texts := switches.Texts
 	number := func(entry string) json.Number { return jsonNumber(texts[entry]) }
 	on := func(entry string) bool { return strings.EqualFold(texts[entry], "true") }

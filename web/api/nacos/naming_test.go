@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 func TestMetadataAcceptsJSONOrPairs(t *testing.T) {
@@ -244,7 +245,8 @@ func TestOnlyPushCapableClientsSubscribe(t *testing.T) {
 	} {
 		var got []told
 		registry, _ := naming.New(naming.Config{Clock: clock.System{}})
-		d := Services{&Deps{Naming: registry, ClientIP: func(*fiber.Ctx) string { return "10.9.9.9" }, Subscribed: func(from UDPClient, k naming.Key, clusters string) {
+		d := Services{&Deps{Ops: ops.New(ops.Deps{Naming: registry}), ClientIP: func(*fiber.Ctx) string { return "10.9.9.9" }, Subscribed: func(from UDPClient, k naming.Key, clusters string) {
+			from.Caller = ops.Caller{}
 			got = append(got, told{from, k, clusters})
 		}}}
 		app := fiber.New()

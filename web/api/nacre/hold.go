@@ -16,7 +16,7 @@ type holdAnswer struct {
 }
 
 func (a servicesAPI) hold(c *fiber.Ctx, _ *holdIn) (*holdAnswer, error) {
-	h, missing := a.Nodes.Hold(nacos.Context(c))
+	h, missing := a.Ops.Services.Hold(nacos.Context(c), a.Caller(c))
 	out := &holdAnswer{h.Instances, h.SinceMs, h.UntilMs, []string{}}
 	for _, m := range missing {
 		out.Unreached = append(out.Unreached, m.Name)
@@ -29,8 +29,8 @@ type endHoldAnswer struct {
 }
 
 func (a servicesAPI) endHold(c *fiber.Ctx, _ *holdIn) (*endHoldAnswer, error) {
-	expired, err := a.Nodes.EndHold(nacos.Context(c))
-	if a.RecordAction(c, "instance.endHold", "", err) != nil {
+	expired, err := a.Ops.Services.EndHold(nacos.Context(c), a.Caller(c))
+	if err != nil {
 		return nil, err
 	}
 	return &endHoldAnswer{expired}, nil

@@ -2,14 +2,12 @@ package nacre
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
@@ -38,17 +36,6 @@ func lockBodyOf(l lock.HeldLock) lockBody {
 	}
 }
 
-// visibleLock returns a lock as the user with the given permissions may see it. Only the owner of a lock
-// gets its token. The token is usually the time of acquisition in ms, so other users get that time rounded
-// down to a second.
-func visibleLock(access auth.Access, l lock.HeldLock) lockBody {
-	b := lockBodyOf(l)
-	if !access.Owns(l.User) {
-		b.Token, b.SinceMs = 0, b.SinceMs/1000*1000
-	}
-	return b
-}
-
 type locksIn struct {
 	Text string `query:"text" doc:"part of the key or holder, ignoring case" example:"orders"`
 	pageIn
@@ -62,13 +49,10 @@ type lockPage struct {
 }
 
 func (a locksAPI) locks(c *fiber.Ctx, in *locksIn) (*lockPage, error) {
-	access := a.AccessOf(c)
-	found := slices.DeleteFunc(a.Locks.Find(strings.TrimSpace(in.Text)), func(l lock.HeldLock) bool {
-		return !access.SeesLock(l.Key, l.User)
-	})
+	found := a.Ops.Locks.Find(a.Caller(c), strings.TrimSpace(in.Text))
 	out := &lockPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Locks: []lockBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
-		out.Locks = append(out.Locks, visibleLock(access, one))
+		out.Locks = append(out.Locks, lockBodyOf(one.HeldLock))
 	}
 	return out, nil
 }
@@ -77,25 +61,12 @@ type lockIn struct {
 	Key string `path:"key" doc:"lock key; write a slash as %2F" example:"orders-nightly"`
 }
 
-// lock responds with the holder of a lock. No permission is needed, as failed attempts to acquire the lock
-// show the holder, too.
 func (a locksAPI) lock(c *fiber.Ctx, in *lockIn) (*lockBody, error) {
-	l, existing := a.Locks.Get(in.Key)
-	if !existing {
-		return nil, fault.New(fault.NotFound, "lock %s not found", in.Key)
-	}
-	b := visibleLock(a.AccessOf(c), l)
-	return &b, nil
-}
-
-// held returns the lock for `key` if it has the given token; token 0 matches any. It returns nil if there is no
-// such lock, and an error if the user may not change it.
-func (a locksAPI) held(c *fiber.Ctx, key string, token uint64) (*lock.Lock, error) {
-	l, err := a.Locks.Latest(c.UserContext(), key, token)
-	if l == nil || err != nil {
+	l, err := a.Ops.Locks.Get(a.Caller(c), in.Key)
+	if err != nil {
 		return nil, err
 	}
-	return l, a.Denied(c, auth.OfLock(key), a.AccessOf(c).AllowLock(key, l.User))
+	return new(lockBodyOf(l.HeldLock)), nil
 }
 
 type acquireIn struct {
@@ -117,10 +88,14 @@ func (a locksAPI) acquireLock(c *fiber.Ctx, in *acquireIn) (*lockBody, error) {
 	if strings.TrimSpace(b.Owner) == "" {
 		return nil, fault.New(fault.Invalid, "the owner is required: a unique name of the lock holder")
 	}
+	holder, err := a.Ops.Locks.Holder(a.CallerAs(c, in.Operator))
+	if err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithCancel(c.UserContext())
 	defer cancel()
 	defer context.AfterFunc(a.Draining, cancel)()
-	l, err := a.Locks.Acquire(ctx, lock.Actor(a.actor(c, in.Operator)), lock.Request{
+	l, err := holder.Acquire(ctx, lock.Request{
 		Key: b.Key, Owner: b.Owner, Lease: leaseOf(b.LeaseMs), Wait: millis(b.WaitMs),
 	})
 	return answerLock(l, err)
@@ -161,10 +136,11 @@ type renewBody struct {
 }
 
 func (a locksAPI) renewLock(c *fiber.Ctx, in *renewIn) (*lockBody, error) {
-	if _, err := a.held(c, in.Key, in.Body.Token); err != nil {
+	holder, err := a.Ops.Locks.Holder(a.Caller(c))
+	if err != nil {
 		return nil, err
 	}
-	return answerLock(a.Locks.Renew(c.UserContext(), in.Key, in.Body.Token, leaseOf(in.Body.LeaseMs)))
+	return answerLock(holder.Renew(c.UserContext(), in.Key, in.Body.Token, leaseOf(in.Body.LeaseMs)))
 }
 
 type releaseIn struct {
@@ -182,10 +158,10 @@ func (a locksAPI) releaseLock(c *fiber.Ctx, in *releaseIn) (*releaseAnswer, erro
 	if in.Token == 0 && !in.Force {
 		return nil, fault.New(fault.Invalid, `parameter "token" is required: use the token returned when the lock was acquired, or force=true`)
 	}
-	l, err := a.held(c, in.Key, in.Token)
-	if l == nil || err != nil {
-		return &releaseAnswer{}, err
+	holder, err := a.Ops.Locks.Holder(a.CallerAs(c, in.Operator))
+	if err != nil {
+		return nil, err
 	}
-	released, err := a.Locks.Release(c.UserContext(), lock.Actor(a.actor(c, in.Operator)), in.Key, l.Token)
+	released, err := holder.Release(c.UserContext(), in.Key, in.Token)
 	return &releaseAnswer{released}, err
 }

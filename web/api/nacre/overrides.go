@@ -7,7 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // overrideBody is an operator's override of an instance. It applies to whichever client registers the
@@ -34,7 +34,7 @@ func (a servicesAPI) overrideOf(o *naming.Override) overrideBody {
 	b := overrideBody{Enabled: o.Enabled, Weight: o.Weight, Metadata: o.Metadata.Map(), User: o.User, From: o.IP, AtMs: o.AtMs}
 	if d := o.Drain; d != (naming.Drain{}) {
 		b.Drain = &drainBody{State: "sinking", FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
-		switch now := a.Naming.Overrides.DrainTime(o); {
+		switch now := a.Ops.Services.DrainTime(o); {
 		case now >= d.OfflineMs:
 			b.Drain.State = "offline"
 		case now >= d.UntilMs:
@@ -53,9 +53,9 @@ type overrideRow struct {
 	Shown *instanceBody `json:"shown" doc:"values that applications receive, null if not registered"`
 }
 
-func (a servicesAPI) overrideRowOf(k naming.Key, o *naming.Override) overrideRow {
+func (a servicesAPI) overrideRowOf(s ops.Service, o *naming.Override) overrideRow {
 	row := overrideRow{IP: o.Of.IP, Port: o.Of.Port, Cluster: o.Of.Cluster, overrideBody: a.overrideOf(o)}
-	if i := a.Naming.Instance(k, o.Of); i != nil {
+	if i := s.Instance(o.Of); i != nil {
 		shown := a.instanceOf(i, nil)
 		row.Shown = &shown
 	}
@@ -68,11 +68,14 @@ type overrideList struct {
 	Overrides []overrideRow `json:"overrides" doc:"by address, port and cluster"`
 }
 
-func (a servicesAPI) overrides(_ *fiber.Ctx, in *overridesIn) (*overrideList, error) {
-	k := in.serviceKey()
+func (a servicesAPI) overrides(c *fiber.Ctx, in *overridesIn) (*overrideList, error) {
+	service, err := a.Ops.Services.Read(a.Caller(c), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
 	out := &overrideList{Overrides: []overrideRow{}}
-	for _, o := range a.Naming.State().Overrides(k) {
-		out.Overrides = append(out.Overrides, a.overrideRowOf(k, o))
+	for _, o := range service.Overrides() {
+		out.Overrides = append(out.Overrides, a.overrideRowOf(service, o))
 	}
 	return out, nil
 }
@@ -92,28 +95,28 @@ type setOverrideBody struct {
 }
 
 func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow, error) {
-	k, id, b := in.serviceKey(), in.instanceID(), &in.Body
-	err := a.Naming.Overrides.Set(c.UserContext(), a.namingActor(c, in.Operator), k, id, naming.Patch{
+	w, err := a.Ops.Services.Change(a.CallerAs(c, in.Operator), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
+	id, b := in.instanceID(), &in.Body
+	err = w.SetOverride(c.UserContext(), id, naming.Patch{
 		Enabled: b.Enabled, Weight: b.Weight, Metadata: naming.MetadataOf(b.Metadata), ReplaceMetadata: b.ReplaceMetadata, DropKeys: b.DropKeys,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return a.currentOverride(k, id), nil
+	return a.currentOverride(w.Service, id), nil
 }
 
 // currentOverride returns the override of an instance after a change.
-func (a servicesAPI) currentOverride(k naming.Key, id naming.InstanceID) *overrideRow {
-	o := a.Naming.State().Override(k, id)
+func (a servicesAPI) currentOverride(s ops.Service, id naming.InstanceID) *overrideRow {
+	o := s.Override(id)
 	if o == nil { // the change cleared the override, or another request removed it
-		o = &naming.Override{Key: k, Of: id}
+		o = &naming.Override{Key: s.Key(), Of: id}
 	}
-	row := a.overrideRowOf(k, o)
+	row := a.overrideRowOf(s, o)
 	return &row
-}
-
-func (a servicesAPI) namingActor(c *fiber.Ctx, operator string) naming.Actor {
-	return naming.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
 }
 
 type clearOverrideIn struct {
@@ -122,7 +125,11 @@ type clearOverrideIn struct {
 }
 
 func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedAnswer, error) {
-	existed, err := a.Naming.Overrides.Clear(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
+	w, err := a.Ops.Services.Change(a.CallerAs(c, in.Operator), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
+	existed, err := w.ClearOverride(c.UserContext(), in.instanceID())
 	return &existedAnswer{Existed: existed}, err
 }
 
@@ -135,7 +142,11 @@ type drainIn struct {
 
 // drain starts to drain a registered instance.
 func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
-	k, id := in.serviceKey(), in.instanceID()
+	w, err := a.Ops.Services.Change(a.CallerAs(c, in.Operator), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
+	id := in.instanceID()
 	over, err := durationOf("over", in.Over)
 	if err != nil {
 		return nil, err
@@ -144,13 +155,13 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	if err != nil {
 		return nil, err
 	}
-	if a.Naming.Instance(k, id) == nil {
-		return nil, noInstance(k, id)
+	if w.Instance(id) == nil {
+		return nil, noInstance(w.Key(), id)
 	}
-	if err := a.Naming.Overrides.Drain(c.UserContext(), a.namingActor(c, in.Operator), k, id, over, wait); err != nil {
+	if err := w.Drain(c.UserContext(), id, over, wait); err != nil {
 		return nil, err
 	}
-	return a.currentOverride(k, id), nil
+	return a.currentOverride(w.Service, id), nil
 }
 
 func durationOf(name, text string) (time.Duration, error) {
@@ -163,13 +174,16 @@ func durationOf(name, text string) (time.Duration, error) {
 
 type drainStateIn struct{ instanceIn }
 
-func (a servicesAPI) drainState(_ *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
-	k, id := in.serviceKey(), in.instanceID()
-	o := a.Naming.State().Override(k, id)
-	if o == nil || o.Drain == (naming.Drain{}) {
-		return nil, fault.New(fault.NotFound, "instance %s of %s is not draining", id, k)
+func (a servicesAPI) drainState(c *fiber.Ctx, in *drainStateIn) (*overrideRow, error) {
+	service, err := a.Ops.Services.Read(a.Caller(c), in.serviceKey())
+	if err != nil {
+		return nil, err
 	}
-	row := a.overrideRowOf(k, o)
+	o := service.Override(in.instanceID())
+	if o == nil || o.Drain == (naming.Drain{}) {
+		return nil, fault.New(fault.NotFound, "instance %s of %s is not draining", in.instanceID(), service.Key())
+	}
+	row := a.overrideRowOf(service, o)
 	return &row, nil
 }
 
@@ -179,6 +193,10 @@ type stopDrainIn struct {
 }
 
 func (a servicesAPI) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*existedAnswer, error) {
-	existed, err := a.Naming.Overrides.StopDrain(c.UserContext(), a.namingActor(c, in.Operator), in.serviceKey(), in.instanceID())
+	w, err := a.Ops.Services.Change(a.CallerAs(c, in.Operator), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
+	existed, err := w.StopDrain(c.UserContext(), in.instanceID())
 	return &existedAnswer{Existed: existed}, err
 }

@@ -34,6 +34,10 @@ type targetGroup struct {
 
 // targets responds with the healthy, enabled instances.
 func (a servicesAPI) targets(c *fiber.Ctx, in *targetsIn) error {
+	list, err := a.Ops.Services.List(a.Caller(c), "")
+	if err != nil {
+		return err
+	}
 	filters, err := pairsOf(in.Metadata)
 	if err != nil {
 		return err
@@ -48,18 +52,17 @@ func (a servicesAPI) targets(c *fiber.Ctx, in *targetsIn) error {
 	q := naming.Query{Clusters: strings.Join(in.Clusters, ","), HealthyOnly: true}
 	sum, views := xxhash.New(), []*naming.View(nil)
 	sum.Write(c.Context().QueryArgs().QueryString())
-	readable := a.ReadableServices(c, "")
-	a.Naming.Queries.Each(func(k naming.Key) bool {
-		if readable != nil && !readable(k) || !matchesAny(in.Namespaces, k.Namespace) || !matchesAny(in.Groups, k.Group) || !matchesAny(in.Services, k.Name) {
-			return true
+	for s := range list.All() {
+		k := s.Key()
+		if !matchesAny(in.Namespaces, k.Namespace) || !matchesAny(in.Groups, k.Group) || !matchesAny(in.Services, k.Name) {
+			continue
 		}
-		if v := a.Naming.Lookup(k, q); len(v.Hosts) > 0 {
+		if v := s.Lookup(q); len(v.Hosts) > 0 {
 			views = append(views, v)
 			sum.WriteString(k.String())
 			sum.Write(binary.LittleEndian.AppendUint64(nil, uint64(v.LastRefMs)))
 		}
-		return true
-	})
+	}
 	etag := `"` + strconv.FormatUint(sum.Sum64(), 16) + `"`
 	c.Set(fiber.HeaderETag, etag)
 	if slices.ContainsFunc(strings.Split(in.IfNoneMatch, ","), func(tag string) bool { return strings.TrimPrefix(strings.TrimSpace(tag), "W/") == etag }) {

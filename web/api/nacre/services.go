@@ -79,18 +79,17 @@ type servicePage struct {
 }
 
 func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error) {
-	found, total := a.Naming.Queries.Catalog(naming.Filter{
+	list, err := a.Ops.Services.List(a.Caller(c), nacos.Namespace(in.Namespace))
+	if err != nil {
+		return nil, err
+	}
+	found, total := list.Catalog(naming.Filter{
 		Namespace: nacos.Namespace(in.Namespace), Group: in.Group, Name: in.Name, Owner: in.Owner, Address: in.Address, HasInstances: in.HasInstances, Unhealthy: in.Unhealthy,
-		Keep: a.ReadableServices(c, nacos.Namespace(in.Namespace)),
 	}, in.Page, in.Size)
 	out := &servicePage{Total: total, Page: in.Page, Pages: in.pageCount(total), Services: make([]serviceRow, len(found))}
-	all := make([]*naming.Summary, len(found))
+	list.CountSubscribers(nacos.Context(c), found)
 	for i := range found {
-		all[i] = &found[i]
-	}
-	a.Nodes.CountSubscribers(nacos.Context(c), all...)
-	for i, s := range all {
-		out.Services[i] = serviceRowOf(s)
+		out.Services[i] = serviceRowOf(&found[i])
 	}
 	return out, nil
 }
@@ -123,18 +122,21 @@ type serviceDetail struct {
 }
 
 func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error) {
-	k := in.serviceKey()
-	s, ok := a.Naming.Queries.Summary(k)
-	if !ok {
-		return nil, noService(k)
+	service, err := a.Ops.Services.Read(a.Caller(c), in.serviceKey())
+	if err != nil {
+		return nil, err
 	}
-	a.Nodes.CountSubscribers(nacos.Context(c), &s)
+	s, ok := service.Summary()
+	if !ok {
+		return nil, noService(service.Key())
+	}
+	service.CountSubscribers(nacos.Context(c), &s)
 	out := &serviceDetail{serviceRow: serviceRowOf(&s), Metadata: map[string]string{}, ClusterList: []clusterBody{}}
 	if d := s.Settings; d != nil {
 		out.Described, out.ProtectThreshold, out.Metadata = true, d.ProtectThreshold, d.Metadata.Map()
 		out.Selector, out.ModifiedBy, out.ModifiedMs = d.Selector.Expression, d.User, d.ModifiedMs
 	}
-	for _, c := range a.Naming.Queries.Clusters(k) {
+	for _, c := range service.Clusters() {
 		b := clusterBody{Name: c.Name, Check: c.Checker.Type, CheckPort: c.CheckPort, Metadata: c.Metadata.Map()}
 		if c.UseInstancePort {
 			b.CheckPort = 0
@@ -186,14 +188,18 @@ type instancePage struct {
 	Instances []instanceBody `json:"instances" doc:"by address, port and cluster"`
 }
 
-func (a servicesAPI) instances(_ *fiber.Ctx, in *instancesIn) (*instancePage, error) {
-	k := in.serviceKey()
-	for _, c := range in.Clusters {
-		if err := resource.CheckCluster(c); err != nil {
+func (a servicesAPI) instances(c *fiber.Ctx, in *instancesIn) (*instancePage, error) {
+	service, err := a.Ops.Services.Read(a.Caller(c), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
+	k := service.Key()
+	for _, name := range in.Clusters {
+		if err := resource.CheckCluster(name); err != nil {
 			return nil, fault.Wrap(fault.Invalid, err, "%s", err.Error())
 		}
 	}
-	v := a.Naming.Lookup(k, naming.Query{Clusters: strings.Join(in.Clusters, ","), HealthyOnly: in.Healthy, Disabled: !in.Enabled})
+	v := service.Lookup(naming.Query{Clusters: strings.Join(in.Clusters, ","), HealthyOnly: in.Healthy, Disabled: !in.Enabled})
 	if !v.Exists {
 		return nil, noService(k)
 	}
@@ -203,7 +209,7 @@ func (a servicesAPI) instances(_ *fiber.Ctx, in *instancesIn) (*instancePage, er
 		Total: total, Page: in.Page, Pages: in.pageCount(total), Instances: []instanceBody{},
 	}
 	for _, i := range nacos.PageOfList(v.Hosts, in.Page, in.Size) {
-		out.Instances = append(out.Instances, a.instanceOf(i, a.Naming.State().Override(k, i.Of())))
+		out.Instances = append(out.Instances, a.instanceOf(i, service.Override(i.Of())))
 	}
 	return out, nil
 }
@@ -232,10 +238,13 @@ type whyBody struct {
 type eventsIn struct{ instanceIn }
 
 func (a servicesAPI) events(c *fiber.Ctx, in *eventsIn) (*whyBody, error) {
-	k, id := in.serviceKey(), in.instanceID()
-	w := a.Nodes.DiagnoseInstances(nacos.Context(c), k, id)[0]
+	service, err := a.Ops.Services.Read(a.Caller(c), in.serviceKey())
+	if err != nil {
+		return nil, err
+	}
+	w := service.Diagnose(nacos.Context(c), in.instanceID())[0]
 	if w.Shown == nil && w.Override == nil && len(w.Notes) == 0 {
-		return nil, noInstance(k, id)
+		return nil, noInstance(service.Key(), in.instanceID())
 	}
 	out := &whyBody{
 		ClientID: w.ClientID, SinceMs: w.SinceMs, LastBeatMs: w.LastBeatMs, GoneMs: w.GoneMs, Others: notNil(w.Others), Events: make([]noteBody, len(w.Notes)),
@@ -283,7 +292,11 @@ type namingClientPage struct {
 }
 
 func (a servicesAPI) namingClients(c *fiber.Ctx, in *namingClientsIn) (*namingClientPage, error) {
-	found, total := a.NamingClients(c, in.Text, in.Page, in.Size)
+	list, err := a.Ops.Services.List(a.Caller(c), "")
+	if err != nil {
+		return nil, err
+	}
+	found, total := list.Clients(naming.ClientFilter{Text: in.Text}, (in.Page-1)*in.Size, in.Size)
 	out := &namingClientPage{Total: total, Page: in.Page, Pages: in.pageCount(total), Clients: make([]namingClient, len(found))}
 	for i := range found {
 		s := &found[i]
@@ -330,7 +343,11 @@ type namingClientIn struct {
 }
 
 func (a servicesAPI) namingClient(c *fiber.Ctx, in *namingClientIn) (*namingClientDetail, error) {
-	s, ok := a.ServicesOfClient(c, in.ID)
+	list, err := a.Ops.Services.List(a.Caller(c), "")
+	if err != nil {
+		return nil, err
+	}
+	s, ok := list.Client(nacos.Context(c), in.ID)
 	if !ok {
 		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)
 	}

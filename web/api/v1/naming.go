@@ -69,20 +69,18 @@ func (a *servicesAPI) register(rt nacos.Router) {
 // serveNaming returns a Fiber handler for h. It applies the URL limits, the server status override and the
 // parameter check, and reports errors in the format of the naming API.
 func (a *servicesAPI) serveNaming(h nacos.Handler) fiber.Handler {
+	h = a.Checked(h)
 	return func(c *fiber.Ctx) error {
 		if status := a.limited(c); status != 0 {
 			return nacos.SendRaw(c, status, nacos.Text, nil)
 		}
-		if status := a.Naming.Switches().OverriddenServerStatus; status != "" && !a.accepts(c, status) {
+		if status := a.Ops.Services.Switches().OverriddenServerStatus; status != "" && !a.accepts(c, status) {
 			return nacos.SendText(c, fiber.StatusServiceUnavailable, nacos.Text, "server is "+status+"now, please try again later!")
 		}
 		p, err := nacos.ParamsOf(c)
 		defer p.Release()
 		if err != nil {
 			return a.failNaming(c, err)
-		}
-		if text := p.CheckNaming(); text != "" {
-			return nacos.SendCheckFailure(c, text)
 		}
 		if err := h(c, p); err != nil {
 			return a.failNaming(c, explained(p, err))
@@ -105,7 +103,7 @@ func operates(c *fiber.Ctx) bool {
 
 // limited returns the HTTP status for requests to a blocked URL, or 0 if the URL is not blocked.
 func (a *servicesAPI) limited(c *fiber.Ctx) int {
-	for _, l := range a.Naming.Switches().Limited {
+	for _, l := range a.Ops.Services.Switches().Limited {
 		if strings.HasPrefix(string(c.Context().RequestURI()), l.URL) && !operates(c) {
 			return l.Status
 		}
@@ -121,7 +119,6 @@ func (a *servicesAPI) failNaming(c *fiber.Ctx, err error) error {
 		}
 		return nacos.SendText(c, f.status, nacos.Text, f.text)
 	}
-	err = nacos.NamingRefusal(err)
 	var check nacos.CheckFailure
 	if errors.As(err, &check) {
 		return nacos.SendCheckFailure(c, string(check))
@@ -221,13 +218,11 @@ func address(p *nacos.Params) (ip string, port int, err error) {
 	return ip, port, err
 }
 
-// instanceKey returns the service and the ID of the instance that a request names.
-func instanceKey(p *nacos.Params) (k naming.Key, id naming.InstanceID, err error) {
-	if k, err = serviceKey(p); err == nil {
-		id.Cluster = clusterOf(p)
-		id.IP, id.Port, err = address(p)
-	}
-	return k, id, err
+// instanceID returns the ID of the instance that a request names.
+func instanceID(p *nacos.Params) (id naming.InstanceID, err error) {
+	id.Cluster = clusterOf(p)
+	id.IP, id.Port, err = address(p)
+	return id, err
 }
 
 // enabledWord returns the parameter enabled, which some SDKs call enable, or "" if the request has neither.
@@ -240,8 +235,8 @@ func parseBool(word string) bool {
 
 // instanceForm parses the description of an instance into f, which the caller provides to avoid an
 // allocation.
-func (a *servicesAPI) instanceForm(p *nacos.Params, f *nacos.InstanceForm) (err error) {
-	if err = a.identity(p, f); err != nil {
+func (a *servicesAPI) instanceForm(c *fiber.Ctx, p *nacos.Params, f *nacos.InstanceForm) (err error) {
+	if err = a.identity(c, p, f); err != nil {
 		return err
 	}
 	i := &f.Instance
@@ -258,8 +253,8 @@ func (a *servicesAPI) instanceForm(p *nacos.Params, f *nacos.InstanceForm) (err 
 }
 
 // identity parses the service and the address of an instance into f.
-func (a *servicesAPI) identity(p *nacos.Params, f *nacos.InstanceForm) (err error) {
-	if f.Key, err = serviceKey(p); err != nil {
+func (a *servicesAPI) identity(c *fiber.Ctx, p *nacos.Params, f *nacos.InstanceForm) (err error) {
+	if f.Service, err = a.Change(c, p, serviceKey); err != nil {
 		return err
 	}
 	if f.Instance.IP, f.Instance.Port, err = address(p); err != nil {
@@ -267,13 +262,13 @@ func (a *servicesAPI) identity(p *nacos.Params, f *nacos.InstanceForm) (err erro
 	}
 	word := optional(p, "ephemeral", "")
 	f.KindUnspecified = word == ""
-	f.Ephemeral = parseBool(word) || f.KindUnspecified && a.Naming.Switches().DefaultInstanceEphemeral
+	f.Ephemeral = parseBool(word) || f.KindUnspecified && a.Ops.Services.Switches().DefaultInstanceEphemeral
 	return nil
 }
 
 func (a *servicesAPI) registerInstance(c *fiber.Ctx, p *nacos.Params) error {
 	var f nacos.InstanceForm
-	if err := a.instanceForm(p, &f); err != nil {
+	if err := a.instanceForm(c, p, &f); err != nil {
 		return err
 	}
 	a.SetInstanceID(&f)
@@ -282,7 +277,7 @@ func (a *servicesAPI) registerInstance(c *fiber.Ctx, p *nacos.Params) error {
 
 func (a *servicesAPI) deregisterInstance(c *fiber.Ctx, p *nacos.Params) error {
 	var f nacos.InstanceForm
-	if err := a.identity(p, &f); err != nil {
+	if err := a.identity(c, p, &f); err != nil {
 		return err
 	}
 	return sendOK(c, a.Deregister(c, p, &f))
@@ -290,7 +285,7 @@ func (a *servicesAPI) deregisterInstance(c *fiber.Ctx, p *nacos.Params) error {
 
 func (a *servicesAPI) updateInstance(c *fiber.Ctx, p *nacos.Params) error {
 	var f nacos.InstanceForm
-	if err := a.instanceForm(p, &f); err != nil {
+	if err := a.instanceForm(c, p, &f); err != nil {
 		return err
 	}
 	return sendOK(c, a.UpdateInstance(c, p, &f))
@@ -299,7 +294,11 @@ func (a *servicesAPI) updateInstance(c *fiber.Ctx, p *nacos.Params) error {
 // patchInstance changes the weight, the metadata and the enabled flag of an instance. Values that the
 // request doesn't contain are kept.
 func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
-	k, id, err := instanceKey(p)
+	w, err := a.Change(c, p, serviceKey)
+	if err != nil {
+		return err
+	}
+	id, err := instanceID(p)
 	if err != nil {
 		return err
 	}
@@ -311,17 +310,17 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 		}
 	}
 	if text := optional(p, "weight", ""); text != "" {
-		w, bad := nacos.Weight(text)
+		weight, bad := nacos.Weight(text)
 		if bad != "" {
 			return badRequest(bad)
 		}
-		patch.Weight = &w
+		patch.Weight = &weight
 	}
 	if word := enabledWord(p); word != "" {
 		enabled := parseBool(word)
 		patch.Enabled = &enabled
 	}
-	return sendOK(c, a.PatchInstance(c, p, k, id, patch))
+	return sendOK(c, a.PatchInstance(c, w, id, patch))
 }
 
 // instanceDetail is the response to a query for a single instance.
@@ -331,21 +330,25 @@ type instanceDetail struct {
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
-	k, id, err := instanceKey(p)
+	s, err := a.Read(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
-	i, err := a.FindInstance(k, id)
+	id, err := instanceID(p)
 	if err != nil {
 		return err
 	}
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, instanceDetail{k.Grouped(), nacos.InstanceDetailOf(k, i)})
+	i, err := a.FindInstance(s, id)
+	if err != nil {
+		return err
+	}
+	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, instanceDetail{s.Key().Grouped(), nacos.InstanceDetailOf(s.Key(), i)})
 }
 
 // instances responds with a service as its clients see it. If the request contains a UDP port, it also
 // subscribes the client.
 func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	s, err := a.Read(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
@@ -357,24 +360,24 @@ func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {
 		}
 	}
 	if port > 0 {
-		a.Subscribe(c, optional(p, "clientIP", ""), port, k, clusters)
+		a.Subscribe(c, optional(p, "clientIP", ""), port, s.Key(), clusters)
 	}
 	healthyOnly := strings.EqualFold(optional(p, "healthyOnly", ""), "true")
-	return a.SendView(c, a.Naming.Lookup(k, naming.Query{Clusters: clusters, HealthyOnly: healthyOnly}), false)
+	return a.SendView(c, s.Lookup(naming.Query{Clusters: clusters, HealthyOnly: healthyOnly}), false)
 }
 
 func (a *servicesAPI) beat(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	w, err := a.Change(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
-	h := nacos.Heartbeat{Key: k, IP: optional(p, "ip", ""), Cluster: clusterOf(p), Full: optional(p, "beat", "")}
+	h := nacos.Heartbeat{Service: w, IP: optional(p, "ip", ""), Cluster: clusterOf(p), Full: optional(p, "beat", "")}
 	if text := optional(p, "port", ""); text != "" {
 		if h.Port, err = wholeNumber(text); err != nil {
 			return err
 		}
 	}
-	beaten, err := a.Beat(c, p, h)
+	beaten, err := a.Beat(h)
 	if err != nil {
 		return err
 	}
@@ -389,7 +392,7 @@ func (a *servicesAPI) deleteMetadata(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *servicesAPI) changeMetadata(c *fiber.Ctx, p *nacos.Params, drop bool) error {
-	k, err := serviceKey(p)
+	w, err := a.Change(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
@@ -401,7 +404,7 @@ func (a *servicesAPI) changeMetadata(c *fiber.Ctx, p *nacos.Params, drop bool) e
 	if err != nil {
 		return err
 	}
-	done, err := a.ChangeMetadata(c, p, k, optional(p, "instances", ""), m, drop)
+	done, err := a.ChangeMetadata(c, w, optional(p, "instances", ""), m, drop)
 	if err != nil {
 		return err
 	}
@@ -414,11 +417,7 @@ func (a *servicesAPI) statuses(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return unbound("key")
 	}
-	ips, bad := a.Statuses(key)
-	if bad != "" {
-		return badRequest(bad)
-	}
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, ips)
+	return a.SendStatuses(c, key)
 }
 
 func (a *servicesAPI) metrics(c *fiber.Ctx, p *nacos.Params) error {
@@ -464,7 +463,7 @@ type costs struct {
 
 // pushState responds with the number of acknowledged notifications. The counters are never reset.
 func (a *servicesAPI) pushState(c *fiber.Ctx, p *nacos.Params) error {
-	s := a.Naming.Stats()
+	s := a.Ops.Services.Stats()
 	out := pushes{Succeed: s.Acks, Total: s.Pushes}
 	if s.Pushes > 0 {
 		out.Ratio = math.Round(float64(s.Acks)/float64(s.Pushes)*1e4) / 1e4

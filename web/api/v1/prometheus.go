@@ -44,20 +44,18 @@ func labelsOf(i *naming.Instance) map[string]string {
 // targets responds with all instances. The path can restrict them to a namespace, and to the services with a
 // given name. A name without a group (group@@name) matches services of all groups.
 func (a *servicesAPI) targets(c *fiber.Ctx, _ *nacos.Params) error {
-	list := []target{}
-	add := func(k naming.Key) {
-		for _, i := range a.Naming.Instances(k, "") {
-			list = append(list, target{[1]string{i.Of().Address()}, labelsOf(i)})
+	services, err := a.Ops.Services.List(a.Caller(c), "")
+	if err != nil {
+		return err
+	}
+	list, namespace, service := []target{}, pathPart(c, "namespace"), pathPart(c, "service")
+	for s := range services.All() {
+		if k := s.Key(); (namespace == "" || k.Namespace == nacos.Namespace(namespace)) && (service == "" || k.Name == service || k.Grouped() == service) {
+			for _, i := range s.Instances("") {
+				list = append(list, target{[1]string{i.Of().Address()}, labelsOf(i)})
+			}
 		}
 	}
-	namespace, service := pathPart(c, "namespace"), pathPart(c, "service")
-	readable := a.ReadableServices(c, "")
-	a.Naming.Queries.Each(func(k naming.Key) bool {
-		if (namespace == "" || k.Namespace == nacos.Namespace(namespace)) && (service == "" || k.Name == service || k.Grouped() == service) && (readable == nil || readable(k)) {
-			add(k)
-		}
-		return true
-	})
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, list)
 }
 

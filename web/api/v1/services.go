@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -33,9 +34,7 @@ func boundService(p *nacos.Params) (naming.Key, error) {
 }
 
 // describe parses the description of a service.
-func (a *servicesAPI) describe(p *nacos.Params, k naming.Key, threshold string) (naming.Service, error) {
-	d := naming.Service{Key: k}
-	var err error
+func (a *servicesAPI) describe(p *nacos.Params, threshold string) (d naming.Service, err error) {
 	if d.ProtectThreshold, err = strconv.ParseFloat(threshold, 32); err != nil {
 		return d, notNumber("protectThreshold", threshold)
 	}
@@ -47,19 +46,19 @@ func (a *servicesAPI) describe(p *nacos.Params, k naming.Key, threshold string) 
 }
 
 func (a *servicesAPI) createService(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := boundService(p)
+	w, err := a.Change(c, p, boundService)
 	if err != nil {
 		return err
 	}
-	d, err := a.describe(p, k, optional(p, "protectThreshold", "0"))
+	d, err := a.describe(p, optional(p, "protectThreshold", "0"))
 	if err != nil {
 		return err
 	}
-	return sendOK(c, a.Naming.Commands.CreateService(nacos.Context(c), a.NamingActor(c, p), d))
+	return sendOK(c, w.Create(nacos.Context(c), d))
 }
 
 func (a *servicesAPI) updateService(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	w, err := a.Change(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
@@ -67,19 +66,19 @@ func (a *servicesAPI) updateService(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	d, err := a.describe(p, k, threshold)
+	d, err := a.describe(p, threshold)
 	if err != nil {
 		return err
 	}
-	return sendOK(c, a.UpdateService(c, p, d))
+	return sendOK(c, a.UpdateService(c, p, w, d))
 }
 
 func (a *servicesAPI) removeService(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := boundService(p)
+	w, err := a.Change(c, p, boundService)
 	if err != nil {
 		return err
 	}
-	return sendOK(c, a.Naming.Commands.RemoveService(nacos.Context(c), a.NamingActor(c, p), k))
+	return sendOK(c, w.Remove(nacos.Context(c)))
 }
 
 // clusterInfo is a cluster in the response to a query for a service.
@@ -107,11 +106,12 @@ func serviceInfoOf(d *naming.Service) serviceInfo {
 }
 
 func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := boundService(p)
+	service, err := a.Read(c, p, boundService)
 	if err != nil {
 		return err
 	}
-	s, ok := a.Naming.Queries.Summary(k)
+	k := service.Key()
+	s, ok := service.Summary()
 	if !ok {
 		return badRequest("service not found, namespace: " + k.Namespace + ", serviceName: " + k.Grouped())
 	}
@@ -121,7 +121,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
 		Clusters []clusterInfo `json:"clusters"`
 	}{serviceInfoOf(&d), []clusterInfo{}}
 	out.NamespaceID = k.Namespace
-	for _, one := range a.Naming.Queries.Clusters(k) {
+	for _, one := range service.Clusters() {
 		out.Clusters = append(out.Clusters, clusterInfo{one.Name, nacos.CheckerBody(one.Checker), one.Metadata.Map()})
 	}
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, out)
@@ -143,7 +143,10 @@ func (a *servicesAPI) services(c *fiber.Ctx, p *nacos.Params) error {
 		numbers[i] = lenientNumber(text)
 	}
 	namespace := nacos.Namespace(optional(p, "namespaceId", ""))
-	found, total := a.ServiceNames(c, namespace, optional(p, "groupName", resource.DefaultGroup), numbers[0], numbers[1])
+	found, total, err := a.Ops.Services.Names(a.Caller(c), namespace, optional(p, "groupName", resource.DefaultGroup), false, numbers[0], numbers[1])
+	if err != nil {
+		return err
+	}
 	if found == nil {
 		found = []string{}
 	}
@@ -158,12 +161,16 @@ func (a *servicesAPI) serviceNames(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	namespaces := []string{optional(p, "namespaceId", "")}
+	services, err := a.Ops.Services.List(a.Caller(c), namespaces[0])
+	if err != nil {
+		return err
+	}
 	if namespaces[0] == "" {
-		namespaces = slices.DeleteFunc(a.namespaceIDs(c), func(id string) bool { return !a.SeesNamespace(c, id) })
+		namespaces = slices.DeleteFunc(a.namespaceIDs(c, services), func(id string) bool { return !a.SeesNamespace(c, id) })
 	}
 	found, count := make(map[string][]string), 0
 	for _, ns := range namespaces {
-		list, _ := a.Naming.Queries.Catalog(naming.Filter{Namespace: ns, Keep: a.ReadableServices(c, ns)}, 1, math.MaxInt)
+		list, _ := services.Catalog(naming.Filter{Namespace: ns}, 1, math.MaxInt)
 		names := []string{}
 		for _, s := range list {
 			if name := s.Key.Grouped(); expr.MatchString(name) {
@@ -178,7 +185,7 @@ func (a *servicesAPI) serviceNames(c *fiber.Ctx, p *nacos.Params) error {
 
 // namespaceIDs returns the default namespace, all created namespaces, and those that exist only because
 // services use them.
-func (a *servicesAPI) namespaceIDs(c *fiber.Ctx) []string {
+func (a *servicesAPI) namespaceIDs(c *fiber.Ctx, services ops.ServiceList) []string {
 	seen := map[string]bool{resource.DefaultNamespace: true}
 	ids := []string{resource.DefaultNamespace}
 	add := func(id string) {
@@ -190,7 +197,9 @@ func (a *servicesAPI) namespaceIDs(c *fiber.Ctx) []string {
 	for _, n := range a.Ops.Namespaces.List(a.Caller(c)) {
 		add(n.ID)
 	}
-	a.Naming.Queries.Each(func(k naming.Key) bool { add(k.Namespace); return true })
+	for s := range services.All() {
+		add(s.Key().Namespace)
+	}
 	return ids
 }
 
@@ -208,20 +217,16 @@ type subscriber struct {
 // subscribers responds with the subscribers of a service. It also includes the subscribers of services whose group
 // and name contain the requested group and name as substrings.
 func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	named, err := a.Read(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
-	all := a.subscribersOf(c, nil, k)
-	similar, _ := a.Naming.Queries.Catalog(naming.Filter{Namespace: k.Namespace, Group: k.Group, Name: k.Name, Keep: a.ReadableServices(c, k.Namespace)}, 1, maxServices)
-	counted := make([]*naming.Summary, len(similar))
-	for i := range similar {
-		counted[i] = &similar[i]
-	}
-	a.Nodes.CountSubscribers(nacos.Context(c), counted...)
+	k, all, services := named.Key(), subscribersOf(c, nil, named), a.Ops.Services.Visible(a.Caller(c))
+	similar, _ := services.Catalog(naming.Filter{Namespace: k.Namespace, Group: k.Group, Name: k.Name}, 1, maxServices)
+	services.CountSubscribers(nacos.Context(c), similar)
 	for _, s := range similar {
-		if s.Subscribers > 0 && s.Key != k && strings.Contains(s.Key.Group, k.Group) && strings.Contains(s.Key.Name, k.Name) {
-			all = a.subscribersOf(c, all, s.Key)
+		if other, ok := services.Service(s.Key); ok && s.Subscribers > 0 && s.Key != k && strings.Contains(s.Key.Group, k.Group) && strings.Contains(s.Key.Name, k.Name) {
+			all = subscribersOf(c, all, other)
 		}
 	}
 	page, size := lenientNumber(optional(p, "pageNo", "1")), lenientNumber(optional(p, "pageSize", "1000"))
@@ -235,8 +240,9 @@ func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, out)
 }
 
-func (a *servicesAPI) subscribersOf(c *fiber.Ctx, list []subscriber, k naming.Key) []subscriber {
-	subscribers, _ := a.Nodes.Subscribers(nacos.Context(c), k)
+func subscribersOf(c *fiber.Ctx, list []subscriber, service ops.Service) []subscriber {
+	k := service.Key()
+	subscribers, _ := service.Subscribers(nacos.Context(c))
 	for _, s := range subscribers {
 		ip, port, address := nacos.SubscriberOf(&s.Client)
 		list = append(list, subscriber{address, s.Client.SDK, s.Client.App, ip, port, k.Namespace, k.Grouped(), s.Clusters})
@@ -274,19 +280,24 @@ func (a *servicesAPI) catalogServices(c *fiber.Ctx, p *nacos.Params) error {
 		Namespace: nacos.Namespace(optional(p, "namespaceId", "")), Group: optional(p, "groupNameParam", ""), Name: optional(p, "serviceNameParam", ""),
 		HideEmpty: parseBool(optional(p, "hasIpCount", "")),
 	}
-	q.Keep = a.ReadableServices(c, q.Namespace)
+	services, err := a.Ops.Services.List(a.Caller(c), q.Namespace)
+	if err != nil {
+		return err
+	}
 	detailed := parseBool(optional(p, "withInstances", ""))
 	if detailed {
 		q.HideEmpty = false
 	}
-	found, total, err := a.Catalog(q, page, min(size, maxServices))
+	found, total, err := a.Catalog(services, q, page, min(size, maxServices))
 	if err != nil {
 		return err
 	}
 	if detailed {
 		list := make([]nacos.ServiceDetail, 0, len(found))
 		for i := range found {
-			list = append(list, a.ServiceDetailOf(&found[i], true))
+			if s, ok := services.Service(found[i].Key); ok {
+				list = append(list, a.ServiceDetailOf(s, &found[i], true))
+			}
 		}
 		return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, list)
 	}
@@ -307,11 +318,12 @@ type catalogCluster struct {
 func notFound(text string) error { return &failure{status: fiber.StatusNotFound, text: text} }
 
 func (a *servicesAPI) catalogService(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := serviceKey(p)
+	service, err := a.Read(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
-	s, ok := a.Naming.Queries.Summary(k)
+	k := service.Key()
+	s, ok := service.Summary()
 	if !ok {
 		return notFound("service " + k.Grouped() + " is not found!")
 	}
@@ -320,7 +332,7 @@ func (a *servicesAPI) catalogService(c *fiber.Ctx, p *nacos.Params) error {
 		Service  serviceInfo      `json:"service"`
 		Clusters []catalogCluster `json:"clusters"`
 	}{serviceInfoOf(&d), []catalogCluster{}}
-	for _, one := range a.Naming.Queries.Clusters(k) {
+	for _, one := range service.Clusters() {
 		out.Clusters = append(out.Clusters, catalogCluster{
 			k.Grouped(), one.Name, nacos.CheckerBody(one.Checker), nacos.DefaultPort, one.CheckPort, one.UseInstancePort, one.Metadata.Map(),
 		})
@@ -329,7 +341,7 @@ func (a *servicesAPI) catalogService(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := boundService(p)
+	s, err := a.Read(c, p, boundService)
 	if err != nil {
 		return err
 	}
@@ -341,12 +353,12 @@ func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	list, err := a.InstancesOf(k, cluster)
+	list, err := a.InstancesOf(s, cluster)
 	if err != nil {
 		return err
 	}
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, map[string]any{
-		"list": nacos.Instances{Key: k, List: nacos.PageOfList(list, page, min(size, maxInstances))}, "count": len(list),
+		"list": nacos.Instances{Key: s.Key(), List: nacos.PageOfList(list, page, min(size, maxInstances))}, "count": len(list),
 	})
 }
 
@@ -358,12 +370,12 @@ func (a *servicesAPI) setCluster(c *fiber.Ctx, p *nacos.Params) error {
 			return err
 		}
 	}
-	k, err := serviceKey(p)
+	w, err := a.Change(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
-	cluster := naming.Cluster{Key: k, Name: texts[0], CheckPort: lenientNumber(texts[1]), UseInstancePort: parseBool(texts[2])}
-	return sendOK(c, a.DescribeCluster(c, p, cluster, texts[3], optional(p, "metadata", "")))
+	cluster := naming.Cluster{Name: texts[0], CheckPort: lenientNumber(texts[1]), UseInstancePort: parseBool(texts[2])}
+	return sendOK(c, a.DescribeCluster(c, p, w, cluster, texts[3], optional(p, "metadata", "")))
 }
 
 // setHealth sets the health of a persistent instance that has no health check.
@@ -372,16 +384,20 @@ func (a *servicesAPI) setHealth(c *fiber.Ctx, p *nacos.Params) error {
 	if word == "" {
 		return badRequest("Param 'healthy' is required.")
 	}
-	k, id, err := instanceKey(p)
+	w, err := a.Change(c, p, serviceKey)
 	if err != nil {
 		return err
 	}
-	return sendOK(c, a.SetHealth(c, p, k, id, parseBool(word)))
+	id, err := instanceID(p)
+	if err != nil {
+		return err
+	}
+	return sendOK(c, a.SetHealth(c, w, id, parseBool(word)))
 }
 
 func (a *servicesAPI) hello(c *fiber.Ctx, _ *nacos.Params) error {
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, map[string]string{
-		"msg": fmt.Sprintf("Hello! I am Nacos-Naming and healthy! total services: %d, local port:%d", a.Naming.Stats().Services, a.Info.Port),
+		"msg": fmt.Sprintf("Hello! I am Nacos-Naming and healthy! total services: %d, local port:%d", a.Ops.Services.Stats().Services, a.Info.Port),
 	})
 }
 

@@ -39,11 +39,9 @@ func Register(r fiber.Router, d Deps) {
 	a.registerOps(rt)
 	a.registerConsole(rt)
 	a.registerCluster(rt)
-	if d.Naming != nil {
-		n := &servicesAPI{a, nacos.Services{Deps: &a.Deps.Deps}}
-		n.register(rt)
-		n.registerPrometheus(rt)
-	}
+	n := &servicesAPI{a, nacos.Services{Deps: &a.Deps.Deps}}
+	n.register(rt)
+	n.registerPrometheus(rt)
 }
 
 // serve returns a Fiber handler that parses the parameters for h and responds to its errors.

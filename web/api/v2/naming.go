@@ -17,7 +17,7 @@ func (a *servicesAPI) register(rt nacos.Router) {
 		if strings.Contains(use, "/v3/console/") {
 			class = nacos.ForConsole
 		}
-		return nacos.Method{Name: method, Handler: rt.Gate(class, use, a.serve(nacos.CheckedNaming(h)))}
+		return nacos.Method{Name: method, Handler: rt.Gate(class, use, a.serve(a.Checked(h)))}
 	}
 	every := func(use string, h nacos.Handler) []nacos.Method { return nacos.EveryMethod(on("", use, h).Handler) }
 
@@ -76,7 +76,7 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 			return nacos.MissingArgument(one.name, one.kind)
 		}
 	}
-	k, err := groupedKey(p)
+	w, err := a.Change(c, p, groupedKey)
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.PatchInstance(c, p, k, id, patch); err != nil {
+	if err := a.PatchInstance(c, w, id, patch); err != nil {
 		return err
 	}
 	return nacos.SendText(c, fiber.StatusOK, nacos.Text, "ok")
@@ -101,7 +101,7 @@ type instanceDetail struct {
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceArgument()
+	s, err := a.Read(c, p, (*nacos.Params).ServiceArgument)
 	if err != nil {
 		return err
 	}
@@ -114,15 +114,15 @@ func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	i, err := a.FindInstance(k, id)
+	i, err := a.FindInstance(s, id)
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, instanceDetail{k.Grouped(), nacos.InstanceDetailOf(k, i)})
+	return nacos.OK(c, instanceDetail{s.Key().Grouped(), nacos.InstanceDetailOf(s.Key(), i)})
 }
 
 func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceArgument()
+	s, err := a.Read(c, p, (*nacos.Params).ServiceArgument)
 	if err != nil {
 		return err
 	}
@@ -135,21 +135,21 @@ func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	clusters := p.Field("clusterName", "")
-	a.Subscribe(c, p.Field("ip", ""), port, k, clusters)
-	return a.SendView(c, a.Naming.Lookup(k, naming.Query{Clusters: clusters, HealthyOnly: healthyOnly}), true)
+	a.Subscribe(c, p.Field("ip", ""), port, s.Key(), clusters)
+	return a.SendView(c, s.Lookup(naming.Query{Clusters: clusters, HealthyOnly: healthyOnly}), true)
 }
 
 // beat records a heartbeat. Its response has no envelope, as in Nacos.
 func (a *servicesAPI) beat(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := groupedKey(p)
+	w, err := a.Change(c, p, groupedKey)
 	if err != nil {
 		return err
 	}
-	h := nacos.Heartbeat{Key: k, IP: p.Field("ip", ""), Cluster: p.Field("clusterName", resource.DefaultCluster), Full: p.Field("beat", "")}
+	h := nacos.Heartbeat{Service: w, IP: p.Field("ip", ""), Cluster: p.Field("clusterName", resource.DefaultCluster), Full: p.Field("beat", "")}
 	if h.Port, err = p.NumberField("port", 0); err != nil {
 		return err
 	}
-	beaten, err := a.Beat(c, p, h)
+	beaten, err := a.Beat(h)
 	if err != nil {
 		return err
 	}
@@ -162,9 +162,5 @@ func (a *servicesAPI) statuses(c *fiber.Ctx, _ *nacos.Params) error {
 	if err != nil {
 		key = c.Params("key")
 	}
-	ips, bad := a.Statuses(key)
-	if bad != "" {
-		return invalid(bad)
-	}
-	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, ips)
+	return a.SendStatuses(c, key)
 }

@@ -15,15 +15,16 @@ const (
 )
 
 func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceArgument()
+	service, err := a.Read(c, p, (*nacos.Params).ServiceArgument)
 	if err != nil {
 		return err
 	}
-	s, ok := a.Naming.Queries.Summary(k)
+	k := service.Key()
+	s, ok := service.Summary()
 	if !ok {
 		return nacos.Refuse(fiber.StatusBadRequest, nacos.ServiceNotExist, "service not found, namespace: "+k.Namespace+", serviceName: "+k.Grouped())
 	}
-	return nacos.OK(c, a.ServiceDetailOf(&s, false))
+	return nacos.OK(c, a.ServiceDetailOf(service, &s, false))
 }
 
 type serviceNames struct {
@@ -40,7 +41,10 @@ func (a *servicesAPI) services(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	found, total := a.ServiceNames(c, nacos.Namespace(p.Field("namespaceId", "")), p.Field("groupName", resource.DefaultGroup), page, min(size, maxServices))
+	found, total, err := a.Ops.Services.Names(a.Caller(c), nacos.Namespace(p.Field("namespaceId", "")), p.Field("groupName", resource.DefaultGroup), false, page, min(size, maxServices))
+	if err != nil {
+		return err
+	}
 	if found == nil {
 		found = []string{}
 	}
@@ -50,7 +54,7 @@ func (a *servicesAPI) services(c *fiber.Ctx, p *nacos.Params) error {
 // catalogInstances responds with the instances of a service, optionally filtered by health and by whether
 // they are enabled.
 func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceArgument()
+	s, err := a.Read(c, p, (*nacos.Params).ServiceArgument)
 	if err != nil {
 		return err
 	}
@@ -63,7 +67,7 @@ func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
 			return err
 		}
 	}
-	list := a.Naming.Instances(k, "")
+	list := s.Instances("")
 	for _, one := range [...]struct {
 		name string
 		of   func(*naming.Instance) bool
@@ -90,7 +94,7 @@ func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
 		Count     int              `json:"count"`
 	}{Count: len(list)}
 	if page := nacos.PageOfList(list, numbers[0], min(numbers[1], maxInstances)); len(page) > 0 {
-		out.Instances = &nacos.Instances{Key: k, List: page}
+		out.Instances = &nacos.Instances{Key: s.Key(), List: page}
 	}
 	return nacos.OK(c, out)
 }

@@ -52,9 +52,7 @@ func Register(r fiber.Router, d Deps) {
 	a.registerLoader(rt)
 	a.registerCluster(rt)
 	a.registerConsole(rt)
-	if d.Naming != nil {
-		(&servicesAPI{a, nacos.Services{Deps: &a.Deps.Deps}}).register(rt)
-	}
+	(&servicesAPI{a, nacos.Services{Deps: &a.Deps.Deps}}).register(rt)
 }
 
 // serve returns a Fiber handler that parses the parameters for h and responds to its errors.

@@ -15,7 +15,7 @@ import (
 // register adds the routes for services and instances.
 func (a *servicesAPI) register(router nacos.Router) {
 	on := func(method string, h nacos.Handler) nacos.Method {
-		return nacos.Method{Name: method, Handler: a.serve(nacos.CheckedNaming(h))}
+		return nacos.Method{Name: method, Handler: a.serve(a.Checked(h))}
 	}
 	n := nacos.NamingHandlers{Services: a.Services, Service: (*nacos.Params).ServiceField}
 	const client, adm, cons = "/nacos/v3/client/ns", "/nacos/v3/admin/ns", "/nacos/v3/console/ns"
@@ -59,7 +59,7 @@ func (a *servicesAPI) register(router nacos.Router) {
 // instance counts as persistent.
 func (a *servicesAPI) updateAsConsole(c *fiber.Ctx, p *nacos.Params) error {
 	var f nacos.InstanceForm
-	if err := a.InstanceForm(p, &f, false); err != nil {
+	if err := a.InstanceForm(c, p, &f, false); err != nil {
 		return err
 	}
 	return a.UpdateInstance(c, p, &f)
@@ -73,7 +73,7 @@ func (a *servicesAPI) registerOrBeat(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	var f nacos.InstanceForm
-	if err := a.InstanceForm(p, &f, a.Naming.Switches().DefaultInstanceEphemeral); err != nil {
+	if err := a.InstanceForm(c, p, &f, a.Ops.Services.Switches().DefaultInstanceEphemeral); err != nil {
 		return err
 	}
 	if !beats {
@@ -82,7 +82,7 @@ func (a *servicesAPI) registerOrBeat(c *fiber.Ctx, p *nacos.Params) error {
 		}
 		return nacos.OK(c, "ok")
 	}
-	beaten, err := a.Naming.HTTP.Beat(naming.Actor{}, f.Key, f.Instance, false)
+	beaten, err := f.Service.Beat(f.Instance, false)
 	switch {
 	case err != nil:
 		return err
@@ -95,27 +95,35 @@ func (a *servicesAPI) registerOrBeat(c *fiber.Ctx, p *nacos.Params) error {
 // hosts responds with a service as its clients see it. Without the parameter clusterName, it responds with
 // the instances of the cluster DEFAULT.
 func (a *servicesAPI) hosts(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceField()
+	s, err := a.Read(c, p, (*nacos.Params).ServiceField)
 	if err != nil {
 		return err
 	}
-	return nacos.SendHosts(c, a.Naming.Lookup(k, naming.Query{Clusters: p.Field("clusterName", resource.DefaultCluster)}))
+	return nacos.SendHosts(c, s.Lookup(naming.Query{Clusters: p.Field("clusterName", resource.DefaultCluster)}))
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
-	k, id, err := p.InstanceField()
+	s, err := a.Read(c, p, (*nacos.Params).ServiceField)
 	if err != nil {
 		return err
 	}
-	i, err := a.FindInstance(k, id)
+	id, err := p.IDField()
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, json.RawMessage(viewjson.AppendInstance(nil, k, i)))
+	i, err := a.FindInstance(s, id)
+	if err != nil {
+		return err
+	}
+	return nacos.OK(c, json.RawMessage(viewjson.AppendInstance(nil, s.Key(), i)))
 }
 
 func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
-	k, id, err := p.InstanceField()
+	w, err := a.Change(c, p, (*nacos.Params).ServiceField)
+	if err != nil {
+		return err
+	}
+	id, err := p.IDField()
 	if err != nil {
 		return err
 	}
@@ -123,17 +131,17 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return a.PatchInstance(c, p, k, id, patch)
+	return a.PatchInstance(c, w, id, patch)
 }
 
 // clusterInstances returns all instances in the service and cluster that a form names.
-func (a *servicesAPI) clusterInstances(p *nacos.Params) (naming.Key, []*naming.Instance, error) {
-	k, err := p.ServiceField()
+func (a *servicesAPI) clusterInstances(c *fiber.Ctx, p *nacos.Params) (naming.Key, []*naming.Instance, error) {
+	s, err := a.Read(c, p, (*nacos.Params).ServiceField)
 	if err != nil {
-		return k, nil, err
+		return s.Key(), nil, err
 	}
-	list, err := a.InstancesOf(k, p.Field("clusterName", resource.DefaultCluster))
-	return k, list, err
+	list, err := a.InstancesOf(s, p.Field("clusterName", resource.DefaultCluster))
+	return s.Key(), list, err
 }
 
 func (a *servicesAPI) listInstances(c *fiber.Ctx, p *nacos.Params) error {
@@ -141,7 +149,7 @@ func (a *servicesAPI) listInstances(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	k, list, err := a.clusterInstances(p)
+	k, list, err := a.clusterInstances(c, p)
 	if err != nil {
 		return err
 	}
@@ -156,7 +164,7 @@ func (a *servicesAPI) pageInstances(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	k, list, err := a.clusterInstances(p)
+	k, list, err := a.clusterInstances(c, p)
 	if err != nil {
 		return err
 	}
@@ -179,18 +187,18 @@ func (a *servicesAPI) setCluster(c *fiber.Ctx, p *nacos.Params) error {
 			return nacos.MissingField(one.name, one.kind)
 		}
 	}
-	k, err := p.ServiceField()
+	w, err := a.Change(c, p, (*nacos.Params).ServiceField)
 	if err != nil {
 		return err
 	}
-	x := naming.Cluster{Key: k, Name: p.Field("clusterName", "")}
+	x := naming.Cluster{Name: p.Field("clusterName", "")}
 	if x.CheckPort, err = p.NumberField("checkPort", 0); err != nil {
 		return err
 	}
 	if x.UseInstancePort, err = p.BoolField("useInstancePort4Check", true); err != nil {
 		return err
 	}
-	return a.DescribeCluster(c, p, x, p.Field("healthChecker", ""), p.Field("metadata", ""))
+	return a.DescribeCluster(c, p, w, x, p.Field("healthChecker", ""), p.Field("metadata", ""))
 }
 
 func checkers(c *fiber.Ctx, _ *nacos.Params) error { return nacos.OK(c, nacos.Checkers) }

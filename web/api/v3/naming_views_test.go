@@ -11,11 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/api/v1"
-	"github.com/nacre-server/nacre/web/api/v2"
-	"github.com/nacre-server/nacre/web/api/v3"
+	v1 "github.com/nacre-server/nacre/web/api/v1"
+	v2 "github.com/nacre-server/nacre/web/api/v2"
+	v3 "github.com/nacre-server/nacre/web/api/v3"
 )
 
 // TestAllAPIVersionsShowClientConnection queries each API version for a connected client and for a UDP
@@ -47,7 +48,7 @@ func TestAllAPIVersionsShowClientConnection(t *testing.T) {
 		}
 	}
 	deps := nacos.Deps{
-		Naming: registry, Nodes: clusterquery.New(clusterquery.Config{Naming: registry}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
+		Ops: ops.New(ops.Deps{Naming: registry, Nodes: clusterquery.New(clusterquery.Config{Naming: registry})}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 		Switches: nacos.Switches{Clients: true, Admins: true, Console: true},
 	}
 	app := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, Immutable: true})

@@ -6,6 +6,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -31,11 +32,12 @@ type clusterDetail struct {
 }
 
 func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
-	k, err := p.ServiceField()
+	service, err := a.Read(c, p, (*nacos.Params).ServiceField)
 	if err != nil {
 		return err
 	}
-	found, ok := a.Naming.Queries.Summary(k)
+	k := service.Key()
+	found, ok := service.Summary()
 	switch {
 	case !ok && s == console:
 		return nacos.Refuse(fiber.StatusNotFound, nacos.ServerError, "service "+k.Grouped()+" is not found!")
@@ -48,7 +50,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 		NamespaceID: &k.Namespace, ServiceName: k.Name, GroupName: k.Group, ClusterMap: map[string]clusterDetail{}, Metadata: d.Metadata.Map(),
 		ProtectThreshold: nacos.Threshold(d.ProtectThreshold), Selector: &selector, Ephemeral: &found.Ephemeral,
 	}
-	for _, one := range a.Naming.Queries.Clusters(k) {
+	for _, one := range service.Clusters() {
 		out.ClusterMap[one.Name] = clusterDetail{
 			ClusterName: &one.Name, HealthChecker: nacos.CheckerBody(one.Checker), CheckPort: one.CheckPort, UseInstancePort: one.UseInstancePort,
 			Metadata: one.Metadata.Map(),
@@ -58,12 +60,12 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 }
 
 // listedService converts a service with its instances for a list. Nacos leaves out most other fields there.
-func (a *servicesAPI) listedService(s *naming.Summary) serviceDetail {
+func (a *servicesAPI) listedService(service ops.Service, s *naming.Summary) serviceDetail {
 	d := a.SettingsOf(s)
 	out := serviceDetail{
 		ServiceName: s.Key.Name, GroupName: s.Key.Group, ClusterMap: map[string]clusterDetail{}, Metadata: d.Metadata.Map(), ProtectThreshold: "0.0",
 	}
-	for _, i := range a.Naming.Instances(s.Key, "") {
+	for _, i := range service.Instances("") {
 		cluster, ok := out.ClusterMap[i.Cluster]
 		if !ok {
 			cluster = clusterDetail{CheckPort: nacos.DefaultPort, UseInstancePort: true, Hosts: &nacos.Instances{Key: s.Key}}
@@ -84,19 +86,24 @@ func (a *servicesAPI) services(c *fiber.Ctx, p *nacos.Params) error {
 		Namespace: nacos.Namespace(p.Text("namespaceId")), Group: p.Field("groupNameParam", ""), Name: p.Field("serviceNameParam", ""),
 		HideEmpty: boolParam(p, "ignoreEmptyService"),
 	}
-	q.Keep = a.ReadableServices(c, q.Namespace)
+	services, err := a.Ops.Services.List(a.Caller(c), q.Namespace)
+	if err != nil {
+		return err
+	}
 	detailed := boolParam(p, "withInstances")
 	if detailed {
 		q.HideEmpty = false
 	}
-	found, total, err := a.Catalog(q, no, size)
+	found, total, err := a.Catalog(services, q, no, size)
 	if err != nil {
 		return err
 	}
 	if detailed {
 		list := make([]serviceDetail, 0, len(found))
 		for i := range found {
-			list = append(list, a.listedService(&found[i]))
+			if s, ok := services.Service(found[i].Key); ok {
+				list = append(list, a.listedService(s, &found[i]))
+			}
 		}
 		return nacos.OK(c, nacos.PageFor(list, total, no, size))
 	}
@@ -114,7 +121,7 @@ type subscriber struct {
 }
 
 func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
-	k, err := p.ServiceField()
+	service, err := a.Read(c, p, (*nacos.Params).ServiceField)
 	if err != nil {
 		return err
 	}
@@ -122,7 +129,8 @@ func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	all, _ := a.Nodes.Subscribers(nacos.Context(c), k)
+	k := service.Key()
+	all, _ := service.Subscribers(nacos.Context(c))
 	var out []subscriber
 	for _, s := range nacos.PageOfList(all, no, size) {
 		ip, port, _ := nacos.SubscriberOf(&s.Client)

@@ -90,9 +90,7 @@ func Register(r fiber.Router, d Deps) {
 	router.Add("/nacos/v3/console/health/readiness", get(a.readiness))
 	router.Add("/nacos/actuator/health", get(a.actuator))
 	a.registerCluster(router)
-	if d.Naming != nil {
-		(&servicesAPI{a, nacos.Services{Deps: &a.Deps.Deps}}).register(router)
-	}
+	(&servicesAPI{a, nacos.Services{Deps: &a.Deps.Deps}}).register(router)
 }
 
 // side is the API that a request belongs to, for handlers that behave differently in the administrators' API

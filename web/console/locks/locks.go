@@ -14,7 +14,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/lock"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -40,21 +40,20 @@ type view struct{ *page.Request }
 const pathRelease = page.PathLocks + "/release"
 
 // byLock compares locks for each sortable column.
-var byLock = map[string]func(a, b lock.HeldLock) int{
-	"lock": func(a, b lock.HeldLock) int { return strings.Compare(a.Key, b.Key) },
-	"holder": func(a, b lock.HeldLock) int {
+var byLock = map[string]func(a, b ops.HeldLock) int{
+	"lock": func(a, b ops.HeldLock) int { return strings.Compare(a.Key, b.Key) },
+	"holder": func(a, b ops.HeldLock) int {
 		return strings.Compare(cmp.Or(a.Owner, a.Client), cmp.Or(b.Owner, b.Client))
 	},
-	"since": func(a, b lock.HeldLock) int { return cmp.Compare(a.SinceMs, b.SinceMs) },
-	"left":  func(a, b lock.HeldLock) int { return cmp.Compare(a.Remaining, b.Remaining) },
+	"since": func(a, b ops.HeldLock) int { return cmp.Compare(a.SinceMs, b.SinceMs) },
+	"left":  func(a, b ops.HeldLock) int { return cmp.Compare(a.Remaining, b.Remaining) },
 }
 
 // list shows the locks. problem is the reason why a lock couldn't be released, "" for none.
 func (v *view) list(problem string) error {
 	w := views.TextsIn(v.Words)
 	text, pageNo := strings.TrimSpace(v.Ctx.Query("text")), paging.Number(v.Ctx, "page")
-	access := v.Access()
-	found := slices.DeleteFunc(v.Locks.Find(text), func(l lock.HeldLock) bool { return !access.SeesLock(l.Key, l.User) })
+	found := v.Ops.Locks.Find(v.Caller(), text)
 	q := url.Values{"text": {text}}
 	order := paging.OrderOf(v.Ctx, page.PathLocks, q, slices.Collect(maps.Keys(byLock))...)
 	paging.SortBy(order, found, byLock)
@@ -82,11 +81,11 @@ func (v *view) list(problem string) error {
 	return v.Render(views.ListPage(m))
 }
 
-func (v *view) row(l lock.HeldLock) views.Row {
-	w, token := views.TextsIn(v.Words), strconv.FormatUint(l.Token, 10)
+func (v *view) row(l ops.HeldLock) views.Row {
+	w := views.TextsIn(v.Words)
 	lease := v.Words.Time.For(time.Duration(l.LeaseMs) * time.Millisecond)
 	r := views.Row{
-		ID: strconv.FormatUint(xxhash.Sum64String(l.Key), 36), Key: l.Key, Token: token,
+		ID: strconv.FormatUint(xxhash.Sum64String(l.Key), 36), Key: l.Key,
 		Holder: cmp.Or(l.Owner, l.Client, w.Unnamed), Unnamed: l.Owner+l.Client == "", Client: strings.TrimSpace(l.User + " " + l.IP),
 		Since: v.Moment(l.SinceMs), Remaining: v.Words.Time.For(l.Remaining.Round(time.Second)), Lease: i18n.Fill(w.Lease, lease),
 	}
@@ -96,37 +95,33 @@ func (v *view) row(l lock.HeldLock) views.Row {
 	if l.Renewals > 0 {
 		r.Lease = i18n.Fill(w.Renewed, lease, v.Words.Number(int64(l.Renewals)))
 	}
-	if v.Settings.Auth && l.User != v.User.Name { // only the lock's owner can see the token
-		r.Token, r.Since = "", v.Moment(l.SinceMs/1000*1000)
+	if l.Token != 0 {
+		r.Token = strconv.FormatUint(l.Token, 10)
 	}
-	if r.MayRelease = v.Auth.AccessOf(v.User).AllowLock(l.Key, l.User) == nil; !r.MayRelease {
+	if r.MayRelease = l.ReleaseToken != 0; !r.MayRelease {
 		return r
 	}
 	r.Release = components.Confirm{
 		ID: "release-" + r.ID, Title: i18n.Fill(w.ReleaseTitle, l.Key), Text: i18n.Fill(w.ReleaseText, r.Holder), Unaffected: w.ReleaseStays, Action: pathRelease, Button: w.Release,
-		Hidden: [][2]string{{"key", l.Key}, {"token", token}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+		Hidden: [][2]string{{"key", l.Key}, {"token", strconv.FormatUint(l.ReleaseToken, 10)}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 	}
 	return r
 }
 
 // release releases a lock, unless another client has acquired it since the page was loaded.
 func (v *view) release() error {
-	key, by := v.Ctx.FormValue("key"), v.Actor()
+	key := v.Ctx.FormValue("key")
 	token, _ := strconv.ParseUint(v.Ctx.FormValue("token"), 10, 64)
 	released := false
-	held, err := v.Locks.Latest(v.Ctx.UserContext(), key, token)
-	if err != nil {
-		return err
+	holder, err := v.Ops.Locks.Holder(v.Caller())
+	if err == nil && token > 0 {
+		released, err = holder.Release(v.Ctx.UserContext(), key, token)
 	}
-	if held != nil && token > 0 {
-		if err := v.Auth.AccessOf(v.User).AllowLock(key, held.User); err != nil {
-			v.ReportDenied(err)
-			v.Ctx.Status(fiber.StatusForbidden)
-			return v.list(fault.TextOf(err))
-		}
-		if released, err = v.Locks.Release(v.Ctx.UserContext(), lock.Actor{User: by.User, IP: by.IP}, key, token); err != nil {
-			return err
-		}
+	if fault.KindOf(err) == fault.Denied {
+		v.Ctx.Status(fiber.StatusForbidden)
+		return v.list(fault.TextOf(err))
+	} else if err != nil {
+		return err
 	}
 	if !released {
 		v.Ctx.Status(fiber.StatusConflict)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
@@ -37,9 +38,9 @@ func (c *counts) readableConfigs(v *view) *ops.Tally {
 }
 
 func (c *counts) readableServices(v *view) naming.Health {
-	keep := v.Access().ReadableServices("")
+	part := !v.Caller().May(auth.Read, auth.All(auth.Services))
 	changed := func(naming.Health) bool { return true }
-	return c.services.get(v, keep != nil, shortLife, changed, func() naming.Health { return v.Naming.Queries.Health(keep) })
+	return c.services.get(v, part, shortLife, changed, v.Ops.Services.Visible(v.Caller()).Health)
 }
 
 // clientCounts contains the number of clients on all nodes, how many of them are out of date, and how many

@@ -155,11 +155,11 @@ func (v *view) services(text string) (list []entry) {
 	for _, n := range v.Ops.Namespaces.List(v.Caller()) {
 		ids = append(ids, n.ID)
 	}
-	access := v.Access()
+	services := v.Ops.Services.Visible(v.Caller())
 	var found []naming.Summary
 	for i, id := range ids {
 		if len(found) < maxEntries && !slices.Contains(ids[:min(i, 2)], id) { // search each namespace only once
-			more, _ := v.Naming.Queries.Catalog(naming.Filter{Namespace: id, Name: text, Keep: access.ReadableServices(id)}, 1, maxEntries-len(found))
+			more, _ := services.Catalog(naming.Filter{Namespace: id, Name: text}, 1, maxEntries-len(found))
 			found = append(found, more...)
 		}
 	}

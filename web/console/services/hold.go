@@ -14,7 +14,7 @@ const pathEndHold = page.PathServices + "/end-hold"
 
 // hold returns the warning about instances that are held after a mass failure, or nil if there are none.
 func (v *view) hold() *views.Hold {
-	h, _ := v.Nodes.Hold(v.Ctx.UserContext()) // the pages already name nodes that don't respond
+	h, _ := v.Ops.Services.Hold(v.Ctx.UserContext(), v.Caller()) // the pages already name nodes that don't respond
 	if h.Instances == 0 {
 		return nil
 	}
@@ -31,8 +31,7 @@ func (v *view) hold() *views.Hold {
 }
 
 func (v *view) endHold() error {
-	expired, err := v.Nodes.EndHold(v.Ctx.UserContext())
-	v.Audit("instance.endHold", "", err)
+	expired, err := v.Ops.Services.EndHold(v.Ctx.UserContext(), v.Caller())
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
@@ -30,7 +29,7 @@ func (v *instanceView) instanceDetail() error {
 	if err != nil {
 		return err
 	}
-	held := v.Naming.State().Override(k, id)
+	held := v.reader.Override(id)
 	o := overrideOf(held)
 	t := map[string]string{"metadata": formatMetadata(o.metadata), "laid": overrideVersion(held)}
 	if o.enabled != nil {
@@ -43,19 +42,19 @@ func (v *instanceView) instanceDetail() error {
 }
 
 func (v *instanceView) instanceKey() (k naming.Key, id naming.InstanceID, err error) {
-	if k, err = v.readKey(); err == nil {
-		err = v.RequireRead(auth.OfService(k))
+	if v.key, err = v.readKey(); err == nil {
+		err = v.read()
 	}
 	if err == nil {
 		id, err = parseInstanceID(v.Value)
 	}
-	return k, id, err
+	return v.key, id, err
 }
 
 // showInstance renders the page of an instance. The override form shows the submitted values (typed) and
 // their errors (wrong).
 func (v *instanceView) showInstance(status int, k naming.Key, id naming.InstanceID, typed map[string]string, wrong fieldErrors) error {
-	w, why, name := &v.Words.Services, v.Nodes.DiagnoseInstances(v.Ctx.UserContext(), k, id)[0], id.Address()
+	w, why, name := &v.Words.Services, v.reader.Diagnose(v.Ctx.UserContext(), id)[0], id.Address()
 	crumbs := v.crumbs(k.Namespace, k.Group, name)
 	m := views.InstanceDetail{
 		Page: v.Frame(name, page.PathServices), Texts: w, Name: name, Live: clients.Refresh{URL: page.InstanceURL(k, id), IntervalMs: page.PaceWarm},
@@ -96,13 +95,13 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 			status = fiber.StatusNotFound
 		}
 	} else {
-		v.addInstanceFacts(&m, k, &why)
+		v.addInstanceFacts(&m, &why)
 		m.Toggle = button(doOffline, w.TakeOffline)
 		if !i.Enabled {
 			m.Toggle = button(doOnline, w.TakeOnline)
 		}
-		if p := v.persistent(k, i); p != nil {
-			stays, _ := v.stillServing(k, id)
+		if p := v.persistent(i); p != nil {
+			stays, _ := v.stillServing(id)
 			m.Remove = &components.Confirm{
 				ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: stays, Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
 				Hidden: keyFields(k, [2]string{"ip", id.IP}, [2]string{"port", strconv.Itoa(id.Port)}, [2]string{"cluster", id.Cluster}),
@@ -110,7 +109,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 			if v.IsProtected(k.Namespace) {
 				m.Remove.RequiredText = v.NamespaceName(k.Namespace)
 			}
-			if v.Naming.State().Cluster(k, id.Cluster).Checker.Type == naming.CheckNone {
+			if v.reader.Cluster(id.Cluster).Checker.Type == naming.CheckNone {
 				m.SetHealth = button(doUnhealthy, w.MarkUnhealthy)
 				if !i.Healthy {
 					m.SetHealth = button(doHealthy, w.MarkHealthy)
@@ -124,7 +123,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	return v.RenderStatus(status, views.InstancePage(m))
 }
 
-func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, k naming.Key, why *naming.Diagnosis) {
+func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, why *naming.Diagnosis) {
 	w, i := &v.Words.Services, why.Shown
 	m.State, m.Note = v.instanceState(i, why)
 	m.FactsTitle = w.EffectiveValues
@@ -147,7 +146,7 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, k naming.Key, w
 	fact(w.Cluster, i.Cluster, "")
 	fact(w.Weight, weight, "")
 	fact(w.Kind, kind, hint)
-	fact(v.Words.Parts.Owner, v.Naming.State().Service(k).Owner(), "")
+	fact(v.Words.Parts.Owner, v.reader.Settings().Owner(), "")
 	if i.Ephemeral {
 		since, beat := v.RecentMoment(why.SinceMs), v.RecentMoment(why.LastBeatMs)
 		fact(w.Since, since.Relative, since.Absolute)
@@ -156,15 +155,15 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, k naming.Key, w
 			fact(w.Beats, i18n.Fill(w.BeatTimes, v.beatTime(b.IntervalMs), v.beatTime(b.TimeoutMs), v.beatTime(b.DeleteMs)), "")
 		}
 		m.Client = &clients.Link{Href: page.ClientURL(why.ClientID), Name: withoutKind(why.ClientID)}
-		if c, ok := v.Naming.Queries.SummaryOf(why.ClientID, nil); ok {
+		if c, ok := v.client(why.ClientID); ok {
 			m.Client.Name = strings.TrimSpace(clientview.Registered(v.Request, &c.Client).Address + " " + clientview.AppName(c.App))
 			fact(w.NodeOf, v.Nodes.NameOf(c.Node), c.Node)
 		}
-	} else if p := v.persistent(k, i); p != nil {
+	} else if p := v.persistent(i); p != nil {
 		fact(w.RegisteredBy, v.Author(p.User, p.IP), p.IP)
 		at := v.RecentMoment(p.ModifiedMs)
 		fact(w.Since, at.Relative, at.Absolute)
-		fact(w.Checker, v.checkerName(v.Naming.State().Cluster(k, i.Cluster).Checker.Type), "")
+		fact(w.Checker, v.checkerName(v.reader.Cluster(i.Cluster).Checker.Type), "")
 	}
 	for _, id := range why.Others {
 		m.OtherClients = append(m.OtherClients, clients.Link{Href: page.ClientURL(id), Name: withoutKind(id)})
@@ -220,16 +219,16 @@ func (v *instanceView) saveOverride() error {
 	w, value, status := &v.Words.Services, func(name string) string { return v.Ctx.FormValue(name) }, fiber.StatusBadRequest
 	typed := map[string]string{"enabled": value("enabled"), "weight": value("weight"), "metadata": value("metadata"), "laid": value("laid")}
 	want, wrong := v.readOverride(value)
-	if o := v.Naming.State().Override(k, id); overrideVersion(o) != typed["laid"] {
+	if o := v.reader.Override(id); overrideVersion(o) != typed["laid"] {
 		typed["laid"], status = overrideVersion(o), fiber.StatusConflict
 		if wrong[""] = w.OverrideResetStale; o != nil {
 			wrong[""] = i18n.Fill(w.OverrideStale, v.Subject(o.User, o.IP), v.Moment(o.AtMs).Relative, translateDetail(v.Words, o.String()))
 		}
 	}
 	if len(wrong) == 0 {
-		was := v.undoState(k, id)
-		if err = v.RequireWrite(auth.OfService(k)); err == nil {
-			err = v.setOverride(k, id, want, false)
+		was := v.undoState(id)
+		if err = v.change(); err == nil {
+			err = v.setOverride(id, want, false)
 		}
 		if err == nil {
 			undo := []layout.Field{{Name: "ns", Value: k.Namespace}, {Name: "group", Value: k.Group},
@@ -258,10 +257,15 @@ func (v *instanceView) instanceEvents(all []naming.HistoryEntry) (out []views.Ev
 	return out
 }
 
+// client returns a client of the registry, or false if it is gone or the user may not see it.
+func (v *instanceView) client(id string) (naming.ClientSummary, bool) {
+	return v.Ops.Services.Visible(v.Caller()).ClientSummary(id)
+}
+
 // clientName returns the display name of the client that caused an event, and a link to the client's page if
 // the client still exists.
 func (v *instanceView) clientName(by string) (name, href string) {
-	if c, ok := v.Naming.Queries.ClientOf(by); ok {
+	if c, ok := v.client(by); ok {
 		return strings.TrimSpace(cmp.Or(c.Remote, withoutKind(c.ID)) + " " + clientview.AppName(c.App)), page.ClientURL(by)
 	}
 	if id := strings.Split(by, "_"); len(id) == 3 { // a closed connection's ID: time, address, port
@@ -379,7 +383,7 @@ func eventState(words *i18n.Words, what naming.HistoryKind) components.State {
 
 func (v *instanceView) newInstance() error {
 	s := v.service
-	if err := v.RequireWrite(auth.OfService(s.Key)); err != nil {
+	if err := v.change(); err != nil {
 		return err
 	}
 	return v.showNewInstance(fiber.StatusOK, s.Key, func(string) string { return "" }, fieldErrors{})
@@ -431,9 +435,9 @@ func (v *instanceView) addInstance() error {
 	i, wrong := v.readInstance(value)
 	status := fiber.StatusBadRequest
 	if len(wrong) == 0 {
-		err := v.RequireWrite(auth.OfService(k))
+		err := v.change()
 		if err == nil {
-			err = v.Naming.RegisterPersistent(v.Ctx.UserContext(), v.actor(), k, i)
+			err = v.writer.Register(v.Ctx.UserContext(), i, false)
 		}
 		if err == nil {
 			return v.Done(page.ServiceURL(page.PathService, k), i18n.Fill(v.Words.Services.Added, i.Of().Address()), "")
@@ -468,10 +472,10 @@ func (v *instanceView) removeInstance() error {
 	if err != nil {
 		return err
 	}
-	held := v.Naming.State().Persistent(k, id.IP, id.Port)
+	held := v.reader.Persistent(id.IP, id.Port)
 	existed := held != nil
 	if existed {
-		existed, err = v.Naming.DeregisterPersistent(v.Ctx.UserContext(), v.actor(), k, id.IP, id.Port)
+		existed, err = v.writer.Deregister(v.Ctx.UserContext(), id.IP, id.Port, false)
 	}
 	switch {
 	case err != nil:

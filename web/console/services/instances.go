@@ -99,13 +99,13 @@ func (v *instanceView) instances() error {
 	s := v.service
 	w, k := &v.Words.Services, s.Key
 	text, cluster, state, pageNo := strings.TrimSpace(v.Ctx.Query("text")), v.Ctx.Query("cluster"), v.Ctx.Query("state"), paging.Number(v.Ctx, "page")
-	all := v.Naming.Instances(k, "")
+	all := v.reader.Instances("")
 	laid := map[naming.InstanceID]*naming.Override{}
-	for _, o := range v.Naming.State().Overrides(k) {
+	for _, o := range v.reader.Overrides() {
 		laid[o.Of] = o
 	}
 	clusters := []string{"", w.AllClusters}
-	for _, c := range v.Naming.Queries.Clusters(k) {
+	for _, c := range v.reader.Clusters() {
 		clusters = append(clusters, c.Name, c.Name)
 	}
 	shown := slices.DeleteFunc(slices.Clone(all), func(i *naming.Instance) bool {
@@ -179,7 +179,7 @@ func (v *instanceView) addInstances(m *views.Instances, k naming.Key, rows []*na
 	for n, i := range rows {
 		ids[n] = i.Of()
 	}
-	whys := v.Nodes.DiagnoseInstances(v.Ctx.UserContext(), k, ids...)
+	whys := v.reader.Diagnose(v.Ctx.UserContext(), ids...)
 	registrants := map[string]clients.ClientInfo{} // by client ID
 	for n, i := range rows {
 		r := v.instanceRow(k, i, &whys[n], registrants)
@@ -203,14 +203,14 @@ func (v *instanceView) instanceRow(k naming.Key, i *naming.Instance, why *naming
 	if why.Registered != nil && why.Registered.Weight != i.Weight {
 		r.RegisteredWeight = i18n.Fill(w.RegisteredWeight, formatFloat(why.Registered.Weight))
 	}
-	if p := v.persistent(k, i); p != nil {
+	if p := v.persistent(i); p != nil {
 		r.Client, r.Registered = v.Author(p.User, p.IP), v.RecentMoment(p.ModifiedMs)
 		return r
 	}
 	who, ok := registrants[why.ClientID]
 	if !ok {
 		who = clients.ClientInfo{Name: withoutKind(why.ClientID), Href: page.ClientURL(why.ClientID)}
-		if c, known := v.Naming.Queries.SummaryOf(why.ClientID, nil); known {
+		if c, known := v.client(why.ClientID); known {
 			who = clientview.Registered(v.Request, &c.Client)
 		}
 		registrants[why.ClientID] = who
@@ -268,17 +268,17 @@ func (v *instanceView) unhealthyReason(notes []naming.HistoryEntry) string {
 }
 
 // persistent returns the stored record of a persistent instance, nil for an ephemeral one.
-func (v *instanceView) persistent(k naming.Key, i *naming.Instance) *naming.Persistent {
+func (v *instanceView) persistent(i *naming.Instance) *naming.Persistent {
 	if i == nil || i.Ephemeral {
 		return nil
 	}
-	return v.Naming.State().Persistent(k, i.IP, i.Port)
+	return v.reader.Persistent(i.IP, i.Port)
 }
 
 // drainState describes when a draining instance goes offline, "" if the instance isn't draining. drained
 // reports whether the drain has finished.
 func (v *instanceView) drainState(o *naming.Override) (text string, drained bool) {
-	switch left := o.Drain.OfflineMs - v.Naming.Overrides.DrainTime(o); {
+	switch left := o.Drain.OfflineMs - v.Ops.Services.DrainTime(o); {
 	case o.Drain == naming.Drain{}:
 		return "", false
 	case left <= 0:
@@ -289,8 +289,8 @@ func (v *instanceView) drainState(o *naming.Override) (text string, drained bool
 }
 
 // stillServing describes how many instances of a service would still serve requests if the given ones were taken offline.
-func (v *instanceView) stillServing(k naming.Key, without ...naming.InstanceID) (text string, count int) {
-	for _, i := range v.Naming.Instances(k, "") {
+func (v *instanceView) stillServing(without ...naming.InstanceID) (text string, count int) {
+	for _, i := range v.reader.Instances("") {
 		if i.Enabled && i.Healthy && !slices.Contains(without, i.Of()) {
 			count++
 		}
@@ -322,18 +322,18 @@ func overrideOf(o *naming.Override) override {
 }
 
 // setOverride replaces the override of an instance. A running drain continues unless stopDrain is set.
-func (v *instanceView) setOverride(k naming.Key, id naming.InstanceID, want override, stopDrain bool) error {
-	if v.Naming.State().Override(k, id) == nil && want.enabled == nil && want.weight == nil && len(want.metadata) == 0 && want.drain == nil {
+func (v *instanceView) setOverride(id naming.InstanceID, want override, stopDrain bool) error {
+	if v.reader.Override(id) == nil && want.enabled == nil && want.weight == nil && len(want.metadata) == 0 && want.drain == nil {
 		return nil
 	}
-	return v.Naming.Overrides.Set(v.Ctx.UserContext(), v.actor(), k, id, naming.Patch{
+	return v.writer.SetOverride(v.Ctx.UserContext(), id, naming.Patch{
 		Exact: true, StopDrain: stopDrain, Enabled: want.enabled, Weight: want.weight, Metadata: want.metadata, Drain: want.drain, Temporary: want.less,
 	})
 }
 
 // undoState encodes the current override of an instance, for the undo form of the next change.
-func (v *instanceView) undoState(k naming.Key, id naming.InstanceID) string {
-	o := v.Naming.State().Override(k, id)
+func (v *instanceView) undoState(id naming.InstanceID) string {
+	o := v.reader.Override(id)
 	was := overrideOf(o)
 	q := url.Values{"ip": {id.IP}, "port": {strconv.Itoa(id.Port)}, "cluster": {id.Cluster}}
 	if was.enabled != nil {
@@ -346,7 +346,7 @@ func (v *instanceView) undoState(k naming.Key, id naming.InstanceID) string {
 		q.Set("metadata", formatMetadata(was.metadata))
 	}
 	if o != nil && o.Drain != (naming.Drain{}) {
-		d := v.Naming.Overrides.LocalDrain(o)
+		d := v.Ops.Services.LocalDrain(o)
 		q.Set("drain", fmt.Sprint(d.FromMs, " ", d.UntilMs, " ", d.OfflineMs))
 	}
 	if o != nil && o.Brief {
@@ -375,7 +375,7 @@ func (v *instanceView) undo() error {
 	if again := v.Ctx.FormValue("again"); again != "" {
 		i, err := v.removedInstance(again)
 		if err == nil {
-			err = v.Naming.RegisterPersistent(v.Ctx.UserContext(), v.actor(), k, i)
+			err = v.writer.Register(v.Ctx.UserContext(), i, false)
 		}
 		if err != nil {
 			return err
@@ -403,7 +403,7 @@ func (v *instanceView) undo() error {
 		if want.drain, err = parseDrain(q.Get("drain")); err != nil {
 			return err
 		}
-		if err := v.setOverride(k, id, want, want.drain == nil); err != nil {
+		if err := v.setOverride(id, want, want.drain == nil); err != nil {
 			return err
 		}
 	}
@@ -460,12 +460,12 @@ func (v *instanceView) changeInstances() error {
 		done.Undo = []layout.Field{{Name: "ns", Value: k.Namespace}, {Name: "group", Value: k.Group},
 			{Name: "name", Value: k.Name}, {Name: "back", Value: back}}
 		for _, id := range ids {
-			done.Undo = append(done.Undo, layout.Field{Name: "was", Value: v.undoState(k, id)})
+			done.Undo = append(done.Undo, layout.Field{Name: "was", Value: v.undoState(id)})
 		}
 	}
 	if do == doOffline || do == doDrain {
 		typed := ""
-		text, left := v.stillServing(k, ids...)
+		text, left := v.stillServing(ids...)
 		done.Text += " " + text
 		switch {
 		case left == 0 && v.IsProtected(k.Namespace):
@@ -481,7 +481,7 @@ func (v *instanceView) changeInstances() error {
 		return confirm.NoDialog(v.Request)
 	}
 	for _, id := range ids {
-		if err := v.apply(k, id, do, over, wait); err != nil {
+		if err := v.apply(id, do, over, wait); err != nil {
 			return err
 		}
 	}
@@ -542,38 +542,38 @@ func (v *instanceView) drainTimes(do string) (over, wait time.Duration, err erro
 	return read("over", strconv.Itoa(defaultDrain)), read("wait", "0"), err
 }
 
-func (v *instanceView) apply(k naming.Key, id naming.InstanceID, do string, over, wait time.Duration) error {
-	ctx, by := v.Ctx.UserContext(), v.actor()
+func (v *instanceView) apply(id naming.InstanceID, do string, over, wait time.Duration) error {
+	ctx := v.Ctx.UserContext()
 	switch do {
 	case doOffline:
 		off := false
-		return v.Naming.Overrides.Set(ctx, by, k, id, naming.Patch{Enabled: &off})
+		return v.writer.SetOverride(ctx, id, naming.Patch{Enabled: &off})
 	case doOnline:
-		return v.takeOnline(k, id)
+		return v.takeOnline(id)
 	case doClear:
-		_, err := v.Naming.Overrides.Clear(ctx, by, k, id)
+		_, err := v.writer.ClearOverride(ctx, id)
 		return err
 	case doDrain:
-		return v.Naming.Overrides.Drain(ctx, by, k, id, over, wait)
+		return v.writer.Drain(ctx, id, over, wait)
 	case doUndrain:
-		_, err := v.Naming.Overrides.StopDrain(ctx, by, k, id)
+		_, err := v.writer.StopDrain(ctx, id)
 		return err
 	case doHealthy, doUnhealthy:
-		return v.Naming.Commands.SetHealth(ctx, by, k, id, do == doHealthy)
+		return v.writer.SetHealth(ctx, id, do == doHealthy)
 	}
 	return fault.New(fault.Invalid, "invalid form data")
 }
 
 // takeOnline removes the offline override and stops draining. If the instance registered itself as offline, a
 // new override makes it online.
-func (v *instanceView) takeOnline(k naming.Key, id naming.InstanceID) error {
-	want := overrideOf(v.Naming.State().Override(k, id))
+func (v *instanceView) takeOnline(id naming.InstanceID) error {
+	want := overrideOf(v.reader.Override(id))
 	want.enabled, want.less = nil, true
-	if own := v.Naming.Queries.Diagnose(k, id).Registered; own != nil && !own.Enabled {
+	if own := v.reader.Registered(id); own != nil && !own.Enabled {
 		on := true
 		want.enabled, want.less = &on, false
 	}
-	return v.setOverride(k, id, want, true)
+	return v.setOverride(id, want, true)
 }
 
 func (v *instanceView) doneText(do string, ids []naming.InstanceID) string {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/clients"
@@ -54,7 +53,7 @@ func (v *view) missing() error {
 func (v *view) head(s *naming.Summary, path string) (views.Head, []clusterquery.MissingNode) {
 	w, k := &v.Words.Services, s.Key
 	kind, _ := v.kind(s)
-	gone := v.Nodes.CountSubscribers(v.Ctx.UserContext(), s)
+	gone := v.reader.CountSubscribers(v.Ctx.UserContext(), s)
 	h := views.Head{
 		Page: v.Frame(k.Name, page.PathServices), Texts: w, Name: k.Name, Crumbs: v.crumbs(k.Namespace, k.Group, k.Name),
 		State: v.serviceState(s), Chips: []string{kind},
@@ -96,7 +95,7 @@ func (v *view) deleteService() error {
 	k := v.key
 	err := confirm.RequireTyped(v.Request, k.Namespace)
 	if err == nil {
-		err = v.Naming.Commands.RemoveService(v.Ctx.UserContext(), v.actor(), k)
+		err = v.writer.Remove(v.Ctx.UserContext())
 	}
 	if err != nil {
 		return err
@@ -108,7 +107,7 @@ func (v *view) subscribers() error {
 	s := v.service
 	w := &v.Words.Services
 	text, pageNo := strings.TrimSpace(v.Ctx.Query("text")), paging.Number(v.Ctx, "page")
-	all, gone := v.Nodes.Subscribers(v.Ctx.UserContext(), s.Key)
+	all, gone := v.reader.Subscribers(v.Ctx.UserContext())
 	shown := slices.DeleteFunc(slices.Clone(all), func(x clusterquery.Subscriber) bool {
 		return !containsFold(text, x.Client.ID, x.Client.Remote, x.Client.IP, x.Client.App, x.Client.SDK)
 	})
@@ -183,7 +182,7 @@ func (v *view) showSettings(status int, s *naming.Summary, t serviceForm, wrong 
 	if d := s.Settings; d != nil {
 		m.LastChange = v.changedBy(w.SettingsBy, d.User, d.IP, d.ModifiedMs)
 	}
-	for _, c := range v.Naming.Queries.Clusters(s.Key) {
+	for _, c := range v.reader.Clusters() {
 		m.Clusters = append(m.Clusters, views.ClusterRow{Href: page.ServiceURL(pathServiceCluster, s.Key, "cluster", c.Name),
 			Name: c.Name, Checker: v.checkerName(c.Checker.Type), Edit: v.Words.Parts.Edit + ": " + c.Name})
 	}
@@ -196,9 +195,9 @@ func (v *view) saveService() error {
 	d, wrong := v.description(s.Key, t)
 	status := fiber.StatusBadRequest
 	if len(wrong) == 0 {
-		err := v.RequireWrite(auth.OfService(s.Key))
+		err := v.change()
 		if err == nil {
-			err = v.Naming.Commands.UpdateService(v.Ctx.UserContext(), v.actor(), d)
+			err = v.writer.Update(v.Ctx.UserContext(), d)
 		}
 		if err == nil {
 			return v.Done(page.ServiceURL(pathServiceSettings, s.Key), v.Words.Services.Saved, "")
@@ -238,8 +237,8 @@ func (v *view) readMetadata(text string, wrong fieldErrors) (naming.Metadata, fi
 		return nil, wrong
 	}
 	m := naming.MetadataOf(held)
-	if naming.CheckMetadata(m, v.Naming.MaxMetadata()) != nil {
-		wrong["metadata"] = i18n.Fill(v.Words.Services.MetadataLong, v.Count(v.Naming.MaxMetadata()))
+	if naming.CheckMetadata(m, v.Ops.Services.MaxMetadata()) != nil {
+		wrong["metadata"] = i18n.Fill(v.Words.Services.MetadataLong, v.Count(v.Ops.Services.MaxMetadata()))
 	}
 	return m, wrong
 }
@@ -274,11 +273,11 @@ func (v *view) checkerName(kind string) string {
 
 func (v *view) clusterSettings() error {
 	s := v.service
-	c := naming.DefaultClusterOf(s.Key, v.Ctx.Query("cluster"))
+	c := *naming.DefaultClusterOf(s.Key, v.Ctx.Query("cluster"))
 	if c.Name != "" {
-		c = v.Naming.State().Cluster(s.Key, c.Name)
+		c = v.reader.Cluster(c.Name)
 	}
-	return v.showCluster(fiber.StatusOK, *c, c.Name != "", formatMetadata(c.Metadata), nil)
+	return v.showCluster(fiber.StatusOK, c, c.Name != "", formatMetadata(c.Metadata), nil)
 }
 
 // showCluster shows the settings form of a cluster. If `fixed` is set, the name can't be edited.
@@ -341,7 +340,7 @@ func (v *view) saveCluster() error {
 		wrong["port"] = v.Words.Services.PortBad
 	}
 	c.Metadata, wrong = v.readMetadata(v.Ctx.FormValue("metadata"), wrong)
-	held := v.Naming.State().Cluster(s.Key, c.Name)
+	held := v.reader.Cluster(c.Name)
 	c.Checker = naming.Checker{Type: typed("checker")}
 	switch c.Checker.Type {
 	case naming.CheckHTTP:
@@ -351,8 +350,8 @@ func (v *view) saveCluster() error {
 		c.Checker.User, c.Checker.Password, c.Checker.Command = typed("user"), cmp.Or(v.Ctx.FormValue("password"), held.Checker.Password), typed("command")
 	}
 	if len(wrong) == 0 {
-		if err = v.RequireWrite(auth.OfService(s.Key)); err == nil {
-			err = v.Naming.Commands.SetCluster(v.Ctx.UserContext(), v.actor(), c)
+		if err = v.change(); err == nil {
+			err = v.writer.SetCluster(v.Ctx.UserContext(), c)
 		}
 		if err == nil {
 			return v.Done(page.ServiceURL(pathServiceSettings, s.Key), i18n.Fill(v.Words.Services.ClusterSaved, c.Name), "")

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
@@ -46,13 +47,12 @@ func routes(r *page.Router) {
 	service.Get(pathServiceCluster, on(withService((*view).clusterSettings)))
 	service.Get(pathInstanceAdd, on(withService(instancePage((*instanceView).newInstance))))
 	service.Get(page.PathInstance, on(instancePage((*instanceView).instanceDetail)))
-	service.Post(pathServiceDelete, on(withKey((*view).deleteService)))
-	service.Post(pathInstances, on(withKey(instancePage((*instanceView).changeInstances))))
-	service.Post(pathInstanceUndo, on(withKey(instancePage((*instanceView).undo))))
-	service.Post(pathInstanceRemove, on(instancePage((*instanceView).removeInstance)))
+	service.Post(pathServiceDelete, on(withWriter((*view).deleteService)))
+	service.Post(pathInstances, on(withWriter(instancePage((*instanceView).changeInstances))))
+	service.Post(pathInstanceUndo, on(withWriter(instancePage((*instanceView).undo))))
+	service.Post(pathInstanceRemove, on(withWriter(instancePage((*instanceView).removeInstance))))
 
-	// The handlers of these forms check the permission themselves, so that a denied user doesn't lose the
-	// typed values.
+	// The handlers of these forms show a refusal themselves, so that the user doesn't lose the typed values.
 	r.Post(pathServiceNew, on((*view).addService))
 	r.Post(pathServiceSettings, on(withService((*view).saveService)))
 	r.Post(pathServiceCluster, on(withService((*view).saveCluster)))
@@ -62,8 +62,10 @@ func routes(r *page.Router) {
 
 type view struct {
 	*page.Request
-	key     naming.Key     // set by withKey and withService
-	service naming.Summary // set by withService
+	key     naming.Key        // set by withKey and withService
+	reader  ops.Service       // set by read and change
+	writer  ops.ServiceWriter // set by change
+	service naming.Summary    // set by withService
 }
 
 // instanceView handles the pages and forms about instances: the instance list (a service's main page), the
@@ -84,14 +86,24 @@ func withKey(serve func(*view) error) func(*view) error {
 	}
 }
 
+// withWriter is like withKey, and calls serve only if the user may change the service.
+func withWriter(serve func(*view) error) func(*view) error {
+	return withKey(func(v *view) error {
+		if err := v.change(); err != nil {
+			return err
+		}
+		return serve(v)
+	})
+}
+
 // withService loads the service before it calls serve. If it doesn't exist, the page offers to create it.
 func withService(serve func(*view) error) func(*view) error {
 	return withKey(func(v *view) error {
-		if err := v.RequireRead(auth.OfService(v.key)); err != nil {
+		if err := v.read(); err != nil {
 			return err
 		}
 		var ok bool
-		if v.service, ok = v.Naming.Queries.Summary(v.key); !ok {
+		if v.service, ok = v.reader.Summary(); !ok {
 			return v.missing()
 		}
 		return serve(v)
@@ -115,13 +127,22 @@ const (
 	showFilled = "filled"
 )
 
-func (v *view) actor() naming.Actor {
-	a := v.Actor()
-	return naming.Actor{User: a.User, IP: a.IP}
+// read sets the reader for v.key.
+func (v *view) read() (err error) {
+	v.reader, err = v.Ops.Services.Read(v.Caller(), v.key)
+	return err
+}
+
+// change sets the writer for v.key.
+func (v *view) change() (err error) {
+	if v.writer, err = v.Ops.Services.Change(v.Caller(), v.key); err == nil {
+		v.reader = v.writer.Service
+	}
+	return err
 }
 
 // canWrite reports whether the user may change a service and its instances.
-func (v *view) canWrite(k naming.Key) bool { return v.CanWrite(auth.OfService(k)) }
+func (v *view) canWrite(k naming.Key) bool { return v.Caller().May(auth.Write, auth.OfService(k)) }
 
 // readKey reads the service key from the request and selects its namespace for the page. It returns an
 // Invalid fault if the key is malformed.
@@ -152,16 +173,16 @@ var byService = map[string]func(a, b naming.Summary) int{
 // list shows the services of a namespace or, with the query parameter "all", of all namespaces.
 func (v *view) list() error {
 	w, all := &v.Words.Services, v.Ctx.Query("all") == "1"
-	within := auth.Resource{Namespace: v.Namespace, Kind: auth.Services}
+	within := v.Namespace
 	if all {
-		within.Namespace = ""
+		within = ""
 	}
-	if !v.Access().MaySome(auth.Read, within) {
-		return v.RequireRead(within)
+	services, err := v.Ops.Services.List(v.Caller(), within)
+	if err != nil {
+		return err
 	}
 	text, group, show, pageNo := strings.TrimSpace(v.Ctx.Query("text")), strings.TrimSpace(v.Ctx.Query("group")), v.Ctx.Query("show"), paging.Number(v.Ctx, "page")
-	f := naming.Filter{Namespace: v.Namespace, AllNamespaces: all, Group: group, HasInstances: show == showFilled,
-		Unhealthy: show == page.ShowUnhealthy, Keep: v.Access().ReadableServices(within.Namespace)}
+	f := naming.Filter{Namespace: v.Namespace, AllNamespaces: all, Group: group, HasInstances: show == showFilled, Unhealthy: show == page.ShowUnhealthy}
 	f.Name, f.Owner = splitOwner(text)
 	owner := strings.TrimSpace(v.Ctx.Query("owner"))
 	f.Owner = cmp.Or(owner, f.Owner)
@@ -173,7 +194,7 @@ func (v *view) list() error {
 		q.Set("all", "1")
 	}
 	order := paging.OrderOf(v.Ctx, page.PathServices, q, slices.Collect(maps.Keys(byService))...)
-	found, total, count := v.find(f, order, pageNo)
+	found, total, count := v.find(services, f, order, pageNo)
 	m := views.List{
 		Page: v.Frame(w.Title, page.PathServices), Texts: w, Count: count, Hold: v.hold(),
 		Live: clients.Refresh{URL: v.Here(), IntervalMs: page.PaceCalm, AlsoSelector: "#count"}, Pager: paging.ShortLinks(v.Request, page.PathServices, q, pageNo, total),
@@ -187,14 +208,14 @@ func (v *view) list() error {
 		Empty: components.Empty{Icon: "services", Title: w.Empty, Text: w.EmptyText,
 			Href: page.PathConnect + "?" + url.Values{"ns": {v.Namespace}}.Encode(), Action: w.EmptyAction},
 	}
-	if v.CanWriteSome(auth.Resource{Namespace: v.Namespace, Kind: auth.Services}) {
+	if v.Caller().MaySome(auth.Write, auth.Resource{Namespace: v.Namespace, Kind: auth.Services}) {
 		m.NewHref = pathServiceNew + "?" + url.Values{"ns": {v.Namespace}}.Encode()
 	}
-	m.Filter.Choices = append(m.Filter.Choices, v.ownerChoice(all, owner)...)
+	m.Filter.Choices = append(m.Filter.Choices, v.ownerChoice(services.Owners(within), owner)...)
 	if all || text+group+show+owner != "" {
 		m.Empty = components.Empty{Icon: "search", Title: w.NoneFound, Text: w.NoneFoundText, Href: listURL(v.Namespace), Action: w.ClearFilter}
 	}
-	m.Live.MissingNodes = v.AbsentNodes(v.Nodes.CountSubscribers(v.Ctx.UserContext(), pointers(found)...))
+	m.Live.MissingNodes = v.AbsentNodes(services.CountSubscribers(v.Ctx.UserContext(), found))
 	for i := range found {
 		r := v.serviceRow(&found[i])
 		m.Rows = append(m.Rows, r)
@@ -218,11 +239,7 @@ func (v *view) list() error {
 }
 
 // ownerChoice returns the filter by owner. It returns nil if no service in the list has an owner.
-func (v *view) ownerChoice(all bool, chosen string) []views.Select {
-	readable := v.Access().ReadableServices("")
-	owners := v.Naming.State().Owners(func(k naming.Key) bool {
-		return (all || k.Namespace == v.Namespace) && (readable == nil || readable(k))
-	})
+func (v *view) ownerChoice(owners []string, chosen string) []views.Select {
 	if chosen != "" && !slices.Contains(owners, chosen) {
 		owners = append(owners, chosen)
 	}
@@ -238,16 +255,16 @@ func (v *view) ownerChoice(all bool, chosen string) []views.Select {
 
 // find returns one page of the services that match f, and their total number. `count` is the total as display text.
 // If f selects unhealthy services, the text also contains the number of unhealthy instances.
-func (v *view) find(f naming.Filter, order paging.Order, pageNo int) (found []naming.Summary, total int, count string) {
+func (v *view) find(services ops.ServiceList, f naming.Filter, order paging.Order, pageNo int) (found []naming.Summary, total int, count string) {
 	w := &v.Words.Services
 	if order.By == "" && !f.Unhealthy {
-		found, total = v.Naming.Queries.Catalog(f, pageNo, paging.PerPage)
+		found, total = services.Catalog(f, pageNo, paging.PerPage)
 		if last := paging.LastPage(pageNo, total); last < pageNo {
-			found, total = v.Naming.Queries.Catalog(f, last, paging.PerPage)
+			found, total = services.Catalog(f, last, paging.PerPage)
 		}
 		return found, total, i18n.Fill(w.Count, v.Count(total))
 	}
-	found, total = v.Naming.Queries.Catalog(f, 1, math.MaxInt)
+	found, total = services.Catalog(f, 1, math.MaxInt)
 	paging.SortBy(order, found, byService)
 	count = i18n.Fill(w.Count, v.Count(total))
 	if f.Unhealthy {
@@ -258,14 +275,6 @@ func (v *view) find(f naming.Filter, order paging.Order, pageNo int) (found []na
 		count = i18n.Fill(w.CountUnhealthy, v.Count(unhealthy), v.Count(total))
 	}
 	return paging.Rows(found, pageNo), total, count
-}
-
-func pointers[T any](list []T) []*T {
-	out := make([]*T, len(list))
-	for i := range list {
-		out[i] = &list[i]
-	}
-	return out
 }
 
 // ownerTerm matches the search term owner:TEAM. While the user types, a closing quotation mark may be missing.
@@ -369,8 +378,8 @@ func (v *view) protection(s *naming.Summary) string {
 func formatFloat(n float64) string { return strconv.FormatFloat(n, 'f', -1, 64) }
 
 func (v *view) newService() error {
-	if all := (auth.Resource{Namespace: v.Namespace, Kind: auth.Services}); !v.CanWriteSome(all) {
-		return v.RequireWrite(all)
+	if err := v.Ops.Services.AllowCreate(v.Caller(), v.Namespace); err != nil {
+		return err
 	}
 	return v.showNewService(fiber.StatusOK,
 		naming.Key{Namespace: v.Namespace, Group: cmp.Or(v.Ctx.Query("group"), resource.DefaultGroup), Name: v.Ctx.Query("name")},
@@ -469,7 +478,7 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 	case naming.CodeKind:
 		wrong[""] = w.WrongKind
 	case naming.CodeMetadata:
-		wrong["metadata"] = i18n.Fill(w.MetadataLong, v.Count(v.Naming.MaxMetadata()))
+		wrong["metadata"] = i18n.Fill(w.MetadataLong, v.Count(v.Ops.Services.MaxMetadata()))
 	case naming.CodeName, naming.CodeCluster, naming.CodeBeats, naming.CodeSelector, naming.CodeLimit:
 		wrong[""] = v.ErrorText(err)
 	default:
@@ -492,8 +501,9 @@ func (v *view) addService() error {
 	if len(wrong) > 0 {
 		return v.showNewService(fiber.StatusBadRequest, k, t, wrong)
 	}
-	if err = v.RequireWrite(auth.OfService(k)); err == nil {
-		err = v.Naming.Commands.CreateService(v.Ctx.UserContext(), v.actor(), d)
+	v.key = k
+	if err = v.change(); err == nil {
+		err = v.writer.Create(v.Ctx.UserContext(), d)
 	}
 	if err != nil {
 		if status := v.addError(err, wrong); status != 0 {

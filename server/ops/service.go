@@ -1,0 +1,228 @@
+package ops
+
+import (
+	"context"
+	"time"
+
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+)
+
+// Service reads one service, which need not exist. It is bound to the key for which a caller's permission was
+// checked, and must not outlive that request.
+type Service struct {
+	d   *Deps
+	key naming.Key
+}
+
+// Read returns a service, or a Denied fault if the caller may not read it.
+func (s Services) Read(c Caller, k naming.Key) (Service, error) {
+	if err := c.allow(auth.Read, auth.OfService(k)); err != nil {
+		return Service{}, err
+	}
+	return Service{s.d, k}, nil
+}
+
+// Key returns the key of the service.
+func (s Service) Key() naming.Key { return s.key }
+
+// Exists reports whether the service has instances, had some recently, or was created explicitly.
+func (s Service) Exists() bool { return s.d.Naming.Exists(s.key) }
+
+// Summary returns the numbers and settings of the service, or false if it doesn't exist.
+func (s Service) Summary() (naming.Summary, bool) { return s.d.Naming.Queries.Summary(s.key) }
+
+// Settings returns the settings, or nil if there are none.
+func (s Service) Settings() *naming.Service { return s.d.Naming.State().Service(s.key) }
+
+// Lookup returns the service as applications see it.
+func (s Service) Lookup(q naming.Query) *naming.View { return s.d.Naming.Lookup(s.key, q) }
+
+// Instances returns the instances of a cluster or, for "", of all clusters.
+func (s Service) Instances(cluster string) []*naming.Instance {
+	return s.d.Naming.Instances(s.key, cluster)
+}
+
+// Instance returns an instance with its override applied, or nil.
+func (s Service) Instance(id naming.InstanceID) *naming.Instance {
+	return s.d.Naming.Instance(s.key, id)
+}
+
+// Registered returns an instance without its override, or nil.
+func (s Service) Registered(id naming.InstanceID) *naming.Instance {
+	return s.d.Naming.Queries.Diagnose(s.key, id).Registered
+}
+
+// Persistent returns the record of a persistent instance, or nil.
+func (s Service) Persistent(ip string, port int) *naming.Persistent {
+	return s.d.Naming.State().Persistent(s.key, ip, port)
+}
+
+// Override returns the override of an instance, or nil.
+func (s Service) Override(id naming.InstanceID) *naming.Override {
+	return s.d.Naming.State().Override(s.key, id)
+}
+
+// Overrides returns all overrides.
+func (s Service) Overrides() []*naming.Override { return s.d.Naming.State().Overrides(s.key) }
+
+// DrainTime returns the present on the clock of an override's drain.
+func (s Services) DrainTime(o *naming.Override) int64 { return s.d.Naming.Overrides.DrainTime(o) }
+
+// LocalDrain returns the drain of an override on the clock of this node.
+func (s Services) LocalDrain(o *naming.Override) naming.Drain {
+	return s.d.Naming.Overrides.LocalDrain(o)
+}
+
+// hiddenPassword replaces the password of a health check. In a change, it means that the password stays.
+const hiddenPassword = "******"
+
+func withoutPassword(x naming.Cluster) naming.Cluster {
+	if x.Checker.Password != "" {
+		x.Checker.Password = hiddenPassword
+	}
+	return x
+}
+
+// Cluster returns the settings of a cluster, or the defaults. The password of its health check is hidden.
+func (s Service) Cluster(name string) naming.Cluster {
+	return withoutPassword(*s.d.Naming.State().Cluster(s.key, name))
+}
+
+// Clusters returns the clusters that have settings or instances; see Cluster.
+func (s Service) Clusters() (list []naming.Cluster) {
+	for _, x := range s.d.Naming.Queries.Clusters(s.key) {
+		list = append(list, withoutPassword(*x))
+	}
+	return list
+}
+
+// Publishers returns the clients that registered instances.
+func (s Service) Publishers() []naming.Publisher { return s.d.Naming.Queries.Publishers(s.key) }
+
+// Subscribers returns the subscribers on all nodes, and the nodes that did not respond.
+func (s Service) Subscribers(ctx context.Context) ([]clusterquery.Subscriber, []clusterquery.MissingNode) {
+	return s.d.Nodes.Subscribers(ctx, s.key)
+}
+
+// Diagnose explains the state of instances, in the order of ids.
+func (s Service) Diagnose(ctx context.Context, ids ...naming.InstanceID) []naming.Diagnosis {
+	return s.d.Nodes.DiagnoseInstances(ctx, s.key, ids...)
+}
+
+// CountSubscribers adds the subscribers on other nodes to the service's summary. It returns the nodes that did not
+// respond.
+func (s Service) CountSubscribers(ctx context.Context, to *naming.Summary) []clusterquery.MissingNode {
+	to.Key = s.key
+	return s.d.Nodes.CountSubscribers(ctx, to)
+}
+
+// ServiceWriter changes one service and its instances in the name of a caller; see Service.
+type ServiceWriter struct {
+	Service
+	by naming.Actor
+}
+
+// Change returns the writer of a service, or a Denied fault if the caller may not change it.
+func (s Services) Change(c Caller, k naming.Key) (ServiceWriter, error) {
+	if err := c.allow(auth.Write, auth.OfService(k)); err != nil {
+		return ServiceWriter{}, err
+	}
+	return ServiceWriter{Service{s.d, k}, naming.Actor{User: c.Name(), IP: c.from.IP}}, nil
+}
+
+// From returns a writer that also records the ID of the client that makes the changes.
+func (w ServiceWriter) From(client string) ServiceWriter {
+	w.by.Client = client
+	return w
+}
+
+// CatchUp waits for an instance or, if ip is "", for the service, in case another node has just changed it.
+func (w ServiceWriter) CatchUp(ctx context.Context, ip string, port int) {
+	w.d.Naming.CatchUp(ctx, w.key, ip, port)
+}
+
+// Create creates the service. The key in x is ignored.
+func (w ServiceWriter) Create(ctx context.Context, x naming.Service) error {
+	x.Key = w.key
+	return w.d.Naming.Commands.CreateService(ctx, w.by, x)
+}
+
+// Update replaces the settings. The key in x is ignored.
+func (w ServiceWriter) Update(ctx context.Context, x naming.Service) error {
+	x.Key = w.key
+	return w.d.Naming.Commands.UpdateService(ctx, w.by, x)
+}
+
+// Remove removes the service if it has no instances.
+func (w ServiceWriter) Remove(ctx context.Context) error {
+	return w.d.Naming.Commands.RemoveService(ctx, w.by, w.key)
+}
+
+// SetCluster replaces the settings of a cluster. The key in x is ignored.
+func (w ServiceWriter) SetCluster(ctx context.Context, x naming.Cluster) error {
+	if x.Key = w.key; x.Checker.Password == hiddenPassword {
+		x.Checker.Password = w.d.Naming.State().Cluster(w.key, x.Name).Checker.Password
+	}
+	return w.d.Naming.Commands.SetCluster(ctx, w.by, x)
+}
+
+// Register registers an instance that lives as long as its heartbeats or, unless ephemeral, until it is deregistered.
+func (w ServiceWriter) Register(ctx context.Context, i naming.Instance, ephemeral bool) error {
+	if ephemeral {
+		return w.d.Naming.HTTP.Register(w.by, w.key, i)
+	}
+	return w.d.Naming.RegisterPersistent(ctx, w.by, w.key, i)
+}
+
+// Deregister undoes Register, and reports whether the instance existed.
+func (w ServiceWriter) Deregister(ctx context.Context, ip string, port int, ephemeral bool) (bool, error) {
+	if ephemeral {
+		return w.d.Naming.HTTP.Deregister(w.by, w.key, ip, port)
+	}
+	return w.d.Naming.DeregisterPersistent(ctx, w.by, w.key, ip, port)
+}
+
+// DeregisterEither is like Deregister for an instance of unknown kind.
+func (w ServiceWriter) DeregisterEither(ctx context.Context, ip string, port int, ephemeralFirst bool) (bool, error) {
+	return w.d.Naming.DeregisterEither(ctx, w.by, w.key, ip, port, ephemeralFirst)
+}
+
+// CheckDeregistered returns a fault that says why an instance is still registered, if it is.
+func (w ServiceWriter) CheckDeregistered(ctx context.Context, ip string, port int, ephemeral *bool) error {
+	return w.d.Naming.CheckDeregistered(ctx, w.key, ip, port, ephemeral)
+}
+
+// Beat records a heartbeat. A full one registers an unknown instance.
+func (w ServiceWriter) Beat(i naming.Instance, full bool) (naming.BeatResponse, error) {
+	if !full {
+		w.by = naming.Actor{}
+	}
+	return w.d.Naming.HTTP.Beat(w.by, w.key, i, full)
+}
+
+// SetHealth sets the health of a persistent instance without a health check.
+func (w ServiceWriter) SetHealth(ctx context.Context, id naming.InstanceID, healthy bool) error {
+	return w.d.Naming.Commands.SetHealth(ctx, w.by, w.key, id, healthy)
+}
+
+// SetOverride changes the override of an instance.
+func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
+	return w.d.Naming.Overrides.Set(ctx, w.by, w.key, id, p)
+}
+
+// ClearOverride removes the override of an instance, and reports whether it had one.
+func (w ServiceWriter) ClearOverride(ctx context.Context, id naming.InstanceID) (bool, error) {
+	return w.d.Naming.Overrides.Clear(ctx, w.by, w.key, id)
+}
+
+// Drain reduces the weight of an instance to 0 within `over`, and takes it offline `wait` later.
+func (w ServiceWriter) Drain(ctx context.Context, id naming.InstanceID, over, wait time.Duration) error {
+	return w.d.Naming.Overrides.Drain(ctx, w.by, w.key, id, over, wait)
+}
+
+// StopDrain undoes Drain, and reports whether the instance was draining.
+func (w ServiceWriter) StopDrain(ctx context.Context, id naming.InstanceID) (bool, error) {
+	return w.d.Naming.Overrides.StopDrain(ctx, w.by, w.key, id)
+}
