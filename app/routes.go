@@ -95,7 +95,7 @@ func (s *Server) buildServers() (err error) {
 		console.Separate(app, pages)
 	}
 	own := s.deps("nacre")
-	guard := authz.Config{Users: s.users, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.users), Namespace: own.ResolveNamespace}
+	guard := authz.Config{Ops: s.ops, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.ops.Logins), Namespace: own.ResolveNamespace}
 	authz.Add(app, set.Auth, guard)
 	if set.ConsoleShared && !set.Auth {
 		authz.AddToConsolePort(app, guard)

@@ -89,6 +89,7 @@ type Ops struct {
 	Services Services
 	Locks    Locks
 
+	Logins        *Logins
 	Accounts      Accounts
 	Notifications Notifications
 
@@ -137,5 +138,6 @@ func New(deps Deps) *Ops {
 		d: d, Configs: Configs{d}, Clients: Clients{d}, Drafts: Drafts{d}, Requests: Requests{d}, Rules: Rules{d}, Namespaces: Namespaces{d},
 		Services: Services{d}, Locks: Locks{d}, Accounts: Accounts{d}, Notifications: Notifications{d}, Backups: Backups{d},
 		Nodes: Nodes{d}, Feed: Feed{d},
+		Logins: newLogins(d),
 	}
 }

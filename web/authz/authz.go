@@ -21,13 +21,14 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/mount"
 )
 
 // Config configures a Guard. All fields except Person are required.
 type Config struct {
-	Users    *auth.Service
+	Ops      *ops.Ops
 	Clock    clock.Clock
 	ClientIP func(*fiber.Ctx) string
 	// Person returns the user who is signed in to the console, or nil. It is only used for read requests, which
@@ -107,10 +108,6 @@ func (g *Guard) check(c *fiber.Ctx, p *nacos.Params, need requirement) error {
 	if u.Token != nil {
 		c.SetUserContext(journal.WithToken(c.UserContext(), u.Token.Name))
 	}
-	access := g.Users.AccessOf(u)
-	if nacos.HidesSecrets(c.Path()) {
-		access = access.Masked()
-	}
 	var ns namespace.Match
 	if !strings.HasPrefix(c.Path(), "/nacos/") { // permissions apply to the ID, so resolve a name first
 		if ns, err = g.Namespace(c); err != nil {
@@ -120,37 +117,21 @@ func (g *Guard) check(c *fiber.Ctx, p *nacos.Params, need requirement) error {
 			return err
 		}
 	}
-	if err = g.allow(u, access, need); err == nil {
+	if err = g.allow(c, u, need); err == nil {
 		return nil
 	}
-	err = g.Users.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path(), Resource: need.resource}, err)
+	err = g.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path(), Resource: need.resource}, err)
 	if ns.Nearest != "" {
 		return fault.Wrap(fault.KindOf(err), err, "%s; %s", fault.TextOf(err), ns.Problem()).WithCode(fault.CodeOf(err))
 	}
 	return err
 }
 
-func (g *Guard) allow(u *auth.User, access auth.Access, need requirement) error {
-	switch need.audience {
-	case permitted:
-		return access.Allow(need.action, need.resource)
-	case partlyPermitted:
-		return access.AllowSome(need.action, need.resource)
-	case viewer:
-		if err := access.Allow(auth.Read, auth.All(auth.Configs)); err != nil {
-			return err
-		}
-		return access.Allow(auth.Read, auth.All(auth.Services))
-	case admin:
-		return g.Users.RequireAdmin(u)
-	case owner:
-		return g.Users.RequireLogin(u)
-	case signedIn:
-		if need.action == auth.Write {
-			return g.Users.RequireWriteScope(u)
-		}
+func (g *Guard) allow(c *fiber.Ctx, u *auth.User, need requirement) error {
+	if need.action != auth.Write && nacos.HidesSecrets(c.Path()) {
+		need.action = auth.View
 	}
-	return nil
+	return g.Ops.CallerOf(u, ops.Origin{}).Require(need.audience, need.action, need.resource)
 }
 
 // identify returns the user who sent a request. A valid access token or console session takes precedence over a
@@ -173,7 +154,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 		if token == "" {
 			continue
 		}
-		if u, err := g.Users.AccessTokens.Verify(token); err == nil {
+		if u, err := g.Ops.Logins.AccessTokens.Verify(token); err == nil {
 			return &nacos.Login{User: u, Password: g.sentPassword(c, u, said)}, nil
 		}
 	}
@@ -183,7 +164,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 		}
 	}
 	said.Token = cmp.Or(said.Token, bearer)
-	u, err := g.Users.Identify(c.UserContext(), said)
+	u, err := g.Ops.Logins.Identify(c.UserContext(), said)
 	return &nacos.Login{User: u, Password: said.Password != "" && err == nil && u.Token == nil}, err
 }
 
@@ -192,7 +173,7 @@ func (g *Guard) sentPassword(c *fiber.Ctx, u *auth.User, said auth.Credentials) 
 	if said.Name != u.Name && said.Name != u.ShortName() || reads(c) {
 		return false
 	}
-	u, err := g.Users.Clients.Check(c.UserContext(), said.Name, said.Password, said.IP)
+	u, err := g.Ops.Logins.Clients.Check(c.UserContext(), said.Name, said.Password, said.IP)
 	return err == nil && u.Token == nil
 }
 

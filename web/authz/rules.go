@@ -8,20 +8,21 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
 // audience is the group of users that may send a request.
-type audience uint8
+type audience = ops.Audience
 
 const (
-	admin           audience = iota
-	viewer                   // users who may read everything
-	permitted                // users with a permission for the action on the resource
-	partlyPermitted          // users with a permission for part of the resource; the handler checks each item
-	signedIn                 // any user; the handler does further checks. API tokens need write access if the action is auth.Write
-	owner                    // any user, for changes to their own account; API tokens must permit administration
-	everyone
+	admin           = ops.ForAdmins
+	viewer          = ops.ForViewers
+	permitted       = ops.ForPermitted
+	partlyPermitted = ops.ForPartlyPermitted
+	signedIn        = ops.ForUsers
+	owner           = ops.ForOwners
+	everyone        = ops.ForEveryone
 )
 
 type requirement struct {
@@ -304,7 +305,7 @@ func anyUser(c *fiber.Ctx, _ *nacos.Params) requirement {
 	return requirement{audience: signedIn, action: auth.Write}
 }
 
-// tokens allows all users to manage their own API tokens. The handlers leave out the tokens of other users.
+// tokens allows all users to manage their own API tokens. Package ops leaves out the tokens of other users.
 func tokens(c *fiber.Ctx, _ *nacos.Params) requirement {
 	if reads(c) {
 		return requirement{audience: signedIn}

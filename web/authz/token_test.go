@@ -71,6 +71,10 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 	if status, body := send(t, s, admin, http.MethodPost, "/nacre/v1/tokens", `{"name":"more","owner":"dev","namespaces":["dev"]}`); status != http.StatusOK || !strings.Contains(body, `"token":"nacre_`) {
 		t.Error(status, body)
 	}
+	// A token that another one created ends with it.
+	if all := s.Users().APITokens.List("dev"); len(all) != 1 || len(all[0].Parents) != 1 {
+		t.Errorf("the new token has no parent: %+v", all)
+	}
 	// SDKs log in with the token as the password, and then send it as the access token.
 	token := strings.TrimPrefix(logins["writer"], "Bearer ")
 	if status, body := send(t, s, "", http.MethodPost, "/nacos/v3/auth/user/login", "username=nacos&password="+token); status != http.StatusOK || !strings.Contains(body, `"accessToken":"`+token) || !strings.Contains(body, `"globalAdmin":false`) {

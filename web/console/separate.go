@@ -20,7 +20,7 @@ import (
 //
 // With Settings.ConsoleShared, console-addr replaces the console port of Nacos 3, so it serves that port's API, too.
 func Separate(r fiber.Router, d page.Deps) {
-	user, at := page.SignedInUser(d.Auth), d.Settings.ConsoleAddr
+	user, at := page.SignedInUser(d.Ops.Logins), d.Settings.ConsoleAddr
 	signedIn := func(c *fiber.Ctx) bool {
 		u, session := user(c)
 		if u != nil && !d.Settings.Auth { // no guard runs, and the request must not count as anonymous

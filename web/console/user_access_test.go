@@ -15,7 +15,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.post("/console/namespaces", fields("id", id, "name", "The "+id)).is(303)
 		s.publish(id, "g", id+".yaml", "a: 1", admin)
 	}
-	s.get("/console/users/new").is(200, "All namespaces None View Read Edit", "The dev None View Read Edit")
+	s.get("/console/users/new").is(200, "All namespaces None View Read Edit without reading secrets Edit", "The dev None View Read Edit without reading secrets Edit")
 	a := s.post("/console/users", fields("name", "anna", "access-*", "", "access-dev", "r", "access-live", "")).is(200, "Password of anna", "dev-reader")
 	anna := s.newBrowser(t)
 	anna.tryLogin("anna", first(madeUp, a.body)).is(303)
@@ -37,10 +37,20 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	}
 	anna.post("/console/config/delete", change).is(403)
 
+	t.Run("edit without reading secrets", func(t *testing.T) {
+		for _, id := range []string{"dev", "*"} {
+			a := s.follow(s.post("/console/users/access", fields("user", "anna", "access-"+id, "vw"))).is(200, strings.Replace(id, "*", "all", 1)+"-masked-editor")
+			if !strings.Contains(a.body, `name="access-`+id+`" value="vw" checked`) {
+				t.Errorf("the choice for %s is not shown", id)
+			}
+			s.undo(a)
+		}
+		s.get("/console/users/new?lang=zh").is(200, "脱敏查看 只读 脱敏编辑 读写")
+	})
 	t.Run("other roles are named", func(t *testing.T) {
 		s.post("/console/users/user", fields("user", "anna", "role", "shop")).is(303)
 		s.post("/console/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
-		s.get("/console/users/user?user=anna").is(200, "The live shop None View Read Edit")
+		s.get("/console/users/user?user=anna").is(200, "The live shop None View Read Edit without reading secrets Edit")
 		s.get("/console/users").is(200, "part of The live: Read")
 	})
 	t.Run("refused", func(t *testing.T) {

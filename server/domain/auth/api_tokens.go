@@ -143,6 +143,8 @@ type TokenRequest struct {
 	Namespaces []string
 	// ExpiresMs is the expiry time, 0 for never.
 	ExpiresMs int64
+	// Creator is the authenticated user who asks for the token, nil for the server itself.
+	Creator *User
 }
 
 func (r *TokenRequest) check(nowMs int64) error {
@@ -169,11 +171,10 @@ func (r *TokenRequest) check(nowMs int64) error {
 	return nil
 }
 
-// limitTo keeps the new token within the token that the caller, who may be nil, authenticated with. It returns the new
-// token's parents.
-func (r *TokenRequest) limitTo(caller *User, nowMs int64) (parents []string, _ error) {
+// limitTo keeps the new token within the token that its creator authenticated with. It returns the new token's parents.
+func (r *TokenRequest) limitTo(nowMs int64) (parents []string, _ error) {
 	outlives := func(endMs int64) bool { return endMs != 0 && (r.ExpiresMs == 0 || r.ExpiresMs > endMs) }
-	switch {
+	switch caller := r.Creator; {
 	case caller == nil:
 	case caller.Token != nil && caller.Token.Access != apitoken.AccessAdmin:
 		return nil, fault.New(fault.Denied, "permission denied: the API token %q can't create tokens; log in instead", caller.Token.Name).WithCode(CodeMayNot)
@@ -190,7 +191,7 @@ func (r *TokenRequest) limitTo(caller *User, nowMs int64) (parents []string, _ e
 
 // Create creates an API token and returns it with its secret text, which is not stored. Users can create
 // tokens for themselves, administrators also for others. It returns a Conflict fault if the owner has a token
-// with this name. If UserOf(ctx) sent an API token, the new one ends with it at the latest.
+// with this name. If the creator sent an API token, the new one ends with it at the latest.
 func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secret string, _ *apitoken.Token, err error) {
 	if by.User != r.Owner && !a.isAdmin(by) {
 		return "", nil, a.log.denyNonAdmin(ctx, by, "token.create", r.Owner)
@@ -199,7 +200,7 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 	if err := r.check(now); err != nil {
 		return "", nil, err
 	}
-	parents, err := r.limitTo(UserOf(ctx), now)
+	parents, err := r.limitTo(now)
 	if err != nil {
 		return "", nil, err
 	}

@@ -184,7 +184,7 @@ func TestTokenCreatesNothingThatOutlivesIt(t *testing.T) {
 	in := func(d time.Duration) int64 { return now.Now().Add(d).UnixMilli() }
 	create := func(caller *User, access string, expiresMs int64, namespaces ...string) (*User, error) {
 		n++
-		secret, _, err := s.APITokens.Create(WithUser(t.Context(), caller), by, TokenRequest{Owner: "admin", Name: fmt.Sprint("t", n), Access: access, ExpiresMs: expiresMs, Namespaces: namespaces})
+		secret, _, err := s.APITokens.Create(t.Context(), by, TokenRequest{Creator: caller, Owner: "admin", Name: fmt.Sprint("t", n), Access: access, ExpiresMs: expiresMs, Namespaces: namespaces})
 		if err != nil {
 			return nil, err
 		}

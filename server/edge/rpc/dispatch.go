@@ -68,7 +68,7 @@ func (l *link) CallBlocking(ctx context.Context, request []byte) ([]byte, error)
 // delay the response to a request above the rate limit.
 func (l *link) mayBlock(m *payload.Message) bool {
 	c := l.registered.Load()
-	return blockingTypes[string(m.Type)] || l.srv.cfg.Users != nil && m.Header("password") != "" ||
+	return blockingTypes[string(m.Type)] || l.srv.cfg.Ops.Logins.Required && m.Header("password") != "" ||
 		c != nil && c.limit != nil && c.limit.Tokens() < 1
 }
 

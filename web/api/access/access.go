@@ -14,6 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -35,7 +36,7 @@ func rest(data any) any { return nacos.Rest("", data) }
 
 type handler func(c *fiber.Ctx, p *nacos.Params) error
 
-// Register adds the routes to r. Their paths start with /nacos. Package authz checks the permissions.
+// Register adds the routes to r. Their paths start with /nacos.
 func Register(r fiber.Router, d nacos.Deps) {
 	rt := nacos.Router{Fiber: r, Clock: d.Clock, Switches: d.Switches}
 	v1, v3 := &api{d, rest, plain}, &api{d, result, result}
@@ -50,28 +51,28 @@ func Register(r fiber.Router, d nacos.Deps) {
 		rt.Add(path, on(a, fiber.MethodPost, a.login))
 	}
 	rt.Add(one+"/users/admin", old("POST", "POST /v3/auth/user/admin", v1.rejectFirstAdmin))
-	rt.Add(one+"/users", old("POST", "POST /v3/auth/user", v1.addUser), old("PUT", "PUT /v3/auth/user", v1.setPassword),
-		old("DELETE", "DELETE /v3/auth/user", v1.removeUser), old("GET", "GET /v3/auth/user/list", v1.users))
-	rt.Add(one+"/users/search", old("GET", "GET /v3/auth/user/search", v1.findUsers))
-	rt.Add(one+"/roles", old("POST", "POST /v3/auth/role", v1.addRole), old("DELETE", "DELETE /v3/auth/role", v1.removeRole), old("GET", "GET /v3/auth/role/list", v1.roles))
-	rt.Add(one+"/roles/search", old("GET", "GET /v3/auth/role/search", v1.findRoles))
+	rt.Add(one+"/users", old("POST", "POST /v3/auth/user", v1.asAdmin(v1.addUser)), old("PUT", "PUT /v3/auth/user", v1.setPassword),
+		old("DELETE", "DELETE /v3/auth/user", v1.asAdmin(v1.removeUser)), old("GET", "GET /v3/auth/user/list", v1.asAdmin(v1.users)))
+	rt.Add(one+"/users/search", old("GET", "GET /v3/auth/user/search", v1.asAdmin(v1.findUsers)))
+	rt.Add(one+"/roles", old("POST", "POST /v3/auth/role", v1.asAdmin(v1.addRole)), old("DELETE", "DELETE /v3/auth/role", v1.asAdmin(v1.removeRole)), old("GET", "GET /v3/auth/role/list", v1.asAdmin(v1.roles)))
+	rt.Add(one+"/roles/search", old("GET", "GET /v3/auth/role/search", v1.asAdmin(v1.findRoles)))
 	rt.Add(one+"/permissions", old("POST", "POST /v3/auth/permission", v1.permit(false)), old("DELETE", "DELETE /v3/auth/permission", v1.permit(true)),
 		old("GET", "GET /v3/auth/permission/list", func(c *fiber.Ctx, p *nacos.Params) error {
 			if p.Has("search") {
-				return v1.permissions(c, p)
+				return v1.asAdmin(v1.permissions)(c, p)
 			}
-			return v1.permitted(c, p)
+			return v1.asAdmin(v1.permitted)(c, p)
 		}))
 
 	rt.Add(three+"/user/admin", on(v3, "POST", v3.rejectFirstAdmin))
-	rt.Add(three+"/user", on(v3, "POST", v3.addUser), on(v3, "PUT", v3.setPassword), on(v3, "DELETE", v3.removeUser))
-	rt.Add(three+"/user/list", on(v3, "GET", v3.users))
-	rt.Add(three+"/user/search", on(v3, "GET", v3.findUsers))
-	rt.Add(three+"/role", on(v3, "POST", v3.addRole), on(v3, "DELETE", v3.removeRole))
-	rt.Add(three+"/role/list", on(v3, "GET", v3.roles))
-	rt.Add(three+"/role/search", on(v3, "GET", v3.findRoles))
-	rt.Add(three+"/permission", on(v3, "POST", v3.permit(false)), on(v3, "DELETE", v3.permit(true)), on(v3, "GET", v3.permitted))
-	rt.Add(three+"/permission/list", on(v3, "GET", v3.permissions))
+	rt.Add(three+"/user", on(v3, "POST", v3.asAdmin(v3.addUser)), on(v3, "PUT", v3.setPassword), on(v3, "DELETE", v3.asAdmin(v3.removeUser)))
+	rt.Add(three+"/user/list", on(v3, "GET", v3.asAdmin(v3.users)))
+	rt.Add(three+"/user/search", on(v3, "GET", v3.asAdmin(v3.findUsers)))
+	rt.Add(three+"/role", on(v3, "POST", v3.asAdmin(v3.addRole)), on(v3, "DELETE", v3.asAdmin(v3.removeRole)))
+	rt.Add(three+"/role/list", on(v3, "GET", v3.asAdmin(v3.roles)))
+	rt.Add(three+"/role/search", on(v3, "GET", v3.asAdmin(v3.findRoles)))
+	rt.Add(three+"/permission", on(v3, "POST", v3.permit(false)), on(v3, "DELETE", v3.permit(true)), on(v3, "GET", v3.asAdmin(v3.permitted)))
+	rt.Add(three+"/permission/list", on(v3, "GET", v3.asAdmin(v3.permissions)))
 }
 
 // serve returns a Fiber handler that parses the parameters, calls h, and converts its errors to responses.
@@ -98,6 +99,17 @@ func (a *api) serve(h handler) fiber.Handler {
 	}
 }
 
+// asAdmin returns a handler that calls h with the sender's access to all accounts.
+func (a *api) asAdmin(h func(*fiber.Ctx, *nacos.Params, *ops.Administration) error) handler {
+	return func(c *fiber.Ctx, p *nacos.Params) error {
+		admin, err := a.Ops.Accounts.Manage(a.Caller(c))
+		if err != nil {
+			return err
+		}
+		return h(c, p, admin)
+	}
+}
+
 func send(c *fiber.Ctx, v any) error { return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, v) }
 
 // requireParams returns the values of required parameters.
@@ -111,14 +123,6 @@ func requireParams(p *nacos.Params, names ...string) ([]string, error) {
 		values[i] = v
 	}
 	return values, nil
-}
-
-func (a *api) by(c *fiber.Ctx) auth.Actor {
-	by := auth.Actor{IP: a.ClientIP(c)}
-	if u := nacos.UserOf(c); u != nil {
-		by.User = u.Name
-	}
-	return by
 }
 
 // granted is the response to a login, which is the same in all versions.
@@ -148,20 +152,20 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 		ttl = idleTTL
 	}
 	code, _ := p.Get("code")
-	u, err := a.Users.Clients.CheckWithCode(c.UserContext(), values[0], values[1], code, a.ClientIP(c))
+	u, err := a.Ops.Logins.Clients.CheckWithCode(c.UserContext(), values[0], values[1], code, a.ClientIP(c))
 	if fault.CodeOf(err) == auth.CodeNeedsCode {
 		c.Set("Nacre-Login", "code") // the command line then asks for the code
 	}
 	switch {
 	case err != nil && a.Info.AuthEnabled:
-		return a.Users.RecordRejection(c.UserContext(), auth.Attempt{Name: values[0], IP: a.ClientIP(c)}, err)
+		return a.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: values[0], IP: a.ClientIP(c)}, err)
 	case err != nil:
-		a.Users.Log.LogAllowed(values[0], a.ClientIP(c), err)
+		a.Ops.Logins.Log.LogAllowed(values[0], a.ClientIP(c), err)
 		return send(c, granted{Token: noToken, TTL: ttl, Person: values[0]})
 	}
 	token := values[1] // an API token instead of a password is already an access token
 	if u.Token == nil {
-		if token, err = a.Users.AccessTokens.Issue(u); err != nil {
+		if token, err = a.Ops.Logins.AccessTokens.Issue(u); err != nil {
 			return err
 		}
 	}
@@ -172,7 +176,7 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 // rejectFirstAdmin rejects Nacos' request to create the first administrator, because anyone could send it. The setup
 // link in the server log replaces it.
 func (a *api) rejectFirstAdmin(c *fiber.Ctx, _ *nacos.Params) error {
-	if a.Users.Setup.Needed() {
+	if a.Ops.Logins.Setup.Needed() {
 		return fault.New(fault.Denied, "create the first administrator with the link in the server's log, or set NACRE_ADMIN_PASSWORD and restart")
 	}
 	const taken = "have admin user cannot use it"
@@ -182,12 +186,12 @@ func (a *api) rejectFirstAdmin(c *fiber.Ctx, _ *nacos.Params) error {
 	return send(c, nacos.RestOf(409, "", taken))
 }
 
-func (a *api) addUser(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) addUser(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	values, err := requireParams(p, "username", "password")
 	if err != nil {
 		return err
 	}
-	if err := a.Users.Accounts.AddUser(c.UserContext(), a.by(c), values[0], values[1]); err != nil {
+	if err := admin.AddUser(c.UserContext(), admin.By, values[0], values[1]); err != nil {
 		return err
 	}
 	return send(c, a.envelope("create user ok!"))
@@ -198,22 +202,18 @@ func (a *api) setPassword(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	// Require the current password. Otherwise, a stolen token could be used to take over the account.
-	if u := nacos.UserOf(c); values[0] == u.Name && !nacos.SentPassword(c) {
-		return fault.New(fault.Denied, "to change your own password, send the present one along: as curl -u does, or as the parameters username and password")
-	}
-	if err := a.Users.Accounts.ResetPassword(c.UserContext(), a.by(c), values[0], values[1]); err != nil {
+	if err := a.Ops.Accounts.SetPassword(c.UserContext(), a.Caller(c), values[0], values[1], nacos.SentPassword(c)); err != nil {
 		return err
 	}
 	return send(c, a.envelope("update user ok!"))
 }
 
-func (a *api) removeUser(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) removeUser(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	values, err := requireParams(p, "username")
 	if err != nil {
 		return err
 	}
-	if err := a.Users.Accounts.RemoveUser(c.UserContext(), a.by(c), values[0]); err != nil && fault.KindOf(err) != fault.NotFound {
+	if err := admin.RemoveUser(c.UserContext(), admin.By, values[0]); err != nil && fault.KindOf(err) != fault.NotFound {
 		return err
 	}
 	return send(c, a.envelope("delete user ok!"))
@@ -224,9 +224,9 @@ type user struct {
 	Password string `json:"password"` // always empty
 }
 
-func (a *api) users(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) users(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	var all []user
-	for _, u := range a.Users.Accounts.Users() {
+	for _, u := range admin.Users() {
 		if matches(p, "username", u.Name) {
 			all = append(all, user{Name: u.Name})
 		}
@@ -234,15 +234,15 @@ func (a *api) users(c *fiber.Ctx, p *nacos.Params) error {
 	return sendPage(a, c, p, all)
 }
 
-func (a *api) findUsers(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) findUsers(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	var names []string
-	for _, u := range a.Users.Accounts.Users() {
+	for _, u := range admin.Users() {
 		names = append(names, u.Name)
 	}
 	return a.sendFound(c, p, "username", names)
 }
 
-func (a *api) addRole(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) addRole(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	values, err := requireParams(p, "role", "username")
 	if err != nil {
 		return err
@@ -250,7 +250,7 @@ func (a *api) addRole(c *fiber.Ctx, p *nacos.Params) error {
 	if values[0] == auth.RoleAdmin {
 		return fault.New(fault.Invalid, "role '%s' is not permitted to create; an administrator gives it in the console", values[0])
 	}
-	switch changed, err := a.Users.Accounts.SetRole(c.UserContext(), a.by(c), values[0], false, values[1]); {
+	switch changed, err := admin.SetRole(c.UserContext(), admin.By, values[0], false, values[1]); {
 	case err != nil:
 		return err
 	case changed == 0:
@@ -260,7 +260,7 @@ func (a *api) addRole(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 // removeRole removes a role from a user, or from all users if none is named. A deleted user has lost its roles already.
-func (a *api) removeRole(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) removeRole(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	values, err := requireParams(p, "role")
 	if err != nil {
 		return err
@@ -269,13 +269,13 @@ func (a *api) removeRole(c *fiber.Ctx, p *nacos.Params) error {
 	from := []string{name}
 	if nacos.Blank(name) {
 		from = nil
-		for _, u := range a.Users.Accounts.Users() {
+		for _, u := range admin.Users() {
 			if u.HasRole(values[0]) {
 				from = append(from, u.Name)
 			}
 		}
 	}
-	_, err = a.Users.Accounts.SetRole(c.UserContext(), a.by(c), values[0], true, from...)
+	_, err = admin.SetRole(c.UserContext(), admin.By, values[0], true, from...)
 	if deleted := !nacos.Blank(name) && fault.KindOf(err) == fault.NotFound; err != nil && !deleted {
 		return err
 	}
@@ -287,9 +287,9 @@ type binding struct {
 	Name string `json:"username"`
 }
 
-func (a *api) roles(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) roles(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	var all []binding
-	for _, u := range a.Users.Accounts.Users() {
+	for _, u := range admin.Users() {
 		for _, role := range u.Roles {
 			if matches(p, "username", u.Name) && matches(p, "role", role) {
 				all = append(all, binding{role, u.Name})
@@ -302,8 +302,8 @@ func (a *api) roles(c *fiber.Ctx, p *nacos.Params) error {
 	return sendPage(a, c, p, all)
 }
 
-func (a *api) findRoles(c *fiber.Ctx, p *nacos.Params) error {
-	return a.sendFound(c, p, "role", a.Users.Accounts.Roles())
+func (a *api) findRoles(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
+	return a.sendFound(c, p, "role", admin.Roles())
 }
 
 // permit returns a handler that grants a permission or, if revoke is true, revokes it.
@@ -312,16 +312,16 @@ func (a *api) permit(revoke bool) handler {
 	if revoke {
 		done = "delete permission ok!"
 	}
-	return func(c *fiber.Ctx, p *nacos.Params) error {
+	return a.asAdmin(func(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 		perm, err := permissionOf(p)
 		if err != nil {
 			return err
 		}
-		if _, err := a.Users.Accounts.Permit(c.UserContext(), a.by(c), revoke, perm); err != nil {
+		if _, err := admin.Permit(c.UserContext(), admin.By, revoke, perm); err != nil {
 			return err
 		}
 		return send(c, a.envelope(done))
-	}
+	})
 }
 
 func permissionOf(p *nacos.Params) (auth.Permission, error) {
@@ -334,12 +334,12 @@ func permissionOf(p *nacos.Params) (auth.Permission, error) {
 
 // permitted responds with true if a role has exactly this permission, or a permission for the same resource
 // whose actions include the requested one.
-func (a *api) permitted(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) permitted(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	perm, err := permissionOf(p)
 	if err != nil {
 		return err
 	}
-	granted := slices.ContainsFunc(a.Users.Accounts.Permissions(), func(one auth.Permission) bool {
+	granted := slices.ContainsFunc(admin.Permissions(), func(one auth.Permission) bool {
 		return one.Role == perm.Role && one.Resource == perm.Resource && one.Allows(perm.Action, "")
 	})
 	return send(c, result(granted))
@@ -351,9 +351,9 @@ type permission struct {
 	Action   string `json:"action"`
 }
 
-func (a *api) permissions(c *fiber.Ctx, p *nacos.Params) error {
+func (a *api) permissions(c *fiber.Ctx, p *nacos.Params, admin *ops.Administration) error {
 	var all []permission
-	for _, one := range a.Users.Accounts.Permissions() {
+	for _, one := range admin.Permissions() {
 		if matches(p, "role", one.Role) {
 			all = append(all, permission(one))
 		}

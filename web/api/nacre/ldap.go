@@ -23,11 +23,12 @@ type ldapStep struct {
 
 // checkLDAP connects to the LDAP directory as a login would, but without a user.
 func (a *api) checkLDAP(c *fiber.Ctx, _ *ldapIn) (*ldapAnswer, error) {
-	out := &ldapAnswer{Configured: a.Users.Directory.Configured(), Checks: []ldapStep{}}
-	for _, f := range a.Users.Directory.Check(c.UserContext()) {
+	found, err := a.Ops.Accounts.CheckDirectory(c.UserContext(), a.Caller(c))
+	out := &ldapAnswer{Configured: a.Ops.Logins.Directory.Configured(), Checks: []ldapStep{}}
+	for _, f := range found {
 		out.Checks = append(out.Checks, ldapStep{f.Step, f.OK, f.Text})
 	}
-	return out, nil
+	return out, err
 }
 
 func ldapOperations(a *api) []endpoint {

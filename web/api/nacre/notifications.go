@@ -12,12 +12,24 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
 // notifyAPI are the operations on notifications.
 type notifyAPI struct{ *api }
+
+// withTargets returns a handler that calls h with the sender's access to the targets.
+func withTargets[In, Out any](a notifyAPI, h func(*fiber.Ctx, *In, *ops.Targets) (*Out, error)) func(*fiber.Ctx, *In) (*Out, error) {
+	return func(c *fiber.Ctx, in *In) (*Out, error) {
+		targets, err := a.Ops.Notifications.Manage(a.CallerAs(c, c.Query("operator")))
+		if err != nil {
+			return nil, err
+		}
+		return h(c, in, targets)
+	}
+}
 
 // notifyTargetBody is a target of notifications, without its URL and key.
 type notifyTargetBody struct {
@@ -59,9 +71,9 @@ type notifyTargetList struct {
 	Targets []notifyTargetBody `json:"targets" doc:"by name"`
 }
 
-func (a notifyAPI) notifyTargets(*fiber.Ctx, *notifyTargetsIn) (*notifyTargetList, error) {
+func (a notifyAPI) notifyTargets(_ *fiber.Ctx, _ *notifyTargetsIn, targets *ops.Targets) (*notifyTargetList, error) {
 	out := &notifyTargetList{Targets: []notifyTargetBody{}}
-	for _, t := range a.Notify.Targets() {
+	for _, t := range targets.Targets() {
 		out.Targets = append(out.Targets, notifyTargetOf(t))
 	}
 	return out, nil
@@ -71,15 +83,15 @@ type notifyTargetIn struct {
 	Name string `path:"name" doc:"name of the target" example:"operations"`
 }
 
-func (in *notifyTargetIn) findTarget(a notifyAPI) (*notify.Target, error) {
-	if t := a.Notify.Target(in.Name); t != nil {
+func (in *notifyTargetIn) findTarget(targets *ops.Targets) (*notify.Target, error) {
+	if t := targets.Target(in.Name); t != nil {
 		return t, nil
 	}
 	return nil, fault.New(fault.NotFound, "notification target %q not found", in.Name)
 }
 
-func (a notifyAPI) notifyTarget(_ *fiber.Ctx, in *notifyTargetIn) (*notifyTargetBody, error) {
-	t, err := in.findTarget(a)
+func (a notifyAPI) notifyTarget(_ *fiber.Ctx, in *notifyTargetIn, targets *ops.Targets) (*notifyTargetBody, error) {
+	t, err := in.findTarget(targets)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +124,7 @@ type savedNotifyTarget struct {
 	Key    string           `json:"key" doc:"signing key that was created for a new webhook. It can't be read later"`
 }
 
-func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*savedNotifyTarget, error) {
+func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn, targets *ops.Targets) (*savedNotifyTarget, error) {
 	b := &in.Body
 	if slices.ContainsFunc(b.Groups, func(g string) bool { return strings.TrimSpace(g) == "" }) {
 		c.Response().Header.Add(nacos.HeaderWarning, "groups has an empty name, which matches nothing")
@@ -127,7 +139,7 @@ func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*save
 		Name: in.Name, Kind: notify.Kind(b.Kind), Disabled: b.Disabled, Namespaces: b.Namespaces, Groups: b.Groups, StaleMs: b.StaleMs,
 		Language: b.Language, Recipients: b.Recipients,
 	}
-	if before := a.Notify.Target(in.Name); before != nil { // a missing field must not widen a filter
+	if before := targets.Target(in.Name); before != nil { // a missing field must not widen a filter
 		if t.Owner = before.Owner; b.Namespaces == nil {
 			t.Namespaces = before.Namespaces
 		}
@@ -144,15 +156,15 @@ func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*save
 	for _, e := range b.Events {
 		t.Events = append(t.Events, notify.Type(e))
 	}
-	key, err := a.Notify.Save(c.UserContext(), notify.Actor(a.actor(c, in.Operator)), t, notify.Secrets{URL: b.URL, Key: b.Key}, false)
+	key, err := targets.Save(c.UserContext(), targets.By, t, notify.Secrets{URL: b.URL, Key: b.Key}, false)
 	if err != nil {
 		return nil, err
 	}
-	saved, err := in.findTarget(a)
+	saved, err := in.findTarget(targets)
 	if err != nil {
 		return nil, err
 	}
-	group, owner := a.Notify.Unused(saved)
+	group, owner := targets.Unused(saved)
 	if group != "" {
 		c.Response().Header.Add(nacos.HeaderWarning, fmt.Sprintf("no configuration or service has the group %+q", group))
 	}
@@ -167,8 +179,8 @@ type removeNotifyTargetIn struct {
 	operatorIn
 }
 
-func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*existedAnswer, error) {
-	err := a.Notify.Remove(c.UserContext(), notify.Actor(a.actor(c, in.Operator)), in.Name)
+func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn, targets *ops.Targets) (*existedAnswer, error) {
+	err := targets.Remove(c.UserContext(), targets.By, in.Name)
 	if fault.KindOf(err) == fault.NotFound {
 		return &existedAnswer{Existed: false}, nil
 	}
@@ -195,12 +207,12 @@ type notifyDeliveryList struct {
 	Deliveries []notifyDeliveryBody `json:"deliveries" doc:"newest first: all pending ones and the last 100 others"`
 }
 
-func (a notifyAPI) notifyDeliveries(_ *fiber.Ctx, in *notifyTargetIn) (*notifyDeliveryList, error) {
-	if _, err := in.findTarget(a); err != nil {
+func (a notifyAPI) notifyDeliveries(_ *fiber.Ctx, in *notifyTargetIn, targets *ops.Targets) (*notifyDeliveryList, error) {
+	if _, err := in.findTarget(targets); err != nil {
 		return nil, err
 	}
 	out := &notifyDeliveryList{Deliveries: []notifyDeliveryBody{}}
-	list := a.Notify.Deliveries(in.Name)
+	list := targets.Deliveries(in.Name)
 	for i := len(list) - 1; i >= 0; i-- {
 		d := list[i]
 		out.Deliveries = append(out.Deliveries, notifyDeliveryBody{
@@ -220,8 +232,8 @@ type notifyQueued struct {
 	ID string `json:"id" doc:"ID of the delivery"`
 }
 
-func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn) (*notifyQueued, error) {
-	id, err := a.Notify.Test(c.UserContext(), notify.Actor(a.actor(c, in.Operator)), in.Name)
+func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn, targets *ops.Targets) (*notifyQueued, error) {
+	id, err := targets.Test(c.UserContext(), targets.By, in.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -234,8 +246,8 @@ type retryNotifyDeliveryIn struct {
 	operatorIn
 }
 
-func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn) (*notifyQueued, error) {
-	if err := a.Notify.Retry(c.UserContext(), notify.Actor(a.actor(c, in.Operator)), in.Name, in.ID); err != nil {
+func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn, targets *ops.Targets) (*notifyQueued, error) {
+	if err := targets.Retry(c.UserContext(), targets.By, in.Name, in.ID); err != nil {
 		return nil, err
 	}
 	return &notifyQueued{in.ID}, nil
@@ -254,33 +266,33 @@ func (a notifyAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "listNotifyTargets", Method: http.MethodGet, Path: "/notifications", Summary: "List the targets of notifications. Requires an administrator.",
 			Example: notifyTargetList{Targets: []notifyTargetBody{exampleNotifyTarget}},
-		}, a.notifyTargets),
+		}, withTargets(a, a.notifyTargets)),
 		jsonEndpoint(openapi.Operation{
 			ID: "getNotifyTarget", Method: http.MethodGet, Path: "/notifications/{name}", Summary: "Get a target of notifications.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNotifyTarget,
-		}, a.notifyTarget),
+		}, withTargets(a, a.notifyTarget)),
 		jsonEndpoint(openapi.Operation{
 			ID: "putNotifyTarget", Method: http.MethodPut, Path: "/notifications/{name}", Summary: "Create or replace a target of notifications.",
 			Faults: writes, Example: savedNotifyTarget{Target: exampleNotifyTarget},
-		}, a.saveNotifyTarget),
+		}, withTargets(a, a.saveNotifyTarget)),
 		jsonEndpoint(openapi.Operation{
 			ID: "deleteNotifyTarget", Method: http.MethodDelete, Path: "/notifications/{name}", Summary: "Delete a target of notifications with its deliveries.",
 			Faults: writes, Example: existedAnswer{Existed: true},
-		}, a.removeNotifyTarget),
+		}, withTargets(a, a.removeNotifyTarget)),
 		jsonEndpoint(openapi.Operation{
 			ID: "listNotifyDeliveries", Method: http.MethodGet, Path: "/notifications/{name}/deliveries", Summary: "List the deliveries to a target, newest first.",
 			Faults: []int{http.StatusNotFound},
 			Example: notifyDeliveryList{Deliveries: []notifyDeliveryBody{{
 				ID: exampleDeliveryID, Type: "config.changed", AtMs: exampleMs, Total: 1, Status: "delivered", Attempts: 1, LastMs: exampleMs + 9, TookMs: 120, Code: 200,
 			}}},
-		}, a.notifyDeliveries),
+		}, withTargets(a, a.notifyDeliveries)),
 		jsonEndpoint(openapi.Operation{
 			ID: "testNotifyTarget", Method: http.MethodPost, Path: "/notifications/{name}/test", Summary: "Send a test message to a target.",
 			Faults: append(writes, http.StatusNotFound), Example: notifyQueued{exampleDeliveryID},
-		}, a.testNotifyTarget),
+		}, withTargets(a, a.testNotifyTarget)),
 		jsonEndpoint(openapi.Operation{
 			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed delivery.",
 			Faults: append(writes, http.StatusNotFound, http.StatusConflict), Example: notifyQueued{exampleDeliveryID},
-		}, a.retryNotifyDelivery),
+		}, withTargets(a, a.retryNotifyDelivery)),
 	}
 }

@@ -2,7 +2,6 @@ package nacre
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -39,7 +38,7 @@ func (a tokensAPI) body(c *fiber.Ctx, t *apitoken.Token) tokenBody {
 	by := nacos.UserOf(c).Token
 	return tokenBody{
 		ID: t.ID, Name: t.Name, Owner: t.Owner, Access: t.Access, Namespaces: append([]string{}, t.Namespaces...), CreatedBy: t.CreatedBy,
-		CreatedMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, UsedMs: a.Users.APITokens.LastUse(t.ID), Current: by != nil && by.ID == t.ID,
+		CreatedMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, UsedMs: t.UsedMs, Current: by != nil && by.ID == t.ID,
 	}
 }
 
@@ -56,13 +55,7 @@ type tokenPage struct {
 }
 
 func (a tokensAPI) tokens(c *fiber.Ctx, in *tokensIn) (*tokenPage, error) {
-	by := nacos.UserOf(c)
-	found := slices.DeleteFunc(a.Users.APITokens.List(in.User), func(t *apitoken.Token) bool {
-		if a.Users.RequireLogin(by) != nil {
-			return t.ID != by.Token.ID
-		}
-		return t.Owner != by.Name && !by.HasRole(auth.RoleAdmin)
-	})
+	found := a.Ops.Accounts.Tokens(a.Caller(c), in.User)
 	out := &tokenPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Tokens: []tokenBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Tokens = append(out.Tokens, a.body(c, one))
@@ -88,10 +81,10 @@ type createdToken struct {
 }
 
 func (a tokensAPI) createToken(c *fiber.Ctx, in *createTokenIn) (*createdToken, error) {
-	by, b := a.tokenActor(c), &in.Body
+	by, b := a.Caller(c), &in.Body
 	r := auth.TokenRequest{Owner: b.Owner, Name: b.Name, Access: b.Access, ExpiresMs: clock.Millis(a.Clock) + DefaultTokenLife.Milliseconds()}
 	if r.Owner == "" {
-		r.Owner = by.User
+		r.Owner = by.Name()
 	}
 	if r.Access == "" {
 		r.Access = apitoken.AccessRead
@@ -108,7 +101,7 @@ func (a tokensAPI) createToken(c *fiber.Ctx, in *createTokenIn) (*createdToken, 
 		}
 		r.Namespaces = append(r.Namespaces, id)
 	}
-	secret, t, err := a.Users.APITokens.Create(c.UserContext(), by, r)
+	secret, t, err := a.Ops.Accounts.CreateToken(c.UserContext(), by, r)
 	if err != nil {
 		return nil, err
 	}
@@ -128,15 +121,11 @@ type revokedToken struct {
 }
 
 func (a tokensAPI) revokeToken(c *fiber.Ctx, in *tokenIn) (*revokedToken, error) {
-	revoked, err := a.Users.APITokens.Revoke(c.UserContext(), a.tokenActor(c), in.ID)
+	revoked, err := a.Ops.Accounts.RevokeToken(c.UserContext(), a.Caller(c), in.ID)
 	if err == nil && !revoked {
 		return nil, fault.New(fault.NotFound, "API token %.40s not found", in.ID)
 	}
 	return &revokedToken{revoked}, err
-}
-
-func (a tokensAPI) tokenActor(c *fiber.Ctx) auth.Actor {
-	return auth.Actor{User: nacos.UserOf(c).Name, IP: a.ClientIP(c)}
 }
 
 func (a tokensAPI) operations() []endpoint {

@@ -249,7 +249,7 @@ func (v *view) addLinks(r *views.Row, e *audit.Entry) {
 	case kind == "service" || kind == "instance":
 		r.Object.Href = page.ServiceURL(page.PathService, naming.Key{Namespace: e.Namespace, Group: e.Group, Name: e.Name})
 	case kind == "user" || kind == "role" || kind == "login" || kind == "token" || kind == "twofactor":
-		if v.Auth.User(e.Name) != nil {
+		if v.Ops.Accounts.Exists(v.Caller(), e.Name) {
 			r.Object.Href = page.UserURL(e.Name)
 		}
 	case kind == "permission":

@@ -148,7 +148,7 @@ func (v *view) store(t *notify.Target, x notify.Secrets, isNew bool) (key string
 	if err := v.ResolveNamespaces(t.Namespaces); err != nil {
 		return "", err
 	}
-	return v.Notify.Save(v.Ctx.UserContext(), v.actor(), *t, x, isNew)
+	return v.targets.Save(v.Ctx.UserContext(), v.targets.By, *t, x, isNew)
 }
 
 func (v *view) create() error {
@@ -161,7 +161,7 @@ func (v *view) create() error {
 		return err
 	}
 	if key != "" { // the key can only be shown in this response
-		saved := v.Notify.Target(t.Name)
+		saved := v.targets.Target(t.Name)
 		if saved == nil {
 			return v.NotFound()
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/format"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -23,7 +24,10 @@ var Section = page.Section{
 }
 
 func routes(r *page.Router) {
-	on := page.With(func(r *page.Request) *view { return &view{r} })
+	on := page.WithChecked(func(r *page.Request) (*view, error) {
+		targets, err := r.Ops.Notifications.Manage(r.Caller())
+		return &view{r, targets}, err
+	})
 	r.Get(page.PathNotify, on((*view).list))
 	r.Get(pathNew, on((*view).newPage))
 	r.Post(pathNew, on((*view).create))
@@ -42,7 +46,10 @@ const (
 	pathRetry  = page.PathNotify + "/retry"
 )
 
-type view struct{ *page.Request }
+type view struct {
+	*page.Request
+	targets *ops.Targets
+}
 
 func targetURL(name string) string { return pathTarget + "?" + url.Values{"name": {name}}.Encode() }
 
@@ -50,17 +57,12 @@ func targetURL(name string) string { return pathTarget + "?" + url.Values{"name"
 // exist.
 func withTarget(serve func(*view, *notify.Target) error) func(*view) error {
 	return func(v *view) error {
-		t := v.Notify.Target(v.Value("name"))
+		t := v.targets.Target(v.Value("name"))
 		if t == nil {
 			return v.NotFound()
 		}
 		return serve(v, t)
 	}
-}
-
-func (v *view) actor() notify.Actor {
-	a := v.Actor()
-	return notify.Actor{User: a.User, IP: a.IP}
 }
 
 func (v *view) list() error {
@@ -69,14 +71,14 @@ func (v *view) list() error {
 		Page: v.Frame(w.Title, page.PathNotify), Texts: w, Live: clients.Refresh{URL: v.Here(), IntervalMs: page.PaceWarm},
 		Empty: components.Empty{Icon: "notify", Title: w.None, Text: w.NoneText, Href: pathNew, Action: w.New},
 	}
-	for _, t := range v.Notify.Targets() {
+	for _, t := range v.targets.Targets() {
 		r := views.Row{Name: t.Name, Href: targetURL(t.Name), Kind: kindName(w, t.Kind), To: t.Host + strings.Join(t.Recipients, ", ")}
 		var events []string
 		for _, e := range t.Events {
 			events = append(events, eventName(w, e))
 		}
 		r.Events = strings.Join(events, ", ")
-		if list := v.Notify.Deliveries(t.Name); len(list) > 0 {
+		if list := v.targets.Deliveries(t.Name); len(list) > 0 {
 			d := v.delivery(list[len(list)-1])
 			r.State, r.At, r.Note = d.State, d.At, d.Note
 		}
@@ -147,12 +149,12 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 	if newKey != "" {
 		m.Secret = []components.Fact{{Name: w.Key, Value: newKey, Mono: true, CopyText: newKey}}
 	}
-	for _, d := range slices.Backward(v.Notify.Deliveries(t.Name)) {
+	for _, d := range slices.Backward(v.targets.Deliveries(t.Name)) {
 		m.Rows = append(m.Rows, v.delivery(d))
 	}
 	f.Name.ReadOnly, f.Name.Value = true, t.Name
 	m.Form = v.form(f, t.Kind, here, v.Words.Parts.Save)
-	group, owner := v.Notify.Unused(t)
+	group, owner := v.targets.Unused(t)
 	if group != "" {
 		m.Form.Groups.Error = i18n.Fill(w.GroupUnused, group)
 	}
@@ -163,21 +165,21 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 }
 
 func (v *view) remove(t *notify.Target) error {
-	if err := v.Notify.Remove(v.Ctx.UserContext(), v.actor(), t.Name); err != nil {
+	if err := v.targets.Remove(v.Ctx.UserContext(), v.targets.By, t.Name); err != nil {
 		return err
 	}
 	return v.Done(page.PathNotify, i18n.Fill(views.TextsIn(v.Words).Removed, t.Name), "")
 }
 
 func (v *view) test(t *notify.Target) error {
-	if _, err := v.Notify.Test(v.Ctx.UserContext(), v.actor(), t.Name); err != nil {
+	if _, err := v.targets.Test(v.Ctx.UserContext(), v.targets.By, t.Name); err != nil {
 		return err
 	}
 	return v.Done(targetURL(t.Name), i18n.Fill(views.TextsIn(v.Words).TestQueued, t.Name), "")
 }
 
 func (v *view) retry(t *notify.Target) error {
-	if err := v.Notify.Retry(v.Ctx.UserContext(), v.actor(), t.Name, v.Ctx.FormValue("id")); err != nil {
+	if err := v.targets.Retry(v.Ctx.UserContext(), v.targets.By, t.Name, v.Ctx.FormValue("id")); err != nil {
 		return err
 	}
 	return v.Done(targetURL(t.Name), views.TextsIn(v.Words).RetryQueued, "")

@@ -8,10 +8,12 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/views/users"
@@ -78,44 +80,48 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 }
 
 // NeedsTwoFactor reports whether the user must set up a second factor before using the console.
-func (r *Request) NeedsTwoFactor() bool { return r.Auth.TwoFactor.SetupRequired(r.User, r.Session) }
+func (r *Request) NeedsTwoFactor() bool {
+	return r.Ops.Logins.TwoFactor.SetupRequired(r.User, r.Session)
+}
 
 // Permits reports whether a user can perform an action on pages with the given access level: view them (auth.View),
 // submit their forms (auth.Write), or reveal their secrets (auth.Read). For ConfigAccess and ServiceAccess, x is
 // the page's configuration or service.
 func (d *Deps) Permits(u *auth.User, access Access, action string, x auth.Resource) bool {
-	may := d.ReadAccess(u)
-	switch {
-	case action == auth.View:
-		action = auth.Read
-	case action != auth.Read || d.Settings.Auth || u.Foreign():
-		may = d.Auth.AccessOf(u)
-	}
+	c := d.callerOf(u)
 	switch access {
 	case Admins:
-		return u.HasRole(auth.RoleAdmin)
+		return c.IsAdmin()
 	case AdminsWrite:
-		return u.HasRole(auth.RoleAdmin) || action == auth.Read && may.ReadsAll()
+		return c.IsAdmin() || (action == auth.View || action == auth.Read) && c.May(action, auth.All(auth.Configs)) && c.May(action, auth.All(auth.Services))
 	case ConfigAccess, ServiceAccess:
-		return may.May(action, x)
+		return c.May(action, x)
 	case Members:
 		return d.IsMember(u)
 	}
 	return true
 }
 
+// callerOf returns a user of the console for questions about permissions. Without one, it may do nothing.
+func (d *Deps) callerOf(u *auth.User) ops.Caller {
+	if u == nil {
+		return ops.Caller{}
+	}
+	return d.Ops.CallerOf(u, ops.Origin{Via: journal.ByConsole})
+}
+
 // authorize returns a Denied fault if the user can't use a page with the given access level.
 func (r *Request) authorize(access Access) error {
-	action, needed := auth.Read, auth.View
+	action := auth.View
 	if r.IsWrite() {
-		action, needed = auth.Write, auth.Write
+		action = auth.Write
 	}
 	switch access {
 	case Admins, AdminsWrite:
-		if r.Permits(r.User, access, needed, auth.Resource{}) {
+		if r.Permits(r.User, access, action, auth.Resource{}) {
 			return nil
 		}
-		if access == AdminsWrite && action == auth.Read {
+		if access == AdminsWrite && action == auth.View {
 			return r.require(action, auth.Resource{})
 		}
 		err := fault.New(fault.Denied, "%s", i18n.Fill(users.TextsIn(r.Words).AdminsOnly, r.User.Name, auth.RoleAdmin)).WithCode(auth.CodeMayNot)
@@ -143,13 +149,13 @@ func (r *Request) CanOpen(path string) bool {
 
 // IsAdmin reports whether the user is an administrator, who may make all changes and see secrets such as
 // password hashes.
-func (r *Request) IsAdmin() bool { return r.User.HasRole(auth.RoleAdmin) }
+func (r *Request) IsAdmin() bool { return r.callerOf(r.User).IsAdmin() }
 
 // IsMember reports whether a user has at least one permission. Users without permissions can't view the
 // console.
 func (d *Deps) IsMember(u *auth.User) bool {
-	a := d.ReadAccess(u)
-	return a.MaySome(auth.Read, auth.Resource{}) || a.MaySome(auth.Write, auth.Resource{})
+	c := d.callerOf(u)
+	return c.MaySome(auth.View, auth.Resource{}) || c.MaySome(auth.Write, auth.Resource{})
 }
 
 // ReadAccess returns what u may see. Pages hide secrets, so the View permission is enough. If authentication is
@@ -165,28 +171,26 @@ func (d *Deps) ReadAccess(u *auth.User) auth.Access {
 func (r *Request) Access() auth.Access { return r.ReadAccess(r.User) }
 
 // CanRead reports whether the user may read everything that x covers.
-func (r *Request) CanRead(x auth.Resource) bool { return r.Access().May(auth.Read, x) }
+func (r *Request) CanRead(x auth.Resource) bool { return r.callerOf(r.User).May(auth.View, x) }
 
 // CanWrite reports whether the user may change everything that x covers. Pages use it to hide buttons that
 // would fail.
-func (r *Request) CanWrite(x auth.Resource) bool { return r.Auth.May(r.User, auth.Write, x) }
+func (r *Request) CanWrite(x auth.Resource) bool { return r.callerOf(r.User).May(auth.Write, x) }
 
 // CanWriteSome reports whether the user may change at least a part of what x covers.
-func (r *Request) CanWriteSome(x auth.Resource) bool { return r.Auth.MaySome(r.User, auth.Write, x) }
+func (r *Request) CanWriteSome(x auth.Resource) bool {
+	return r.callerOf(r.User).MaySome(auth.Write, x)
+}
 
 // RequireRead returns a Denied fault if the user may not read everything that x covers. It records denied
 // attempts in the audit log.
-func (r *Request) RequireRead(x auth.Resource) error { return r.require(auth.Read, x) }
+func (r *Request) RequireRead(x auth.Resource) error { return r.require(auth.View, x) }
 
 // RequireWrite is like RequireRead, but checks whether the user may change everything that x covers.
 func (r *Request) RequireWrite(x auth.Resource) error { return r.require(auth.Write, x) }
 
 func (r *Request) require(action string, x auth.Resource) error {
-	access := r.Access()
-	if action == auth.Write {
-		access = r.Auth.AccessOf(r.User)
-	}
-	err := access.Allow(action, x)
+	err := r.callerOf(r.User).Require(ops.ForPermitted, action, x)
 	if err != nil {
 		r.ReportDenied(err)
 	}
@@ -195,5 +199,5 @@ func (r *Request) require(action string, x auth.Resource) error {
 
 // ReportDenied records a denied request in the audit log.
 func (r *Request) ReportDenied(err error) {
-	r.Auth.Log.RecordDenial(r.Ctx.UserContext(), auth.Attempt{Name: r.User.Name, IP: r.ClientIP(r.Ctx), Request: r.Ctx.Method() + " " + r.Ctx.Path()}, err)
+	r.Ops.Logins.Log.RecordDenial(r.Ctx.UserContext(), auth.Attempt{Name: r.User.Name, IP: r.ClientIP(r.Ctx), Request: r.Ctx.Method() + " " + r.Ctx.Path()}, err)
 }

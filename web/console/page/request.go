@@ -51,9 +51,9 @@ func (s *Server) newRequest(c *fiber.Ctx) *Request {
 	}
 	r.Words = i18n.For(language, c.Get(fiber.HeaderAcceptLanguage))
 	if token := cookie.Session(c); token != "" {
-		enter := s.Auth.Sessions.Use
+		enter := s.Ops.Logins.Sessions.Use
 		if c.Get(components.HeaderAutoRefresh) != "" { // automatic refreshes must not extend the session
-			enter = s.Auth.Sessions.Find
+			enter = s.Ops.Logins.Sessions.Find
 		}
 		if user, session, ok := enter(token); ok {
 			r.SetSession(user, session, token)
@@ -105,11 +105,6 @@ func (r *Request) Caller() ops.Caller {
 // Actor returns the author recorded for changes made by this request.
 func (r *Request) Actor() config.Actor { return config.Actor{User: r.User.Name, IP: r.ClientIP(r.Ctx)} }
 
-// AuthActor is like Actor, for changes to users and roles.
-func (r *Request) AuthActor() auth.Actor {
-	return auth.Actor{User: r.User.Name, IP: r.ClientIP(r.Ctx), Session: r.Session.ID}
-}
-
 // Audit adds an action to the audit log. It is only for actions that aren't replicated commands, because
 // those are recorded automatically. If the action failed, err is the reason. Audit returns err unchanged.
 func (r *Request) Audit(action, object string, err error) error {
@@ -126,19 +121,6 @@ func (r *Request) AuditAs(d journal.AuditRecord) {
 
 // SignedInUser returns a function that looks up the signed-in user of a request, or returns nil if there is none.
 // The lookup doesn't extend the session.
-func SignedInUser(users *auth.Service) func(*fiber.Ctx) (*auth.User, *auth.Session) {
-	return func(c *fiber.Ctx) (*auth.User, *auth.Session) { return UserOfSession(users, cookie.Session(c)) }
-}
-
-// UserOfSession returns the user and the session of a token, nil if the session has ended or the user must set up a second
-// factor first. It doesn't extend the session.
-func UserOfSession(users *auth.Service, token string) (*auth.User, *auth.Session) {
-	if token == "" {
-		return nil, nil
-	}
-	u, n, _ := users.Sessions.Find(token)
-	if users.TwoFactor.SetupRequired(u, n) {
-		return nil, nil
-	}
-	return u, n
+func SignedInUser(logins *ops.Logins) func(*fiber.Ctx) (*auth.User, *auth.Session) {
+	return func(c *fiber.Ctx) (*auth.User, *auth.Session) { return logins.UserOfSession(cookie.Session(c)) }
 }

@@ -56,6 +56,19 @@ func With[V any](view func(*Request) V) func(func(V) error) Handler {
 	}
 }
 
+// WithChecked is like With for a view whose creation can be refused.
+func WithChecked[V any](view func(*Request) (V, error)) func(func(V) error) Handler {
+	return func(serve func(V) error) Handler {
+		return func(r *Request) error {
+			v, err := view(r)
+			if err != nil {
+				return err
+			}
+			return serve(v)
+		}
+	}
+}
+
 // Router registers the routes of a section.
 type Router struct {
 	*Server

@@ -118,7 +118,11 @@ func clientEntry(c views.ClientInfo) entry {
 
 // users returns the users whose name contains text.
 func (v *view) users(text string) (list []entry) {
-	for _, u := range v.Auth.Accounts.Users() {
+	admin, err := v.Ops.Accounts.Manage(v.Caller())
+	if err != nil {
+		return nil
+	}
+	for _, u := range admin.Users() {
 		if len(list) < maxEntries && strings.Contains(strings.ToLower(u.Name), strings.ToLower(text)) {
 			list = append(list, entry{Text: u.Name, Where: strings.Join(u.Roles, " "), Href: page.UserURL(u.Name)})
 		}

@@ -22,10 +22,11 @@ func (v *view) showAccount(status int, oldProblem, newProblem, againProblem stri
 		NewPassword:    page.PasswordField(v.Request, "new", w.NewPassword, newProblem),
 		RepeatPassword: components.Field{Name: "again", Label: w.SetUpAgain, Type: "password", Required: true, Autocomplete: "new-password", Error: againProblem},
 	}
-	for _, s := range v.Auth.Sessions.List(v.User.Name) {
+	sessions, lastSeen := v.own.Sessions()
+	for _, s := range sessions {
 		m.Sessions = append(m.Sessions, login.Session{
 			ID: s.ID, IP: s.IP, Browser: browserName(v.Words, s.Agent), Agent: s.Agent,
-			Since: v.Moment(s.CreatedMs), LastSeen: v.Moment(v.Auth.Sessions.LastSeen(s.ID)), Current: s.ID == v.Session.ID,
+			Since: v.Moment(s.CreatedMs), LastSeen: v.Moment(lastSeen(s.ID)), Current: s.ID == v.Session.ID,
 		})
 	}
 	return v.Render(login.AccountPage(m))
@@ -37,7 +38,7 @@ func (v *view) changePassword() error {
 	if password != v.Ctx.FormValue("again") {
 		return v.showAccount(fiber.StatusBadRequest, "", "", w.PasswordDiffer)
 	}
-	err := v.Auth.Logins.ChangePassword(v.Ctx.UserContext(), v.AuthActor(), v.User.Name, v.Ctx.FormValue("old"), password)
+	err := v.own.ChangePassword(v.Ctx.UserContext(), v.Ctx.FormValue("old"), password)
 	switch fault.CodeOf(err) {
 	case auth.CodeLogin:
 		return v.showAccount(fiber.StatusBadRequest, w.OldPasswordWrong, "", "")
@@ -55,12 +56,12 @@ func (v *view) changePassword() error {
 func (v *view) endSessions() error {
 	w := login.TextsIn(v.Words)
 	if id := v.Ctx.FormValue("session"); id != "others" {
-		if _, err := v.Auth.Sessions.End(v.Ctx.UserContext(), v.AuthActor(), id); err != nil {
+		if _, err := v.own.EndSession(v.Ctx.UserContext(), id); err != nil {
 			return err
 		}
 		return v.Done(page.PathAccount, w.SessionEnded, "")
 	}
-	n, err := v.Auth.Sessions.EndAll(v.Ctx.UserContext(), v.AuthActor(), v.User.Name, v.Session.ID)
+	n, err := v.own.EndOtherSessions(v.Ctx.UserContext())
 	if err != nil {
 		return err
 	}

@@ -58,8 +58,8 @@ func (v *view) askLogin(status int, problem, said string) error {
 		elsewhere = pathSSO + "?" + url.Values{"back": {cmp.Or(v.back, page.LocalPath(v.Value("back")))}}.Encode()
 	}
 	return v.Render(login.LoginPage(login.Login{
-		SSOURL: elsewhere, Directory: v.Auth.Directory.Configured(),
-		Page: v.Frame(w.Title, ""), Texts: w, NoUsers: v.Auth.Setup.Needed(), Example: v.Origin() + SetUpPath("…"),
+		SSOURL: elsewhere, Directory: v.Ops.Logins.Directory.Configured(),
+		Page: v.Frame(w.Title, ""), Texts: w, NoUsers: v.Ops.Logins.Setup.Needed(), Example: v.Origin() + SetUpPath("…"),
 		Problem: problem, Notice: said, Back: cmp.Or(v.back, page.LocalPath(v.Value("back"))), EntryToken: v.entryToken(),
 		User: textview.Short(v.Ctx.FormValue("username")), KeptFields: v.kept.encode(),
 	}))
@@ -74,7 +74,7 @@ func (v *view) login() error {
 	if !v.hasEntryToken() {
 		return v.askLogin(fiber.StatusForbidden, v.Words.Faults.Forged, "")
 	}
-	token, err := v.Auth.Logins.WithPassword(v.Ctx.UserContext(), v.Ctx.FormValue("username"), v.Ctx.FormValue("password"),
+	token, err := v.Ops.Logins.WithPassword(v.Ctx.UserContext(), v.Ctx.FormValue("username"), v.Ctx.FormValue("password"),
 		v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	switch fault.CodeOf(err) {
 	case auth.CodeNeedsCode:
@@ -116,7 +116,7 @@ func (v *view) startSessionAt(token, to string) error {
 // is overwritten.
 func (v *view) startSession(token string) {
 	if v.User != nil {
-		if err := v.Auth.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
+		if err := v.Ops.Logins.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
 			v.Log.Warn("end previous session failed", "user", v.User.Name, "error", err)
 		}
 	}
@@ -125,7 +125,7 @@ func (v *view) startSession(token string) {
 }
 
 func (v *view) logout() error {
-	if err := v.Auth.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
+	if err := v.Ops.Logins.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
 		return err
 	}
 	cookie.SetSession(v.Ctx, "")

@@ -118,7 +118,7 @@ func (v *view) askLoginForForm() error {
 // resumeForm signs the user in and offers to submit the kept form.
 func (v *view) resumeForm(token string) error {
 	v.startSession(token)
-	user, session, ok := v.Auth.Sessions.Use(token)
+	user, session, ok := v.Ops.Logins.Sessions.Use(token)
 	if !ok {
 		return fault.New(fault.Unavailable, "the session has expired")
 	}

@@ -18,7 +18,7 @@ const (
 func SetUpPath(token string) string { return pathSetUp + token }
 
 func (v *view) setUpPage() error {
-	if err := v.Auth.Setup.CheckToken(v.Ctx.Params("token")); err != nil {
+	if err := v.Ops.Logins.Setup.CheckToken(v.Ctx.Params("token")); err != nil {
 		return v.setUpClosed(err)
 	}
 	return v.askSetUp(fiber.StatusOK, login.SetUp{})
@@ -62,14 +62,14 @@ func (v *view) setUp() error {
 	if !v.hasEntryToken() {
 		return v.RejectForm()
 	}
-	if err := v.Auth.Setup.CheckToken(v.Ctx.Params("token")); err != nil {
+	if err := v.Ops.Logins.Setup.CheckToken(v.Ctx.Params("token")); err != nil {
 		return v.setUpClosed(err)
 	}
 	password := v.Ctx.FormValue("password")
 	if password != v.Ctx.FormValue("again") {
 		return v.askSetUp(fiber.StatusBadRequest, login.SetUp{RepeatPassword: components.Field{Error: w.PasswordDiffer}})
 	}
-	token, err := v.Auth.Setup.Complete(v.Ctx.UserContext(), v.Ctx.Params("token"), v.Ctx.FormValue("username"),
+	token, err := v.Ops.Logins.Setup.Complete(v.Ctx.UserContext(), v.Ctx.Params("token"), v.Ctx.FormValue("username"),
 		password, v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	switch fault.CodeOf(err) {
 	case auth.CodePassword:

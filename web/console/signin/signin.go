@@ -8,6 +8,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -20,7 +21,7 @@ var Section = page.Section{
 }
 
 func routes(r *page.Router) {
-	on := page.With(newView)
+	on, own := page.With(newView), page.WithChecked(ownView)
 	public, account := r.For(page.Public), r.For(page.Users)
 	public.Get(page.PathLogin, on((*view).loginPage))
 	public.Post(page.PathLogin, on((*view).login))
@@ -31,20 +32,26 @@ func routes(r *page.Router) {
 	public.Get(pathSetUp+":token", on((*view).setUpPage))
 	public.Post(pathSetUp+":token", on((*view).setUp))
 	account.Post(page.PathLogout, on((*view).logout))
-	account.Get(page.PathAccount, on((*view).account))
-	account.Post(page.PathAccount+"/password", on((*view).changePassword))
-	account.Post(page.PathAccount+"/end", on((*view).endSessions))
+	account.Get(page.PathAccount, own((*view).account))
+	account.Post(page.PathAccount+"/password", own((*view).changePassword))
+	account.Post(page.PathAccount+"/end", own((*view).endSessions))
 	twoFactorRoutes(public, account)
 	tokenRoutes(account)
 }
 
 type view struct {
 	*page.Request
-	back string    // page to open after the login, "" for the page named in the form
-	kept *keptForm // form to submit again after the login, nil for none
+	back string       // page to open after the login, "" for the page named in the form
+	kept *keptForm    // form to submit again after the login, nil for none
+	own  *ops.Account // only on the account pages
 }
 
 func newView(r *page.Request) *view { return &view{Request: r} }
+
+func ownView(r *page.Request) (*view, error) {
+	own, err := r.Ops.Accounts.Own(r.Caller())
+	return &view{Request: r, own: own}, err
+}
 
 // Require responds to requests that lack a valid session, a valid CSRF token or the required permission. It also
 // handles forms submitted by users who must set up a second factor first.

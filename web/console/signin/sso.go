@@ -34,7 +34,7 @@ func (v *view) returnURL() string { return v.Origin() + pathSSOReturn }
 
 // redirectToProvider redirects the user to the SSO provider. A cookie stores the state of the login attempt.
 func (v *view) redirectToProvider() error {
-	if v.Auth.Setup.Needed() {
+	if v.Ops.Logins.Setup.Needed() {
 		return v.Redirect(page.PathLogin)
 	}
 	to, attempt, err := v.SSO.Begin(v.returnURL(), page.NewSecret)
@@ -59,7 +59,7 @@ func attemptCookie(state string) string {
 
 // returnFromProvider completes the login after the provider has redirected the user back.
 func (v *view) returnFromProvider() error {
-	if v.Auth.Setup.Needed() { // the first user must be a local administrator
+	if v.Ops.Logins.Setup.Needed() { // the first user must be a local administrator
 		return v.Redirect(page.PathLogin)
 	}
 	name := attemptCookie(v.Ctx.Query("state"))
@@ -80,7 +80,7 @@ func (v *view) returnFromProvider() error {
 		return v.showSSOError(err)
 	}
 	voucher := auth.ExternalIdentity{Name: who.Name, Account: who.Account, Roles: who.Roles, Managed: v.SSO.Managed(), RolesKept: who.GroupsMissing}
-	token, err := v.Auth.Logins.WithSSO(v.Ctx.UserContext(), voucher, v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
+	token, err := v.Ops.Logins.WithSSO(v.Ctx.UserContext(), voucher, v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	if err != nil {
 		return v.showSSOError(err)
 	}
@@ -101,7 +101,7 @@ func (v *view) showSSOError(err error) error {
 	if status == fiber.StatusInternalServerError {
 		return err
 	}
-	v.Auth.Log.RecordSSOFailure(v.Ctx.UserContext(), v.ClientIP(v.Ctx), err)
+	v.Ops.Logins.Log.RecordSSOFailure(v.Ctx.UserContext(), v.ClientIP(v.Ctx), err)
 	if fault.CodeOf(err) == auth.CodeExists || fault.KindOf(err) == fault.Invalid {
 		status = fiber.StatusForbidden
 	}

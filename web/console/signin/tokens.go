@@ -66,7 +66,7 @@ func (v *view) tokens(created []components.Fact) error {
 			m.NewHref += "?" + url.Values{"owner": {whose}}.Encode()
 		}
 	}
-	all := v.Auth.APITokens.List(strings.TrimSuffix(whose, everyone))
+	all := v.Ops.Accounts.Tokens(v.Caller(), strings.TrimSuffix(whose, everyone))
 	pageNo := paging.Number(v.Ctx, "page")
 	for _, t := range paging.Rows(all, pageNo) {
 		m.Rows = append(m.Rows, v.tokenRow(t))
@@ -78,14 +78,14 @@ func (v *view) tokens(created []components.Fact) error {
 func (v *view) tokenRow(t *apitoken.Token) login.TokenRow {
 	w := login.AccountTextsIn(v.Words)
 	r := login.TokenRow{
-		ID: t.ID, Name: t.Name, Owner: t.Owner, Namespaces: v.namespacesOf(t), Expires: w.Never, Used: v.Moment(v.Auth.APITokens.LastUse(t.ID)), Created: v.Moment(t.CreatedMs),
+		ID: t.ID, Name: t.Name, Owner: t.Owner, Namespaces: v.namespacesOf(t), Expires: w.Never, Used: v.Moment(t.UsedMs), Created: v.Moment(t.CreatedMs),
 		Access: map[string]string{apitoken.AccessRead: w.Read, apitoken.AccessWrite: w.Write, apitoken.AccessAdmin: w.Admin}[t.Access],
 		Revoke: components.Confirm{
 			ID: "revoke-" + t.ID, Title: i18n.Fill(w.RevokeTitle, t.Name), Text: w.RevokeText, Unaffected: w.RevokeStays, Action: page.PathTokens + "/revoke", Button: w.Revoke,
 			Hidden: [][2]string{{"id", t.ID}, {"back", v.Here()}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		},
 	}
-	if v.Auth.User(t.Owner) != nil && v.IsAdmin() {
+	if v.Ops.Accounts.Exists(v.Caller(), t.Owner) {
 		r.OwnerHref = page.UserURL(t.Owner)
 	}
 	left := time.UnixMilli(t.ExpiresMs).Sub(v.Now)
@@ -128,13 +128,17 @@ func (v *view) showNewToken(status int, m login.NewToken, access, days string, n
 	m.Name = components.Field{Name: "name", Label: w.TokenName, Hint: w.TokenNameHint, Value: strings.TrimSpace(v.Ctx.FormValue("name")), Error: m.Name.Error, Required: true, MaxLength: "50", Autocomplete: "off", Autofocus: true}
 	levels := []components.Option{{Value: apitoken.AccessRead, Text: w.Read, Note: w.ReadText}, {Value: apitoken.AccessWrite, Text: w.Write, Note: w.WriteText}}
 	if v.IsAdmin() {
+		admin, err := v.Ops.Accounts.Manage(v.Caller())
+		if err != nil {
+			return err
+		}
 		levels = append(levels, components.Option{Value: apitoken.AccessAdmin, Text: w.Admin, Note: w.AdminText})
 		owner := v.Value("owner")
 		if owner == "" {
 			owner = v.User.Name
 		}
 		m.Owner = &components.Field{Name: "owner", Label: w.Owner, Value: owner, Required: true, Autocomplete: "off"}
-		for _, u := range v.Auth.Accounts.Users() {
+		for _, u := range admin.Users() {
 			m.Owner.Suggestions = append(m.Owner.Suggestions, u.Name)
 		}
 	}
@@ -171,7 +175,7 @@ func (v *view) createToken() error {
 	if len(r.Namespaces) == 0 && r.Access != apitoken.AccessAdmin {
 		return v.showNewToken(fiber.StatusBadRequest, login.NewToken{NamespacesProblem: w.ChooseNamespace}, r.Access, days, nil)
 	}
-	secret, t, err := v.Auth.APITokens.Create(v.Ctx.UserContext(), v.AuthActor(), r)
+	secret, t, err := v.Ops.Accounts.CreateToken(v.Ctx.UserContext(), v.Caller(), r)
 	if err != nil {
 		var m login.NewToken
 		switch {
@@ -199,12 +203,12 @@ func (v *view) createToken() error {
 func (v *view) revokeToken() error {
 	id := v.Ctx.FormValue("id")
 	name := id
-	for _, t := range v.Auth.APITokens.List("") {
-		if t.ID == id && (t.Owner == v.User.Name || v.IsAdmin()) {
+	for _, t := range v.Ops.Accounts.Tokens(v.Caller(), "") {
+		if t.ID == id {
 			name = t.Name
 		}
 	}
-	revoked, err := v.Auth.APITokens.Revoke(v.Ctx.UserContext(), v.AuthActor(), id)
+	revoked, err := v.Ops.Accounts.RevokeToken(v.Ctx.UserContext(), v.Caller(), id)
 	if err != nil {
 		return err
 	}

@@ -20,8 +20,8 @@ const (
 )
 
 func twoFactorRoutes(public, account *page.Router) {
-	on := page.With(newView)
-	public.Post(pathCode, on((*view).enterCode))
+	on := page.WithChecked(ownView)
+	public.Post(pathCode, page.With(newView)((*view).enterCode))
 	account.Get(page.PathTwoFactor, on(func(v *view) error { return v.showTwoFactor(fiber.StatusOK, login.TwoFactor{}) }))
 	account.Post(page.PathTwoFactor, on((*view).enableTwoFactor))
 	account.Post(page.PathTwoFactor+"/off", on((*view).disableTwoFactor))
@@ -55,7 +55,7 @@ func (v *view) enterCode() error {
 		return v.askLogin(fiber.StatusForbidden, v.Words.Faults.Forged, "")
 	}
 	challenge := v.Ctx.FormValue("challenge")
-	token, err := v.Auth.Logins.WithCode(v.Ctx.UserContext(), challenge, v.Ctx.FormValue("code"), v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
+	token, err := v.Ops.Logins.WithCode(v.Ctx.UserContext(), challenge, v.Ctx.FormValue("code"), v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	switch fault.CodeOf(err) {
 	case auth.CodeCode:
 		return v.askCode(fiber.StatusUnauthorized, challenge, login.AccountTextsIn(v.Words).WrongCode)
@@ -76,16 +76,17 @@ func (v *view) enterCode() error {
 func (v *view) showTwoFactor(status int, m login.TwoFactor) error {
 	w := login.AccountTextsIn(v.Words)
 	m.Page, m.Texts, m.Tabs = v.Frame(w.TwoFactor, ""), w, v.accountTabs(page.PathTwoFactor)
-	if m.Required = v.Auth.TwoFactor.SetupRequired(v.User, v.Session); m.Required {
+	if m.Required = v.NeedsTwoFactor(); m.Required {
 		m.Tabs = nil // the other pages are blocked until a second factor is set up
 	}
-	m.SSO, m.On = v.User.Foreign(), v.Auth.TwoFactor.Enabled(v.User.Name)
+	on, codesLeft := v.own.TwoFactor()
+	m.SSO, m.On = v.User.Foreign(), on
 	m.Code = components.Field{Name: "code", Label: w.Code, Hint: w.CodeHint, Required: true, Autocomplete: "one-time-code", MaxLength: "40", Error: m.Code.Error}
 	m.Password = components.Field{Name: "password", Label: w.Password, Type: "password", Required: true, Autocomplete: "current-password", Error: m.Password.Error}
 	switch {
 	case m.On:
 		m.Code.Hint = w.TurnOffText
-		m.RecoveryLeft = i18n.Fill(w.RecoveryLeft, v.Count(v.Auth.TwoFactor.RecoveryCodesLeft(v.User.Name)))
+		m.RecoveryLeft = i18n.Fill(w.RecoveryLeft, v.Count(codesLeft))
 	case !m.SSO:
 		if len(m.Secret) != len(auth.NewFactorSecret()) || strings.Trim(m.Secret, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") != "" {
 			m.Secret = auth.NewFactorSecret()
@@ -124,7 +125,7 @@ func qrPath(text string) (path, size string, err error) {
 func (v *view) enableTwoFactor() error {
 	w := login.AccountTextsIn(v.Words)
 	m := login.TwoFactor{Secret: v.Ctx.FormValue("secret")}
-	codes, err := v.Auth.Logins.EnableTwoFactor(v.Ctx.UserContext(), v.AuthActor(), v.Ctx.FormValue("password"), m.Secret, v.Ctx.FormValue("code"))
+	codes, err := v.own.EnableTwoFactor(v.Ctx.UserContext(), v.Ctx.FormValue("password"), m.Secret, v.Ctx.FormValue("code"))
 	switch fault.CodeOf(err) {
 	case auth.CodeCode:
 		m.Code.Error = w.WrongCode
@@ -144,7 +145,7 @@ func (v *view) enableTwoFactor() error {
 
 func (v *view) disableTwoFactor() error {
 	w := login.AccountTextsIn(v.Words)
-	err := v.Auth.TwoFactor.Disable(v.Ctx.UserContext(), v.AuthActor(), v.User.Name, v.Ctx.FormValue("code"))
+	err := v.own.DisableTwoFactor(v.Ctx.UserContext(), v.Ctx.FormValue("code"))
 	switch fault.CodeOf(err) {
 	case auth.CodeCode:
 		return v.showTwoFactor(fiber.StatusBadRequest, login.TwoFactor{Code: components.Field{Error: w.WrongCode}})

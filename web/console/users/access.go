@@ -30,7 +30,7 @@ const (
 // namespaces.
 func (v *view) accessTo(u *auth.User) map[string]string {
 	access := map[string]string{}
-	for _, r := range v.Auth.Accounts.NamespaceRoles(u) {
+	for _, r := range v.admin.NamespaceRoles(u) {
 		if letters, err := auth.Actions(access[r.Namespace] + r.Action); err == nil {
 			r.Action = letters
 		}
@@ -47,7 +47,7 @@ func (v *view) accessForm(chosen map[string]string, u *auth.User) views.Access {
 	others := v.otherPermissions(u)
 	add := func(n layout.Namespace, id string) {
 		r := views.AccessRow{Field: accessField + cmp.Or(id, allNamespaces), Name: n.Name, Hue: n.Hue, Protected: n.Protected}
-		usual := []string{auth.View, auth.Read, auth.ReadWrite} // a role can have any other combination
+		usual := []string{auth.View, auth.Read, auth.ViewWrite, auth.ReadWrite} // a role can have any other combination
 		if chosen[id] != "" && !slices.Contains(usual, chosen[id]) {
 			usual = append(usual, chosen[id])
 		}
@@ -84,10 +84,10 @@ func (v *view) otherPermissions(u *auth.User) []auth.Permission {
 		return nil
 	}
 	var whole []string
-	for _, r := range v.Auth.Accounts.NamespaceRoles(u) {
+	for _, r := range v.admin.NamespaceRoles(u) {
 		whole = append(whole, r.Role)
 	}
-	return slices.DeleteFunc(v.Auth.Accounts.Permissions(), func(p auth.Permission) bool { return !u.HasRole(p.Role) || slices.Contains(whole, p.Role) })
+	return slices.DeleteFunc(v.admin.Permissions(), func(p auth.Permission) bool { return !u.HasRole(p.Role) || slices.Contains(whole, p.Role) })
 }
 
 // readAccess reads the selected access from the form, by namespace ID. The ID "" stands for all namespaces.
@@ -113,7 +113,7 @@ func (v *view) readAccess() map[string]string {
 // saveAccess changes the user's access to the namespaces in `chosen`. It returns the fields of the undo form, which
 // restores the previous access.
 func (v *view) saveAccess(name string, chosen map[string]string) (undo []layout.Field, err error) {
-	u := v.Auth.User(name)
+	u := v.admin.User(name)
 	if u == nil {
 		return nil, fault.New(fault.NotFound, "%s", views.TextsIn(v.Words).Unknown)
 	}
@@ -132,7 +132,7 @@ func (v *view) saveAccess(name string, chosen map[string]string) (undo []layout.
 		if before[id] == action {
 			continue
 		}
-		if err := v.Auth.Accounts.SetNamespaceAccess(v.Ctx.UserContext(), v.AuthActor(), name, id, action); err != nil {
+		if err := v.admin.SetNamespaceAccess(v.Ctx.UserContext(), v.admin.By, name, id, action); err != nil {
 			return undo, err
 		}
 		undo = append(undo, layout.Field{Name: accessField + cmp.Or(id, allNamespaces), Value: before[id]})
@@ -148,7 +148,7 @@ func (v *view) changeAccess(u *auth.User) error {
 		return err
 	case err != nil:
 		v.Ctx.Status(page.StatusOf(err))
-		return v.showUser(v.Auth.User(u.Name), v.ErrorText(err), views.User{})
+		return v.showUser(v.admin.User(u.Name), v.ErrorText(err), views.User{})
 	case len(undo) == 0:
 		return v.Redirect(page.UserURL(u.Name))
 	}
@@ -200,15 +200,15 @@ func (v *view) addUser() error {
 	if f.Role.Value != "" {
 		roles = append(roles, f.Role.Value)
 	}
-	err := v.Auth.Accounts.AddUser(v.Ctx.UserContext(), v.AuthActor(), name, password, roles...)
+	err := v.admin.AddUser(v.Ctx.UserContext(), v.admin.By, name, password, roles...)
 	if err == nil {
 		_, err = v.saveAccess(name, access)
 		switch {
 		case err != nil: // the user exists, so continue on its page
 			v.Ctx.Status(page.StatusOf(err))
-			return v.showUser(v.Auth.User(name), v.ErrorText(err), views.User{Secret: made})
+			return v.showUser(v.admin.User(name), v.ErrorText(err), views.User{Secret: made})
 		case made != nil:
-			return v.showUser(v.Auth.User(name), "", views.User{Secret: made})
+			return v.showUser(v.admin.User(name), "", views.User{Secret: made})
 		}
 		return v.Done(page.UserURL(name), i18n.Fill(w.Added, name), "")
 	}

@@ -19,7 +19,7 @@ const (
 // twoFactorPolicy returns the form that sets who must use two-factor login.
 func (v *view) twoFactorPolicy() *views.TwoFactorPolicy {
 	w := login.AccountTextsIn(v.Words)
-	who, minimum := v.Auth.TwoFactor.Policy()
+	who, minimum := v.admin.TwoFactor.Policy()
 	m := &views.TwoFactorPolicy{Title: w.Policy, Text: w.PolicyText, Action: pathTwoFactorPolicy, Manual: v.ManualLink(page.HelpTwoFactor)}
 	allowed := false
 	for _, o := range []components.Option{{Value: auth.TwoFactorOptional, Text: w.PolicyOff}, {Value: auth.TwoFactorForAdmins, Text: w.PolicyAdmins}, {Value: auth.TwoFactorForAll, Text: w.PolicyAll}} {
@@ -35,7 +35,7 @@ func (v *view) twoFactorPolicy() *views.TwoFactorPolicy {
 }
 
 func (v *view) setTwoFactorPolicy() error {
-	if err := v.Auth.TwoFactor.SetPolicy(v.Ctx.UserContext(), v.AuthActor(), v.Ctx.FormValue("who")); err != nil {
+	if err := v.admin.TwoFactor.SetPolicy(v.Ctx.UserContext(), v.admin.By, v.Ctx.FormValue("who")); err != nil {
 		return err
 	}
 	return v.Done(page.PathUsers, login.AccountTextsIn(v.Words).PolicySaved, "")
@@ -44,14 +44,14 @@ func (v *view) setTwoFactorPolicy() error {
 // addCredentials adds the user's API tokens and two-factor login to the user's page.
 func (v *view) addCredentials(m *views.User, u *auth.User) {
 	w := login.AccountTextsIn(v.Words)
-	tokens := components.Fact{Name: w.Tokens, Value: v.Count(len(v.Auth.APITokens.List(u.Name)))}
+	tokens := components.Fact{Name: w.Tokens, Value: v.Count(len(v.Ops.Accounts.Tokens(v.Caller(), u.Name)))}
 	tokens.More, tokens.MoreHref = views.TextsIn(v.Words).ShowTokens, page.PathTokens+"?"+url.Values{"user": {u.Name}}.Encode()
 	m.Facts = append(m.Facts, tokens)
 	if u.Foreign() {
 		return
 	}
 	state := w.Off
-	if v.Auth.TwoFactor.Enabled(u.Name) {
+	if v.admin.TwoFactor.Enabled(u.Name) {
 		state = w.On
 		if u.Name != v.User.Name {
 			t := views.TextsIn(v.Words)
@@ -69,7 +69,7 @@ func (v *view) disableTwoFactor(u *auth.User) error {
 	if u.Name == v.User.Name { // turning it off for one's own account requires a code
 		return v.Redirect(page.PathAccount + "/two-factor")
 	}
-	if err := v.Auth.TwoFactor.Disable(v.Ctx.UserContext(), v.AuthActor(), u.Name, ""); err != nil {
+	if err := v.admin.TwoFactor.Disable(v.Ctx.UserContext(), v.admin.By, u.Name, ""); err != nil {
 		return err
 	}
 	return v.Done(page.UserURL(u.Name), i18n.Fill(views.TextsIn(v.Words).TwoFactorRemoved, u.Name), "")

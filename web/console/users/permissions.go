@@ -25,7 +25,7 @@ const (
 
 // directoryNotice returns a warning if the LDAP directory can't be used, otherwise "".
 func (v *view) directoryNotice() string {
-	err := v.Auth.Directory.Problem()
+	err := v.admin.Directory.Problem()
 	if err == nil {
 		return ""
 	}
@@ -45,7 +45,7 @@ func (v *view) authNotice() string {
 // shows the given text instead.
 func (v *view) permissions(none string, keep func(auth.Permission) bool) views.Permissions {
 	m := views.Permissions{Texts: views.TextsIn(v.Words), None: none}
-	for _, p := range v.Auth.Accounts.Permissions() {
+	for _, p := range v.admin.Permissions() {
 		if keep(p) {
 			m.Rows = append(m.Rows, v.permission(p))
 		}
@@ -144,9 +144,9 @@ func (v *view) check() error {
 		Name:       components.Field{Name: "name", Label: w.Name, Value: on.Name, Hint: w.Any, Autocomplete: "off"},
 	}
 	m.Notice = v.authNotice()
-	users := v.Auth.Accounts.Users()
+	users := v.admin.Users()
 	if name != "" {
-		users = []*auth.User{v.Auth.User(name)}
+		users = []*auth.User{v.admin.User(name)}
 	}
 	switch {
 	case action == "": // the form wasn't submitted yet
@@ -174,7 +174,7 @@ func (v *view) permits(u *auth.User, action string, on auth.Resource) (bool, []a
 	if access == page.AdminsWrite && !u.HasRole(auth.RoleAdmin) {
 		on = auth.All(auth.Configs)
 	}
-	return true, v.Auth.GrantingPermissions(u, action, on)
+	return true, v.admin.GrantingPermissions(u, action, on)
 }
 
 // answer returns which of the users may perform the action, and the permissions that allow it.

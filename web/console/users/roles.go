@@ -36,7 +36,7 @@ func roleLinks(names []string) (list []views.Link) {
 // holders maps each role to the names of its users.
 func (v *view) holders() map[string][]string {
 	of := map[string][]string{}
-	for _, u := range v.Auth.Accounts.Users() {
+	for _, u := range v.admin.Users() {
 		for _, r := range u.Roles {
 			of[r] = append(of[r], u.Name)
 		}
@@ -45,7 +45,7 @@ func (v *view) holders() map[string][]string {
 }
 
 func (v *view) userNames() (names []string) {
-	for _, u := range v.Auth.Accounts.Users() {
+	for _, u := range v.admin.Users() {
 		names = append(names, u.Name)
 	}
 	return names
@@ -59,10 +59,10 @@ func (v *view) showRoles(name, user components.Field) error {
 	m.Name.Name, m.Name.Label, m.Name.Required, m.Name.Autocomplete = "role", w.Role, true, "off"
 	m.User.Name, m.User.Label, m.User.Required, m.User.Autocomplete, m.User.Suggestions = "user", w.User, true, "off", suggestions(v.userNames())
 	permissions, holders := map[string][]views.Permission{}, v.holders()
-	for _, p := range v.Auth.Accounts.Permissions() {
+	for _, p := range v.admin.Permissions() {
 		permissions[p.Role] = append(permissions[p.Role], v.permission(p))
 	}
-	all := v.Auth.Accounts.Roles()
+	all := v.admin.Roles()
 	pageNo := paging.Number(v.Ctx, "page")
 	m.Pager = paging.ShortLinks(v.Request, pathRoles, url.Values{}, pageNo, len(all))
 	for _, r := range paging.Rows(all, pageNo) {
@@ -94,7 +94,7 @@ func (v *view) addRole() error {
 		return err
 	}
 	name, holder := components.Field{Value: role}, components.Field{Value: user}
-	if v.Auth.User(user) == nil {
+	if v.admin.User(user) == nil {
 		holder.Error = problem
 	} else {
 		name.Error = problem
@@ -158,11 +158,11 @@ func (v *view) changeUsers() error {
 // role grants nothing if the second step fails.
 func (v *view) removeRole() error {
 	role := v.Ctx.FormValue("role")
-	own := slices.DeleteFunc(v.Auth.Accounts.Permissions(), func(p auth.Permission) bool { return p.Role != role })
-	if _, err := v.Auth.Accounts.Permit(v.Ctx.UserContext(), v.AuthActor(), true, own...); err != nil {
+	own := slices.DeleteFunc(v.admin.Permissions(), func(p auth.Permission) bool { return p.Role != role })
+	if _, err := v.admin.Permit(v.Ctx.UserContext(), v.admin.By, true, own...); err != nil {
 		return err
 	}
-	if _, err := v.Auth.Accounts.SetRole(v.Ctx.UserContext(), v.AuthActor(), role, true, v.holders()[role]...); err != nil {
+	if _, err := v.admin.SetRole(v.Ctx.UserContext(), v.admin.By, role, true, v.holders()[role]...); err != nil {
 		return err
 	}
 	return v.Done(pathRoles, i18n.Fill(views.TextsIn(v.Words).RoleRemoved, role), "")
@@ -172,7 +172,7 @@ func (v *view) removeRole() error {
 func (v *view) permit() error {
 	w, role, take := views.TextsIn(v.Words), v.Ctx.FormValue("role"), v.Ctx.FormValue("take") != ""
 	list := v.readPermissions(role)
-	if _, err := v.Auth.Accounts.Permit(v.Ctx.UserContext(), v.AuthActor(), take, list...); err != nil {
+	if _, err := v.admin.Permit(v.Ctx.UserContext(), v.admin.By, take, list...); err != nil {
 		wrong := v.ErrorText(err)
 		switch fault.KindOf(err) {
 		case fault.Internal:

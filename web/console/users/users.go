@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
@@ -28,7 +29,10 @@ var Section = page.Section{
 }
 
 func routes(r *page.Router) {
-	on := page.With(func(r *page.Request) *view { return &view{r} })
+	on := page.WithChecked(func(r *page.Request) (*view, error) {
+		admin, err := r.Ops.Accounts.Manage(r.Caller())
+		return &view{r, admin}, err
+	})
 	r.Get(page.PathUsers, on((*view).showUsers))
 	r.Get(pathNew, on(func(v *view) error { return v.showNew(views.Form{}, nil, "") }))
 	r.Post(page.PathUsers, on((*view).addUser))
@@ -49,7 +53,10 @@ func routes(r *page.Router) {
 	r.Get(pathRights, on((*view).check))
 }
 
-type view struct{ *page.Request }
+type view struct {
+	*page.Request
+	admin *ops.Administration
+}
 
 const (
 	pathNew          = page.PathUsers + "/new"
@@ -65,7 +72,7 @@ const (
 // 404.
 func withUser(serve func(*view, *auth.User) error) func(*view) error {
 	return func(v *view) error {
-		u := v.Auth.User(v.Value("user"))
+		u := v.admin.User(v.Value("user"))
 		if u == nil {
 			return v.ErrorPage(fiber.StatusNotFound, views.TextsIn(v.Words).Unknown)
 		}
@@ -102,10 +109,10 @@ func (v *view) showUsers() error {
 	m.Notice, m.New, m.NewHref = v.directoryNotice(), w.New, pathNew
 	m.TwoFactor = v.twoFactorPolicy()
 	permissions := map[string][]auth.Permission{}
-	for _, p := range v.Auth.Accounts.Permissions() {
+	for _, p := range v.admin.Permissions() {
 		permissions[p.Role] = append(permissions[p.Role], p)
 	}
-	found := slices.DeleteFunc(v.Auth.Accounts.Users(), func(u *auth.User) bool {
+	found := slices.DeleteFunc(v.admin.Users(), func(u *auth.User) bool {
 		return !strings.Contains(strings.ToLower(u.Name+" "+strings.Join(u.Roles, " ")), text)
 	})
 	m.Pager = paging.ShortLinks(v.Request, page.PathUsers, url.Values{"q": {m.Filter}}, pageNo, len(found))
@@ -120,12 +127,12 @@ func (v *view) showUsers() error {
 // sessions describes how many sessions a user has, "" for none. seen is the time when the user was last
 // active.
 func (v *view) sessions(user string) (open string, seen components.Moment) {
-	sessions, last := v.Auth.Sessions.List(user), int64(0)
+	sessions, last := v.admin.Sessions.List(user), int64(0)
 	if len(sessions) == 0 {
 		return "", seen
 	}
 	for _, s := range sessions {
-		last = max(last, v.Auth.Sessions.LastSeen(s.ID))
+		last = max(last, v.admin.Sessions.LastSeen(s.ID))
 	}
 	return i18n.Fill(views.TextsIn(v.Words).ActiveSessions, v.Count(len(sessions))), v.Moment(last)
 }
@@ -139,7 +146,7 @@ func (v *view) userForm(f views.Form) views.Form {
 	f.Name.Autofocus = true
 	f.Password = v.otherPassword(f.Password.Error)
 	f.Role.Name, f.Role.Label, f.Role.Hint, f.Role.Autocomplete = "role", w.RoleOther, w.RoleHint, "off"
-	all := v.Auth.Accounts.Roles()
+	all := v.admin.Roles()
 	if len(all) > maxRoleChoices {
 		f.Role.Suggestions = suggestions(all)
 	}
@@ -216,7 +223,7 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 		}
 		m.Roles.Rows = append(m.Roles.Rows, h)
 	}
-	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint, m.Roles.Field.Suggestions = "role", w.Role, w.RoleHint, suggestions(v.Auth.Accounts.Roles())
+	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint, m.Roles.Field.Suggestions = "role", w.Role, w.RoleHint, suggestions(v.admin.Roles())
 	return v.Render(views.UserPage(m))
 }
 
@@ -237,7 +244,7 @@ func (v *view) changeRoles(u *auth.User) error {
 // the given page, where the user can undo a revocation. Otherwise it returns the problem to show to the user.
 func (v *view) setRole(user, role, back, to string) (problem string, err error) {
 	w, take := views.TextsIn(v.Words), v.Ctx.FormValue("take") != ""
-	_, err = v.Auth.Accounts.SetRole(v.Ctx.UserContext(), v.AuthActor(), role, take, user)
+	_, err = v.admin.SetRole(v.Ctx.UserContext(), v.admin.By, role, take, user)
 	switch {
 	case err == nil && take:
 		return "", v.Done(back, i18n.Fill(w.RoleRevoked, user, role), to, layout.Field{Name: "user", Value: user}, layout.Field{Name: "role", Value: role})
@@ -259,7 +266,7 @@ func (v *view) setRole(user, role, back, to string) (problem string, err error) 
 }
 
 func (v *view) signOut(u *auth.User) error {
-	n, err := v.Auth.Sessions.EndAll(v.Ctx.UserContext(), v.AuthActor(), u.Name, "")
+	n, err := v.admin.Sessions.EndAll(v.Ctx.UserContext(), v.admin.By, u.Name, "")
 	if err != nil {
 		return err
 	}
@@ -271,7 +278,7 @@ func (v *view) resetPassword(u *auth.User) error {
 		return v.Redirect(page.PathAccount)
 	}
 	password, made := v.readPassword(u.Name)
-	err := v.Auth.Accounts.ResetPassword(v.Ctx.UserContext(), v.AuthActor(), u.Name, password)
+	err := v.Ops.Accounts.SetPassword(v.Ctx.UserContext(), v.Caller(), u.Name, password, false)
 	switch {
 	case err == nil && made != nil:
 		return v.showUser(u, "", views.User{Secret: made})
@@ -286,7 +293,7 @@ func (v *view) resetPassword(u *auth.User) error {
 
 func (v *view) removeUser(u *auth.User) error {
 	w := views.TextsIn(v.Words)
-	err := v.Auth.Accounts.RemoveUser(v.Ctx.UserContext(), v.AuthActor(), u.Name)
+	err := v.admin.RemoveUser(v.Ctx.UserContext(), v.admin.By, u.Name)
 	if fault.CodeOf(err) == auth.CodeAdmin {
 		v.Ctx.Status(fiber.StatusConflict)
 		return v.showUser(u, i18n.Fill(w.AdminNotRemovable, auth.RoleAdmin), views.User{})

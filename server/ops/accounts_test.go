@@ -1,0 +1,73 @@
+package ops
+
+import (
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/notify"
+)
+
+func TestAccountsCheckTheirCaller(t *testing.T) {
+	r, ctx := newRig(t), t.Context()
+	for name, c := range map[string]Caller{"nobody": {}, "no login": r.CallerOf(nil, Origin{}), "rwe": r.as("rwe")} {
+		_, accounts := r.Accounts.Manage(c)
+		_, targets := r.Notifications.Manage(c)
+		_, _, token := r.Accounts.CreateToken(ctx, c, auth.TokenRequest{Owner: "admin", Name: "ci", Access: "read"})
+		for i, err := range []error{
+			accounts, targets, token, c.Require(ForAdmins, "", auth.Resource{}), r.Accounts.SetPassword(ctx, c, "admin", "another long password", true),
+			r.Accounts.SetPassword(ctx, c, "rwe", "another long password", false),
+		} {
+			if fault.KindOf(err) != fault.Denied {
+				t.Errorf("%s, operation %d: %v", name, i, err)
+			}
+		}
+		if r.Accounts.Exists(c, "admin") {
+			t.Errorf("%s learns which users exist", name)
+		}
+	}
+	if _, err := r.Accounts.CheckDirectory(ctx, r.as("w")); fault.KindOf(err) != fault.Denied {
+		t.Errorf("a user who may not view checks the directory: %v", err)
+	}
+	deleted := r.as("v")
+	admin, err := r.Accounts.Manage(r.as("admin"))
+	r.must(err)
+	r.must(admin.RemoveUser(ctx, admin.By, "v"))
+	if _, err := r.Accounts.Own(deleted); fault.KindOf(err) != fault.Denied {
+		t.Errorf("a deleted user has an account: %v", err)
+	}
+}
+
+func TestGateHidesSecretsAndDoesNotAllocate(t *testing.T) {
+	r := newRig(t)
+	c, on := r.as("v"), auth.Resource{Namespace: "dev", Group: "g", Kind: auth.Configs, Name: "a"}
+	if err := c.Require(ForPermitted, auth.Read, on); fault.CodeOf(err) != auth.CodeMayNot {
+		t.Errorf("a viewer reads secrets: %v", err)
+	}
+	if n := testing.AllocsPerRun(10, func() { r.must(r.as("v").Require(ForPermitted, auth.View, on)) }); n > 0 {
+		t.Errorf("%v allocations", n)
+	}
+	r.d.Auth = false
+	if err := r.as("w").Require(ForViewers, auth.View, on); err == nil {
+		t.Error("an API that needs a login needs no permission while authentication is off")
+	}
+	r.must(r.CallerOf(r.d.Users.User("w"), Origin{Via: journal.ByConsole}).Require(ForViewers, auth.View, on))
+}
+
+func TestTargetsHaveNoSecrets(t *testing.T) {
+	r := newRig(t)
+	service, state := notify.New(r.now)
+	service.Use(journaltest.New(state), nil)
+	r.d.Notify = service
+	targets, err := r.Notifications.Manage(r.as("admin"))
+	r.must(err)
+	target := notify.Target{Name: "hook", Kind: notify.Webhook, Events: []notify.Type{notify.NodeDown}, Language: "en", StaleMs: time.Minute.Milliseconds()}
+	_, err = targets.Save(t.Context(), targets.By, target, notify.Secrets{URL: "https://hooks.example.com/token"}, true)
+	r.must(err)
+	if targets.Target("hook").Secrets != nil || targets.Targets()[0].Secrets != nil || service.Target("hook").Secrets == nil {
+		t.Error("the secrets are returned, or are no longer stored")
+	}
+}
