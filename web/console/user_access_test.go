@@ -45,7 +45,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 			}
 			s.undo(a)
 		}
-		s.get("/console/users/new?lang=zh").is(200, "脱敏查看 只读 脱敏编辑 读写")
+		s.get("/console/users/new?lang=zh-CN").is(200, "脱敏查看 只读 脱敏编辑 读写")
 	})
 	t.Run("other roles are named", func(t *testing.T) {
 		s.post("/console/users/user", fields("user", "anna", "role", "shop")).is(303)
