@@ -20,17 +20,6 @@ import (
 // notifyAPI are the operations on notifications.
 type notifyAPI struct{ *api }
 
-// withTargets returns a handler that calls h with the sender's access to the targets.
-func withTargets[In, Out any](a notifyAPI, h func(*fiber.Ctx, *In, *ops.Targets) (*Out, error)) func(*fiber.Ctx, *In) (*Out, error) {
-	return func(c *fiber.Ctx, in *In) (*Out, error) {
-		targets, err := a.Ops.Notifications.Manage(a.CallerAs(c, c.Query("operator")))
-		if err != nil {
-			return nil, err
-		}
-		return h(c, in, targets)
-	}
-}
-
 // notifyTargetBody is a target of notifications, without its URL and key.
 type notifyTargetBody struct {
 	Name       string   `json:"name"`
@@ -71,7 +60,11 @@ type notifyTargetList struct {
 	Targets []notifyTargetBody `json:"targets" doc:"by name"`
 }
 
-func (a notifyAPI) notifyTargets(_ *fiber.Ctx, _ *notifyTargetsIn, targets *ops.Targets) (*notifyTargetList, error) {
+func (a notifyAPI) notifyTargets(c *fiber.Ctx, _ *notifyTargetsIn) (*notifyTargetList, error) {
+	targets, err := a.Ops.Notifications.Manage(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
 	out := &notifyTargetList{Targets: []notifyTargetBody{}}
 	for _, t := range targets.Targets() {
 		out.Targets = append(out.Targets, notifyTargetOf(t))
@@ -90,7 +83,11 @@ func (in *notifyTargetIn) findTarget(targets *ops.Targets) (*notify.Target, erro
 	return nil, fault.New(fault.NotFound, "notification target %q not found", in.Name)
 }
 
-func (a notifyAPI) notifyTarget(_ *fiber.Ctx, in *notifyTargetIn, targets *ops.Targets) (*notifyTargetBody, error) {
+func (a notifyAPI) notifyTarget(c *fiber.Ctx, in *notifyTargetIn) (*notifyTargetBody, error) {
+	targets, err := a.Ops.Notifications.Manage(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
 	t, err := in.findTarget(targets)
 	if err != nil {
 		return nil, err
@@ -124,7 +121,11 @@ type savedNotifyTarget struct {
 	Key    string           `json:"key" doc:"signing key that was created for a new webhook. It can't be read later"`
 }
 
-func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn, targets *ops.Targets) (*savedNotifyTarget, error) {
+func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*savedNotifyTarget, error) {
+	targets, err := a.Ops.Notifications.Manage(a.CallerAs(c, in.Operator))
+	if err != nil {
+		return nil, err
+	}
 	b := &in.Body
 	if slices.ContainsFunc(b.Groups, func(g string) bool { return strings.TrimSpace(g) == "" }) {
 		c.Response().Header.Add(nacos.HeaderWarning, "groups has an empty name, which matches nothing")
@@ -179,8 +180,12 @@ type removeNotifyTargetIn struct {
 	operatorIn
 }
 
-func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn, targets *ops.Targets) (*existedAnswer, error) {
-	err := targets.Remove(c.UserContext(), targets.By, in.Name)
+func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*existedAnswer, error) {
+	targets, err := a.Ops.Notifications.Manage(a.CallerAs(c, in.Operator))
+	if err != nil {
+		return nil, err
+	}
+	err = targets.Remove(c.UserContext(), targets.By, in.Name)
 	if fault.KindOf(err) == fault.NotFound {
 		return &existedAnswer{Existed: false}, nil
 	}
@@ -207,7 +212,11 @@ type notifyDeliveryList struct {
 	Deliveries []notifyDeliveryBody `json:"deliveries" doc:"newest first: all pending ones and the last 100 others"`
 }
 
-func (a notifyAPI) notifyDeliveries(_ *fiber.Ctx, in *notifyTargetIn, targets *ops.Targets) (*notifyDeliveryList, error) {
+func (a notifyAPI) notifyDeliveries(c *fiber.Ctx, in *notifyTargetIn) (*notifyDeliveryList, error) {
+	targets, err := a.Ops.Notifications.Manage(a.Caller(c))
+	if err != nil {
+		return nil, err
+	}
 	if _, err := in.findTarget(targets); err != nil {
 		return nil, err
 	}
@@ -232,7 +241,11 @@ type notifyQueued struct {
 	ID string `json:"id" doc:"ID of the delivery"`
 }
 
-func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn, targets *ops.Targets) (*notifyQueued, error) {
+func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn) (*notifyQueued, error) {
+	targets, err := a.Ops.Notifications.Manage(a.CallerAs(c, in.Operator))
+	if err != nil {
+		return nil, err
+	}
 	id, err := targets.Test(c.UserContext(), targets.By, in.Name)
 	if err != nil {
 		return nil, err
@@ -246,7 +259,11 @@ type retryNotifyDeliveryIn struct {
 	operatorIn
 }
 
-func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn, targets *ops.Targets) (*notifyQueued, error) {
+func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn) (*notifyQueued, error) {
+	targets, err := a.Ops.Notifications.Manage(a.CallerAs(c, in.Operator))
+	if err != nil {
+		return nil, err
+	}
 	if err := targets.Retry(c.UserContext(), targets.By, in.Name, in.ID); err != nil {
 		return nil, err
 	}
@@ -266,33 +283,33 @@ func (a notifyAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "listNotifyTargets", Method: http.MethodGet, Path: "/notifications", Summary: "List the targets of notifications. Requires an administrator.",
 			Example: notifyTargetList{Targets: []notifyTargetBody{exampleNotifyTarget}},
-		}, withTargets(a, a.notifyTargets)),
+		}, a.notifyTargets),
 		jsonEndpoint(openapi.Operation{
 			ID: "getNotifyTarget", Method: http.MethodGet, Path: "/notifications/{name}", Summary: "Get a target of notifications.",
 			Faults: []int{http.StatusNotFound}, Example: exampleNotifyTarget,
-		}, withTargets(a, a.notifyTarget)),
+		}, a.notifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "putNotifyTarget", Method: http.MethodPut, Path: "/notifications/{name}", Summary: "Create or replace a target of notifications.",
 			Faults: writes, Example: savedNotifyTarget{Target: exampleNotifyTarget},
-		}, withTargets(a, a.saveNotifyTarget)),
+		}, a.saveNotifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "deleteNotifyTarget", Method: http.MethodDelete, Path: "/notifications/{name}", Summary: "Delete a target of notifications with its deliveries.",
 			Faults: writes, Example: existedAnswer{Existed: true},
-		}, withTargets(a, a.removeNotifyTarget)),
+		}, a.removeNotifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "listNotifyDeliveries", Method: http.MethodGet, Path: "/notifications/{name}/deliveries", Summary: "List the deliveries to a target, newest first.",
 			Faults: []int{http.StatusNotFound},
 			Example: notifyDeliveryList{Deliveries: []notifyDeliveryBody{{
 				ID: exampleDeliveryID, Type: "config.changed", AtMs: exampleMs, Total: 1, Status: "delivered", Attempts: 1, LastMs: exampleMs + 9, TookMs: 120, Code: 200,
 			}}},
-		}, withTargets(a, a.notifyDeliveries)),
+		}, a.notifyDeliveries),
 		jsonEndpoint(openapi.Operation{
 			ID: "testNotifyTarget", Method: http.MethodPost, Path: "/notifications/{name}/test", Summary: "Send a test message to a target.",
 			Faults: append(writes, http.StatusNotFound), Example: notifyQueued{exampleDeliveryID},
-		}, withTargets(a, a.testNotifyTarget)),
+		}, a.testNotifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed delivery.",
 			Faults: append(writes, http.StatusNotFound, http.StatusConflict), Example: notifyQueued{exampleDeliveryID},
-		}, withTargets(a, a.retryNotifyDelivery)),
+		}, a.retryNotifyDelivery),
 	}
 }
