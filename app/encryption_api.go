@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
 	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 )
@@ -29,7 +28,7 @@ func (e *encryption) Status() secret.Status {
 }
 
 // Rotate implements ops.Encryption.
-func (e *encryption) Rotate(ctx context.Context, by config.Actor) (secret.Status, error) {
+func (e *encryption) Rotate(ctx context.Context, by journal.Actor) (secret.Status, error) {
 	missing := e.missingOn(ctx, true)
 	switch {
 	case len(e.keyring.MasterIDs()) == 0:

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/app/adminsetup"
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 )
 
 func TestServerKnowsItsDataFolder(t *testing.T) {
@@ -33,7 +33,7 @@ func TestServerKnowsItsDataFolder(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx) }()
 	await.Until(t, s.Ready)
-	create := func(id string) error { return s.namespaces.Create(ctx, namespace.Actor{}, id, id, "") }
+	create := func(id string) error { return s.namespaces.Create(ctx, journal.Actor{}, id, id, "") }
 	must(create("before"))
 
 	must(os.Rename(set.DataDir, set.DataDir+".moved"))

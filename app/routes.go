@@ -9,7 +9,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/ops"
@@ -32,7 +31,6 @@ import (
 // buildServers creates the HTTP and gRPC servers and registers all routes.
 func (s *Server) buildServers() (err error) {
 	set := s.settings
-	archives := s.backups()
 	s.ops = ops.New(ops.Deps{
 		Auth: set.Auth, Users: s.users,
 		Configs: s.configs, Search: s.search, Delivery: s.ledger, Drafts: s.drafts, ConfigNames: s.configIndex,
@@ -42,13 +40,9 @@ func (s *Server) buildServers() (err error) {
 		Naming:   s.naming, Locks: s.locks, Nodes: s.nodes,
 		Notify: s.notify, Feed: s.feed,
 		Connections: clients{s}, Members: s.membership(), SetLogLevel: s.setLogLevel,
-		Backups: archives, Encryption: s.encryption,
+		Backups: s.backups(), Encryption: s.encryption,
 		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.fresh.Strong, Audit: s.recordAction,
 	})
-	var clientUsers *auth.Service // nil: clients don't have to log in
-	if set.Auth {
-		clientUsers = s.users
-	}
 	s.redirector = &redirect.Redirector{
 		Partitioned: s.backend.Partitioned, Log: s.opts.Log, RejectPeriod: s.opts.RejectPeriod,
 		Disconnect: func() int { return s.rpc.Reload(0, "", "") + s.web.Parker().Release() },
@@ -60,8 +54,7 @@ func (s *Server) buildServers() (err error) {
 		return s.readiness.canServe()
 	}
 	s.rpc = rpc.New(rpc.Config{
-		Ops: s.ops, Users: clientUsers,
-		Configs: s.configs, Ledger: s.ledger, Fuzzy: s.configIndex, Naming: s.naming, Locks: s.locks, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.readiness.canServe, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
+		Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.readiness.canServe, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
 		TLS: s.certificate.tlsConfig(), TLSOnly: set.TLSOnly,
 		Limits: rpc.Limits{Message: int(set.GRPCMaxMessage), Connections: set.GRPCMaxConnections, PerIP: set.GRPCMaxConnectionsPerIP, Rate: set.GRPCMaxRate},
 	})
@@ -83,10 +76,8 @@ func (s *Server) buildServers() (err error) {
 		})
 	}
 	pages := page.Deps{
-		SSO:     provider,
-		Configs: s.configs, Namespaces: s.namespaces, Naming: s.naming, Locks: s.locks, Rules: s.rules, Requests: s.ops.Requests, Auth: s.users, Drafts: s.drafts, Delivery: s.ledger, Feed: s.feed, Search: s.search, Ops: s.ops, Archives: archives, Encryption: s.encryption,
-		Notify: s.notify, Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Started: s.started, Version: version.String(),
-		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Nodes: s.nodes, Note: s.recordAction,
+		Ops: s.ops, SSO: provider, Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Started: s.started, Version: version.String(),
+		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Note: s.recordAction,
 	}
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.All
@@ -95,7 +86,7 @@ func (s *Server) buildServers() (err error) {
 		console.Separate(app, pages)
 	}
 	own := s.deps("nacre")
-	guard := authz.Config{Ops: s.ops, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.ops.Logins), Namespace: own.ResolveNamespace}
+	guard := authz.Config{Ops: s.ops, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.ops.Logins)}
 	authz.Add(app, set.Auth, guard)
 	if set.ConsoleShared && !set.Auth {
 		authz.AddToConsolePort(app, guard)
@@ -111,8 +102,7 @@ func (s *Server) buildServers() (err error) {
 	v1.Register(app, v1.Deps{Deps: s.deps("v1"), Park: s.web.Parker(), AcceptsListeners: s.redirector.AcceptPolls})
 	v2.Register(app, v2.Deps{Deps: s.deps("v2")})
 	v3.Register(app, v3.Deps{Deps: s.deps("v3")})
-	nacreDeps := nacre.Deps{Deps: own, Notify: s.notify, Version: version.String(), Node: nodeStatus{s}.apiNode, Draining: s.web.Draining(),
-		Search: s.search, Archives: archives, Locks: s.locks, Encryption: s.encryption, Rules: s.rules, Requests: s.ops.Requests}
+	nacreDeps := nacre.Deps{Deps: own, Version: version.String(), Node: nodeStatus{s}.apiNode, Draining: s.web.Draining()}
 	if s.cluster != nil {
 		nacreDeps.Members = clusterOperator{s}
 	}
@@ -126,7 +116,7 @@ func (s *Server) buildServers() (err error) {
 func (s *Server) deps(api string) nacos.Deps {
 	set := s.settings
 	deps := nacos.Deps{
-		Configs: s.configs, Naming: s.naming, Delivery: s.ledger, Nodes: s.nodes, Cluster: s.nacosMembers(), Machine: s.machine, Namespaces: s.namespaces, Users: s.users, Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log,
+		Cluster: s.nacosMembers(), Machine: s.machine, Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log,
 		Switches: nacos.Switches{Clients: set.APICompatClient, Admins: set.APICompatAdmin, Console: set.APICompatConsole},
 		ClientIP: s.web.ClientIP, Ready: s.Ready, Reads: s.metrics.Reads(api), OnAction: s.recordAction,
 		Info: nacos.ServerInfo{

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
@@ -34,7 +35,7 @@ func TestBackupRestoresEverything(t *testing.T) {
 	if err := publish(s, "beyond.yaml", "x"); err != nil {
 		t.Fatal(err)
 	}
-	by, key := config.Actor{User: "alice"}, config.Key{Namespace: "dev", Group: "g", DataID: "all"}
+	by, key := journal.Actor{User: "alice"}, config.Key{Namespace: "dev", Group: "g", DataID: "all"}
 	if _, err := s.Configs().Publish(t.Context(), by, config.PublishRequest{Key: key, Content: []byte("{3}"), Gray: &config.GrayTarget{Name: "tag_y", Rule: canary.TagRule("y")}}); err != nil {
 		t.Fatal(err)
 	}

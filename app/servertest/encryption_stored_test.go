@@ -18,6 +18,7 @@ import (
 
 	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -58,7 +59,7 @@ func storeSecrets(t *testing.T, s *Server) storedSecrets {
 		t.Fatal(err)
 	}
 	target := notify.Target{Name: "chat", Kind: notify.Slack, Disabled: true, Language: "en", Events: []notify.Type{notify.ConfigChanged}}
-	if _, err := s.Notify().Save(ctx, notify.Actor{User: "nacos"}, target, notify.Secrets{URL: "http://127.0.0.1:9/" + marked}, true); err != nil {
+	if _, err := s.Notify().Save(ctx, journal.Actor{User: "nacos"}, target, notify.Secrets{URL: "http://127.0.0.1:9/" + marked}, true); err != nil {
 		t.Fatal(err)
 	}
 	return storedSecrets{r.ID, secret}

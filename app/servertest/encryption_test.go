@@ -23,6 +23,7 @@ import (
 
 	"github.com/nacre-server/nacre/app"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/aescipher"
@@ -72,7 +73,7 @@ func filesContaining(t *testing.T, dir, text string) (files []string) {
 // canary and a deleted configuration. It also saves a draft, unless one exists.
 func publishMarked(t *testing.T, s *Server) {
 	t.Helper()
-	by := config.Actor{User: "alice"}
+	by := journal.Actor{User: "alice"}
 	post := func(name, content string) {
 		res, err := client.PostForm(s.URL+"/nacos/v1/cs/configs", url.Values{"dataId": {name}, "group": {"g"}, "content": {content}})
 		if err != nil || res.StatusCode != http.StatusOK {
@@ -243,7 +244,7 @@ func TestAESPluginCompatibility(t *testing.T) {
 	canary := config.PublishRequest{Key: k, Content: []byte("canary: 1"), Gray: &config.GrayTarget{Name: "tag_x", Rule: canary.TagRule("x")}}
 	for _, seen := range []string{"", config.MD5(canary.Content)} {
 		canary.CASMD5 = seen
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{}, canary); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, canary); err != nil {
 			t.Errorf("publishing a canary with the expected MD5 %q: %v", seen, err)
 		}
 	}
@@ -499,7 +500,7 @@ func BenchmarkEncryptedPublish(b *testing.B) {
 					n++
 					k := config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprint("c", n)}
 					all.Go(func() {
-						if _, err := s.Configs().Publish(b.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte(text + k.DataID)}); err != nil {
+						if _, err := s.Configs().Publish(b.Context(), journal.Actor{}, config.PublishRequest{Key: k, Content: []byte(text + k.DataID)}); err != nil {
 							b.Error(err)
 						}
 					})

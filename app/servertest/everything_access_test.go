@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -33,7 +34,7 @@ func seedAccess(t *testing.T, s *Server) (a access) {
 		t.Fatal(err)
 	}
 	target := notify.Target{Name: "chat", Kind: notify.DingTalk, Disabled: true, Language: "en", Events: []notify.Type{notify.ConfigChanged}}
-	if _, err := s.Notify().Save(ctx, notify.Actor{User: "nacos"}, target, notify.Secrets{URL: "http://127.0.0.1:9/" + marked, Key: "k"}, true); err != nil {
+	if _, err := s.Notify().Save(ctx, journal.Actor{User: "nacos"}, target, notify.Secrets{URL: "http://127.0.0.1:9/" + marked, Key: "k"}, true); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Users().TwoFactor.SetPolicy(ctx, root, auth.TwoFactorForAdmins); err != nil {
@@ -96,7 +97,7 @@ func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	}
 
 	// Restore detects a changed target secret, even though the archive stores it encrypted.
-	if _, err := to.Notify().Save(t.Context(), notify.Actor{}, *to.Notify().Target("chat"), notify.Secrets{URL: "http://127.0.0.1:9/other"}, false); err != nil {
+	if _, err := to.Notify().Save(t.Context(), journal.Actor{}, *to.Notify().Target("chat"), notify.Secrets{URL: "http://127.0.0.1:9/other"}, false); err != nil {
 		t.Fatal(err)
 	}
 	if out, code := nacre(t, to, password, "restore", "--yes", path); code != 0 {

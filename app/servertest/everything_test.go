@@ -22,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -101,7 +102,7 @@ func startWithData(t *testing.T, opts ...Option) *Server {
 		}
 	}
 	desc, none := "of the shop", ""
-	by := config.Actor{User: "alice", IP: "10.0.0.7"}
+	by := journal.Actor{User: "alice", IP: "10.0.0.7"}
 	key := config.Key{Namespace: "dev", Group: "g", DataID: "all"}
 	_, err := s.Configs().Publish(t.Context(), by, config.PublishRequest{Key: key, Content: []byte("{}"), Attributes: config.Attributes{Type: "json", AppName: desc, Tags: []string{"z", "a"}, Desc: &desc, Use: &none}})
 	if err != nil {
@@ -478,7 +479,7 @@ func moveConfigs(t testing.TB, configs, versions int) (exportTime, importTime ti
 			for i := range drafts {
 				drafts[i] = config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprintf("c%d", first+i)}, Content: fmt.Appendf(nil, "%d %s", round, text)}
 			}
-			if _, err := from.Configs().PublishMany(t.Context(), config.Actor{User: "u"}, drafts, config.Overwrite); err != nil {
+			if _, err := from.Configs().PublishMany(t.Context(), journal.Actor{User: "u"}, drafts, config.Overwrite); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -8,11 +8,12 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/lock"
 )
 
-var holder = lock.Actor{User: "alice", IP: "10.0.0.1"}
+var holder = journal.Actor{User: "alice", IP: "10.0.0.1"}
 
 func (s *Server) lock(t *testing.T, key, owner string, lease, wait time.Duration) *lock.Lock {
 	t.Helper()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -85,7 +86,7 @@ func TestClusterSendsEachNotificationOnce(t *testing.T) {
 	// Unhealthy instances are selected later, once all exist. Otherwise, they could be reported in several messages.
 	events := slices.DeleteFunc(slices.Clone(notify.Types), func(of notify.Type) bool { return of == notify.InstanceUnhealthy })
 	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: events, StaleMs: 1000, Language: "en"}
-	if _, err := one.Notify().Save(ctx, notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
+	if _, err := one.Notify().Save(ctx, journal.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
 		t.Fatal(err)
 	}
 
@@ -94,7 +95,7 @@ func TestClusterSendsEachNotificationOnce(t *testing.T) {
 	if _, err := stale.Listen([]delivery.Watch{{Key: key}}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := one.Configs().Publish(ctx, config.Actor{User: "ann"}, config.PublishRequest{Key: key, Content: []byte("secret content"), Note: config.Note{Comment: "why"}}); err != nil {
+	if _, err := one.Configs().Publish(ctx, journal.Actor{User: "ann"}, config.PublishRequest{Key: key, Content: []byte("secret content"), Note: config.Note{Comment: "why"}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := publish(other, "not-production", "x"); err != nil {
@@ -125,7 +126,7 @@ func TestClusterSendsEachNotificationOnce(t *testing.T) {
 		}
 	}
 	target.Events = notify.Types
-	if _, err := one.Notify().Save(ctx, notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, false); err != nil {
+	if _, err := one.Notify().Save(ctx, journal.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, false); err != nil {
 		t.Fatal(err)
 	}
 	if e := h.find(t, notify.InstanceUnhealthy, notify.Started); e.Data.Total != 20 || e.Data.Items[0].Service != "orders" {
@@ -166,7 +167,7 @@ func TestCertificateExpiryAlertEndsOnRenewal(t *testing.T) {
 	h, files := newHook(t), securetest.Files(t, 5*24*time.Hour)
 	s := Start(t, NotifyInterval(100*time.Millisecond), With(func(o *settings.Settings) { o.TLSCertFile, o.TLSKeyFile = files.Cert, files.Key }))
 	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.CertificateExpiring}, Language: "en"}
-	if _, err := s.Notify().Save(t.Context(), notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
+	if _, err := s.Notify().Save(t.Context(), journal.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
 		t.Fatal(err)
 	}
 	h.find(t, notify.CertificateExpiring, notify.Started)
@@ -178,7 +179,7 @@ func TestInstanceHoldIsNotified(t *testing.T) {
 	t.Parallel()
 	h, s := newHook(t), Start(t, NotifyInterval(100*time.Millisecond))
 	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.InstanceUnhealthy}, Language: "en"}
-	if _, err := s.Notify().Save(t.Context(), notify.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
+	if _, err := s.Notify().Save(t.Context(), journal.Actor{User: "ann"}, target, notify.Secrets{URL: h.URL}, true); err != nil {
 		t.Fatal(err)
 	}
 	var c *naming.Session

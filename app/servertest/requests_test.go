@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
@@ -31,7 +32,7 @@ func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	c := Cluster(t, 3, OnClock(now))
 	leader := c.Leader()
 	s, k := c.Nodes[leader], config.Key{Namespace: "public", Group: "g", DataID: "a"}
-	ctx, by := t.Context(), config.Actor{User: "alice"}
+	ctx, by := t.Context(), journal.Actor{User: "alice"}
 	if _, err := s.Users().Setup.AddFirst(ctx, by.User, loginPassword); err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
@@ -63,7 +64,7 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 
 	added := auth.Permission{Role: "dev", Resource: "*:*:*", Action: auth.Write}
 	succeed(t,
-		onlyError(s.Configs().Remove(ctx, config.Actor{}, beta, canary.GrayBeta, config.Note{})),
+		onlyError(s.Configs().Remove(ctx, journal.Actor{}, beta, canary.GrayBeta, config.Note{})),
 		onlyError(s.Requests().Act(ctx, review.Actor{User: "alice"}, withdrawn.ID, review.Action{Name: review.ActWithdraw})),
 		users.Accounts.RemoveUser(ctx, root, "anna"),
 		users.Accounts.AddUser(ctx, root, "eve", loginPassword, auth.RoleAdmin),
@@ -107,7 +108,7 @@ func TestRestoreOfOneNamespaceLeavesOthers(t *testing.T) {
 	ctx := t.Context()
 	put := func(id, content string, gray *config.GrayTarget) config.Key {
 		k := config.Key{Namespace: "dev", Group: "g", DataID: id}
-		succeed(t, onlyError(s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: k, Content: []byte(content), Gray: gray})))
+		succeed(t, onlyError(s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: k, Content: []byte(content), Gray: gray})))
 		return k
 	}
 	const literal = "password: ((hidden))" // also breaks the rule for *.json
@@ -126,8 +127,8 @@ func TestRestoreOfOneNamespaceLeavesOthers(t *testing.T) {
 	put("lone", "formal", nil)
 	cipher := put("cipher-aes-a", "changed", nil)
 	succeed(t, publish(s, "app1.yaml", "newer"),
-		onlyError(s.Configs().Remove(ctx, config.Actor{}, gone, "", config.Note{})),
-		s.Configs().SetCapacity(ctx, config.Actor{}, "", "", config.CapacityLimits{Quota: &quota}),
+		onlyError(s.Configs().Remove(ctx, journal.Actor{}, gone, "", config.Note{})),
+		s.Configs().SetCapacity(ctx, journal.Actor{}, "", "", config.CapacityLimits{Quota: &quota}),
 		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "dev", true),
 		s.Users().Accounts.AddUser(ctx, auth.Actor{User: "nacos"}, "eve", loginPassword))
 	before := s.Configs().Revision()

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -87,7 +88,7 @@ func TestExportAndImportKeepEncryptedDataKey(t *testing.T) {
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "cipher-kms-db.yaml"}
 	publish := func(content, key string) {
 		t.Helper()
-		if _, err := b.configs.Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte(content), Attributes: config.Attributes{Type: "yaml", EncryptedDataKey: key}}); err != nil {
+		if _, err := b.configs.Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: k, Content: []byte(content), Attributes: config.Attributes{Type: "yaml", EncryptedDataKey: key}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -74,7 +74,7 @@ func newBackend(t *testing.T) *backend {
 		<-served
 	})
 	b.url = "http://" + l.Addr().String()
-	if err := b.namespaces.Create(t.Context(), namespace.Actor{}, "dev", "dev", ""); err != nil {
+	if err := b.namespaces.Create(t.Context(), journal.Actor{}, "dev", "dev", ""); err != nil {
 		t.Fatal(err)
 	}
 	return b
@@ -108,7 +108,7 @@ func (b *backend) List(_ context.Context, f config.Filter) (config.Page[*config.
 
 func (b *backend) put(t *testing.T, ns, group, dataID, content string) {
 	t.Helper()
-	if _, err := b.configs.Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, Content: []byte(content)}); err != nil {
+	if _, err := b.configs.Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, Content: []byte(content)}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -251,7 +251,7 @@ func TestImportKeepsChangesMadeAfterPreview(t *testing.T) {
 		other, _ := config.New(clock.System{}, config.Options{})
 		other.Use(b.journal, b)
 		for _, id := range []string{"new", "old"} {
-			if _, err := other.Publish(context.Background(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("meanwhile")}); err != nil {
+			if _, err := other.Publish(context.Background(), journal.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("meanwhile")}); err != nil {
 				t.Error(err)
 			}
 		}

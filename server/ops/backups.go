@@ -18,7 +18,7 @@ type Encryption interface {
 	Status() secret.Status
 	// Rotate reads the master key again on all nodes and retires the former one. It returns a Conflict fault if
 	// no master key or a retired one is configured, and an Unavailable fault if a node doesn't have the new key.
-	Rotate(ctx context.Context, by config.Actor) (secret.Status, error)
+	Rotate(ctx context.Context, by journal.Actor) (secret.Status, error)
 }
 
 // KeyStatus returns the state of the encryption. It needs the permission to view everything.

@@ -2,10 +2,10 @@ package ops
 
 import (
 	"bytes"
-	"regexp"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
 // Secrets is like Text for a lens that may show a single secret. It also lists the secrets of the content.
@@ -40,13 +40,8 @@ func (c Caller) MayCompare(a, b Content) bool {
 	return a.v.key == b.v.key && (a.v.gray+b.v.gray == "" || !c.May(auth.Write, auth.OfConfig(a.v.key)))
 }
 
-var placeholderNumbers = regexp.MustCompile(`\(\(hidden-\d+\)\)`)
-
 // SameMasked reports whether two masked texts are equal except for the numbers of their placeholders.
-func SameMasked(a, b []byte) bool {
-	plain := func(text []byte) []byte { return placeholderNumbers.ReplaceAllLiteral(text, []byte("((hidden-0))")) }
-	return bytes.Equal(a, b) || HasPlaceholders(a) && bytes.Equal(plain(a), plain(b))
-}
+func SameMasked(a, b []byte) bool { return bytes.Equal(mask.Plain(a), mask.Plain(b)) }
 
 // Likeness compares two contents.
 func (o Configs) Likeness(c Caller, a, b Content) Likeness {

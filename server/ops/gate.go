@@ -16,7 +16,8 @@ const (
 	ForViewers                  // users who may read all configurations and services
 	ForPermitted                // users with a permission for the action on the resource
 	ForPartlyPermitted          // users with a permission for a part of the resource
-	ForUsers                    // any user; API tokens need write access if the action is auth.Write
+	ForUsers                    // any user
+	ForWriters                  // any user, unless with an API token that only permits reading
 	ForOwners                   // any user, for changes to their own account; API tokens must permit administration
 	ForEveryone
 )
@@ -45,10 +46,9 @@ func (c Caller) Require(who Audience, action string, r auth.Resource) error {
 		return a.AllowSome(action, r)
 	case ForOwners:
 		return c.d.Users.RequireLogin(c.user)
+	case ForWriters:
+		return c.d.Users.RequireWriteScope(c.user)
 	case ForUsers:
-		if action == auth.Write {
-			return c.d.Users.RequireWriteScope(c.user)
-		}
 		return nil
 	}
 	return c.d.Users.RequireAdmin(c.user)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/lock"
 )
@@ -61,7 +62,7 @@ func (s Locks) CancelWaits(conn string) { s.d.Locks.CancelWaits(conn) }
 type LockHolder struct {
 	locks *lock.Service
 	c     Caller
-	by    lock.Actor
+	by    journal.Actor
 }
 
 // Holder returns the holder for a caller. Every user may acquire locks, except with a read-only API token.
@@ -74,7 +75,7 @@ func (s Locks) Holder(c Caller) (LockHolder, error) {
 			return LockHolder{}, c.refused(auth.Resource{}, err)
 		}
 	}
-	return LockHolder{s.d.Locks, c, lock.Actor{User: c.Name(), IP: c.from.IP}}, nil
+	return LockHolder{s.d.Locks, c, journal.Actor{User: c.Name(), IP: c.from.IP}}, nil
 }
 
 // allow returns a Denied fault if l belongs to another user, and the caller has no permission to change it.

@@ -14,11 +14,11 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
@@ -90,7 +90,7 @@ func (m *model) oneIn(n int, label string) bool {
 func newModel(r *rig, rt *rapid.T, ns string) *model {
 	m := &model{rig: r, ns: ns, keys: []config.Key{keyIn(ns, "a.yaml"), keyIn(ns, "b.yaml")}}
 	m.oracle = oracle{r: r, rt: rt, revoked: make(map[string]bool), typed: make(map[[3]string]bool)}
-	m.need(r.d.Namespaces.Create(r.t.Context(), namespace.Actor{}, ns, ns, ""))
+	m.need(r.d.Namespaces.Create(r.t.Context(), journal.Actor{}, ns, ns, ""))
 	for name := range modelUsers {
 		m.permit(name, false)
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/namespace"
-	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // List returns the namespaces that the caller sees, except the default one; see namespace.Service.All.
@@ -118,7 +117,7 @@ func (o Namespaces) mark(ctx context.Context, c Caller, n NamespaceChange, produ
 	if o.d.Requests == nil || !chosen && o.d.Requests.Production(n.ID, namespace.IsProduction(n.ID, n.Name)) == production {
 		return nil
 	}
-	return o.d.Requests.SetProduction(ctx, review.Actor(c.actor()), n.ID, production)
+	return o.d.Requests.SetProduction(ctx, c.reviewActor(), n.ID, production)
 }
 
 // allowMark returns what a namespace is to be after a change. `now` is what it would be otherwise.
@@ -146,7 +145,7 @@ func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dry
 			return false, err
 		}
 	}
-	return production, o.d.Namespaces.Create(ctx, namespace.Actor(c.actor()), n.ID, n.Name, n.Desc)
+	return production, o.d.Namespaces.Create(ctx, c.actor(), n.ID, n.Name, n.Desc)
 }
 
 // Update changes a namespace; see namespace.Service.Update. A production namespace stays one under any name.
@@ -164,7 +163,7 @@ func (o Namespaces) Update(ctx context.Context, c Caller, n NamespaceChange) (ex
 	if err != nil {
 		return true, err
 	}
-	return o.d.Namespaces.Update(ctx, namespace.Actor(c.actor()), n.ID, n.Name, n.Desc)
+	return o.d.Namespaces.Update(ctx, c.actor(), n.ID, n.Name, n.Desc)
 }
 
 // SetProduction marks a namespace, which may be the default one. It needs a signed-in administrator.
@@ -175,7 +174,7 @@ func (o Namespaces) SetProduction(ctx context.Context, c Caller, id string, prod
 	if !o.d.Namespaces.Exists(id) {
 		return fault.New(fault.NotFound, "namespace %q not found", id)
 	}
-	return o.d.Requests.SetProduction(ctx, review.Actor(c.actor()), id, production)
+	return o.d.Requests.SetProduction(ctx, c.reviewActor(), id, production)
 }
 
 // Remove deletes a namespace and reports whether it existed. Its configurations stay, and so does their protection. It
@@ -192,5 +191,5 @@ func (o Namespaces) Remove(ctx context.Context, c Caller, id string) (existed bo
 			return true, err
 		}
 	}
-	return o.d.Namespaces.Remove(ctx, namespace.Actor(c.actor()), id)
+	return o.d.Namespaces.Remove(ctx, c.actor(), id)
 }

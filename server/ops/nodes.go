@@ -210,3 +210,6 @@ func (o Nodes) AuditChecks(ctx context.Context, c Caller) ([]clusterquery.Answer
 	}
 	return o.d.Nodes.AuditChecks(ctx), nil
 }
+
+// NameOf returns the name of a node, which every user may know.
+func (o Nodes) NameOf(id string) string { return o.d.Nodes.NameOf(id) }

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/notify"
 )
 
@@ -10,7 +11,7 @@ import (
 type Targets struct {
 	targetService
 	// By is the actor for the changes.
-	By notify.Actor
+	By journal.Actor
 }
 
 type targetService interface {
@@ -18,10 +19,10 @@ type targetService interface {
 	Target(name string) *notify.Target
 	Unused(t *notify.Target) (group, owner string)
 	Deliveries(target string) []*notify.Delivery
-	Save(ctx context.Context, by notify.Actor, t notify.Target, x notify.Secrets, create bool) (newKey string, err error)
-	Remove(ctx context.Context, by notify.Actor, name string) error
-	Test(ctx context.Context, by notify.Actor, name string) (id string, err error)
-	Retry(ctx context.Context, by notify.Actor, target, id string) error
+	Save(ctx context.Context, by journal.Actor, t notify.Target, x notify.Secrets, create bool) (newKey string, err error)
+	Remove(ctx context.Context, by journal.Actor, name string) error
+	Test(ctx context.Context, by journal.Actor, name string) (id string, err error)
+	Retry(ctx context.Context, by journal.Actor, target, id string) error
 }
 
 // Manage returns the access to the targets. It needs an administrator, unless authentication is off.
@@ -29,7 +30,7 @@ func (o Notifications) Manage(c Caller) (*Targets, error) {
 	if err := c.allowOperator(); err != nil {
 		return nil, err
 	}
-	return &Targets{o.d.Notify, notify.Actor(c.actor())}, nil
+	return &Targets{o.d.Notify, c.actor()}, nil
 }
 
 // Targets returns all targets, sorted by name.

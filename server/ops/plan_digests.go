@@ -17,9 +17,8 @@ type Digest struct {
 	Size int64
 }
 
-// PlanDigests is like Plan for independent publishes, as far as their digests tell: validation rules and quotas depend on
-// the contents. It checks approvals only for new configurations, because the caller may skip the others. A row has the
-// MD5 of the existing content.
+// PlanDigests is like Plan for independent publishes, as far as their digests tell: it leaves out validation rules, quotas
+// and approvals. A row has the MD5 of the existing content.
 func (o Configs) PlanDigests(ctx context.Context, c Caller, want []Digest) ([]Row, error) {
 	if err := o.d.Strong(ctx); err != nil {
 		return nil, err
@@ -53,7 +52,7 @@ func (p *planner) decideDigest(d Digest, r *Row) error {
 	now := p.current(k, "")
 	if now.v == nil {
 		r.State = Created
-		return p.checkApproval(p.c, &ch)
+		return nil
 	}
 	r.State, r.Base, r.MD5 = Changed, now.v.revision, p.c.md5Of(now)
 	// As in compare, only placeholders are equal to secrets that the caller may not read.

@@ -14,7 +14,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
@@ -309,10 +308,10 @@ func TestSkippingApprovalIsSaidAndCanNeedAReason(t *testing.T) {
 	}
 	skip(Origin{}, "")
 	skip(Origin{Via: journal.ByConsole}, CodeReason)
-	d.must(d.d.Namespaces.Create(t.Context(), namespace.Actor{}, "prod", "prod", ""))
+	d.must(d.d.Namespaces.Create(t.Context(), journal.Actor{}, "prod", "prod", ""))
 	d.must(d.Requests.SetPolicy(t.Context(), d.as("admin"), "prod", true, review.ReasonRequired))
 	d.must(d.do("admin closes the namespace"))
-	_, err := d.d.Namespaces.Remove(t.Context(), namespace.Actor{}, "prod")
+	_, err := d.d.Namespaces.Remove(t.Context(), journal.Actor{}, "prod")
 	d.must(err)
 	d.restart()
 	skip(Origin{Reason: " "}, CodeReason)

@@ -109,7 +109,7 @@ func (o Rules) Save(ctx context.Context, c Caller, ch RuleChange) (*schema.Rule,
 		if ch.IfVersion != nil && *ch.IfVersion != version {
 			return nil, schema.ChangedFault(ch.Name, *ch.IfVersion)
 		}
-		saved, err := o.d.Rules.Save(ctx, schema.Actor(c.actor()), ch.Rule, &version) // replaces only what was checked
+		saved, err := o.d.Rules.Save(ctx, c.actor(), ch.Rule, &version) // replaces only what was checked
 		if fault.CodeOf(err) != schema.CodeChanged || tries == 5 {
 			return saved, err
 		}
@@ -128,7 +128,7 @@ func (o Rules) Delete(ctx context.Context, c Caller, name string) (existed bool,
 	if err := o.allowChange(c, r, nil); err != nil {
 		return false, err
 	}
-	return o.d.Rules.Delete(ctx, schema.Actor(c.actor()), name)
+	return o.d.Rules.Delete(ctx, c.actor(), name)
 }
 
 // Scan validates the existing contents that a rule applies to; see schema.Service.Scan. It needs the same permissions

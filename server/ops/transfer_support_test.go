@@ -126,7 +126,7 @@ func (d *domain) with(limits importexport.Limits) *ops.Ops {
 }
 
 var (
-	testActor  = config.Actor{User: "alice", IP: "10.0.0.1"}
+	testActor  = journal.Actor{User: "alice", IP: "10.0.0.1"}
 	anonymous  = ops.New(ops.Deps{}).CallerOf(nil, ops.Origin{Operator: testActor.User, IP: testActor.IP})
 	exportedAt = time.Date(2024, 1, 2, 3, 4, 5, 0, time.UTC)
 )
@@ -147,7 +147,7 @@ func (d *domain) publish(t testing.TB, ns, group, dataID, content string) *confi
 	if importexport.IsEncrypted(dataID) {
 		key = "k="
 	}
-	_, err := d.Publish(t.Context(), config.Actor{User: "u", IP: "1.1.1.1"}, config.PublishRequest{
+	_, err := d.Publish(t.Context(), journal.Actor{User: "u", IP: "1.1.1.1"}, config.PublishRequest{
 		Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml", AppName: app, Desc: &desc, Tags: []string{"x", "y"}, EncryptedDataKey: key},
 	})
 	if err != nil {

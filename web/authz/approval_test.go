@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -31,12 +32,12 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	set, err := s.Configs().ChangeSet(ctx, config.Actor{User: "alice"}, []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte("before")}}})
+	set, err := s.Configs().ChangeSet(ctx, journal.Actor{User: "alice"}, []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte("before")}}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	gray := config.PublishRequest{Key: k, Content: []byte("canary"), Gray: &config.GrayTarget{Name: "beta", Rule: canary.BetaRule("10.0.0.1")}}
-	if _, err := s.Configs().Publish(ctx, config.Actor{}, gray); err != nil {
+	if _, err := s.Configs().Publish(ctx, journal.Actor{}, gray); err != nil {
 		t.Fatal(err)
 	}
 	if status, body := send(t, s, loginOf("alice"), "PUT", "/nacre/v1/approvals?namespace=prod&required=true", ""); status != http.StatusForbidden {

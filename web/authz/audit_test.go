@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -52,7 +53,7 @@ func TestEachChangeWritesOneAuditEntry(t *testing.T) {
 	admin, guest := "Basic "+base64.StdEncoding.EncodeToString([]byte("nacos:"+password)), "Basic "+base64.StdEncoding.EncodeToString([]byte("guest:"+password))
 	config1, service := config.Key{Namespace: "dev", Group: "g", DataID: "a"}, naming.Key{Namespace: "dev", Group: "g", Name: "a"}
 	there := func() { // creates the objects that the requests need, if missing
-		_, _ = s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: config1, Content: []byte("x")})
+		_, _ = s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: config1, Content: []byte("x")})
 		_ = s.Naming().RegisterPersistent(ctx, naming.Actor{}, service, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true})
 		if s.Users().User("dev") == nil {
 			_ = s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs")

@@ -1,12 +1,8 @@
-// Package authz checks permissions before the API handlers run.
+// Package authz authenticates API requests, and closes each path to all but an audience, such as administrators. The
+// permissions for configurations, services and locks are up to package ops.
 //
-// A table defines the permission that each path requires. For paths that are not in the table, reads
-// require permission to read everything, and changes require an administrator. New paths are therefore
-// closed by default.
-//
-// The guard must check the same resource that the handler uses later. Therefore, it parses keys with the
-// same functions and parameter names as the handlers, and rejects requests that contain such a parameter
-// more than once.
+// For paths that are not listed, reads require permission to read everything, and changes require an administrator. New
+// paths are therefore closed by default.
 package authz
 
 import (
@@ -20,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/mount"
@@ -35,8 +30,6 @@ type Config struct {
 	// console pages send. Changes require other credentials, because browsers also send the session cookie with
 	// cross-site form submissions.
 	Person func(*fiber.Ctx) (*auth.User, *auth.Session)
-	// Namespace is nacos.Deps.ResolveNamespace.
-	Namespace func(*fiber.Ctx) (namespace.Match, error)
 }
 
 // Guard checks requests.
@@ -90,15 +83,14 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 	if err != nil && strings.HasPrefix(c.Path(), "/nacos/") {
 		return err
 	}
-	need, err := requirementOf(c, p)
-	if err != nil || need.audience == everyone {
-		return err
+	gate := gateOf(c.Path())
+	who := gate.write
+	if reads(c) {
+		who = gate.read
 	}
-	return g.check(c, p, need)
-}
-
-// check authenticates the user of a request and returns an error unless the user has the required permission.
-func (g *Guard) check(c *fiber.Ctx, p *nacos.Params, need requirement) error {
+	if who == ops.ForEveryone {
+		return nil
+	}
 	login, err := g.identify(c, p)
 	if err != nil {
 		return err
@@ -108,31 +100,17 @@ func (g *Guard) check(c *fiber.Ctx, p *nacos.Params, need requirement) error {
 	if u.Token != nil {
 		c.SetUserContext(journal.WithToken(c.UserContext(), u.Token.Name))
 	}
-	var ns namespace.Match
-	if !strings.HasPrefix(c.Path(), "/nacos/") { // permissions apply to the ID, so resolve a name first
-		if ns, err = g.Namespace(c); err != nil {
-			return err
-		}
-		if need, err = requirementOf(c, p); err != nil {
-			return err
-		}
+	action := auth.Read
+	if strings.HasPrefix(c.Path(), "/nacre/") { // this API hides secrets
+		action = auth.View
 	}
-	if err = g.allow(c, u, need); err == nil {
+	if err = g.Ops.CallerOf(u, ops.Origin{}).Require(who, action, auth.Resource{}); err == nil {
 		return nil
 	}
-	err = g.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path(), Resource: need.resource}, err)
-	if ns.Nearest != "" {
-		return fault.Wrap(fault.KindOf(err), err, "%s; %s", fault.TextOf(err), ns.Problem()).WithCode(fault.CodeOf(err))
-	}
-	return err
+	return g.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path()}, err)
 }
 
-func (g *Guard) allow(c *fiber.Ctx, u *auth.User, need requirement) error {
-	if need.action != auth.Write && nacos.HidesSecrets(c.Path()) {
-		need.action = auth.View
-	}
-	return g.Ops.CallerOf(u, ops.Origin{}).Require(need.audience, need.action, need.resource)
-}
+func reads(c *fiber.Ctx) bool { return c.Method() == fiber.MethodGet || c.Method() == fiber.MethodHead }
 
 // identify returns the user who sent a request. A valid access token or console session takes precedence over a
 // password in the Authorization header, because that header may be intended for a proxy in front of the server. If

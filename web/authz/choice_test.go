@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -15,7 +16,7 @@ func TestActionParametersDoNotBypassPermissions(t *testing.T) {
 	s, prod, _ := startWithDevUser(t)
 	restrictToOpenGroup(t, s) // only dev:open:* remains
 	own := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: own, Content: []byte(secret)}); err != nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: own, Content: []byte(secret)}); err != nil {
 		t.Fatal(err)
 	}
 	for _, k := range []config.Key{prod, own} {

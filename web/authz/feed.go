@@ -21,7 +21,7 @@ func AddToFeed(r fiber.Router, path string, cfg Config) {
 		if u, session := g.Person(c); u != nil {
 			login.User, login.Session = u, session.ID
 		} else if token := nacos.AccessToken(c); token != "" {
-			login.User, err = g.Users.AccessTokens.Verify(token)
+			login.User, err = g.Ops.Logins.AccessTokens.Verify(token)
 		} else if cookie.Session(c) != "" || mount.IsConsole(c.Context()) {
 			err = fault.New(fault.Denied, "sign in to see the live feed").WithCode(auth.CodeMayNot)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/lock"
@@ -57,14 +58,14 @@ func TestFeedShowsOnlyReadableEvents(t *testing.T) {
 	s, _, _ := startWithDevUser(t)
 	locks := map[string]uint64{}
 	for key, user := range map[string]string{"of dev": "dev", "of nacos": "nacos"} {
-		l, err := s.Locks().Acquire(t.Context(), lock.Actor{User: user}, lock.Request{Key: key, Owner: "w1", Lease: time.Minute})
+		l, err := s.Locks().Acquire(t.Context(), journal.Actor{User: user}, lock.Request{Key: key, Owner: "w1", Lease: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}
 		locks[key] = l.Token
 	}
 	for _, id := range []string{"first", "last"} {
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("x")}); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("x")}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -127,7 +128,7 @@ func TestFeedEndsWhenUserIsDeleted(t *testing.T) {
 	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil { // a new user with the same name
 		t.Fatal(err)
 	}
-	if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: prod, Content: []byte("x")}); err != nil { // wakes the reader
+	if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: prod, Content: []byte("x")}); err != nil { // wakes the reader
 		t.Fatal(err)
 	}
 	if _, err := io.Copy(io.Discard, res.Body); err != nil {

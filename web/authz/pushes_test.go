@@ -13,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -67,13 +68,13 @@ func TestLongPollHidesUnreadableChanges(t *testing.T) {
 			want = "200"
 		}
 		k := config.Key{Namespace: "dev", Group: "g", DataID: "a"}
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte("x")}); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: k, Content: []byte("x")}); err != nil {
 			t.Fatal(err)
 		}
 		if got := <-answer; got != want {
 			t.Errorf("with the permission taken away %t: %q, want %q", take, got, want)
 		}
-		if _, err := s.Configs().Remove(t.Context(), config.Actor{}, k, "", config.Note{}); err != nil {
+		if _, err := s.Configs().Remove(t.Context(), journal.Actor{}, k, "", config.Note{}); err != nil {
 			t.Fatal(err)
 		}
 	}

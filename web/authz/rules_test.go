@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -32,7 +33,7 @@ func startWithDevUser(t *testing.T) (s *servertest.Server, prod config.Key, serv
 	prod = config.Key{Namespace: "prod", Group: "g", DataID: "a"}
 	service = naming.Key{Namespace: "prod", Group: "g", Name: "a"}
 	for _, k := range []config.Key{prod, {Namespace: "public", Group: "g", DataID: "a"}} {
-		if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: k, Content: []byte(secret)}); err != nil {
+		if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: k, Content: []byte(secret)}); err != nil {
 			t.Fatal(err)
 		}
 		of := naming.Key{Namespace: k.Namespace, Group: k.Group, Name: k.DataID}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -35,7 +36,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	var digests []string // hashes that would help to guess the secret
 	for _, note := range []string{"first", "marked"} {
 		d := config.PublishRequest{Key: k, Content: []byte("db:\n  password: " + hidden + "\n  port: 1\nnote: " + note + "\n"), Attributes: config.Attributes{Type: "yaml"}}
-		if _, err := s.Configs().Publish(ctx, config.Actor{}, d); err != nil {
+		if _, err := s.Configs().Publish(ctx, journal.Actor{}, d); err != nil {
 			t.Fatal(err)
 		}
 		digests = append(digests, config.MD5(d.Content))
@@ -114,7 +115,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	for _, one := range []struct {
 		user, md5, result string
 	}{{"viewer", e.MD5, `"refused":1`}, {"viewer", "", `"updated":1`}, {"deployer", e.MD5, `"refused":1`}} {
-		if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: k, Content: e.Content, Keep: config.AllFields}); err != nil {
+		if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: k, Content: e.Content, Keep: config.AllFields}); err != nil {
 			t.Fatal(err)
 		}
 		if one.md5 == "" { // the checksum changes with each revision
@@ -129,7 +130,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 			t.Errorf("an import of %s with a condition is answered with %s, not %s", one.user, answer, one.result)
 		}
 	}
-	if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: k, Content: e.Content, Keep: config.AllFields}); err != nil {
+	if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: k, Content: e.Content, Keep: config.AllFields}); err != nil {
 		t.Fatal(err)
 	}
 	guess := fmt.Sprintf(`{"configs":[{"group":"g","dataId":"a","content":%q,"type":"yaml"}]}`, e.Content)
@@ -155,7 +156,7 @@ func TestViewersGetNoSecrets(t *testing.T) {
 		t.Errorf("a placeholder without a value is answered with %d %s", status, body)
 	}
 	whole := config.Key{Namespace: "dev", Group: "g", DataID: "whole"}
-	if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: whole, Content: []byte(hidden), Attributes: config.Attributes{Tags: []string{"Secret"}}}); err != nil {
+	if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: whole, Content: []byte(hidden), Attributes: config.Attributes{Tags: []string{"Secret"}}}); err != nil {
 		t.Fatal(err)
 	}
 	const path = "/nacre/v1/config?namespace=dev&group=g&dataId=whole"
@@ -169,11 +170,11 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	}
 	// Removing the tag would expose the versions published before it was added.
 	former := config.Key{Namespace: "dev", Group: "g", DataID: "former"}
-	first, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: former, Content: []byte(hidden)})
+	first, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: former, Content: []byte(hidden)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: former, Content: []byte("x"), Attributes: config.Attributes{Tags: []string{"secret"}}}); err != nil {
+	if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: former, Content: []byte("x"), Attributes: config.Attributes{Tags: []string{"secret"}}}); err != nil {
 		t.Fatal(err)
 	}
 	const own, nacos = "namespace=dev&group=g&dataId=former", "tenant=dev&group=g&dataId=former"
@@ -200,10 +201,10 @@ func TestViewersGetNoSecrets(t *testing.T) {
 	// The history of a deleted configuration also hides the content of its canaries, although canaries have no
 	// tags.
 	canary := config.PublishRequest{Key: whole, Content: []byte(hidden + " canary"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}}
-	if _, err := s.Configs().Publish(ctx, config.Actor{}, canary); err != nil {
+	if _, err := s.Configs().Publish(ctx, journal.Actor{}, canary); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Configs().Remove(ctx, config.Actor{}, whole, "", config.Note{}); err != nil {
+	if _, err := s.Configs().Remove(ctx, journal.Actor{}, whole, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
 	gone, err := s.Configs().Queries.History(ctx, whole, "", 1, 9)

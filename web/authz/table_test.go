@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -25,15 +26,15 @@ func seedMarkedData(t *testing.T, s *servertest.Server) (ids map[string]string) 
 		text := map[string]string{"dev": mark, "prod": secret}[ns]
 		k := config.Key{Namespace: ns, Group: "g", DataID: "a"}
 		for _, content := range []string{text + " before", text} { // publish twice: the history contains only replaced contents
-			if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: k, Content: []byte(content)}); err != nil {
+			if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: k, Content: []byte(content)}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		gone := config.Key{Namespace: ns, Group: "g", DataID: "gone-" + map[string]string{"dev": mark, "prod": "secret"}[ns]}
-		if _, err := s.Configs().Publish(ctx, config.Actor{}, config.PublishRequest{Key: gone, Content: []byte(text)}); err != nil {
+		if _, err := s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: gone, Content: []byte(text)}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Configs().Remove(ctx, config.Actor{}, gone, "", config.Note{}); err != nil {
+		if _, err := s.Configs().Remove(ctx, journal.Actor{}, gone, "", config.Note{}); err != nil {
 			t.Fatal(err)
 		}
 		i := naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true, Metadata: naming.MetadataOf(map[string]string{"s": text})}
@@ -146,7 +147,7 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 	if err != nil || len(rows.Items) == 0 {
 		t.Fatal(rows, err)
 	}
-	set, err := s.Configs().ChangeSet(t.Context(), config.Actor{}, []config.SetItem{{Publish: &config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "set"}, Content: []byte(mark)}}})
+	set, err := s.Configs().ChangeSet(t.Context(), journal.Actor{}, []config.SetItem{{Publish: &config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "set"}, Content: []byte(mark)}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -182,7 +183,7 @@ func TestNamespaceUsersAreLimitedToTheirNamespace(t *testing.T) {
 		}
 	}
 	// Publish the configuration again, because the last request of devRequests deleted it.
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte(mark)}); err != nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: k, Content: []byte(mark)}); err != nil {
 		t.Fatal(err)
 	}
 	if status, _ := requestAs(t, s, adminLogin, http.MethodPost, "/nacos/v1/console/namespaces", url.Values{"customNamespaceId": {"dev"}, "namespaceName": {"x"}}); status != http.StatusOK {

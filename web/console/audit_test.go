@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -24,7 +25,7 @@ func TestAuditPageListsChanges(t *testing.T) {
 	s.publish("dev", "g", "app.yaml", "a: 1", "alice")
 	s.publish("dev", "g", "app.yaml", "a: secret", "bob <b>")
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "app.yaml"}
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "carol"}, config.PublishRequest{Key: k, Content: []byte("x"), CASMD5: "no"}); err == nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{User: "carol"}, config.PublishRequest{Key: k, Content: []byte("x"), CASMD5: "no"}); err == nil {
 		t.Fatal("it was to be refused")
 	}
 	if err := s.Naming().RegisterPersistent(t.Context(), naming.Actor{IP: "10.0.0.7"}, naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1}); err != nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -158,7 +159,7 @@ func TestChangeSetIsRevertedAsOneChange(t *testing.T) {
 		for k, content := range map[config.Key]string{shop: a, pay: b} {
 			items = append(items, config.SetItem{Publish: &config.PublishRequest{Key: k, Content: []byte(content), Note: config.Note{Comment: "new port"}}})
 		}
-		if _, err := s.Configs().ChangeSet(t.Context(), config.Actor{User: "bob"}, items); err != nil {
+		if _, err := s.Configs().ChangeSet(t.Context(), journal.Actor{User: "bob"}, items); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/i18n"
 )
@@ -335,7 +336,7 @@ func TestEditorReportsConcurrentChanges(t *testing.T) {
 	s.get(at).is(http.StatusOK).hides("published")
 	s.publish("public", "DEFAULT_GROUP", "a", "2", "bob")
 	s.get(at).is(http.StatusOK, "bob published a newer version just now")
-	if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}, "", config.Note{}); err != nil {
+	if _, err := s.Configs().Remove(t.Context(), journal.Actor{}, config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
 	s.get(at).is(http.StatusOK, "has been deleted")

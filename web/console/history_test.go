@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
@@ -30,7 +31,7 @@ func (s *site) content(k config.Key) string {
 
 func (s *site) remove(k config.Key) uint64 {
 	s.t.Helper()
-	out, err := s.Configs().Remove(s.t.Context(), config.Actor{IP: "10.0.0.9"}, k, "", config.Note{})
+	out, err := s.Configs().Remove(s.t.Context(), journal.Actor{IP: "10.0.0.9"}, k, "", config.Note{})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -177,7 +178,7 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 		l := s.connectListener(delivery.Client{ID: "id " + trick, IP: "10.0.0.9", Remote: trick, App: trick, SDK: trick, Tag: trick, Labels: map[string]string{"l": trick, trick: "x"}})
 		l.listen(k, "old")
 		s.publishAs(trick, config.PublishRequest{Key: config.Key{Namespace: id, Group: "g", DataID: "gone"}, Content: []byte(trick), Attributes: config.Attributes{Desc: &desc, AppName: desc}})
-		if _, err := s.Configs().Remove(t.Context(), config.Actor{User: trick, IP: trick}, config.Key{Namespace: id, Group: "g", DataID: "gone"}, "", config.Note{Comment: trick}); err != nil {
+		if _, err := s.Configs().Remove(t.Context(), journal.Actor{User: trick, IP: trick}, config.Key{Namespace: id, Group: "g", DataID: "gone"}, "", config.Note{Comment: trick}); err != nil {
 			t.Fatal(err)
 		}
 		s.post("/console/draft", url.Values{"ns": {id}, "group": {"g"}, "dataId": {"a.txt"}, "content": {trick + "draft"}, "desc": {trick}, "tags": {trick}, "app": {trick}, "base": {fmt.Sprint(revision)}, "version": {"0"}}, "Accept", "application/json").is(200)

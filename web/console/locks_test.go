@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/lock"
 )
 
@@ -15,7 +16,7 @@ func TestLocksAreListedAndReleased(t *testing.T) {
 	s.get("/console/locks").is(200, "No locks")
 	acquire := func(key, owner, client string) *lock.Lock {
 		t.Helper()
-		l, err := s.Locks().Acquire(t.Context(), lock.Actor{User: "alice", IP: "10.0.0.7"}, lock.Request{Key: key, Owner: owner, Client: client, Lease: 10 * time.Minute})
+		l, err := s.Locks().Acquire(t.Context(), journal.Actor{User: "alice", IP: "10.0.0.7"}, lock.Request{Key: key, Owner: owner, Client: client, Lease: 10 * time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -75,7 +76,7 @@ func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "content", "mine\r\n")
-	if _, err := s.Configs().Remove(t.Context(), config.Actor{User: "carol"}, config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, "", config.Note{}); err != nil {
+	if _, err := s.Configs().Remove(t.Context(), journal.Actor{User: "carol"}, config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
 	gone := s.postParts(reviewPath, form, nil).is(http.StatusConflict, "carol deleted this configuration", "publishing recreates it")

@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -37,7 +38,7 @@ func TestPagesHideSecrets(t *testing.T) {
 	first := publish("dev", secret+"-old", "1")
 	second := publish("dev", secret, "2")
 	publish("test", secret+"-test", "3")
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte("db: {password: " + secret + "-canary}\n"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}}); err != nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: k, Content: []byte("db: {password: " + secret + "-canary}\n"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}}); err != nil {
 		t.Fatal(err)
 	}
 	name := fields("ns", "dev", "group", "shop", "dataId", "app.yml").Encode()

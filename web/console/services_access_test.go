@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/lock"
@@ -124,7 +125,7 @@ func TestFeedAndLocksFollowPermissions(t *testing.T) {
 
 	keeper := s.member(t, "keeper", "*:*:lock/jobs*", "r")
 	for key, user := range map[string]string{"jobs-night": admin, "orders": "reader", "billing": admin} {
-		if _, err := s.Locks().Acquire(t.Context(), lock.Actor{User: user}, lock.Request{Key: key, Owner: "worker", Lease: time.Minute}); err != nil {
+		if _, err := s.Locks().Acquire(t.Context(), journal.Actor{User: user}, lock.Request{Key: key, Owner: "worker", Lease: time.Minute}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -110,7 +111,7 @@ func (s *site) publish(ns, group, dataID, content, user string) uint64 {
 
 func (s *site) publishAs(user string, d config.PublishRequest) uint64 {
 	s.t.Helper()
-	done, err := s.Configs().Publish(s.t.Context(), config.Actor{User: user, IP: "10.0.0.9"}, d)
+	done, err := s.Configs().Publish(s.t.Context(), journal.Actor{User: user, IP: "10.0.0.9"}, d)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/feedws"
@@ -29,7 +30,7 @@ func dialServer(t *testing.T, s *servertest.Server, query string) *websocket.Con
 func publish(t *testing.T, s *servertest.Server, dataID string) {
 	t.Helper()
 	key := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID}
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "alice", IP: "10.0.0.7"}, config.PublishRequest{Key: key, Content: []byte("x")}); err != nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{User: "alice", IP: "10.0.0.7"}, config.PublishRequest{Key: key, Content: []byte("x")}); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -20,7 +20,7 @@ import (
 // `replace` is true. The results are in the order of the rows.
 //
 // Call CheckRow for each row first, and keep the contents of one call within about 1 MiB.
-func (s *Service) Adopt(ctx context.Context, by Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
+func (s *Service) Adopt(ctx context.Context, by journal.Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
 	m, seal := &configpb.Adopt{Replace: replace, Actor: actorPB(by), AtMs: clock.Millis(s.clock)}, s.sealer()
 	for _, c := range rows {
 		row := &configpb.Adopt_Row{}
@@ -116,7 +116,7 @@ func formalPB(e *Entry) *configpb.Adopt_Content {
 	return &configpb.Adopt_Content{
 		CreatedMs: e.CreatedMs, Revision: e.Revision,
 		Publish: &configpb.Publish{
-			Key: keyPB(e.Key), Content: e.Content, Md5: e.MD5, Actor: actorPB(Actor{e.SrcUser, e.SrcIP}), AtMs: e.ModifiedMs, Attributes: a.pb(0),
+			Key: keyPB(e.Key), Content: e.Content, Md5: e.MD5, Actor: actorPB(journal.Actor{User: e.SrcUser, IP: e.SrcIP}), AtMs: e.ModifiedMs, Attributes: a.pb(0),
 		},
 	}
 }
@@ -125,7 +125,7 @@ func grayRowPB(g *Gray) *configpb.Adopt_Content {
 	return &configpb.Adopt_Content{
 		CreatedMs: g.CreatedMs, Revision: g.Revision,
 		Publish: &configpb.Publish{
-			Key: keyPB(g.Key), Content: g.Content, Md5: g.MD5, Actor: actorPB(Actor{g.SrcUser, g.SrcIP}), AtMs: g.ModifiedMs,
+			Key: keyPB(g.Key), Content: g.Content, Md5: g.MD5, Actor: actorPB(journal.Actor{User: g.SrcUser, IP: g.SrcIP}), AtMs: g.ModifiedMs,
 			Attributes: &configpb.Attributes{AppName: &g.AppName, EncryptedDataKey: g.EncryptedDataKey},
 			Gray:       &configpb.Gray{Name: g.Name, Type: g.Rule.Type, Version: g.Rule.Version, Expr: g.Rule.Expr, Priority: g.Rule.Priority},
 		},
@@ -153,7 +153,7 @@ func (h *History) Info() string { return strings.TrimSuffix(h.ExtInfo, importMar
 func historyPB(h *History) *configpb.Adopt_Past {
 	return &configpb.Adopt_Past{
 		Key: keyPB(h.Key), Revision: h.Revision, Content: h.Content, Md5: h.MD5, AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey,
-		Actor: actorPB(Actor{h.SrcUser, h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.Info() + importMark,
+		Actor: actorPB(journal.Actor{User: h.SrcUser, IP: h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.Info() + importMark,
 		CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Held: h.ConfigID != 0,
 	}
 }

@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // The submitting node may have stale attributes. A publish that keeps attributes must keep the current ones.
 func TestKeptAttributesAreResolvedAtDecision(t *testing.T) {
 	publish := func(s *Service, d PublishRequest) {
 		d.Key, d.Content = testKey, []byte("x")
-		if _, err := s.Publish(t.Context(), Actor{}, d); err != nil {
+		if _, err := s.Publish(t.Context(), journal.Actor{}, d); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -25,7 +26,7 @@ func TestKeptAttributesAreResolvedAtDecision(t *testing.T) {
 	if e := s.Item(testKey).Formal; e.Type != "json" || *e.Desc != "after" {
 		t.Errorf("it has the type %s and the description %s", e.Type, *e.Desc)
 	}
-	if _, err := s.Remove(t.Context(), Actor{}, testKey, "", Note{}); err != nil {
+	if _, err := s.Remove(t.Context(), journal.Actor{}, testKey, "", Note{}); err != nil {
 		t.Fatal(err)
 	}
 	publish(late, PublishRequest{Keep: AllFields})
@@ -40,7 +41,7 @@ func TestKeptTypeIsTheSameOnOlderNodes(t *testing.T) {
 		s, state := New(clock.NewFixed(time.UnixMilli(1)), Options{})
 		entry := &Entry{Key: testKey, ID: 1, Revision: 1, Attributes: Attributes{Type: held}}
 		state.LoadEntry(entry)
-		p, err := s.publishCommand(t.Context(), Actor{}, &PublishRequest{Key: testKey, Keep: AllFields, Content: []byte("x")}, s.sealer())
+		p, err := s.publishCommand(t.Context(), journal.Actor{}, &PublishRequest{Key: testKey, Keep: AllFields, Content: []byte("x")}, s.sealer())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +57,7 @@ func TestPublishCanKeepOrClearOwner(t *testing.T) {
 	s := newService(t)
 	publish := func(r PublishRequest) string {
 		r.Key, r.Content = testKey, []byte("x")
-		if _, err := s.Publish(t.Context(), Actor{}, r); err != nil {
+		if _, err := s.Publish(t.Context(), journal.Actor{}, r); err != nil {
 			t.Fatal(err)
 		}
 		return s.Item(testKey).Formal.Get(FieldOwner)

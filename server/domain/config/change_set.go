@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 )
 
@@ -43,7 +44,7 @@ func (i *SetItem) Key() Key {
 // have been accepted on their own. Keys must be distinct.
 //
 // All changes get a common ID, which is in their notes and in Outcome.Set. Pass it to Versions.OfSet to find them.
-func (s *Service) ChangeSet(ctx context.Context, by Actor, items []SetItem) ([]Outcome, error) {
+func (s *Service) ChangeSet(ctx context.Context, by journal.Actor, items []SetItem) ([]Outcome, error) {
 	return s.ChangeSetAs(ctx, by, s.NewSet(), items)
 }
 
@@ -60,7 +61,7 @@ func (s *Service) NewSet() Set {
 }
 
 // ChangeSetAs is like ChangeSet for callers that need the ID in advance.
-func (s *Service) ChangeSetAs(ctx context.Context, by Actor, set Set, items []SetItem) ([]Outcome, error) {
+func (s *Service) ChangeSetAs(ctx context.Context, by journal.Actor, set Set, items []SetItem) ([]Outcome, error) {
 	m := &configpb.ChangeSet{Items: make([]*configpb.ChangeSet_Item, 0, len(items))}
 	seen := make(map[Key]bool, len(items))
 	id, at := set.ID, set.atMs
@@ -94,7 +95,7 @@ func (s *Service) ChangeSetAs(ctx context.Context, by Actor, set Set, items []Se
 }
 
 // setItem returns the command of one item. All items have the same ID and time.
-func (s *Service) setItem(ctx context.Context, by Actor, i *SetItem, id string, atMs int64) (*configpb.ChangeSet_Item, error) {
+func (s *Service) setItem(ctx context.Context, by journal.Actor, i *SetItem, id string, atMs int64) (*configpb.ChangeSet_Item, error) {
 	if i.Publish == nil {
 		if err := checkKey(i.Remove); err != nil {
 			return nil, err

@@ -81,15 +81,15 @@ func TestNoteValidation(t *testing.T) {
 	} {
 		for what, do := range map[string]func() error{
 			"publish": func() error {
-				_, err := s.Publish(context.Background(), Actor{}, PublishRequest{Key: testKey, Content: []byte("x"), Note: tt.note})
+				_, err := s.Publish(context.Background(), journal.Actor{}, PublishRequest{Key: testKey, Content: []byte("x"), Note: tt.note})
 				return err
 			},
 			"remove": func() error {
-				_, err := s.Remove(context.Background(), Actor{}, key("public", "g", "absent"), "", tt.note)
+				_, err := s.Remove(context.Background(), journal.Actor{}, key("public", "g", "absent"), "", tt.note)
 				return err
 			},
 			"remove many": func() error {
-				_, err := s.RemoveMany(context.Background(), Actor{}, []PublishRequest{{Key: key("public", "g", "absent"), Note: tt.note}})
+				_, err := s.RemoveMany(context.Background(), journal.Actor{}, []PublishRequest{{Key: key("public", "g", "absent"), Note: tt.note}})
 				return err
 			},
 		} {

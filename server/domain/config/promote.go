@@ -5,6 +5,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 )
 
@@ -18,7 +19,7 @@ import (
 // exceeded, and an Unavailable fault if the change can't be stored.
 //
 // An empty note.Kind becomes NotePromote, and a note.From of 0 becomes the revision of the canary.
-func (s *Service) PromoteGray(ctx context.Context, by Actor, k Key, grayName string, ifRevision uint64, note Note) (Outcome, error) {
+func (s *Service) PromoteGray(ctx context.Context, by journal.Actor, k Key, grayName string, ifRevision uint64, note Note) (Outcome, error) {
 	if note.Kind == "" {
 		note.Kind = NotePromote
 	}

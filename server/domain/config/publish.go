@@ -7,6 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 )
@@ -22,7 +23,7 @@ var ErrCAS = fault.New(fault.Conflict, "Cas publish fail, server md5 may have ch
 // content is too large (CodeTooLarge) or a quota is exceeded, a Conflict fault (CodeCAS) if the current
 // content doesn't have the expected MD5 or revision, and an Unavailable fault if the change can't be
 // confirmed.
-func (s *Service) Publish(ctx context.Context, by Actor, d PublishRequest) (Outcome, error) {
+func (s *Service) Publish(ctx context.Context, by journal.Actor, d PublishRequest) (Outcome, error) {
 	p, err := s.publishCommand(ctx, by, &d, s.sealer())
 	if err != nil {
 		s.refused.Add(1)
@@ -39,7 +40,7 @@ func (s *Service) Publish(ctx context.Context, by Actor, d PublishRequest) (Outc
 // between. With the policy Abort, the first configuration that exists stops the batch. It returns one outcome
 // per request; if a request is refused, its outcome has the Fault. Keep the contents of one call within about
 // 1 MiB.
-func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishRequest, policy IfPresent) ([]Outcome, error) {
+func (s *Service) PublishMany(ctx context.Context, by journal.Actor, drafts []PublishRequest, policy IfPresent) ([]Outcome, error) {
 	m := &configpb.PublishMany{IfPresent: policy, Items: make([]*configpb.Publish, 0, len(drafts))}
 	seal := s.sealer()
 	for i := range drafts {
@@ -65,7 +66,7 @@ func (s *Service) PublishMany(ctx context.Context, by Actor, drafts []PublishReq
 // Check validates d like Publish, but skips checks that depend on the current state, such as quotas.
 func (s *Service) Check(d PublishRequest) error { return s.check(&d) }
 
-func (s *Service) publishCommand(ctx context.Context, by Actor, d *PublishRequest, seal *sealer) (*configpb.Publish, error) {
+func (s *Service) publishCommand(ctx context.Context, by journal.Actor, d *PublishRequest, seal *sealer) (*configpb.Publish, error) {
 	if err := s.check(d); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
 )
@@ -101,7 +102,7 @@ type CapacityUse struct {
 // Capacity returns the quota row of a namespace with its usage. If namespace is empty, it returns the row of
 // a group in the default namespace. If both are empty, it returns the row of the cluster. As in Nacos, a
 // missing row is created.
-func (s *Service) Capacity(ctx context.Context, by Actor, namespace, group string) (CapacityUse, error) {
+func (s *Service) Capacity(ctx context.Context, by journal.Actor, namespace, group string) (CapacityUse, error) {
 	row := s.state.Capacity(namespace, group)
 	if row == nil {
 		var err error
@@ -117,7 +118,7 @@ type CapacityLimits struct{ Quota, MaxSize, MaxAggrCount, MaxAggrSize *int64 }
 
 // SetCapacity changes a quota row. It returns an Invalid fault if no limit is given, if a limit is below 1,
 // or for the default namespace, which has quotas only per group.
-func (s *Service) SetCapacity(ctx context.Context, by Actor, namespace, group string, l CapacityLimits) error {
+func (s *Service) SetCapacity(ctx context.Context, by journal.Actor, namespace, group string, l CapacityLimits) error {
 	if namespace == resource.DefaultNamespace {
 		return fault.New(fault.Invalid, "the namespace public has no quota of its own; set the quota of a group instead")
 	}
@@ -137,7 +138,7 @@ func (s *Service) SetCapacity(ctx context.Context, by Actor, namespace, group st
 	return err
 }
 
-func (s *Service) setCapacity(ctx context.Context, by Actor, namespace, group string, l CapacityLimits) (*Capacity, error) {
+func (s *Service) setCapacity(ctx context.Context, by journal.Actor, namespace, group string, l CapacityLimits) (*Capacity, error) {
 	m := &configpb.SetCapacity{Quota: l.Quota, MaxSize: l.MaxSize, MaxAggrCount: l.MaxAggrCount, MaxAggrSize: l.MaxAggrSize, AtMs: clock.Millis(s.clock), Actor: actorPB(by)}
 	if namespace != "" {
 		m.Of = &configpb.SetCapacity_Namespace{Namespace: namespace}

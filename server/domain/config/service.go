@@ -21,9 +21,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
-// Actor is the author of a change.
-type Actor = journal.Actor
-
 // GrayTarget makes a PublishRequest publish a canary with this name and rule instead of the formal content.
 type GrayTarget struct {
 	Name string
@@ -272,7 +269,7 @@ func MD5(content []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func actorPB(a Actor) *configpb.Actor { return &configpb.Actor{User: a.User, Ip: a.IP} }
+func actorPB(a journal.Actor) *configpb.Actor { return &configpb.Actor{User: a.User, Ip: a.IP} }
 
 func keyPB(k Key) *configpb.Key {
 	return &configpb.Key{Namespace: k.Namespace, Group: k.Group, DataId: k.DataID}
@@ -289,7 +286,7 @@ const (
 
 // Remove deletes the canary grayName of k or, if grayName is empty, the formal content and all canaries. note
 // is the reason for the removal. Removing something that doesn't exist is not an error; see Outcome.Existed.
-func (s *Service) Remove(ctx context.Context, by Actor, k Key, grayName string, note Note) (Outcome, error) {
+func (s *Service) Remove(ctx context.Context, by journal.Actor, k Key, grayName string, note Note) (Outcome, error) {
 	if err := CheckRemoval(k, grayName, note); err != nil {
 		return Outcome{}, err
 	}
@@ -310,7 +307,7 @@ func CheckRemoval(k Key, grayName string, note Note) error {
 
 // RemoveMany deletes configurations or canaries in one command. It uses only the key, the canary's name and the note of
 // each request, and returns one outcome for each.
-func (s *Service) RemoveMany(ctx context.Context, by Actor, list []PublishRequest) ([]Outcome, error) {
+func (s *Service) RemoveMany(ctx context.Context, by journal.Actor, list []PublishRequest) ([]Outcome, error) {
 	m := &configpb.RemoveMany{}
 	for i := range list {
 		r, gray := &list[i], ""

@@ -46,7 +46,7 @@ func TestPublishValidation(t *testing.T) {
 		{"a long gray tag", PublishRequest{Key: testKey, Content: []byte("x"), Gray: &GrayTarget{"tag_x", canary.TagRule(*long(17))}}, fault.Invalid, canary.CodeTag},
 		{"an unknown rule", PublishRequest{Key: testKey, Content: []byte("x"), Gray: &GrayTarget{"q", canary.Rule{Type: "percent", Version: "1.0.0", Expr: "5"}}}, fault.Invalid, canary.CodeGrayRule},
 	} {
-		_, err := s.Publish(context.Background(), Actor{}, tt.d)
+		_, err := s.Publish(context.Background(), journal.Actor{}, tt.d)
 		if fault.KindOf(err) != tt.kind || fault.CodeOf(err) != tt.code {
 			t.Errorf("%s: got %v (%s, %q), want %s, %q", tt.name, err, fault.KindOf(err), fault.CodeOf(err), tt.kind, tt.code)
 		}
@@ -54,10 +54,10 @@ func TestPublishValidation(t *testing.T) {
 	if n := s.Stats().Configs; n != 0 {
 		t.Errorf("refused drafts left %d configurations", n)
 	}
-	if _, err := s.Publish(context.Background(), Actor{}, PublishRequest{Key: testKey, Content: []byte("a\x00b\r\n\uFEFF😀"), Attributes: Attributes{Type: "nonsense"}}); err != nil {
+	if _, err := s.Publish(context.Background(), journal.Actor{}, PublishRequest{Key: testKey, Content: []byte("a\x00b\r\n\uFEFF😀"), Attributes: Attributes{Type: "nonsense"}}); err != nil {
 		t.Error(err)
 	}
-	if _, err := s.Publish(context.Background(), Actor{}, PublishRequest{Key: testKey, Content: []byte("x"), Attributes: Attributes{Tags: []string{"b", "a", "b", "a", "c"}}}); err != nil {
+	if _, err := s.Publish(context.Background(), journal.Actor{}, PublishRequest{Key: testKey, Content: []byte("x"), Attributes: Attributes{Tags: []string{"b", "a", "b", "a", "c"}}}); err != nil {
 		t.Error(err)
 	}
 	if got := JoinTags(s.Item(testKey).Formal.Tags); got != "b,a,c" {
@@ -88,15 +88,15 @@ func (l *laggingJournal) Submit(ctx context.Context, cmd journal.Command) (journ
 func TestBatchCreatesWhatAnotherNodeDeleted(t *testing.T) {
 	for _, policy := range []IfPresent{Skip, Abort} {
 		s := newService(t)
-		if _, err := s.Publish(t.Context(), Actor{}, PublishRequest{Key: testKey, Content: []byte("old")}); err != nil {
+		if _, err := s.Publish(t.Context(), journal.Actor{}, PublishRequest{Key: testKey, Content: []byte("old")}); err != nil {
 			t.Fatal(err)
 		}
 		s.journal = &laggingJournal{s.journal, func() {
-			if _, err := s.Remove(t.Context(), Actor{}, testKey, "", Note{}); err != nil {
+			if _, err := s.Remove(t.Context(), journal.Actor{}, testKey, "", Note{}); err != nil {
 				t.Error(err)
 			}
 		}}
-		outs, err := s.PublishMany(t.Context(), Actor{}, []PublishRequest{{Key: testKey, Content: []byte("new")}}, policy)
+		outs, err := s.PublishMany(t.Context(), journal.Actor{}, []PublishRequest{{Key: testKey, Content: []byte("new")}}, policy)
 		if err != nil || outs[0].Err() != nil || outs[0].Revision == 0 {
 			t.Errorf("policy %v: %+v, %v", policy, outs, err)
 		}

@@ -61,7 +61,7 @@ func (c *claim) reenters(l *Lock) bool {
 // If the lock is held and w is not nil, the client is queued until it acquires the lock, w.Timeout expires or
 // CancelWait is called. Enter then returns its position from 0 instead of an error, and no lock. Clients that are
 // willing to wait don't overtake those that already wait on this node.
-func (s *Service) Enter(ctx context.Context, by Actor, c Claim, w *Waiter) (l *Lock, position int, err error) {
+func (s *Service) Enter(ctx context.Context, by journal.Actor, c Claim, w *Waiter) (l *Lock, position int, err error) {
 	r, own := Request{Key: c.Key, Owner: c.Owner, Client: c.Client, Lease: c.Lease}, &claim{c, by.User}
 	if err := r.check(); err != nil {
 		return nil, 0, err
@@ -80,7 +80,7 @@ func (s *Service) Enter(ctx context.Context, by Actor, c Claim, w *Waiter) (l *L
 	return nil, position, err
 }
 
-func (s *Service) enter(ctx context.Context, by Actor, c Claim, r Request) (*Lock, error) {
+func (s *Service) enter(ctx context.Context, by journal.Actor, c Claim, r Request) (*Lock, error) {
 	if c.Owner == "" {
 		return s.try(ctx, by, r)
 	}
@@ -96,14 +96,14 @@ func (s *Service) enter(ctx context.Context, by Actor, c Claim, r Request) (*Loc
 //
 // It retries while the journal is unavailable, as during an election: a renewal can be repeated safely, and the
 // Java SDK stops renewing after the first failure.
-func (s *Service) Extend(ctx context.Context, by Actor, c Claim) error {
+func (s *Service) Extend(ctx context.Context, by journal.Actor, c Claim) error {
 	if err := errors.Join(checkKey(c.Key), checkLease(c.Lease)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, extendTimeout)
 	defer cancel()
 	for {
-		_, err := s.submit(ctx, KindExtend, &lockpb.Extend{Key: c.Key, Owner: c.Owner, Session: c.Session, Actor: by.pb(), LeaseMs: c.Lease.Milliseconds()})
+		_, err := s.submit(ctx, KindExtend, &lockpb.Extend{Key: c.Key, Owner: c.Owner, Session: c.Session, Actor: actorPB(by), LeaseMs: c.Lease.Milliseconds()})
 		if err == nil || fault.KindOf(err) != fault.Unavailable {
 			return err
 		}
@@ -117,11 +117,11 @@ func (s *Service) Extend(ctx context.Context, by Actor, c Claim) error {
 
 // Leave undoes one Enter of c.Owner and returns how many remain. If the owner doesn't hold the lock, it returns a
 // Conflict fault with CodeLost.
-func (s *Service) Leave(ctx context.Context, by Actor, c Claim) (holds int, err error) {
+func (s *Service) Leave(ctx context.Context, by journal.Actor, c Claim) (holds int, err error) {
 	if err := checkKey(c.Key); err != nil {
 		return 0, err
 	}
-	out, err := s.submit(ctx, KindLeave, &lockpb.Leave{Key: c.Key, Owner: c.Owner, Session: c.Session, Actor: by.pb()})
+	out, err := s.submit(ctx, KindLeave, &lockpb.Leave{Key: c.Key, Owner: c.Owner, Session: c.Session, Actor: actorPB(by)})
 	if out.Lock != nil {
 		holds = out.Lock.Holds
 	}

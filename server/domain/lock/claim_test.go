@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 func claimOf(owner, session string) Claim {
@@ -17,12 +18,12 @@ func claimOf(owner, session string) Claim {
 func TestClaims(t *testing.T) {
 	type step struct {
 		op    string
-		by    Actor
+		by    journal.Actor
 		claim Claim
 		code  fault.Code
 		holds int // afterwards; -1 if the lock is free
 	}
-	own, moved, other, bob := claimOf("o", "s1"), claimOf("o", "s2"), claimOf("p", "s1"), Actor{User: "bob"}
+	own, moved, other, bob := claimOf("o", "s1"), claimOf("o", "s2"), claimOf("p", "s1"), journal.Actor{User: "bob"}
 	once, manual := own, moved
 	once.Reentrant, manual.AutoRenewed = false, false
 	for name, steps := range map[string][]step{

@@ -61,13 +61,7 @@ type Options struct {
 	OnEvent func(Event)
 }
 
-// Actor is the user who requests a change.
-type Actor struct {
-	User string
-	IP   string
-}
-
-func (a Actor) pb() *lockpb.Actor { return &lockpb.Actor{User: a.User, Ip: a.IP} }
+func actorPB(a journal.Actor) *lockpb.Actor { return &lockpb.Actor{User: a.User, Ip: a.IP} }
 
 // Request is a request to acquire a lock.
 type Request struct {
@@ -185,7 +179,7 @@ func (s *Service) Len() int { return s.state.Len() }
 // If the lock is still held, even by another request of the same owner, Acquire returns a Conflict fault with
 // CodeHeld. An invalid request returns an Invalid fault. If a limit is reached, the fault is Limited. After
 // an Unavailable fault, the lock may have been acquired anyway.
-func (s *Service) Acquire(ctx context.Context, by Actor, r Request) (*Lock, error) {
+func (s *Service) Acquire(ctx context.Context, by journal.Actor, r Request) (*Lock, error) {
 	if err := r.check(); err != nil {
 		return nil, err
 	}
@@ -198,7 +192,7 @@ func (s *Service) Acquire(ctx context.Context, by Actor, r Request) (*Lock, erro
 
 // wait queues the request, and tries again each time the queue wakes it. After r.Wait, it returns the fault
 // of the last attempt.
-func (s *Service) wait(ctx context.Context, by Actor, r Request, refusal error) (*Lock, error) {
+func (s *Service) wait(ctx context.Context, by journal.Actor, r Request, refusal error) (*Lock, error) {
 	over, cancel := context.WithTimeout(ctx, r.Wait)
 	defer cancel()
 	w, err := s.queue.join(r.Key)
@@ -233,7 +227,7 @@ func (s *Service) wakeNext(key string) {
 	}
 }
 
-func (s *Service) try(ctx context.Context, by Actor, r Request) (*Lock, error) {
+func (s *Service) try(ctx context.Context, by journal.Actor, r Request) (*Lock, error) {
 	m, err := s.acquireCommand(by, r)
 	if err != nil {
 		return nil, err
@@ -244,13 +238,13 @@ func (s *Service) try(ctx context.Context, by Actor, r Request) (*Lock, error) {
 }
 
 // acquireCommand returns the command for a request, or a Limited fault if there are too many locks.
-func (s *Service) acquireCommand(by Actor, r Request) (*lockpb.Acquire, error) {
+func (s *Service) acquireCommand(by journal.Actor, r Request) (*lockpb.Acquire, error) {
 	current := s.state.Get(r.Key)
 	if n := s.state.Len(); current == nil && n >= s.opts.MaxCount {
 		return nil, fault.New(fault.Limited, "limit of %d locks reached", n)
 	}
 	return &lockpb.Acquire{
-		Key: r.Key, Owner: r.Owner, Client: r.Client, Actor: by.pb(), LeaseMs: r.Lease.Milliseconds(), AtMs: clock.Millis(s.clock), Lapsed: s.leases.expiredLease(current),
+		Key: r.Key, Owner: r.Owner, Client: r.Client, Actor: actorPB(by), LeaseMs: r.Lease.Milliseconds(), AtMs: clock.Millis(s.clock), Lapsed: s.leases.expiredLease(current),
 	}, nil
 }
 
@@ -267,11 +261,11 @@ func (s *Service) Renew(ctx context.Context, key string, token uint64, lease tim
 
 // Release releases the lock that is held with this token. Token 0 releases the lock regardless of its token,
 // but only if the lock has no owner. It returns false without an error if there is no such lock.
-func (s *Service) Release(ctx context.Context, by Actor, key string, token uint64) (released bool, err error) {
+func (s *Service) Release(ctx context.Context, by journal.Actor, key string, token uint64) (released bool, err error) {
 	if err := checkKey(key); err != nil {
 		return false, err
 	}
-	out, err := s.submit(ctx, KindRelease, &lockpb.Release{Key: key, Token: token, Actor: by.pb()})
+	out, err := s.submit(ctx, KindRelease, &lockpb.Release{Key: key, Token: token, Actor: actorPB(by)})
 	return out.Released > 0, err
 }
 

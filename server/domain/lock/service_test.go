@@ -11,10 +11,11 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
 
-var alice = Actor{User: "alice", IP: "10.0.0.7"}
+var alice = journal.Actor{User: "alice", IP: "10.0.0.7"}
 
 // startService returns a service that runs until the test ends.
 func startService(t *testing.T, o Options) (*Service, *journaltest.Journal) {

@@ -10,8 +10,8 @@ import (
 // Adopt imports namespaces of another server unchanged, including their timestamps. Existing namespaces that differ
 // are kept unless `replace` is true. Call CheckRow for each namespace first. The results are in the order of the
 // given namespaces.
-func (s *Service) Adopt(ctx context.Context, by Actor, all []*Namespace, replace bool) ([]journal.Adopted, error) {
-	m := &namespacepb.Adopt{Replace: replace, Actor: by.pb()}
+func (s *Service) Adopt(ctx context.Context, by journal.Actor, all []*Namespace, replace bool) ([]journal.Adopted, error) {
+	m := &namespacepb.Adopt{Replace: replace, Actor: actorPB(by)}
 	for _, n := range all {
 		m.Ones = append(m.Ones, &namespacepb.Adopt_One{
 			Create: &namespacepb.Create{Id: n.ID, Name: n.Name, Desc: n.Desc, AtMs: n.CreatedMs}, ModifiedMs: n.ModifiedMs,

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
 
-var alice = Actor{User: "alice", IP: "10.0.0.7"}
+var alice = journal.Actor{User: "alice", IP: "10.0.0.7"}
 
 func TestNamespacesAreCreatedChangedAndRemoved(t *testing.T) {
 	ctx := context.Background()
@@ -83,7 +83,7 @@ func TestEachChangeEmitsEventWithActor(t *testing.T) {
 	ctx := context.Background()
 	_ = s.Create(ctx, alice, "dev", "Dev", "")
 	_ = s.Create(ctx, alice, "dev", "again", "")
-	_, _ = s.Update(ctx, Actor{User: "bob"}, "dev", "Development", "")
+	_, _ = s.Update(ctx, journal.Actor{User: "bob"}, "dev", "Development", "")
 	_, _ = s.Update(ctx, alice, "absent", "x", "")
 	_, _ = s.Remove(ctx, alice, "dev")
 	_, _ = s.Remove(ctx, alice, "dev")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 )
 
@@ -16,7 +17,7 @@ func TestResolveAcceptsIDsAndNames(t *testing.T) {
 		{"prod", "生产"}, {"a1", "staging"}, {"a2", "prod"}, {"b1", "twice"}, {"b2", "twice"}, {"c1", "implicit"},
 		{"hidden", "payments"}, {"hidden2", "staging"}, {"hidden3", "x"}, {"c2", "hidden3"},
 	} {
-		if err := s.Create(t.Context(), Actor{}, n[0], n[1], ""); err != nil {
+		if err := s.Create(t.Context(), journal.Actor{}, n[0], n[1], ""); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -38,13 +38,7 @@ type Options struct {
 	OnEvent func(Event)
 }
 
-// Actor is the user who requests a change.
-type Actor struct {
-	User string
-	IP   string
-}
-
-func (a Actor) pb() *namespacepb.Actor { return &namespacepb.Actor{User: a.User, Ip: a.IP} }
+func actorPB(a journal.Actor) *namespacepb.Actor { return &namespacepb.Actor{User: a.User, Ip: a.IP} }
 
 // Service provides namespaces to the APIs. It is safe for concurrent use.
 type Service struct {
@@ -122,11 +116,11 @@ func (s *Service) Exists(id string) bool { return s.Created(id) || s.Get(id) != 
 // Create creates a namespace. It returns an Invalid fault if the id, name or description is invalid, a
 // Conflict fault (CodeExists) if the id exists or is that of the default namespace, and a Limited fault
 // (CodeTooMany) if there are too many namespaces.
-func (s *Service) Create(ctx context.Context, by Actor, id, name, desc string) error {
+func (s *Service) Create(ctx context.Context, by journal.Actor, id, name, desc string) error {
 	if err := checkNew(id, name, desc); err != nil {
 		return err
 	}
-	_, err := s.submit(ctx, KindCreate, &namespacepb.Create{Id: id, Name: name, Desc: desc, AtMs: clock.Millis(s.clock), MaxCount: s.opts.MaxCount, Actor: by.pb()})
+	_, err := s.submit(ctx, KindCreate, &namespacepb.Create{Id: id, Name: name, Desc: desc, AtMs: clock.Millis(s.clock), MaxCount: s.opts.MaxCount, Actor: actorPB(by)})
 	return err
 }
 
@@ -164,7 +158,7 @@ func CheckUpdate(id, name, desc string) error { return cmp.Or(checkID(id), check
 
 // Update changes the name and description of a namespace. If the namespace is in use but was never created,
 // Update creates it. For an unknown namespace it returns false without an error.
-func (s *Service) Update(ctx context.Context, by Actor, id, name, desc string) (existed bool, err error) {
+func (s *Service) Update(ctx context.Context, by journal.Actor, id, name, desc string) (existed bool, err error) {
 	if err := CheckUpdate(id, name, desc); err != nil {
 		return false, err
 	}
@@ -173,17 +167,17 @@ func (s *Service) Update(ctx context.Context, by Actor, id, name, desc string) (
 			return err == nil, err
 		}
 	}
-	out, err := s.submit(ctx, KindUpdate, &namespacepb.Update{Id: id, Name: name, Desc: desc, AtMs: clock.Millis(s.clock), Actor: by.pb()})
+	out, err := s.submit(ctx, KindUpdate, &namespacepb.Update{Id: id, Name: name, Desc: desc, AtMs: clock.Millis(s.clock), Actor: actorPB(by)})
 	return out.Existed, err
 }
 
 // Remove deletes a namespace, but not its contents. For an unknown namespace it returns false without an
 // error.
-func (s *Service) Remove(ctx context.Context, by Actor, id string) (existed bool, err error) {
+func (s *Service) Remove(ctx context.Context, by journal.Actor, id string) (existed bool, err error) {
 	if !utf8.ValidString(id) {
 		return false, nil // such a namespace can't exist
 	}
-	out, err := s.submit(ctx, KindRemove, &namespacepb.Remove{Id: id, Actor: by.pb(), AtMs: clock.Millis(s.clock)})
+	out, err := s.submit(ctx, KindRemove, &namespacepb.Remove{Id: id, Actor: actorPB(by), AtMs: clock.Millis(s.clock)})
 	return out.Existed, err
 }
 

@@ -42,7 +42,7 @@ func reverse(b []byte) []byte {
 
 func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 	s, j := notifytest.New(nil)
-	ctx, by := t.Context(), notify.Actor{User: "ann", IP: "127.0.0.1"}
+	ctx, by := t.Context(), journal.Actor{User: "ann", IP: "127.0.0.1"}
 	valid := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.NodeDown, notify.ConfigChanged, notify.NodeDown}, Language: "en"}
 	const token = "https://127.0.0.1:1/hook/secret-token"
 	for _, tt := range []struct {
@@ -150,7 +150,7 @@ func (v *slowVault) Seal(ctx context.Context, clear []byte) (string, []byte, err
 
 func TestConcurrentTargetChangesAreNotOverwritten(t *testing.T) {
 	s, j := notifytest.New(nil)
-	ctx, by := t.Context(), notify.Actor{User: "ann"}
+	ctx, by := t.Context(), journal.Actor{User: "ann"}
 	before, after := notify.Secrets{URL: "http://127.0.0.1:1/before"}, notify.Secrets{URL: "http://127.0.0.1:1/after"}
 	notifytest.Save(t, s, "changed", notify.Slack, before, nil)
 	notifytest.Save(t, s, "deleted", notify.Slack, before, nil)

@@ -30,10 +30,7 @@ type Vault interface {
 	Open(key string, stored []byte) (clear []byte, err error)
 }
 
-// Actor is the user who requests a change.
-type Actor struct{ User, IP string }
-
-func (a Actor) pb() *notifypb.Actor { return &notifypb.Actor{User: a.User, Ip: a.IP} }
+func actorPB(a journal.Actor) *notifypb.Actor { return &notifypb.Actor{User: a.User, Ip: a.IP} }
 
 // Service provides targets and deliveries to the APIs and to the leader. It is safe for concurrent use.
 type Service struct {
@@ -142,7 +139,7 @@ func (s *Service) Secrets(t *Target) (Secrets, error) {
 //
 // Save returns an Invalid fault whose code identifies the invalid field, and a Conflict fault (CodeExists) if
 // `create` is true and the target exists.
-func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, create bool) (newKey string, err error) {
+func (s *Service) Save(ctx context.Context, by journal.Actor, t Target, x Secrets, create bool) (newKey string, err error) {
 	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // t.check modifies them
 	if t.StaleMs == 0 {
 		t.StaleMs = DefaultStale.Milliseconds()
@@ -197,7 +194,7 @@ func (s *Service) Save(ctx context.Context, by Actor, t Target, x Secrets, creat
 	if err != nil {
 		return "", err
 	}
-	return newKey, s.submit(ctx, KindSave, &notifypb.Save{Target: row, Actor: by.pb(), Create: create})
+	return newKey, s.submit(ctx, KindSave, &notifypb.Save{Target: row, Actor: actorPB(by), Create: create})
 }
 
 // Unused returns the first group of a target's filter that nothing has, and its owner if no configuration has it. They
@@ -275,11 +272,11 @@ func missing(name string) error {
 }
 
 // Remove deletes a target with its deliveries. It returns a NotFound fault if there is none.
-func (s *Service) Remove(ctx context.Context, by Actor, name string) error {
+func (s *Service) Remove(ctx context.Context, by journal.Actor, name string) error {
 	if s.Target(name) == nil {
 		return missing(name)
 	}
-	m := &notifypb.Remove{Target: targetPrefix + name, Actor: by.pb()}
+	m := &notifypb.Remove{Target: targetPrefix + name, Actor: actorPB(by)}
 	for _, d := range s.Deliveries(name) {
 		m.Rows = append(m.Rows, d.rowName())
 	}
@@ -297,7 +294,7 @@ func NewDelivery(target string, m Message) *Delivery {
 func newID() string { return uuid.Must(uuid.NewV7()).String() }
 
 // Test queues a test message for a target and returns its ID. It returns a NotFound fault if there is no such target.
-func (s *Service) Test(ctx context.Context, by Actor, name string) (id string, err error) {
+func (s *Service) Test(ctx context.Context, by journal.Actor, name string) (id string, err error) {
 	if s.Target(name) == nil {
 		return "", missing(name)
 	}
@@ -306,12 +303,12 @@ func (s *Service) Test(ctx context.Context, by Actor, name string) (id string, e
 	if err != nil {
 		return "", err
 	}
-	return d.ID, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: by.pb()})
+	return d.ID, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by)})
 }
 
 // Retry queues a failed delivery again. It returns a NotFound fault if the delivery doesn't exist, and a Conflict fault
 // if it didn't fail.
-func (s *Service) Retry(ctx context.Context, by Actor, target, id string) error {
+func (s *Service) Retry(ctx context.Context, by journal.Actor, target, id string) error {
 	if s.Target(target) == nil {
 		return missing(target)
 	}
@@ -327,7 +324,7 @@ func (s *Service) Retry(ctx context.Context, by Actor, target, id string) error 
 	if err != nil {
 		return err
 	}
-	return s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: by.pb(), Retry: true})
+	return s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by), Retry: true})
 }
 
 // Update is a set of changes that the leader stores in one command.

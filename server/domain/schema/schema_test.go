@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
@@ -80,7 +81,7 @@ func TestRulesAreReplacedAndCombined(t *testing.T) {
 	s, ctx := service(), t.Context()
 	save := func(name, schema string, enforced bool) {
 		t.Helper()
-		if _, err := s.Save(ctx, Actor{}, Rule{Name: name, Namespaces: []string{"*"}, Group: "*", DataID: "*", Schema: schema, Enforced: enforced}, nil); err != nil {
+		if _, err := s.Save(ctx, journal.Actor{}, Rule{Name: name, Namespaces: []string{"*"}, Group: "*", DataID: "*", Schema: schema, Enforced: enforced}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -113,7 +114,7 @@ func TestFileForProfileInheritsRequiredKeys(t *testing.T) {
 		return map[resource.ConfigKey]*Content{key("eu/g/app.yml"): {Key: k, Text: []byte("db.url: x\n")}}[k]
 	}
 	r := Rule{Name: "r", Namespaces: []string{"*"}, Group: "*", DataID: "*", Enforced: true, Schema: `{"required": ["db"], "properties": {"db": {"required": ["url"]}}}`}
-	if _, err := s.Save(t.Context(), Actor{}, r, nil); err != nil {
+	if _, err := s.Save(t.Context(), journal.Actor{}, r, nil); err != nil {
 		t.Fatal(err)
 	}
 	for name, valid := range map[string]bool{"eu/g/app-dev.yml": true, "eu/g/app-eu.yml": true, "eu/g/app.yml": false, "eu/g/app-server.yml": false, "us/g/app-dev.yml": false} {
@@ -134,7 +135,7 @@ func BenchmarkRefuse(b *testing.B) {
 		}
 		r := Rule{Name: fmt.Sprint(i), Namespaces: []string{"dev", "test"}, Group: "*", DataID: dataID, Enforced: true,
 			Schema: `{"type":"object","properties":{"server":{"type":"object","properties":{"port":{"type":"integer","maximum":65535}}}}}`}
-		if _, err := s.Save(b.Context(), Actor{}, r, nil); err != nil {
+		if _, err := s.Save(b.Context(), journal.Actor{}, r, nil); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -36,9 +36,6 @@ const (
 	ownSchemas = 1000
 )
 
-// Actor identifies who makes a change. The audit log records it.
-type Actor struct{ User, IP string }
-
 // Options are the dependencies of a Service.
 type Options struct {
 	// Contents calls f for each configuration and canary, in no particular order, until f returns false.
@@ -74,7 +71,7 @@ func (s *Service) Use(j journal.Journal) { s.journal = j }
 // Save creates or replaces a rule. If version is not nil, the current rule must have this version; 0 means that the
 // rule must not exist. Save returns an Invalid fault if the rule is invalid, and a Conflict fault with CodeChanged
 // if the version doesn't match.
-func (s *Service) Save(ctx context.Context, by Actor, r Rule, version *uint64) (*Rule, error) {
+func (s *Service) Save(ctx context.Context, by journal.Actor, r Rule, version *uint64) (*Rule, error) {
 	if err := r.Check(); err != nil {
 		return nil, err
 	}
@@ -89,7 +86,7 @@ func (s *Service) Save(ctx context.Context, by Actor, r Rule, version *uint64) (
 }
 
 // Adopt imports a rule of another server. An existing rule that differs is kept unless replace is true.
-func (s *Service) Adopt(ctx context.Context, by Actor, r Rule, replace bool) (journal.Adopted, error) {
+func (s *Service) Adopt(ctx context.Context, by journal.Actor, r Rule, replace bool) (journal.Adopted, error) {
 	before, version := s.Get(r.Name), uint64(0)
 	if before != nil {
 		version = before.Version
@@ -104,7 +101,7 @@ func (s *Service) Adopt(ctx context.Context, by Actor, r Rule, replace bool) (jo
 }
 
 // Delete deletes a rule and reports whether it existed.
-func (s *Service) Delete(ctx context.Context, by Actor, name string) (existed bool, err error) {
+func (s *Service) Delete(ctx context.Context, by journal.Actor, name string) (existed bool, err error) {
 	if !utf8.ValidString(name) {
 		return false, nil
 	}

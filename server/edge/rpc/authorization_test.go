@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -175,7 +176,7 @@ func TestRevokingPermissionStopsPushes(t *testing.T) {
 	}
 	publish := func(ns, id string) {
 		t.Helper()
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: ns, Group: "g", DataID: id}, Content: []byte(id)}); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: config.Key{Namespace: ns, Group: "g", DataID: id}, Content: []byte(id)}); err != nil {
 			t.Fatal(err)
 		}
 	}

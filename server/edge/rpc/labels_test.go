@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
@@ -21,7 +22,7 @@ func TestLabelCanaryReachesMatchingClients(t *testing.T) {
 	}
 	rule := canary.LabelRule("region=hz,sh&&env=prod")
 	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "G", DataID: "a"}, Content: []byte("for the east"), Gray: &config.GrayTarget{Name: "tagv2_east", Rule: rule}}
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, d); err != nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, d); err != nil {
 		t.Fatal(err)
 	}
 	if m := east.nextPush(); m.Type != "ConfigChangeNotifyRequest" {
@@ -52,7 +53,7 @@ func TestWideningPercentCanaryKeepsItsClients(t *testing.T) {
 			Key: config.Key{Namespace: "public", Group: "G", DataID: "a"}, Content: []byte("for some"),
 			Gray: &config.GrayTarget{Name: canary.GrayPercent, Rule: canary.PercentRule(percent)},
 		}
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{}, d); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, d); err != nil {
 			t.Fatal(err)
 		}
 		has := 0

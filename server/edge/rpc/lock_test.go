@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
@@ -82,7 +83,7 @@ func TestLockOperations(t *testing.T) {
 	}
 
 	// SDK clients can't release a lock that has an owner.
-	if _, err := s.Locks().Acquire(ctx, lock.Actor{}, lock.Request{Key: "a", Owner: "w1", Lease: time.Minute}); err != nil {
+	if _, err := s.Locks().Acquire(ctx, journal.Actor{}, lock.Request{Key: "a", Owner: "w1", Lease: time.Minute}); err != nil {
 		t.Fatal(err)
 	}
 	m, err := clients[0].Call(ctx, "LockOperationRequest", map[string]any{"lockInstance": map[string]any{"key": "a", "lockType": "NACOS_LOCK"}, "lockOperationEnum": "RELEASE"})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -16,7 +17,7 @@ func TestResponseAboveClientLimitIsAnError(t *testing.T) {
 	c := connect(t, s, "10.1.2.3", nil)
 	large := strings.Repeat("\"\n", 10<<20/4+1000) // each byte takes two in JSON
 	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "G", DataID: "large"}, Content: []byte(large)}
-	if _, err := s.Configs().Publish(t.Context(), config.Actor{}, d); err != nil {
+	if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, d); err != nil {
 		t.Fatal(err)
 	}
 	m := c.failed("ConfigQueryRequest", `{"dataId":"large","group":"G"}`, 500)

@@ -18,12 +18,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/edge/rpc/transport"
@@ -42,17 +38,9 @@ type Limits struct {
 	Rate int
 }
 
-// Config holds the dependencies and settings of a Server. Ops, Naming, Locks, Clock, Log
-// and Ready are required.
+// Config holds the dependencies and settings of a Server. Ops, Clock, Log and Ready are required.
 type Config struct {
-	Ops     *ops.Ops
-	Configs *config.Service
-	Ledger  *delivery.Ledger
-	Fuzzy   *fuzzy.Index[config.Key]
-	Naming  *naming.Registry
-	Locks   *lock.Service
-	// Users authenticates clients; nil turns authentication off.
-	Users *auth.Service
+	Ops   *ops.Ops
 	Clock clock.Clock
 	Log   *slog.Logger
 	// TLS is used for connections that start with a TLS handshake; nil turns TLS off. TLSOnly rejects

@@ -161,7 +161,6 @@ func (c *Conn) register() error {
 	if c.Client.Labels["module"] == moduleNaming {
 		c.naming = s.cfg.Ops.Services.Open(c.namingClient(), c)
 	}
-	c.restrictPushes()
 	if !c.link.registered.CompareAndSwap(nil, c) {
 		c.end()
 		return errSharedConnection

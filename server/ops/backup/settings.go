@@ -131,7 +131,7 @@ func (r TargetRow) adopt(t *importRun) error {
 	if err != nil {
 		return err
 	}
-	_, err = t.cfg.Notify.Save(t.ctx, notify.Actor{User: t.options.User, IP: t.options.IP}, *r.After, x, false)
+	_, err = t.cfg.Notify.Save(t.ctx, journal.Actor{User: t.options.User, IP: t.options.IP}, *r.After, x, false)
 	return err
 }
 

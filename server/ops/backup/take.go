@@ -308,14 +308,14 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 		// Reserve the request numbers before writing the rows. A retry skips existing rows, so it would never
 		// repeat a reservation that failed after the write.
 		if err = t.reserveRequests(rows); err == nil {
-			results, err = t.cfg.Configs.Adopt(t.ctx, config.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
+			results, err = t.cfg.Configs.Adopt(t.ctx, journal.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
 		}
 	case 2:
 		all := make([]*namespace.Namespace, len(rows))
 		for i, c := range rows {
 			all[i] = c.(namespace.Change).After
 		}
-		results, err = t.cfg.Namespaces.Adopt(t.ctx, namespace.Actor{User: o.User, IP: o.IP}, all, o.Replace)
+		results, err = t.cfg.Namespaces.Adopt(t.ctx, journal.Actor{User: o.User, IP: o.IP}, all, o.Replace)
 	case 3:
 		all := make([]*auth.User, len(rows))
 		for i, c := range rows {
@@ -330,7 +330,7 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 		results, err = t.cfg.Users.Accounts.ImportPermissions(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all)
 	case 5:
 		for _, c := range rows {
-			a, err := t.cfg.Rules.Adopt(t.ctx, schema.Actor{User: o.User, IP: o.IP}, *c.(schema.Change).After, o.Replace)
+			a, err := t.cfg.Rules.Adopt(t.ctx, journal.Actor{User: o.User, IP: o.IP}, *c.(schema.Change).After, o.Replace)
 			if err != nil {
 				return nil, err
 			}

@@ -187,7 +187,7 @@ func TestReplacedQuotaKeepsImportedCreationTime(t *testing.T) {
 	for _, created := range []int64{1_600_000_000_000, 1_700_000_000_000} {
 		for _, c := range []config.Capacity{{Namespace: "dev", Quota: 7}, {Group: "g", Quota: 7}} {
 			c.CreatedMs, c.ModifiedMs = created, 1_700_000_000_000
-			if _, err := configs.Adopt(t.Context(), config.Actor{}, []journal.Change{config.CapacityChange{After: &c}}, true); err != nil {
+			if _, err := configs.Adopt(t.Context(), journal.Actor{}, []journal.Change{config.CapacityChange{After: &c}}, true); err != nil {
 				t.Fatal(err)
 			}
 			loaded, _ := load(t, m)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
@@ -35,7 +36,7 @@ func TestPublishKeepsOmittedAttributes(t *testing.T) {
 			{config.PublishRequest{}, "text none "},
 		} {
 			step.draft.Key, step.draft.Content = k, []byte("a: "+step.want)
-			if _, err := n.Publish(t.Context(), config.Actor{}, step.draft); err != nil {
+			if _, err := n.Publish(t.Context(), journal.Actor{}, step.draft); err != nil {
 				t.Fatal(err)
 			}
 			if got := attributesOf(n.Service, k); got != step.want {
@@ -52,18 +53,18 @@ func TestRestoreSplitsTagsWithCommas(t *testing.T) {
 		k := config.Key{Namespace: "public", Group: "g", DataID: "t.yaml"}
 		tags := []string{"eu,prod", "a,b", "c,d"}
 		d := config.PublishRequest{Key: k, Content: []byte("a: 1"), Attributes: config.Attributes{Tags: tags}}
-		if _, err := n.Publish(t.Context(), config.Actor{}, d); err == nil {
+		if _, err := n.Publish(t.Context(), journal.Actor{}, d); err == nil {
 			t.Fatal("a tag with a comma was taken")
 		}
 		d.Note.Kind = config.NoteClone // a clone accepts tags as they are
-		out, err := n.Publish(t.Context(), config.Actor{}, d)
+		out, err := n.Publish(t.Context(), journal.Actor{}, d)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := n.Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: k, Content: []byte("a: 2")}); err != nil {
+		if _, err := n.Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: k, Content: []byte("a: 2")}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := n.Restore(t.Context(), config.Actor{}, k, "", out.Revision, 0, config.Note{}); err != nil {
+		if _, err := n.Restore(t.Context(), journal.Actor{}, k, "", out.Revision, 0, config.Note{}); err != nil {
 			t.Fatal(err)
 		}
 		if e := n.Item(k).Formal; string(e.Content) != "a: 1" || !slices.Equal(e.Tags, []string{"eu", "prod", "a", "b", "c", "d"}) {

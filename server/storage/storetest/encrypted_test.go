@@ -53,7 +53,7 @@ func TestReconcileEncryptedRowsFindsOnlyExternalChanges(t *testing.T) {
 	s, _, _ := memory()
 	for _, name := range []string{"a", "b", "cipher-aes-c"} {
 		for _, gray := range []*config.GrayTarget{nil, {Name: "tag_x", Rule: canary.TagRule("x")}} {
-			if _, err := s.Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: public(name), Content: []byte("ours: " + name), Gray: gray}); err != nil {
+			if _, err := s.Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: public(name), Content: []byte("ours: " + name), Gray: gray}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -89,7 +89,7 @@ func TestFollowersGetKeysBeforeEncryptedRows(t *testing.T) {
 	s.Use(unbatched{m}, m.Queries())
 	put := func(names ...string) {
 		for _, name := range names {
-			if _, err := s.Publish(t.Context(), config.Actor{}, config.PublishRequest{Key: public(name), Content: []byte("of " + name)}); err != nil {
+			if _, err := s.Publish(t.Context(), journal.Actor{}, config.PublishRequest{Key: public(name), Content: []byte("of " + name)}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -63,7 +63,7 @@ func useApproval(t *testing.T, n *node, live journal.Domains, db journal.Committ
 		{"second use", 1, 0, review.CodeState, review.Published, "first use"},
 	} {
 		ctx := journal.WithGuard(t.Context(), review.KindAct, act(step.request, review.ActPublished))
-		out, err := n.ChangeSet(ctx, config.Actor{User: "alice"}, []config.SetItem{{Publish: &config.PublishRequest{Key: key, Content: []byte(step.name), IfRevision: step.ifRevision}}})
+		out, err := n.ChangeSet(ctx, journal.Actor{User: "alice"}, []config.SetItem{{Publish: &config.PublishRequest{Key: key, Content: []byte(step.name), IfRevision: step.ifRevision}}})
 		if (err == nil) != (step.code == "") || fault.CodeOf(err) != step.code {
 			t.Fatalf("%s: got %v, want code %q", step.name, err, step.code)
 		}

@@ -35,7 +35,7 @@ func TestImportRejectsOnlyUnstorableConfigs(t *testing.T) {
 	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
-	o, by := callerOf(configs, config.Actor{User: "u"})
+	o, by := callerOf(configs, journal.Actor{User: "u"})
 	report, err := o.Import(t.Context(), by, ops.Upload{Namespace: "public", File: bytes.NewReader(file.Bytes()), Size: int64(file.Len())}, config.Overwrite, false)
 	if err != nil || report.Succeeded != 2 || len(report.Failed) != 1 || report.Failed[0].DataID != "b" || !strings.Contains(report.Failed[0].Fault.Text, "utf8mb4") {
 		t.Errorf("the import is %+v, %v", report, err)

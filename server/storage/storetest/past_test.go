@@ -32,13 +32,13 @@ type node struct {
 }
 
 // callerOf returns the operations on configurations, and a caller who may do everything in the name of `by`.
-func callerOf(s *config.Service, by config.Actor) (ops.Configs, ops.Caller) {
+func callerOf(s *config.Service, by journal.Actor) (ops.Configs, ops.Caller) {
 	o := ops.New(ops.Deps{Configs: s})
 	return o.Configs, o.CallerOf(nil, ops.Origin{Operator: by.User, IP: by.IP})
 }
 
 // Restore publishes an old version again.
-func (n *node) Restore(ctx context.Context, by config.Actor, k config.Key, gray string, revision, ifRevision uint64, note config.Note) (config.Outcome, error) {
+func (n *node) Restore(ctx context.Context, by journal.Actor, k config.Key, gray string, revision, ifRevision uint64, note config.Note) (config.Outcome, error) {
 	o, c := callerOf(n.Service, by)
 	change, err := o.Rollback(ctx, c, k, gray, revision, note)
 	if change.IfRevision = ifRevision; err != nil {
@@ -49,7 +49,7 @@ func (n *node) Restore(ctx context.Context, by config.Actor, k config.Key, gray 
 }
 
 // RestoreDeleted undoes a deletion.
-func (n *node) RestoreDeleted(ctx context.Context, by config.Actor, k config.Key, revision uint64, note config.Note) (config.Outcome, error) {
+func (n *node) RestoreDeleted(ctx context.Context, by journal.Actor, k config.Key, revision uint64, note config.Note) (config.Outcome, error) {
 	o, c := callerOf(n.Service, by)
 	out, err := o.Undelete(ctx, c, k, revision, note)
 	return config.Outcome{Revision: out.Revision, NotRestored: out.NotRestored}, err
@@ -114,7 +114,7 @@ func onBoth(t *testing.T, test func(t *testing.T, n *node)) {
 	})
 }
 
-var alice = config.Actor{User: "alice", IP: "10.0.0.7"}
+var alice = journal.Actor{User: "alice", IP: "10.0.0.7"}
 
 func (n *node) publish(t *testing.T, d config.PublishRequest) uint64 {
 	t.Helper()

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -186,7 +187,7 @@ func Publish(t testing.TB, configs *config.Service, contents map[string]string) 
 	for name, content := range contents {
 		parts := strings.SplitN(name, "/", 3)
 		d := config.PublishRequest{Key: config.Key{Namespace: parts[0], Group: parts[1], DataID: parts[2]}, Content: []byte(content)}
-		if _, err := configs.Publish(t.Context(), config.Actor{}, d); err != nil {
+		if _, err := configs.Publish(t.Context(), journal.Actor{}, d); err != nil {
 			t.Fatal(fmt.Errorf("%s: %w", name, err))
 		}
 	}

@@ -10,13 +10,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
 )
 
@@ -25,18 +20,12 @@ type Services struct{ *Deps }
 
 // Deps are the dependencies of the API handlers.
 type Deps struct {
-	Configs  *config.Service
-	Delivery *delivery.Ledger
-	// Nodes queries all nodes for their local state. Cluster lists the members.
-	Nodes      *clusterquery.Nodes
-	Cluster    Cluster
-	Machine    *machine.Meter
-	Namespaces *namespace.Service
-	Users      *auth.Service
-	Ops        *ops.Ops
-	Clock      clock.Clock
-	Log        *slog.Logger
-	Switches   Switches
+	Cluster  Cluster
+	Machine  *machine.Meter
+	Ops      *ops.Ops
+	Clock    clock.Clock
+	Log      *slog.Logger
+	Switches Switches
 	// ClientIP returns the client's address, taking the headers of trusted proxies into account.
 	ClientIP func(*fiber.Ctx) string
 	// Ready returns nil if the server is ready, otherwise the reason why it is not.
@@ -50,8 +39,6 @@ type Deps struct {
 	Staleness func() time.Duration
 	// Reads counts reads of single configurations through this API version. It may be nil.
 	Reads interface{ Inc() }
-	// Naming is the service registry.
-	Naming *naming.Registry
 	// OnAction, if not nil, records an operator's action in the audit log. Use it only for actions that aren't
 	// journal commands, because the journal records those itself. `via` is the interface that the request came
 	// through, and `err` is set if the action was refused.

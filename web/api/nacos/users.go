@@ -12,7 +12,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 )
 
@@ -90,58 +89,6 @@ func OperatorOf(c *fiber.Ctx, claimed string) string {
 		return u.Name
 	}
 	return claimed
-}
-
-// AccessOf returns the permissions of the user who sent a request. If authentication is disabled, everything is
-// allowed. On paths that hide secrets (see HidesSecrets), the View permission is enough for reading. The result
-// remains valid after the request.
-func (d *Deps) AccessOf(c *fiber.Ctx) auth.Access {
-	access := d.ClearAccessOf(c)
-	if HidesSecrets(c.Path()) {
-		return access.Masked()
-	}
-	return access
-}
-
-// HidesSecrets reports whether a path is open to users who may only view configurations.
-func HidesSecrets(path string) bool {
-	return strings.HasPrefix(path, "/nacre/") || strings.HasSuffix(path, "/cs/config/listener")
-}
-
-// ReadsSecrets reports whether the user who sent a request may see the secrets of a configuration.
-func (d *Deps) ReadsSecrets(c *fiber.Ctx, k config.Key) bool {
-	return d.Caller(c).May(auth.Read, auth.OfConfig(k))
-}
-
-// ShownMD5 returns the MD5 that a client has of k, or "" if the user may not read secrets.
-func (d *Deps) ShownMD5(c *fiber.Ctx, k config.Key, md5 string) string {
-	if d.ReadsSecrets(c, k) {
-		return md5
-	}
-	return ""
-}
-
-// ClearAccessOf is like AccessOf, but requires Read for everything that can contain secrets.
-func (d *Deps) ClearAccessOf(c *fiber.Ctx) auth.Access {
-	if !d.Info.AuthEnabled {
-		return auth.Access{}
-	}
-	return d.Users.AccessOf(UserOf(c))
-}
-
-// Allow returns an error unless the requesting user may perform the action (read or write) on everything in r.
-// Denials are logged.
-func (d *Deps) Allow(c *fiber.Ctx, action string, r auth.Resource) error {
-	return d.Denied(c, r, d.AccessOf(c).Allow(action, r))
-}
-
-// Denied logs that the user who sent a request was refused access to r, and returns err. If err is nil, it
-// does nothing.
-func (d *Deps) Denied(c *fiber.Ctx, r auth.Resource, err error) error {
-	if err == nil {
-		return nil
-	}
-	return d.Users.RecordRejection(c.UserContext(), auth.Attempt{Name: UserOf(c).Name, IP: d.ClientIP(c), Request: c.Method() + " " + c.Path(), Resource: r}, err)
 }
 
 // RecordAction records an operator's action in the audit log, with err if the action failed. Use it only

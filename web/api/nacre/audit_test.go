@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -50,10 +51,10 @@ func TestAdminsCanReadAuditLog(t *testing.T) {
 	}
 	for _, id := range []string{"a.yaml", "b.yaml", "=1+1", "c.yaml"} {
 		if id[0] == '=' {
-			_, _ = s.Configs().Remove(t.Context(), config.Actor{User: "=ann", IP: "10.0.0.7"}, config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}, "", config.Note{})
+			_, _ = s.Configs().Remove(t.Context(), journal.Actor{User: "=ann", IP: "10.0.0.7"}, config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}, "", config.Note{})
 			continue
 		}
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "ann", IP: "10.0.0.7"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("a secret")}); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{User: "ann", IP: "10.0.0.7"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: id}, Content: []byte("a secret")}); err != nil {
 			t.Fatal(err)
 		}
 	}

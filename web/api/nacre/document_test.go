@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -59,7 +60,7 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 	}
 	register(t, s.URL, "serviceName=orders&ip=10.0.0.7&port=8080&metadata=%7B%22zone%22%3A%22a%22%7D")
 	const instance = "service=orders&ip=10.0.0.7&port=8080"
-	existing, err := s.Locks().Acquire(t.Context(), lock.Actor{}, lock.Request{Key: "held", Owner: "w1", Lease: time.Minute})
+	existing, err := s.Locks().Acquire(t.Context(), journal.Actor{}, lock.Request{Key: "held", Owner: "w1", Lease: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +69,7 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set, err := s.Configs().ChangeSet(t.Context(), config.Actor{}, []config.SetItem{{Publish: &config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: "set"}, Content: []byte("x")}}})
+	set, err := s.Configs().ChangeSet(t.Context(), journal.Actor{}, []config.SetItem{{Publish: &config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: "set"}, Content: []byte("x")}}})
 	if err != nil {
 		t.Fatal(err)
 	}

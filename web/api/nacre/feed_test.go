@@ -15,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -168,7 +169,7 @@ func TestFeedDeliversEventsExactlyOnceAcrossReconnects(t *testing.T) {
 			for j := range drafts {
 				drafts[j] = config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprint(i + j)}, Content: []byte("x")}
 			}
-			if _, err := s.Configs().PublishMany(t.Context(), config.Actor{}, drafts, config.Overwrite); err != nil {
+			if _, err := s.Configs().PublishMany(t.Context(), journal.Actor{}, drafts, config.Overwrite); err != nil {
 				done <- err
 				return
 			}
@@ -317,7 +318,7 @@ func TestStuckFeedReaderDoesNotBlockShutdown(t *testing.T) {
 		for j := range drafts {
 			drafts[j] = config.PublishRequest{Key: config.Key{Namespace: "public", Group: strings.Repeat("g", 100), DataID: fmt.Sprintf("%s.%d.%d", strings.Repeat("d", 200), i, j)}, Content: []byte("x")}
 		}
-		if _, err := s.Configs().PublishMany(t.Context(), config.Actor{}, drafts, config.Overwrite); err != nil {
+		if _, err := s.Configs().PublishMany(t.Context(), journal.Actor{}, drafts, config.Overwrite); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
@@ -75,7 +76,7 @@ func acquire(url, body string) (status int, token uint64, err error) {
 func TestAcquireWaitsForHeldLock(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
-	by := lock.Actor{IP: "10.0.0.1"}
+	by := journal.Actor{IP: "10.0.0.1"}
 	first, err := s.Locks().Acquire(t.Context(), by, lock.Request{Key: "a", Owner: "first", Lease: time.Minute})
 	if err != nil {
 		t.Fatal(err)

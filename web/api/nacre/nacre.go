@@ -17,12 +17,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config/search"
-	"github.com/nacre-server/nacre/server/domain/lock"
-	"github.com/nacre-server/nacre/server/domain/notify"
-	rules "github.com/nacre-server/nacre/server/domain/schema"
-	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -44,18 +38,6 @@ type Deps struct {
 	Draining context.Context
 	// Members gives access to the cluster. It is nil on a standalone server.
 	Members Cluster
-	// Notify provides the targets of notifications.
-	Notify *notify.Service
-	// Archives exports and imports all data.
-	Archives *backup.Service
-	Locks    *lock.Service
-	Rules    *rules.Service
-	// Encryption gives access to the keys of stored contents.
-	Encryption ops.Encryption
-	// Requests manages the approval requests.
-	Requests ops.Requests
-	// Search is the index of the configurations.
-	Search *search.Index
 }
 
 type api struct {

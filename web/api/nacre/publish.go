@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/ops"
@@ -132,8 +133,8 @@ func (g *grayDraft) apply(d *config.PublishRequest) error {
 	return nil
 }
 
-func (a *api) actor(c *fiber.Ctx, operator string) config.Actor {
-	return config.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
+func (a *api) actor(c *fiber.Ctx, operator string) journal.Actor {
+	return journal.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
 }
 
 type removeIn struct {

@@ -112,7 +112,7 @@ func (a requestsAPI) requests(c *fiber.Ctx, in *requestsIn) (*requestPage, error
 	if in.Namespace != "" {
 		in.Namespace = nacos.Namespace(in.Namespace)
 	}
-	found := a.Requests.List(a.Caller(c), in.Namespace, in.Open)
+	found := a.Ops.Requests.List(a.Caller(c), in.Namespace, in.Open)
 	out := &requestPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Requests: []*approvalBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		out.Requests = append(out.Requests, approvalBodyOf(one))
@@ -132,7 +132,7 @@ type getRequestIn struct {
 }
 
 func (a requestsAPI) getRequest(c *fiber.Ctx, in *getRequestIn) (*approvalBody, error) {
-	r, err := a.Requests.Get(a.Caller(c), in.ID)
+	r, err := a.Ops.Requests.Get(a.Caller(c), in.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +140,7 @@ func (a requestsAPI) getRequest(c *fiber.Ctx, in *getRequestIn) (*approvalBody, 
 	if !in.Contents && !in.Reveal {
 		return out, nil
 	}
-	list, err := a.Requests.Proposals(c.UserContext(), a.Caller(c), in.ID, 0, in.Reveal)
+	list, err := a.Ops.Requests.Proposals(c.UserContext(), a.Caller(c), in.ID, 0, in.Reveal)
 	for i, p := range list {
 		out.Changes[i].Old, out.Changes[i].New = sideOf(p.Old, &p.Before, p.OldRule), sideOf(p.New, &p.After, p.Rule)
 	}
@@ -163,7 +163,7 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*approvalBody
 	if err != nil {
 		return nil, err
 	}
-	r, err := a.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
+	r, err := a.Ops.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
 		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Reuse: in.Reuse, Changes: changes,
 	})
 	if err != nil {
@@ -184,7 +184,7 @@ type actIn struct {
 
 // act reviews, publishes or comments on a request.
 func (a requestsAPI) act(c *fiber.Ctx, in *actIn) (*approvalBody, error) {
-	r, err := a.Requests.Act(c.UserContext(), a.Caller(c), in.ID, review.Action{
+	r, err := a.Ops.Requests.Act(c.UserContext(), a.Caller(c), in.ID, review.Action{
 		Name: in.Action, Text: in.Text, Item: in.Change, Side: in.Side, Line: in.Line, PublishMs: in.PublishMs,
 	})
 	if err != nil {
@@ -200,8 +200,8 @@ type approvalsAnswer struct {
 
 func (a requestsAPI) approvals(c *fiber.Ctx, _ *readIn) (*approvalsAnswer, error) {
 	out := &approvalsAnswer{Namespaces: []string{}}
-	for _, id := range a.Requests.Policies(a.Caller(c)) {
-		if out.Namespaces = append(out.Namespaces, id); a.Requests.RequiresReason(id) {
+	for _, id := range a.Ops.Requests.Policies(a.Caller(c)) {
+		if out.Namespaces = append(out.Namespaces, id); a.Ops.Requests.RequiresReason(id) {
 			out.Reasons = append(out.Reasons, id)
 		}
 	}
@@ -218,7 +218,7 @@ func (a requestsAPI) setApproval(c *fiber.Ctx, in *setApprovalIn) (*approvalsAns
 	if bytes.Contains(c.Body(), []byte("reason")) || !in.Required && bytes.Contains(c.Body(), []byte("true")) {
 		return nil, fault.New(fault.Invalid, "this operation has no body; put required and reason in the query")
 	}
-	if err := a.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required, in.Reason); err != nil {
+	if err := a.Ops.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required, in.Reason); err != nil {
 		return nil, err
 	}
 	return a.approvals(c, nil)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/apitest"
@@ -224,7 +225,7 @@ func TestHistory(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
 	for _, content := range []string{"one", "two"} {
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "alice", IP: "10.0.0.1"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "a"}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml"}}); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{User: "alice", IP: "10.0.0.1"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "a"}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml"}}); err != nil {
 			t.Fatal(err)
 		}
 	}

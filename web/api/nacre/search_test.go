@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/apitest"
 )
@@ -76,7 +77,7 @@ func TestChangeDurationMetric(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
 	apitest.Publish(t, s.Configs(), map[string]string{"public/g/a": "1", "public/g/b": "2"})
-	if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, "", config.Note{}); err != nil {
+	if _, err := s.Configs().Remove(t.Context(), journal.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
 	_, body := call(t, "GET", s.URL+"/metrics", "")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/web/api/apitest"
@@ -153,7 +154,7 @@ func TestPollsWaitForChanges(t *testing.T) {
 	publish := func(ns, id, text string, gray *config.GrayTarget) {
 		t.Helper()
 		d := config.PublishRequest{Key: config.Key{Namespace: ns, Group: "g", DataID: id}, Content: []byte(text), Gray: gray}
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{}, d); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, d); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -177,7 +178,7 @@ func TestPollsWaitForChanges(t *testing.T) {
 		publish("public", "new", "x", nil)
 		s.wantResponse(t, out, "200 new%02g%01\n")
 		out = s.startPoll(t, entry("new", "g", md5("x")), nil)
-		if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "new"}, "", config.Note{}); err != nil {
+		if _, err := s.Configs().Remove(t.Context(), journal.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "new"}, "", config.Note{}); err != nil {
 			t.Fatal(err)
 		}
 		s.wantResponse(t, out, "200 new%02g%01\n")
@@ -235,7 +236,7 @@ func TestPollsWaitForChanges(t *testing.T) {
 			t.Fatalf("a client without the canary was answered %q", got)
 		default:
 		}
-		if _, err := s.Configs().Remove(t.Context(), config.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, canary.GrayPercent, config.Note{}); err != nil {
+		if _, err := s.Configs().Remove(t.Context(), journal.Actor{}, config.Key{Namespace: "public", Group: "g", DataID: "a"}, canary.GrayPercent, config.Note{}); err != nil {
 			t.Fatal(err)
 		}
 		s.wantResponse(t, kept, "200 a%02g%01\n")

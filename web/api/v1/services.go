@@ -166,7 +166,7 @@ func (a *servicesAPI) serviceNames(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	if namespaces[0] == "" {
-		namespaces = slices.DeleteFunc(a.namespaceIDs(c, services), func(id string) bool { return !a.SeesNamespace(c, id) })
+		namespaces = slices.DeleteFunc(a.namespaceIDs(c, services), func(id string) bool { return !a.Caller(c).SeesNamespace(id) })
 	}
 	found, count := make(map[string][]string), 0
 	for _, ns := range namespaces {

@@ -31,7 +31,7 @@ func BenchmarkClientGet(b *testing.B) {
 	s, state := config.New(clock.System{}, config.Options{})
 	s.Use(memoryJournal{state}, nil)
 	content := strings.Repeat("server:\n  port: 8080\n  name: shop-0123456789-abcdefghij\n", 19)[:1024]
-	if _, err := s.Publish(b.Context(), config.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "app.yaml"}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml"}}); err != nil {
+	if _, err := s.Publish(b.Context(), journal.Actor{}, config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "app.yaml"}, Content: []byte(content), Attributes: config.Attributes{Type: "yaml"}}); err != nil {
 		b.Fatal(err)
 	}
 	app := fiber.New(fiber.Config{DisableStartupMessage: true, Immutable: true})

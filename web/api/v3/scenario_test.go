@@ -14,6 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/await"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/api/apitest"
@@ -182,7 +183,7 @@ func TestHistoryEntryRequiresMatchingKey(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
 	for _, c := range []string{"one", "two"} {
-		if _, err := s.Configs().Publish(t.Context(), config.Actor{User: "alice"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}, Content: []byte(c)}); err != nil {
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{User: "alice"}, config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}, Content: []byte(c)}); err != nil {
 			t.Fatal(err)
 		}
 	}

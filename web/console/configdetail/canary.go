@@ -125,7 +125,7 @@ func (v *view) canary(it *ops.Item, g *ops.Canary, rows []delivery.Listening) vi
 	if it.Formal == nil {
 		m.Stop.Text, m.Stop.Unaffected, m.Promote.Unaffected = i18n.Fill(w.StopOnlyText, v.Count(sees)), w.StopOnlyStays, ""
 	}
-	if v.Requests.Requires(g.Key.Namespace) { // approved content can be promoted without a reason
+	if v.Ops.Requests.Requires(g.Key.Namespace) { // approved content can be promoted without a reason
 		m.Promote.Reason = confirm.Field(v.Request, g.Key.Namespace)
 	} else if v.IsProtected(g.Key.Namespace) {
 		m.Promote.RequiredText = v.NamespaceName(g.Key.Namespace)
@@ -169,7 +169,7 @@ func (v *view) widenForm(it *ops.Item, rows []delivery.Listening, open *widening
 		Clients: c.Form(v.Request, &open.target, open.problem, false), Cancel: page.ConfigURL(v.key, page.TabCanary),
 	}
 	m.Clients.ShowURL = pathWiden
-	if v.IsProtected(v.key.Namespace) && !v.Requests.Requires(v.key.Namespace) {
+	if v.IsProtected(v.key.Namespace) && !v.Ops.Requests.Requires(v.key.Namespace) {
 		m.RequiredText = v.NamespaceName(v.key.Namespace)
 	}
 	if open.wrongTyped {

@@ -155,7 +155,7 @@ func (v *view) deleteSelected(keys []config.Key) error {
 	var reason *components.Field
 	changes := make([]ops.Change, len(keys))
 	for i, k := range keys {
-		if changes[i] = ops.Removal(k, "", config.Note{}); v.Requests.Requires(k.Namespace) {
+		if changes[i] = ops.Removal(k, "", config.Note{}); v.Ops.Requests.Requires(k.Namespace) {
 			reason = confirm.Field(v.Request, k.Namespace)
 		} else if v.IsProtected(k.Namespace) {
 			typed = v.NamespaceName(k.Namespace)

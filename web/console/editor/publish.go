@@ -168,7 +168,7 @@ func (v *view) readDecision(wk *form, h *published) (p decision, ok bool) {
 		p.wrongTyped = w.ConfirmMismatch
 	}
 	do := v.Ctx.FormValue("do")
-	p.asks = v.Requests.Requires(wk.key.Namespace) && do != "bypass"
+	p.asks = v.Ops.Requests.Requires(wk.key.Namespace) && do != "bypass"
 	if p.scheduled = !p.asks && do == "schedule"; p.asks || p.scheduled {
 		p.publishMs = page.FormTime(v.Ctx, "publishAt")
 	}
@@ -372,7 +372,7 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 	m.Buttons = publish.Buttons{RequestApproval: texts.RequestApproval, PublishUnapproved: texts.PublishUnapproved, PublishLater: texts.PublishLater, Schedule: texts.Schedule}
 	m.PublishAt = page.TimeField(v.Ctx, "publishAt", texts.PublishAt)
 	m.PublishAt.Error = p.wrongTime
-	if v.Requests.Requires(wk.key.Namespace) {
+	if v.Ops.Requests.Requires(wk.key.Namespace) {
 		m.Approval, m.MayBypass = i18n.Fill(texts.RequiresApproval, v.NamespaceName(wk.key.Namespace)), confirm.MayBypass(v.Request, wk.key.Namespace)
 		m.PublishAt.Hint = texts.TimeAfter
 	} else if v.IsProtected(wk.key.Namespace) {

@@ -102,7 +102,7 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 		}
 		r.Count = v.Count(found.Total)
 	}
-	if r.RequiresApproval = v.Requests.Requires(n.ID); r.Default && v.IsAdmin() { // other namespaces have a page to edit them
+	if r.RequiresApproval = v.Ops.Requests.Requires(n.ID); r.Default && v.IsAdmin() { // other namespaces have a page to edit them
 		r.Approval, r.Reason = v.approval(n), v.reason(n)
 	}
 	if r.Default || !v.IsAdmin() {
@@ -129,7 +129,7 @@ func (v *view) approval(n *namespace.Namespace) *components.Confirm {
 		ID: "approval-" + n.ID, NonDestructive: true, Title: i18n.Fill(w.ApprovalOnTitle, n.Name), Text: w.ApprovalOnText, Action: pathApproval, Button: w.ApprovalOn,
 		Hidden: [][2]string{{"id", n.ID}, {"required", "1"}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 	}
-	if v.Requests.Requires(n.ID) {
+	if v.Ops.Requests.Requires(n.ID) {
 		c.Title, c.Text, c.Button, c.Hidden[1][1] = i18n.Fill(w.ApprovalOffTitle, n.Name), w.ApprovalOffText, w.ApprovalOff, "0"
 	}
 	return c
@@ -137,12 +137,12 @@ func (v *view) approval(n *namespace.Namespace) *components.Confirm {
 
 // reason returns the form that sets whether scripts must give a reason to skip the approval, nil if none is required.
 func (v *view) reason(n *namespace.Namespace) *components.Confirm {
-	if !v.Requests.Requires(n.ID) {
+	if !v.Ops.Requests.Requires(n.ID) {
 		return nil
 	}
 	w, c := views.TextsIn(v.Words), v.approval(n)
 	c.ID, c.Title, c.Text, c.Button = "reason-"+n.ID, n.Name, w.ReasonOnText, w.ReasonOn
-	if c.Hidden = [][2]string{{"id", n.ID}, {"required", "1"}, {"scripts", review.ReasonRequired}}; v.Requests.RequiresReason(n.ID) {
+	if c.Hidden = [][2]string{{"id", n.ID}, {"required", "1"}, {"scripts", review.ReasonRequired}}; v.Ops.Requests.RequiresReason(n.ID) {
 		c.Text, c.Button, c.Hidden[2][1] = w.ReasonOffText, w.ReasonOff, review.ReasonOptional
 	}
 	return c
@@ -247,7 +247,7 @@ func (v *view) showEdit(status int, n *namespace.Namespace, f views.Form) error 
 		Crumbs: []components.Crumb{{Href: page.PathNamespaces, Text: w.Title}, {Text: n.Name}},
 		Form:   v.form(f, pathEdit, v.Words.Parts.Save), Approval: v.approval(n), Reason: v.reason(n), ApprovalManual: v.ManualLink(page.HelpApproval), ApprovalState: w.ApprovalIsOff,
 	}
-	if v.Requests.Requires(n.ID) {
+	if v.Ops.Requests.Requires(n.ID) {
 		m.ApprovalState = w.ApprovalIsOn
 	}
 	return v.RenderStatus(status, views.EditPage(m))
@@ -277,7 +277,7 @@ func (v *view) setApproval() error {
 	if err != nil || id == "" {
 		return fault.New(fault.Invalid, "the form needs the fields id and required (1 or 0); reload the page")
 	}
-	if err := v.Requests.SetPolicy(v.Ctx.UserContext(), v.Caller(), id, required, reason); err != nil {
+	if err := v.Ops.Requests.SetPolicy(v.Ctx.UserContext(), v.Caller(), id, required, reason); err != nil {
 		return err
 	}
 	text := w.ApprovalEnded

@@ -158,18 +158,6 @@ func (d *Deps) IsMember(u *auth.User) bool {
 	return c.MaySome(auth.View, auth.Resource{}) || c.MaySome(auth.Write, auth.Resource{})
 }
 
-// ReadAccess returns what u may see. Pages hide secrets, so the View permission is enough. If authentication is
-// off, local users may see everything. SSO users always need permissions because the provider may admit anyone.
-func (d *Deps) ReadAccess(u *auth.User) auth.Access {
-	if !d.Settings.Auth && !u.Foreign() {
-		return auth.Access{}
-	}
-	return d.Auth.AccessOf(u).Masked()
-}
-
-// Access returns what the user may read.
-func (r *Request) Access() auth.Access { return r.ReadAccess(r.User) }
-
 // CanRead reports whether the user may read everything that x covers.
 func (r *Request) CanRead(x auth.Resource) bool { return r.callerOf(r.User).May(auth.View, x) }
 

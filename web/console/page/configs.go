@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/layout"
 )
@@ -64,27 +62,4 @@ func Fields(pairs [][2]string) []layout.Field {
 		list[i] = layout.Field{Name: p[0], Value: p[1]}
 	}
 	return list
-}
-
-// KeepReadable limits a search to the configurations that the user may read. q.Within must already be set.
-func (r *Request) KeepReadable(q *search.Query) {
-	access := r.Access()
-	q.Keep = access.ReadableConfigs(q.Within)
-	q.KeepGroup = func(ns, group string) search.Kept {
-		switch in := (auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs}); {
-		case access.May(auth.Read, in):
-			return search.KeptAll
-		case access.MaySome(auth.Read, in):
-			return search.KeptSome
-		}
-		return search.KeptNone
-	}
-	q.KeepPrefixes = func(ns, group string) (prefixes []search.Prefix) {
-		for _, text := range access.ReadablePrefixes(ns, group) {
-			// If a permission matches this pattern as a literal name, it covers every name with this prefix.
-			all := auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs, Name: text + "*"}
-			prefixes = append(prefixes, search.Prefix{Text: text, All: access.May(auth.Read, all)})
-		}
-		return prefixes
-	}
 }

@@ -58,7 +58,7 @@ func (r *Request) navigation(current string) []layout.Group {
 		Operations: {Title: f.GroupOperations}, Administration: {Title: f.GroupAdministration},
 	}
 	for _, s := range r.sections {
-		if s.Title == nil || !r.canOpen(s.Access) || s.Needs != "" && !r.Access().MaySome(auth.Read, auth.All(s.Needs)) {
+		if s.Title == nil || !r.canOpen(s.Access) || s.Needs != "" && !r.Caller().MaySome(auth.View, auth.All(s.Needs)) {
 			continue
 		}
 		item := layout.Item{Href: s.Path, Text: s.Title(r.Words), Icon: s.Icon, Key: s.Key, Current: s.Path == current}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -103,7 +102,9 @@ func (r *Request) Caller() ops.Caller {
 }
 
 // Actor returns the author recorded for changes made by this request.
-func (r *Request) Actor() config.Actor { return config.Actor{User: r.User.Name, IP: r.ClientIP(r.Ctx)} }
+func (r *Request) Actor() journal.Actor {
+	return journal.Actor{User: r.User.Name, IP: r.ClientIP(r.Ctx)}
+}
 
 // Audit adds an action to the audit log. It is only for actions that aren't replicated commands, because
 // those are recorded automatically. If the action failed, err is the reason. Audit returns err unchanged.

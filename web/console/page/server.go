@@ -16,44 +16,17 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
-	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/config/search"
-	"github.com/nacre-server/nacre/server/domain/draft"
-	"github.com/nacre-server/nacre/server/domain/lock"
-	"github.com/nacre-server/nacre/server/domain/namespace"
-	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/domain/notify"
-	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/ops/backup"
-	"github.com/nacre-server/nacre/server/ops/clusterquery"
-	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/web/sso"
 )
 
 // Deps contains the console's dependencies. All are required unless a comment allows nil.
 type Deps struct {
-	Configs    *config.Service
-	Namespaces *namespace.Service
-	Naming     *naming.Registry
-	Locks      *lock.Service
-	Rules      *schema.Service
-	Requests   ops.Requests
-	Auth       *auth.Service
-	Drafts     *draft.Service
-	Delivery   *delivery.Ledger
-	Feed       *feed.Feed
-	Search     *search.Index
-	Notify     *notify.Service
-	Ops        *ops.Ops
-	Archives   *backup.Service
-	Encryption ops.Encryption
-	Settings   settings.Settings
-	Clock      clock.Clock
-	Log        *slog.Logger
+	Ops      *ops.Ops
+	Settings settings.Settings
+	Clock    clock.Clock
+	Log      *slog.Logger
 	// Started is the server's start time.
 	Started time.Time
 	// Version is the version of Nacre.
@@ -68,8 +41,6 @@ type Deps struct {
 	ClientIP func(*fiber.Ctx) string
 	// Draining is canceled when the server shuts down.
 	Draining context.Context
-	// Nodes queries all nodes and merges their responses.
-	Nodes *clusterquery.Nodes
 	// Members returns the known cluster members, reachable or not. It is nil on a standalone node.
 	Members func() []cluster.Member
 	// Note adds an action to the audit log. It is only for actions that aren't replicated commands, because

@@ -31,7 +31,7 @@ const doReveal = "reveal"
 const lateAfter = time.Minute
 
 func (v *view) show() error {
-	r, err := v.Requests.Get(v.Caller(), v.Revision("id"))
+	r, err := v.Ops.Requests.Get(v.Caller(), v.Revision("id"))
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 	}
 	v.describe(&m, r)
 	first, from := v.position(r)
-	proposals, err := v.Requests.Proposals(v.Ctx.UserContext(), v.Caller(), r.ID, first-1, v.IsWrite() && v.Value("do") == doReveal)
+	proposals, err := v.Ops.Requests.Proposals(v.Ctx.UserContext(), v.Caller(), r.ID, first-1, v.IsWrite() && v.Value("do") == doReveal)
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func (v *view) describe(m *views.Request, r *review.Request) {
 	if r.Status.IsClosed() {
 		return
 	}
-	mayWrite, own := v.Requests.May(v.Caller(), r, review.ActCancel), r.IsAuthor(v.User.Name)
+	mayWrite, own := v.Ops.Requests.May(v.Caller(), r, review.ActCancel), r.IsAuthor(v.User.Name)
 	m.Withdraw = own || v.Caller().IsAdmin()
 	if r.Status == review.Open {
 		if m.Review = v.canReview(r); own {
@@ -178,7 +178,7 @@ func (v *view) describe(m *views.Request, r *review.Request) {
 		}
 		return
 	}
-	m.PublishNow = v.Requests.May(v.Caller(), r, ops.ActPublish)
+	m.PublishNow = v.Ops.Requests.May(v.Caller(), r, ops.ActPublish)
 	m.Schedule, m.Cancel = m.PublishNow, mayWrite && r.Status == review.Scheduled
 }
 
@@ -272,7 +272,7 @@ func (v *view) commentForm(r *review.Request, item int, side string, line int, b
 
 // act executes the action in the form field "do".
 func (v *view) act() error {
-	r, err := v.Requests.Get(v.Caller(), v.Revision("id"))
+	r, err := v.Ops.Requests.Get(v.Caller(), v.Revision("id"))
 	if err != nil {
 		return err
 	}
@@ -298,13 +298,13 @@ func (v *view) act() error {
 			return v.render(fiber.StatusBadRequest, r, w.TimeMissing)
 		}
 	}
-	after, err := v.Requests.Act(ctx, v.Caller(), r.ID, a)
+	after, err := v.Ops.Requests.Act(ctx, v.Caller(), r.ID, a)
 	if err == nil && do == review.ActApprove && after.Status == review.Approved && v.Ctx.FormValue("publish") != "" {
 		said = w.Published
-		_, err = v.Requests.Act(ctx, v.Caller(), r.ID, review.Action{Name: ops.ActPublish})
+		_, err = v.Ops.Requests.Act(ctx, v.Caller(), r.ID, review.Action{Name: ops.ActPublish})
 	}
 	if err != nil {
-		if now, _ := v.Requests.Get(v.Caller(), r.ID); now != nil && page.StatusOf(err) != fiber.StatusInternalServerError {
+		if now, _ := v.Ops.Requests.Get(v.Caller(), r.ID); now != nil && page.StatusOf(err) != fiber.StatusInternalServerError {
 			return v.render(page.StatusOf(err), now, v.ErrorText(err))
 		}
 		return err

@@ -43,18 +43,18 @@ const (
 
 // waiting returns the requests that the user can approve.
 func (v *view) waiting() []*review.Request {
-	return slices.DeleteFunc(v.Requests.List(v.Caller(), "", true), func(r *review.Request) bool { return !v.canReview(r) })
+	return slices.DeleteFunc(v.Ops.Requests.List(v.Caller(), "", true), func(r *review.Request) bool { return !v.canReview(r) })
 }
 
 // canReview reports whether a request is open and the user may approve it.
 func (v *view) canReview(r *review.Request) bool {
-	return r.Status == review.Open && !r.IsAuthor(v.User.Name) && v.Requests.May(v.Caller(), r, review.ActApprove)
+	return r.Status == review.Open && !r.IsAuthor(v.User.Name) && v.Ops.Requests.May(v.Caller(), r, review.ActApprove)
 }
 
 func (v *view) list() error {
 	w := views.TextsIn(v.Words)
 	lists := map[string][]*review.Request{showWaiting: v.waiting(), showMine: nil, showOpen: nil, showClosed: nil}
-	for _, r := range v.Requests.List(v.Caller(), "", false) {
+	for _, r := range v.Ops.Requests.List(v.Caller(), "", false) {
 		if r.Status.IsClosed() {
 			lists[showClosed] = append(lists[showClosed], r)
 		} else if lists[showOpen] = append(lists[showOpen], r); r.IsAuthor(v.User.Name) {

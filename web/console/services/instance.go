@@ -157,7 +157,7 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, why *naming.Dia
 		m.Client = &clients.Link{Href: page.ClientURL(why.ClientID), Name: withoutKind(why.ClientID)}
 		if c, ok := v.client(why.ClientID); ok {
 			m.Client.Name = strings.TrimSpace(clientview.Registered(v.Request, &c.Client).Address + " " + clientview.AppName(c.App))
-			fact(w.NodeOf, v.Nodes.NameOf(c.Node), c.Node)
+			fact(w.NodeOf, v.Ops.Nodes.NameOf(c.Node), c.Node)
 		}
 	} else if p := v.persistent(i); p != nil {
 		fact(w.RegisteredBy, v.Author(p.User, p.IP), p.IP)

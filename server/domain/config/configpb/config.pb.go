@@ -9,11 +9,12 @@
 package configpb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -2096,7 +2097,7 @@ var file_server_domain_config_configpb_config_proto_msgTypes = make([]protoimpl.
 var file_server_domain_config_configpb_config_proto_goTypes = []any{
 	(IfPresent)(0),         // 0: nacre.config.IfPresent
 	(*Key)(nil),            // 1: nacre.config.Key
-	(*Actor)(nil),          // 2: nacre.config.Actor
+	(*Actor)(nil),          // 2: nacre.journal.Actor
 	(*Note)(nil),           // 3: nacre.config.Note
 	(*Attributes)(nil),     // 4: nacre.config.Attributes
 	(*Gray)(nil),           // 5: nacre.config.Gray
@@ -2122,26 +2123,26 @@ var file_server_domain_config_configpb_config_proto_goTypes = []any{
 var file_server_domain_config_configpb_config_proto_depIdxs = []int32{
 	1,  // 0: nacre.config.Publish.key:type_name -> nacre.config.Key
 	4,  // 1: nacre.config.Publish.attributes:type_name -> nacre.config.Attributes
-	2,  // 2: nacre.config.Publish.actor:type_name -> nacre.config.Actor
+	2,  // 2: nacre.config.Publish.actor:type_name -> nacre.journal.Actor
 	5,  // 3: nacre.config.Publish.gray:type_name -> nacre.config.Gray
 	6,  // 4: nacre.config.Publish.quota:type_name -> nacre.config.Quota
 	3,  // 5: nacre.config.Publish.note:type_name -> nacre.config.Note
 	7,  // 6: nacre.config.PublishMany.items:type_name -> nacre.config.Publish
 	0,  // 7: nacre.config.PublishMany.if_present:type_name -> nacre.config.IfPresent
 	1,  // 8: nacre.config.Remove.key:type_name -> nacre.config.Key
-	2,  // 9: nacre.config.Remove.actor:type_name -> nacre.config.Actor
+	2,  // 9: nacre.config.Remove.actor:type_name -> nacre.journal.Actor
 	3,  // 10: nacre.config.Remove.note:type_name -> nacre.config.Note
 	9,  // 11: nacre.config.RemoveMany.items:type_name -> nacre.config.Remove
 	17, // 12: nacre.config.ChangeSet.items:type_name -> nacre.config.ChangeSet.Item
 	18, // 13: nacre.config.Seal.contents:type_name -> nacre.config.Seal.Content
 	19, // 14: nacre.config.Seal.history:type_name -> nacre.config.Seal.Past
-	2,  // 15: nacre.config.SetCapacity.actor:type_name -> nacre.config.Actor
+	2,  // 15: nacre.config.SetCapacity.actor:type_name -> nacre.journal.Actor
 	1,  // 16: nacre.config.Promote.key:type_name -> nacre.config.Key
-	2,  // 17: nacre.config.Promote.actor:type_name -> nacre.config.Actor
+	2,  // 17: nacre.config.Promote.actor:type_name -> nacre.journal.Actor
 	6,  // 18: nacre.config.Promote.quota:type_name -> nacre.config.Quota
 	3,  // 19: nacre.config.Promote.note:type_name -> nacre.config.Note
 	23, // 20: nacre.config.Adopt.rows:type_name -> nacre.config.Adopt.Row
-	2,  // 21: nacre.config.Adopt.actor:type_name -> nacre.config.Actor
+	2,  // 21: nacre.config.Adopt.actor:type_name -> nacre.journal.Actor
 	7,  // 22: nacre.config.ChangeSet.Item.publish:type_name -> nacre.config.Publish
 	9,  // 23: nacre.config.ChangeSet.Item.remove:type_name -> nacre.config.Remove
 	1,  // 24: nacre.config.Seal.Content.key:type_name -> nacre.config.Key
@@ -2149,7 +2150,7 @@ var file_server_domain_config_configpb_config_proto_depIdxs = []int32{
 	7,  // 26: nacre.config.Adopt.Content.publish:type_name -> nacre.config.Publish
 	13, // 27: nacre.config.Adopt.Limits.set:type_name -> nacre.config.SetCapacity
 	1,  // 28: nacre.config.Adopt.Past.key:type_name -> nacre.config.Key
-	2,  // 29: nacre.config.Adopt.Past.actor:type_name -> nacre.config.Actor
+	2,  // 29: nacre.config.Adopt.Past.actor:type_name -> nacre.journal.Actor
 	20, // 30: nacre.config.Adopt.Row.content:type_name -> nacre.config.Adopt.Content
 	21, // 31: nacre.config.Adopt.Row.limits:type_name -> nacre.config.Adopt.Limits
 	22, // 32: nacre.config.Adopt.Row.past:type_name -> nacre.config.Adopt.Past

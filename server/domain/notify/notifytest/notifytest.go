@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/notify"
 )
@@ -31,7 +32,7 @@ func Save(t testing.TB, s *notify.Service, name string, kind notify.Kind, x noti
 	if f != nil {
 		f(&target)
 	}
-	if _, err := s.Save(t.Context(), notify.Actor{User: "nacos"}, target, x, false); err != nil {
+	if _, err := s.Save(t.Context(), journal.Actor{User: "nacos"}, target, x, false); err != nil {
 		t.Fatal(err)
 	}
 }

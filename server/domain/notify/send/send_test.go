@@ -303,7 +303,7 @@ func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
 
 	// A failed delivery is sent again on request, with the same ID.
 	failed := s.Deliveries("refusing")[0]
-	if err := s.Retry(t.Context(), notify.Actor{}, "refusing", failed.ID); err != nil {
+	if err := s.Retry(t.Context(), journal.Actor{}, "refusing", failed.ID); err != nil {
 		t.Fatal(err)
 	}
 	if d := finished(t, s, "refusing", 2)[0]; d.ID != failed.ID || d.Attempts != 1 {
@@ -360,7 +360,7 @@ func TestTestMessagesBypassQueue(t *testing.T) {
 	await.True(t, "the first attempt has ended", func() bool { return s.Deliveries("a")[0].Attempts > 0 })
 	queue(t, s, "paused", hostile())
 	for _, name := range []string{"a", "paused"} {
-		if _, err := s.Test(t.Context(), notify.Actor{}, name); err != nil {
+		if _, err := s.Test(t.Context(), journal.Actor{}, name); err != nil {
 			t.Fatal(err)
 		}
 		await.True(t, "the test message is delivered to "+name, func() bool { return s.Deliveries(name)[1].Status == notify.Delivered })
@@ -407,7 +407,7 @@ func TestChatsArePacedAndGetBacklogCombined(t *testing.T) {
 	queue(t, s, "same robot", hostile())
 	run(t, s, send.Config{Pause: func(k notify.Kind) time.Duration { return map[notify.Kind]time.Duration{notify.WeCom: time.Hour}[k] }})
 	await.True(t, "the first request has ended", func() bool { return s.Deliveries("a")[0].Status == notify.Delivered })
-	if _, err := s.Test(t.Context(), notify.Actor{}, "a"); err != nil {
+	if _, err := s.Test(t.Context(), journal.Actor{}, "a"); err != nil {
 		t.Fatal(err)
 	}
 	queue(t, s, "webhook", hostile(), hostile())

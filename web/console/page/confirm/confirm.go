@@ -40,7 +40,7 @@ func TypedField(r *page.Request, text string) *components.Field {
 // Field returns the field that confirms a change of configurations in a namespace, nil if none is needed.
 func Field(r *page.Request, ns string) *components.Field {
 	switch {
-	case r.Requests.Requires(ns):
+	case r.Ops.Requests.Requires(ns):
 		return reasonField(r, ns)
 	case r.IsProtected(ns):
 		return TypedField(r, r.NamespaceName(ns))
@@ -51,7 +51,7 @@ func Field(r *page.Request, ns string) *components.Field {
 // AddTo adds the confirmation required by the namespace to dialog c: either a reason field or a field for typing
 // the namespace's name.
 func AddTo(r *page.Request, c *components.Confirm, ns string) {
-	if r.Requests.Requires(ns) {
+	if r.Ops.Requests.Requires(ns) {
 		c.Reason = reasonField(r, ns)
 	} else if r.IsProtected(ns) {
 		c.RequiredText = r.NamespaceName(ns)
@@ -70,7 +70,7 @@ func reasonField(r *page.Request, ns string) *components.Field {
 
 // Given reports whether the user confirmed a change to configurations; see Field. It is always true in a namespace
 // that requires approval, because there a change without a reason is just submitted for approval.
-func Given(r *page.Request, ns string) bool { return r.Requests.Requires(ns) || isTyped(r, ns) }
+func Given(r *page.Request, ns string) bool { return r.Ops.Requests.Requires(ns) || isTyped(r, ns) }
 
 // isTyped reports whether the user typed the name of a protected namespace. It is always true for an unprotected
 // namespace.
@@ -94,7 +94,7 @@ func MayBypass(r *page.Request, ns string) bool {
 // AsksApproval reports whether a configuration change must be submitted for approval. That is the case if the
 // namespace requires approval and the user gave no reason to bypass it.
 func AsksApproval(r *page.Request, ns string) bool {
-	return r.Requests.Requires(ns) && strings.TrimSpace(r.Ctx.FormValue(page.FieldReason)) == ""
+	return r.Ops.Requests.Requires(ns) && strings.TrimSpace(r.Ctx.FormValue(page.FieldReason)) == ""
 }
 
 // AskApproval opens a request for these changes, which must be in one namespace, and redirects to its page.
