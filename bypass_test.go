@@ -2,6 +2,7 @@ package main
 
 import (
 	"go/ast"
+	"go/types"
 	"path"
 	"reflect"
 	"slices"
@@ -119,23 +120,24 @@ func TestOpsHandOutNothingGuarded(t *testing.T) {
 // trusted lists the only files of edges that may use an operation that makes a Caller or gives secrets.
 var trusted = map[string][]string{
 	"System":   {},
-	"CallerOf": {},
-	"Require":  {},
-	"Serve":    {},
-	"Clear":    {},
-	"Reveal":   {},
+	"CallerOf": {"server/edge/rpc/authorization.go", "web/api/nacos/users.go", "web/authz/authz.go", "web/console/page/access.go", "web/console/page/request.go"},
+	"Require":  {"web/authz/authz.go", "web/console/page/access.go"},
+
+	"Configs.Serve":  {"server/edge/rpc/configs.go", "web/api/nacos/read.go", "web/api/v1/configs.go", "web/api/v2/configs.go", "web/api/v3/client.go"},
+	"Configs.Clear":  {"web/api/nacos/read.go", "web/api/v1/configs.go", "web/api/v2/configs.go", "web/api/v3/config.go", "web/api/v3/gray.go"},
+	"Configs.Reveal": {"web/console/configdetail/reveal.go", "web/console/editor/secrets.go", "web/console/page/secrets.go"},
 }
 
 func TestOnlyListedFilesMakeCallersOrGetSecrets(t *testing.T) {
 	found := make(map[string][]string)
 	for name, file := range edges(t) {
 		ast.Inspect(file.ast, func(n ast.Node) bool {
-			call, ok := n.(*ast.CallExpr)
-			if !ok {
-				return true
-			}
-			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && trusted[sel.Sel.Name] != nil && !slices.Contains(found[sel.Sel.Name], name) {
-				found[sel.Sel.Name] = append(found[sel.Sel.Name], name)
+			if call, ok := n.(*ast.CallExpr); ok {
+				for operation := range trusted {
+					if strings.HasSuffix(types.ExprString(call.Fun), "."+operation) && !slices.Contains(found[operation], name) {
+						found[operation] = append(found[operation], name)
+					}
+				}
 			}
 			return true
 		})

@@ -54,10 +54,8 @@ func TestRestoreRevertsAccountsAndRequests(t *testing.T) {
 
 func revertAccountsAndRequests(t *testing.T, s *Server) {
 	ctx, root, users := t.Context(), auth.Actor{User: "nacos"}, s.Users()
-	older, err := openRequest(t, s)
-	succeed(t, err)
-	withdrawn, err := openRequest(t, s)
-	succeed(t, err)
+	older := openRequest(t, s)
+	withdrawn := openRequest(t, s)
 	path := export(t, s, admin)
 	beta := config.Key{Namespace: "dev", Group: "g", DataID: "all"}
 	stopped := s.Configs().Item(beta).Gray(canary.GrayBeta).Revision
@@ -81,8 +79,7 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	if status, body := httpDo(t, http.MethodPut, s.URL+"/nacre/v1/schemas/later", `{"namespaces":["dev"],"dataId":"*","schema":"false","enforced":true}`); status != http.StatusOK {
 		t.Fatal(status, body)
 	}
-	newer, err := openRequest(t, s)
-	succeed(t, err)
+	newer := openRequest(t, s)
 
 	wantRestore(t, s, own, 0, "--yes "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
 		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +a restore never`, `by alice in public \(open\) +it is older`)

@@ -211,9 +211,6 @@ func (s *Server) Delivery() *delivery.Ledger { return s.srv.Delivery() }
 // Configs returns the server's configuration service, for tests that bypass the APIs.
 func (s *Server) Configs() *config.Service { return s.srv.Configs() }
 
-// Ops returns the operations that the edges use.
-func (s *Server) Ops() *ops.Ops { return s.srv.Ops() }
-
 // Users returns the server's user service, for tests that bypass the APIs.
 func (s *Server) Users() *auth.Service { return s.srv.Users() }
 

@@ -19,10 +19,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
 // changeFlags are the flags of commands that change configurations.
@@ -69,7 +67,7 @@ func (p *publication) tags() []string {
 
 // keepSecret returns tags with the tag secret if `current` has it.
 func keepSecret(tags, current []string) []string {
-	isSecret := func(tag string) bool { return strings.EqualFold(tag, config.TagSecret) }
+	isSecret := func(tag string) bool { return strings.EqualFold(tag, tagSecret) }
 	if i := slices.IndexFunc(current, isSecret); i >= 0 && !slices.ContainsFunc(tags, isSecret) {
 		return append(slices.Clone(tags), current[i])
 	}
@@ -246,7 +244,7 @@ func summarize(t format.Type, before, after string) string {
 		var parts []string
 		var changed, hidden []diff.KeyChange
 		for _, k := range keys.Changed {
-			if mask.Has([]byte(k.Before)) {
+			if hasPlaceholders(k.Before) {
 				hidden = append(hidden, k)
 			} else {
 				changed = append(changed, k)
@@ -276,7 +274,7 @@ func summarize(t format.Type, before, after string) string {
 		case '+':
 			added++
 		case '-':
-			if removed++; mask.Has([]byte(l.Text)) {
+			if removed++; hasPlaceholders(l.Text) {
 				note = "; secrets can't be compared"
 			}
 		}
@@ -317,3 +315,9 @@ func (c *changeResult) syncError() error {
 	}
 	return nil
 }
+
+// tagSecret marks a configuration whose whole content is secret.
+const tagSecret = "secret"
+
+// hasPlaceholders reports whether the server has hidden secrets in a text.
+func hasPlaceholders(text string) bool { return strings.Contains(text, "((hidden") }

@@ -15,9 +15,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/format"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/domain/config/mask"
 )
 
 // PutCmd publishes a configuration.
@@ -80,7 +78,7 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if c.Tag != nil && len(p.tags()) > len(c.Tag) {
 		server.Warn(k.DataID + " keeps the tag secret; --unhide removes it")
 	}
-	if before != nil && before.Content != content && mask.Has([]byte(before.Content)) { // only the server can tell what changes
+	if before != nil && before.Content != content && hasPlaceholders(before.Content) { // only the server can tell what changes
 		body := maps.Clone(p.attributes)
 		body["group"], body["dataId"], body["content"] = k.Group, k.DataID, content
 		rows, err := planChanges(env, server, url.Values{"namespace": {k.Namespace}}, []map[string]any{body}, map[string]int{})
@@ -154,7 +152,7 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) map[str
 	}
 	switch {
 	case before != nil && c.Unhide && c.Tag == nil:
-		given["tags"] = slices.DeleteFunc(slices.Clone(before.Tags), func(tag string) bool { return strings.EqualFold(tag, config.TagSecret) })
+		given["tags"] = slices.DeleteFunc(slices.Clone(before.Tags), func(tag string) bool { return strings.EqualFold(tag, tagSecret) })
 	case before != nil && !c.Unhide && c.Tag != nil:
 		given["tags"] = keepSecret(c.Tag, before.Tags)
 	}

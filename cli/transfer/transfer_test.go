@@ -58,7 +58,7 @@ func newBackend(t *testing.T) *backend {
 	b.namespaces.Use(b.journal)
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true, BodyLimit: 32 << 20})
 	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{
-		Configs: b.configs, Namespaces: b.namespaces, Ops: ops.New(ops.Deps{Configs: b.configs, Namespaces: b.namespaces, Clock: clock.System{}}),
+		Ops:   ops.New(ops.Deps{Configs: b.configs, Namespaces: b.namespaces, Clock: clock.System{}}),
 		Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 	}, Node: func() nacre.Node { return nacre.Node{} }})
 	l, err := net.Listen("tcp", "127.0.0.1:0")

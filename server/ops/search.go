@@ -58,13 +58,13 @@ func restrict(c Caller, q *search.Query) {
 func (o Configs) Search(ctx context.Context, c Caller, q search.Query, page, size int) (Found, error) {
 	restrict(c, &q)
 	console := c.from.Session != ""
-	if q.Shown = nil; console || !c.May(auth.Read, auth.Resource{Namespace: q.Within, Kind: auth.Configs}) {
-		q.Shown = func(k config.Key, it *config.Item) *config.Item {
+	if console || !c.May(auth.Read, auth.Resource{Namespace: q.Within, Kind: auth.Configs}) {
+		search.Mask(&q, func(k config.Key, it *config.Item) *config.Item {
 			if !console && c.reads(k) {
 				return it
 			}
 			return o.d.Configs.Secrets.HideItem(it)
-		}
+		})
 		if q.Enough == 0 && len(q.Terms.Words)+len(q.Not.Words)+len(q.Key)+len(q.Value) > 0 {
 			q.Enough = maskedSearchLimit
 		}

@@ -52,7 +52,7 @@ func (o Configs) Described(namespace string, d *importexport.Description, md5 st
 	if e != nil && !e.Opaque() { // the server keeps its own data key; taking it only for an equal content would confirm a guess
 		md5 = ""
 	}
-	return Change{PublishRequest: d.Request(namespace, md5, e)}
+	return Change{PublishRequest: importexport.Request(d, namespace, md5, e)}
 }
 
 // Unpack checks an archive and returns it, with one change for each of its items.

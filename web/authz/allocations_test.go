@@ -57,7 +57,7 @@ func inMemory(tb testing.TB) func(method, target, form string) {
 		Ops: ops.New(ops.Deps{Auth: true, Users: users, Configs: configs}), Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
 		Switches: nacos.Switches{Clients: true}, ClientIP: func(*fiber.Ctx) string { return "127.0.0.1" },
 	}
-	authz.Add(app, true, authz.Config{Users: users, Clock: d.Clock, ClientIP: d.ClientIP})
+	authz.Add(app, true, authz.Config{Ops: d.Ops, Clock: d.Clock, ClientIP: d.ClientIP})
 	v1.Register(app, v1.Deps{Deps: d})
 	v3.Register(app, v3.Deps{Deps: d})
 	handler, ctx := app.Handler(), new(fasthttp.RequestCtx)

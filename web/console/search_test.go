@@ -44,7 +44,7 @@ func TestPagePreparesSearchIndex(t *testing.T) {
 	namespaces, _ := namespace.New(s.clock, namespace.Options{})
 	app := fiber.New()
 	page.Register(app, page.Deps{
-		Search: index, Configs: s.Configs(), Auth: s.Users(), Ops: ops.New(ops.Deps{Users: s.Users(), Configs: s.Configs(), Search: index, Namespaces: namespaces}), ClientIP: (*fiber.Ctx).IP, Clock: s.clock, Ready: func() error { return nil },
+		Ops: ops.New(ops.Deps{Users: s.Users(), Configs: s.Configs(), Search: index, Namespaces: namespaces}), ClientIP: (*fiber.Ctx).IP, Clock: s.clock, Ready: func() error { return nil },
 	}, signin.Require, &signin.Section)
 
 	req := httptest.NewRequest(http.MethodGet, "/console/account", nil)

@@ -206,7 +206,7 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 	}
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	await.Until(t, func() error {
-		if got := len(s.cfg.Ledger.ListeningsOfConfig(key)); got != n {
+		if got := len(behind(s).Delivery.ListeningsOfConfig(key)); got != n {
 			return fmt.Errorf("%d of %d listen", got, n)
 		}
 		return nil

@@ -14,7 +14,7 @@ import (
 func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	t.Helper()
 	s := inMemory(t, changes...)
-	background(t, s.cfg.Ledger.Run)
+	background(t, behind(s).Delivery.Run)
 	return s, serve(t, s)
 }
 

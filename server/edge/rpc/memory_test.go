@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,19 +29,43 @@ func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
 	})
 	configs, state := config.New(clock.System{}, config.Options{Changed: []func(config.Key, *config.Item, *config.Item){ledger.Changed}})
 	configs.Use(journaltest.New(state), nil)
+	deps := ops.Deps{Configs: configs, Delivery: ledger}
 	cfg := Config{
-		Configs: configs, Ledger: ledger, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
+		Ops: ops.New(deps), Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
 		Ready: func() error { return nil },
 	}
+	domains.Store(&cfg, deps)
 	for _, change := range changes {
 		change(&cfg)
 	}
-	cfg.Ops = ops.New(ops.Deps{Configs: configs, Delivery: ledger, Naming: cfg.Naming})
-	return New(cfg)
+	s := New(cfg)
+	changed, _ := domains.LoadAndDelete(&cfg)
+	domains.Store(s, changed)
+	tb.Cleanup(func() { domains.Delete(s) })
+	return s
 }
 
-// withNaming adds a service registry.
-func withNaming(cfg *Config) { cfg.Naming, _ = naming.New(naming.Config{Hold: time.Minute}) }
+// domains has the ops.Deps of each server from inMemory, and of its Config while that is built.
+var domains sync.Map
+
+func behind(of any) ops.Deps {
+	deps, _ := domains.Load(of)
+	return deps.(ops.Deps)
+}
+
+// withRegistry adds a service registry.
+func withRegistry(cfg *Config, r *naming.Registry) {
+	deps := behind(cfg)
+	deps.Naming = r
+	cfg.Ops = ops.New(deps)
+	domains.Store(cfg, deps)
+}
+
+// withNaming adds a new service registry.
+func withNaming(cfg *Config) {
+	r, _ := naming.New(naming.Config{Hold: time.Minute})
+	withRegistry(cfg, r)
+}
 
 // sink is a stream that accepts every message and keeps the last one.
 type sink struct{ last []byte }
@@ -118,10 +143,10 @@ func Simulate(t *testing.T, test func(*testing.T, Simulated), changes ...func(*C
 	synctest.Test(t, func(t *testing.T) {
 		s := inMemory(t, append(changes, withNaming)...)
 		background(t, s.Run)
-		background(t, s.cfg.Ledger.Run)
-		background(t, s.cfg.Naming.Run)
+		background(t, behind(s).Delivery.Run)
+		background(t, behind(s).Naming.Run)
 		t.Cleanup(func() { shutDown(t, s) })
-		test(t, Simulated{s, s.cfg.Naming})
+		test(t, Simulated{s, behind(s).Naming})
 	})
 }
 

@@ -233,13 +233,13 @@ func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := connectClient(t, addr, false, rpctest.Options{})
 			p.call("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"g","md5":""}]}`)
-			if n := len(s.cfg.Ledger.ListeningsOfConfig(key)); n != 1 {
+			if n := len(behind(s).Delivery.ListeningsOfConfig(key)); n != 1 {
 				t.Fatalf("%d listen", n)
 			}
 			leave(p)
 			waitRegistered(t, s, 0)
 			await.Until(t, func() error {
-				if n := len(s.cfg.Ledger.ListeningsOfConfig(key)); n != 0 {
+				if n := len(behind(s).Delivery.ListeningsOfConfig(key)); n != 0 {
 					return fmt.Errorf("%d listen still", n)
 				}
 				return nil
@@ -330,7 +330,7 @@ func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
 	monitorAt(s, before+int64(ownerSilenceTimeout+tick))
 	owner.next("ClientDetectionRequest")
 	monitorAt(s, before+int64(detectTimeout/2))
-	if n := len(s.cfg.Naming.Lookup(k, naming.Query{}).Hosts); n != 1 {
+	if n := len(behind(s).Naming.Lookup(k, naming.Query{}).Hosts); n != 1 {
 		t.Errorf("%d instances are there before its time is over", n)
 	}
 	now := s.mono()
@@ -560,7 +560,7 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	if st := s.Stats(); st.Open != 0 || s.sdks.Load() != 0 || len(s.perIP) != 0 {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)
 	}
-	sum := s.cfg.Ledger.Summary()
+	sum := behind(s).Delivery.Summary()
 	sum.Pushes, sum.Acks, sum.Resent = 0, 0, 0 // cumulative counters; a client that was slow to disconnect may have been notified of b
 	if sum != (delivery.Summary{}) {
 		t.Errorf("the ledger knows %+v", sum)

@@ -30,7 +30,7 @@ type sdkClient struct {
 func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
 	t.Helper()
 	registry, _ := naming.New(naming.Config{Node: "n1"})
-	s, addr := startServer(t, func(cfg *Config) { cfg.Naming = registry })
+	s, addr := startServer(t, func(cfg *Config) { withRegistry(cfg, registry) })
 	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
 	p := &sdkClient{t: t, requests: make(chan rpctest.Message, 100)}

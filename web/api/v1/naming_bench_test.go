@@ -51,7 +51,7 @@ func frequentRequests(b testing.TB) ([]frequentRequest, func(*frequentRequest)) 
 		Ops: ops.New(ops.Deps{Auth: true, Users: users, Naming: registry}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		ClientIP: func(*fiber.Ctx) string { return "127.0.0.1" }, Switches: nacos.Switches{Clients: true, Admins: true, Console: true},
 	}
-	authz.Add(app, true, authz.Config{Users: users, Clock: deps.Clock, ClientIP: deps.ClientIP})
+	authz.Add(app, true, authz.Config{Ops: deps.Ops, Clock: deps.Clock, ClientIP: deps.ClientIP})
 	Register(app, Deps{Deps: deps})
 	handle, ctx := app.Handler(), new(fasthttp.RequestCtx)
 	const who = "serviceName=DEFAULT_GROUP%40%40orders&groupName=DEFAULT_GROUP&namespaceId=public&"

@@ -37,10 +37,9 @@ func FuzzNaming(f *testing.F) {
 	registry, state := naming.New(naming.Config{Clock: clock.System{}, MaxInstances: 1000, MaxServices: 1000})
 	registry.Use(memoryJournal{state})
 	deps := nacos.Deps{
-		Ops: ops.New(ops.Deps{Naming: registry, Nodes: clusterquery.New(clusterquery.Config{Naming: registry})}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
+		Ops: ops.New(ops.Deps{Naming: registry, SetLogLevel: func(string) error { return nil }, Nodes: clusterquery.New(clusterquery.Config{Naming: registry})}), Clock: clock.System{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 		Switches: nacos.Switches{Clients: true, Admins: true, Console: true}, Machine: new(machine.Meter),
 		Subscribed: func(nacos.UDPClient, naming.Key, string) {},
-		Ops:        ops.New(ops.Deps{SetLogLevel: func(string) error { return nil }}),
 	}
 	app := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, Immutable: true})
 	v1.Register(app, v1.Deps{Deps: deps})

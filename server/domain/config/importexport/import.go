@@ -62,7 +62,7 @@ func dots(s string) bool { return s == "." || s == ".." }
 // Request returns the request that publishes a content with this MD5 and d's attributes, without the content.
 // `held` is the configuration to replace,
 // or nil if there is none. Attributes that d lacks stay unchanged.
-func (d *Description) Request(namespace string, md5 string, held *config.Entry) config.PublishRequest {
+func Request(d *Description, namespace string, md5 string, held *config.Entry) config.PublishRequest {
 	r := config.PublishRequest{
 		Key:        config.Key{Namespace: namespace, Group: d.Group, DataID: d.DataID},
 		Attributes: d.Attributes, Keep: config.AllFields &^ d.given, Note: config.Note{Kind: config.NoteImport},

@@ -58,7 +58,7 @@ func BenchmarkFind(b *testing.B) {
 		for _, caller := range []string{"api", "console"} {
 			if caller == "console" {
 				q.Enough = 10_000
-				q.Shown = func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }
+				q.shown = func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }
 			}
 			b.Run(caller+"/"+strings.ReplaceAll(text, " ", "+")+"/", func(b *testing.B) {
 				total := 0
@@ -85,7 +85,7 @@ func BenchmarkUncached(b *testing.B) {
 	from := cpu()
 	for b.Loop() {
 		service, _ := config.New(nil, config.Options{})
-		q := Query{Terms: Terms{Words: []string{"enabled"}}, Enough: 10_000, Shown: func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }}
+		q := Query{Terms: Terms{Words: []string{"enabled"}}, Enough: 10_000, shown: func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }}
 		if _, err := h.index.Find(b.Context(), q, 1, 100); err != nil {
 			b.Fatal(err)
 		}

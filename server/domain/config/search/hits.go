@@ -44,8 +44,8 @@ func (m *matcher) hits(k config.Key, it *config.Item) []Hit {
 	var seen *config.Item // the item as the user may see it; nil until needed
 	in := func(mark *needle, find func(syntax, []byte) place) (Hit, bool) {
 		if seen == nil {
-			if seen = it; m.q.Shown != nil {
-				seen = m.q.Shown(k, it)
+			if seen = it; m.q.shown != nil {
+				seen = m.q.shown(k, it)
 			}
 		}
 		if seen == it {

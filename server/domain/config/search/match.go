@@ -108,7 +108,7 @@ func newPair(key, value string) *pair {
 // scratch belongs to one goroutine.
 type scratch struct {
 	names []byte // buffer for searching a configuration's names all at once
-	shown int    // the number of calls of Query.Shown
+	shown int    // the number of calls of Query.shown
 }
 
 // fitsByName reports whether the names alone satisfy the query. This avoids looking up the configuration, which
@@ -147,13 +147,13 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 		s.names = names
 	}
 	// Hiding secrets is slow, so search the unmasked content first.
-	check := m.q.Shown != nil && m.pair != nil
+	check := m.q.shown != nil && m.pair != nil
 	for i := range m.words {
 		if w := &m.words[i]; w.index(names) < 0 {
 			if !w.inContents(k, it) {
 				return false
 			}
-			check = check || m.q.Shown != nil
+			check = check || m.q.shown != nil
 		}
 	}
 	for i := range m.not {
@@ -161,7 +161,7 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 		if w.index(names) >= 0 {
 			return false
 		}
-		if m.q.Shown != nil {
+		if m.q.shown != nil {
 			check = check || w.mayBeShown(k, it)
 		} else if w.inContents(k, it) {
 			return false
@@ -176,7 +176,7 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 // show returns the configuration as the user may see it, without the placeholders of secrets.
 func (s *scratch) show(m *matcher, k config.Key, it *config.Item) *config.Item {
 	s.shown++
-	seen := m.q.Shown(k, it)
+	seen := m.q.shown(k, it)
 	if seen == it {
 		return it
 	}

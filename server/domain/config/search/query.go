@@ -26,9 +26,9 @@ type Query struct {
 	// KeepPrefixes, if set, narrows down a group for which KeepGroup returns KeptSome: Keep accepts only Data IDs
 	// with one of these prefixes. They must be sorted, and none may start with another.
 	KeepPrefixes func(namespace, group string) []Prefix
-	// Shown, if set, returns a configuration as the user may see it. Content searches then match only this masked
+	// shown, if set, returns a configuration as the user may see it. Content searches then match only this masked
 	// version, and never the placeholders of secrets.
-	Shown func(config.Key, *config.Item) *config.Item
+	shown func(config.Key, *config.Item) *config.Item
 	// Enough, if not 0, lets the search end early once it has found this many results beyond the requested page.
 	// The search may end sooner if it must hide secrets to check the results. See Result.More.
 	Enough int
@@ -320,3 +320,6 @@ func parseAge(text string) (time.Duration, bool) {
 	n, err := strconv.ParseUint(text[:len(text)-1], 10, 16)
 	return time.Duration(n) * unit, err == nil && unit > 0 && n > 0
 }
+
+// Mask makes q search each configuration as `shown` returns it.
+func Mask(q *Query, shown func(config.Key, *config.Item) *config.Item) { q.shown = shown }

@@ -46,7 +46,7 @@ func TestFindReadsLikeApplications(t *testing.T) {
 				t.Fatal(err)
 			}
 			if round%2 == 1 {
-				q.Shown = func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }
+				q.shown = func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }
 			}
 			r, err := h.index.Find(t.Context(), q, 1, 10)
 			if got := strings.ReplaceAll(names(r), "ns/g/", ""); err != nil || got != want {

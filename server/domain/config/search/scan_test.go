@@ -24,7 +24,7 @@ func scanAll(h *fixture, q Query) (found []string) {
 	}
 	words, not := newWords(q.Terms.Words), newWords(q.Not.Words)
 	h.Each(func(k config.Key, it *config.Item) bool {
-		shown := q.Shown(k, it)
+		shown := q.shown(k, it)
 		if shown != it {
 			shown = withoutPlaceholders(shown)
 		}
@@ -108,14 +108,14 @@ func TestFindMatchesFullScan(t *testing.T) {
 				q := Query{
 					Terms: Terms{Words: rapid.SliceOfN(word, 0, 2).Draw(t, "words")}, Not: Terms{Words: rapid.SliceOfN(word, 0, 1).Draw(t, "not")},
 					Keep:  func(k config.Key) bool { return k.Group != hidden },
-					Shown: func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) },
+					shown: func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) },
 					Order: Order(rapid.IntRange(0, int(orderCount)-1).Draw(t, "order")),
 				}
 				if rapid.IntRange(0, 3).Draw(t, "pair") == 0 {
 					q.Key, q.Value = rapid.SampledFrom([]string{"", "host", "spring.redis", "password"}).Draw(t, "key"), word.Draw(t, "value")
 				}
 				if rapid.Bool().Draw(t, "reader") {
-					q.Shown = func(_ config.Key, it *config.Item) *config.Item { return it }
+					q.shown = func(_ config.Key, it *config.Item) *config.Item { return it }
 				}
 				found, err := h.index.Find(t.Context(), q, 1, MaxSize)
 				if err != nil {
@@ -153,7 +153,7 @@ func TestPlaceholdersDoNotLeakSecrets(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			q.Shown = func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }
+			q.shown = func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }
 			if r, err := h.index.Find(t.Context(), q, 1, 10); err != nil || r.Total != want {
 				t.Errorf("the secret %s: %s finds %d, not %d: %v", secret, text, r.Total, want, err)
 			}
@@ -167,7 +167,7 @@ func TestHitsAreOutsidePlaceholders(t *testing.T) {
 	e := entry("ns/g/a.yaml", "password: xyz\n# a hidden feature\n")
 	e.Type = "yaml"
 	h.put(e)
-	q := Query{Terms: Terms{Words: []string{"hidden"}}, Shown: func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }}
+	q := Query{Terms: Terms{Words: []string{"hidden"}}, shown: func(_ config.Key, it *config.Item) *config.Item { return service.Secrets.HideItem(it) }}
 	r, err := h.index.Find(t.Context(), q, 1, 10)
 	if err != nil || len(r.Items) != 1 || len(r.Items[0].Hits) != 1 || r.Items[0].Hits[0].Line != 2 {
 		t.Errorf("%+v, %v", r, err)
@@ -179,7 +179,7 @@ func TestHitsAreOutsidePlaceholders(t *testing.T) {
 func TestCommonWordsHideFewSecrets(t *testing.T) {
 	h := sampleFixture(3000)
 	hidden := new(atomic.Int64)
-	q := Query{Enough: 10_000, Shown: func(_ config.Key, it *config.Item) *config.Item { hidden.Add(1); return it }}
+	q := Query{Enough: 10_000, shown: func(_ config.Key, it *config.Item) *config.Item { hidden.Add(1); return it }}
 	for text, most := range map[string]int64{"service-00": 0, "-wrong": 0, "datasource": 1000} {
 		var err error
 		if q.Terms, q.Not = (Terms{Words: []string{text}}), (Terms{}); text[0] == '-' {
@@ -200,7 +200,7 @@ func TestEndingEarlyFindsTheNextPage(t *testing.T) {
 	for i := range 10 * scanSize {
 		h.put(entry(fmt.Sprintf("ns/g/%04d", i), "word"))
 	}
-	q := Query{Terms: Terms{Words: []string{"word"}}, Enough: 1, Shown: func(_ config.Key, it *config.Item) *config.Item { return it }}
+	q := Query{Terms: Terms{Words: []string{"word"}}, Enough: 1, shown: func(_ config.Key, it *config.Item) *config.Item { return it }}
 	found, err := h.index.Find(t.Context(), q, 2, scanSize)
 	if err != nil || !found.More || found.Total <= 2*scanSize {
 		t.Errorf("%d results for two pages of %d, more: %t, error %v", found.Total, scanSize, found.More, err)
