@@ -123,9 +123,9 @@ var trusted = map[string][]string{
 	"CallerOf": {"server/edge/rpc/authorization.go", "web/api/nacos/users.go", "web/authz/authz.go", "web/console/page/access.go", "web/console/page/request.go"},
 	"Require":  {"web/authz/authz.go", "web/console/page/access.go"},
 
-	"Configs.Serve":  {"server/edge/rpc/configs.go", "web/api/nacos/read.go", "web/api/v1/configs.go", "web/api/v2/configs.go", "web/api/v3/client.go"},
-	"Configs.Clear":  {"web/api/nacos/read.go", "web/api/v1/configs.go", "web/api/v2/configs.go", "web/api/v3/config.go", "web/api/v3/gray.go"},
-	"Configs.Reveal": {"web/console/configdetail/reveal.go", "web/console/editor/secrets.go", "web/console/page/secrets.go"},
+	"Configs.Serve":  {"server/edge/rpc/configs.go", "web/api/nacos/read.go", "web/api/v3/client.go"},
+	"Configs.Clear":  {"web/api/nacos/read.go"},
+	"Configs.Reveal": {"web/console/page/secrets.go"},
 }
 
 func TestOnlyListedFilesMakeCallersOrGetSecrets(t *testing.T) {
