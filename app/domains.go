@@ -10,7 +10,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
@@ -107,11 +106,10 @@ func (s *Server) buildDomains() *domainStates {
 			Check: set.CapacityCheck, Cluster: int64(set.QuotaCluster), Group: int64(set.QuotaGroup),
 			Namespace: int64(set.QuotaNamespace), MaxSize: set.QuotaMaxSize,
 		},
-		Secrets:     secretRules(set.SecretKeys, s.opts.Log),
-		ChecksumKey: s.checksumKey,
-		Changed:     []func(config.Key, *config.Item, *config.Item){s.ledger.Changed, config.OnExistenceChange(s.configIndex.Changed)},
-		Stored:      s.search.Changed,
-		OnEvent:     s.events.ConfigChanged,
+		Secrets: secretRules(set.SecretKeys, s.opts.Log),
+		Changed: []func(config.Key, *config.Item, *config.Item){s.ledger.Changed, config.OnExistenceChange(s.configIndex.Changed)},
+		Stored:  s.search.Changed,
+		OnEvent: s.events.ConfigChanged,
 	})
 	s.namespaces, m.namespaces = namespace.New(s.opts.Clock, namespace.Options{
 		MaxCount: int64(set.MaxNamespaces), OnEvent: s.events.NamespaceChanged,
@@ -165,20 +163,6 @@ func (s *Server) buildDomains() *domainStates {
 	m.Domains = storage.InOrder(roots, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests)
 	s.state = m.Domains
 	return m
-}
-
-// checksumKey returns the key for the checksums that are shown instead of MD5s to users who may not read secrets. A
-// cluster without a cluster key uses the cluster ID, the only value that its nodes share. That is safe enough,
-// because anyone who can reach such a cluster can read the secrets anyway.
-func (s *Server) checksumKey() []byte {
-	set := s.settings
-	if set.Mode == settings.ModeCluster && set.Storage != settings.StorageMySQL && set.ClusterKey == "" && set.ClusterKeyFile == "" && s.backend != nil {
-		return []byte(s.backend.ClusterID())
-	}
-	if keys := s.tokenKeys(); len(keys) > 0 {
-		return keys[0]
-	}
-	return nil
 }
 
 // secretRules parses the secret-keys setting, which was already validated at startup.

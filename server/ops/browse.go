@@ -18,11 +18,6 @@ func (o Configs) AllowBrowse(c Caller, namespace string) error {
 	return c.allow(auth.View, auth.Resource{Namespace: namespace, Kind: auth.Configs})
 }
 
-// AllowAdd returns a Denied fault unless the caller may create some configuration in a namespace.
-func (o Configs) AllowAdd(c Caller, namespace string) error {
-	return c.allowSome(auth.Write, auth.Resource{Namespace: namespace, Kind: auth.Configs})
-}
-
 // PrepareSearch starts to build the index, because a search is likely to follow. It doesn't block.
 func (o Configs) PrepareSearch() { o.d.Search.Prepare() }
 
@@ -68,7 +63,7 @@ func (o Configs) Total(c Caller, namespace string) (int64, bool) {
 // RecentChanges returns a page of the changes that the caller may view; see config.Versions.Recent.
 func (o Configs) RecentChanges(ctx context.Context, c Caller, f config.ChangeFilter, most int) ([]Version, config.ChangePosition, error) {
 	if f.Namespace != "" {
-		if err := c.allowSome(auth.View, auth.Resource{Namespace: f.Namespace, Kind: auth.Configs}); err != nil {
+		if err := o.RequireSome(c, auth.View, f.Namespace); err != nil {
 			return nil, config.ChangePosition{}, err
 		}
 	}

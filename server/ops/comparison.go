@@ -16,7 +16,7 @@ func (l Lens) Secrets(of Content) ([]byte, []config.Secret) {
 	if !l.covers(of) {
 		l = Lens{}
 	}
-	return of.v.secrets.HideExcept(of.v.key, of.v.typ, of.v.text, l.only)
+	return of.v.secrets.Rules().HideExcept(of.version().Type, of.v.text, l.only)
 }
 
 // Likeness says whether two contents are equal, as far as a caller may know.

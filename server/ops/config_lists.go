@@ -139,7 +139,7 @@ func (o Configs) Totals(c Caller) (Totals, error) {
 		return Totals{}, err
 	}
 	polls, keys := o.d.Delivery.WaitingPolls()
-	return Totals{o.d.Configs.Stats(), o.d.Configs.WriteStats(), polls, keys, o.d.Configs.ReplacesSecretKeys()}, nil
+	return Totals{o.d.Configs.Stats(), o.d.Configs.WriteStats(), polls, keys, o.d.Configs.Secrets.Rules().Replaced()}, nil
 }
 
 // Capacity returns the quota of a namespace or, for "", of a group of the default namespace, with its usage.

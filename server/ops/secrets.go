@@ -54,7 +54,7 @@ func (o Configs) resolve(ctx context.Context, c Caller, ch *Change) (err error) 
 	base := cmp.Or(now, formal)
 	content := base.clear()
 	switch whole := base.IsSecret(); {
-	case whole && string(bytes.TrimSpace(ch.Content)) == mask.Placeholder:
+	case whole && IsPlaceholder(ch.Content):
 	case whole && !c.reads(k) && mask.Has(ch.Content):
 		return placeholderFault(mask.Placeholder + " stands for the whole content, which is secret; enter a new content, or leave it as it is")
 	default:

@@ -82,9 +82,6 @@ type Options struct {
 	Keyring *secret.Keyring
 	// Secrets has the rules that decide which values are masked. Default: mask.Default.
 	Secrets *mask.Rules
-	// ChecksumKey returns the key for the checksums that users get if they may not see MD5s. It is the same on all
-	// nodes.
-	ChecksumKey func() []byte
 	// Changed lists callbacks that run in order whenever a key's MD5 changes for any client, after the change is
 	// visible to readers. They run on the goroutine that applies commands, and must not block.
 	Changed []func(key Key, before, after *Item)
@@ -350,6 +347,3 @@ func (s *Service) submit(ctx context.Context, kind journal.Kind, m proto.Message
 	}
 	return out, err
 }
-
-// ReplacesSecretKeys reports whether the setting secret-keys replaces the built-in names of secrets.
-func (s *Service) ReplacesSecretKeys() bool { return s.opts.Secrets.Replaced() }

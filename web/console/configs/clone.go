@@ -30,7 +30,7 @@ func (v *view) clone(keys []config.Key) error {
 		target = ""
 	}
 	if target != "" {
-		if err := v.Ops.Configs.AllowAdd(v.Caller(), target); err != nil {
+		if err := v.Ops.Configs.RequireSome(v.Caller(), auth.Write, target); err != nil {
 			return err
 		}
 	}

@@ -201,7 +201,7 @@ func (v *view) readForm() form {
 }
 
 func (v *view) newPage() error {
-	if err := v.Ops.Configs.AllowAdd(v.Caller(), v.Namespace); err != nil {
+	if err := v.Ops.Configs.RequireSome(v.Caller(), auth.Write, v.Namespace); err != nil {
 		return err
 	}
 	group := v.Ctx.Query("group", resource.DefaultGroup)

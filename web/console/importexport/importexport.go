@@ -115,7 +115,7 @@ func (v *view) upload() error {
 		v.Namespace = resource.DefaultNamespace
 		return v.showStart(fiber.StatusNotFound, i18n.Fill(w.NoNamespace, name), "")
 	}
-	if err := v.Ops.Configs.AllowAdd(v.Caller(), v.Namespace); err != nil {
+	if err := v.Ops.Configs.RequireSome(v.Caller(), auth.Write, v.Namespace); err != nil {
 		return err
 	}
 	header, err := v.Ctx.FormFile("file")

@@ -16,7 +16,7 @@ func checkMarked(t *testing.T, r *Rules, typ format.Type, marked string) {
 	if want := regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Placeholder); placeholders.ReplaceAllString(string(got), Placeholder) != want {
 		t.Errorf("%s: got\n%s\nwant\n%s", typ, got, want)
 	}
-	if back, err := r.Restore(typ, []byte(string(got)+"\n"), []byte(text)); err != nil || string(back) != text+"\n" {
+	if back, err := r.restore(typ, []byte(string(got)+"\n"), []byte(text)); err != nil || string(back) != text+"\n" {
 		t.Errorf("%s: %s is restored as %s: %v", typ, text, back, err)
 	}
 }

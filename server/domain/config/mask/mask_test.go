@@ -58,11 +58,11 @@ func TestSecretsAreHidden(t *testing.T) {
 			if again := Default().Hide(c.typ, got); string(again) != string(got) {
 				t.Errorf("hidden twice:\n%s", again)
 			}
-			if back, err := Default().Restore(c.typ, got, text); err != nil || string(back) != c.text {
+			if back, err := Default().restore(c.typ, got, text); err != nil || string(back) != c.text {
 				t.Errorf("restored: %v\n%s", err, back)
 			}
 			edited := append(bytes.Clone(got), '\n')
-			if back, err := Default().Restore(c.typ, edited, text); err != nil || string(back) != c.text+"\n" {
+			if back, err := Default().restore(c.typ, edited, text); err != nil || string(back) != c.text+"\n" {
 				t.Errorf("restored after an edit: %v\n%s", err, back)
 			}
 		})
@@ -108,7 +108,7 @@ func TestPlaceholdersRestoreOnlyInPlace(t *testing.T) {
 		{"in invalid content", "db:\n  password: ((hidden))\n b: 1\n", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, err := Default().Restore(format.YAML, []byte(c.edited), []byte(stored))
+			got, err := Default().restore(format.YAML, []byte(c.edited), []byte(stored))
 			if c.problem != "" && (fault.CodeOf(err) != CodeHidden || !strings.Contains(fault.TextOf(err), c.problem)) {
 				t.Errorf("%v, %s", err, got)
 			}
@@ -144,7 +144,7 @@ func TestCanariesOfAnotherTypeAreEdited(t *testing.T) {
 	if got := Default().Hide(typ, []byte(canary)); string(got) != shown {
 		t.Errorf("the canary is shown as %q", got)
 	}
-	got, err := Default().Restore(typ, []byte(strings.Replace(shown, "80", "81", 1)), []byte(canary))
+	got, err := Default().restore(typ, []byte(strings.Replace(shown, "80", "81", 1)), []byte(canary))
 	if want := strings.Replace(canary, "80", "81", 1); err != nil || string(got) != want {
 		t.Errorf("the edited canary becomes %q, %v", got, err)
 	}
@@ -209,10 +209,10 @@ func TestNoSecretSurvives(t *testing.T) {
 				}
 			}
 		}
-		if back, err := rules.Restore(typ, hidden, text); err != nil || !bytes.Equal(back, text) {
+		if back, err := rules.restore(typ, hidden, text); err != nil || !bytes.Equal(back, text) {
 			t.Fatalf("%v: restored\n%s\nof\n%s", err, back, text)
 		}
-		if back, err := rules.Restore(typ, append(bytes.Clone(hidden), '\n'), text); err != nil || string(back) != string(text)+"\n" {
+		if back, err := rules.restore(typ, append(bytes.Clone(hidden), '\n'), text); err != nil || string(back) != string(text)+"\n" {
 			t.Fatalf("%v: restored after an edit\n%s\nhidden\n%s\nof\n%s", err, back, hidden, text)
 		}
 	})
@@ -298,7 +298,7 @@ func FuzzHide(f *testing.F) {
 			return
 		}
 		hidden := rules.Hide(typ, []byte(text))
-		if back, err := rules.Restore(typ, hidden, []byte(text)); err != nil || string(back) != text {
+		if back, err := rules.restore(typ, hidden, []byte(text)); err != nil || string(back) != text {
 			t.Errorf("%s: %v: %q becomes %q, then %q", typ, err, text, hidden, back)
 		}
 	})
@@ -337,4 +337,9 @@ func TestBlankRemovesPlaceholders(t *testing.T) {
 
 func hidePair(t format.Type, before, after []byte, shown string) (a, b []byte) {
 	return Default().HidePair(Version{Type: Either(t), Text: before}, Version{Type: Either(t), Text: after}, shown)
+}
+
+// restore is Resolve for placeholders with positions.
+func (r *Rules) restore(t format.Type, edited, stored []byte) ([]byte, error) {
+	return r.Resolve(Edit{Version: Version{Type: t, Text: edited}, Now: Version{Type: t, Text: stored}})
 }

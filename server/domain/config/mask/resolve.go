@@ -172,11 +172,6 @@ func (r *Rules) Resolve(e Edit) ([]byte, error) {
 	return out, nil
 }
 
-// Restore is Resolve for placeholders with positions.
-func (r *Rules) Restore(t format.Type, edited, stored []byte) ([]byte, error) {
-	return r.Resolve(Edit{Version: Version{Type: t, Text: edited}, Now: Version{Type: t, Text: stored}})
-}
-
 // words returns the ranges of the placeholders in the text that aren't in a secret.
 func (h *sheet) words() [][]int {
 	next := 0
