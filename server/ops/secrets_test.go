@@ -67,8 +67,10 @@ func TestSecretsStayHidden(t *testing.T) {
 	tagged.Give(config.FieldTags, config.TagSecret)
 	write(tagged)
 	write(Removal(k, "", config.Note{}))
-	for range 22 { // more than one page of history
-		write(put(k, "public"))
+	later := write(put(k, "public"))
+	write(put(k, "still public"))
+	if v, err := r.Configs.Version(t.Context(), r.as("v"), k, "", later); err != nil || v.After.Content.IsSecret() {
+		t.Errorf("a version from after the delete is %v, %v", v, err)
 	}
 	if v, err := r.Configs.Version(t.Context(), r.as("v"), k, "", first); err != nil || !v.After.Content.IsSecret() || r.Configs.current(k, "").IsSecret() {
 		t.Errorf("after a delete and a publish, the first version is %v, %v", v, err)

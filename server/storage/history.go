@@ -67,6 +67,29 @@ func (q Queries) Revisions(ctx context.Context, key config.Key, before uint64, m
 	return list, done(err)
 }
 
+// Removals implements config.Queries.
+func (q Queries) Removals(ctx context.Context, key config.Key, since uint64, word string) (list []*config.History, _ error) {
+	db, done, err := q.Session(ctx, false)
+	if err != nil {
+		return nil, err
+	}
+	var infos []string
+	err = db.Transaction(func(tx *gorm.DB) (err error) {
+		var nid int64
+		if since > 0 {
+			if nid, err = rowBefore(tx, key, since); err != nil {
+				return err
+			}
+		}
+		return ofVariant(ofKey(tx.Model(&HistoryRow{}), key), "").
+			Where("nid >= ? AND trim(op_type) = ? AND instr(lower(ext_info), ?) > 0", nid, config.OpDelete, word).Pluck("ext_info", &infos).Error
+	})
+	for _, info := range infos {
+		list = append(list, &config.History{ExtInfo: info})
+	}
+	return list, done(err)
+}
+
 // rowBefore returns the nid boundary for a revision: history rows of the key with a lower nid are older than the
 // revision. It returns 0 if there are no older rows.
 func rowBefore(tx *gorm.DB, key config.Key, revision uint64) (int64, error) {

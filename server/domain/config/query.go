@@ -81,6 +81,9 @@ type Queries interface {
 	// HistoryOf returns the rows of key that belong to one change, with contents. revision identifies the
 	// change, as returned by History.At.
 	HistoryOf(ctx context.Context, key Key, revision uint64) ([]*History, error)
+	// Removals returns the rows of the removals of key's formal content since this revision whose ExtInfo contains a
+	// lowercase word in any case. Only their ExtInfo is set.
+	Removals(ctx context.Context, key Key, since uint64, word string) ([]*History, error)
 	// HistoryHas reports whether key has a row with this revision.
 	HistoryHas(ctx context.Context, key Key, revision uint64) (bool, error)
 	// HistoryLinks returns all rows of key's canary grayName ("" for the formal content), ordered by NID.

@@ -57,21 +57,8 @@ func (s *Secrets) HidesVersion(ctx context.Context, k Key, gray string, revision
 	if hides, err := s.HidesVersions(ctx, k); hides || err != nil || revision != 0 && revision == s.service.state.Get(k).revisionOf(gray) {
 		return hides, err
 	}
-	for before, most := uint64(0), 20; ; most = 500 {
-		rows, err := s.service.Queries.Revisions(ctx, k, before, most)
-		for i := range rows {
-			switch h := &rows[i].History; {
-			case h.Op == OpDelete && h.GrayName == "" && h.body().IsSecret():
-				return true, err
-			case h.Op != OpDelete && h.GrayName == gray && h.At() == revision:
-				return false, err
-			}
-		}
-		if err != nil || len(rows) < most {
-			return false, err
-		}
-		before = rows[len(rows)-1].At()
-	}
+	removals, err := s.service.Queries.Removals(ctx, k, revision, TagSecret)
+	return slices.ContainsFunc(removals, func(h *History) bool { return h.body().IsSecret() }), err
 }
 
 // Rules returns the rules that find secrets.

@@ -105,6 +105,11 @@ func (q *queries) HistoryOf(ctx context.Context, key config.Key, revision uint64
 	return with(q, func(to config.Queries) ([]*config.History, error) { return to.HistoryOf(ctx, key, revision) })
 }
 
+// Removals implements config.Queries.
+func (q *queries) Removals(ctx context.Context, key config.Key, since uint64, word string) ([]*config.History, error) {
+	return with(q, func(to config.Queries) ([]*config.History, error) { return to.Removals(ctx, key, since, word) })
+}
+
 // HistoryHas implements config.Queries.
 func (q *queries) HistoryHas(ctx context.Context, key config.Key, revision uint64) (bool, error) {
 	return with(q, func(to config.Queries) (bool, error) { return to.HistoryHas(ctx, key, revision) })
