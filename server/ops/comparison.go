@@ -40,15 +40,37 @@ func (c Caller) MayCompare(a, b Content) bool {
 	return a.v.key == b.v.key && (a.v.gray+b.v.gray == "" || !c.May(auth.Write, auth.OfConfig(a.v.key)))
 }
 
-// SameMasked reports whether two masked texts are equal except for the numbers of their placeholders.
-func SameMasked(a, b []byte) bool { return bytes.Equal(mask.Plain(a), mask.Plain(b)) }
+// sameMasked reports whether two masked texts are equal except for the numbers of their placeholders.
+func sameMasked(a, b []byte) bool { return bytes.Equal(mask.Plain(a), mask.Plain(b)) }
+
+// MaskedLike is like Masked, with the placeholders of another content where that has a secret in the same place. It
+// doesn't compare their values.
+func (c Content) MaskedLike(other Content) []byte {
+	switch masked := c.Masked(); {
+	case !c.HasSecrets() || !other.HasSecrets() || c.IsSecret() || other.IsSecret():
+		return masked
+	case sameMasked(masked, other.Masked()):
+		return other.Masked()
+	default:
+		return c.v.secrets.Rules().Renumber(masked, c.version(), other.version(), false)
+	}
+}
+
+// Rebased returns a text that was edited from one version, with the placeholders of a later one for the secrets that
+// haven't changed since.
+func (o Configs) Rebased(c Caller, text []byte, from, to Content) []byte {
+	if !mask.Has(text) || from.IsSecret() || to.IsSecret() || !c.MayCompare(from, to) {
+		return text
+	}
+	return o.d.Configs.Secrets.Rules().Renumber(text, from.version(), to.version(), true)
+}
 
 // Likeness compares two contents.
 func (o Configs) Likeness(c Caller, a, b Content) Likeness {
 	switch known := c.MayCompare(a, b); {
 	case known && bytes.Equal(a.clear(), b.clear()):
 		return Alike
-	case !known && (a.IsSecret() || b.IsSecret() || SameMasked(a.Masked(), b.Masked())):
+	case !known && (a.IsSecret() || b.IsSecret() || sameMasked(a.Masked(), b.Masked())):
 		return Unknown
 	}
 	return Unlike

@@ -199,11 +199,11 @@ func (o Configs) compare(c Caller, now Content, ch *Change, known []byte) (same,
 	if c.reads(ch.Key) || !now.HasSecrets() {
 		return bytes.Equal(now.v.text, ch.Content), false
 	}
-	shown := mask.Plain(now.Masked())
-	if mask.Has(known) && bytes.Equal(mask.Plain(known), shown) && bytes.Equal(now.v.text, ch.Content) {
+	shown := now.Masked()
+	if mask.Has(known) && sameMasked(known, shown) && bytes.Equal(now.v.text, ch.Content) {
 		return true, false
 	}
 	next := *now.v
 	next.text, next.md5 = ch.Content, ""
-	return false, bytes.Equal(shown, mask.Plain(Content{&next}.Masked()))
+	return false, sameMasked(shown, Content{&next}.Masked())
 }

@@ -88,6 +88,57 @@ func TestChangesKeepSecrets(t *testing.T) {
 			t.Error("the merge dropped the tag secret")
 		}
 	})
+	t.Run("passwords in lists", func(t *testing.T) {
+		item := func(name, port, password string) string {
+			return "- name: " + name + "\n  port: " + port + "\n  password: " + password + "\n"
+		}
+		k, a, b, c := key("l.yml"), item("a", "1", "Tulip-1"), item("b", "2", "Tulip-2"), item("c", "3", "Tulip-3")
+		name := keyOf(k).Encode()
+		typed := func(editor answer, old, with string) url.Values {
+			form := editor.form(reviewPath)
+			form.Set("content", strings.Replace(form.Get("content"), old, with, 1))
+			return form
+		}
+		finish := func(user *browser, review answer, want string) {
+			t.Helper()
+			user.post(publishPath, review.is(200).hides("Tulip", "-changed").form(publishPath)).is(303)
+			if got := s.content(k); got != want {
+				t.Errorf("published %q, want %q", got, want)
+			}
+		}
+		for user, open := range map[*browser]func() answer{
+			vera:      func() answer { return vera.get(page.PathEdit + "?" + name) },
+			s.browser: func() answer { return s.post(page.PathEdit+"/reveal?"+name, nil) },
+		} {
+			s.publish("dev", "g", "l.yml", a+b+c, "")
+			finish(user, user.post(reviewPath, typed(open(), "port: 2", "port: 4")), a+item("b", "4", "Tulip-2")+c)
+
+			form := typed(open(), "port: 1", "port: 5")
+			user.post("/console/draft", form).is(200)
+			s.publish("dev", "g", "l.yml", a+item("b", "4", "Tulip-2")+item("c", "3", "Tulip-9"), "")
+			merged := user.post(reviewPath, user.get(page.PathEdit+"?"+name).form(reviewPath)).is(409).hides("<<<<<<<", "Tulip")
+			finish(user, user.post(reviewPath, merged.form(reviewPath)), item("a", "5", "Tulip-1")+item("b", "4", "Tulip-2")+item("c", "3", "Tulip-9"))
+		}
+
+		s.publish("dev", "g", "l.yml", a+b, "")
+		s.publish("test", "g", "l.yml", item("a", "6", "Maple-1")+item("b", "2", "Maple-2"), "")
+		form := vera.get("/console/compare/lines?take=all&from=test&" + name).form("/console/compare/lines")
+		if len(form["take"]) != 1 {
+			t.Errorf("Compare offers the changes %v", form["take"])
+		}
+		finish(vera, vera.post("/console/compare/lines", form), item("a", "6", "Tulip-1")+b)
+
+		row := rowOf("dev", "g", "l.yml")
+		form = fields("ns", "dev", "row", row, "step", "review", "find", "port: 2", "with", "port: 7")
+		vera.preview("/console/configs/replace", form).is(200, "Matches: 1")
+		form.Set("step", "publish")
+		vera.post("/console/configs/replace", form).is(303)
+		take := row + "&from=" + revision(s.entry("dev", "g", "l.yml").Revision) + "&to=" + revision(s.entry("test", "g", "l.yml").Revision)
+		vera.post(page.PathClone, fields("ns", "dev", "row", row, "target", "test", "step", "clone", "take", take)).is(303)
+		if got := string(s.entry("test", "g", "l.yml").Content); got != item("a", "6", "Maple-1")+item("b", "7", "Maple-2") {
+			t.Errorf("the copy is %q", got)
+		}
+	})
 	t.Run("a draft with revealed secrets needs another reveal", func(t *testing.T) {
 		s.describe("dev", "g", "d.yml", "word: Tulip-1\n", "yaml", "", config.TagSecret)
 		name := keyOf(key("d.yml")).Encode()

@@ -320,13 +320,12 @@ func isEncrypted(e *ops.Config) bool { return e != nil && e.Opaque }
 // differences compares two entries, ignoring line endings. It returns the target's content and, in `places`, the
 // changed and unchanged sections. `few` is false if there are too many differences to list.
 func differences(from, into *ops.Config) (here []byte, places []diff.Place, few bool) {
+	var now ops.Content
 	if into != nil {
-		here, _ = ops.UnixLines(into.Content.Masked())
+		now = into.Content
 	}
-	there, _ := ops.UnixLines(from.Content.Masked())
-	if ops.SameMasked(here, there) {
-		there = here
-	}
+	here, _ = ops.UnixLines(now.Masked())
+	there, _ := ops.UnixLines(from.Content.MaskedLike(now))
 	if bytes.Count(here, textview.LineEnd)+bytes.Count(there, textview.LineEnd) > textview.MaxCompared {
 		return here, nil, false
 	}

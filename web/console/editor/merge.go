@@ -40,7 +40,8 @@ func (v *view) merge(wk *form, h *published) error {
 		var base []byte
 		now := textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(h.revision, 10))}
 		if began != nil {
-			base, _ = ops.UnixLines(began.Content.Masked())
+			base, _ = ops.UnixLines(v.Ops.Configs.Rebased(v.Caller(), began.Content.Masked(), began.Content, h.stored))
+			mine = v.Ops.Configs.Rebased(v.Caller(), mine, began.Content, h.stored)
 			opened := textview.Side{Name: i18n.Fill(w.MergeBase, strconv.FormatUint(wk.base, 10))}
 			told.Mine = v.typedDifference(opened, began.Content, wk)
 			textview.Fill(v.Request, &opened, &now, began.Content, h.stored)

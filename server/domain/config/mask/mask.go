@@ -201,11 +201,7 @@ func (r *Rules) HideUnchanged(edited, stored Version) []byte {
 	r.align(now, was)
 	used := make(map[*secret]bool)
 	return now.print(func(_ int, s *secret) string {
-		near := was.near(s)
-		if len(near) == 0 {
-			near = was.unknownTo(now, s)
-		}
-		for _, old := range was.withValue(near, s.raw) {
+		for _, old := range was.same(now, s) {
 			if !used[old] {
 				used[old] = true
 				return s.placeholder(was.label(old))
@@ -215,16 +211,19 @@ func (r *Rules) HideUnchanged(edited, stored Version) []byte {
 	})
 }
 
+func placeholderOf(number string) string {
+	if number == "" {
+		return Placeholder
+	}
+	return "((hidden-" + number + "))"
+}
+
 // placeholder returns the text that stands for the secret.
 func (s *span) placeholder(number string) string {
-	text := Placeholder
-	if number != "" {
-		text = "((hidden-" + number + "))"
-	}
 	if s.quoted {
-		return `"` + text + `"`
+		return `"` + placeholderOf(number) + `"`
 	}
-	return text
+	return placeholderOf(number)
 }
 
 func (r *Rules) hide(t format.Type, content []byte) ([]byte, []secret) {

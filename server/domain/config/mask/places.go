@@ -83,6 +83,16 @@ func (h *sheet) near(s *secret) []*secret {
 	return h.groups[s.byName()]
 }
 
+// same returns the secrets with the value of s, a secret of another sheet, that are in its list item or, if that is
+// unknown, in one that the other sheet doesn't have.
+func (h *sheet) same(other *sheet, s *secret) []*secret {
+	near := h.near(s)
+	if len(near) == 0 {
+		near = h.unknownTo(other, s)
+	}
+	return h.withValue(near, s.raw)
+}
+
 // unknownTo returns the secrets with the key of s whose list items another sheet doesn't have.
 func (h *sheet) unknownTo(other *sheet, s *secret) []*secret {
 	if h.unknown[other] == nil {

@@ -2,6 +2,7 @@ package mask
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
@@ -74,6 +75,36 @@ func (h *sheet) ref(s *secret) string {
 func (r *Rules) Show(v Version) []byte {
 	h := r.read(v)
 	return h.print(func(_ int, s *secret) string { return s.placeholder(h.label(s)) })
+}
+
+// Renumber replaces the Refs of one version in a text with the placeholders of the secrets that another version has in
+// the same places and, if byValue is set, with the same values. The other Refs stay.
+func (r *Rules) Renumber(text []byte, from, to Version, byValue bool) []byte {
+	was, now := r.read(from), r.read(to)
+	shown := make(map[*secret]string) // as by Show, which doesn't align
+	for _, h := range []*sheet{was, now} {
+		for i := range h.secrets {
+			shown[&h.secrets[i]] = placeholderOf(h.label(&h.secrets[i]))
+		}
+	}
+	r.align(was, now)
+	renamed, used, passed := make(map[string]string), make(map[*secret]bool), make(map[**secret]int)
+	for i := range was.secrets {
+		s := &was.secrets[i]
+		near := now.near(s)
+		if byValue {
+			near = now.same(was, s)
+		}
+		if len(near) == 0 || len(shown[s]) < len(Placeholder)+minRef {
+			continue
+		}
+		for at := &near[0]; passed[at] < len(near) && renamed[shown[s]] == ""; passed[at]++ {
+			if t := near[passed[at]]; !used[t] {
+				renamed[shown[s]], used[t] = shown[t], true
+			}
+		}
+	}
+	return placeholders.ReplaceAllFunc(text, func(p []byte) []byte { return []byte(cmp.Or(renamed[string(p)], string(p))) })
 }
 
 // damaged matches placeholders, and what is left of one after a slip.
