@@ -186,7 +186,7 @@ func (r *applier) compare(i int) error {
 		}
 		if tags, ok := p.attributes["tags"].([]string); ok {
 			if len(keepSecret(tags, p.before.Tags)) > len(tags) {
-				r.server.Warn(p.key.String() + " keeps the tag secret, which the metadata lacks; nacre put --unhide removes it")
+				r.server.Warn(p.key.String() + " keeps the tag secret, which the metadata lacks; remove it in the console or with the API")
 			}
 			p.attributes["tags"] = r.withMark(tags, p.before.Tags)
 		}

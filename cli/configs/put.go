@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/url"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -29,7 +28,6 @@ type PutCmd struct {
 	Owner      *string  `placeholder:"TEAM" help:"Responsible team."`
 	App        *string  `placeholder:"NAME" help:"Application."`
 	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret."`
-	Unhide     bool     `help:"Remove the tag secret, so that viewers can see all versions."`
 	DataKey    string   `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
 	IfMD5      string   `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5."`
 	IfRevision uint64   `placeholder:"N" help:"Publish only if the configuration has this revision."`
@@ -76,13 +74,17 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 		}
 	}
 	if c.Tag != nil && len(p.tags()) > len(c.Tag) {
-		server.Warn(k.DataID + " keeps the tag secret; --unhide removes it")
+		server.Warn(k.DataID + " keeps the tag secret; remove it in the console or with the API")
 	}
-	if before != nil && before.Content != content && hasPlaceholders(before.Content) { // only the server can tell what changes
+	if before != nil && before.Content != content && (hasPlaceholders(before.Content) || hasPlaceholders(content)) { // only the server can tell what changes
 		body := maps.Clone(p.attributes)
 		body["group"], body["dataId"], body["content"] = k.Group, k.DataID, content
 		rows, err := planChanges(env, server, url.Values{"namespace": {k.Namespace}}, []map[string]any{body}, map[string]int{})
-		p.unsure = err == nil && rows[0].Unsure // publishing reports the errors
+		if err == nil { // publishing reports the errors
+			if p.unsure = rows[0].Unsure; rows[0].State == "same" {
+				p.content = before.Content
+			}
+		}
 	}
 	done, err := p.publish(env, server)
 	if err != nil {
@@ -148,13 +150,9 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) map[str
 		given["encryptedDataKey"] = c.DataKey
 	}
 	if c.Tag != nil {
-		given["tags"] = c.Tag
-	}
-	switch {
-	case before != nil && c.Unhide && c.Tag == nil:
-		given["tags"] = slices.DeleteFunc(slices.Clone(before.Tags), func(tag string) bool { return strings.EqualFold(tag, tagSecret) })
-	case before != nil && !c.Unhide && c.Tag != nil:
-		given["tags"] = keepSecret(c.Tag, before.Tags)
+		if given["tags"] = c.Tag; before != nil {
+			given["tags"] = keepSecret(c.Tag, before.Tags)
+		}
 	}
 	if before == nil && c.Type == nil {
 		given["type"] = typeOf(k.DataID, c.File)

@@ -1,7 +1,6 @@
 package configs_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -41,8 +40,20 @@ func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
 	if out := s.Want(0, clitest.Words("get shop/db.yaml --user ci")); strings.Contains(out, "host") {
 		t.Errorf("a viewer reads %q", out)
 	}
-	_, _, warnings := s.Run(clitest.Words("put shop/db.yaml --unhide")...)
-	if lines := slices.Collect(strings.Lines(warnings)); len(lines) != 1 || !strings.Contains(warnings, "no longer has the tag secret") {
-		t.Errorf("warnings: %q", lines)
+
+	// The placeholders of a list name their version, and still count as unchanged in later ones.
+	s.Stdin, dir = "- name: a\n  password: hunter2\n  port: 1\n", t.TempDir()
+	s.Want(0, clitest.Words("put shop/list.yaml"))
+	s.Stdin = strings.Replace(s.Want(0, clitest.Words("get shop/list.yaml --user ci")), "port: 1", "port: 2", 1)
+	write(t, dir, map[string]string{"shop/list.yaml": s.Stdin})
+	s.Want(0, []string{"apply", dir, "--user", "ci"})
+	revision := server.Configs().Revision()
+	for _, user := range []string{"ci", "nacos"} {
+		s.Want(0, []string{"apply", dir, "--dry-run", "--user", user})
+		s.Want(0, []string{"import", dir, "--namespace", "public", "--user", user})
+		s.Want(0, []string{"put", "shop/list.yaml", "--user", user})
+	}
+	if !strings.Contains(s.Stdin, "((hidden-") || server.Configs().Revision() != revision {
+		t.Errorf("%q was published again", s.Stdin)
 	}
 }

@@ -2,6 +2,7 @@
 package transfer
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ type importer struct {
 	byState         map[string][]int // indexes of the items in each state
 	done            importResults
 	namespaceExists bool
-	// added counts the new configurations by group during check. Otherwise it is nil.
+	// added counts the new configurations by group during a dry run. Otherwise it is nil.
 	added map[string]int
 }
 
@@ -175,7 +176,11 @@ func (r *importer) loadPlan() error {
 		}
 		r.plan = append(r.plan, rows...)
 	}
-	for i, row := range r.plan {
+	for i := range r.plan {
+		row := &r.plan[i]
+		if row.State == stateConflict && r.isSameMasked(i) {
+			row.State = stateSame
+		}
 		if row.State == stateInvalid {
 			r.src.Skipped = append(r.src.Skipped, source.SkippedFile{
 				Path: r.src.Items[i].Path, Kind: source.KindRefused, Text: row.Reason,
@@ -185,6 +190,19 @@ func (r *importer) loadPlan() error {
 		r.byState[row.State] = append(r.byState[row.State], i)
 	}
 	return nil
+}
+
+// isSameMasked reports whether an item has placeholders and would change nothing, which its MD5 can't tell.
+func (r *importer) isSameMasked(i int) bool {
+	content, err := r.src.Content(i)
+	if err != nil || !bytes.Contains(content, []byte("((hidden")) {
+		return false
+	}
+	r.added = map[string]int{}
+	defer func() { r.added = nil }()
+	it := &r.src.Items[i]
+	rows, err := r.publish("skip", []importItem{{"group": it.Group, "dataId": it.DataID, "content": string(content), "keep": true}})
+	return err == nil && rows[0].Result == stateSame // otherwise it stays a conflict
 }
 
 func (r *importer) showPlan() {
