@@ -135,6 +135,7 @@ func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) error {
 		}
 	}
 	kept := ch.Keep&config.FieldTags != 0
+	ch.KeepSecret = true // also if somebody adds the tag right now
 	switch {
 	case !before.IsSecret() && !copied, kept && e != nil && e.IsSecret(), !kept && ch.IsSecret():
 	case kept:
@@ -145,6 +146,7 @@ func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) error {
 	case !ch.Unhide:
 		ch.Tags = append(slices.Clip(ch.Tags), config.TagSecret)
 	case reads:
+		ch.KeepSecret = false
 		ch.warning = "no longer has the tag " + config.TagSecret + ", so viewers can see all its versions"
 	default:
 		return hiddenFault(ch.Key, "the tag "+config.TagSecret+" can only be removed with the permission to read the content")

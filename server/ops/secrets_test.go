@@ -81,3 +81,23 @@ func TestSecretsStayHidden(t *testing.T) {
 		t.Errorf("a rollback shows the secret version: %v", err)
 	}
 }
+
+func TestPublishKeepsTagSecretThatWasAddedMeanwhile(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	k := keyIn("dev", "license")
+	r.must(r.writeAs("rw", put(k, "Tulip")))
+	late, tagged := put(k, "Maple"), put(k, "Tulip")
+	late.Give(config.FieldTags, "web")
+	tagged.Give(config.FieldTags, config.TagSecret)
+	r.must(r.Configs.admit(t.Context(), r.as("vw"), &late, false))
+	r.must(r.writeAs("rw", tagged))
+	_, err := r.d.Configs.Publish(t.Context(), r.as("vw").actor(), late.PublishRequest)
+	if r.must(err); config.JoinTags(r.Configs.formal(k).Tags) != "web,secret" {
+		t.Errorf("the tags are %q", r.Configs.formal(k).Tags)
+	}
+	late.Unhide = true
+	if r.must(r.writeAs("rw", late)); r.Configs.formal(k).IsSecret() {
+		t.Error("the tag can't be removed on purpose")
+	}
+}

@@ -82,7 +82,7 @@ func (q Queries) Removals(ctx context.Context, key config.Key, since uint64, wor
 			}
 		}
 		return ofVariant(ofKey(tx.Model(&HistoryRow{}), key), "").
-			Where("nid >= ? AND trim(op_type) = ? AND instr(lower(ext_info), ?) > 0", nid, config.OpDelete, word).Pluck("ext_info", &infos).Error
+			Where("nid >= ? AND op_type = 'D' AND instr(lower(ext_info), ?) > 0", nid, word).Pluck("ext_info", &infos).Error
 	})
 	for _, info := range infos {
 		list = append(list, &config.History{ExtInfo: info})

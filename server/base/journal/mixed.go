@@ -57,6 +57,8 @@ var laterFields = additions{
 	"nacre.lock.Leave":         {2, "the locks of Java SDK 3.3"},
 
 	// Fields of older commands
+	"nacre.config.Attributes.keep_secret": {2, ""},
+
 	"nacre.config.Attributes.owner":   {1, "owners of configurations"},
 	"nacre.draft.Save.owner":          {1, "owners of configurations"},
 	"nacre.draft.Save.data_key":       {1, "encrypted contents"},

@@ -299,6 +299,9 @@ func decide(p *configpb.Attributes, before *Entry) Attributes {
 		current.Type = KnownType(current.Type) // matches what PublishRequest.log stores for older nodes
 	}
 	a.Copy(keep, &current)
+	if p.GetKeepSecret() && current.IsSecret() && !a.IsSecret() {
+		a.Tags = append(slices.Clip(a.Tags), TagSecret)
+	}
 	return a
 }
 

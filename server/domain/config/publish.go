@@ -77,6 +77,7 @@ func (s *Service) publishCommand(ctx context.Context, by journal.Actor, d *Publi
 		Attributes: d.log(current),
 	}
 	p.Attributes.EncryptedDataKey = clientKey
+	p.Attributes.KeepSecret = d.KeepSecret && d.Keep&FieldTags == 0
 	if current.hasFormal() && d.Gray == nil && d.CASMD5 == current.Formal.Digest() {
 		p.CasMd5 = current.Formal.MD5 // the caller passed the MD5 of the unencrypted content
 	}

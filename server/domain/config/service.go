@@ -34,6 +34,8 @@ type PublishRequest struct {
 	Attributes
 	// Keep are the attributes that stay unchanged. Their values in Attributes are ignored.
 	Keep Fields
+	// KeepSecret keeps TagSecret if the configuration has it when the change is applied.
+	KeepSecret bool
 	// CASMD5, if not empty, is the MD5 that the current content must have.
 	CASMD5 string
 	// IfRevision, if not 0, is the revision that the current content must have. Unlike with CASMD5, a missing

@@ -298,7 +298,9 @@ type Attributes struct {
 	// `kept` is a config.Fields set of the attributes that the publish leaves unchanged. It can contain `type`,
 	// `desc`, `use`, `effect` and `schema`. Those fields still carry the submitting node's current values, because
 	// older versions of Nacre ignore `kept`.
-	Kept          uint32 `protobuf:"varint,12,opt,name=kept,proto3" json:"kept,omitempty"`
+	Kept uint32 `protobuf:"varint,12,opt,name=kept,proto3" json:"kept,omitempty"`
+	// keep_secret adds the tag secret to `tags` if the configuration has it.
+	KeepSecret    bool `protobuf:"varint,13,opt,name=keep_secret,json=keepSecret,proto3" json:"keep_secret,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -408,6 +410,13 @@ func (x *Attributes) GetKept() uint32 {
 		return x.Kept
 	}
 	return 0
+}
+
+func (x *Attributes) GetKeepSecret() bool {
+	if x != nil {
+		return x.KeepSecret
+	}
+	return false
 }
 
 // Gray makes the Publish apply to a canary instead of the formal content.
@@ -1923,7 +1932,7 @@ const file_server_domain_config_configpb_config_proto_rawDesc = "" +
 	"\x03set\x18\x04 \x01(\tR\x03set\x12\x18\n" +
 	"\arequest\x18\x05 \x01(\x04R\arequest\x12\x1c\n" +
 	"\temergency\x18\x06 \x01(\bR\temergency\x12\x14\n" +
-	"\x05token\x18\a \x01(\tR\x05token\"\xfe\x02\n" +
+	"\x05token\x18\a \x01(\tR\x05token\"\x9f\x03\n" +
 	"\n" +
 	"Attributes\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1e\n" +
@@ -1937,7 +1946,9 @@ const file_server_domain_config_configpb_config_proto_rawDesc = "" +
 	"\x06schema\x18\b \x01(\tH\x04R\x06schema\x88\x01\x01\x12,\n" +
 	"\x12encrypted_data_key\x18\t \x01(\tR\x10encryptedDataKey\x12\x19\n" +
 	"\x05owner\x18\v \x01(\tH\x05R\x05owner\x88\x01\x01\x12\x12\n" +
-	"\x04kept\x18\f \x01(\rR\x04keptB\v\n" +
+	"\x04kept\x18\f \x01(\rR\x04kept\x12\x1f\n" +
+	"\vkeep_secret\x18\r \x01(\bR\n" +
+	"keepSecretB\v\n" +
 	"\t_app_nameB\a\n" +
 	"\x05_descB\x06\n" +
 	"\x04_useB\t\n" +
@@ -2097,7 +2108,7 @@ var file_server_domain_config_configpb_config_proto_msgTypes = make([]protoimpl.
 var file_server_domain_config_configpb_config_proto_goTypes = []any{
 	(IfPresent)(0),         // 0: nacre.config.IfPresent
 	(*Key)(nil),            // 1: nacre.config.Key
-	(*Actor)(nil),          // 2: nacre.journal.Actor
+	(*Actor)(nil),          // 2: nacre.config.Actor
 	(*Note)(nil),           // 3: nacre.config.Note
 	(*Attributes)(nil),     // 4: nacre.config.Attributes
 	(*Gray)(nil),           // 5: nacre.config.Gray
@@ -2123,26 +2134,26 @@ var file_server_domain_config_configpb_config_proto_goTypes = []any{
 var file_server_domain_config_configpb_config_proto_depIdxs = []int32{
 	1,  // 0: nacre.config.Publish.key:type_name -> nacre.config.Key
 	4,  // 1: nacre.config.Publish.attributes:type_name -> nacre.config.Attributes
-	2,  // 2: nacre.config.Publish.actor:type_name -> nacre.journal.Actor
+	2,  // 2: nacre.config.Publish.actor:type_name -> nacre.config.Actor
 	5,  // 3: nacre.config.Publish.gray:type_name -> nacre.config.Gray
 	6,  // 4: nacre.config.Publish.quota:type_name -> nacre.config.Quota
 	3,  // 5: nacre.config.Publish.note:type_name -> nacre.config.Note
 	7,  // 6: nacre.config.PublishMany.items:type_name -> nacre.config.Publish
 	0,  // 7: nacre.config.PublishMany.if_present:type_name -> nacre.config.IfPresent
 	1,  // 8: nacre.config.Remove.key:type_name -> nacre.config.Key
-	2,  // 9: nacre.config.Remove.actor:type_name -> nacre.journal.Actor
+	2,  // 9: nacre.config.Remove.actor:type_name -> nacre.config.Actor
 	3,  // 10: nacre.config.Remove.note:type_name -> nacre.config.Note
 	9,  // 11: nacre.config.RemoveMany.items:type_name -> nacre.config.Remove
 	17, // 12: nacre.config.ChangeSet.items:type_name -> nacre.config.ChangeSet.Item
 	18, // 13: nacre.config.Seal.contents:type_name -> nacre.config.Seal.Content
 	19, // 14: nacre.config.Seal.history:type_name -> nacre.config.Seal.Past
-	2,  // 15: nacre.config.SetCapacity.actor:type_name -> nacre.journal.Actor
+	2,  // 15: nacre.config.SetCapacity.actor:type_name -> nacre.config.Actor
 	1,  // 16: nacre.config.Promote.key:type_name -> nacre.config.Key
-	2,  // 17: nacre.config.Promote.actor:type_name -> nacre.journal.Actor
+	2,  // 17: nacre.config.Promote.actor:type_name -> nacre.config.Actor
 	6,  // 18: nacre.config.Promote.quota:type_name -> nacre.config.Quota
 	3,  // 19: nacre.config.Promote.note:type_name -> nacre.config.Note
 	23, // 20: nacre.config.Adopt.rows:type_name -> nacre.config.Adopt.Row
-	2,  // 21: nacre.config.Adopt.actor:type_name -> nacre.journal.Actor
+	2,  // 21: nacre.config.Adopt.actor:type_name -> nacre.config.Actor
 	7,  // 22: nacre.config.ChangeSet.Item.publish:type_name -> nacre.config.Publish
 	9,  // 23: nacre.config.ChangeSet.Item.remove:type_name -> nacre.config.Remove
 	1,  // 24: nacre.config.Seal.Content.key:type_name -> nacre.config.Key
@@ -2150,7 +2161,7 @@ var file_server_domain_config_configpb_config_proto_depIdxs = []int32{
 	7,  // 26: nacre.config.Adopt.Content.publish:type_name -> nacre.config.Publish
 	13, // 27: nacre.config.Adopt.Limits.set:type_name -> nacre.config.SetCapacity
 	1,  // 28: nacre.config.Adopt.Past.key:type_name -> nacre.config.Key
-	2,  // 29: nacre.config.Adopt.Past.actor:type_name -> nacre.journal.Actor
+	2,  // 29: nacre.config.Adopt.Past.actor:type_name -> nacre.config.Actor
 	20, // 30: nacre.config.Adopt.Row.content:type_name -> nacre.config.Adopt.Content
 	21, // 31: nacre.config.Adopt.Row.limits:type_name -> nacre.config.Adopt.Limits
 	22, // 32: nacre.config.Adopt.Row.past:type_name -> nacre.config.Adopt.Past
