@@ -219,3 +219,22 @@ func TestDatabaseLoadsAfterOverwritingImport(t *testing.T) {
 		t.Errorf("held is %+v", it)
 	}
 }
+
+func TestRemovalsAreFoundByRevisionAndWord(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, n *node) {
+		k := public("a")
+		var revisions []uint64
+		for _, tag := range []string{"Secret", "web"} {
+			revisions = append(revisions, n.publish(t, config.PublishRequest{Key: k, Content: []byte("x"), Attributes: config.Attributes{Tags: []string{tag}}}))
+			if _, err := n.Remove(t.Context(), alice, k, "", config.Note{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for since, want := range map[uint64]int{0: 1, revisions[0]: 1, revisions[1]: 0} {
+			if rows, err := n.Queries.Removals(t.Context(), k, since, config.TagSecret); err != nil || len(rows) != want {
+				t.Errorf("since %d: %d rows, %v", since, len(rows), err)
+			}
+		}
+	})
+}
