@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
@@ -54,7 +55,7 @@ func TestRestoreRevertsAccountsAndRequests(t *testing.T) {
 
 func revertAccountsAndRequests(t *testing.T, s *Server) {
 	ctx, root, users := t.Context(), auth.Actor{User: "nacos"}, s.Users()
-	older := openRequest(t, s)
+	older, approved := openRequest(t, s), s.Propose(t, "nacos", ops.NewRequest{Changes: changeTo(config.Key{Namespace: "public", Group: "g", DataID: "reviewed"}, "x")})
 	withdrawn := openRequest(t, s)
 	path := export(t, s, admin)
 	beta := config.Key{Namespace: "dev", Group: "g", DataID: "all"}
@@ -63,9 +64,10 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	added := auth.Permission{Role: "dev", Resource: "*:*:*", Action: auth.Write}
 	succeed(t,
 		onlyError(s.Configs().Remove(ctx, journal.Actor{}, beta, canary.GrayBeta, config.Note{})),
-		onlyError(s.Requests().Act(ctx, review.Actor{User: "alice"}, withdrawn.ID, review.Action{Name: review.ActWithdraw})),
+		onlyError(s.Requests().Act(ctx, review.Actor{User: "nacos"}, withdrawn.ID, review.Action{Name: review.ActWithdraw})),
 		users.Accounts.RemoveUser(ctx, root, "anna"),
 		users.Accounts.AddUser(ctx, root, "eve", loginPassword, auth.RoleAdmin),
+		actOn(t, s, "eve", approved.ID, review.ActApprove),
 		users.Accounts.AddUser(ctx, root, "rescuer", loginPassword, auth.RoleAdmin),
 		users.Accounts.ResetPassword(ctx, root, "nacos", "an entirely different one"),
 		onlyError(users.Accounts.Permit(ctx, root, false, added)),
@@ -82,11 +84,12 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	newer := openRequest(t, s)
 
 	wantRestore(t, s, own, 0, "--yes "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
-		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +a restore never`, `by alice in public \(open\) +it is older`)
+		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +a restore never`, `by nacos in public \(scheduled\) +it is older`)
 	if users.User("eve") != nil || users.Accounts.HasPermission(added) || !users.TwoFactor.Enabled("anna") || len(users.APITokens.List("anna")) != 1 {
 		t.Error("the accounts are not those of the backup")
 	}
-	for id, want := range map[uint64]review.Status{older.ID: review.Open, withdrawn.ID: review.Withdrawn, newer.ID: review.Withdrawn} {
+	_ = actOn(t, s, "nacos", approved.ID, ops.ActPublish) // its reviewer is gone
+	for id, want := range map[uint64]review.Status{older.ID: review.Scheduled, approved.ID: review.Failed, withdrawn.ID: review.Withdrawn, newer.ID: review.Withdrawn} {
 		if got := s.Requests().Get(id).Status; got != want {
 			t.Errorf("request %d is %s, want %s", id, got, want)
 		}
