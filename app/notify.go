@@ -17,7 +17,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/send"
 	"github.com/nacre-server/nacre/server/domain/probe"
@@ -122,8 +121,7 @@ func (s *Server) openFeed(ctx context.Context) {
 }
 
 func (s notifications) namespaceItem(id string) notify.Item {
-	name := s.namespaces.NameOf(id)
-	return notify.Item{Namespace: id, NamespaceName: name, Production: s.requests.Production(id, namespace.IsProduction(id, name))}
+	return notify.Item{Namespace: id, NamespaceName: s.namespaces.NameOf(id), Production: s.ops.Namespaces.IsProduction(id)}
 }
 
 func (s notifications) configItem(k config.Key) notify.Item {

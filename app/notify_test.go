@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/feedevents"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
@@ -16,6 +17,7 @@ func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
 	s := &Server{opts: Options{Clock: clock.System{}, Log: slog.Default()}}
 	s.settings.ConsoleURL = "https://nacre.example.com/"
 	s.buildDomains()
+	s.ops = ops.New(ops.Deps{Namespaces: s.namespaces, Requests: s.requests})
 	n := notifications{s}
 	for _, tt := range []struct {
 		kind   feed.Kind
@@ -60,6 +62,10 @@ func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
 	items := n.items(&feed.Event{Kind: feed.RequestOpened, Namespace: "prod", Group: "g", DataID: "a", Request: 8})
 	if len(items) != 2 || items[0].DataID != "a" || items[1].DataID != "c" || items[1].Request != 8 {
 		t.Errorf("a request with two groups: %+v", items)
+	}
+	s.requests.Load(review.Change{After: &review.Row{Name: "production prod", Production: new(false)}})
+	if n.namespaceItem("prod").Production {
+		t.Error("the name overrides the mark")
 	}
 	item := notify.Item{Namespace: "prod", Group: "g", DataID: "a&b", Request: 7}
 	for of, want := range map[notify.Type]string{

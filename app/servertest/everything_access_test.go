@@ -40,7 +40,7 @@ func seedAccess(t *testing.T, s *Server) (a access) {
 	if err := s.Users().TwoFactor.SetPolicy(ctx, root, auth.TwoFactorForAdmins); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
+	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Requests().SetProduction(ctx, review.Actor{User: "nacos"}, "public", true); err != nil {

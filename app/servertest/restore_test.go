@@ -71,7 +71,7 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 		users.Accounts.AddUser(ctx, root, "rescuer", loginPassword, auth.RoleAdmin),
 		users.Accounts.ResetPassword(ctx, root, "nacos", "an entirely different one"),
 		onlyError(users.Accounts.Permit(ctx, root, false, added)),
-		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "test", true))
+		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "test", true, ""))
 	token := func(owner string) string {
 		secret, _, err := users.APITokens.Create(ctx, root, auth.TokenRequest{Owner: owner, Name: "later", Access: apitoken.AccessAdmin})
 		succeed(t, err)
@@ -129,7 +129,7 @@ func TestRestoreOfOneNamespaceLeavesOthers(t *testing.T) {
 	succeed(t, publish(s, "app1.yaml", "newer"),
 		onlyError(s.Configs().Remove(ctx, journal.Actor{}, gone, "", config.Note{})),
 		s.Configs().SetCapacity(ctx, journal.Actor{}, "", "", config.CapacityLimits{Quota: &quota}),
-		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "dev", true),
+		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "dev", true, ""),
 		s.Users().Accounts.AddUser(ctx, auth.Actor{User: "nacos"}, "eve", loginPassword))
 	before := s.Configs().Revision()
 

@@ -46,7 +46,7 @@ func (o Requests) Policies(c Caller) []string {
 	return slices.DeleteFunc(o.d.Requests.Policies(), func(id string) bool { return !c.SeesNamespace(id) })
 }
 
-// SetPolicy is for administrators; see review.Service.SetPolicyAndReason. A policy outlasts its namespace.
+// SetPolicy is for administrators; see review.Service.SetPolicy. A policy outlasts its namespace.
 func (o Requests) SetPolicy(ctx context.Context, c Caller, namespace string, required bool, reason string) error {
 	if c.mode == anonymous {
 		return fault.New(fault.Denied, "only an administrator who is signed in can change this; use the console")
@@ -54,7 +54,7 @@ func (o Requests) SetPolicy(ctx context.Context, c Caller, namespace string, req
 	if err := c.allowAdmin(); err != nil {
 		return err
 	}
-	return o.d.Requests.SetPolicyAndReason(ctx, c.reviewActor(), namespace, required, reason)
+	return o.d.Requests.SetPolicy(ctx, c.reviewActor(), namespace, required, reason)
 }
 
 // checkApproval refuses a change that lacks the approval that its namespace requires, unless the caller may skip it. It
@@ -90,9 +90,9 @@ func (o Configs) checkApproval(ctx context.Context, c Caller, ch *Change) (err e
 	return config.CheckRemoval(k, "", ch.Note)
 }
 
-// SkipWarning returns the warning for a change that skipped the approval in a namespace.
-func SkipWarning(namespace string) string {
-	return "published without the approval that namespace " + namespace + " requires"
+// warnOfSkip tells the caller that a change has skipped the approval in a namespace.
+func (c Caller) warnOfSkip(namespace string) {
+	c.warn("published without the approval that namespace %s requires", namespace)
 }
 
 // starter returns the request that published a running canary as it is now, nil if there is none. g may be nil.

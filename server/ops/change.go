@@ -184,8 +184,6 @@ type Result struct {
 	// MD5 is a checksum instead if the caller may not read secrets. It is "" after a removal.
 	MD5     string
 	Existed bool
-	// Unapproved means that the change skipped an approval; see SkipWarning.
-	Unapproved bool
 	// NotRestored lists the canaries that Undelete left out.
 	NotRestored []config.NotRestored
 }
@@ -202,8 +200,8 @@ func (o Configs) done(c Caller, ch *Change, out config.Outcome) Result {
 			r.MD5 = c.md5Of(now)
 		}
 	}
-	if r.Unapproved = ch.Note.Emergency; r.Unapproved {
-		c.warn("%s", SkipWarning(ch.Key.Namespace))
+	if ch.Note.Emergency {
+		c.warnOfSkip(ch.Key.Namespace)
 	}
 	if ch.warning != "" {
 		c.warn("%s %s", ch.Key.DataID, ch.warning)

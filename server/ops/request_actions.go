@@ -206,7 +206,7 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 		return o.end(ctx, c, r, f)
 	}
 	if err == nil && r.Emergency {
-		c.warn("%s", SkipWarning(r.Namespace))
+		c.warnOfSkip(r.Namespace)
 	}
 	return err
 }

@@ -6,12 +6,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/mask"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
@@ -38,16 +38,13 @@ type storedItem struct {
 	content []byte
 }
 
-var anyPlaceholder = regexp.MustCompile(`\(\(hidden(-\w+)?\)\)`)
-
 // typedSecrets returns a digest of what the caller typed, if that has secrets although the caller may not read the
 // current ones. These may be guesses. Otherwise it returns "".
 func (o Configs) typedSecrets(c Caller, ch *Change) string {
 	if ch.Remove || c.reads(ch.Key) {
 		return ""
 	}
-	plain := func(text []byte) []byte { return anyPlaceholder.ReplaceAll(text, []byte("((hidden))")) }
-	if bytes.Equal(plain(ch.known), plain(o.proposed(&ch.PublishRequest).Masked())) {
+	if bytes.Equal(mask.Plain(ch.known), mask.Plain(o.proposed(&ch.PublishRequest).Masked())) {
 		return ""
 	}
 	return config.MD5(ch.known)
@@ -65,6 +62,15 @@ func (o Configs) proposed(p *config.PublishRequest) Content {
 		v.gray = p.Gray.Name
 	}
 	return Content{v}
+}
+
+// pending is like proposed for a content that is already stored, in a request or as a canary. It stays secret after its
+// configuration was deleted.
+func (o Configs) pending(ctx context.Context, p *config.PublishRequest) (Content, error) {
+	hides, err := o.d.Configs.Secrets.HidesVersions(ctx, p.Key)
+	of := o.proposed(p)
+	of.v.whole = of.v.whole || hides
+	return of, err
 }
 
 // describe returns the item of a request for a complete change, and fills in its stored form.
@@ -204,7 +210,7 @@ func (o Requests) Proposals(ctx context.Context, c Caller, id uint64, from int, 
 		case after.v == nil:
 			p.New = nil
 		case items[i].Typed != "" && !c.reads(k) && before.v != nil:
-			p.New, p.Unsure = anyPlaceholder.ReplaceAll(p.New, []byte("((hidden-changed))")), true
+			p.New, p.Unsure = bytes.ReplaceAll(mask.Plain(p.New), []byte(mask.Placeholder), []byte("((hidden-changed))")), true
 		}
 		list = append(list, p)
 	}
@@ -242,8 +248,7 @@ func (o Requests) proposal(ctx context.Context, r *review.Request, i int, it *st
 		p.After = a
 	}
 	p.Type = a.Type
-	after = Configs(o).proposed(&config.PublishRequest{Key: k, Content: it.content, Attributes: a, Gray: it.setItem(r, i).Publish.Gray})
-	hides, err := o.d.Configs.Secrets.HidesVersions(ctx, k)
-	after.v.whole = after.v.whole || hides || base != 0 && before.v == nil // an expired base may have been secret
+	after, err = Configs(o).pending(ctx, &config.PublishRequest{Key: k, Content: it.content, Attributes: a, Gray: it.setItem(r, i).Publish.Gray})
+	after.v.whole = after.v.whole || base != 0 && before.v == nil // an expired base may have been secret
 	return p, before, after, err
 }

@@ -122,16 +122,11 @@ func (o Configs) enforceRules(ctx context.Context, c Caller, r *config.PublishRe
 	if o.d.Rules == nil || len(o.d.Rules.Rules(r.Key)) == 0 {
 		return nil
 	}
-	content := Rules(o).contentOf(r)
-	whole, err := o.d.Configs.Secrets.HidesVersions(ctx, r.Key)
+	of, err := o.pending(ctx, r)
 	if err != nil {
 		return err
 	}
-	v := &stored{secrets: &o.d.Configs.Secrets, key: r.Key, typ: content.Type, text: r.Content, whole: whole || r.IsSecret()}
-	if r.Gray != nil {
-		v.gray = r.Gray.Name
-	}
-	return Rules(o).refuse(ctx, c, content, Content{v}.Masked())
+	return Rules(o).refuse(ctx, c, Rules(o).contentOf(r), of.Masked())
 }
 
 // edits reports whether the caller may view or change a configuration.

@@ -43,7 +43,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if status, body := send(t, s, loginOf("alice"), "PUT", "/nacre/v1/approvals?namespace=prod&required=true", ""); status != http.StatusForbidden {
 		t.Fatalf("a user without the role of an administrator sets the policy: %d %s", status, body)
 	}
-	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
+	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
 		t.Fatal(err)
 	}
 

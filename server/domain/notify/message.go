@@ -81,7 +81,7 @@ type Item struct {
 
 	Namespace     string `json:"namespace,omitempty" doc:"ID of the namespace"`
 	NamespaceName string `json:"namespaceName,omitempty"`
-	Production    bool   `json:"production,omitempty" doc:"whether the namespace is protected"`
+	Production    bool   `json:"production,omitempty" doc:"whether this is a production namespace"`
 	Group         string `json:"group,omitempty"`
 	DataID        string `json:"dataId,omitempty"`
 	Canary        string `json:"canary,omitempty"`

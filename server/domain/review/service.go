@@ -241,19 +241,15 @@ func (s *Service) Reserve(ctx context.Context, last uint64) error {
 	return err
 }
 
-// SetPolicy sets whether changes in a namespace require an approval.
-func (s *Service) SetPolicy(ctx context.Context, by Actor, namespace string, required bool) error {
-	return s.SetPolicyAndReason(ctx, by, namespace, required, "")
-}
-
 // The values that set Policy.Reason.
 const (
 	ReasonRequired = "required"
 	ReasonOptional = "optional"
 )
 
-// SetPolicyAndReason is like SetPolicy. `reason` is ReasonRequired, ReasonOptional, or "" to leave that as it is.
-func (s *Service) SetPolicyAndReason(ctx context.Context, by Actor, namespace string, required bool, reason string) error {
+// SetPolicy sets whether changes in a namespace require an approval. `reason` is ReasonRequired, ReasonOptional, or ""
+// to leave that as it is.
+func (s *Service) SetPolicy(ctx context.Context, by Actor, namespace string, required bool, reason string) error {
 	if reason != "" && reason != ReasonOptional && (reason != ReasonRequired || !required) {
 		return fault.New(fault.Invalid, "reason is %.20q, must be %s or, if an approval is required, %s", reason, ReasonOptional, ReasonRequired)
 	}

@@ -90,7 +90,7 @@ func TestClientIsNotifiedOnlyOfReadableConfigs(t *testing.T) {
 func TestSkippedApprovalIsInTheResponse(t *testing.T) {
 	t.Parallel()
 	s := startAuthServer(t)
-	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "public", true); err != nil {
+	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "public", true, ""); err != nil {
 		t.Fatal(err)
 	}
 	c := dial(t, s.GRPC, rpctest.Options{})

@@ -138,7 +138,7 @@ func (r *restore) digest(s *step) Digest {
 // compare compares rows of the backup with the server and, if `write` is set, writes those that differ. A whole backup
 // is imported with its authors, times and history. The configurations of a single namespace go through the planner.
 func (r *restore) compare(list []*step, write bool) ([]Row, error) {
-	t := r.newRun(r.ctx, ImportOptions{Replace: true, User: r.by.User, IP: r.by.IP}, len(list))
+	t := r.newRun(r.ctx, ImportOptions{Replace: true, By: journal.Actor{User: r.by.User, IP: r.by.IP}}, len(list))
 	for i, s := range list {
 		if g, ok := s.row.(config.GrayChange); ok && write && r.cfg.Requests.Len() > 0 && g.After.Revision <= r.cfg.Configs.Revision() {
 			g.After.Revision = 0 // with its old revision, a stopped canary would match its used approval again

@@ -79,7 +79,32 @@ func (r ApprovalRow) adopt(t *importRun) error {
 	if r.Reason != t.cfg.Requests.RequiresReason(r.Namespace) {
 		reason = map[bool]string{true: review.ReasonRequired, false: review.ReasonOptional}[r.Reason]
 	}
-	return t.cfg.Requests.SetPolicyAndReason(t.ctx, review.Actor{User: t.options.User, IP: t.options.IP}, r.Namespace, true, reason)
+	return t.cfg.Requests.SetPolicy(t.ctx, review.Actor{User: t.options.By.User, IP: t.options.By.IP}, r.Namespace, true, reason)
+}
+
+// ProductionRow says whether a namespace is a production namespace, whatever its name suggests.
+type ProductionRow struct {
+	Namespace  string `json:"namespace"`
+	Production bool   `json:"production"`
+}
+
+// Size implements journal.Change.
+func (ProductionRow) Size() int { return 0 }
+
+func (r ProductionRow) row() (Kind, any)       { return Production, &r }
+func (r ProductionRow) name() string           { return r.Namespace }
+func (r ProductionRow) check(*importRun) error { return review.CheckPolicy(r.Namespace) }
+
+func (r ProductionRow) existing(t *importRun) journal.Change {
+	now := t.cfg.Requests.Production(r.Namespace, false)
+	if now != t.cfg.Requests.Production(r.Namespace, true) { // no mark
+		return nil
+	}
+	return ProductionRow{r.Namespace, now}
+}
+
+func (r ProductionRow) adopt(t *importRun) error {
+	return t.cfg.Requests.SetProduction(t.ctx, review.Actor{User: t.options.By.User, IP: t.options.By.IP}, r.Namespace, r.Production)
 }
 
 // TargetRow is a notification target. Its secrets are encrypted if the server has a master key.
@@ -131,7 +156,7 @@ func (r TargetRow) adopt(t *importRun) error {
 	if err != nil {
 		return err
 	}
-	_, err = t.cfg.Notify.Save(t.ctx, journal.Actor{User: t.options.User, IP: t.options.IP}, *r.After, x, false)
+	_, err = t.cfg.Notify.Save(t.ctx, t.options.By, *r.After, x, false)
 	return err
 }
 
@@ -200,7 +225,7 @@ func (r TokenRow) adopt(t *importRun) error {
 	if err := t.checkOwner(r); err != nil {
 		return err
 	}
-	return t.cfg.Users.APITokens.Import(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.After)
+	return t.cfg.Users.APITokens.Import(t.ctx, t.options.account(), r.After)
 }
 
 // FactorRow is the second factor of a user. Its secret is encrypted if the server has a master key.
@@ -235,7 +260,7 @@ func (r FactorRow) adopt(t *importRun) error {
 	if err := t.checkOwner(r); err != nil {
 		return err
 	}
-	return t.cfg.Users.TwoFactor.ImportFactor(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.After)
+	return t.cfg.Users.TwoFactor.ImportFactor(t.ctx, t.options.account(), r.After)
 }
 
 // FactorPolicyRow says which users must have a second factor.
@@ -258,7 +283,7 @@ func (r FactorPolicyRow) existing(t *importRun) journal.Change {
 }
 
 func (r FactorPolicyRow) adopt(t *importRun) error {
-	return t.cfg.Users.TwoFactor.ImportPolicy(t.ctx, auth.Actor{User: t.options.User, IP: t.options.IP}, r.Required)
+	return t.cfg.Users.TwoFactor.ImportPolicy(t.ctx, t.options.account(), r.Required)
 }
 
 // comparableRow returns the part of a setting's row that digests cover, or nil for other rows. The remaining fields

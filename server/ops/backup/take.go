@@ -43,9 +43,10 @@ type ImportResult struct {
 type ImportOptions struct {
 	Write   bool // false for a dry run
 	Replace bool // replace rows that differ
-	User    string
-	IP      string
+	By      journal.Actor
 }
+
+func (o ImportOptions) account() auth.Actor { return auth.Actor{User: o.By.User, IP: o.By.IP} }
 
 // Size limits for one command: the number of rows and the content size in bytes.
 const (
@@ -236,7 +237,7 @@ func (t *importRun) write() error {
 			continue
 		}
 		n := 512 + c.Size()
-		if len(part) > 0 && (domainOf(c) == domainSettings || len(part) == commandRows || size+n > commandBytes || domainOf(t.rows[part[0]]) != domainOf(c)) {
+		if len(part) > 0 && (groupOf(c) == alone || len(part) == commandRows || size+n > commandBytes || groupOf(t.rows[part[0]]) != groupOf(c)) {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -246,29 +247,35 @@ func (t *importRun) write() error {
 	return flush()
 }
 
-// domainSettings is the result of domainOf for settings, which are written one by one.
-const domainSettings = 7
+// group says which rows can share a command.
+type group int
 
-// domainOf returns a group number for a row's kind. Rows in the same group can share a command. History rows have
-// their own group, because they must be written after their configurations.
-func domainOf(c journal.Change) int {
+const (
+	ofConfigs group = iota
+	ofHistory       // must be written after the configurations
+	ofNamespaces
+	ofUsers
+	ofPermissions
+	ofServices
+	alone // rules and settings are written one by one
+)
+
+func groupOf(c journal.Change) group {
 	switch c.(type) {
 	case config.EntryChange, config.GrayChange, config.CapacityChange:
-		return 0
+		return ofConfigs
 	case config.HistoryAdded:
-		return 1
+		return ofHistory
 	case namespace.Change:
-		return 2
+		return ofNamespaces
 	case UserRow:
-		return 3
+		return ofUsers
 	case PermissionRow:
-		return 4
-	case schema.Change:
-		return 5
-	case setting:
-		return domainSettings
+		return ofPermissions
+	case schema.Change, setting:
+		return alone
 	}
-	return 6
+	return ofServices
 }
 
 // submit writes rows of one domain as a command. If the storage rejects the command, submit bisects the rows until
@@ -278,6 +285,9 @@ func (t *importRun) submit(part []int) error {
 		return nil
 	}
 	results, err := t.adopt(part)
+	if err == nil && len(results) != len(part) {
+		err = fault.New(fault.Internal, "%d of %d rows processed", len(results), len(part))
+	}
 	switch kind := fault.KindOf(err); {
 	case err == nil:
 		for j, i := range part {
@@ -301,54 +311,37 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 	for j, i := range part {
 		rows[j] = t.rows[i]
 	}
-	var results []journal.Adopted
-	var err error
-	switch domainOf(rows[0]) {
-	case 0, 1:
+	switch groupOf(rows[0]) {
+	case ofConfigs, ofHistory:
 		// Reserve the request numbers before writing the rows. A retry skips existing rows, so it would never
 		// repeat a reservation that failed after the write.
-		if err = t.reserveRequests(rows); err == nil {
-			results, err = t.cfg.Configs.Adopt(t.ctx, journal.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
+		if err := t.reserveRequests(rows); err != nil {
+			return nil, err
 		}
-	case 2:
-		all := make([]*namespace.Namespace, len(rows))
-		for i, c := range rows {
-			all[i] = c.(namespace.Change).After
-		}
-		results, err = t.cfg.Namespaces.Adopt(t.ctx, journal.Actor{User: o.User, IP: o.IP}, all, o.Replace)
-	case 3:
-		all := make([]*auth.User, len(rows))
-		for i, c := range rows {
-			all[i] = c.(UserRow).After
-		}
-		results, err = t.cfg.Users.Accounts.ImportUsers(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all, o.Replace)
-	case 4:
-		all := make([]auth.Permission, len(rows))
-		for i, c := range rows {
-			all[i] = c.(PermissionRow).Permission
-		}
-		results, err = t.cfg.Users.Accounts.ImportPermissions(t.ctx, auth.Actor{User: o.User, IP: o.IP}, all)
-	case 5:
-		for _, c := range rows {
-			a, err := t.cfg.Rules.Adopt(t.ctx, journal.Actor{User: o.User, IP: o.IP}, *c.(schema.Change).After, o.Replace)
-			if err != nil {
-				return nil, err
-			}
-			results = append(results, a)
-		}
-	case domainSettings:
-		results = []journal.Adopted{journal.AdoptedNew}
-		if t.out.Rows[part[0]].State == StateReplaced {
-			results[0] = journal.AdoptedReplaced
-		}
-		err = rows[0].(setting).adopt(t)
-	default:
-		results, err = t.cfg.Naming.Commands.Adopt(t.ctx, naming.Actor{User: o.User, IP: o.IP}, rows, o.Replace)
+		return t.cfg.Configs.Adopt(t.ctx, o.By, rows, o.Replace)
+	case ofNamespaces:
+		return t.cfg.Namespaces.Adopt(t.ctx, o.By, values(rows, func(c namespace.Change) *namespace.Namespace { return c.After }), o.Replace)
+	case ofUsers:
+		return t.cfg.Users.Accounts.ImportUsers(t.ctx, o.account(), values(rows, func(c UserRow) *auth.User { return c.After }), o.Replace)
+	case ofPermissions:
+		return t.cfg.Users.Accounts.ImportPermissions(t.ctx, o.account(), values(rows, func(c PermissionRow) auth.Permission { return c.Permission }))
+	case ofServices:
+		return t.cfg.Naming.Commands.Adopt(t.ctx, naming.Actor{User: o.By.User, IP: o.By.IP}, rows, o.Replace)
 	}
-	if err == nil && len(results) != len(rows) {
-		err = fault.New(fault.Internal, "%d of %d rows processed", len(results), len(rows))
+	if c, ok := rows[0].(schema.Change); ok {
+		result, err := t.cfg.Rules.Adopt(t.ctx, o.By, *c.After, o.Replace)
+		return []journal.Adopted{result}, err
 	}
-	return results, err
+	result := journal.DecideAdoption(t.out.Rows[part[0]].State == StateReplaced, false, true)
+	return []journal.Adopted{result}, rows[0].(setting).adopt(t)
+}
+
+// values converts rows that all have the type C.
+func values[C journal.Change, T any](rows []journal.Change, of func(C) T) (all []T) {
+	for _, c := range rows {
+		all = append(all, of(c.(C)))
+	}
+	return all
 }
 
 // reserveRequests makes sure that new approval requests get higher numbers than those in the imported history.

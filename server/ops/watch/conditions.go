@@ -1,9 +1,9 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -118,7 +118,9 @@ func (w *Watcher) check(ctx context.Context) error {
 		if len(x.list) == 0 || x.newest < minChecks && x.oldest < maxChecks {
 			continue
 		}
-		slices.SortFunc(x.list, compare)
+		slices.SortFunc(x.list, func(a, b *notify.Condition) int {
+			return cmp.Or(cmp.Compare(a.Item.SinceMs, b.Item.SinceMs), cmp.Compare(a.ID, b.ID))
+		})
 		if x.phase == notify.Started {
 			u.Began = append(u.Began, x.list...)
 		} else {
@@ -140,15 +142,4 @@ func (w *Watcher) check(ctx context.Context) error {
 		return nil
 	}
 	return w.store(ctx, &u, w.progress)
-}
-
-func compare(a, b *notify.Condition) int {
-	key := func(c *notify.Condition) string { return strconv.FormatInt(c.Item.SinceMs, 36) + c.ID }
-	switch ka, kb := key(a), key(b); {
-	case ka < kb:
-		return -1
-	case ka > kb:
-		return 1
-	}
-	return 0
 }
