@@ -70,15 +70,13 @@ func (o Requests) Act(ctx context.Context, c Caller, id uint64, a review.Action)
 	if err = cmp.Or(err, o.d.Users.RequireWriteScope(c.user)); err != nil {
 		return nil, err
 	}
-	if a.Name == ActPublish {
+	switch a.Name {
+	case ActPublish:
 		err = o.publish(ctx, c, r)
-	} else if (a.Name == review.ActApprove || a.Name == review.ActSchedule) && !r.Status.IsClosed() {
-		_, err = o.recheck(ctx, Caller{}, r)
-	}
-	if err == nil && a.Name != ActPublish {
-		if r, err = o.d.Requests.Act(ctx, c.reviewActor(), id, a); err == nil && a.Name == review.ActSchedule {
-			c.warnOfSchedule(r)
-		}
+	case review.ActApprove, review.ActSchedule:
+		err = o.authorize(ctx, c, r, a)
+	default:
+		_, err = o.d.Requests.Act(ctx, c.reviewActor(), id, a)
 	}
 	if err != nil {
 		return nil, err
@@ -86,51 +84,83 @@ func (o Requests) Act(ctx context.Context, c Caller, id uint64, a review.Action)
 	return o.Get(c, id)
 }
 
+// authorize approves or schedules a request, which then rests on the caller's authority.
+func (o Requests) authorize(ctx context.Context, c Caller, r *review.Request, a review.Action) (err error) {
+	publishMs := a.PublishMs
+	if a.Name == review.ActApprove {
+		publishMs = r.PublishMs
+	}
+	if err = o.checkToken(c, publishMs); err == nil && !r.Status.IsClosed() {
+		_, err = o.recheck(ctx, Caller{}, r)
+	}
+	if err != nil {
+		return err
+	}
+	if r, err = o.d.Requests.Act(ctx, c.reviewActor(), r.ID, a); err == nil {
+		o.warnOfAuthority(c, r)
+	}
+	return err
+}
+
 // noLongerValid starts the reason of a request that has lost its authority.
 const noLongerValid = "no longer valid: "
 
+func lapse(format string, args ...any) *fault.Error {
+	return fault.New(fault.Denied, noLongerValid+format, args...).WithCode(CodeApproval)
+}
+
 // lapsed returns a Denied fault if the author, the reviewer or the user who scheduled a request could no longer do so.
 func (o Requests) lapsed(r *review.Request) *fault.Error {
-	fail := func(format string, args ...any) *fault.Error {
-		return fault.New(fault.Denied, noLongerValid+format, args...).WithCode(CodeApproval)
-	}
 	switch {
 	case r.Direct && !r.Emergency && o.Requires(r.Namespace):
-		return fail("namespace %s requires an approval since this was scheduled", r.Namespace)
+		return lapse("namespace %s requires an approval since this was scheduled", r.Namespace)
 	case r.Emergency && r.Title == "" && o.RequiresReason(r.Namespace):
-		return fail("namespace %s requires a reason since this was scheduled", r.Namespace)
+		return lapse("namespace %s requires a reason since this was scheduled", r.Namespace)
 	}
-	// Older versions of Nacre record no authority. The account must then be older than the action.
-	since := func(name string, atMs int64) *review.Authority {
-		if u := o.d.Users.User(name); u != nil {
-			atMs = min(atMs, u.CreatedMs)
-		}
-		return &review.Authority{User: name, CreatedMs: atMs}
+	_, f := o.author(r)
+	if f == nil && r.Reviewer != "" {
+		_, f = o.holder(r, cmp.Or(r.ReviewerAs, o.accountAt(r.Reviewer, r.ReviewedMs)), false)
 	}
-	for i, as := range []*review.Authority{cmp.Or(r.AuthorAs, since(r.Author, r.CreatedMs)), cmp.Or(r.ReviewerAs, since(r.Reviewer, r.ReviewedMs)), r.SchedulerAs} {
-		if as == nil || as.User == "" {
-			continue
-		}
-		u := o.d.Users.User(as.User)
-		if u == nil || u.CreatedMs != as.CreatedMs || u.Disabled() {
-			return fail("the user %s was deleted or disabled", as.User)
-		}
-		holder := *u
-		if as.Token != "" {
-			holder.Token = o.d.Users.APITokens.Get(as.Token)
-			// A request can wait for its review longer than the short-lived token of a pipeline lasts.
-			if i == 0 && !r.Direct && holder.Token != nil && holder.Token.Expired(clock.Millis(o.d.Clock)) {
-				holder.Token = nil
-			} else if holder.Token == nil || o.d.Users.Current(&holder) == nil {
-				return fail("the API token of %s was revoked or has expired", as.User)
-			}
-		}
-		c := Caller{d: o.d, mode: signedIn, user: &holder}
-		if action, of := o.missing(c, r, ActPublish); of != nil {
-			return fail("%s", fault.TextOf(c.denial(action, *of)))
+	if f == nil && r.SchedulerAs != nil {
+		_, f = o.holder(r, r.SchedulerAs, false)
+	}
+	return f
+}
+
+// accountAt returns the authority of an action for which older versions of Nacre recorded none. The account must be
+// older than the action.
+func (o Requests) accountAt(name string, atMs int64) *review.Authority {
+	if u := o.d.Users.User(name); u != nil {
+		atMs = min(atMs, u.CreatedMs)
+	}
+	return &review.Authority{User: name, CreatedMs: atMs}
+}
+
+// author is holder for the author. A request can wait for its review longer than the token of a pipeline lasts.
+func (o Requests) author(r *review.Request) (Caller, *fault.Error) {
+	return o.holder(r, cmp.Or(r.AuthorAs, o.accountAt(r.Author, r.CreatedMs)), !r.Direct)
+}
+
+// holder returns the caller with an authority, or why it could no longer publish r. `mayExpire` accepts an expired token.
+func (o Requests) holder(r *review.Request, as *review.Authority, mayExpire bool) (Caller, *fault.Error) {
+	u := o.d.Users.User(as.User)
+	if u == nil || u.CreatedMs != as.CreatedMs || u.Disabled() {
+		return Caller{}, lapse("the user %s was deleted or disabled", as.User)
+	}
+	holder := *u
+	if as.Token != "" {
+		holder.Token = o.d.Users.APITokens.Get(as.Token)
+		if mayExpire && holder.Token != nil && holder.Token.Expired(clock.Millis(o.d.Clock)) {
+			holder.Token = nil
+		} else if holder.Token == nil || o.d.Users.Current(&holder) == nil {
+			return Caller{}, lapse("the API token of %s was revoked or has expired", as.User)
 		}
 	}
-	return nil
+	c := Caller{d: o.d, mode: signedIn, user: &holder}
+	if action, of := o.missing(c, r, ActPublish); of != nil {
+		return Caller{}, lapse("%s", fault.TextOf(c.denial(action, *of)))
+	}
+	return c, nil
 }
 
 // changed returns a Conflict fault (config.CodeCAS) if configurations of a request have changed since it was made.
@@ -178,10 +208,11 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 	if stored == nil {
 		return err
 	}
+	by, _ := o.author(r) // recheck has checked it
 	items := make([]config.SetItem, len(stored))
 	for i := range stored {
 		if items[i] = stored[i].setItem(r, i); items[i].Publish != nil && err == nil {
-			err = Configs(o).enforceRules(ctx, Caller{}, items[i].Publish) // the reason is stored for all to see
+			err = Configs(o).recheckRules(ctx, by, items[i].Publish)
 		}
 	}
 	author, set, a := journal.Actor{User: r.Author, IP: r.AuthorIP}, o.d.Configs.NewSet(), review.Action{}

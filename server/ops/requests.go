@@ -33,6 +33,9 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Req
 	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
 		return nil, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
 	}
+	if err := o.checkToken(c, n.PublishMs); err != nil {
+		return nil, err
+	}
 	r := &review.Request{Namespace: n.Namespace, Title: n.Title, PublishMs: n.PublishMs, Direct: n.Direct}
 	items, seen := make([]storedItem, len(n.Changes)), make(map[config.Key]bool, len(n.Changes))
 	for i, ch := range n.Changes {
@@ -70,15 +73,28 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Req
 	if err != nil {
 		return nil, err
 	}
-	c.warnOfSchedule(opened)
+	o.warnOfAuthority(c, opened)
 	return c.shownRequest(opened), nil
 }
 
-func (c Caller) warnOfSchedule(r *review.Request) {
+// checkToken refuses a schedule that would outlive the caller's API token, because the token can't be recorded.
+func (o Requests) checkToken(c Caller, publishMs int64) error {
+	if c.token() != "" && c.user.Token.Expired(publishMs) && !o.d.Requests.RecordsAuthority() {
+		return fault.New(fault.Invalid, "the API token %q expires before the scheduled time", c.token()).WithCode(codeToken)
+	}
+	return nil
+}
+
+// warnOfAuthority tells a caller who has opened, approved or scheduled a request what it rests on.
+func (o Requests) warnOfAuthority(c Caller, r *review.Request) {
 	if r.Emergency {
 		c.warn("scheduled without the approval that namespace %s requires", r.Namespace)
 	}
-	if t := c.user.Token; t != nil && t.Expired(r.PublishMs) {
+	switch t := c.user.Token; {
+	case t == nil:
+	case !o.d.Requests.RecordsAuthority():
+		c.warn("revoking the API token %q will not end request %d, because some nodes run an older version", t.Name, r.ID)
+	case t.Expired(r.PublishMs):
 		c.warn("the API token %q expires before the scheduled time, and the request ends with it", t.Name)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/schema"
 )
 
 // warnings is a Request that collects its warnings.
@@ -88,6 +89,24 @@ func (d *desk) do(step string) (err error) {
 		_, err = d.ask(c, NewRequest{}, asCanary(next, "beta", "10.0.0.1"))
 	case "skips later":
 		_, err = d.ask(c, NewRequest{Direct: true, PublishMs: hour}, next)
+	case "skips much later":
+		_, err = d.ask(c, NewRequest{Direct: true, PublishMs: hour + 2*time.Hour.Milliseconds()}, next)
+	case "sets a schema":
+		next = put(d.k, "a: 1")
+		next.Give(config.FieldSchema, portSchema)
+		_, err = d.Configs.Write(ctx, c, next)
+	case "asks for no schema":
+		next = put(d.k, "a: 2")
+		next.Give(config.FieldSchema, "{}")
+		_, err = d.ask(c, NewRequest{}, next)
+	case "asks without attributes":
+		next = put(d.k, "server: {port: 80800}")
+		next.Keep = 0
+		_, err = d.ask(c, NewRequest{}, next)
+	case "enforces own schemas":
+		d.saveRule(ruleFor("prod", ""))
+	case "forbids all":
+		d.saveRule(ruleFor("prod", "false"))
 	case "tries", "widens":
 		_, err = d.Configs.Write(ctx, c, asCanary(next, "beta", map[string]string{"tries": "10.0.0.1", "widens": "10.0.0.1,10.0.0.2"}[action]))
 	case "copies", "moves":
@@ -185,7 +204,15 @@ func TestCourseOfARequest(t *testing.T) {
 		{"rw asks for two, vw approve, rw tries", CodeApproval, review.Approved, "old"},
 		{"rw asks for a tag, vw approve, rw tries", CodeApproval, review.Approved, "old"},
 
+		// Rules that are newer than the request
+		{approved + "admin forbids all, rw publish", schema.CodeBroken, review.Failed, "old"},
+		{running + "admin forbids all, rw promotes", schema.CodeBroken, review.Published, "old"},
+		{"admin sets a schema, rw asks without attributes, vw approve, admin enforces own schemas, rw publish", schema.CodeBroken, review.Failed, "a: 1"},
+		{"admin sets a schema, rw asks for no schema, vw approve, admin enforces own schemas, admin publish", auth.CodeMayNot, review.Failed, "a: 1"},
+		{"admin sets a schema, admin enforces own schemas, admin asks for no schema, vw approve, rw publish", "", review.Published, "a: 2"},
+
 		// Rolling upgrades
+		{"older joins, token skips later, token skips much later", codeToken, review.Scheduled, "old"},
 		{"older joins, " + approved + "rw publish", "", review.Published, "new"},
 		{"older joins, " + running + "rw widens, rw promotes", "", review.Published, "new"},
 		{"older joins, " + running + "vw stops, rw tries", CodeApproval, review.Published, "old"},

@@ -103,18 +103,31 @@ func (o Configs) checkRules(ctx context.Context, c Caller, ch *Change) error {
 	if ch.From.v != nil {
 		known = ch.From.Masked()
 	}
-	if old := ch.oldSchema; old != nil && (o.d.Rules.IsSchema(*old) || o.d.Rules.IsSchema(content.Schema)) {
-		if err := mayJudge(c.denial, ch.Key); err != nil {
-			return err
-		}
-		if o.d.Rules.IsSchema(*old) && !c.IsAdmin() && Namespaces(o).isProtected(ch.Key.Namespace, func(string) bool { return true }) {
-			return protectedFault("the attribute schema of " + ch.Key.DataID)
-		}
-		if !o.d.Rules.IsSchema(content.Schema) { // the publish that removes a schema must still follow it
-			content.Schema = *old
-		}
+	if err := o.allowSchema(c, ch); err != nil {
+		return err
+	}
+	if old := ch.oldSchema; old != nil && !o.d.Rules.IsSchema(content.Schema) { // the publish that removes a schema must still follow it
+		content.Schema = *old
 	}
 	return Rules(o).refuse(ctx, c, content, known)
+}
+
+// allowSchema returns a fault unless the caller may change the attribute schema as keepSchema has found.
+func (o Configs) allowSchema(c Caller, ch *Change) error {
+	if ch.oldSchema == nil {
+		return nil
+	}
+	had := o.d.Rules.IsSchema(*ch.oldSchema)
+	if !had && !o.d.Rules.IsSchema(ch.Get(config.FieldSchema)) {
+		return nil
+	}
+	if err := mayJudge(c.denial, ch.Key); err != nil {
+		return err
+	}
+	if had && !c.IsAdmin() && Namespaces(o).isProtected(ch.Key.Namespace, func(string) bool { return true }) {
+		return protectedFault("the attribute schema of " + ch.Key.DataID)
+	}
+	return nil
 }
 
 // enforceRules is like checkRules for a stored content, of which the caller knows only the masked text.
@@ -127,6 +140,17 @@ func (o Configs) enforceRules(ctx context.Context, c Caller, r *config.PublishRe
 		return err
 	}
 	return Rules(o).refuse(ctx, c, Rules(o).contentOf(r), of.Masked())
+}
+
+// recheckRules applies the current rules to a publish of a request, which may be older than they are. Its fault is
+// stored for all to see, so it explains no more than a viewer may know.
+func (o Configs) recheckRules(ctx context.Context, author Caller, r *config.PublishRequest) error {
+	ch := Change{PublishRequest: *r}
+	if err := o.keepSchema(ctx, &ch); err != nil {
+		return err
+	}
+	*r = ch.PublishRequest
+	return cmp.Or(o.allowSchema(author, &ch), o.enforceRules(ctx, Caller{}, r))
 }
 
 // edits reports whether the caller may view or change a configuration.

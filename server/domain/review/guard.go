@@ -34,6 +34,9 @@ func (s *State) ExecuteGuard(cmd journal.Command, guarded journal.Outcome) (jour
 	return s.Decide(cmd)
 }
 
+// RecordsAuthority reports whether requests store Actor.As, which they don't while an older node is a member.
+func (s *Service) RecordsAuthority() bool { return journal.CanGuard(s.journal) == nil }
+
 // Consume runs `write`, which must submit one command. That takes effect only together with closing r as published, with
 // a.Set or a.Canary. If r has already published a canary, it advances the revision that r records instead. While an
 // older node is a member, Consume submits two commands and records no canary.
