@@ -63,6 +63,7 @@ var eventActions = map[feed.Kind]struct {
 	feed.GrayEnded:     {notify.ConfigChanged, notify.ActionCanaryEnded},
 	feed.RequestOpened: {notify.ApprovalRequested, notify.ActionRequested}, feed.RequestApproved: {notify.ApprovalDecided, notify.ActionApproved},
 	feed.RequestRejected: {notify.ApprovalDecided, notify.ActionRejected}, feed.RequestScheduled: {notify.ApprovalDecided, notify.ActionSkipped},
+	feed.RequestWithdrawn: {notify.ApprovalDecided, notify.ActionWithdrawn}, feed.RequestFailed: {notify.ApprovalDecided, notify.ActionFailed},
 }
 
 // items returns the ways to notify of an event. For an approval request, it returns one item for each combination of
@@ -85,6 +86,9 @@ func (s notifications) items(e *feed.Event) (all []watch.Item) {
 	for _, k := range keys {
 		x := s.configItem(k)
 		x.Action, x.Canary, x.Revision, x.User, x.Comment, x.Request = a.action, e.Gray, e.Revision, e.User, e.Text, e.Request
+		if e.Kind == feed.RequestFailed { // not the fault of the user who tried to publish it
+			x.User = ""
+		}
 		if x.Emergency = e.Emergency; e.Kind == feed.ConfigRemoved || s.configs.Item(k) == nil {
 			x.Owner = cmp.Or(e.Owner, x.Owner)
 		}

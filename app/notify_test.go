@@ -26,7 +26,8 @@ func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
 	}{
 		{feed.ConfigRemoved, notify.ConfigChanged, notify.ActionDeleted}, {feed.GrayStarted, notify.ConfigChanged, notify.ActionCanaryStarted},
 		{feed.RequestOpened, notify.ApprovalRequested, notify.ActionRequested}, {feed.RequestApproved, notify.ApprovalDecided, notify.ActionApproved},
-		{feed.RequestRejected, notify.ApprovalDecided, notify.ActionRejected}, {feed.LockExpired, "", ""},
+		{feed.RequestRejected, notify.ApprovalDecided, notify.ActionRejected}, {feed.RequestWithdrawn, notify.ApprovalDecided, notify.ActionWithdrawn},
+		{feed.LockExpired, "", ""},
 	} {
 		items := n.items(&feed.Event{Kind: tt.kind, Namespace: "prod", Group: "g", DataID: "a&b", User: "bob", Text: "why", Request: 7})
 		if tt.of == "" && len(items) == 0 {
@@ -51,6 +52,9 @@ func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
 		}
 		if e = feedevents.OfRequest(review.Event{Action: review.ActFailed, Request: r, Text: `"hunter2" is too short`}); e.Text != r.Title {
 			t.Errorf("the event of a failed request has the text %q", e.Text)
+		}
+		if items := n.items(&e); len(items) != 1 || items[0].Action != notify.ActionFailed || items[0].Emergency {
+			t.Errorf("a failed schedule: %+v", items)
 		}
 	}
 	e = feedevents.OfConfig(config.Event{Op: config.OpDelete, Owner: "payments"})

@@ -9,7 +9,9 @@ import (
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
@@ -24,18 +26,42 @@ func actOn(t *testing.T, s *Server, user string, id uint64, action string) error
 	return err
 }
 
+// publishApproved has bob approve and publish a request of an administrator, and checks its steps and notifications.
+func publishApproved(t *testing.T, s *Server, author string) {
+	t.Helper()
+	ctx, h := t.Context(), newHook(t)
+	target := notify.Target{Name: "ops", Kind: notify.Webhook, Namespaces: []string{"prod"}, Events: notify.Types[:3], Language: "en"}
+	succeed(t, s.Users().Accounts.AddUser(ctx, auth.Actor{User: author}, "bob", loginPassword, auth.RoleAdmin),
+		s.Requests().SetPolicy(ctx, review.Actor{User: author}, "prod", true, ""),
+		onlyError(s.Notify().Save(ctx, journal.Actor{}, target, notify.Secrets{URL: h.URL}, true)))
+	r := s.Propose(t, author, ops.NewRequest{Title: "why", Changes: changeTo(config.Key{Namespace: "prod", Group: "g", DataID: "a"}, "x")})
+	succeed(t, actOn(t, s, "bob", r.ID, review.ActApprove), actOn(t, s, "bob", r.ID, ops.ActPublish))
+	if r = s.Requests().Get(r.ID); r.Status != review.Published || len(r.Steps) != 3 || r.Steps[2].Number != r.Steps[0].Number+2 || r.Steps[2].User != "bob" {
+		t.Errorf("the request is %+v", r)
+	}
+	if err := actOn(t, s, "bob", r.ID, ops.ActPublish); err == nil {
+		t.Error("the approval was used twice")
+	}
+	for of, user := range map[notify.Type]string{notify.ApprovalRequested: author, notify.ApprovalDecided: "bob", notify.ConfigChanged: author} {
+		if e := h.find(t, of, "").Data; e.Total != 1 || e.Items[0].User != user || e.Items[0].Comment != "why" || e.Items[0].Emergency {
+			t.Errorf("%s: %+v", of, e)
+		}
+	}
+}
+
 // TestScheduledRequestsArePublishedOnceAfterFailover stops the leader in the middle of publishing a request as older
 // versions do: the changes are written, but the request is not yet marked as published.
 func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	t.Parallel()
 	now := clock.NewFixed(time.Now())
-	c := Cluster(t, 3, OnClock(now))
+	c := Cluster(t, 3, OnClock(now), NotifyInterval(200*time.Millisecond))
 	leader := c.Leader()
 	s, k := c.Nodes[leader], config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	ctx, by := t.Context(), journal.Actor{User: "alice"}
 	if _, err := s.Users().Setup.AddFirst(ctx, by.User, loginPassword); err != nil {
 		t.Fatal(err)
 	}
+	publishApproved(t, c.Nodes[(leader+1)%3], by.User)
 	ask := func(title, dataID string, after time.Duration) *review.Request {
 		t.Helper()
 		of := k
@@ -88,11 +114,12 @@ func TestRequestBecomesStaleAfterOfflineDatabaseChangeOnMySQL(t *testing.T) {
 	if _, err := db.ExecContext(t.Context(), "UPDATE config_info SET content = 'theirs', md5 = ? WHERE data_id = 'a'", config.MD5([]byte("theirs"))); err != nil {
 		t.Fatal(err)
 	}
-	s = Start(t, OnMySQL(dsn))
+	s = Start(t, OnMySQL(dsn), NotifyInterval(200*time.Millisecond))
 	if err := actOn(t, s, "nacos", r.ID, review.ActApprove); err == nil {
 		t.Error("the outdated request was approved")
 	}
 	if now := s.Requests().Get(r.ID).Status; now != review.Stale {
 		t.Errorf("the request is %s", now)
 	}
+	publishApproved(t, s, "nacos")
 }

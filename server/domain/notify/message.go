@@ -57,6 +57,8 @@ const (
 	ActionApproved      = "approved"
 	ActionRejected      = "rejected"
 	ActionSkipped       = "skipped"
+	ActionWithdrawn     = "withdrawn"
+	ActionFailed        = "failed"
 )
 
 // MaxItems is the maximum number of items in a message. Message.Total also counts the omitted ones.
@@ -77,7 +79,7 @@ type Message struct {
 
 // Item is what a message is about. Fields that don't apply are empty.
 type Item struct {
-	Action string `json:"action,omitempty" doc:"published, deleted, canaryStarted, canaryChanged, canaryEnded, requested, approved, rejected or skipped"`
+	Action string `json:"action,omitempty" doc:"published, deleted, canaryStarted, canaryChanged, canaryEnded, requested, approved, rejected, skipped, withdrawn or failed"`
 
 	Namespace     string `json:"namespace,omitempty" doc:"ID of the namespace"`
 	NamespaceName string `json:"namespaceName,omitempty"`

@@ -333,12 +333,12 @@ func (w *Watcher) send(ctx context.Context) error {
 	return nil
 }
 
-// messages returns a message for each type of the collected events. Changes that skipped an approval get messages of
-// their own, as many as it takes to show each user and reason.
+// messages returns a message for each type of the collected events. Failed requests get a message of their own. So do
+// changes that skipped an approval, as many as it takes to show each user and reason.
 func (w *Watcher) messages(t *notify.Target) (all []*notify.Message) {
 	type class struct {
-		of        notify.Type
-		emergency bool
+		of                notify.Type
+		emergency, failed bool
 	}
 	shown := format.MaxLines
 	if t.Kind == notify.Webhook {
@@ -350,11 +350,12 @@ func (w *Watcher) messages(t *notify.Target) (all []*notify.Message) {
 		if x == nil {
 			continue
 		}
-		m := open[class{x.Type, x.Emergency}]
+		of := class{x.Type, x.Emergency, x.Action == notify.ActionFailed}
+		m := open[of]
 		if m == nil || x.Emergency && m.Total >= shown &&
 			!slices.ContainsFunc(m.Items[:shown], func(y notify.Item) bool { return y.User == x.User && y.Comment == x.Comment }) {
 			m = &notify.Message{Type: x.Type, AtMs: clock.Millis(w.cfg.Clock)}
-			open[class{x.Type, x.Emergency}], all = m, append(all, m)
+			open[of], all = m, append(all, m)
 		}
 		addItem(m, x.Item)
 	}
@@ -392,6 +393,11 @@ func (w *Watcher) store(ctx context.Context, u *notify.Update, next notify.Progr
 	u.Progress = &next
 	if err := w.cfg.Service.Record(ctx, *u); err != nil {
 		return err
+	}
+	for _, d := range u.Deliveries {
+		if d.Status == notify.Failed {
+			w.cfg.Log.Warn("notification failed", "target", d.Target, "id", d.ID, "status", d.Status, "error", d.Reason)
+		}
 	}
 	w.progress = next
 	return nil

@@ -35,6 +35,8 @@ type sources struct {
 	feed     *feed.Feed
 	requests *review.Service
 	view     *activity.Activity
+	logger   *slog.Logger
+	log      strings.Builder // read it only while no leader runs
 
 	mu         sync.Mutex
 	history    []*config.History
@@ -45,6 +47,7 @@ type sources struct {
 
 func newSources() *sources {
 	s := &sources{feed: feed.New(clock.System{}, 0)}
+	s.logger = slog.New(slog.NewTextHandler(&s.log, nil))
 	s.service, _ = notifytest.New(nil)
 	var state *review.State
 	s.requests, state = review.New(clock.System{}, review.Options{OnEvent: feedevents.New(s.feed, nil).RequestChanged})
@@ -108,7 +111,7 @@ func (s *sources) set(ids ...string) {
 // lead runs a new leader until the returned function is called.
 func (s *sources) lead(t *testing.T) (stop func()) {
 	w := watch.New(watch.Config{
-		Service: s.service, Feed: s.feed, Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), Activity: s.view,
+		Service: s.service, Feed: s.feed, Clock: clock.System{}, Log: s.logger, Activity: s.view,
 		Strong: func(context.Context) error { return nil },
 		Items: func(e *feed.Event) []watch.Item {
 			s.mu.Lock()
@@ -341,5 +344,26 @@ func TestMissingStepIsAwaited(t *testing.T) {
 		s.requests.ApplyExternal(review.Change{After: rows[0]})
 		s.wait(t, "approval.requested 2")
 		s.wait(t, "approval.requested 2", "approval.requested 1") // the third was deleted
+	})
+}
+
+func TestMessageBeyondTheLimitIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSources()
+		s.target(t, nil)
+		var full notify.Update
+		for range notify.MaxPending {
+			full.Deliveries = append(full.Deliveries, notify.NewDelivery("ops", notify.Message{Type: notify.ConfigChanged}))
+		}
+		if err := s.service.Record(t.Context(), full); err != nil {
+			t.Fatal(err)
+		}
+		s.publish(1)
+		stop := s.lead(t)
+		time.Sleep(time.Second)
+		stop()
+		if d := s.service.Deliveries("ops")[notify.MaxPending]; d.Status != notify.Failed || !strings.Contains(s.log.String(), notify.ReasonFull) {
+			t.Errorf("the message is %s, and the log has %q", d.Status, s.log.String())
+		}
 	})
 }

@@ -71,6 +71,7 @@ type language struct {
 	test                                      string // takes a user name
 	more                                      string // takes the number of omitted items
 	emergency                                 string // title of changes that skipped an approval
+	failed                                    string // title of requests that can't be published
 	open                                      string
 	minutes, hours, seconds                   string // each takes a number
 }
@@ -90,10 +91,10 @@ var words = map[string]*language{
 		actions: map[string]string{
 			notify.ActionPublished: "published", notify.ActionDeleted: "deleted", notify.ActionCanaryStarted: "canary %s started", notify.ActionCanaryChanged: "canary %s changed",
 			notify.ActionCanaryEnded: "canary %s ended", notify.ActionRequested: "approval requested", notify.ActionApproved: "approved", notify.ActionRejected: "rejected",
-			notify.ActionSkipped: "approval skipped",
+			notify.ActionSkipped: "approval skipped", notify.ActionWithdrawn: "withdrawn", notify.ActionFailed: "not published",
 		},
 		byUser: " by %s", inNamespace: "%s in %s", quoted: " “%s”", since: " since %s", until: "expires %s", afterTitle: " for more than %s", test: "Sent by %s.",
-		held: ": %d held", emergency: "Emergency change without approval",
+		held: ": %d held", emergency: "Emergency change without approval", failed: "Requested change not published",
 		more: "… and %d more", open: "Open in Nacre", minutes: "%d min", hours: "%d h", seconds: "%d s",
 	},
 	"zh": {
@@ -109,10 +110,10 @@ var words = map[string]*language{
 		actions: map[string]string{
 			notify.ActionPublished: "已发布", notify.ActionDeleted: "已删除", notify.ActionCanaryStarted: "灰度 %s 已开始", notify.ActionCanaryChanged: "灰度 %s 已变更",
 			notify.ActionCanaryEnded: "灰度 %s 已结束", notify.ActionRequested: "申请审批", notify.ActionApproved: "已通过", notify.ActionRejected: "已驳回",
-			notify.ActionSkipped: "已跳过审批",
+			notify.ActionSkipped: "已跳过审批", notify.ActionWithdrawn: "已撤回", notify.ActionFailed: "未能发布",
 		},
 		byUser: "，操作人 %s", inNamespace: "%s（%s）", quoted: "，“%s”", since: "，自 %s 起", until: "到期时间 %s", afterTitle: "超过 %s", test: "由 %s 发送。",
-		held: "：保留 %d 个实例", emergency: "未经审批的紧急变更",
+		held: "：保留 %d 个实例", emergency: "未经审批的紧急变更", failed: "申请的变更未能发布",
 		more: "……以及另外 %d 个", open: "在 Nacre 中查看", minutes: " %d 分钟", hours: " %d 小时", seconds: " %d 秒",
 	},
 }
@@ -126,6 +127,8 @@ func (w *language) title(m *notify.Message) string {
 	}
 	if len(m.Items) > 0 && m.Items[0].Emergency {
 		title = w.emergency
+	} else if len(m.Items) > 0 && m.Items[0].Action == notify.ActionFailed {
+		title = w.failed
 	}
 	if m.Phase == notify.Started && m.AfterMs > 0 {
 		title += fmt.Sprintf(w.afterTitle, strings.TrimSpace(w.duration(m.AfterMs)))
