@@ -40,7 +40,7 @@ func seedAccess(t *testing.T, s *Server) (a access) {
 	if err := s.Users().TwoFactor.SetPolicy(ctx, root, auth.TwoFactorForAdmins); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, review.ReasonRequired); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Requests().SetProduction(ctx, review.Actor{User: "nacos"}, "public", true); err != nil {
@@ -89,7 +89,7 @@ func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	if !to.Requests().Production("public", false) {
 		t.Error("the production mark is lost")
 	}
-	if !to.Requests().Requires("prod") || to.Requests().Requires("public") {
+	if !to.Requests().RequiresReason("prod") || to.Requests().Requires("public") {
 		t.Errorf("approvals are required in %q", to.Requests().Policies())
 	}
 	if r := openRequest(t, to); r.ID != 2 {

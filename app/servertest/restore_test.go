@@ -45,6 +45,15 @@ func wantRestore(t *testing.T, s *Server, secret string, code int, args string, 
 	}
 }
 
+// wantEmergency checks that the last change of k is marked as having skipped an approval, which notifications report.
+func wantEmergency(t *testing.T, s *Server, k config.Key) {
+	t.Helper()
+	list, err := s.Configs().Versions.List(t.Context(), k, 0, 1)
+	if err != nil || len(list) == 0 || !list[0].Emergency || list[0].Comment == "" {
+		t.Errorf("the history of %s has %+v, %v", k, list, err)
+	}
+}
+
 func TestRestoreRevertsAccountsAndRequests(t *testing.T) {
 	t.Parallel()
 	t.Run("embedded", func(t *testing.T) { revertAccountsAndRequests(t, startWithData(t)) })
@@ -57,7 +66,14 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	ctx, root, users := t.Context(), auth.Actor{User: "nacos"}, s.Users()
 	older, approved := openRequest(t, s), s.Propose(t, "nacos", ops.NewRequest{Changes: changeTo(config.Key{Namespace: "public", Group: "g", DataID: "reviewed"}, "x")})
 	withdrawn := openRequest(t, s)
+	by, changed := review.Actor{User: "nacos"}, config.Key{Namespace: "guarded", Group: "g", DataID: "a"}
+	change := func(content string) error {
+		return onlyError(s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: changed, Content: []byte(content)}))
+	}
+	succeed(t, change("1"), s.Requests().SetPolicy(ctx, by, "guarded", true, ""), s.Requests().SetProduction(ctx, by, "guarded", true))
 	path := export(t, s, admin)
+	succeed(t, change("2"), s.Requests().SetPolicy(ctx, by, "guarded", true, review.ReasonRequired),
+		s.Requests().SetProduction(ctx, by, "guarded", false), s.Requests().SetProduction(ctx, by, "test", true))
 	beta := config.Key{Namespace: "dev", Group: "g", DataID: "all"}
 	stopped := s.Configs().Item(beta).Gray(canary.GrayBeta).Revision
 
@@ -84,7 +100,12 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	newer := openRequest(t, s)
 
 	wantRestore(t, s, own, 0, "--yes "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
-		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +a restore never`, `by nacos in public \(scheduled\) +it is older`)
+		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +a restore never`, `by nacos in public \(scheduled\) +it is older`,
+		`approval +guarded +a restore never`, `production +test +a restore deletes no`, `skips the approval .*: guarded\n`)
+	wantEmergency(t, s, changed)
+	if q := s.Requests(); !q.RequiresReason("guarded") || !q.Production("guarded", false) || !q.Production("test", false) {
+		t.Error("a namespace has lost its protection")
+	}
 	if users.User("eve") != nil || users.Accounts.HasPermission(added) || !users.TwoFactor.Enabled("anna") || len(users.APITokens.List("anna")) != 1 {
 		t.Error("the accounts are not those of the backup")
 	}
@@ -148,6 +169,9 @@ func TestRestoreOfOneNamespaceLeavesOthers(t *testing.T) {
 	}
 	if it := s.Configs().Item(lone); it.Gray("tag_x") == nil || it.Formal != nil || s.Configs().Item(extra) != nil || string(s.Configs().Item(cipher).Formal.Content) != "clear" {
 		t.Error("the namespace is not that of the backup")
+	}
+	for _, k := range []config.Key{gone, cipher, extra} {
+		wantEmergency(t, s, k)
 	}
 	if got, _ := read(s, "app1.yaml"); got != "newer" || s.Users().User("eve") == nil {
 		t.Error("other data was changed")

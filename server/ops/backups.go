@@ -90,7 +90,14 @@ func (o Backups) Import(ctx context.Context, c Caller, ticket string, write, rep
 	if n := len(rows); n == 0 || n > maxRows {
 		return nil, fault.New(fault.Invalid, "the list has %d rows, must have 1 to %d", n, maxRows)
 	}
-	return o.d.Backups.Import(ctx, backup.ImportOptions{Write: write, Replace: replace, By: c.actor()}, rows)
+	result, err := o.d.Backups.Import(ctx, backup.ImportOptions{Write: write, Replace: replace, By: c.actor()}, rows)
+	if err != nil {
+		return nil, err
+	}
+	for _, namespace := range result.SkipsApproval {
+		c.warnOfSkip(namespace)
+	}
+	return result, nil
 }
 
 // Upload adds a part to the backup that a ticket will restore; see backup.Service.Upload.

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -17,11 +18,11 @@ import (
 // Adopt imports rows from another server as one command, with their original times, authors and revisions. Pass
 // each row as a change with only After set, or as a HistoryAdded. History rows are always appended, in the given
 // order. A configuration, canary or quota row that already exists with different values is replaced only if
-// `replace` is true. The results are in the order of the rows.
+// `replace` is true. The results are in the order of the rows. Changes in the namespaces `unapproved` are emergencies.
 //
 // Call CheckRow for each row first, and keep the contents of one call within about 1 MiB.
-func (s *Service) Adopt(ctx context.Context, by journal.Actor, rows []journal.Change, replace bool) ([]journal.Adopted, error) {
-	m, seal := &configpb.Adopt{Replace: replace, Actor: actorPB(by), AtMs: clock.Millis(s.clock)}, s.sealer()
+func (s *Service) Adopt(ctx context.Context, by journal.Actor, rows []journal.Change, replace bool, unapproved ...string) ([]journal.Adopted, error) {
+	m, seal := &configpb.Adopt{Replace: replace, Unapproved: unapproved, Actor: actorPB(by), AtMs: clock.Millis(s.clock)}, s.sealer()
 	for _, c := range rows {
 		row := &configpb.Adopt_Row{}
 		switch c := c.(type) {
@@ -171,9 +172,15 @@ func (t *Touched) adopt(m *configpb.Adopt) {
 	}
 }
 
+// adoptReason is the reason of imported rows that skip an approval.
+const adoptReason = "imported from a backup"
+
 func (d *decision) adopt(m *configpb.Adopt) (out Outcome) {
-	by := changeInfo{m.Actor, m.AtMs, Note{Kind: NoteImport}}
 	for _, r := range m.Rows {
+		by := changeInfo{m.Actor, m.AtMs, Note{Kind: NoteImport}}
+		if slices.Contains(m.Unapproved, r.GetContent().GetPublish().GetKey().GetNamespace()) {
+			by.note.Emergency, by.note.Comment = true, adoptReason
+		}
 		became := journal.AdoptedNew
 		switch {
 		case r.GetContent().GetPublish().GetGray() != nil:

@@ -49,7 +49,10 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 	case *configpb.SetCapacity:
 		return []journal.AuditRecord{{Action: "config.quota", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Namespace: m.GetNamespace(), Group: m.GetGroup(), Revision: out.Revision}}
 	case *configpb.Adopt:
-		return []journal.AuditRecord{{Action: "config.adopt", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Part: fmt.Sprintf("%d rows", len(m.Rows))}}
+		all = append(all, journal.AuditRecord{Action: "config.adopt", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Part: fmt.Sprintf("%d rows", len(m.Rows))})
+		for _, namespace := range m.Unapproved {
+			all = append(all, journal.AuditRecord{Action: "emergency.publish", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Namespace: namespace, Part: adoptReason})
+		}
 	}
 	return all
 }

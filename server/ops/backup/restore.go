@@ -189,15 +189,18 @@ func sameContent(c, now journal.Change) bool {
 	return now != nil && DigestOf(c, Seconds) == DigestOf(now, Seconds)
 }
 
-// isAccount reports whether a row is written last, because that may end the rights of the restoring administrator.
-func (s *step) isAccount() bool { return s.Kind == Users || s.Kind == Tokens || s.Kind == Factors }
+// isLast reports whether a row is written last. An account may end the rights of the restoring administrator, and a
+// required approval would mark the restore's own changes as emergencies.
+func (s *step) isLast() bool {
+	return s.Kind == Users || s.Kind == Tokens || s.Kind == Factors || s.Kind == Approvals
+}
 
-// write carries out the plan: it adds and replaces data, then deletes, and then writes the accounts.
+// write carries out the plan: it adds and replaces data, then deletes, and then writes accounts and required approvals.
 func (r *restore) write() error {
 	if err := r.deleteExtras(true); err != nil {
 		return err
 	}
-	next, accounts := 0, []*step(nil)
+	next, last := 0, []*step(nil)
 	err := r.scan(func(read []*step) error {
 		var list []*step
 		for _, s := range read {
@@ -207,8 +210,8 @@ func (r *restore) write() error {
 			}
 			switch {
 			case !s.changes(), s.Kind == History && r.report.History == 0:
-			case s.isAccount():
-				accounts = append(accounts, s)
+			case s.isLast():
+				last = append(last, s)
 			default:
 				list = append(list, s)
 			}
@@ -221,7 +224,7 @@ func (r *restore) write() error {
 	if err := r.deleteExtras(false); err != nil {
 		return err
 	}
-	for _, s := range accounts { // sessions must not outlive the password that opened them
+	for _, s := range last { // sessions must not outlive the password that opened them
 		u, ok := s.row.(UserRow)
 		if now := r.cfg.Users.User(s.Name); ok && now != nil && now.Hash != u.After.Hash && r.ticket.by != nil {
 			if _, err := r.cfg.Users.Sessions.EndAll(r.ctx, r.by, s.Name, ""); err != nil {
@@ -229,7 +232,7 @@ func (r *restore) write() error {
 			}
 		}
 	}
-	return r.put(accounts)
+	return r.put(last)
 }
 
 // begin returns a fault if a restore with a preview would overwrite a change that was made since.

@@ -145,6 +145,9 @@ func (r *restore) plan() error {
 			case s.State == StateRefused:
 				r.extras = append(r.extras, s)
 			}
+			if a, ok := s.row.(ApprovalRow); ok && !a.Reason && r.cfg.Requests.RequiresReason(a.Namespace) {
+				s.State, s.Reason = StateKept, "a restore never stops requiring a reason to skip it"
+			}
 			s.row = nil // the contents are read again for writing
 		}
 		return err

@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"math"
+	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -37,6 +38,8 @@ type ImportResult struct {
 	Rows []Row `json:"rows"` // in the order of the input
 	// Existing counts the server's current rows that have the same names as the imported rows.
 	Existing Counts `json:"held"`
+	// SkipsApproval has the namespaces that were changed without the approval that they require, possibly several times.
+	SkipsApproval []string `json:"-"`
 }
 
 // ImportOptions are the options of an import.
@@ -318,7 +321,9 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 		if err := t.reserveRequests(rows); err != nil {
 			return nil, err
 		}
-		return t.cfg.Configs.Adopt(t.ctx, o.By, rows, o.Replace)
+		unapproved := t.unapproved(rows)
+		t.out.SkipsApproval = append(t.out.SkipsApproval, unapproved...)
+		return t.cfg.Configs.Adopt(t.ctx, o.By, rows, o.Replace, unapproved...)
 	case ofNamespaces:
 		return t.cfg.Namespaces.Adopt(t.ctx, o.By, values(rows, func(c namespace.Change) *namespace.Namespace { return c.After }), o.Replace)
 	case ofUsers:
@@ -334,6 +339,16 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 	}
 	result := journal.DecideAdoption(t.out.Rows[part[0]].State == StateReplaced, false, true)
 	return []journal.Adopted{result}, rows[0].(setting).adopt(t)
+}
+
+// unapproved returns the namespaces that require an approval, among those of configurations and canaries.
+func (s *Service) unapproved(rows []journal.Change) (namespaces []string) {
+	for _, c := range rows {
+		if x := newStep(c); x.isConfig() && s.cfg.Requests.Requires(x.namespace) && !slices.Contains(namespaces, x.namespace) {
+			namespaces = append(namespaces, x.namespace)
+		}
+	}
+	return namespaces
 }
 
 // values converts rows that all have the type C.

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/mysql"
@@ -129,8 +130,9 @@ func TestMySQLImportExportRoundTrip(t *testing.T) {
 	spaces.Use(group)
 	users.Use(group)
 	registry.Use(group)
+	requests, _ := review.New(clock.System{}, review.Options{})
 	s := backup.New(backup.Config{
-		Configs: configs, Namespaces: spaces, Users: users, Naming: registry, Clock: clock.System{}, Dir: t.TempDir(),
+		Configs: configs, Namespaces: spaces, Users: users, Naming: registry, Requests: requests, Clock: clock.System{}, Dir: t.TempDir(),
 		Read: func(ctx context.Context, visit func(journal.Change)) (uint64, error) {
 			loaded, err := m.LoadAll(ctx, visit)
 			return loaded.Counters.Revision, err
@@ -138,7 +140,7 @@ func TestMySQLImportExportRoundTrip(t *testing.T) {
 	})
 	lines, want := linesOf(t, sampleRows())
 	for round, state := range []string{backup.StateNew, backup.StateSame} {
-		taken, err := s.Import(t.Context(), backup.ImportOptions{Write: true, User: "op"}, lines)
+		taken, err := s.Import(t.Context(), backup.ImportOptions{Write: true, By: journal.Actor{User: "op"}}, lines)
 		if err != nil {
 			t.Fatal(err)
 		}
