@@ -117,11 +117,17 @@ func TestOpsHandOutNothingGuarded(t *testing.T) {
 	}
 }
 
-// trusted lists the only files of edges that may use an operation that makes a Caller or gives secrets.
+// trusted lists the only files of edges that may use an operation that makes a Caller, logs somebody in without a password,
+// decides a permission or gives secrets.
 var trusted = map[string][]string{
 	"System":   {},
 	"CallerOf": {"server/edge/rpc/authorization.go", "web/api/nacos/users.go", "web/authz/authz.go", "web/console/page/access.go", "web/console/page/request.go"},
-	"Require":  {"web/authz/authz.go", "web/console/page/access.go"},
+
+	"AccessTokens.Issue": {"web/api/access/access.go"},
+	"Logins.WithSSO":     {"web/console/signin/sso.go"},
+
+	"Require":           {"web/authz/authz.go"},
+	"RequirePermission": {"web/console/page/access.go"},
 
 	"Configs.Serve":  {"server/edge/rpc/configs.go", "web/api/nacos/read.go", "web/api/v3/client.go"},
 	"Configs.Clear":  {"web/api/nacos/read.go"},

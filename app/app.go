@@ -27,7 +27,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/ldap"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/tokenkeys"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -255,37 +254,6 @@ func (s *Server) build(ctx context.Context) (err error) {
 	return s.buildServers()
 }
 
-// listen opens all ports. Clients can connect, but their requests wait until Run.
-func (s *Server) listen() (err error) {
-	if s.listener, err = web.Listen(s.settings.HTTPAddr); err != nil {
-		return err
-	}
-	s.port = s.listener.Addr().(*net.TCPAddr).Port
-	if s.settings.ConsoleAddr != "" {
-		if s.console, err = web.Listen(s.settings.ConsoleAddr); err != nil {
-			return fmt.Errorf("%w; change console-addr", err)
-		}
-	}
-	if s.grpc, err = web.Listen(s.settings.ClientGRPCAddr(s.port)); err != nil {
-		return fmt.Errorf("%w; SDKs expect gRPC on this port, change it with grpc-addr", err)
-	}
-	if s.settings.DNSAddr != "" {
-		if s.dnsAddr, err = dns.Reserve(s.settings.DNSAddr); err != nil { // the DNS server listens later
-			return err
-		}
-	}
-	if s.settings.UDPPush != settings.UDPOff {
-		if s.udpConn, err = udp.Listen(s.listener.Addr().(*net.TCPAddr)); err != nil {
-			return err
-		}
-	}
-	if s.settings.Mode != settings.ModeCluster {
-		return nil
-	}
-	s.cluster = &clusterNode{settings: s.settings, clock: s.opts.Clock, log: s.opts.Log}
-	return s.cluster.listen(s.port)
-}
-
 // connectJournal connects all domains to the journal. The journal groups and audits their commands, and
 // measures how long configuration changes take.
 func (s *Server) connectJournal() {
@@ -354,10 +322,7 @@ func (s *Server) Run(ctx context.Context) error {
 	})
 	run.Go(func() error { return s.logDirectoryProblems(runCtx) })
 	run.Go(func() error {
-		if s.backend.WaitReady(runCtx) != nil {
-			return nil
-		}
-		return s.locks.Run(runCtx, s.logUpkeep("locks"))
+		return s.onceReady(runCtx, func(ctx context.Context) error { return s.locks.Run(ctx, s.logUpkeep("locks")) })
 	})
 	run.Go(func() error { return s.whileLeading(runCtx, notifications{s}.watch) })
 	run.Go(func() error { return s.whileLeading(runCtx, s.sender.Run) })
@@ -392,24 +357,9 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	run.Go(func() error { return s.certificate.handleReloads(runCtx, s.opts.Reload, s.opts.Log) })
 	run.Go(func() error { return s.nodes.Run(runCtx) })
-	run.Go(func() error {
-		if s.backend.WaitReady(runCtx) != nil {
-			return nil
-		}
-		return s.search.Run(runCtx)
-	})
-	run.Go(func() error {
-		if s.backend.WaitReady(runCtx) != nil {
-			return nil
-		}
-		return s.fresh.Run(runCtx)
-	})
-	run.Go(func() error {
-		if s.backend.WaitReady(runCtx) != nil {
-			return nil
-		}
-		return s.probes.Run(runCtx)
-	})
+	run.Go(func() error { return s.onceReady(runCtx, s.search.Run) })
+	run.Go(func() error { return s.onceReady(runCtx, s.fresh.Run) })
+	run.Go(func() error { return s.onceReady(runCtx, s.probes.Run) })
 	if s.cluster != nil {
 		run.Go(func() error {
 			return s.cluster.reportAvailability(runCtx, func() { s.admin.Run(runCtx, s.opts.AdminPassword) })
@@ -548,44 +498,3 @@ func (s *Server) Close() (err error) {
 
 // Ready returns nil if this server accepts requests, and otherwise an Unavailable fault with the reason.
 func (s *Server) Ready() error { return s.readiness.ready() }
-
-// Addr returns the server's HTTP address.
-func (s *Server) Addr() string { return s.listener.Addr().String() }
-
-// ConsoleAddr returns the address of the console.
-func (s *Server) ConsoleAddr() string {
-	if s.console == nil || s.settings.ConsoleShared { // containers may not publish the second port
-		return s.Addr()
-	}
-	return s.console.Addr().String()
-}
-
-// GRPCAddr returns the server's gRPC address.
-func (s *Server) GRPCAddr() string { return s.grpc.Addr().String() }
-
-// DNSAddr returns the server's DNS address, or "" if DNS is disabled.
-func (s *Server) DNSAddr() string { return s.dnsAddr }
-
-// Members returns the members of the cluster, or nil for a standalone server.
-func (s *Server) Members() *cluster.Members {
-	if s.cluster == nil {
-		return nil
-	}
-	return s.cluster.members
-}
-
-// Entry returns this node's entry for a member list.
-func (s *Server) Entry() string {
-	self := s.cluster.members.Self()
-	return fmt.Sprintf("%s?peer_port=%d", self.Addr(), self.PeerPort)
-}
-
-// consoleURL returns the URL of the console, with a host name that is reachable from other machines if
-// possible.
-func (s *Server) consoleURL() string {
-	host, port, _ := net.SplitHostPort(s.ConsoleAddr())
-	if ip := net.ParseIP(host); ip == nil || ip.IsUnspecified() {
-		host = cmp.Or(s.certificate.hostName(), s.settings.AdvertiseAddr, cluster.LocalHost())
-	}
-	return s.certificate.scheme() + net.JoinHostPort(host, port)
-}

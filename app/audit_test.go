@@ -92,7 +92,7 @@ func requireName(t *testing.T, action string) {
 
 // TestActionsOutsideCommandsHaveTexts checks the actions that the code records without a command.
 func TestActionsOutsideCommandsHaveTexts(t *testing.T) {
-	recorded := regexp.MustCompile(`(?:AuditRecord\{+Action: |RecordAction\(c, |\.Audit\(|[aA]ction[\w., ]* = (?:[^"\n]*, )?)"([a-z]+\.\w+)"`)
+	recorded := regexp.MustCompile(`(?:AuditRecord\{+Action: |[aA]ction[\w., ]* = (?:[^"\n]*, )?)"([a-z]+\.\w+)"`)
 	found := map[string]bool{"gray.publish": true, "gray.remove": true, "gray.promote": true}
 	for _, act := range []string{
 		review.ActOpen, review.ActComment, review.ActApprove, review.ActReject, review.ActWithdraw, review.ActSchedule, review.ActCancel,

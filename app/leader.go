@@ -13,6 +13,14 @@ func (s *Server) whileLeading(ctx context.Context, f func(context.Context) error
 	return s.runWhen(ctx, s.Leads, f)
 }
 
+// onceReady runs f as soon as the storage is ready, unless ctx ends first.
+func (s *Server) onceReady(ctx context.Context, f func(context.Context) error) error {
+	if s.backend.WaitReady(ctx) != nil {
+		return nil
+	}
+	return f(ctx)
+}
+
 // runWhen runs f while condition returns true. It starts f again each time the condition becomes true again,
 // until ctx ends.
 func (s *Server) runWhen(ctx context.Context, condition func() bool, f func(context.Context) error) error {

@@ -77,7 +77,7 @@ func (s *Server) buildServers() (err error) {
 	}
 	pages := page.Deps{
 		Ops: s.ops, SSO: provider, Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Started: s.started, Version: version.String(),
-		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(), Note: s.recordAction,
+		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(),
 	}
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.All
@@ -118,7 +118,7 @@ func (s *Server) deps(api string) nacos.Deps {
 	deps := nacos.Deps{
 		Cluster: s.nacosMembers(), Machine: s.machine, Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log,
 		Switches: nacos.Switches{Clients: set.APICompatClient, Admins: set.APICompatAdmin, Console: set.APICompatConsole},
-		ClientIP: s.web.ClientIP, Ready: s.Ready, Reads: s.metrics.Reads(api), OnAction: s.recordAction,
+		ClientIP: s.web.ClientIP, Ready: s.Ready, Reads: s.metrics.Reads(api),
 		Info: nacos.ServerInfo{
 			Version: version.String(), Cluster: set.Mode == settings.ModeCluster, Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Address: s.Addr(), AuthEnabled: set.Auth,
 			MySQL: set.Storage == settings.StorageMySQL, RetentionDays: set.HistoryRetention, CapacityCheck: set.CapacityCheck,

@@ -126,6 +126,16 @@ func (c Caller) IsAdmin() bool {
 	return u != nil && u.HasRole(auth.RoleAdmin)
 }
 
+// ViewsAll reports whether the caller may view all configurations and services.
+func (c Caller) ViewsAll() bool {
+	return c.May(auth.View, auth.All(auth.Configs)) && c.May(auth.View, auth.All(auth.Services))
+}
+
+// IsMember reports whether the caller may view or change anything.
+func (c Caller) IsMember() bool {
+	return c.MaySome(auth.View, auth.Resource{}) || c.MaySome(auth.Write, auth.Resource{})
+}
+
 // SeesNamespace reports whether the caller may view or change any configuration or service of a namespace.
 func (c Caller) SeesNamespace(id string) bool {
 	a, ok := c.access(auth.View)
@@ -142,10 +152,7 @@ func (c Caller) configs(action, namespace string) func(resource.ConfigKey) bool 
 	if !ok {
 		return func(resource.ConfigKey) bool { return false }
 	}
-	if action == auth.View {
-		a = a.Masked()
-	}
-	return a.ReadableConfigs(namespace)
+	return a.ReadableConfigs(action, namespace)
 }
 
 var errLogin = fault.New(fault.Denied, "permission denied: this needs a login").WithCode(auth.CodeMayNot)
@@ -155,9 +162,6 @@ func (c Caller) denial(action string, r auth.Resource) error {
 	a, ok := c.access(action)
 	if !ok {
 		return errLogin
-	}
-	if action == auth.View { // refusals say "may not read"
-		a, action = a.Masked(), auth.Read
 	}
 	return a.Allow(action, r)
 }

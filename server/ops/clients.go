@@ -2,13 +2,11 @@ package ops
 
 import (
 	"context"
-	"iter"
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
-	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
@@ -23,18 +21,18 @@ func (o Clients) Listeners(ctx context.Context, c Caller, k config.Key, f delive
 	x := o.d.Nodes.Listeners(ctx, k, f, page, size)
 	x.Listeners.Rows = nil // x.Rows has copies
 	for i := range x.Rows {
-		o.hideMD5s(c, &x.Rows[i].Listening)
+		c.hideMD5s(&x.Rows[i].Listening)
 	}
 	return x, nil
 }
 
 // hideMD5s replaces the MD5s of a listener with checksums unless the caller may read secrets. The MD5 of a version
 // that isn't current becomes "", because its revision is unknown.
-func (o Clients) hideMD5s(c Caller, l *delivery.Listening) {
+func (c Caller) hideMD5s(l *delivery.Listening) {
 	if c.reads(l.Key) {
 		return
 	}
-	it := o.d.Configs.Item(l.Key)
+	it := c.d.Configs.Item(l.Key)
 	hide := func(md5 string) string {
 		if g := it.Gray(l.Gray); g != nil && g.MD5 == md5 {
 			return checksum(l.Key, g.Name, g.Revision)
@@ -59,7 +57,7 @@ func (o Clients) Affected(ctx context.Context, c Caller, k config.Key) []deliver
 	}
 	rows := o.d.Nodes.OfConfig(ctx, k)
 	for i := range rows {
-		o.hideMD5s(c, &rows[i])
+		c.hideMD5s(&rows[i])
 	}
 	return rows
 }
@@ -107,27 +105,18 @@ func (o Clients) AtAddress(ctx context.Context, c Caller, ip string) (list []del
 	keep := c.configs(auth.View, "")
 	for _, l := range o.d.Nodes.SubscriptionsByIP(ctx, ip) {
 		if keep == nil || keep(l.Key) {
-			o.hideMD5s(c, &l)
+			c.hideMD5s(&l)
 			list = append(list, l)
 		}
 	}
 	return list, nil
 }
 
-// VisibleClients has the clients that use a configuration or service that a caller may view; see clusterquery.View.
+// VisibleClients has the connected and polling clients that a caller may view; see clusterquery.View. ServiceList has
+// the clients of the registry.
 type VisibleClients struct {
-	clientLists
-	o      Clients
-	c      Caller
-	access auth.Access
-}
-
-// clientLists has the methods of clusterquery.View that return no MD5s.
-type clientLists interface {
-	Clients(ctx context.Context, f delivery.ClientFilter, page, size int) ([]clusterquery.Client, int, []clusterquery.MissingNode)
-	ServicesOf(ctx context.Context, id string) (naming.ClientState, bool)
-	RegistryClients(f naming.ClientFilter, from, most int) ([]naming.ClientSummary, int)
-	AllRegistryClients(f naming.ClientFilter) iter.Seq[naming.ClientSummary]
+	view clusterquery.View
+	c    Caller
 }
 
 // Visible returns the clients that the caller may see, which may be none.
@@ -136,8 +125,7 @@ func (o Clients) Visible(c Caller) VisibleClients {
 	if !ok {
 		access = o.d.Users.AccessOf(nil)
 	}
-	access = access.Masked()
-	return VisibleClients{o.d.Nodes.For(access), o, c, access}
+	return VisibleClients{o.d.Nodes.For(access), c}
 }
 
 // Browse is like Visible, but refuses callers who may view no configuration.
@@ -148,20 +136,19 @@ func (o Clients) Browse(c Caller) (VisibleClients, error) {
 	return o.Visible(c), nil
 }
 
+// Clients returns a page of the clients that f selects, their total number, and the nodes that did not respond.
+func (v VisibleClients) Clients(ctx context.Context, f delivery.ClientFilter, page, size int) ([]clusterquery.Client, int, []clusterquery.MissingNode) {
+	return v.view.Clients(ctx, f, page, size)
+}
+
 // Client returns a client with its subscriptions; see clusterquery.Nodes.Client.
 func (v VisibleClients) Client(ctx context.Context, node, id string) (_ clusterquery.ClientDetails, found bool, missing []clusterquery.MissingNode) {
-	x, found, missing := v.o.d.Nodes.For(v.access).Client(ctx, node, id)
+	x, found, missing := v.view.Client(ctx, node, id)
 	if !found {
 		return clusterquery.ClientDetails{}, false, missing
 	}
 	for i := range x.Keys {
-		v.o.hideMD5s(v.c, &x.Keys[i])
+		v.c.hideMD5s(&x.Keys[i])
 	}
 	return x, true, missing
-}
-
-// ServiceName returns the name of the first visible service that a client registers, "" for none.
-func (v VisibleClients) ServiceName(id string) string {
-	s, _ := v.o.d.Naming.Queries.SummaryOf(id, v.access.ReadableServices(""))
-	return s.Service
 }

@@ -52,15 +52,10 @@ func (o Nodes) Readiness() clusterquery.Node {
 	return clusterquery.Node{Database: n.Database, LeaderID: n.LeaderID, Voters: n.Voters, Reaches: n.Reaches}
 }
 
-// ViewsAll reports whether the caller may view all configurations and services.
-func (c Caller) ViewsAll() bool {
-	return c.May(auth.View, auth.All(auth.Configs)) && c.May(auth.View, auth.All(auth.Services))
-}
-
 // States returns the states of all nodes, and the nodes whose configurations differ. Callers who may view only some
 // things get no addresses and counts, and callers without any permission get nothing.
 func (o Nodes) States(ctx context.Context, c Caller) ([]clusterquery.Answer[clusterquery.Node], []clusterquery.Difference, error) {
-	if !c.MaySome(auth.View, auth.Resource{}) && !c.MaySome(auth.Write, auth.Resource{}) {
+	if !c.IsMember() {
 		return nil, nil, c.allow(auth.Read, auth.Resource{})
 	}
 	states, differences := o.d.Nodes.States(ctx), o.d.Nodes.Differences()

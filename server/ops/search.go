@@ -33,7 +33,6 @@ func restrict(c Caller, q *search.Query) {
 	if !ok {
 		return
 	}
-	access = access.Masked()
 	q.KeepGroup = func(ns, group string) search.Kept {
 		switch in := (auth.Resource{Namespace: ns, Group: group, Kind: auth.Configs}); {
 		case access.May(auth.View, in):

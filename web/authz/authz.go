@@ -104,7 +104,7 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 	if strings.HasPrefix(c.Path(), "/nacre/") { // this API hides secrets
 		action = auth.View
 	}
-	if err = g.Ops.CallerOf(u, ops.Origin{}).Require(who, action, auth.Resource{}); err == nil {
+	if err = g.Ops.CallerOf(u, ops.Origin{}).Require(who, action); err == nil {
 		return nil
 	}
 	return g.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path()}, err)

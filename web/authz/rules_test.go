@@ -153,12 +153,21 @@ func TestReadOnlyUserCannotWrite(t *testing.T) {
 	}
 }
 
-func TestRepeatedKeyParameterIsRejected(t *testing.T) {
+func TestRepeatedKeyParameterGivesNoAccess(t *testing.T) {
 	t.Parallel()
 	s, _, _ := startWithDevUser(t)
-	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
-	if status, body := requestAs(t, s, login, http.MethodGet, "/nacos/v1/cs/configs", url.Values{"tenant": {"dev", "prod"}, "dataId": {"a"}, "group": {"g"}}); status != 400 || !strings.Contains(body, "twice") {
-		t.Errorf("%d %s", status, body)
+	for _, namespaces := range [][]string{{"dev", "prod"}, {"prod", "dev"}} {
+		form := namespaceVariants()[0]
+		form["tenant"], form["namespaceId"], form["namespace"] = namespaces, namespaces, namespaces
+		for _, route := range []string{
+			"GET /nacos/v1/cs/configs", "POST /nacos/v1/cs/configs", "DELETE /nacos/v2/cs/config", "GET /nacos/v3/admin/cs/config", "GET /nacos/v3/client/cs/config",
+			"GET /nacos/v1/ns/instance/list", "PUT /nacos/v2/ns/instance", "DELETE /nacos/v3/admin/ns/instance",
+		} {
+			method, path, _ := strings.Cut(route, " ")
+			if status, body := requestAs(t, s, loginOf("dev"), method, path, form); status != http.StatusBadRequest && status != http.StatusForbidden {
+				t.Errorf("%s in %q is answered with %d %s", route, namespaces, status, body)
+			}
+		}
 	}
 }
 

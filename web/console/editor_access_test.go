@@ -122,7 +122,7 @@ func TestRevokedPermissionKeepsTheText(t *testing.T) {
 	b.post("/console/draft"+shopKey, form, "Accept", "application/json").is(200)
 	revoke("r", true) // now the user has no permission at all
 	for _, path := range []string{"/console/config/publish", "/console/config/review"} {
-		b.post(path, form).is(403, "port: 4 # typed for an hour", "may not view dev:shop:config/app.yml").hides("port: 2")
+		b.post(path, form).is(403, "port: 4 # typed for an hour", "may not read dev:shop:config/app.yml").hides("port: 2")
 	}
 	revoke("rw", false)
 	b.follow(b.post("/console/config/publish", form)).is(200, " published.")
@@ -144,7 +144,7 @@ func TestCompareShowsOnlyReadableNamespaces(t *testing.T) {
 		}
 	}
 	reader.get("/console/compare/lines"+shopKey+"&from=test").is(200, "port: 9").hides("Review result")
-	reader.get("/console/compare/lines"+shopKey+"&from=prod").is(403, "may not view prod:shop:config/app.yml")
+	reader.get("/console/compare/lines"+shopKey+"&from=prod").is(403, "may not read prod:shop:config/app.yml")
 	reader.post("/console/compare/lines", fields("ns", "dev", "group", "shop", "dataId", "app.yml", "from", "test", "take", "0")).is(403, "may not change")
 
 	writer := s.member(t, "writer", "dev:shop:*", "rw")

@@ -15,23 +15,6 @@ import (
 type Access struct {
 	service *Service
 	user    *User
-	masked  bool
-}
-
-// Masked returns a copy of a for interfaces that mask secrets. In the copy, the action View is sufficient wherever
-// Read is normally required.
-func (a Access) Masked() Access {
-	a.masked = true
-	return a
-}
-
-// needed returns the permission that an action requires: View instead of Read if a is masked, otherwise the action
-// itself.
-func (a Access) needed(action string) string {
-	if a.masked && action == Read {
-		return View
-	}
-	return action
 }
 
 // AccessOf returns the access of u. A nil user has no permissions.
@@ -75,13 +58,13 @@ func (s *Service) Current(u *User) *User {
 
 // May reports whether the user may read or write everything that r covers.
 func (a Access) May(action string, r Resource) bool {
-	return a.service == nil || a.service.May(a.currentUser(), a.needed(action), r)
+	return a.service == nil || a.service.May(a.currentUser(), action, r)
 }
 
 // MaySome reports whether the user may read or write at least a part of what r covers. The caller must then
 // filter the results with May.
 func (a Access) MaySome(action string, r Resource) bool {
-	return a.service == nil || a.service.MaySome(a.currentUser(), a.needed(action), r)
+	return a.service == nil || a.service.MaySome(a.currentUser(), action, r)
 }
 
 // SeesNamespace reports whether the user may read or write any configuration or service of a namespace.
@@ -95,28 +78,25 @@ func (a Access) SeesNamespace(id string) bool {
 	return false
 }
 
-// ReadsAll reports whether the user may read all configurations and services.
-func (a Access) ReadsAll() bool { return a.May(Read, All(Configs)) && a.May(Read, All(Services)) }
-
-// ReadableConfigs returns a function that reports whether the user may read a configuration. It returns nil
-// if the user may read all configurations of the namespace or, for "", of all namespaces. The returned
+// ReadableConfigs returns a function that reports whether the user may view or read a configuration, as `action` says. It
+// returns nil if that holds for all configurations of the namespace or, for "", of all namespaces. The returned
 // function doesn't notice later changes of permissions. It is fast enough to filter hundreds of thousands of
 // names.
-func (a Access) ReadableConfigs(namespace string) func(resource.ConfigKey) bool {
-	if a.May(Read, Resource{Namespace: namespace, Kind: Configs}) {
+func (a Access) ReadableConfigs(action, namespace string) func(resource.ConfigKey) bool {
+	if a.May(action, Resource{Namespace: namespace, Kind: Configs}) {
 		return nil
 	}
-	covers, patterns := a.readablePatterns(a.needed(Read), Configs)
+	covers, patterns := a.readablePatterns(action, Configs)
 	return func(k resource.ConfigKey) bool { return covers(k.Namespace) && OfConfig(k).matchesAny(patterns) }
 }
 
-// ReadablePrefixes returns Data ID prefixes that together cover all readable configurations in a group. They are
-// sorted, and no prefix starts with another. If the permissions allow any prefix, the result contains only "".
+// ReadablePrefixes returns Data ID prefixes that together cover all configurations in a group that the user may view.
+// They are sorted, and no prefix starts with another. If any prefix is allowed, the result contains only "".
 func (a Access) ReadablePrefixes(namespace, group string) (prefixes []string) {
 	if a.service == nil {
 		return []string{""}
 	}
-	_, patterns := a.readablePatterns(a.needed(Read), Configs)
+	_, patterns := a.readablePatterns(View, Configs)
 	inGroup := Resource{Namespace: namespace, Group: group, Kind: Configs}.matchTarget(nil)
 	for _, p := range patterns {
 		if inGroup.matchedBy(p, true) {
@@ -186,23 +166,6 @@ func (a Access) Allow(action string, r Resource) error {
 		return nil
 	}
 	return a.service.permissionDenied(a.user, action, r)
-}
-
-// AllowSome is like Allow, but a permission for a part of what r covers is enough.
-func (a Access) AllowSome(action string, r Resource) error {
-	if a.MaySome(action, r) {
-		return nil
-	}
-	return a.service.permissionDenied(a.user, action, r)
-}
-
-// Allow returns nil if u may read or write everything that r covers, otherwise a Denied fault with code
-// CodeMayNot.
-func (s *Service) Allow(u *User, action string, r Resource) error {
-	if s.May(u, action, r) {
-		return nil
-	}
-	return s.permissionDenied(u, action, r)
 }
 
 // Owns reports whether the user is the holder of a resource such as a lock. Without authentication, it always

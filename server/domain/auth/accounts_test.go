@@ -48,7 +48,7 @@ func TestAdminManagesUsersRolesAndPermissions(t *testing.T) {
 	want(fault.Denied, CodeMayNot, err)
 
 	app := Resource{"dev", "g", Configs, "a"}
-	if shop := s.User("shop"); !s.May(shop, Read, app) || s.May(shop, Write, app) || s.May(shop, Read, Resource{"prod", "g", Configs, "a"}) || s.AccessOf(shop).ReadsAll() || s.May(nil, Read, app) {
+	if shop := s.User("shop"); !s.May(shop, Read, app) || s.May(shop, Write, app) || s.May(shop, Read, Resource{"prod", "g", Configs, "a"}) || s.May(shop, Read, Resource{}) || s.May(nil, Read, app) {
 		t.Error("rights are not what was given")
 	}
 	_, err = s.Accounts.Permit(ctx, by, false, Permission{"reader", "*:*:config/a*", ReadWrite}, Permission{"reader", "*:*:config/b", ReadWrite})
@@ -59,7 +59,7 @@ func TestAdminManagesUsersRolesAndPermissions(t *testing.T) {
 	if why := s.GrantingPermissions(s.User("admin"), Write, app); !slices.Equal(why, []Permission{{RoleAdmin, "*:*:*", EmergencyWrite}}) {
 		t.Errorf("an administrator may by %v", why)
 	}
-	if !s.May(s.User("admin"), Write, app) || !s.AccessOf(s.User("admin")).ReadsAll() {
+	if !s.May(s.User("admin"), Write, app) || !s.May(s.User("admin"), Read, Resource{}) {
 		t.Error("an administrator may not do everything")
 	}
 

@@ -56,7 +56,7 @@ func TestActionsAllow(t *testing.T) {
 	if !strings.Contains(fault.TextOf(err), "the permission v hides secrets") || !strings.HasPrefix(Refusal(err), "Code: 403, Message: authorization failed!") {
 		t.Errorf("%v; applications get %q", err, Refusal(err))
 	}
-	if !viewer.SeesNamespace("dev") || viewer.SeesNamespace("prod") || viewer.ReadableConfigs("dev")(resource.ConfigKey{Namespace: "dev", Group: "g", DataID: "a"}) {
+	if !viewer.SeesNamespace("dev") || viewer.SeesNamespace("prod") || viewer.ReadableConfigs(Read, "dev")(resource.ConfigKey{Namespace: "dev", Group: "g", DataID: "a"}) {
 		t.Error("a viewer sees the wrong things")
 	}
 }

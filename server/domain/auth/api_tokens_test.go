@@ -69,7 +69,7 @@ func TestAPITokenIsLimitedByScopeAndOwner(t *testing.T) {
 			if got := access.May(Write, r); got != strings.Contains(tt.writes, ns) {
 				t.Errorf("%s: writes %s: %v", tt.name, ns, got)
 			}
-			if readable := access.ReadableConfigs(""); ns != "*" && (readable == nil || readable(resource.ConfigKey{Namespace: ns, Group: "g", DataID: "a"})) != strings.Contains(tt.reads, ns) {
+			if readable := access.ReadableConfigs(Read, ""); ns != "*" && (readable == nil || readable(resource.ConfigKey{Namespace: ns, Group: "g", DataID: "a"})) != strings.Contains(tt.reads, ns) {
 				t.Errorf("%s: the filter of lists differs for %s", tt.name, ns)
 			}
 		}
@@ -84,7 +84,7 @@ func TestAPITokenIsLimitedByScopeAndOwner(t *testing.T) {
 		}
 	}
 	reader := s.APITokens.List("admin")[1]
-	if err := s.Allow(s.APITokens.userOf(reader), Read, config("prod")); err == nil || !strings.Contains(err.Error(), reader.Name) {
+	if err := s.AccessOf(s.APITokens.userOf(reader)).Allow(Read, config("prod")); err == nil || !strings.Contains(err.Error(), reader.Name) {
 		t.Error("the message doesn't name the token:", err)
 	}
 

@@ -184,7 +184,8 @@ func TestOversizedMessageIsRejectedWithoutClosingConnection(t *testing.T) {
 // Without timeouts and retries, a push that waited for the other clients would never arrive.
 func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 	t.Parallel()
-	s := inMemory(t)
+	domains := memoryDomains()
+	s := serverOn(domains)
 	addr := serve(t, s)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	const n = 4
@@ -206,7 +207,7 @@ func TestUnreadStreamDoesNotBlockOtherClients(t *testing.T) {
 	}
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	await.Until(t, func() error {
-		if got := len(behind(s).Delivery.ListeningsOfConfig(key)); got != n {
+		if got := len(domains.Delivery.ListeningsOfConfig(key)); got != n {
 			return fmt.Errorf("%d of %d listen", got, n)
 		}
 		return nil

@@ -59,6 +59,11 @@ func (c *Conn) caller(u *auth.User, r ops.Request, claimed string) ops.Caller {
 	return c.srv.cfg.Ops.CallerOf(u, ops.Origin{IP: c.Client.IP, Peer: c.link.ip, Via: journal.ByGRPC, Operator: claimed, Request: r})
 }
 
+// sender returns the caller for the handler of a request of this type, whose response has no warnings.
+func (c *Conn) sender(ctx context.Context, typ string) ops.Caller {
+	return c.caller(auth.UserOf(ctx), requestType(typ), "")
+}
+
 // latestCaller returns the sender of the latest request.
 func (c *Conn) latestCaller() ops.Caller { return c.caller(c.user.Load(), nil, "") }
 
@@ -83,13 +88,4 @@ func (r *change) done(plain reply) reply {
 	}
 	b := fastjson.AppendString([]byte(`{"resultCode":200,"errorCode":0,"message":`), strings.Join(slices.Compact(r.warnings), "; "))
 	return reply{payload.Encode(responseType(r.Describe()), "", append(b, `,"success":true}`...))}
-}
-
-// operatorName returns the name of the authenticated user who sent a request. If authentication is off, it returns
-// `claimed`, the unverified name from the request.
-func operatorName(ctx context.Context, claimed string) string {
-	if u := auth.UserOf(ctx); u != nil {
-		return u.Name
-	}
-	return claimed
 }

@@ -3,7 +3,9 @@ package rpc_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -13,9 +15,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -44,6 +48,35 @@ func callAs(t *testing.T, c *rpctest.Client, name, password, typ string, body an
 		t.Fatalf("%s: %v", typ, err)
 	}
 	return m
+}
+
+func TestEveryRequestTypeChecksPermissions(t *testing.T) {
+	t.Parallel()
+	s := startAuthServer(t)
+	token, _, err := s.Users().APITokens.Create(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: "reader", Access: apitoken.AccessRead})
+	if err != nil {
+		t.Fatal(err)
+	}
+	name := fields{"tenant": "prod", "group": "g", "dataId": "a"}
+	body := fields{ // valid for every type
+		"content": "x", "configListenContexts": []fields{name}, "groupKeyPattern": "prod>>g>>*", "watchType": "WATCH",
+		"namespace": "prod", "groupName": "g", "serviceName": "a", "type": "registerInstance", "instance": fields{"ip": "127.0.0.1", "port": 1}, "subscribe": true,
+		"lockInstance": fields{"key": "a", "lockType": "NACOS_LOCK", "expiredTime": 1000}, "lockOperationEnum": "ACQUIRE",
+	}
+	maps.Copy(body, name)
+	reads := regexp.MustCompile("Query|Listen|Watch|Subscribe|List")
+	c, _ := namingClient(t, s.GRPC, true)
+	for _, typ := range rpc.RequestTypes() {
+		if typ == "HealthCheckRequest" {
+			continue
+		}
+		if m := callAs(t, c, "shop", password, typ, body); (m.Int("errorCode") == 403) == (typ == "LockOperationRequest") {
+			t.Errorf("%s in another namespace: %s", typ, m)
+		}
+		if m := callAs(t, c, "nacos", token, typ, body); (m.Int("errorCode") == 403) == reads.MatchString(typ) {
+			t.Errorf("%s with a read-only token: %s", typ, m)
+		}
+	}
 }
 
 func TestLockoutUsesSocketAddressNotClaimedIP(t *testing.T) {

@@ -26,7 +26,7 @@ const javaQuery = `{"headers":{},"dataId":"orders.properties","group":"DEFAULT_G
 
 // BenchmarkQuery measures the dispatch of a query whose response is cached.
 func BenchmarkQuery(b *testing.B) {
-	s := inMemory(b)
+	s := inMemory()
 	l, _ := attachClient(s, "10.1.2.3")
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`"}`)
 	envelope := payload.Encode("ConfigQueryRequest", "10.1.2.3", []byte(javaQuery))
@@ -44,7 +44,7 @@ func BenchmarkQuery(b *testing.B) {
 
 // BenchmarkQueryCanary measures a query that matches a canary release by IP address.
 func BenchmarkQueryCanary(b *testing.B) {
-	s := inMemory(b)
+	s := inMemory()
 	l, _ := attachClient(s, "10.1.2.3")
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"formal"}`)
 	publishNow(b, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`","additionMap":{"betaIps":"10.1.2.3"}}`)
@@ -59,7 +59,7 @@ func BenchmarkQueryCanary(b *testing.B) {
 
 // BenchmarkPublish measures a publish without listeners or storage.
 func BenchmarkPublish(b *testing.B) {
-	s := inMemory(b)
+	s := inMemory()
 	l, _ := attachClient(s, "10.1.2.3")
 	m := request("ConfigPublishRequest", `{"headers":{},"dataId":"orders.properties","group":"DEFAULT_GROUP","tenant":"public","content":"`+content+`","additionMap":{"encryptedDataKey":"","type":"yaml"},"module":"config"}`)
 	b.ReportAllocs()
@@ -72,7 +72,7 @@ func BenchmarkPublish(b *testing.B) {
 
 // BenchmarkListen measures a repeated listen for 10 unchanged configurations.
 func BenchmarkListen(b *testing.B) {
-	s := inMemory(b)
+	s := inMemory()
 	l, _ := attachClient(s, "10.1.2.3")
 	var contexts []string
 	for i := range 10 {
@@ -92,7 +92,7 @@ func BenchmarkListen(b *testing.B) {
 // acknowledgement, plus its share of the publish.
 func BenchmarkPush(b *testing.B) {
 	const clients = 1000
-	s := inMemory(b)
+	s := inMemory()
 	l, conns := listeners(b, s, clients)
 	w := worker{srv: s}
 	b.ReportAllocs()
@@ -123,7 +123,7 @@ func listeners(tb testing.TB, s *Server, n int) (*link, []*Conn) {
 }
 
 func TestListenersShareEncodedPush(t *testing.T) {
-	s := inMemory(t)
+	s := inMemory()
 	l, conns := listeners(t, s, 300)
 	w := worker{srv: s}
 	for version := range 3 {
@@ -142,7 +142,7 @@ func TestListenersShareEncodedPush(t *testing.T) {
 }
 
 func TestQueriesShareEncodedResponse(t *testing.T) {
-	s := inMemory(t)
+	s := inMemory()
 	a, _ := attachClient(s, "10.1.2.3")
 	b, _ := attachClient(s, "10.1.2.4")
 	ask := func(l *link, body string) *byte {
@@ -186,7 +186,7 @@ func TestResponseCacheIsBounded(t *testing.T) {
 		{"large contents", 300 << 10, 200, 600, largeBudget / 4, largeBudget},
 		{"contents of which each is too large", 9 << 20, 4, 12, 9 << 20, largeBudget},
 	} {
-		s := inMemory(t)
+		s := inMemory()
 		l, _ := attachClient(s, "10.1.2.3")
 		text := strings.Repeat("x", r.size)
 		for i := range r.queries {
@@ -229,7 +229,7 @@ func TestQueryAndPushAllocations(t *testing.T) {
 	if race.Enabled(t) {
 		t.Skip("the race detector changes allocations")
 	}
-	s := inMemory(t)
+	s := inMemory()
 	l, conns := listeners(t, s, 200)
 	publishNow(t, s, l, `{"dataId":"orders.properties","group":"DEFAULT_GROUP","content":"`+content+`"}`)
 	m := request("ConfigQueryRequest", javaQuery)

@@ -314,7 +314,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		c.Session.Unlisten(keys)
 		return unknownWatch
 	}
-	changed, err := c.Session.Listen(c.caller(auth.UserOf(ctx), requestType(typ), ""), watches)
+	changed, err := c.Session.Listen(c.sender(ctx, typ), watches)
 	switch {
 	case err != nil:
 		return s.fault(typ, err)

@@ -49,7 +49,7 @@ func fuzzRequest(f *testing.F, typ string, seeds []string, check func(t *testing
 	for _, seed := range []string{``, `{}`, `[]`, `{"dataId":`, `{"dataId":{"a":1}}`, `{"dataId":null,"group":7,"tenant":true}`} {
 		f.Add([]byte(seed))
 	}
-	s := inMemory(f)
+	s := inMemory()
 	l, c := attachClient(s, "10.1.2.3")
 	for _, body := range []string{
 		`{"dataId":"a","group":"G","content":"one","additionMap":{"type":"json"}}`, `{"dataId":"a","group":"G","content":"two","additionMap":{"tag":"t"}}`,
@@ -160,7 +160,7 @@ func FuzzEnvelope(f *testing.F) {
 	for _, typ := range []string{"ConfigQueryRequest", "NoSuchRequest", "", "DistroDataRequest", "ConfigQueryResponse", "Request"} {
 		f.Add(payload.Encode(typ, "1.2.3.4", []byte(`{"dataId":"a","group":"G"}`)))
 	}
-	s := inMemory(f)
+	s := inMemory()
 	l, _ := attachClient(s, "10.1.2.3")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := payload.Decode(b)
@@ -179,7 +179,7 @@ func FuzzConnectionSetup(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	s := inMemory(f)
+	s := inMemory()
 	f.Fuzz(func(t *testing.T, body []byte) {
 		set, err := readSetup(body)
 		if err != nil {
@@ -200,7 +200,7 @@ func FuzzClientResponse(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	s := inMemory(f)
+	s := inMemory()
 	f.Fuzz(func(t *testing.T, body []byte) {
 		_, c := attachClient(s, "10.1.2.3")
 		defer c.end()

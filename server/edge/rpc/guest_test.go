@@ -8,13 +8,20 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // startServer is like serve with a new in-memory server, but also retries pushes.
 func startServer(t testing.TB, changes ...func(*Config)) (*Server, string) {
 	t.Helper()
-	s := inMemory(t, changes...)
-	background(t, behind(s).Delivery.Run)
+	return startOn(t, memoryDomains(), changes...)
+}
+
+// startOn is like startServer for these domains.
+func startOn(t testing.TB, d ops.Deps, changes ...func(*Config)) (*Server, string) {
+	t.Helper()
+	s := serverOn(d, changes...)
+	background(t, d.Delivery.Run)
 	return s, serve(t, s)
 }
 

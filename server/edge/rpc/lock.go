@@ -174,7 +174,7 @@ func (s *Server) lockOperation(ctx context.Context, c *Conn, m *payload.Message)
 
 // changeLock executes a valid request.
 func (s *Server) changeLock(ctx context.Context, c *Conn, r *lockRequest) (result lockResult, err error) {
-	locks, err := s.cfg.Ops.Locks.Holder(c.caller(auth.UserOf(ctx), requestType("LockOperationRequest"), ""))
+	locks, err := s.cfg.Ops.Locks.Holder(c.sender(ctx, "LockOperationRequest"))
 	if err != nil {
 		return result, err
 	}

@@ -3,8 +3,9 @@ package rpc
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"net"
-	"sync"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,9 +20,8 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// inMemory returns a server without storage. It is neither listening nor running.
-func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
-	tb.Helper()
+// memoryDomains returns domains for configurations that have no storage.
+func memoryDomains() ops.Deps {
 	var state *config.State
 	ledger := delivery.New(delivery.Config{
 		Clock: clock.System{},
@@ -29,43 +29,30 @@ func inMemory(tb testing.TB, changes ...func(*Config)) *Server {
 	})
 	configs, state := config.New(clock.System{}, config.Options{Changed: []func(config.Key, *config.Item, *config.Item){ledger.Changed}})
 	configs.Use(journaltest.New(state), nil)
-	deps := ops.Deps{Configs: configs, Delivery: ledger}
-	cfg := Config{
-		Ops: ops.New(deps), Clock: clock.System{}, Log: slog.New(slog.DiscardHandler),
-		Ready: func() error { return nil },
-	}
-	domains.Store(&cfg, deps)
+	return ops.Deps{Configs: configs, Delivery: ledger}
+}
+
+// withNaming is like memoryDomains, but adds a service registry.
+func withNaming() ops.Deps {
+	d := memoryDomains()
+	d.Naming, _ = naming.New(naming.Config{Hold: time.Minute})
+	return d
+}
+
+// serverOn returns a server for these domains. It is neither listening nor running.
+func serverOn(d ops.Deps, changes ...func(*Config)) *Server {
+	cfg := Config{Ops: ops.New(d), Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), Ready: func() error { return nil }}
 	for _, change := range changes {
 		change(&cfg)
 	}
-	s := New(cfg)
-	changed, _ := domains.LoadAndDelete(&cfg)
-	domains.Store(s, changed)
-	tb.Cleanup(func() { domains.Delete(s) })
-	return s
+	return New(cfg)
 }
 
-// domains has the ops.Deps of each server from inMemory, and of its Config while that is built.
-var domains sync.Map
+// inMemory is serverOn with new memoryDomains.
+func inMemory() *Server { return serverOn(memoryDomains()) }
 
-func behind(of any) ops.Deps {
-	deps, _ := domains.Load(of)
-	return deps.(ops.Deps)
-}
-
-// withRegistry adds a service registry.
-func withRegistry(cfg *Config, r *naming.Registry) {
-	deps := behind(cfg)
-	deps.Naming = r
-	cfg.Ops = ops.New(deps)
-	domains.Store(cfg, deps)
-}
-
-// withNaming adds a new service registry.
-func withNaming(cfg *Config) {
-	r, _ := naming.New(naming.Config{Hold: time.Minute})
-	withRegistry(cfg, r)
-}
+// RequestTypes returns all types of requests that have a handler.
+func RequestTypes() []string { return slices.Sorted(maps.Keys(inMemory().handlers)) }
 
 // sink is a stream that accepts every message and keeps the last one.
 type sink struct{ last []byte }
@@ -141,12 +128,13 @@ type Simulated struct {
 // Simulate runs test with a Simulated server without storage.
 func Simulate(t *testing.T, test func(*testing.T, Simulated), changes ...func(*Config)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := inMemory(t, append(changes, withNaming)...)
+		d := withNaming()
+		s := serverOn(d, changes...)
 		background(t, s.Run)
-		background(t, behind(s).Delivery.Run)
-		background(t, behind(s).Naming.Run)
+		background(t, d.Delivery.Run)
+		background(t, d.Naming.Run)
 		t.Cleanup(func() { shutDown(t, s) })
-		test(t, Simulated{s, behind(s).Naming})
+		test(t, Simulated{s, d.Naming})
 	})
 }
 

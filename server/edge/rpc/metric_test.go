@@ -13,7 +13,7 @@ import (
 
 func TestClientMetricsQueriesClient(t *testing.T) {
 	t.Parallel()
-	s := inMemory(t)
+	s := inMemory()
 	addr := serve(t, s)
 	asked := make(chan rpctest.Message, 10)
 	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)

@@ -214,7 +214,8 @@ func TestSecondClientOnConnectionIsRejected(t *testing.T) {
 
 func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 	t.Parallel()
-	s, addr := startServer(t)
+	domains := memoryDomains()
+	s, addr := startOn(t, domains)
 	key := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	for name, leave := range map[string]func(p *testClient){
 		"it closes its side, as Java": func(p *testClient) {
@@ -233,13 +234,13 @@ func TestDisconnectRemovesClientAndListeners(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := connectClient(t, addr, false, rpctest.Options{})
 			p.call("ConfigBatchListenRequest", `{"configListenContexts":[{"dataId":"a","group":"g","md5":""}]}`)
-			if n := len(behind(s).Delivery.ListeningsOfConfig(key)); n != 1 {
+			if n := len(domains.Delivery.ListeningsOfConfig(key)); n != 1 {
 				t.Fatalf("%d listen", n)
 			}
 			leave(p)
 			waitRegistered(t, s, 0)
 			await.Until(t, func() error {
-				if n := len(behind(s).Delivery.ListeningsOfConfig(key)); n != 0 {
+				if n := len(domains.Delivery.ListeningsOfConfig(key)); n != 0 {
 					return fmt.Errorf("%d listen still", n)
 				}
 				return nil
@@ -321,7 +322,8 @@ func TestRunDisconnectsSilentClient(t *testing.T) {
 // calling them.
 func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
 	t.Parallel()
-	s, addr := startServer(t, withNaming)
+	domains := withNaming()
+	s, addr := startOn(t, domains)
 	names := setupWith(map[string]bool{}, map[string]string{"source": "sdk", "module": "naming"})
 	owner, other := connectClient(t, addr, true, rpctest.Options{Setup: names}), connectClient(t, addr, true, rpctest.Options{Setup: names})
 	k := naming.Key{Namespace: "public", Group: "g", Name: "s"}
@@ -330,7 +332,7 @@ func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
 	monitorAt(s, before+int64(ownerSilenceTimeout+tick))
 	owner.next("ClientDetectionRequest")
 	monitorAt(s, before+int64(detectTimeout/2))
-	if n := len(behind(s).Naming.Lookup(k, naming.Query{}).Hosts); n != 1 {
+	if n := len(domains.Naming.Lookup(k, naming.Query{}).Hosts); n != 1 {
 		t.Errorf("%d instances are there before its time is over", n)
 	}
 	now := s.mono()
@@ -349,7 +351,7 @@ func TestClientsWithInstancesAreCheckedSooner(t *testing.T) {
 // show activity.
 func TestClientWithUnreadPushesGetsFullTimeout(t *testing.T) {
 	t.Parallel()
-	s, addr := startServer(t, withNaming)
+	s, addr := startOn(t, withNaming())
 	p := connectClient(t, addr, true, rpctest.Options{Setup: setupWith(map[string]bool{}, map[string]string{"source": "sdk", "module": "naming"})})
 	p.call("InstanceRequest", `{"namespace":"public","serviceName":"s","groupName":"g","type":"registerInstance","instance":{"ip":"10.0.0.1","port":1}}`)
 	long := payload.Encode("NotifySubscriberRequest", "", []byte(`{"requestId":"1","x":"`+strings.Repeat("x", maxUnread)+`"}`))
@@ -524,7 +526,8 @@ func TestRequestsAboveRateLimitAreDelayedAndRejected(t *testing.T) {
 }
 
 func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
-	s, addr := startServer(t)
+	domains := memoryDomains()
+	s, addr := startOn(t, domains)
 	connectClient(t, addr, false, rpctest.Options{}).Close()
 	waitRegistered(t, s, 0)
 	before := goleak.IgnoreCurrent()
@@ -560,7 +563,7 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	if st := s.Stats(); st.Open != 0 || s.sdks.Load() != 0 || len(s.perIP) != 0 {
 		t.Errorf("%+v, %d, %v", st, s.sdks.Load(), s.perIP)
 	}
-	sum := behind(s).Delivery.Summary()
+	sum := domains.Delivery.Summary()
 	sum.Pushes, sum.Acks, sum.Resent = 0, 0, 0 // cumulative counters; a client that was slow to disconnect may have been notified of b
 	if sum != (delivery.Summary{}) {
 		t.Errorf("the ledger knows %+v", sum)

@@ -50,9 +50,9 @@ func TestInstancesOfARedirectedClientStayWithoutItsAnswer(t *testing.T) {
 		await.True(t, "the server has kept or removed the instance", func() bool {
 			s.moved.mu.Lock()
 			defer s.moved.mu.Unlock()
-			return len(s.moved.clients) == 1 || len(behind(s).Naming.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "")) == 0
+			return len(s.moved.clients) == 1 || len(p.registry.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "")) == 0
 		})
-		if kept := len(behind(s).Naming.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "")) == 1; kept != redirected {
+		if kept := len(p.registry.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, "")) == 1; kept != redirected {
 			t.Errorf("redirected: %t, the instance was kept: %t", redirected, kept)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/ops"
@@ -196,7 +195,7 @@ func (s *Server) instance(ctx context.Context, c *Conn, m *payload.Message) repl
 	if err != nil {
 		return s.fail(unparsable(err))
 	}
-	w, err := s.cfg.Ops.Services.Change(c.caller(auth.UserOf(ctx), requestType(typ), ""), r.key())
+	w, err := s.cfg.Ops.Services.Change(c.sender(ctx, typ), r.key())
 	refused, ok := r.check(s, typ, err)
 	if !ok {
 		return refused
@@ -244,7 +243,7 @@ func (s *Server) batch(ctx context.Context, c *Conn, m *payload.Message) reply {
 	}); err != nil {
 		return s.fail(unparsable(err))
 	}
-	w, err := s.cfg.Ops.Services.Change(c.caller(auth.UserOf(ctx), requestType(typ), ""), n.key())
+	w, err := s.cfg.Ops.Services.Change(c.sender(ctx, typ), n.key())
 	refused, ok := n.check(s, typ, err)
 	switch {
 	case !ok:
@@ -269,7 +268,7 @@ func (s *Server) persistent(ctx context.Context, c *Conn, m *payload.Message) re
 	if err != nil {
 		return s.fail(unparsable(err))
 	}
-	w, err := s.cfg.Ops.Services.Change(c.caller(auth.UserOf(ctx), requestType(typ), ""), r.key())
+	w, err := s.cfg.Ops.Services.Change(c.sender(ctx, typ), r.key())
 	refused, ok := r.check(s, typ, err)
 	switch {
 	case !ok:
@@ -309,7 +308,7 @@ func (s *Server) queryService(ctx context.Context, c *Conn, m *payload.Message) 
 	}); err != nil {
 		return s.fail(unparsable(err))
 	}
-	service, err := s.cfg.Ops.Services.Read(c.caller(auth.UserOf(ctx), requestType(typ), ""), n.key())
+	service, err := s.cfg.Ops.Services.Read(c.sender(ctx, typ), n.key())
 	if refused, ok := n.check(s, typ, err); !ok {
 		return refused
 	}
@@ -334,7 +333,7 @@ func (s *Server) subscribe(ctx context.Context, c *Conn, m *payload.Message) rep
 	}); err != nil {
 		return s.fail(unparsable(err))
 	}
-	k, by := n.key(), c.caller(auth.UserOf(ctx), requestType(typ), "")
+	k, by := n.key(), c.sender(ctx, typ)
 	service, readable := s.cfg.Ops.Services.Visible(by).Service(k)
 	var denied error
 	if subscribe && !readable { // unsubscribing needs no permission
@@ -391,7 +390,7 @@ func (s *Server) listServices(ctx context.Context, c *Conn, m *payload.Message) 
 		return s.fail(unparsable(err))
 	}
 	k := n.key()
-	names, total, err := s.cfg.Ops.Services.Names(c.caller(auth.UserOf(ctx), requestType(typ), ""), k.Namespace, k.Group, true, int(max(page, 1)), int(size))
+	names, total, err := s.cfg.Ops.Services.Names(c.sender(ctx, typ), k.Namespace, k.Group, true, int(max(page, 1)), int(size))
 	if err != nil {
 		return s.fault(typ, err)
 	}

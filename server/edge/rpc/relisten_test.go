@@ -21,6 +21,7 @@ const (
 // sdkClient is a client with the version of an SDK. It acknowledges all requests of the server, unless it is mute.
 type sdkClient struct {
 	*rpctest.Client
+	registry *naming.Registry
 	t        *testing.T
 	conn     *Conn
 	requests chan rpctest.Message
@@ -29,11 +30,12 @@ type sdkClient struct {
 
 func connectSDK(t *testing.T, version, module string) (*Server, *sdkClient) {
 	t.Helper()
-	registry, _ := naming.New(naming.Config{Node: "n1"})
-	s, addr := startServer(t, func(cfg *Config) { withRegistry(cfg, registry) })
+	domains := memoryDomains()
+	domains.Naming, _ = naming.New(naming.Config{Node: "n1"})
+	s, addr := startOn(t, domains)
 	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
-	p := &sdkClient{t: t, requests: make(chan rpctest.Message, 100)}
+	p := &sdkClient{t: t, registry: domains.Naming, requests: make(chan rpctest.Message, 100)}
 	var err error
 	if p.Client, err = rpctest.Dial(ctx, addr, rpctest.Options{
 		Setup: map[string]any{"clientVersion": version, "labels": map[string]string{"source": "sdk", "module": module}},
@@ -114,7 +116,7 @@ func TestPythonClientIsRemindedOfWhatItReadsWithoutListening(t *testing.T) {
 
 func TestRemindersAreLimited(t *testing.T) {
 	t.Parallel()
-	s := inMemory(t)
+	s := inMemory()
 	_, c := attachClient(s, "127.0.0.1")
 	c.reminders = &reminders{until: s.mono()}
 	name := configName{dataID: "late", group: "g"}

@@ -44,7 +44,7 @@ func TestShutdownResetsAndDisconnectsDiscoveryClients(t *testing.T) {
 // The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
 func TestHealthCheckFailsDuringShutdown(t *testing.T) {
 	t.Parallel()
-	s, addr := startServer(t, withNaming, func(cfg *Config) { cfg.ShutdownWait = time.Hour })
+	s, addr := startOn(t, withNaming(), func(cfg *Config) { cfg.ShutdownWait = time.Hour })
 	p := connectClient(t, addr, true, rpctest.Options{Setup: discoverySetup()})
 	ended := make(chan error, 1)
 	go func() { ended <- s.Shutdown(t.Context()) }()

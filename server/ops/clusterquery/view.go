@@ -3,7 +3,6 @@ package clusterquery
 import (
 	"cmp"
 	"context"
-	"iter"
 	"slices"
 	"strings"
 
@@ -39,12 +38,12 @@ func (n *Nodes) localUserClients(_ context.Context, q pageRequest[userClientsReq
 	if q.Of.Token != "" {
 		u = n.cfg.Auth.Current(&auth.User{Token: &apitoken.Token{ID: q.Of.Token}})
 	}
-	return n.localClients(n.cfg.Auth.AccessOf(u).Masked(), q.Of.Where, q.Page, q.Size), nil
+	return n.localClients(n.cfg.Auth.AccessOf(u), q.Of.Where, q.Page, q.Size), nil
 }
 
 // Clients does the same as Nodes.Clients, but only for clients that the user may see.
 func (v View) Clients(ctx context.Context, f delivery.ClientFilter, page, size int) ([]Client, int, []MissingNode) {
-	if v.access.ReadsAll() {
+	if v.access.May(auth.View, auth.All(auth.Configs)) && v.access.May(auth.View, auth.All(auth.Services)) {
 		return v.nodes.Clients(ctx, f, page, size)
 	}
 	return clientsOf(ctx, v.nodes, &v.nodes.userClients, userClientsRequest{v.access.User(), v.access.TokenID(), f}, f.Sort, page, size)
@@ -53,7 +52,7 @@ func (v View) Clients(ctx context.Context, f delivery.ClientFilter, page, size i
 // Client is like Nodes.Client, but reports a client as not found if the user may not see it.
 func (v View) Client(ctx context.Context, node, id string) (c ClientDetails, found bool, gone []MissingNode) {
 	c, found, gone = v.nodes.Client(ctx, node, id)
-	readable := v.access.ReadableConfigs("")
+	readable := v.access.ReadableConfigs(auth.View, "")
 	if !found || readable == nil {
 		return c, found, gone
 	}
@@ -79,31 +78,9 @@ func (v View) Client(ctx context.Context, node, id string) (c ClientDetails, fou
 	return c, idle && seesIdle(v.access, &c.ClientState.Client), gone
 }
 
-// ServicesOf is like Nodes.ServicesOf, but reports a client as not found if the user may read none of its services.
-func (v View) ServicesOf(ctx context.Context, id string) (naming.ClientState, bool) {
-	c, ok := v.nodes.ServicesOf(ctx, id)
-	if !ok {
-		return c, false
-	}
-	return c.Only(v.access.ReadableServices(""))
-}
-
-// RegistryClients returns a page of the registry's clients that match f and are visible to the user, and their
-// total number.
-func (v View) RegistryClients(f naming.ClientFilter, from, most int) ([]naming.ClientSummary, int) {
-	f.Readable = v.access.ReadableServices("")
-	return v.nodes.cfg.Naming.Queries.Select(f, from, most)
-}
-
-// AllRegistryClients is like RegistryClients, but returns all selected clients in no particular order.
-func (v View) AllRegistryClients(f naming.ClientFilter) iter.Seq[naming.ClientSummary] {
-	f.Readable = v.access.ReadableServices("")
-	return v.nodes.cfg.Naming.Queries.Summaries(f)
-}
-
 // scope returns which configurations and clients a user may see in the delivery ledger.
 func (n *Nodes) scope(access auth.Access) delivery.Scope {
-	readable := access.ReadableConfigs("")
+	readable := access.ReadableConfigs(auth.View, "")
 	if readable == nil {
 		return delivery.Scope{}
 	}
@@ -113,7 +90,7 @@ func (n *Nodes) scope(access auth.Access) delivery.Scope {
 			uses[c.ID] = false
 		}
 	}
-	for c := range n.For(access).AllRegistryClients(naming.ClientFilter{Keep: isConnection}) {
+	for c := range n.cfg.Naming.Queries.Summaries(naming.ClientFilter{Keep: isConnection, Readable: access.ReadableServices("")}) {
 		if _, ok := uses[c.ID]; ok {
 			uses[c.ID] = true
 		}
@@ -131,5 +108,5 @@ func isConnection(c *naming.Client) bool { return c.Kind == naming.GRPCClient }
 // seesIdle reports whether a user sees a client that uses no configurations and services. Polling clients report
 // no namespace.
 func seesIdle(access auth.Access, c *delivery.Client) bool {
-	return c.Transport == delivery.GRPC && access.May(auth.Read, auth.Resource{Namespace: cmp.Or(strings.TrimSpace(c.Tenant), resource.DefaultNamespace), Kind: auth.Configs})
+	return c.Transport == delivery.GRPC && access.May(auth.View, auth.Resource{Namespace: cmp.Or(strings.TrimSpace(c.Tenant), resource.DefaultNamespace), Kind: auth.Configs})
 }

@@ -202,7 +202,7 @@ func (a *api) setPassword(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Ops.Accounts.SetPassword(c.UserContext(), a.Caller(c), values[0], values[1], nacos.SentPassword(c)); err != nil {
+	if err := a.Ops.Accounts.SetPassword(c.UserContext(), a.Caller(c), values[0], values[1], nacos.LoginOf(c).Password); err != nil {
 		return err
 	}
 	return send(c, a.envelope("update user ok!"))

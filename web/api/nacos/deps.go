@@ -9,7 +9,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
@@ -39,10 +38,6 @@ type Deps struct {
 	Staleness func() time.Duration
 	// Reads counts reads of single configurations through this API version. It may be nil.
 	Reads interface{ Inc() }
-	// OnAction, if not nil, records an operator's action in the audit log. Use it only for actions that aren't
-	// journal commands, because the journal records those itself. `via` is the interface that the request came
-	// through, and `err` is set if the action was refused.
-	OnAction func(via string, d journal.AuditRecord, err error)
 	// Subscribed, if not nil, is called each time a client queries a service and asks for UDP notifications
 	// of changes. Clients renew the subscription with every query. The strings are valid only during the
 	// call.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/ops"
@@ -73,12 +72,6 @@ func headerText(c *fiber.Ctx, name string) string {
 func (d *Deps) Publish(c *fiber.Ctx, p *Params, k config.Key) error {
 	_, err := d.Ops.Configs.Write(c.UserContext(), d.CallerAs(c, p.Operator()), ops.Change{PublishRequest: p.PublishRequest(c, k)})
 	return err
-}
-
-// Actor returns the user and address behind a change. If authentication is off, it uses the user name given in the
-// request.
-func (d *Deps) Actor(c *fiber.Ctx, p *Params) journal.Actor {
-	return journal.Actor{User: OperatorOf(c, p.Operator()), IP: d.ClientIP(c)}
 }
 
 // Absent appends the key of the missing configuration to an API version's error message.

@@ -38,9 +38,6 @@ func LoginOf(c *fiber.Ctx) Login {
 	return Login{}
 }
 
-// SentPassword reports whether the request contained the user's password.
-func SentPassword(c *fiber.Ctx) bool { return LoginOf(c).Password }
-
 // Caller returns the sender of a request.
 func (d *Deps) Caller(c *fiber.Ctx) ops.Caller { return d.CallerAs(c, "") }
 
@@ -76,33 +73,6 @@ func AccessToken(c *fiber.Ctx) string {
 		return strings.TrimSpace(token)
 	}
 	return cmp.Or(c.Get("accessToken"), c.Query("accessToken"))
-}
-
-// UserOf returns the authenticated user of a request, or nil if authentication is disabled.
-func UserOf(c *fiber.Ctx) *auth.User {
-	return LoginOf(c).User
-}
-
-// OperatorOf returns the name of the authenticated user or, without authentication, the name in the request.
-func OperatorOf(c *fiber.Ctx, claimed string) string {
-	if u := UserOf(c); u != nil {
-		return u.Name
-	}
-	return claimed
-}
-
-// RecordAction records an operator's action in the audit log, with err if the action failed. Use it only
-// for actions that aren't journal commands, because the journal records its commands itself. Invalid
-// requests (status 400) are not recorded. RecordAction returns err.
-func (d *Deps) RecordAction(c *fiber.Ctx, action, object string, err error) error {
-	if d.OnAction != nil && (err == nil || RefusalOf(err).Status != fiber.StatusBadRequest) {
-		by := ""
-		if u := UserOf(c); u != nil {
-			by = u.Name
-		}
-		d.OnAction(journal.SourceOf(c.UserContext()), journal.AuditRecord{Action: action, User: by, IP: d.ClientIP(c), Name: object}, err)
-	}
-	return err
 }
 
 // origin contains the sources of a request's parameters. It is used to explain why a parameter is missing or

@@ -9,11 +9,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/format"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
 // publishBody is the body of a publish request. Missing attributes keep their values, except for
@@ -131,10 +129,6 @@ func (g *grayDraft) apply(d *config.PublishRequest) error {
 		d.Gray = &config.GrayTarget{Name: cmp.Or(g.Name, canary.LabelGrayName(g.Labels)), Rule: canary.LabelRule(g.Labels)}
 	}
 	return nil
-}
-
-func (a *api) actor(c *fiber.Ctx, operator string) journal.Actor {
-	return journal.Actor{User: nacos.OperatorOf(c, operator), IP: a.ClientIP(c)}
 }
 
 type removeIn struct {

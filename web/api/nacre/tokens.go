@@ -35,7 +35,7 @@ type tokenBody struct {
 }
 
 func (a tokensAPI) body(c *fiber.Ctx, t *apitoken.Token) tokenBody {
-	by := nacos.UserOf(c).Token
+	by := nacos.LoginOf(c).User.Token
 	return tokenBody{
 		ID: t.ID, Name: t.Name, Owner: t.Owner, Access: t.Access, Namespaces: append([]string{}, t.Namespaces...), CreatedBy: t.CreatedBy,
 		CreatedMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, UsedMs: t.UsedMs, Current: by != nil && by.ID == t.ID,

@@ -100,13 +100,13 @@ func columns(w *i18n.Clients, order paging.Order, m *views.List) (out []componen
 // set, clients tracked by the `delivery` package come first, followed by those that appear only in the service
 // registry.
 func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, total int, gone []clusterquery.MissingNode) {
-	visible, ctx := v.Ops.Clients.Visible(v.Caller()), v.Ctx.UserContext()
+	visible, registry, ctx := v.Ops.Clients.Visible(v.Caller()), v.Ops.Services.Visible(v.Caller()), v.Ctx.UserContext()
 	// The `delivery` package tracks all clients with a gRPC connection, so only the others come from the registry.
 	only := naming.ClientFilter{Text: f.Text, Behind: f.Behind, Unconnected: true,
 		Keep: func(c *naming.Client) bool { return f.Transport == "" || f.Transport == c.Kind.String() }}
 	if f.Sort == "" {
 		tracked, listening, gone := visible.Clients(ctx, f, pageNo, paging.PerPage)
-		others, total := visible.RegistryClients(only, (pageNo-1)*paging.PerPage-listening, paging.PerPage-len(tracked))
+		others, total := registry.Clients(only, (pageNo-1)*paging.PerPage-listening, paging.PerPage-len(tracked))
 		for i := range tracked {
 			rows = append(rows, v.ledgerRow(&tracked[i]))
 		}
@@ -127,7 +127,7 @@ func (v *view) find(f delivery.ClientFilter, pageNo int) (rows []views.ListRow, 
 				return
 			}
 		}
-		for c := range visible.AllRegistryClients(only) {
+		for c := range registry.AllClients(only) {
 			if !yield(client{clusterquery.RegistryClient(&c), c}) {
 				return
 			}
@@ -189,7 +189,7 @@ func (v *view) figures() []components.Figure {
 	s, _ := nodes.Summary(v.Ctx.UserContext())
 	w, n := &v.Words.Clients, v.Count
 	var beating, udp int // on all nodes
-	v.Ops.Clients.Visible(v.Caller()).RegistryClients(naming.ClientFilter{Keep: func(c *naming.Client) bool {
+	v.Ops.Services.Visible(v.Caller()).Clients(naming.ClientFilter{Keep: func(c *naming.Client) bool {
 		switch c.Kind {
 		case naming.HeartbeatClient:
 			beating++
@@ -248,10 +248,9 @@ func (v *view) state(c *delivery.ClientState, known *naming.ClientSummary) compo
 func (v *view) detail() error {
 	w := &v.Words.Clients
 	id := v.Ctx.Query("id")
-	visible := v.Ops.Clients.Visible(v.Caller())
-	c, ok, gone := visible.Client(v.Ctx.UserContext(), v.Ctx.Query("node"), id)
+	c, ok, gone := v.Ops.Clients.Visible(v.Caller()).Client(v.Ctx.UserContext(), v.Ctx.Query("node"), id)
 	keys := c.Keys
-	known, registers := visible.ServicesOf(v.Ctx.UserContext(), id)
+	known, registers := v.Ops.Services.Visible(v.Caller()).Client(v.Ctx.UserContext(), id)
 	if registers && (!ok || known.Kind != naming.GRPCClient) { // the client only uses services
 		return v.registryDetail(&known, gone)
 	}
@@ -362,14 +361,13 @@ func (v *view) sameAddress(ip, but string) (others []views.Link, more *views.Lin
 		}
 		more = &views.Link{Href: page.PathClients + "?" + url.Values{"text": {ip}}.Encode(), Name: v.Words.Clients.ShowAll}
 	}
-	visible := v.Ops.Clients.Visible(v.Caller())
-	listening, _, _ := visible.Clients(v.Ctx.UserContext(), delivery.ClientFilter{Text: ip}, 1, paging.PerPage)
+	listening, _, _ := v.Ops.Clients.Visible(v.Caller()).Clients(v.Ctx.UserContext(), delivery.ClientFilter{Text: ip}, 1, paging.PerPage)
 	for i := range listening {
 		if c := &listening[i]; c.IP == ip && c.ID != but {
 			add(clientview.Listener(v.Request, &c.Client, c.Connected, c.Node))
 		}
 	}
-	registering, _ := visible.RegistryClients(naming.ClientFilter{Text: ip, Unconnected: true,
+	registering, _ := v.Ops.Services.Visible(v.Caller()).Clients(naming.ClientFilter{Text: ip, Unconnected: true,
 		Keep: func(c *naming.Client) bool { return c.IP == ip && c.ID != but }}, 0, maxOthers+1)
 	for i := range registering {
 		add(clientview.Registered(v.Request, &registering[i].Client))

@@ -53,7 +53,7 @@ func (c *counts) allClients(v *view, nodes ops.Inspector) clientCounts {
 		ctx, all := v.Ctx.UserContext(), v.Ops.Clients.Visible(v.Caller())
 		count := func(behind bool) int { // must agree with the list of clients
 			_, listening, _ := all.Clients(ctx, delivery.ClientFilter{Behind: behind, Services: behind}, 1, 1)
-			_, others := all.RegistryClients(naming.ClientFilter{Behind: behind, Unconnected: true}, 0, 0)
+			_, others := v.Ops.Services.Visible(v.Caller()).Clients(naming.ClientFilter{Behind: behind, Unconnected: true}, 0, 0)
 			return listening + others
 		}
 		if n.total = count(false); n.total > 0 {

@@ -27,8 +27,8 @@ const (
 	// AdminsWrite is for pages about the whole server. Users who may read everything can view them, and only
 	// administrators can make changes.
 	AdminsWrite Access = iota
-	// Members is for pages that any user with permissions can use. Handlers must show only what the user may
-	// read, and call RequireWrite for everything they change.
+	// Members is for pages that any user with permissions can use. The operations decide what they show
+	// and change.
 	Members
 	// ConfigAccess is for pages and forms about one configuration, identified by the fields ns, group and dataId.
 	// It requires permission to read the configuration or, for POST requests, to write it.
@@ -125,7 +125,7 @@ func (r *Request) authorize(access Access) error {
 			return r.require(action, auth.Resource{})
 		}
 		err := fault.New(fault.Denied, "%s", i18n.Fill(users.TextsIn(r.Words).AdminsOnly, r.User.Name, auth.RoleAdmin)).WithCode(auth.CodeMayNot)
-		r.ReportDenied(err)
+		r.reportDenied(err)
 		return err
 	case ConfigAccess, ServiceAccess:
 		ns, group := cmp.Or(r.Value("ns"), resource.DefaultNamespace), r.Value("group")
@@ -153,13 +153,7 @@ func (r *Request) IsAdmin() bool { return r.callerOf(r.User).IsAdmin() }
 
 // IsMember reports whether a user has at least one permission. Users without permissions can't view the
 // console.
-func (d *Deps) IsMember(u *auth.User) bool {
-	c := d.callerOf(u)
-	return c.MaySome(auth.View, auth.Resource{}) || c.MaySome(auth.Write, auth.Resource{})
-}
-
-// CanRead reports whether the user may read everything that x covers.
-func (r *Request) CanRead(x auth.Resource) bool { return r.callerOf(r.User).May(auth.View, x) }
+func (d *Deps) IsMember(u *auth.User) bool { return d.callerOf(u).IsMember() }
 
 // CanWrite reports whether the user may change everything that x covers. Pages use it to hide buttons that
 // would fail.
@@ -170,22 +164,16 @@ func (r *Request) CanWriteSome(x auth.Resource) bool {
 	return r.callerOf(r.User).MaySome(auth.Write, x)
 }
 
-// RequireRead returns a Denied fault if the user may not read everything that x covers. It records denied
-// attempts in the audit log.
-func (r *Request) RequireRead(x auth.Resource) error { return r.require(auth.View, x) }
-
-// RequireWrite is like RequireRead, but checks whether the user may change everything that x covers.
-func (r *Request) RequireWrite(x auth.Resource) error { return r.require(auth.Write, x) }
-
+// require returns a Denied fault, and records it, unless the user may do an action on everything that x covers.
 func (r *Request) require(action string, x auth.Resource) error {
-	err := r.callerOf(r.User).Require(ops.ForPermitted, action, x)
+	err := r.callerOf(r.User).RequirePermission(action, x)
 	if err != nil {
-		r.ReportDenied(err)
+		r.reportDenied(err)
 	}
 	return err
 }
 
-// ReportDenied records a denied request in the audit log.
-func (r *Request) ReportDenied(err error) {
+// reportDenied records a denied request in the audit log.
+func (r *Request) reportDenied(err error) {
 	r.Ops.Logins.Log.RecordDenial(r.Ctx.UserContext(), auth.Attempt{Name: r.User.Name, IP: r.ClientIP(r.Ctx), Request: r.Ctx.Method() + " " + r.Ctx.Path()}, err)
 }

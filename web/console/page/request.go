@@ -101,25 +101,6 @@ func (r *Request) Caller() ops.Caller {
 	return r.Ops.CallerOf(r.User, from)
 }
 
-// Actor returns the author recorded for changes made by this request.
-func (r *Request) Actor() journal.Actor {
-	return journal.Actor{User: r.User.Name, IP: r.ClientIP(r.Ctx)}
-}
-
-// Audit adds an action to the audit log. It is only for actions that aren't replicated commands, because
-// those are recorded automatically. If the action failed, err is the reason. Audit returns err unchanged.
-func (r *Request) Audit(action, object string, err error) error {
-	r.Note(journal.ByConsole, journal.AuditRecord{Action: action, User: r.User.Name, IP: r.ClientIP(r.Ctx), Name: object}, err)
-	return err
-}
-
-// AuditAs is like Audit, for successful actions that need a more detailed record. It fills in the user and the IP
-// address.
-func (r *Request) AuditAs(d journal.AuditRecord) {
-	d.User, d.IP = r.User.Name, r.ClientIP(r.Ctx)
-	r.Note(journal.ByConsole, d, nil)
-}
-
 // SignedInUser returns a function that looks up the signed-in user of a request, or returns nil if there is none.
 // The lookup doesn't extend the session.
 func SignedInUser(logins *ops.Logins) func(*fiber.Ctx) (*auth.User, *auth.Session) {

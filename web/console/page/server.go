@@ -13,7 +13,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops"
@@ -43,10 +42,6 @@ type Deps struct {
 	Draining context.Context
 	// Members returns the known cluster members, reachable or not. It is nil on a standalone node.
 	Members func() []cluster.Member
-	// Note adds an action to the audit log. It is only for actions that aren't replicated commands, because
-	// commands are recorded automatically. `via` is the interface that was used, such as journal.ByConsole. If the
-	// action was denied or failed, err is the reason.
-	Note func(via string, d journal.AuditRecord, err error)
 }
 
 // Server serves the pages of all sections.

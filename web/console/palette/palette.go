@@ -96,12 +96,11 @@ func (f *results) add(kind string, list []entry) {
 // clients returns the clients whose name, address or application contains `text`. Users with limited permissions
 // see a client only if they can read one of its configurations or services.
 func (v *view) clients(text string) (list []entry) {
-	visible := v.Ops.Clients.Visible(v.Caller())
-	clients, _, _ := visible.Clients(v.Ctx.UserContext(), delivery.ClientFilter{Text: text}, 1, maxEntries)
+	clients, _, _ := v.Ops.Clients.Visible(v.Caller()).Clients(v.Ctx.UserContext(), delivery.ClientFilter{Text: text}, 1, maxEntries)
 	for _, c := range clients {
 		list = append(list, clientEntry(clientview.Listener(v.Request, &c.Client, true, c.Node)))
 	}
-	others, _ := visible.RegistryClients(naming.ClientFilter{Text: text, Unconnected: true}, 0, maxEntries-len(list))
+	others, _ := v.Ops.Services.Visible(v.Caller()).Clients(naming.ClientFilter{Text: text, Unconnected: true}, 0, maxEntries-len(list))
 	for _, c := range others {
 		list = append(list, clientEntry(clientview.Registered(v.Request, &c.Client)))
 	}

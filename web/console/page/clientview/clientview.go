@@ -76,7 +76,8 @@ func name(r *page.Request, id, app, address string) string {
 	if app = AppName(app); app != "" {
 		return app
 	}
-	return cmp.Or(r.Ops.Clients.Visible(r.Caller()).ServiceName(id), address)
+	client, _ := r.Ops.Services.Visible(r.Caller()).ClientSummary(id)
+	return cmp.Or(client.Service, address)
 }
 
 // trimPort returns an address without its port and without brackets.

@@ -1,0 +1,85 @@
+package app
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/edge/dns"
+	"github.com/nacre-server/nacre/web"
+	"github.com/nacre-server/nacre/web/udp"
+)
+
+// listen opens all ports. Clients can connect, but their requests wait until Run.
+func (s *Server) listen() (err error) {
+	if s.listener, err = web.Listen(s.settings.HTTPAddr); err != nil {
+		return err
+	}
+	s.port = s.listener.Addr().(*net.TCPAddr).Port
+	if s.settings.ConsoleAddr != "" {
+		if s.console, err = web.Listen(s.settings.ConsoleAddr); err != nil {
+			return fmt.Errorf("%w; change console-addr", err)
+		}
+	}
+	if s.grpc, err = web.Listen(s.settings.ClientGRPCAddr(s.port)); err != nil {
+		return fmt.Errorf("%w; SDKs expect gRPC on this port, change it with grpc-addr", err)
+	}
+	if s.settings.DNSAddr != "" {
+		if s.dnsAddr, err = dns.Reserve(s.settings.DNSAddr); err != nil { // the DNS server listens later
+			return err
+		}
+	}
+	if s.settings.UDPPush != settings.UDPOff {
+		if s.udpConn, err = udp.Listen(s.listener.Addr().(*net.TCPAddr)); err != nil {
+			return err
+		}
+	}
+	if s.settings.Mode != settings.ModeCluster {
+		return nil
+	}
+	s.cluster = &clusterNode{settings: s.settings, clock: s.opts.Clock, log: s.opts.Log}
+	return s.cluster.listen(s.port)
+}
+
+// Addr returns the server's HTTP address.
+func (s *Server) Addr() string { return s.listener.Addr().String() }
+
+// ConsoleAddr returns the address of the console.
+func (s *Server) ConsoleAddr() string {
+	if s.console == nil || s.settings.ConsoleShared { // containers may not publish the second port
+		return s.Addr()
+	}
+	return s.console.Addr().String()
+}
+
+// GRPCAddr returns the server's gRPC address.
+func (s *Server) GRPCAddr() string { return s.grpc.Addr().String() }
+
+// DNSAddr returns the server's DNS address, or "" if DNS is disabled.
+func (s *Server) DNSAddr() string { return s.dnsAddr }
+
+// Members returns the members of the cluster, or nil for a standalone server.
+func (s *Server) Members() *cluster.Members {
+	if s.cluster == nil {
+		return nil
+	}
+	return s.cluster.members
+}
+
+// Entry returns this node's entry for a member list.
+func (s *Server) Entry() string {
+	self := s.cluster.members.Self()
+	return fmt.Sprintf("%s?peer_port=%d", self.Addr(), self.PeerPort)
+}
+
+// consoleURL returns the URL of the console, with a host name that is reachable from other machines if
+// possible.
+func (s *Server) consoleURL() string {
+	host, port, _ := net.SplitHostPort(s.ConsoleAddr())
+	if ip := net.ParseIP(host); ip == nil || ip.IsUnspecified() {
+		host = cmp.Or(s.certificate.hostName(), s.settings.AdvertiseAddr, cluster.LocalHost())
+	}
+	return s.certificate.scheme() + net.JoinHostPort(host, port)
+}
