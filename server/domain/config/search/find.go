@@ -112,7 +112,8 @@ const (
 //
 // If `enough` is not 0, scan stops after that many matches or when ctx ends, and `more` reports whether it skipped
 // rows. It then returns the first matches in query order, and may merge the spans into one to find them. If scan
-// must hide secrets, it stops earlier, but not before it has found `least` matches.
+// must hide secrets, it stops earlier, but not before it has found `least` matches. Where it stops then depends only on
+// the matches, because the other rows that it looks at depend on their secrets.
 func (x *Index) scan(ctx context.Context, m *matcher, list *rows, spans []span, least, enough int) (found rows, in []span, more bool, err error) {
 	var blocks [][]row
 	ends := make([]int, len(spans)) // the number of blocks up to the end of each span
@@ -135,6 +136,7 @@ func (x *Index) scan(ctx context.Context, m *matcher, list *rows, spans []span, 
 		blocks, ends = make([][]row, n), []int{n}
 	}
 	matches, searched := make([][]row, len(blocks)), make([]bool, len(blocks))
+	costs := make([][]int, len(blocks)) // of each match, if secrets are hidden
 	var total, cost atomic.Int64
 	done := func() bool { return enough > 0 && total.Load() >= int64(least) && cost.Load() >= int64(enough) }
 	err = x.each(ctx, len(blocks), done, func() func(int) {
@@ -142,26 +144,42 @@ func (x *Index) scan(ctx context.Context, m *matcher, list *rows, spans []span, 
 		return func(i int) {
 			i, block := take(i)
 			i = at(i)
+			spent := 0
 			for _, r := range block {
 				if ctx.Err() != nil { // checked for every name: searching a single content can take a second
 					return
 				}
-				if (m.q.Keep == nil || m.q.Keep(r.key)) && (m.all && m.groups.fit(r.key.Group) || !m.all && m.fits(r.key, &x.source, &s)) {
-					matches[i] = append(matches[i], r)
+				if s.cost = 1; (m.q.Keep == nil || m.q.Keep(r.key)) && (m.all && m.groups.fit(r.key.Group) || !m.all && m.fits(r.key, &x.source, &s)) {
+					matches[i], spent = append(matches[i], r), spent+s.cost
+					if m.q.shown != nil && enough > 0 {
+						costs[i] = append(costs[i], s.cost)
+					}
 				}
 			}
 			searched[i] = true
 			total.Add(int64(len(matches[i])))
-			cost.Add(int64(len(matches[i]) + shownCost*s.shown))
-			s.shown = 0
+			cost.Add(int64(spent))
 		}
 	})
 	if err != nil && (enough == 0 || total.Load() == 0) {
 		return rows{}, nil, false, err
 	}
-	for i := range blocks { // drop the matches after the first block that was not searched completely
+	for i := range blocks { // drop the matches after the last needed one, or after a block that was not searched completely
 		if more = more || !searched[at(i)]; more {
 			matches[at(i)] = nil
+			continue
+		}
+		block, cost := matches[at(i)], costs[at(i)]
+		if m.q.Descending {
+			slices.Reverse(cost)
+		}
+		for n := 0; n < len(cost) && !more; n++ {
+			least, enough = least-1, enough-cost[n]
+			if more = least <= 0 && enough <= 0; more && m.q.Descending {
+				matches[at(i)] = block[len(block)-n-1:]
+			} else if more {
+				matches[at(i)] = block[:n+1]
+			}
 		}
 	}
 	next := 0

@@ -108,7 +108,7 @@ func newPair(key, value string) *pair {
 // scratch belongs to one goroutine.
 type scratch struct {
 	names []byte // buffer for searching a configuration's names all at once
-	shown int    // the number of calls of Query.shown
+	cost  int    // of the last match; see shownCost
 }
 
 // fitsByName reports whether the names alone satisfy the query. This avoids looking up the configuration, which
@@ -170,12 +170,14 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 	if m.pair != nil && !m.pair.inContents(k, it) {
 		return false
 	}
-	return !check || m.fitsShown(k, s.show(m, k, it), names)
+	if check || m.q.shown != nil && len(m.not) > 0 { // for excluded words, `check` depends on the secrets
+		s.cost += shownCost
+	}
+	return !check || m.fitsShown(k, m.show(k, it), names)
 }
 
 // show returns the configuration as the user may see it, without the placeholders of secrets.
-func (s *scratch) show(m *matcher, k config.Key, it *config.Item) *config.Item {
-	s.shown++
+func (m *matcher) show(k config.Key, it *config.Item) *config.Item {
 	seen := m.q.shown(k, it)
 	if seen == it {
 		return it

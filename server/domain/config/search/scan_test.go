@@ -206,3 +206,26 @@ func TestEndingEarlyFindsTheNextPage(t *testing.T) {
 		t.Errorf("%d results for two pages of %d, more: %t, error %v", found.Total, scanSize, found.More, err)
 	}
 }
+
+// TestEndingEarlyDoesNotDependOnSecrets searches for a word that every second configuration shows, and that the others
+// may have in a secret.
+func TestEndingEarlyDoesNotDependOnSecrets(t *testing.T) {
+	for _, secret := range []string{"word", "else"} {
+		h := newFixture()
+		for i := range 10 * scanSize {
+			h.put(entry(fmt.Sprintf("ns/g/%04d", i), []string{"word", "token=" + secret}[i%2]))
+		}
+		hide := func(_ config.Key, it *config.Item) *config.Item {
+			if string(it.Formal.Content) == "word" {
+				return it
+			}
+			return &config.Item{Formal: &config.Entry{Content: []byte("((hidden))")}}
+		}
+		for descending, first := range map[bool]string{false: "0000", true: "0638"} {
+			q := Query{Terms: Terms{Words: []string{"word"}}, Enough: 100*(1+shownCost) - 10, Descending: descending, shown: hide}
+			if found, err := h.index.Find(t.Context(), q, 1, 10); err != nil || !found.More || found.Total != 100 || found.Items[0].Key.DataID != first {
+				t.Errorf("secret %s, descending %t: %+v, %v", secret, descending, found, err)
+			}
+		}
+	}
+}
