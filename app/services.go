@@ -49,5 +49,8 @@ func (s *Server) Routes() []string {
 	return all
 }
 
+// RequestTypes returns the type of every gRPC request that the server handles, for tests.
+func (s *Server) RequestTypes() []string { return s.rpc.RequestTypes() }
+
 // Ops returns the operations that the edges use.
 func (s *Server) Ops() *ops.Ops { return s.ops }

@@ -3,7 +3,9 @@ package rpc
 import (
 	"context"
 	"fmt"
+	"maps"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"time"
 
@@ -212,3 +214,6 @@ func requestBody(id uint64) []byte {
 	b = strconv.AppendUint(b, id, 10)
 	return append(b, '"')
 }
+
+// RequestTypes returns the sorted types of the requests that the server handles.
+func (s *Server) RequestTypes() []string { return slices.Sorted(maps.Keys(s.handlers)) }
