@@ -18,7 +18,7 @@ func TestAccountsCheckTheirCaller(t *testing.T) {
 		_, targets := r.Notifications.Manage(c)
 		_, _, token := r.Accounts.CreateToken(ctx, c, auth.TokenRequest{Owner: "admin", Name: "ci", Access: "read"})
 		for i, err := range []error{
-			accounts, targets, token, c.Require(ForAdmins, "", auth.Resource{}), r.Accounts.SetPassword(ctx, c, "admin", "another long password", true),
+			accounts, targets, token, c.Require(ForAdmins, ""), r.Accounts.SetPassword(ctx, c, "admin", "another long password", true),
 			r.Accounts.SetPassword(ctx, c, "rwe", "another long password", false),
 		} {
 			if fault.KindOf(err) != fault.Denied {
@@ -44,17 +44,17 @@ func TestAccountsCheckTheirCaller(t *testing.T) {
 func TestGateHidesSecretsAndDoesNotAllocate(t *testing.T) {
 	r := newRig(t)
 	c, on := r.as("v"), auth.Resource{Namespace: "dev", Group: "g", Kind: auth.Configs, Name: "a"}
-	if err := c.Require(ForPermitted, auth.Read, on); fault.CodeOf(err) != auth.CodeMayNot {
+	if err := c.RequirePermission(auth.Read, on); fault.CodeOf(err) != auth.CodeMayNot {
 		t.Errorf("a viewer reads secrets: %v", err)
 	}
-	if n := testing.AllocsPerRun(10, func() { r.must(r.as("v").Require(ForPermitted, auth.View, on)) }); n > 0 {
+	if n := testing.AllocsPerRun(10, func() { r.must(r.as("v").RequirePermission(auth.View, on)) }); n > 0 {
 		t.Errorf("%v allocations", n)
 	}
 	r.d.Auth = false
-	if err := r.as("w").Require(ForViewers, auth.View, on); err == nil {
+	if err := r.as("w").Require(ForViewers, auth.View); err == nil {
 		t.Error("an API that needs a login needs no permission while authentication is off")
 	}
-	r.must(r.CallerOf(r.d.Users.User("w"), Origin{Via: journal.ByConsole}).Require(ForViewers, auth.View, on))
+	r.must(r.CallerOf(r.d.Users.User("w"), Origin{Via: journal.ByConsole}).RequirePermission(auth.View, on))
 }
 
 func TestTargetsHaveNoSecrets(t *testing.T) {
