@@ -67,7 +67,7 @@ func (p *publication) tags() []string {
 
 // keepSecret returns tags with the tag secret if `current` has it.
 func keepSecret(tags, current []string) []string {
-	isSecret := func(tag string) bool { return strings.EqualFold(tag, tagSecret) }
+	isSecret := func(tag string) bool { return strings.EqualFold(strings.TrimSpace(tag), tagSecret) }
 	if i := slices.IndexFunc(current, isSecret); i >= 0 && !slices.ContainsFunc(tags, isSecret) {
 		return append(slices.Clone(tags), current[i])
 	}

@@ -122,6 +122,9 @@ func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) error {
 		if ch.From.v != nil {
 			return o.checkLoneCanary(ctx, c, ch.Key)
 		}
+		if ch.Keep&config.FieldTags == 0 && ch.IsSecret() && (e == nil || !e.IsSecret()) {
+			return hiddenFault(ch.Key, "a canary has no tags of its own; publish the configuration with the tag "+config.TagSecret+" first")
+		}
 		return nil
 	}
 	var before config.Attributes

@@ -101,3 +101,25 @@ func TestPublishKeepsTagSecretThatWasAddedMeanwhile(t *testing.T) {
 		t.Error("the tag can't be removed on purpose")
 	}
 }
+
+func TestTagSecretIsNeverIgnored(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	k := keyIn("dev", "license")
+	gray, spaced := put(k, "Maple"), put(k, "Tulip")
+	gray.Gray = &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}
+	gray.Give(config.FieldTags, config.TagSecret)
+	for _, of := range []string{"a missing", "an untagged"} {
+		if err := r.writeAs("rw", gray); fault.CodeOf(err) != mask.CodeHidden {
+			t.Errorf("a canary with the tag secret of %s configuration: %v", of, err)
+		}
+		r.must(r.writeAs("rw", put(k, "public")))
+	}
+	spaced.Give(config.FieldTags, "web")
+	spaced.Tags = append(spaced.Tags, " secret") // from --tag "web, secret"
+	r.must(r.writeAs("rw", spaced))
+	r.must(r.writeAs("rw", gray))
+	if !r.Configs.current(k, "").IsSecret() || !r.Configs.current(k, canary.GrayBeta).IsSecret() {
+		t.Error("a tag with a space doesn't hide the contents")
+	}
+}

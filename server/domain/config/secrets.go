@@ -21,7 +21,7 @@ const TagSecret = "secret"
 
 // IsSecret reports whether the whole content is secret.
 func (a *Attributes) IsSecret() bool {
-	return slices.ContainsFunc(a.Tags, func(t string) bool { return strings.EqualFold(t, TagSecret) })
+	return slices.ContainsFunc(a.Tags, func(t string) bool { return strings.EqualFold(strings.TrimSpace(t), TagSecret) })
 }
 
 // IsSecret reports whether the whole content of k is secret, in all its versions.
