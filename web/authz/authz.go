@@ -85,7 +85,7 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 	}
 	gate := gateOf(c.Path())
 	who := gate.write
-	if reads(c) {
+	if reads(c) || gate == accounts && c.Method() != fiber.MethodPut {
 		who = gate.read
 	}
 	if who == ops.ForEveryone {

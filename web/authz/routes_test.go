@@ -99,7 +99,7 @@ func TestEveryRouteChecksPermissions(t *testing.T) {
 	if err := s.Users().Accounts.AddUser(t.Context(), by, "stranger", password); err != nil {
 		t.Fatal(err)
 	}
-	token, _, err := s.Users().APITokens.Create(t.Context(), by, auth.TokenRequest{Owner: "nacos", Name: "reader", Access: apitoken.AccessRead})
+	token, _, err := s.Users().APITokens.Create(t.Context(), by, auth.TokenRequest{Owner: "nacos", Name: "reader", Access: apitoken.AccessRead, Namespaces: []string{"prod"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,8 @@ var (
 	owners   = gate{ops.ForUsers, ops.ForOwners}
 	readOnly = gate{ops.ForUsers, ops.ForAdmins}
 	admins   = gate{ops.ForAdmins, ops.ForAdmins}
+	// accounts opens only PUT to owners, with which all users change their own password.
+	accounts = gate{ops.ForAdmins, ops.ForOwners}
 	// closed is the gate of all paths that aren't listed.
 	closed = gate{ops.ForViewers, ops.ForAdmins}
 )
@@ -36,7 +38,7 @@ var routes = []struct {
 	{probes, "/nacos", "/ /index.html /actuator/health /v1/console/server/state /v1/cs/health /v1/ns/operator/metrics /v1/ns/ops/metrics"},
 	{probes, "/nacre", "/openapi.json"},
 
-	{gate{ops.ForAdmins, ops.ForOwners}, "/nacos", "/v1/auth/users /v3/auth/user"}, // all users may change their own password
+	{accounts, "/nacos", "/v1/auth/users /v3/auth/user"},
 	{admins, "/nacos/v1 /nacos/v3", "/auth/*"},
 	{admins, "/nacre/v1", "/audit /notifications /notifications/*"},
 	{admins, "/nacos/v2/core/loader", "/reloadCurrent /smartReloadCluster /reloadClient"}, // they change something with GET

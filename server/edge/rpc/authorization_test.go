@@ -53,7 +53,7 @@ func callAs(t *testing.T, c *rpctest.Client, name, password, typ string, body an
 func TestEveryRequestTypeChecksPermissions(t *testing.T) {
 	t.Parallel()
 	s := startAuthServer(t)
-	token, _, err := s.Users().APITokens.Create(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: "reader", Access: apitoken.AccessRead})
+	token, _, err := s.Users().APITokens.Create(t.Context(), auth.Actor{User: "nacos"}, auth.TokenRequest{Owner: "nacos", Name: "reader", Access: apitoken.AccessRead, Namespaces: []string{"prod"}})
 	if err != nil {
 		t.Fatal(err)
 	}
