@@ -8,12 +8,11 @@
 package lockpb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -670,7 +669,7 @@ func file_server_domain_lock_lockpb_lock_proto_rawDescGZIP() []byte {
 
 var file_server_domain_lock_lockpb_lock_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_server_domain_lock_lockpb_lock_proto_goTypes = []any{
-	(*Actor)(nil),   // 0: nacre.journal.Actor
+	(*Actor)(nil),   // 0: nacre.lock.Actor
 	(*Lapsed)(nil),  // 1: nacre.lock.Lapsed
 	(*Acquire)(nil), // 2: nacre.lock.Acquire
 	(*Renew)(nil),   // 3: nacre.lock.Renew
@@ -681,13 +680,13 @@ var file_server_domain_lock_lockpb_lock_proto_goTypes = []any{
 	(*Leave)(nil),   // 8: nacre.lock.Leave
 }
 var file_server_domain_lock_lockpb_lock_proto_depIdxs = []int32{
-	0, // 0: nacre.lock.Acquire.actor:type_name -> nacre.journal.Actor
+	0, // 0: nacre.lock.Acquire.actor:type_name -> nacre.lock.Actor
 	1, // 1: nacre.lock.Acquire.lapsed:type_name -> nacre.lock.Lapsed
-	0, // 2: nacre.lock.Release.actor:type_name -> nacre.journal.Actor
+	0, // 2: nacre.lock.Release.actor:type_name -> nacre.lock.Actor
 	1, // 3: nacre.lock.Expire.lapsed:type_name -> nacre.lock.Lapsed
 	2, // 4: nacre.lock.Enter.acquire:type_name -> nacre.lock.Acquire
-	0, // 5: nacre.lock.Extend.actor:type_name -> nacre.journal.Actor
-	0, // 6: nacre.lock.Leave.actor:type_name -> nacre.journal.Actor
+	0, // 5: nacre.lock.Extend.actor:type_name -> nacre.lock.Actor
+	0, // 6: nacre.lock.Leave.actor:type_name -> nacre.lock.Actor
 	7, // [7:7] is the sub-list for method output_type
 	7, // [7:7] is the sub-list for method input_type
 	7, // [7:7] is the sub-list for extension type_name

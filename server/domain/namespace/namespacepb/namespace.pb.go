@@ -8,12 +8,11 @@
 package namespacepb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -457,7 +456,7 @@ func file_server_domain_namespace_namespacepb_namespace_proto_rawDescGZIP() []by
 
 var file_server_domain_namespace_namespacepb_namespace_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_server_domain_namespace_namespacepb_namespace_proto_goTypes = []any{
-	(*Actor)(nil),     // 0: nacre.journal.Actor
+	(*Actor)(nil),     // 0: nacre.namespace.Actor
 	(*Create)(nil),    // 1: nacre.namespace.Create
 	(*Update)(nil),    // 2: nacre.namespace.Update
 	(*Remove)(nil),    // 3: nacre.namespace.Remove
@@ -465,11 +464,11 @@ var file_server_domain_namespace_namespacepb_namespace_proto_goTypes = []any{
 	(*Adopt_One)(nil), // 5: nacre.namespace.Adopt.One
 }
 var file_server_domain_namespace_namespacepb_namespace_proto_depIdxs = []int32{
-	0, // 0: nacre.namespace.Create.actor:type_name -> nacre.journal.Actor
-	0, // 1: nacre.namespace.Update.actor:type_name -> nacre.journal.Actor
-	0, // 2: nacre.namespace.Remove.actor:type_name -> nacre.journal.Actor
+	0, // 0: nacre.namespace.Create.actor:type_name -> nacre.namespace.Actor
+	0, // 1: nacre.namespace.Update.actor:type_name -> nacre.namespace.Actor
+	0, // 2: nacre.namespace.Remove.actor:type_name -> nacre.namespace.Actor
 	5, // 3: nacre.namespace.Adopt.ones:type_name -> nacre.namespace.Adopt.One
-	0, // 4: nacre.namespace.Adopt.actor:type_name -> nacre.journal.Actor
+	0, // 4: nacre.namespace.Adopt.actor:type_name -> nacre.namespace.Actor
 	1, // 5: nacre.namespace.Adopt.One.create:type_name -> nacre.namespace.Create
 	6, // [6:6] is the sub-list for method output_type
 	6, // [6:6] is the sub-list for method input_type

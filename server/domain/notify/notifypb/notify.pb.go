@@ -8,12 +8,11 @@
 package notifypb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -416,7 +415,7 @@ func file_server_domain_notify_notifypb_notify_proto_rawDescGZIP() []byte {
 
 var file_server_domain_notify_notifypb_notify_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_server_domain_notify_notifypb_notify_proto_goTypes = []any{
-	(*Actor)(nil),  // 0: nacre.journal.Actor
+	(*Actor)(nil),  // 0: nacre.notify.Actor
 	(*Row)(nil),    // 1: nacre.notify.Row
 	(*Save)(nil),   // 2: nacre.notify.Save
 	(*Remove)(nil), // 3: nacre.notify.Remove
@@ -425,11 +424,11 @@ var file_server_domain_notify_notifypb_notify_proto_goTypes = []any{
 }
 var file_server_domain_notify_notifypb_notify_proto_depIdxs = []int32{
 	1, // 0: nacre.notify.Save.target:type_name -> nacre.notify.Row
-	0, // 1: nacre.notify.Save.actor:type_name -> nacre.journal.Actor
-	0, // 2: nacre.notify.Remove.actor:type_name -> nacre.journal.Actor
+	0, // 1: nacre.notify.Save.actor:type_name -> nacre.notify.Actor
+	0, // 2: nacre.notify.Remove.actor:type_name -> nacre.notify.Actor
 	1, // 3: nacre.notify.Record.rows:type_name -> nacre.notify.Row
 	1, // 4: nacre.notify.Send.delivery:type_name -> nacre.notify.Row
-	0, // 5: nacre.notify.Send.actor:type_name -> nacre.journal.Actor
+	0, // 5: nacre.notify.Send.actor:type_name -> nacre.notify.Actor
 	6, // [6:6] is the sub-list for method output_type
 	6, // [6:6] is the sub-list for method input_type
 	6, // [6:6] is the sub-list for extension type_name

@@ -8,12 +8,11 @@
 package schemapb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -341,15 +340,15 @@ func file_server_domain_schema_schemapb_schema_proto_rawDescGZIP() []byte {
 
 var file_server_domain_schema_schemapb_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_server_domain_schema_schemapb_schema_proto_goTypes = []any{
-	(*Actor)(nil),  // 0: nacre.journal.Actor
+	(*Actor)(nil),  // 0: nacre.schema.Actor
 	(*Rule)(nil),   // 1: nacre.schema.Rule
 	(*Save)(nil),   // 2: nacre.schema.Save
 	(*Delete)(nil), // 3: nacre.schema.Delete
 }
 var file_server_domain_schema_schemapb_schema_proto_depIdxs = []int32{
 	1, // 0: nacre.schema.Save.rule:type_name -> nacre.schema.Rule
-	0, // 1: nacre.schema.Save.actor:type_name -> nacre.journal.Actor
-	0, // 2: nacre.schema.Delete.actor:type_name -> nacre.journal.Actor
+	0, // 1: nacre.schema.Save.actor:type_name -> nacre.schema.Actor
+	0, // 2: nacre.schema.Delete.actor:type_name -> nacre.schema.Actor
 	3, // [3:3] is the sub-list for method output_type
 	3, // [3:3] is the sub-list for method input_type
 	3, // [3:3] is the sub-list for extension type_name
