@@ -50,6 +50,7 @@ func TestBackupRestoresEverything(t *testing.T) {
 		says string
 	}{
 		{"without anybody to ask", []string{"restore", path}, 2, "cannot ask for confirmation"},
+		{"an empty namespace", []string{"restore", "--yes", "--namespace", "", path}, 2, "--namespace is empty"},
 		{"a dry run", []string{"restore", "--dry-run", path}, 0, "Dry run: nothing was changed"},
 		{"what is no backup", []string{"restore", "--yes", os.Args[0]}, 1, "not an archive"},
 		{"a backup over another file", []string{"backup", path}, 2, "never overwrite"},

@@ -20,11 +20,11 @@ import (
 
 // RestoreCmd restores a server to the state of a backup.
 type RestoreCmd struct {
-	File      string `arg:"" help:"File written by nacre backup, by nacre export --everything or on the cluster page of the console; - for standard input."`
-	Namespace string `short:"n" placeholder:"NAME" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
-	DryRun    bool   `help:"Preview the changes without writing them."`
-	Yes       bool   `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
-	Verbose   bool   `short:"v" help:"List all entries."`
+	File      string  `arg:"" help:"File written by nacre backup, by nacre export --everything or on the cluster page of the console; - for standard input."`
+	Namespace *string `short:"n" placeholder:"NAME" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
+	DryRun    bool    `help:"Preview the changes without writing them."`
+	Yes       bool    `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
+	Verbose   bool    `short:"v" help:"List all entries."`
 	client.ServerFlags
 }
 
@@ -45,6 +45,12 @@ Exit codes: 0 restored (or --dry-run), 1 failed completely or in part, 2 invalid
 func (c *RestoreCmd) Run(env *command.Env) error {
 	if !c.Yes && !c.DryRun && !(output.IsTerminal(env.Stdin) && output.IsTerminal(env.Stderr)) {
 		return command.Usage("cannot ask for confirmation without a terminal: preview with --dry-run, then run with --yes")
+	}
+	request := map[string]string{}
+	if c.Namespace != nil {
+		if request["namespace"] = *c.Namespace; *c.Namespace == "" { // probably an unset variable of a script
+			return command.Usage("--namespace is empty: name a namespace, such as public, or omit the flag to restore all data")
+		}
 	}
 	in, name := env.Stdin, "standard input"
 	if c.File != "-" {
@@ -70,7 +76,6 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	defer server.CloseTicket()
 	var preview, result backup.RestoreReport
-	request := map[string]string{"namespace": c.Namespace}
 	if err = upload(env.Context(), server, in); err == nil {
 		err = server.Call(env.Context(), http.MethodPost, "/archive/restore", url.Values{"dryRun": {"true"}}, request, &preview)
 	}
