@@ -179,6 +179,27 @@ func TestRestoreOfOneNamespaceLeavesOthers(t *testing.T) {
 	wantRestore(t, s, admin, 0, "--yes --namespace dev "+path, "already matches")
 }
 
+func TestRestoreKeepsTheTagSecret(t *testing.T) {
+	t.Parallel()
+	s := Start(t, AdminPassword(loginPassword))
+	s.waitAdmin(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "license"}
+	put := func(content string, tags ...string) {
+		r := config.PublishRequest{Key: k, Content: []byte(content), Attributes: config.Attributes{Tags: tags}}
+		succeed(t, onlyError(s.Configs().Publish(t.Context(), journal.Actor{}, r)))
+	}
+	put("old")
+	path := export(t, s, admin)
+	for _, command := range []string{"restore --yes", "restore --yes --namespace public", "import --everything --policy overwrite"} {
+		put("new", config.TagSecret)
+		out, code := nacre(t, s, admin, append(strings.Fields(command), path)...)
+		if e := s.Configs().Item(k).Formal; code != 0 || string(e.Content) != "old" || !e.IsSecret() {
+			t.Errorf("%s: exit %d, content %q, tags %q:\n%s", command, code, e.Content, e.Tags, out)
+		}
+	}
+	wantRestore(t, s, admin, 0, "--dry-run "+path, "license +a restore never removes the tag", "already matches")
+}
+
 func TestRestoreKeepsToItsPreview(t *testing.T) {
 	s := Start(t, AdminPassword(loginPassword))
 	s.waitAdmin(t)

@@ -148,6 +148,11 @@ func (r *restore) plan() error {
 			if a, ok := s.row.(ApprovalRow); ok && !a.Reason && r.cfg.Requests.RequiresReason(a.Namespace) {
 				s.State, s.Reason = StateKept, "a restore never stops requiring a reason to skip it"
 			}
+			if s.State != StateRefused && r.lacksSecretTag(s.row) {
+				if s.Reason = "a restore never removes the tag " + config.TagSecret; s.State == StateSame {
+					s.State = StateKept
+				}
+			}
 			s.row = nil // the contents are read again for writing
 		}
 		return err

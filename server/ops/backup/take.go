@@ -88,10 +88,12 @@ type importRun struct {
 	options ImportOptions
 	rows    []journal.Change // nil for rejected rows
 	out     *ImportResult
+	// untagged has the digests that rows had before they got the tag secret, by index.
+	untagged map[int]Digest
 }
 
 func (s *Service) newRun(ctx context.Context, o ImportOptions, rows int) *importRun {
-	return &importRun{Service: s, ctx: ctx, options: o, out: &ImportResult{Rows: make([]Row, rows), Existing: Counts{}}, rows: make([]journal.Change, rows)}
+	return &importRun{Service: s, ctx: ctx, options: o, out: &ImportResult{Rows: make([]Row, rows), Existing: Counts{}}, rows: make([]journal.Change, rows), untagged: map[int]Digest{}}
 }
 
 // load decrypts and checks row i. err is the error of decoding it.
@@ -104,7 +106,17 @@ func (t *importRun) load(i int, c journal.Change, err error) {
 	}
 	if t.rows[i] = c; err != nil {
 		t.refuse(i, c, err)
+	} else if t.lacksSecretTag(c) {
+		e := *c.(config.EntryChange).After
+		e.Tags = append(slices.Clip(e.Tags), config.TagSecret)
+		t.rows[i], t.untagged[i] = config.EntryChange{After: &e}, DigestOf(c, Seconds)
 	}
+}
+
+// lacksSecretTag reports whether a row is a configuration that has the tag secret only on the server.
+func (s *Service) lacksSecretTag(c journal.Change) bool {
+	e, ok := c.(config.EntryChange)
+	return ok && !e.After.IsSecret() && s.cfg.Configs.Secrets.IsSecret(e.After.Key)
 }
 
 func (t *importRun) refuse(i int, c journal.Change, err error) {
@@ -411,7 +423,7 @@ func (t *importRun) count() error {
 	if err != nil {
 		return err
 	}
-	for _, c := range t.rows {
+	for i, c := range t.rows {
 		switch c := c.(type) {
 		case nil:
 		case config.HistoryAdded:
@@ -421,7 +433,11 @@ func (t *importRun) count() error {
 		default:
 			kind, _ := rowOf(c)
 			if existing := t.existing(c); existing != nil && contentMatchesMD5(existing) {
-				t.out.Existing.Add(kind, DigestOf(existing, Seconds))
+				d := DigestOf(existing, Seconds)
+				if sent, ok := t.untagged[i]; ok && d == DigestOf(c, Seconds) {
+					d = sent // the kept tag is no failure of the import
+				}
+				t.out.Existing.Add(kind, d)
 			}
 		}
 	}
