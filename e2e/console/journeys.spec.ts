@@ -372,7 +372,7 @@ test("a viewer's clock that is two days off does not matter", async ({ page }) =
 
 const lists = ["configs", "configs?deleted=1", "services", "applications/clients", "services/locks", "activity", "activity/audit", "settings/users", "settings/namespaces"];
 
-test("filters apply what was typed before the scripts had loaded", async ({ page }) => {
+test("filters apply what was entered before the scripts had loaded", async ({ page }) => {
   let typed = Promise.resolve();
   await page.route(/static\/console-.*\.js/, (route) => typed.then(() => route.continue()));
   for (const list of lists) {
@@ -383,6 +383,27 @@ test("filters apply what was typed before the scripts had loaded", async ({ page
     load();
     await expect(page).toHaveURL(/=zq/);
   }
+  for (const list of ["configs", "services", "applications/clients", "activity/audit", "activity"]) {
+    let load = () => {};
+    typed = new Promise((done) => (load = done));
+    await page.goto(`/console/${list}`, { waitUntil: "commit" });
+    const select = page.locator("main .filters select").first();
+    const [value] = await select.selectOption({ index: 1 });
+    const name = (await select.getAttribute("name"))!;
+    load();
+    await expect(page).toHaveURL((url) => url.searchParams.get(name) === value);
+  }
+});
+
+test("after going back, Activity's filter matches its rows", async ({ page }) => {
+  await page.goto("/console/activity");
+  await keysBound(page);
+  const kind = page.locator("main .filters select");
+  await kind.selectOption("change");
+  await expect(page).toHaveURL(/kind=change/);
+  await page.goBack();
+  await expect(page).not.toHaveURL(/kind=change/);
+  await expect(kind).toHaveValue("");
 });
 
 test("filters search without waiting for a pause in typing", async ({ page }) => {

@@ -1,7 +1,7 @@
 // Keeps the activity up to date, and lets users select a period on its chart. The server renders all rows: events of the
 // WebSocket only trigger a refresh.
 import { enhance } from "./enhance.ts";
-import { replayTyping } from "./page.ts";
+import { replayInput } from "./page.ts";
 
 /** The shortest time between refreshes, and the longest, which is how often incidents and events are stored. In ms. */
 const shortest = 1_000;
@@ -26,9 +26,10 @@ export function loadDiff(link: HTMLAnchorElement): void {
 
 export function mountActivity(box: HTMLElement): void {
   const region = box.querySelector<HTMLElement>("#activity")!;
-  box.querySelector("select")?.addEventListener("change", (event) => (event.target as HTMLSelectElement).form?.requestSubmit());
+  box.querySelector("select")?.addEventListener("input", (event) => (event.target as HTMLSelectElement).form?.requestSubmit());
   region.addEventListener("pointerdown", drag);
   filterWhileTyping(box, region);
+  replayInput(box);
   if (box.dataset.activity) follow(box, region);
 }
 
@@ -62,7 +63,6 @@ function filterWhileTyping(box: HTMLElement, region: HTMLElement): void {
     for (const link of box.querySelectorAll<HTMLAnchorElement>(".periods a")) link.href = filtered(link.href);
   };
   input.addEventListener("input", () => void apply());
-  replayTyping(box);
 }
 
 function follow(box: HTMLElement, region: HTMLElement): void {

@@ -7,7 +7,7 @@ import { bindConfirmations } from "./confirm.ts";
 import { bindKeyDrawer } from "./drawer.ts";
 import { enhance } from "./enhance.ts";
 import { watchLive } from "./live.ts";
-import { replayTyping } from "./page.ts";
+import { replayInput } from "./page.ts";
 import { reportZone } from "./times.ts";
 
 reportZone();
@@ -20,7 +20,7 @@ bindPalette();
 watchConnection();
 watchLive();
 htmx.process(document.body); // htmx itself would do this only in a later task
-replayTyping(document);
+replayInput(document);
 
 // htmx may insert elements that need enhancements, too.
 document.addEventListener("htmx:after:swap", () => enhance(document));

@@ -74,10 +74,16 @@ export async function getJSON<T>(url: string, signal?: AbortSignal): Promise<T |
   return answer.ok ? ((await answer.json()) as T) : undefined;
 }
 
-/** Repeats the input event of each text field that the user changed before its listeners were added. */
-export function replayTyping(root: ParentNode): void {
-  for (const field of root.querySelectorAll("input")) {
-    if (["text", "search", "number"].includes(field.type) && field.value !== field.defaultValue) field.dispatchEvent(new Event("input", { bubbles: true }));
+function isChanged(field: HTMLInputElement | HTMLSelectElement): boolean {
+  if (field instanceof HTMLSelectElement) return field.selectedIndex !== Math.max(0, [...field.options].findIndex((o) => o.defaultSelected));
+  if (["checkbox", "radio"].includes(field.type)) return field.checked !== field.defaultChecked;
+  return ["text", "search", "number"].includes(field.type) && field.value !== field.defaultValue;
+}
+
+/** Repeats the input event of each field that the user changed before its listeners were added. */
+export function replayInput(root: ParentNode): void {
+  for (const field of root.querySelectorAll<HTMLInputElement | HTMLSelectElement>("input, select")) {
+    if (isChanged(field)) field.dispatchEvent(new Event("input", { bubbles: true }));
   }
 }
 
