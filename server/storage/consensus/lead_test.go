@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -247,6 +248,13 @@ func TestTransferOutlastsAnElectionTimeout(t *testing.T) {
 	})
 	leader := c.leader(c.members...)
 	slow := c.followers(leader)[0]
+	leader.publish(t, 0, 1, 10)
+	await.Until(t, func() error {
+		if !leader.net.hasAcked(raft.ServerID(slow.id), leader.raft.Load().LastIndex()) {
+			return errors.New("it has not caught up")
+		}
+		return nil
+	})
 	c.network.cut(leader.id, slow.id+onlyRaft, true)
 	done := make(chan error, 1)
 	go func() { done <- leader.Transfer(t.Context(), slow.id) }()
@@ -257,6 +265,41 @@ func TestTransferOutlastsAnElectionTimeout(t *testing.T) {
 	}
 	if now := c.leader(c.members...); now != slow {
 		t.Errorf("node %s leads", now.id)
+	}
+}
+
+func TestTransferToLaggingNodeDoesNotStopWrites(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, nil)
+	leader := c.leader(c.members...)
+	lagging := c.followers(leader)[0]
+	c.network.cut(leader.id, lagging.id+onlyRaft, true)
+	leader.publish(t, 0, 1, 10)
+	ctx, cancel := context.WithTimeout(t.Context(), 4*leader.cfg.HeartbeatTimeout) // time for several attempts
+	defer cancel()
+	if err := leader.Transfer(ctx, lagging.id); err == nil {
+		t.Fatal("the transfer succeeded")
+	}
+	if err := leader.raft.Load().Barrier(0).Error(); err != nil {
+		t.Errorf("raft refuses entries: %v", err)
+	}
+}
+
+func TestTransferFailsIfAnotherNodeWins(t *testing.T) {
+	t.Parallel()
+	out := &logRecorder{}
+	c := newCluster(t, 3, func(cfg *Config) { cfg.Logger = slog.New(slog.NewTextHandler(out, nil)) })
+	leader := c.leader(c.members...)
+	named, other := c.followers(leader)[0], c.followers(leader)[1]
+	c.network.cut(leader.id, named.id+onlyRaft, true)
+	leader.publish(t, 0, 1, 10) // the named node can't win without this entry
+	done := make(chan error, 1)
+	go func() { done <- leader.members.transfer(t.Context(), leader.raft.Load(), memberChange{ID: named.id}) }() // without a deadline
+	await.Until(t, out.waitFor("transferring leadership"))
+	c.network.cut(leader.id, other.id+onlyRaft, true)
+	err := await.Receive(t, "the transfer", done)
+	if want := "node " + other.id + " became the leader instead of " + named.id; fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
 

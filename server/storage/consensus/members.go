@@ -316,12 +316,17 @@ func (m *memberManager) transfer(ctx context.Context, r *raft.Raft, c memberChan
 
 // handOver retries a transfer until another node leads, and returns that node. Raft's result is only logged: raft
 // gives up after one election timeout, which a slow disk can exceed, but the target may still win the election.
+//
+// Each attempt waits until the target has caught up. Raft rejects writes while it waits for that itself, and a second
+// attempt during that wait can make it reject them whenever this node leads, until a restart.
 func (m *memberManager) handOver(ctx context.Context, r *raft.Raft, to string) (leader string, _ error) {
+	last := r.LastIndex()
 	for {
-		if r.State() == raft.Leader {
+		if r.State() == raft.Leader && m.node.net.hasAcked(raft.ServerID(to), last) {
 			if err := m.awaitChange(ctx, r.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))); err != nil {
 				m.node.cfg.Logger.Debug("leadership transfer not confirmed", "to", to, "error", err)
 			}
+			last = r.LastIndex()
 		}
 		leaderChange := m.node.leaderChanged.wait()
 		if leader = m.node.leaderOf(r); leader != "" && leader != m.node.id {

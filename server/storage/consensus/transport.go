@@ -51,7 +51,8 @@ type transport struct {
 	stop   chan struct{}
 	once   sync.Once
 
-	mu          sync.Mutex                      // guards unreachable and declined
+	mu          sync.Mutex                      // guards the maps
+	acked       map[raft.ServerID]uint64        // the last entry that each node acknowledged
 	unreachable map[raft.ServerID]bool          // nodes that did not answer the last request
 	declined    map[raft.ServerID]declinedOffer // nodes that did not accept a snapshot
 	reconnected broadcaster                     // notifies when an unreachable node answers again
@@ -66,7 +67,8 @@ var (
 
 func (n *Node) newTransport(log *logger) *transport {
 	s := &stream{Stream: n.cfg.Cluster.Stream, dialTimeout: 2 * n.cfg.HeartbeatTimeout, open: map[net.Conn]bool{}}
-	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: make(chan struct{}), unreachable: map[raft.ServerID]bool{}, declined: map[raft.ServerID]declinedOffer{}}
+	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: make(chan struct{})}
+	t.acked, t.unreachable, t.declined = map[raft.ServerID]uint64{}, map[raft.ServerID]bool{}, map[raft.ServerID]declinedOffer{}
 	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: n, Logger: log, Stream: s, MaxPool: pooledConns, Timeout: ioTimeout,
 		// No pipelining: after a rejected or late response, raft's pipeline can block forever. That would stop the
@@ -148,7 +150,8 @@ func (t *transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, args
 // until it answers a heartbeat. Otherwise raft's backoff would grow to ten seconds, and a recovered node
 // would get no entries for that long.
 func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if beat := len(args.Entries) == 0 && args.PrevLogEntry == 0 && args.LeaderCommitIndex == 0; !beat {
+	beat := len(args.Entries) == 0 && args.PrevLogEntry == 0 && args.LeaderCommitIndex == 0
+	if !beat {
 		t.awaitAnswer(id, args.Term)
 	}
 	if t.node.diskHangs() {
@@ -158,11 +161,21 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args 
 	t.mu.Lock()
 	was := t.unreachable[id]
 	t.unreachable[id] = err != nil
+	if !beat && err == nil && resp.Success {
+		t.acked[id] = args.PrevLogEntry + uint64(len(args.Entries))
+	}
 	t.mu.Unlock()
 	if was && err == nil {
 		t.reconnected.notify()
 	}
 	return err
+}
+
+// hasAcked reports whether a node has acknowledged the log up to index.
+func (t *transport) hasAcked(id raft.ServerID, index uint64) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.acked[id] >= index
 }
 
 func (t *transport) isUnreachable(id raft.ServerID) bool {
