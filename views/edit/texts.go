@@ -31,6 +31,7 @@ type Texts struct {
 	UnresolvedConflicts, UnresolvedConflict                  string
 	MergeTitle, MergeNewer, MergeDeleted, MergeExists        string // MergeNewer, MergeDeleted, MergeExists: user, time ago
 	MergeSecret                                              string
+	MergeUndo, MergeRequest                                  string // revision or request, user, time ago
 	MergeClean, MergeConflicts, MergeNoBase                  string // MergeConflicts: number of conflicts
 	MergeTheirs, MergeMine, MergeBase, MergeNow              string // MergeBase, MergeNow: revision
 	MergeYours                                               string
@@ -73,6 +74,8 @@ var english = Texts{
 	UnresolvedConflicts: "Some conflicts are unresolved. Choose a side or edit each conflict, then remove the conflict markers.", UnresolvedConflict: "Unresolved conflict: choose a side or edit the text, then remove the conflict markers.",
 	ReadOnly: "Read-only: user %s may not change %s.", TextKept: "Your changes are still here: copy them, or publish again when you have access.", AskOwner: "Ask the owner for access: %s.",
 	MergeTitle: "Edit conflict", MergeNewer: "%s published a newer version %s. Your changes are kept.",
+	MergeUndo:      "You are undoing revision %s, but %s published a newer version %s. “Mine” is the content before that revision.",
+	MergeRequest:   "You are updating request %s, because %s published a newer version %s. “Mine” is the requested content.",
 	MergeDeleted:   "%s deleted this configuration %s. Your changes are kept; publishing recreates it.",
 	MergeExists:    "%s published a configuration with this name %s. The text below contains both versions.",
 	MergeSecret:    "Both changed a secret. Replace ((hidden-changed)) with its value, or with ((hidden)) to keep the published one.",
@@ -114,6 +117,8 @@ var chinese = Texts{
 	UnresolvedConflicts: "仍有未解决的冲突。请选择一方或手动修改，并删除冲突标记。", UnresolvedConflict: "未解决的冲突：请选择一方或手动修改，并删除冲突标记。",
 	ReadOnly: "只读：用户 %s 无权修改 %s。", TextKept: "您的修改仍保留在此页：可以复制，或在获得权限后重新发布。", AskOwner: "如需权限，请联系负责团队：%s。",
 	MergeTitle: "编辑冲突", MergeNewer: "已有新版本发布（%s，%s）。您的修改已保留。",
+	MergeUndo:      "您正在撤销版本 %s，但此后已有新版本发布（%s，%s）。“我的”指该版本之前的内容。",
+	MergeRequest:   "您正在更新审批单 %s，因为此后已有新版本发布（%s，%s）。“我的”指审批单中的内容。",
 	MergeDeleted:   "该配置已被删除（%s，%s）。您的修改已保留，发布后会重新创建该配置。",
 	MergeExists:    "已有同名配置发布（%s，%s）。下面的内容包含两个版本。",
 	MergeSecret:    "双方修改了同一个敏感值。请将 ((hidden-changed)) 替换为所需的值，或改为 ((hidden)) 以保留已发布的值。",

@@ -17,7 +17,7 @@ func TestUndoConflictOpensMergeView(t *testing.T) {
 	for _, text := range []string{"a: 1\npassword: old\n", "a: 2\npassword: new\n", "a: 3\npassword: new\n"} {
 		s.publish("public", "g", "a.yaml", text, "")
 	}
-	s.follow(s.get(page.UndoURL(2))).is(200, "<<<<<<< mine", "a: 1", "a: 3", "((hidden-changed))").hides("password: old", "password: new")
+	s.follow(s.get(page.UndoURL(2))).is(200, "You are undoing revision 2", "<<<<<<< mine", "a: 1", "a: 3", "((hidden-changed))").hides("password: old", "password: new")
 
 	for _, text := range []string{"a: 1\npassword: one\n", "a: 2\npassword: two\n", "a: 2\npassword: three\n"} {
 		s.publish("public", "g", "b.yaml", text, "")

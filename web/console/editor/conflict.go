@@ -49,7 +49,7 @@ func (v *view) readUndo(wk *form) error {
 	if before == nil {
 		return cmp.Or(err, error(fault.New(fault.NotFound, "revision %d of %s is no longer available", revision, wk.key)))
 	}
-	wk.gray, wk.base, wk.Attributes = gray, revision, before.After.Attributes
+	wk.gray, wk.base, wk.undo, wk.Attributes = gray, revision, revision, before.After.Attributes
 	after := v.baseVersion(v.Ctx.UserContext(), wk)
 	if after == nil {
 		after, wk.base = &ops.Body{}, 0

@@ -113,6 +113,8 @@ type form struct {
 	draft uint64
 	// request is the number of the request that the form updates, 0 for none.
 	request uint64
+	// undo is the revision whose undo opened the merge view, 0 for none.
+	undo uint64
 }
 
 // isNew reports whether the form creates a configuration. Only then can its group and data ID be edited.

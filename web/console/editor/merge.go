@@ -32,11 +32,7 @@ func (v *view) merge(wk *form, h *published) error {
 		told.Text = i18n.Fill(w.MergeDeleted, by, v.Moment(ms).Relative)
 		wk.base = 0
 	default:
-		text := w.MergeNewer
-		if wk.base == 0 {
-			text = w.MergeExists
-		}
-		told.Text = i18n.Fill(text, h.by, v.Moment(h.ms).Relative)
+		told.Text = v.mergeReason(wk, h)
 		theirs, _ := ops.UnixLines(h.content)
 		var base []byte
 		now := textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(h.revision, 10))}
@@ -75,6 +71,20 @@ func (v *view) merge(wk *form, h *published) error {
 	m := v.editor(*wk, formErrors{problems: textview.Problems(v.Request, wk.Type, wk.key, wk.content)})
 	m.Merge = told
 	return v.RenderStatus(fiber.StatusConflict, edit.EditorPage(m))
+}
+
+// mergeReason says why the form must be merged with the published version.
+func (v *view) mergeReason(wk *form, h *published) string {
+	w, ago := edit.TextsIn(v.Words), v.Moment(h.ms).Relative
+	switch {
+	case wk.undo != 0:
+		return i18n.Fill(w.MergeUndo, strconv.FormatUint(wk.undo, 10), h.by, ago)
+	case wk.request != 0:
+		return i18n.Fill(w.MergeRequest, strconv.FormatUint(wk.request, 10), h.by, ago)
+	case wk.base == 0:
+		return i18n.Fill(w.MergeExists, h.by, ago)
+	}
+	return i18n.Fill(w.MergeNewer, h.by, ago)
 }
 
 // typedDifference returns the diff from a stored content to the user's text.
