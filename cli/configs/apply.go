@@ -261,7 +261,7 @@ func (r *applier) compare(i int) error {
 		c.Changes = strings.Join(p.changes(), ", ")
 	}
 	if c.Action != actionMark {
-		c.diff = [2]diffSide{{p.key.String(), before}, {it.Path, p.content}}
+		c.diff = [2]diffSide{{name: p.key.String(), content: before}, {name: it.Path, content: p.content}}
 	}
 	c.body = p.attributes
 	c.body["group"], c.body["dataId"], c.body["content"] = it.Group, it.DataID, p.content

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
@@ -34,6 +35,8 @@ type difference struct {
 	From string `json:"from"`
 	To   string `json:"to"`
 	Diff string `json:"diff"`
+	// Unsure means that the contents have hidden secrets, which may differ.
+	Unsure bool `json:"unsure,omitempty"`
 }
 
 // Help implements kong.HelpProvider.
@@ -46,11 +49,25 @@ func (*DiffCmd) Help() string {
   nacre diff app.yaml -n test --with prod  two namespaces
   nacre diff -n test --with prod           all configurations of two namespaces
 
+Contents with secrets that you may not read count as different, because they can't be compared.
+
 Exit codes: 0 no differences, 4 differences, 3 not found, 1 failed, 2 invalid usage.`
 }
 
 // diffSide is one of two contents to compare.
-type diffSide struct{ name, content string }
+type diffSide struct {
+	name, content string
+	// hidden is the server's checksum if it has replaced secrets with placeholders, otherwise "".
+	hidden string
+}
+
+// storedSide returns the side for a content and the MD5 that the server sent with it.
+func storedSide(name, content, md5 string) diffSide {
+	if !hasPlaceholders(content) || md5 == config.MD5([]byte(content)) {
+		md5 = ""
+	}
+	return diffSide{name, content, md5}
+}
 
 // Run implements the command.
 func (c *DiffCmd) Run(env *command.Env, server *client.Client) error {
@@ -112,10 +129,14 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 // YAML.
 func (c *DiffCmd) show(env *command.Env, a, b diffSide) error {
 	text := unified(a, b)
-	if text == "" {
+	unsure := c.File == "" && a.hidden != b.hidden // placeholders in a file stand for the server's values
+	if text == "" && !unsure {
 		return nil
 	}
-	c.differences = append(c.differences, difference{a.name, b.name, text})
+	if text == "" {
+		fmt.Fprintf(env.Stderr, "nacre: warning: %s and %s: %s\n", output.Printable(a.name), output.Printable(b.name), unsureText)
+	}
+	c.differences = append(c.differences, difference{a.name, b.name, text, unsure})
 	if !c.IsText() {
 		return nil
 	}
@@ -133,7 +154,7 @@ func currentSide(ctx context.Context, server *client.Client, k resource.ConfigKe
 	if err != nil {
 		return diffSide{}, err
 	}
-	return diffSide{k.String(), s.Content}, nil
+	return storedSide(k.String(), s.Content, s.MD5), nil
 }
 
 func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.ConfigKey) (a, b diffSide, err error) {
@@ -148,7 +169,7 @@ func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.C
 	}
 	text, _ = importexport.ToUTF8(text) // as nacre put does
 	a, err = currentSide(env.Context(), server, k)
-	return a, diffSide{c.File, string(text)}, err
+	return a, diffSide{name: c.File, content: string(text)}, err
 }
 
 // revisions returns the contents of --revision and --to or, without them, of the last two versions.
@@ -177,7 +198,6 @@ func (c *DiffCmd) revisions(ctx context.Context, server *client.Client, k resour
 			client.VersionRow
 			Content string
 		}
-		s := diffSide{name: fmt.Sprintf("%s@%d", k, revision)}
 		if revision == 0 { // before the configuration was created
 			return diffSide{name: "/dev/null"}, nil
 		}
@@ -185,8 +205,7 @@ func (c *DiffCmd) revisions(ctx context.Context, server *client.Client, k resour
 		if err == nil && v.Op != "D" {
 			err = v.CheckContent(k)
 		}
-		s.content = v.Content
-		return s, err
+		return storedSide(fmt.Sprintf("%s@%d", k, revision), v.Content, v.MD5), err
 	}
 	if a, err = at(from); err != nil {
 		return a, b, err
