@@ -1,6 +1,8 @@
 package configs_test
 
 import (
+	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -8,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
@@ -33,6 +36,13 @@ func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
 	s.Stdin = "host: other\npassword: hunter2\n"
 	s.Want(0, clitest.Words("put shop/db.yaml --user ci"), "changed host; can't compare the secret password")
 
+	s.Stdin = "host: other\npassword: hunter3\n"
+	s.Want(0, clitest.Words("put shop/db.yaml"))
+	s.Want(4, clitest.Words("diff shop/db.yaml --user ci"), unsure)
+	s.Want(0, clitest.Words(fmt.Sprintf("diff shop/db.yaml --revision %d --user ci", server.Configs().Revision())))
+	s.Stdin = s.Want(0, clitest.Words("get shop/db.yaml --user ci"))
+	s.Want(0, clitest.Words("diff shop/db.yaml - --user ci"))
+
 	s.Want(0, clitest.Words("put shop/db.yaml --tag secret"))
 	s.Want(0, clitest.Words("put shop/db.yaml --tag web"), "keeps the tag secret")
 	write(t, dir, map[string]string{".metadata.yml": "metadata:\n- group: shop\n  dataId: db.yaml\n  type: yaml\n  configTags: other\n"})
@@ -56,4 +66,32 @@ func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
 	if !strings.Contains(s.Stdin, "((hidden-") || server.Configs().Revision() != revision {
 		t.Errorf("%q was published again", s.Stdin)
 	}
+}
+
+func TestImportAddsTheTagSecretToEqualContent(t *testing.T) {
+	t.Parallel()
+	const password = "correct horse battery staple"
+	server := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
+	by := auth.Actor{User: "nacos"}
+	if err := server.Users().Accounts.AddUser(t.Context(), by, "ci", password, "cis"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := server.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "cis", Resource: "*:*:*", Action: auth.Write}); err != nil {
+		t.Fatal(err)
+	}
+	s, archive := clitest.NewShell(t, server.URL), filepath.Join(t.TempDir(), "a.zip")
+	s.Environ = append(s.Environ, "NACRE_PASSWORD="+password)
+	s.Want(0, clitest.Words("put shop/license --content abc --tag secret"))
+	s.Want(0, []string{"export", "--namespace", "public", "--out", archive})
+	for _, user := range []string{"nacos", "ci"} {
+		s.Want(0, clitest.Words("put "+user+"/shop/license --content abc"))
+		run := []string{"import", archive, "--namespace", user, "--user", user}
+		s.Want(1, run, "would add the tag secret")
+		s.Want(0, append(run, "--policy", "overwrite", "--yes"))
+		if !server.Configs().Item(config.Key{Namespace: user, Group: "shop", DataID: "license"}).Formal.IsSecret() {
+			t.Errorf("%s: the tag is missing", user)
+		}
+	}
+	s.Want(0, clitest.Words("put nacos/shop/license --content abc --tag secret --tag other"))
+	s.Want(0, []string{"import", archive, "--namespace", "nacos"})
 }

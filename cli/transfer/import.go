@@ -179,6 +179,14 @@ func (r *importer) loadPlan() error {
 		if row.State == stateConflict && r.isSameMasked(i) {
 			row.State = stateSame
 		}
+		if row.State == stateSame {
+			if lacks, err := r.lacksSecretTag(i); err != nil {
+				return err
+			} else if it := &r.src.Items[i]; lacks {
+				row.State = stateConflict
+				r.server.Warn(it.Group + "/" + it.DataID + " counts as different, because the import would add the tag secret")
+			}
+		}
 		if row.State == stateInvalid {
 			r.src.Skipped = append(r.src.Skipped, source.SkippedFile{
 				Path: r.src.Items[i].Path, Kind: source.KindRefused, Text: row.Reason,

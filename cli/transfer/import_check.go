@@ -9,7 +9,28 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
+
+// lacksSecretTag reports whether an item has the tag secret and the server's equal configuration doesn't.
+func (r *importer) lacksSecretTag(i int) (bool, error) {
+	it := &r.src.Items[i]
+	if !it.IsSecret() {
+		return false, nil
+	}
+	query := url.Values{"namespace": {r.Namespace}, "group": {it.Group}, "dataId": {it.DataID}}
+	list, err := r.server.ListConfigs(r.env.Context(), query)
+	for _, row := range list {
+		if row.Group == it.Group && row.DataID == it.DataID {
+			return !(&config.Attributes{Tags: row.Tags}).IsSecret(), nil
+		}
+	}
+	if client.HasKind(err, fault.Denied) { // with the tag, the server wouldn't have told this user that the contents are equal
+		err = nil
+	}
+	return true, err
+}
 
 // check sends the import as a dry run, and marks the configurations that the server would refuse as invalid.
 func (r *importer) check() error {
