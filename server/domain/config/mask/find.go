@@ -98,7 +98,7 @@ var (
 // namesKey and holdsValue match the normalized members of objects such as {"name": "DB_PASSWORD", "value": "…"}.
 var (
 	namesKey   = oneOf("name key id property header paramname parametername parameterkey")
-	holdsValue = oneOf("value val values default defaultvalue content paramvalue parametervalue")
+	holdsValue = oneOf("value val values default defaultvalue choices content paramvalue parametervalue")
 )
 
 // levelOfName returns the level of a value that is the name of another value.

@@ -27,6 +27,8 @@ func TestSecretsAreHidden(t *testing.T) {
 		{"YAML lists", "passwords:\n- a1\n- b2\nusers:\n- {name: eve, password: c3}\n- name: bob\n  password: d4\n", format.YAML,
 			"passwords:\n- ((hidden-1))\n- ((hidden-2))\nusers:\n- {name: eve, password: ((hidden-1))}\n- name: bob\n  password: ((hidden-2))\n"},
 		{"YAML anchors", "x: &p hunter2\npassword: *p\ntoken: &t abc\n", format.YAML, "x: &p ((hidden))\npassword: *p\ntoken: &t ((hidden))\n"},
+		{"choices of a secret", `[{"choices":["a","b"],"isSecret":true},{"choices":["c"]}]`, format.JSON, `[{"choices":["((hidden-1))","((hidden-2))"],"isSecret":true},{"choices":["c"]}]`},
+		{"personal access token", `{"GITHUB_PAT":"a","compat":"b"}`, format.JSON, `{"GITHUB_PAT":"((hidden))","compat":"b"}`},
 		{"marked as secret", `[{"value":"a","isSecret":true},{"value":"b","isSecret":false}]`, format.JSON, `[{"value":"((hidden))","isSecret":true},{"value":"b","isSecret":false}]`},
 		{"YAML environment", "env:\n- name: DB_PASSWORD\n  value: hunter2\n- name: DB_USER\n  value: root\n", format.YAML, "env:\n- name: DB_PASSWORD\n  value: ((hidden))\n- name: DB_USER\n  value: root\n"},
 		{"files in YAML", "app.properties: |\n  db.url=x\n  db.password=hunter2\n  a=b\n", format.YAML, "app.properties: |\n  db.url=x\n  db.password=((hidden))\n  a=b\n"},

@@ -65,7 +65,7 @@ var (
 	isPassword = endsWith("password passwords passwd pwd pswd passphrase passcode secrets tokens credential credentials mima kouling 密码 密碼 口令")
 	isToken    = endsWith("secret token authorization masterauth identityvalue miyao 密钥 秘钥 私钥 令牌")
 	// isShort matches names of secrets that mean something else as sections.
-	isShort = oneOf("sk ak pw psw psk pin auth salt pepper cookie")
+	isShort = oneOf("sk ak pw psw psk pat pin auth salt pepper cookie")
 	notPass = endsWith("bypass compass multipass proxypass cgipass wsgipass grpcpass")
 	// isKeyUse and isLookup match the words before "key" that make it a secret, and that don't.
 	isKeyUse = endsWith("secret api access private priv sign signing signature encrypt encryption decrypt crypto cipher encode aes des rsa rc sm hmac jwt " +
