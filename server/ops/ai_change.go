@@ -110,7 +110,7 @@ func (w ServiceWriter) registerDirect(ctx context.Context, d *ai.Direct) error {
 	if err := w.Create(ctx, d.Service); err != nil && fault.CodeOf(err) != naming.CodeServiceExists {
 		return err
 	}
-	if len(w.Instances("")) == 0 {
+	if !slices.ContainsFunc(w.Instances(""), d.Is) {
 		if err := w.SetCluster(ctx, naming.Cluster{Checker: naming.Checker{Type: naming.CheckNone}}); err != nil {
 			return err
 		}

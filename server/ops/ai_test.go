@@ -258,6 +258,11 @@ func TestDeletingVersionsKeepsTheOthers(t *testing.T) {
 	if r.d.Naming.State().Cluster(direct, "DEFAULT").Checker.Type != naming.CheckNone {
 		t.Error("the fixed endpoint has health checks")
 	}
+	r.must(r.AI.writer(r.as("admin"), direct).SetCluster(t.Context(), naming.Cluster{Checker: naming.Checker{Type: naming.CheckTCP}}))
+	r.must(r.release("mine", withEndpoint(serverOf(ai.Update, "mine", "1", ""), strings.Replace(directEndpoint, "81", "82", 1))))
+	if r.d.Naming.State().Cluster(direct, "DEFAULT").Checker.Type != naming.CheckNone {
+		t.Error("a new fixed endpoint in an existing service has health checks")
+	}
 	r.must(r.release("mine", withEndpoint(serverOf(ai.Add, "mine", "2", ""), `{"type":"REF","data":{"groupName":"mcp-endpoints","serviceName":"mine::1"}}`)))
 	r.must(r.AI.Delete(t.Context(), r.as("mine"), ai.Servers, "public", "mine", "", "1"))
 	if text := r.serverText("mine", "mine", ""); !strings.Contains(text, `"is_latest":true`) || !strings.Contains(text, `"port":81`) {
@@ -266,6 +271,35 @@ func TestDeletingVersionsKeepsTheOthers(t *testing.T) {
 	r.must(r.AI.Delete(t.Context(), r.as("mine"), ai.Servers, "public", "mine", "", "2"))
 	if r.d.Configs.Stats().Configs != before || r.d.Naming.Exists(direct) || len(r.AI.Namespaces(r.as("admin"))) != 0 {
 		t.Error("something is left")
+	}
+}
+
+func TestDeletingAllVersionsLeavesNothingAfterARollback(t *testing.T) {
+	t.Parallel()
+	r := newAIRig(t)
+	id, err := r.AI.ReleaseServer(t.Context(), r.as("mine"), withEndpoint(serverOf(ai.Add, "mine", "1", ""), directEndpoint))
+	r.must(err)
+	r.must(r.releaseAgent("mine", "a", "1"))
+	r.must(r.releaseAgent("mine", "a-b", "1"))
+	key := func(group, dataID string) config.Key {
+		return config.Key{Namespace: "public", Group: group, DataID: dataID}
+	}
+	indexes := []*config.Entry{r.Configs.formal(key("mcp-server-versions", id+"-mcp-versions.json")), r.Configs.formal(key("agent", "a"))}
+	r.must(r.release("mine", withEndpoint(serverOf(ai.Add, "mine", "2", ""), directEndpoint)))
+	r.must(r.releaseAgent("mine", "a", "2"))
+	for _, e := range indexes {
+		r.must(r.writeAs("admin", put(e.Key, string(e.Content))))
+	}
+
+	r.must(r.AI.Delete(t.Context(), r.as("mine"), ai.Servers, "public", "mine", "", ""))
+	r.must(r.AI.Delete(t.Context(), r.as("mine"), ai.Agents, "public", "a", "", ""))
+	for k, stays := range map[config.Key]bool{key("mcp-server", id+"-2-mcp-server.json"): false, key("agent-version", "a-2"): false, key("agent-version", "a-b-1"): true} {
+		if exists := r.Configs.formal(k) != nil; exists != stays {
+			t.Errorf("%s exists: %v", k, exists)
+		}
+	}
+	if left := r.d.Naming.Instances(naming.Key{Namespace: "public", Group: "mcp-endpoints", Name: "mine::2"}, ""); len(left) > 0 {
+		t.Errorf("the endpoints %v remain", left)
 	}
 }
 

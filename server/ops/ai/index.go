@@ -5,6 +5,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -297,6 +298,8 @@ func (ix *Index) Delete(version string) (*Edit, error) {
 		if ix.markLatest(); ix.Kind == Servers {
 			index["id"] = ix.ID
 		}
+	} else {
+		all, version = append(all, ix.unlisted()...), ""
 	}
 	e.file(ix, ix.entry.Key, ix.entry, index)
 	var before, after []naming.Key
@@ -317,6 +320,22 @@ func (ix *Index) Delete(version string) (*Edit, error) {
 	}
 	e.Unused = ix.unused(before, after)
 	return e, nil
+}
+
+// unlisted returns the versions that are stored but not in the index, as after a rollback of the index alone.
+func (ix *Index) unlisted() (list []string) {
+	ix.x.each(func(k config.Key, _ *config.Item) bool {
+		if k.Group == ix.Kind.versionGroup && k.Namespace == ix.Namespace && strings.HasPrefix(k.DataID, ix.ID+"-") {
+			list = append(list, strings.TrimSuffix(k.DataID[len(ix.ID)+1:], ix.Kind.versionSuffix))
+		}
+		return true
+	})
+	listed := ix.Versions()
+	slices.Sort(list)
+	return slices.DeleteFunc(slices.Compact(list), func(v string) bool {
+		d, _ := ix.stored(v)
+		return d == nil || slices.Contains(listed, v)
+	})
 }
 
 // View reads documents for one caller.
