@@ -135,6 +135,8 @@ for target in "$@"; do
 		want "tests of the MySQL store will be skipped" mariadbd mariadb-server-core mariadb-client-core
 		ldap
 		want "tests that trace system calls will be skipped" strace strace
+		want "completion in zsh will not be tested" zsh zsh
+		want "completion in fish will not be tested" fish fish
 		want "the test with the configuration files of real jars will be skipped" mvn maven
 		;;
 	test-system)
