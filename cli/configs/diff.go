@@ -2,6 +2,7 @@ package configs
 
 import (
 	"context"
+	"crypto/md5"
 	"errors"
 	"fmt"
 	"io"
@@ -13,7 +14,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/diff"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
@@ -62,11 +62,11 @@ type diffSide struct {
 }
 
 // storedSide returns the side for a content and the MD5 that the server sent with it.
-func storedSide(name, content, md5 string) diffSide {
-	if !hasPlaceholders(content) || md5 == config.MD5([]byte(content)) {
-		md5 = ""
+func storedSide(name, content, checksum string) diffSide {
+	if !hasPlaceholders(content) || checksum == fmt.Sprintf("%x", md5.Sum([]byte(content))) {
+		checksum = ""
 	}
-	return diffSide{name, content, md5}
+	return diffSide{name, content, checksum}
 }
 
 // Run implements the command.

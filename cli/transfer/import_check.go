@@ -10,7 +10,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // lacksSecretTag reports whether an item has the tag secret and the server's equal configuration doesn't.
@@ -23,7 +22,9 @@ func (r *importer) lacksSecretTag(i int) (bool, error) {
 	list, err := r.server.ListConfigs(r.env.Context(), query)
 	for _, row := range list {
 		if row.Group == it.Group && row.DataID == it.DataID {
-			return !(&config.Attributes{Tags: row.Tags}).IsSecret(), nil
+			existing := it.Attributes
+			existing.Tags = row.Tags
+			return !existing.IsSecret(), nil
 		}
 	}
 	if client.HasKind(err, fault.Denied) { // with the tag, the server wouldn't have told this user that the contents are equal
