@@ -35,7 +35,7 @@ type difference struct {
 	From string `json:"from"`
 	To   string `json:"to"`
 	Diff string `json:"diff"`
-	// Unsure means that the contents have hidden secrets, which may differ.
+	// Unsure means that at most hidden secrets differ. Diff is then empty.
 	Unsure bool `json:"unsure,omitempty"`
 }
 
@@ -129,14 +129,13 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 // YAML.
 func (c *DiffCmd) show(env *command.Env, a, b diffSide) error {
 	text := unified(a, b)
-	unsure := c.File == "" && a.hidden != b.hidden // placeholders in a file stand for the server's values
-	if text == "" && !unsure {
-		return nil
-	}
 	if text == "" {
+		if a.hidden == b.hidden || c.File != "" { // placeholders in a file stand for the server's values
+			return nil
+		}
 		fmt.Fprintf(env.Stderr, "nacre: warning: %s and %s: %s\n", output.Printable(a.name), output.Printable(b.name), unsureText)
 	}
-	c.differences = append(c.differences, difference{a.name, b.name, text, unsure})
+	c.differences = append(c.differences, difference{a.name, b.name, text, text == ""})
 	if !c.IsText() {
 		return nil
 	}

@@ -13,21 +13,31 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
-	t.Parallel()
+// startWithCIUser starts a server with logins and a user "ci", who may do an action on everything.
+func startWithCIUser(t *testing.T, action string) (*servertest.Server, *clitest.Shell) {
+	t.Helper()
 	const password = "correct horse battery staple"
 	server := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
 	by := auth.Actor{User: "nacos"}
 	if err := server.Users().Accounts.AddUser(t.Context(), by, "ci", password, "cis"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := server.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "cis", Resource: "*:*:*", Action: auth.ViewWrite}); err != nil {
+	if _, err := server.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "cis", Resource: "*:*:*", Action: action}); err != nil {
 		t.Fatal(err)
 	}
-	s, dir := clitest.NewShell(t, server.URL), t.TempDir()
-	s.Environ, s.Stdin = append(s.Environ, "NACRE_PASSWORD="+password), "host: db\npassword: hunter2\n"
+	s := clitest.NewShell(t, server.URL)
+	s.Environ = append(s.Environ, "NACRE_PASSWORD="+password)
+	return server, s
+}
+
+func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
+	t.Parallel()
+	server, s := startWithCIUser(t, auth.ViewWrite)
+	dir := t.TempDir()
+	s.Stdin = "host: db\npassword: hunter2\n"
 	write(t, dir, map[string]string{"shop/db.yaml": s.Stdin})
 	s.Want(0, []string{"apply", dir})
+	first := server.Configs().Revision()
 
 	const unsure = "secrets can't be compared"
 	s.Want(4, []string{"apply", dir, "--dry-run", "--user", "ci"}, unsure)
@@ -39,6 +49,10 @@ func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
 	s.Stdin = "host: other\npassword: hunter3\n"
 	s.Want(0, clitest.Words("put shop/db.yaml"))
 	s.Want(4, clitest.Words("diff shop/db.yaml --user ci"), unsure)
+	s.Want(4, clitest.Words("diff shop/db.yaml --user ci -o json"), "unsure")
+	if out := s.Want(4, clitest.Words(fmt.Sprintf("diff shop/db.yaml --revision %d --user ci -o json", first))); strings.Contains(out, "unsure") {
+		t.Errorf("a visible difference is unsure: %s", out)
+	}
 	s.Want(0, clitest.Words(fmt.Sprintf("diff shop/db.yaml --revision %d --user ci", server.Configs().Revision())))
 	s.Stdin = s.Want(0, clitest.Words("get shop/db.yaml --user ci"))
 	s.Want(0, clitest.Words("diff shop/db.yaml - --user ci"))
@@ -70,17 +84,8 @@ func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
 
 func TestImportAddsTheTagSecretToEqualContent(t *testing.T) {
 	t.Parallel()
-	const password = "correct horse battery staple"
-	server := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
-	by := auth.Actor{User: "nacos"}
-	if err := server.Users().Accounts.AddUser(t.Context(), by, "ci", password, "cis"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := server.Users().Accounts.Permit(t.Context(), by, false, auth.Permission{Role: "cis", Resource: "*:*:*", Action: auth.Write}); err != nil {
-		t.Fatal(err)
-	}
-	s, archive := clitest.NewShell(t, server.URL), filepath.Join(t.TempDir(), "a.zip")
-	s.Environ = append(s.Environ, "NACRE_PASSWORD="+password)
+	server, s := startWithCIUser(t, auth.Write)
+	archive := filepath.Join(t.TempDir(), "a.zip")
 	s.Want(0, clitest.Words("put shop/license --content abc --tag secret"))
 	s.Want(0, []string{"export", "--namespace", "public", "--out", archive})
 	for _, user := range []string{"nacos", "ci"} {
