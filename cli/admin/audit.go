@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
@@ -51,6 +52,7 @@ func (c *VerifyCmd) Run(env *command.Env) error {
 	case found.Lines == 0:
 		return fmt.Errorf("no audit log in %s", where)
 	}
-	_, err = fmt.Fprintf(env.Stdout, "Verified %d lines in %d files, sequence %d to %d.\nHash of the last line: %s\n", found.Lines, found.Files, found.First, found.Last, found.Chain)
+	lines, files := output.Plural(int(found.Lines), "line", "lines"), output.Plural(found.Files, "file", "files")
+	_, err = fmt.Fprintf(env.Stdout, "Verified %s in %s, sequence %d to %d.\nHash of the last line: %s\n", lines, files, found.First, found.Last, found.Chain)
 	return err
 }

@@ -35,7 +35,7 @@ func TestAuditVerifyReportsFirstModifiedLine(t *testing.T) {
 	stopped, cancel := context.WithCancel(t.Context())
 	cancel()
 	l.Run(stopped)
-	if code, out := verify("--data-dir", dir); code != command.ExitOK || !strings.Contains(out, "5 lines in 1 files") {
+	if code, out := verify("--data-dir", dir); code != command.ExitOK || !strings.Contains(out, "5 lines in 1 file,") {
 		t.Errorf("beside a server: %d, %s", code, out)
 	}
 	if err := l.Close(); err != nil {
