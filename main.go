@@ -30,6 +30,7 @@ func main() {
 		LastEntry: app.LastEntry,
 		Recover:   app.RecoverSingle,
 		Plan:      app.PlanDatabase,
+		CheckDSN:  app.CheckDSN,
 
 		ResetPassword: app.ResetPassword,
 	}))

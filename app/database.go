@@ -234,6 +234,15 @@ func PlanDatabase(ctx context.Context, set settings.Settings) ([]string, error) 
 	return plan, dsnError(set, err)
 }
 
+// CheckDSN reports a DSN that the server would refuse before it connects.
+func CheckDSN(set settings.Settings) error {
+	dsn, _ := set.DSN()
+	if dsn == "" {
+		return nil
+	}
+	return dsnError(set, sqldb.CheckDSN(dsn))
+}
+
 // bootstrapDatabaseAdmin creates the first administrator of a standalone server once it is known whether the
 // database has one.
 func (s *Server) bootstrapDatabaseAdmin(ctx context.Context, serving <-chan struct{}) error {

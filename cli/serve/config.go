@@ -48,6 +48,9 @@ func (c *CheckCmd) Run(env *command.Env) error {
 		more, wrong = checkFiles(env.Context(), s)
 		warnings = append(warnings, more...)
 	}
+	if wrong == nil && s.External() {
+		wrong = env.CheckDSN(s)
+	}
 	all := settingsReport{Valid: wrong == nil, Settings: []settingLine{}, Warnings: append([]string{}, warnings...), Errors: []string{}}
 	for _, l := range s.Describe() {
 		all.Settings = append(all.Settings, settingLine{l.Name, l.Value, string(l.From)})

@@ -177,6 +177,12 @@ func run(t *testing.T, serve func(context.Context, settings.Settings) error, env
 		Serve: func(ctx context.Context, s settings.Settings, _ *slog.Logger, _ *slog.LevelVar) error {
 			return serve(ctx, s)
 		},
+		CheckDSN: func(s settings.Settings) error {
+			if s.MySQLDSN == "malformed" {
+				return &settings.Error{Setting: "mysql-dsn", Want: "invalid MySQL DSN"}
+			}
+			return nil
+		},
 	})
 	return code, out.String(), errOut.String()
 }
@@ -219,6 +225,7 @@ func TestConfigCheckOpensTheFilesOfTheServer(t *testing.T) {
 		{[]string{"--master-key-file", own.Key + ".missing"}, command.ExitUsage, "must be a readable file"},
 		{[]string{"--master-key-file", own.Cert}, command.ExitUsage, "must have a master key"},
 		{[]string{"--backup-dir", own.Cert}, command.ExitUsage, "must be a folder"},
+		{[]string{"--storage", "mysql", "--mysql-dsn", "malformed"}, command.ExitUsage, "invalid MySQL DSN"},
 	} {
 		code, out, stderr := run(t, nil, nil, append([]string{"config", "check"}, c.args...)...)
 		if code != c.code || !strings.Contains(out+stderr, c.want) || strings.Contains(stderr, "are valid") != (code == command.ExitOK) {

@@ -34,8 +34,10 @@ type Env struct {
 	Recover func(ctx context.Context, s settings.Settings, log *slog.Logger) (string, error)
 
 	// Plan returns the SQL statements that the server would execute at startup to update the tables of the
-	// MySQL database.
+	// external database.
 	Plan func(ctx context.Context, s settings.Settings) ([]string, error)
+	// CheckDSN reports a malformed address of the external database, without connecting.
+	CheckDSN func(s settings.Settings) error
 
 	// ResetPassword sets a user's password while no server is running, and returns a message to print. An empty
 	// name selects the only administrator. `admin` makes the user an administrator, creating the user if necessary.

@@ -28,14 +28,22 @@ type mysqlDialect struct {
 	settings []string
 }
 
-// connectMySQL asks the server for what m must know before it opens its pools.
-func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
+func parseMySQL(dsn string) (*driversql.Config, error) {
 	cfg, err := driversql.ParseDSN(dsn)
 	if err != nil {
 		return nil, fault.Wrap(fault.Invalid, err, "invalid MySQL DSN (%v), must be like user:password@tcp(host:3306)/database", err)
 	}
 	if cfg.DBName == "" {
 		return nil, fault.New(fault.Invalid, "the MySQL DSN has no database name, must be like user:password@tcp(host:3306)/database")
+	}
+	return cfg, nil
+}
+
+// connectMySQL asks the server for what m must know before it opens its pools.
+func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
+	cfg, err := parseMySQL(dsn)
+	if err != nil {
+		return nil, err
 	}
 	m.name = cfg.DBName + " at " + cfg.Addr
 	m.database = cfg.DBName

@@ -41,11 +41,19 @@ func isPostgresURL(dsn string) bool {
 	return strings.HasPrefix(dsn, "postgres://") || strings.HasPrefix(dsn, "postgresql://")
 }
 
-// connectPostgres asks the server for what m must know before it opens its pools.
-func connectPostgres(ctx context.Context, m *DB, dsn string) (dialect, error) {
+func parsePostgres(dsn string) (*pgconn.Config, error) {
 	cfg, err := pgconn.ParseConfig(dsn)
 	if err != nil {
 		return nil, fault.New(fault.Invalid, "invalid PostgreSQL URL (%s), must be like %s, with special characters of the password percent-encoded", parseProblem(err), postgresURL)
+	}
+	return cfg, nil
+}
+
+// connectPostgres asks the server for what m must know before it opens its pools.
+func connectPostgres(ctx context.Context, m *DB, dsn string) (dialect, error) {
+	cfg, err := parsePostgres(dsn)
+	if err != nil {
+		return nil, err
 	}
 	if cfg.Database == "" {
 		return nil, fault.New(fault.Invalid, "the PostgreSQL URL has no database name, must be like %s; or set PGDATABASE", postgresURL)
