@@ -25,10 +25,10 @@ const (
 )
 
 func (c *light) serveHealth(w http.ResponseWriter, r *http.Request) {
-	switch c.content.Load() {
-	case hangs:
+	switch content := c.content.Load(); {
+	case content == hangs:
 		<-r.Context().Done()
-	case reportsDown:
+	case content == reportsDown, c.shared.Load() == reportsDown, c.outage.Load():
 		http.Error(w, `{"status":"DOWN"}`, http.StatusServiceUnavailable)
 	default:
 		fmt.Fprint(w, `{"status":"UP"}`)
@@ -96,6 +96,9 @@ func (s *site) deployAll(operations []operation) (all []*deployment) {
 	for _, o := range operations {
 		o.name = fmt.Sprint(strings.ReplaceAll(o.name, " ", "-"), "-", o.replicas)
 		s.publish(o.name+".yml", "version: 1")
+		if file := sharedFile(o.name); file != "" {
+			s.publish(file, "version: 1")
+		}
 		d := &deployment{operation: o, site: s, launching: launching, token: first.token}
 		all = append(all, d.start(o.replicas))
 	}

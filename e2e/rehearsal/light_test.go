@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,12 +17,13 @@ import (
 )
 
 // light imitates an application with Spring Cloud Alibaba 2025.0: it has two connections and no name, listens to
-// SERVICE.yml, serves /actuator/health, and deregisters before it disconnects.
+// SERVICE.yml, serves /actuator/health, and deregisters before it disconnects. See also sharedFile.
 type light struct {
 	ip, service, token string
 	number, port       int
 	tls                *tls.Config
-	content            atomic.Value // the string that it fetched last
+	content, shared    atomic.Value // the strings that it fetched last
+	outage             atomic.Bool  // a dependency is down
 	terminate          chan struct{}
 	kill               context.CancelFunc
 	exited             chan struct{}
@@ -171,10 +173,27 @@ func (c *light) changeInstance(ctx context.Context, naming *rpctest.Client, acti
 	return err
 }
 
-// refresh fetches the configuration and listens to it, until the server reports no further change.
+// sharedFile returns the second file of a service whose name begins with "shared", and otherwise "".
+func sharedFile(service string) string {
+	if !strings.HasPrefix(service, "shared") {
+		return ""
+	}
+	return service + "-platform.yml"
+}
+
 func (c *light) refresh(ctx context.Context, config *rpctest.Client) error {
+	if file := sharedFile(c.service); file != "" {
+		if err := c.follow(ctx, config, file, &c.shared); err != nil {
+			return err
+		}
+	}
+	return c.follow(ctx, config, c.service+".yml", &c.content)
+}
+
+// follow fetches a configuration and listens to it, until the server reports no further change.
+func (c *light) follow(ctx context.Context, config *rpctest.Client, dataID string, content *atomic.Value) error {
 	for {
-		key := object{"tenant": namespace, "group": "DEFAULT_GROUP", "dataId": c.service + ".yml"}
+		key := object{"tenant": namespace, "group": "DEFAULT_GROUP", "dataId": dataID}
 		fetched, err := c.call(ctx, config, "ConfigQueryRequest", key)
 		if err != nil {
 			return err
@@ -184,7 +203,7 @@ func (c *light) refresh(ctx context.Context, config *rpctest.Client) error {
 		if err != nil {
 			return err
 		}
-		c.content.Store(fetched.Text("content"))
+		content.Store(fetched.Text("content"))
 		if changed, _ := answer.Field("changedConfigs").([]any); len(changed) == 0 {
 			return nil
 		}

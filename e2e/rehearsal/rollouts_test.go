@@ -48,9 +48,21 @@ func (s *site) followRollout(dataID string, done func(*rolloutState) bool) *roll
 }
 
 func (d *deployment) rollOut(content string, step time.Duration) {
+	d.rollOutFile(d.file(), content, step)
+}
+
+func (d *deployment) rollOutFile(dataID, content string, step time.Duration) {
 	eventually(d.site.t, func() error { // refused while a node is slow to respond
-		return d.site.tryChange(d.file(), content, object{"steps": []int{10, 100}, "stepMs": step.Milliseconds()})
+		return d.site.tryChange(dataID, content, object{"steps": []int{10, 100}, "stepMs": step.Milliseconds()})
 	})
+}
+
+// awaitStep waits for a step of a harmless rollout. It then puts the pods in the worst order: those with the canary first.
+func (d *deployment) awaitStep(step int) *deployment {
+	d.site.followRollout(d.file(), func(r *rolloutState) bool { return r.Step >= step || r.hasEnded() })
+	d.wait(1)
+	slices.SortStableFunc(d.pods, func(a, b *light) int { return strings.Compare(a.content.Load().(string), b.content.Load().(string)) })
+	return d
 }
 
 func TestRolloutsDuringTurnover(t *testing.T) {
@@ -61,11 +73,7 @@ func TestRolloutsDuringTurnover(t *testing.T) {
 	} {
 		for _, o := range list {
 			operations = append(operations, operation{fmt.Sprint("step ", step, " ", o.name), o.replicas, func(d *deployment) {
-				d.site.followRollout(d.file(), func(r *rolloutState) bool { return r.Step >= step })
-				d.wait(1)
-				// The worst order: clients with the canary go first.
-				slices.SortStableFunc(d.pods, func(a, b *light) int { return strings.Compare(a.content.Load().(string), b.content.Load().(string)) })
-				o.run(d)
+				o.run(d.awaitStep(step))
 			}})
 		}
 	}

@@ -109,7 +109,7 @@ func (m *machine) installPackage(nacre string) {
 }
 
 func (s *site) installNodes(with setup) {
-	env := append([]string{"NACRE_BACKUP_INTERVAL=20s"}, with.env...)
+	env := append([]string{"NACRE_BACKUP_INTERVAL=20s", "NACRE_TEST_TRACE=" + os.Getenv("NACRE_TEST_TRACE")}, with.env...)
 	if onDatabase() {
 		variable := settings.Env(settings.DatabaseOf(*storage).Setting)
 		env = append(env, "NACRE_STORAGE="+*storage, fmt.Sprintf("%s='%s'", variable, s.database.DSN(databaseIP, "nacre")))

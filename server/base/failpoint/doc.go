@@ -9,4 +9,7 @@
 // sleep:DURATION. The suffix @N limits the action to the N-th call, %N to every N-th call.
 //
 // Points with the prefix "bug/" are deliberate bugs, with which e2e/torture verifies that it detects them.
+//
+// With the same tag, NACRE_TEST_TRACE=1 makes a node write down what it observes of applications. e2e/rehearsal/trace.sh
+// turns that into the traces that server/ops/incidents replays.
 package failpoint

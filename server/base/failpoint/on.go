@@ -54,6 +54,18 @@ func Inject(name string) error {
 	return nil
 }
 
+// CanTrace guards the calls of Trace.
+const CanTrace = true
+
+var tracing = sync.OnceValue(func() bool { return os.Getenv("NACRE_TEST_TRACE") != "" })
+
+// Trace writes an observation to standard error, if NACRE_TEST_TRACE is set.
+func Trace(atMs int64, words ...any) {
+	if tracing() {
+		fmt.Fprint(os.Stderr, "trace ", atMs, " ", fmt.Sprintln(words...))
+	}
+}
+
 func parse(text string) (map[string]*point, error) {
 	m := map[string]*point{}
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ';' || r == ' ' }) {

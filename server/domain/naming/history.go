@@ -276,6 +276,7 @@ func (s *service) emitEvent(kind EventKind, e *entry, detail, by string) {
 
 // noteRegistered records the registration of e in the history, and emits an event.
 func (s *service) noteRegistered(e *entry, by string) {
+	s.trace(e, "registers")
 	s.registry.counts.registered.Add(1)
 	detail := ""
 	if !e.registered.Healthy {
@@ -291,6 +292,7 @@ func (s *service) noteRegistered(e *entry, by string) {
 
 // noteChange records that e was registered again with other values, and emits an event.
 func (s *service) noteChange(e *entry, before *Instance, by string) {
+	s.trace(e, "registers")
 	detail := difference(before, e.shown)
 	entryKind, eventKind := Reregistered, InstanceChanged
 	if before.Healthy != e.shown.Healthy {

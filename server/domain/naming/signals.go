@@ -1,10 +1,12 @@
 package naming
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/base/recent"
@@ -34,9 +36,11 @@ func (s *service) noteDeparture(e *entry, reason string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if reason != reasonDeregistered && reason != reasonReplaced && s.registration(e.shown).IsOnline() {
+		s.trace(e, "vanishes")
 		d.last.Delete(name)
 		return
 	}
+	s.trace(e, "deregisters")
 	client := e.pub.session.client
 	d.last.Put(name, departure{client.IP, process.AppName(client.App), s.registry.wall()})
 }
@@ -198,4 +202,17 @@ func (q *Queries) appendSignals(list []*health.Instance, k Key, wanted func(ip s
 		list = append(list, x)
 	}
 	return list
+}
+
+// trace records what a client of this node does with an instance; see failpoint.Trace.
+func (s *service) trace(e *entry, verb string) {
+	if !failpoint.CanTrace || e.pub.session.table != nil {
+		return
+	}
+	i := e.shown
+	if verb == "registers" && !i.Enabled {
+		verb = "disables"
+	}
+	app := cmp.Or(e.pub.session.client.App, "unknown")
+	failpoint.Trace(s.registry.wall(), i.Of().Address(), verb, s.key.Group+"/"+s.key.Name, app, s.endpoint(i).Path)
 }

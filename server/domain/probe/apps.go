@@ -3,6 +3,7 @@ package probe
 import (
 	"context"
 	"crypto/tls"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/recent"
 )
@@ -247,6 +249,7 @@ func (a *Apps) send(ctx context.Context, r *request) {
 	default:
 		got.answer = a.ask(ctx, t.endpointKey)
 	}
+	a.trace(r.target, got)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	r.reply = got
@@ -270,4 +273,19 @@ func (r *request) nextReading(total health.Counts, ok bool) *health.Reading {
 		recent = r.window.Add(added, usualRequests)
 	}
 	return &health.Reading{Total: total, Recent: recent}
+}
+
+// trace records the reply of an instance; see failpoint.Trace.
+func (a *Apps) trace(t appTarget, got reply) {
+	if !failpoint.CanTrace || t.Path == "" {
+		return
+	}
+	words := []any{fmt.Sprint(t.ip, ":", t.Port), "answers", got.answer}
+	if t.counts {
+		words = []any{words[0], "counts"}
+	}
+	if r := got.reading; r != nil {
+		words = append(words, r.Total.Requests, r.Total.Failed, r.Total.Errors)
+	}
+	failpoint.Trace(clock.Millis(a.cfg.Clock), words...)
 }

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -189,6 +190,7 @@ func (s *Store) ExecuteGuard(cmd journal.Command, guarded journal.Outcome) (jour
 			return nil, nil, fmt.Errorf("decode record of a canary: %w", err)
 		}
 		row.Record.Version = s.version(name) + 1
+		row.Record.trace()
 		if change, ok := guarded.(interface{ NewRevisions() []uint64 }); ok {
 			row.Record.fillRevisions(change.NewRevisions())
 		}
@@ -271,4 +273,20 @@ func (s *Service) Delete(ctx context.Context, r *Record) error {
 func (s *Service) SetDefault(ctx context.Context, by journal.Actor, namespace string, guarded bool) error {
 	_, err := journal.SubmitMessage[Outcome](ctx, s.journal, submitTimeout, KindSetDefault, &rolloutpb.SetDefault{Namespace: namespace, Guarded: guarded, User: by.User, Ip: by.IP})
 	return err
+}
+
+// trace records the latest event of a guarded rollout; see failpoint.Trace.
+func (r *Record) trace() {
+	if !failpoint.CanTrace || r.Plan == nil {
+		return
+	}
+	e := r.Last()
+	switch {
+	case e.Rechecked:
+	case len(r.Events) == 1:
+		plan, _ := json.Marshal(r.Plan)
+		failpoint.Trace(e.AtMs, r.Key.DataID, "rollout", string(plan))
+	default:
+		failpoint.Trace(e.AtMs, r.Key.DataID, e.State, e.Cause)
+	}
 }

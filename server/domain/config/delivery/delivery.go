@@ -125,6 +125,7 @@ func (l *Ledger) wall() int64 { return clock.Millis(l.cfg.Clock) }
 // Open returns a session for a client that connected. n is notified when there are changes to send.
 func (l *Ledger) Open(c Client, n Notifier) *Session {
 	s := &Session{ledger: l, client: &c, ip: c.IP, notifier: n}
+	s.trace("connects", c.App, "")
 	l.sessions.add(s)
 	l.events.add(l, Event{Kind: ClientConnected, Client: c})
 	l.events.flush(l)
@@ -135,6 +136,7 @@ func (l *Ledger) Open(c Client, n Notifier) *Session {
 // config.Options.Changed, so it runs on the goroutine that applies commands, and does not block.
 func (l *Ledger) Changed(k config.Key, before, after *config.Item) {
 	sh, hash := l.shard(k)
+	l.traceChange(k, after)
 	l.noteEarlier(hash, before, after)
 	sh.mu.Lock()
 	l.restartDepartures(sh, k)

@@ -147,6 +147,7 @@ func (s *Session) listen(k config.Key, md5 string, spelling uint8) (differs bool
 		}
 	}
 	e.spelling = spelling
+	s.trace("has", k.DataID, shortMD5(md5))
 	return s.recordListen(e, md5, t.item.MD5For(s.ruleClient())), nil
 }
 
@@ -260,6 +261,7 @@ func (s *Session) removePending(e *entry) {
 func (s *Session) Unlisten(keys []config.Key) {
 	l := s.ledger
 	for _, k := range keys {
+		s.trace("unsubscribes", k.DataID, "")
 		sh, hash := l.shard(k)
 		sh.mu.Lock()
 		if t := sh.find(hash, k); t != nil {
@@ -399,6 +401,7 @@ func (s *Session) Close() {
 		return
 	}
 	s.closed = true
+	s.trace("disconnects", "", "")
 	s.recordVisit()
 	l.pending.Remove(s)
 	s.mu.Unlock()

@@ -57,6 +57,7 @@ func (s *Session) Fetched(k config.Key, canary bool) {
 		n++
 	}
 	if n < maxReads {
+		s.trace("reads", k.DataID, "")
 		s.reads = &firstRead{hash, canary, s.reads}
 	}
 }
