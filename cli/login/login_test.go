@@ -41,7 +41,7 @@ func TestLoginSavesTokenForLaterCommands(t *testing.T) {
 	}
 	guest := &clitest.Shell{T: t, Environ: []string{"HOME=" + t.TempDir(), "NACRE_SERVER=" + closed.URL, "NACRE_PASSWORD=" + password}}
 	for _, command := range []string{"import . --namespace prod", "apply . -n prod", "diff --with prod"} {
-		guest.Want(1, append(clitest.Words(command), "--user", "guest"), `user "guest" may not read`)
+		guest.Want(1, append(clitest.Words(command), "--user", "guest"), `user "guest" may not view`)
 	}
 	s.Want(1, clitest.Words("doctor"), "logged in as nacos") // test servers use a non-default gRPC port
 

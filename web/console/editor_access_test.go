@@ -59,7 +59,7 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 			}
 		}
 	}
-	reader.get("/console/config?ns=prod&group=shop&dataId=app.yml").is(403, `user "reader" may not read prod:shop:config/app.yml`)
+	reader.get("/console/config?ns=prod&group=shop&dataId=app.yml").is(403, `user "reader" may not view prod:shop:config/app.yml`)
 	reader.get("/console/config"+"?ns=dev&group=shop&dataId=missing.yml").is(404, "View history").hides("Create configuration")
 
 	page := reader.get("/console/config/edit"+shopKey).is(200, "port: 2", "Read-only: user reader may not change dev:shop:config/app.yml.", "Back to configuration")
@@ -123,7 +123,7 @@ func TestRevokedPermissionKeepsTheText(t *testing.T) {
 	b.post("/console/draft"+shopKey, form, "Accept", "application/json").is(200)
 	revoke("r", true) // now the user has no permission at all
 	for _, path := range []string{"/console/config/publish", "/console/config/review"} {
-		b.post(path, form).is(403, "port: 4 # typed for an hour", "may not read dev:shop:config/app.yml").hides("port: 2")
+		b.post(path, form).is(403, "port: 4 # typed for an hour", "may not view dev:shop:config/app.yml").hides("port: 2")
 	}
 	revoke("rw", false)
 	b.follow(b.post("/console/config/publish", form)).is(200, "Content Wrap lines", "port: 4")

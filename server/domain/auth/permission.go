@@ -74,7 +74,7 @@ func (p Permission) Allows(action string, kind Kind) bool {
 const viewOnly = ": the permission v hides secrets, and reading them needs r"
 
 // verbs describe the actions in messages.
-var verbs = map[string]string{Read: "read", Write: "change", View: "read", Emergency: "publish without approval in"}
+var verbs = map[string]string{Read: "read", Write: "change", View: "view", Emergency: "publish without approval in"}
 
 // Permission allows users with a role to perform an action on the resources that match a pattern. It corresponds to
 // a row of the Nacos table `permissions`.
