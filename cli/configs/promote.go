@@ -265,7 +265,7 @@ func printResults(w io.Writer, a *apitypes.PromotionAnswer) (err error) {
 		case rollout != "":
 			text = fmt.Sprintf("started rollout %s for %s", rollout, files)
 		case t.Result == "published":
-			text = fmt.Sprintf("published %s as change set %s", files, a.Set)
+			text = strings.TrimSuffix(fmt.Sprintf("published %s as change set %s", files, a.Set), " as change set ")
 		}
 		_, err = fmt.Fprintf(w, "%s: %s\n", output.Printable(t.Name), text)
 	}

@@ -2,10 +2,12 @@ package configs_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -30,12 +33,17 @@ func newStages(t *testing.T, opts ...servertest.Option) *stage {
 	s.shell = clitest.NewShell(t, s.server.URL)
 	s.shell.Environ = append(s.shell.Environ, "NACRE_PASSWORD="+stagePassword)
 	for _, ns := range []string{"prod", "prod-eu", "test"} {
-		s.publish(ns, "a.yaml", ownLines(ns)+"x: 3\nz: 1\n")
-		a := &reader{server: s.server, key: config.Key{Namespace: ns, Group: "DEFAULT_GROUP", DataID: "a.yaml"}}
-		a.session = s.server.Delivery().Open(delivery.Client{ID: ns, IP: readerIP}, a)
-		a.Notify()
+		s.addStage(ns)
 	}
 	return s
+}
+
+// addStage publishes a.yaml in a namespace, and subscribes a client.
+func (s *stage) addStage(ns string) {
+	s.publish(ns, "a.yaml", ownLines(ns)+"x: 3\nz: 1\n")
+	a := &reader{server: s.server, key: config.Key{Namespace: ns, Group: "DEFAULT_GROUP", DataID: "a.yaml"}}
+	a.session = s.server.Delivery().Open(delivery.Client{ID: ns, IP: readerIP}, a)
+	a.Notify()
 }
 
 // reader is the client that a rollout needs.
@@ -283,6 +291,118 @@ func TestEachTargetKeepsItsPermissionsAndApproval(t *testing.T) {
 	s.do("request approve 1 --user nacos, request publish 1 --user nacos, promote --to prod --check")
 	s.has("prod", "a.yaml", "x: 5\nz: 1\n")
 	s.shell.Want(0, clitest.Words("history -n prod a.yaml"), "from test, revision")
+}
+
+// promoteToAll promotes from test to all targets of TestEachTargetGetsItsOwnRollout as anna, and returns what she sees.
+var promoteToAll = map[string]func(s *stage, rollout bool) string{
+	"console": func(s *stage, rollout bool) string {
+		s.submit(s.get("/console/login"), "entry", url.Values{"username": {"anna"}, "password": {stagePassword}})
+		review := s.get("/console/configs/promote?from=test&to=prod&to=prod-eu&to=prod-us&to=prod-jp")
+		if !regexp.MustCompile(`value="guarded"[^>]* checked`).MatchString(review) || !strings.Contains(review, "No rollout can start in prod-jp") {
+			s.t.Error("the review doesn't select a rollout, or doesn't name the target without clients")
+		}
+		form := url.Values{"offered": nil, "key": nil, "await-start": nil, "typed": {"prod"}, "for": {"all"}, "steps": {"20,100"}, "step": {"1h"}}
+		if rollout {
+			form.Set("for", "guarded")
+		}
+		return s.submit(review, "seen", form)
+	},
+	"API": func(s *stage, rollout bool) string {
+		body := map[bool]string{false: "{}", true: `{"rollout":{"steps":[20,100],"stepMs":3600000}}`}[rollout]
+		s.server.URL = strings.Replace(s.server.URL, "://", "://"+url.UserPassword("anna", stagePassword).String()+"@", 1)
+		return s.send("POST", "/nacre/v1/promotions?from=test", "application/json", body)
+	},
+	"CLI": func(s *stage, rollout bool) string {
+		line := "promote --from test --user anna" + map[bool]string{true: " --rollout 20,100 --step 1h"}[rollout]
+		_, stdout, stderr := s.shell.Run(clitest.Words(line)...)
+		return stdout + stderr
+	},
+}
+
+// prod requires rollouts, prod-us requires an approval, and prod-jp has no clients.
+func TestEachTargetGetsItsOwnRollout(t *testing.T) {
+	t.Parallel()
+	for way, promote := range promoteToAll {
+		for rollout, c := range map[bool]struct{ want, says string }{
+			true:  {"prod 3/5, prod-eu 3/5, prod-us 3, prod-jp 3", "client"},
+			false: {"prod 3, prod-eu 5, prod-us 3, prod-jp 5", "guarded rollout"},
+		} {
+			t.Run(fmt.Sprint(way, " with a rollout: ", rollout), func(t *testing.T) {
+				t.Parallel()
+				s := newStages(t, servertest.With(func(s *settings.Settings) { s.Auth = true }))
+				ctx, root := t.Context(), auth.Actor{User: "nacos"}
+				s.publish("prod-jp", "a.yaml", ownLines("prod-jp")+"x: 3\nz: 1\n")
+				s.addStage("prod-us")
+				s.do("set -n test a.yaml x=5 --user nacos")
+				err := s.server.Users().Accounts.AddUser(ctx, root, "anna", stagePassword, "anna")
+				if err == nil {
+					_, err = s.server.Users().Accounts.Permit(ctx, root, false, auth.Permission{Role: "anna", Resource: "*:*:*", Action: "vw"})
+				}
+				admin := review.Actor{User: "nacos"}
+				err = errors.Join(err, s.server.Requests().SetPolicy(ctx, admin, "prod-us", true, ""))
+				if err := errors.Join(err, s.server.Requests().SetAccess(ctx, admin, "prod", review.AccessChange{RequireRollout: new(true)})); err != nil {
+					t.Fatal(err)
+				}
+
+				said := promote(s, rollout)
+				var got []string
+				for _, ns := range []string{"prod", "prod-eu", "prod-us", "prod-jp"} {
+					got = append(got, ns+" "+s.valuesOfX(ns))
+				}
+				if strings.Join(got, ", ") != c.want || !strings.Contains(said, c.says) {
+					t.Errorf("%v, want %s and %q in %.3000s", got, c.want, c.says, said)
+				}
+				s.do("request approve 1 --user nacos, request publish 1 --user nacos")
+				if got, want := s.valuesOfX("prod-us"), map[bool]string{true: "3/5", false: "5"}[rollout]; got != want {
+					t.Errorf("after the approval, x is %s, want %s", got, want)
+				}
+			})
+		}
+	}
+}
+
+// valuesOfX returns the published value of x in a.yaml, followed by those of its canaries.
+func (s *stage) valuesOfX(ns string) string {
+	x := regexp.MustCompile(`(?m)^x: (\d+)`)
+	it := s.server.Configs().Item(config.Key{Namespace: ns, Group: "DEFAULT_GROUP", DataID: "a.yaml"})
+	values := string(x.FindSubmatch(it.Formal.Content)[1])
+	for _, g := range it.Grays {
+		values += "/" + string(x.FindSubmatch(g.Content)[1])
+	}
+	return values
+}
+
+func TestOriginIsHiddenFromThoseWhoMayNotViewIt(t *testing.T) {
+	t.Parallel()
+	s := newStages(t, servertest.With(func(s *settings.Settings) { s.Auth = true }))
+	ctx, root := t.Context(), auth.Actor{User: "nacos"}
+	if err := s.server.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+		t.Fatal(err)
+	}
+	s.do("set -n test a.yaml x=5 -m tuned --user nacos, promote --from test --user nacos")
+	address := s.server.URL
+	for user, resource := range map[string]string{"insider": "*:*:*", "outsider": "prod*:*:*"} {
+		err := s.server.Users().Accounts.AddUser(ctx, root, user, stagePassword, user)
+		if err == nil {
+			_, err = s.server.Users().Accounts.Permit(ctx, root, false, auth.Permission{Role: user, Resource: resource, Action: "r"})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.server.URL = strings.Replace(address, "://", "://"+url.UserPassword(user, stagePassword).String()+"@", 1)
+		for path, namesOrigin := range map[string]bool{
+			"/nacre/v1/requests/1": true,
+			"/nacre/v1/history?namespace=prod-eu&group=DEFAULT_GROUP&dataId=a.yaml": true,
+			"/nacre/v1/activity?namespace=prod-eu":                                  false,
+			"/nacre/v1/requests?namespace=prod":                                     false,
+		} {
+			said := s.get(path)
+			shows := strings.Contains(said, `"test"`) || strings.Contains(said, "tuned")
+			if !strings.Contains(said, "a.yaml") || shows && user == "outsider" || !shows && namesOrigin && user == "insider" {
+				t.Errorf("%s gets %s: %s", user, path, said)
+			}
+		}
+	}
 }
 
 func TestPromotionFailsIfItsPreviewIsStale(t *testing.T) {

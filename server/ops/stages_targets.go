@@ -273,7 +273,7 @@ func (o Stages) CheckRelease(ctx context.Context, c Caller, r Release) (*Release
 	}
 	for i := range plan.Targets {
 		t := &plan.Targets[i]
-		p := Configs(o).newPlanner(c, t.changes(), Options{Approved: true})
+		p := Configs(o).newPlanner(c, t.changes(), Options{Approved: t.Approval})
 		if len(p.want) == 0 {
 			continue
 		}

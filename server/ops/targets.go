@@ -22,9 +22,10 @@ type Spread struct {
 // TargetState is what became of the changes in one namespace.
 type TargetState string
 
-// The states of a TargetResult. With TargetUnknown, some or all of the changes may have been made.
+// The states of a TargetResult. TargetStarted is a rollout. With TargetUnknown, some or all of the changes may have been made.
 const (
 	TargetPublished TargetState = "published"
+	TargetStarted   TargetState = "started"
 	TargetRequested TargetState = "requested"
 	TargetScheduled TargetState = "scheduled"
 	TargetRefused   TargetState = "refused"
@@ -54,7 +55,8 @@ type SpreadResult struct {
 }
 
 // ApplyPerNamespace makes all changes of a namespace or none, under that namespace's permissions, rules and approval. Those
-// that can be published are one change set, and each other namespace gets a request. After an error, nothing was changed.
+// that can be published are one change set, and each other namespace gets a request. With a rollout, each namespace gets
+// its own. After an error, nothing was changed.
 func (o Configs) ApplyPerNamespace(ctx context.Context, c Caller, s Spread) (*SpreadResult, error) {
 	result := &SpreadResult{Targets: targetsOf(s.Changes), Rows: make([]Row, len(s.Changes))}
 	var now []*TargetResult
@@ -75,7 +77,13 @@ func (o Configs) ApplyPerNamespace(ctx context.Context, c Caller, s Spread) (*Sp
 		}
 		now = append(now, t)
 	}
-	o.publishTargets(ctx, c, &s, now, result)
+	if s.rollsOut() {
+		for _, t := range now {
+			o.startTarget(ctx, c, &s, t, result)
+		}
+	} else {
+		o.publishTargets(ctx, c, &s, now, result)
+	}
 	for i := range result.Targets {
 		if t := &result.Targets[i]; t.State == "" {
 			o.requestTarget(ctx, c, &s, t)
@@ -104,6 +112,10 @@ func (s *Spread) at(positions []int) []Change {
 		changes[i] = s.Changes[at]
 	}
 	return changes
+}
+
+func (s *Spread) rollsOut() bool {
+	return slices.ContainsFunc(s.Changes, func(ch Change) bool { return ch.Rollout != nil })
 }
 
 func (o Configs) mustAsk(c Caller, s *Spread, ns string) bool {
@@ -144,6 +156,16 @@ func (o Configs) publishTargets(ctx context.Context, c Caller, s *Spread, target
 		default:
 			t.fail(err)
 		}
+	}
+}
+
+// startTarget starts the rollout of one namespace. That is stopped, not undone, so the result gets no change set.
+func (o Configs) startTarget(ctx context.Context, c Caller, s *Spread, t *TargetResult, result *SpreadResult) {
+	o.publishTargets(ctx, c, s, []*TargetResult{t}, result)
+	result.Set = ""
+	hasRollout := func(at int) bool { return result.Rows[at].Rollout != "" }
+	if t.State == TargetPublished && slices.ContainsFunc(t.Changes, hasRollout) {
+		t.State = TargetStarted
 	}
 }
 

@@ -60,7 +60,7 @@ type StageFile struct {
 type PromotionTarget struct {
 	Stage    string      `json:"stage"`
 	Name     string      `json:"name"`
-	Result   string      `json:"result" enum:"unchanged,planned,published,requested,refused,unknown"`
+	Result   string      `json:"result" enum:"unchanged,planned,published,started,requested,refused,unknown" doc:"started is a rollout"`
 	Error    string      `json:"error,omitempty" doc:"why the result is refused or unknown"`
 	Approval bool        `json:"approval" doc:"whether changes of the target need an approval"`
 	Request  uint64      `json:"request,omitempty" doc:"number of the request that was opened"`

@@ -370,6 +370,7 @@ func (a stagesAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "promoteKeys", Method: http.MethodPost, Path: "/promotions", Summary: "Promote changed keys to other environments.",
 			Text: "Each target gets all its changes or none, under its own permissions and rules. One that requires an approval gets a request. " +
+				"With a rollout, each target gets its own. " +
 				"The status is 200 even if a target is refused: check the result of each.",
 			Faults: append([]int{http.StatusConflict}, faults...), Example: examplePromotion("published"),
 		}, a.promoteKeys),

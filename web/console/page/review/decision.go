@@ -153,20 +153,48 @@ func (r *Review) form(files []File) *publish.Form {
 	return m
 }
 
-// rolloutChoice offers a guarded rollout if the files change only the contents of existing configurations.
+// rolloutChoice offers a guarded rollout if the files have clients, and change only contents. New files aren't part of it.
 func (r *Review) rolloutChoice(files []File) *publish.Target {
-	chosen := r.Value("for") == "guarded"
-	hasClients := slices.ContainsFunc(files, func(f File) bool { return f.Clients != "" })
-	if len(files) > maxSurveyed || len(namespacesOf(files)) != 1 || !hasClients && !chosen {
-		return nil
-	}
 	var keys []config.Key
+	hasClients := make(map[string]bool) // by namespace
+	suggested := false
 	for i := range files {
-		if f := &files[i]; r.Published(f.Change.Key) == nil || f.Attributes != nil {
+		f := &files[i]
+		k := f.Change.Key
+		if r.Published(k) == nil {
+			continue
+		}
+		if f.Attributes != nil {
 			return nil
 		}
-		keys = append(keys, files[i].Change.Key)
+		keys = append(keys, k)
+		if f.Clients != "" {
+			hasClients[k.Namespace] = true
+			suggested = suggested || r.Ops.Rollouts.Suggests(k.Namespace)
+		}
 	}
-	byDefault := r.Value("for") == "" && r.Ops.Rollouts.Suggests(keys[0].Namespace)
-	return &publish.Target{Guarded: rollout.GuardedChoice(r.Request, keys, chosen || byDefault)}
+	chosen := r.Value("for") == "guarded"
+	isOffered := chosen || suggested || len(hasClients) > 0 && len(files) <= maxSurveyed
+	if len(keys) == 0 || !isOffered {
+		return nil
+	}
+	selected := chosen || suggested && r.Value("for") == ""
+	namespaces := namespacesOf(files)
+	if len(namespaces) == 1 {
+		return &publish.Target{Guarded: rollout.GuardedChoice(r.Request, keys, selected)}
+	}
+	w := publish.ManyTextsIn(r.Words)
+	m := rollout.PlanChoice(r.Request, selected)
+	m.Coverage = w.EachRollout
+	var idle []string
+	for _, id := range namespaces {
+		changesFile := slices.ContainsFunc(keys, func(k config.Key) bool { return k.Namespace == id })
+		if changesFile && !hasClients[id] {
+			idle = append(idle, r.NamespaceName(id))
+		}
+	}
+	if idle != nil && m.Note == "" {
+		m.Note = i18n.Fill(w.WithoutClients, firstNames(idle))
+	}
+	return &publish.Target{Guarded: m}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -29,6 +30,8 @@ type outcome struct {
 	State            ops.TargetState
 	Request          uint64
 	Reason           string
+	// Rollout is a file of the rollout that has started, nil for none.
+	Rollout *config.Key
 }
 
 // result is what the page at PathResult shows.
@@ -43,11 +46,11 @@ func (r *Review) refused() []File {
 }
 
 // spreads reports whether the files can have different results: they and the refused ones are in several namespaces, or the
-// review promises one change and leaves some out. A rollout has one result.
+// review promises one change and leaves some out.
 func (r *Review) spreads(files []File) bool {
 	isPartial := r.Atomic && len(r.refused()) > 0
 	isWide := len(namespacesOf(append(r.refused(), files...))) > 1
-	return (isPartial || isWide) && files[0].Change.Rollout == nil
+	return isPartial || isWide
 }
 
 // writePerNamespace publishes or requests the files as each namespace requires. Unless all are published, it leads to the
@@ -73,6 +76,9 @@ func (r *Review) writePerNamespace(files []File, w Writer) error {
 			}
 		}
 		o := outcome{Namespace: t.Namespace, Names: Names(own), State: t.State, Request: t.Request}
+		if at := slices.IndexFunc(own, func(f File) bool { return f.Plan.Rollout != "" }); at >= 0 {
+			o.Rollout = &own[at].Change.Key
+		}
 		if t.Err != nil {
 			o.Reason = r.ErrorText(t.Err)
 		}
@@ -132,6 +138,7 @@ func (out *result) show(r *page.Request) error {
 		{ops.TargetRefused, "bad", w.Refused, w.CountRefused},
 		{ops.TargetRequested, "wait", w.Requested, w.CountRequested},
 		{ops.TargetScheduled, "wait", w.Scheduled, w.CountScheduled},
+		{ops.TargetStarted, "wait", w.Started, w.CountStarted},
 		{ops.TargetPublished, "good", w.Published, w.CountPublished},
 	} {
 		before := len(m.Rows)
@@ -153,7 +160,10 @@ func (o *outcome) row(r *page.Request, state components.State) publish.ResultRow
 	row := publish.ResultRow{Namespace: r.NamespaceItem(o.Namespace, r.NamespaceName(o.Namespace), page.PathConfigs), Names: o.Names, State: state, Reason: o.Reason}
 	if o.Request != 0 {
 		text := i18n.Fill(publish.ManyTextsIn(r.Words).Request, strconv.FormatUint(o.Request, 10))
-		row.Request = components.Tab{Href: page.RequestURL(o.Request), Text: text}
+		row.Link = components.Tab{Href: page.RequestURL(o.Request), Text: text}
+	}
+	if o.Rollout != nil {
+		row.Link = components.Tab{Href: page.ConfigURL(*o.Rollout, page.TabContent), Text: publish.ManyTextsIn(r.Words).ViewRollout}
 	}
 	return row
 }

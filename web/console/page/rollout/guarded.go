@@ -34,16 +34,26 @@ func ReadPlan(r *page.Request) *guarded.Plan {
 	return plan
 }
 
-// GuardedChoice returns the choice of a guarded rollout of some configurations, with what stands in its way.
-func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.Guarded {
+// PlanChoice returns the choice of a guarded rollout with only its plan.
+func PlanChoice(r *page.Request, selected bool) *publish.Guarded {
 	w := publish.TextsIn(r.Words)
 	m := &publish.Guarded{Selected: selected, Steps: components.Field{Name: "steps", Label: w.Steps}, Time: components.Field{Name: "step", Label: w.StepTime}}
 	m.Steps.Value, m.Time.Value = planFields(r)
 	plan := ReadPlan(r)
 	m.AwaitStart = publish.Option{Text: publish.EvidenceTextsIn(r.Words).AwaitStart, Value: "1", Selected: plan.AwaitStart}
-	switch groups, err := r.Ops.Rollouts.Preview(r.Ctx.UserContext(), r.Caller(), keys, plan); {
-	case plan.Check() != nil:
+	if plan.Check() != nil {
 		m.Note = w.PlanWrong
+	}
+	return m
+}
+
+// GuardedChoice returns the choice of a guarded rollout of some configurations, with what stands in its way.
+func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.Guarded {
+	w := publish.TextsIn(r.Words)
+	m := PlanChoice(r, selected)
+	plan := ReadPlan(r)
+	switch groups, err := r.Ops.Rollouts.Preview(r.Ctx.UserContext(), r.Caller(), keys, plan); {
+	case m.Note != "":
 	case fault.CodeOf(err) == guarded.CodeClients && groups.Shared > 0:
 		m.Note = w.Indistinct
 	case fault.CodeOf(err) == guarded.CodeClients:
