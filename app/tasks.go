@@ -56,7 +56,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		{"secrets", always, s.configs.Secrets.Run},
 		{"deliveries", always, s.ledger.Run},
 		{"search index", onceReady, s.search.Run},
-		{"stage comparisons", always, s.ops.Stages.Run},
+		{"stage comparisons", onceReady, s.ops.Stages.Run},
 		{"fresh reads", onceReady, s.fresh.Run},
 		{"history retention", whileLeading, s.trimHistory},
 		{"scheduled requests", whileLeading, s.publishRequests},

@@ -1,14 +1,22 @@
 package configs_test
 
 import (
+	"context"
 	"fmt"
+	"io"
+	"net/http"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/promotion"
@@ -39,10 +47,8 @@ func fillStages(tb testing.TB, s *servertest.Server, files int) {
 	}
 }
 
-// compareStages compares both steps, and returns the number of allocations.
-func compareStages(tb testing.TB, s *servertest.Server, files int) uint64 {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
+// compareStages compares both steps.
+func compareStages(tb testing.TB, s *servertest.Server, files int) {
 	for i, to := range threeStages[1:] {
 		d, err := s.Ops().Stages.Compare(tb.Context(), s.Ops().System(), ops.PendingQuery{From: stages.Parse(threeStages[i]), To: stages.Parse(to)})
 		if err != nil {
@@ -52,8 +58,22 @@ func compareStages(tb testing.TB, s *servertest.Server, files int) uint64 {
 			tb.Fatalf("%d keys are pending in %s, want %d", n, to, files)
 		}
 	}
-	runtime.ReadMemStats(&after)
-	return after.Mallocs - before.Mallocs
+}
+
+// countedQueries counts the queries for the history of single files.
+type countedQueries struct {
+	config.Queries
+	n atomic.Int64
+}
+
+func (q *countedQueries) Revisions(ctx context.Context, k config.Key, before uint64, most int) ([]config.Revision, error) {
+	q.n.Add(1)
+	return q.Queries.Revisions(ctx, k, before, most)
+}
+
+func (q *countedQueries) HistoryRows(ctx context.Context, nids []int64) ([]*config.History, error) {
+	q.n.Add(1)
+	return q.Queries.HistoryRows(ctx, nids)
 }
 
 // It isn't parallel, because it counts the allocations of the process.
@@ -61,16 +81,42 @@ func TestPendingChangesCostIsLinearAndCached(t *testing.T) {
 	if race.Enabled(t) {
 		t.Skip("counts allocations")
 	}
-	measure := func(files int) (first, again uint64) {
+	measure := func(files int) (allocations [2]uint64) {
 		s := servertest.Start(t)
+		queries := &countedQueries{Queries: s.Configs().Queries}
+		s.Configs().Queries = queries
 		fillStages(t, s, files)
-		return compareStages(t, s, files), compareStages(t, s, files)
+		for i, most := range []int{8 * files, 0} { // two for each side of each step
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			compareStages(t, s, files)
+			runtime.ReadMemStats(&after)
+			allocations[i] = after.Mallocs - before.Mallocs
+			if n := int(queries.n.Swap(0)); n > most {
+				t.Errorf("comparison %d of %d files takes %d queries, want %d", i, files, n, most)
+			}
+		}
+		return allocations
 	}
-	few, _ := measure(10)
-	many, again := measure(100)
-	if many > 12*few || again > many/10 {
-		t.Errorf("10 files take %d allocations, 100 take %d, and then %d", few, many, again)
+	few, many := measure(10), measure(100)
+	if many[0] > 12*few[0] || many[1] > many[0]/10 {
+		t.Errorf("10 files take %d allocations, and 100 take %d", few, many)
 	}
+}
+
+func TestQuickComparisonLeavesTheHistoryToTheBackground(t *testing.T) {
+	t.Parallel()
+	const files = 101
+	s := servertest.Start(t)
+	fillStages(t, s, files)
+	quickly := func() error {
+		_, err := s.Ops().Stages.Compare(t.Context(), s.Ops().System(), ops.PendingQuery{From: stages.Parse("test"), To: stages.Parse("prod"), Quick: true})
+		return err
+	}
+	if err := quickly(); fault.KindOf(err) != fault.Unavailable {
+		t.Errorf("the first comparison: %v", err)
+	}
+	await.True(t, "the comparison is finished", func() bool { return quickly() == nil })
 }
 
 func TestPromotionOnMySQL(t *testing.T) {
@@ -81,13 +127,59 @@ func TestPromotionOnMySQL(t *testing.T) {
 	s.shell.Want(0, []string{"history", "-n", "prod", "a.yaml"}, "from test, revision")
 }
 
-// BenchmarkPendingChanges compares 3 × 1,000 files with 10,000 changes, after a first comparison.
+// BenchmarkPendingChanges compares three stages with ten changes for each file. It reports the CPU time of the process for the
+// first comparison after a start, for later ones, and for the console's overview. servertest.StorageEnv selects the storage.
 func BenchmarkPendingChanges(b *testing.B) {
-	s := servertest.Start(b)
-	fillStages(b, s, 1000)
-	first := compareStages(b, s, 1000)
-	for b.Loop() {
-		compareStages(b, s, 1000)
+	for _, files := range []int{1000, 10_000} {
+		b.Run(fmt.Sprintf("3x%d", files), func(b *testing.B) {
+			dir := servertest.InDir(b.TempDir())
+			s := servertest.Start(b, dir)
+			fillStages(b, s, files)
+			if err := s.Stop(); err != nil {
+				b.Fatal(err)
+			}
+			s = servertest.Start(b, dir, servertest.AdminPassword(stagePassword))
+			first := cpuMs(func() { compareStages(b, s, files) })
+			later := cpuMs(func() {
+				for b.Loop() {
+					compareStages(b, s, files)
+				}
+			})
+			b.ReportMetric(first, "first-cpu-ms")
+			b.ReportMetric(later/float64(b.N), "cpu-ms/op")
+
+			session, err := s.Users().Logins.WithPassword(b.Context(), "nacos", stagePassword, "127.0.0.1", "benchmark")
+			if err != nil {
+				b.Fatal(err)
+			}
+			const visits = 10
+			overview := cpuMs(func() {
+				for range visits {
+					visitOverview(b, s, session)
+				}
+			})
+			b.ReportMetric(overview/visits, "overview-cpu-ms")
+		})
 	}
-	b.ReportMetric(float64(first), "first-allocs")
+}
+
+func cpuMs(f func()) float64 {
+	runtime.GC()
+	before := platform.CPUTime()
+	f()
+	return float64(platform.CPUTime()-before) / float64(time.Millisecond)
+}
+
+func visitOverview(b *testing.B, s *servertest.Server, session string) {
+	req, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.URL+"/console?ns=test", nil)
+	req.AddCookie(&http.Cookie{Name: "nacre_session", Value: session})
+	req.Close = true
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer res.Body.Close()
+	if page, _ := io.ReadAll(res.Body); !strings.Contains(string(page), "pending-step") {
+		b.Errorf("the overview has no pending changes: %s", res.Status)
+	}
 }

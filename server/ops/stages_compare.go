@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -28,7 +29,19 @@ type PendingQuery struct {
 	App string
 	// Change is a history row of the source. It selects the keys that its whole change has set.
 	Change int64
+	// Quick is for pages that only mention what is pending. Instead of a long wait, the result is ErrTooManyFiles, or an
+	// Unavailable fault while the comparison goes on in the background.
+	Quick bool
 }
+
+// Limits of a quick comparison: the files of a whole stage, and the pairs whose histories it must read.
+const (
+	maxQuickFiles = 5000
+	maxQuickReads = 100
+)
+
+// ErrTooManyFiles means that a stage is too large for PendingQuery.Quick.
+var ErrTooManyFiles = fault.New(fault.Limited, "too many configurations for a quick comparison")
 
 // StageChange is a change in one stage.
 type StageChange struct {
@@ -117,8 +130,6 @@ type stageComparison struct {
 	c Caller
 	// rows has the history rows of the query's change, by file.
 	rows map[config.Key]int64
-	// incidents has the IDs of incidents by the history rows that they followed.
-	incidents map[int64]string
 	// targetBeganMs is when the target got its first file, 0 until that is needed.
 	targetBeganMs int64
 }
@@ -141,7 +152,6 @@ func (o Stages) Compare(ctx context.Context, c Caller, q PendingQuery) (*Differe
 		return nil, err
 	}
 	d := &Differences{From: q.From, To: q.To, SinceMs: o.d.Configs.HistoryStartMs()}
-	s.incidents, err = o.incidentsIn(ctx, c, q.From.Namespace)
 	requests := s.openRequests()
 	for i, p := range pairs {
 		f := FileDifferences{FilePair: p, Keys: s.keysOf(p, compared[i]), Request: requests[p.TargetKey]}
@@ -154,7 +164,28 @@ func (o Stages) Compare(ctx context.Context, c Caller, q PendingQuery) (*Differe
 		}
 		d.Files = append(d.Files, f)
 	}
-	return d, err
+	return d, s.markIncidents(ctx, d)
+}
+
+// markIncidents marks the changes that an incident followed. It reads nothing if no difference has a known change.
+func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (err error) {
+	most := maxIncidents
+	if s.Quick { // only the newest changes are shown
+		most = maxIncidents / 5
+	}
+	var incidents map[int64]string
+	for i := range d.Files {
+		for _, k := range d.Files[i].Keys {
+			if k.Change == nil {
+				continue
+			}
+			if incidents == nil {
+				incidents, err = s.incidentsIn(ctx, s.c, s.From.Namespace, most)
+			}
+			k.Change.Incident = incidents[k.Change.NID]
+		}
+	}
+	return err
 }
 
 func (s *stageComparison) check() error {
@@ -190,11 +221,20 @@ func (s *stageComparison) pairs(ctx context.Context) (list []FilePair, err error
 			return nil, err
 		}
 	}
-	if len(s.Files) == 0 {
-		list = slices.DeleteFunc(s.Pairs(s.c, s.From, s.To), func(p FilePair) bool { return p.Source == nil })
-	} else {
-		list = s.pairsOf(s.c, s.From, s.To, s.Files)
+	files := s.Files
+	switch {
+	case len(files) > 0:
+	case s.Change != 0:
+		files = slices.SortedFunc(maps.Keys(s.rows), func(a, b config.Key) int { return strings.Compare(a.String(), b.String()) })
+		files = slices.DeleteFunc(files, func(k config.Key) bool { return k.Namespace != s.From.Namespace })
+	case s.App != "":
+		files = s.filesOfApp(s.keysIn(s.From.Namespace))
+	case s.Quick && s.d.Configs.CountIn(s.From.Namespace) > maxQuickFiles:
+		return nil, ErrTooManyFiles
+	default:
+		return slices.DeleteFunc(s.Pairs(s.c, s.From, s.To), func(p FilePair) bool { return p.Source == nil }), nil
 	}
+	list = s.pairsOf(s.c, s.From, s.To, files)
 	found := make(map[config.Key]bool)
 	for _, p := range list {
 		found[p.Source.Key] = true
@@ -210,8 +250,10 @@ func (s *stageComparison) pairs(ctx context.Context) (list []FilePair, err error
 	if s.App == "" {
 		return list, nil
 	}
-	uses := s.filesOfApp()
-	list = slices.DeleteFunc(list, func(p FilePair) bool { return !uses[p.Source.Key] && !isOfApp(p.Source, s.App) })
+	if len(s.Files) > 0 || s.Change != 0 {
+		own := s.filesOfApp(files)
+		list = slices.DeleteFunc(list, func(p FilePair) bool { return !slices.Contains(own, p.Source.Key) })
+	}
 	if len(list) == 0 {
 		return nil, fault.New(fault.NotFound, "%s has no configuration of the application %q", s.Name(s.From), s.App)
 	}
@@ -257,18 +299,27 @@ func (s *stageComparison) readChange(ctx context.Context) error {
 	return err
 }
 
-// filesOfApp returns the files that the clients of the query's application use.
-func (s *stageComparison) filesOfApp() map[config.Key]bool {
+// filesOfApp returns those of some files that belong to the query's application, or that its clients use.
+func (s *stageComparison) filesOfApp(files []config.Key) (own []config.Key) {
 	uses := make(map[config.Key]bool)
 	for _, app := range Activity(s.Stages).Apps(s.c, s.From.Namespace) {
 		for _, k := range app.Configs {
 			uses[k] = uses[k] || app.Name == s.App
 		}
 	}
-	return uses
+	for _, k := range files {
+		if uses[k] || isOfApp(Configs(s.Stages).formal(k), s.App) {
+			own = append(own, k)
+		}
+	}
+	return own
 }
 
-func isOfApp(file *Config, app string) bool {
+// isOfApp reports whether a file, which may be nil, has an application as its attribute or name.
+func isOfApp(file *config.Entry, app string) bool {
+	if file == nil || !strings.HasPrefix(file.Key.DataID, app) {
+		return file != nil && file.AppName == app
+	}
 	stem, _ := format.SplitProfile(file.Key.DataID, nil)
 	return file.AppName == app || stem == app || strings.HasPrefix(stem, app) && strings.LastIndexByte(stem, '.') == len(app)
 }
@@ -276,27 +327,42 @@ func isOfApp(file *Config, app string) bool {
 // isReadable reports whether the server may look at the keys of a file, which may be nil.
 func isReadable(file *Config) bool { return file == nil || !file.Opaque && !file.Content.IsSecret() }
 
+func (p *FilePair) isReadable() bool { return isReadable(p.Source) && isReadable(p.Target) }
+
+func (o Stages) wordsOf(from, to stages.Stage) stageWords {
+	words := stageWords{o.named(from).Words(), o.named(to).Words()}
+	if slices.Equal(slices.Sorted(slices.Values(words.source)), slices.Sorted(slices.Values(words.target))) { // such as two regions
+		return stageWords{}
+	}
+	return words
+}
+
 // compareAll returns the comparison of each pair.
 func (s *stageComparison) compareAll(ctx context.Context, pairs []FilePair) ([]*comparedPair, error) {
 	if err := s.d.compared.refresh(ctx, s.d.Configs.Queries); err != nil {
 		return nil, err
 	}
-	words := stageWords{s.named(s.From).Words(), s.named(s.To).Words()}
-	if slices.Equal(slices.Sorted(slices.Values(words.source)), slices.Sorted(slices.Values(words.target))) { // such as two regions
-		words = stageWords{}
-	}
+	words := s.wordsOf(s.From, s.To)
 	results := make([]*comparedPair, len(pairs))
 	var uncached []FilePair
-	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(comparers)
 	for i, p := range pairs {
-		if !isReadable(p.Source) || !isReadable(p.Target) {
+		if !p.isReadable() {
 			results[i] = s.unreadable(p)
 			continue
 		}
 		results[i] = s.d.compared.get([2]config.Key{p.Source.Key, p.TargetKey}, stampOf(p, words))
 		if results[i] == nil {
 			uncached = append(uncached, p)
+		}
+	}
+	if s.Quick && len(uncached) > maxQuickReads {
+		s.finishLater(uncached, words)
+		return nil, fault.New(fault.Unavailable, "the history is still being read; try again")
+	}
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(comparers)
+	for i, p := range pairs {
+		if results[i] == nil {
 			group.Go(func() (err error) {
 				results[i], err = s.comparePair(groupCtx, p, words)
 				return err
@@ -312,7 +378,7 @@ func (s *stageComparison) compareAll(ctx context.Context, pairs []FilePair) ([]*
 
 // unreadable returns one difference, Unknown, if the source has changed later than the target.
 func (s *stageComparison) unreadable(p FilePair) *comparedPair {
-	result := &comparedPair{source: []config.Version{lastChange(p.Source)}}
+	result := &comparedPair{source: []*config.Version{new(lastChange(p.Source))}}
 	changedLater := p.Source.CreatedMs > s.targetBegan()
 	if p.Target != nil {
 		changedLater = p.Source.ModifiedMs > max(p.Source.CreatedMs, p.Target.ModifiedMs)
@@ -380,15 +446,12 @@ func (s *stageComparison) keysOf(p FilePair, compared *comparedPair) (keys []Key
 			d.State, d.Changes = newState, newChanges
 			d.Selected = d.State == promotion.Pending && d.Caution == ""
 		}
-		changes := compared.source
-		if d.State == promotion.HotFix || d.State == promotion.Undone {
-			changes = compared.target
-		}
+		changes, nids := compared.changesOf(d.State)
 		k := KeyDifference{Difference: d}
 		if n := len(d.Changes); n > 0 {
-			v := &changes[d.Changes[n-1]]
+			v := changes[d.Changes[n-1]]
 			if shown[v] == nil {
-				shown[v] = &StageChange{summaryOf(s.c, v), s.incidents[v.NID]}
+				shown[v] = &StageChange{Version: summaryOf(s.c, v)}
 			}
 			k.Change = shown[v]
 		}
@@ -396,7 +459,7 @@ func (s *stageComparison) keysOf(p FilePair, compared *comparedPair) (keys []Key
 		if isKept || isNew && keptThere.Has(newFileMark) {
 			k.State, k.Selected = promotion.Kept, false
 		}
-		if s.Change == 0 || s.belongsToChange(p, &k, changes) {
+		if s.Change == 0 || s.belongsToChange(p, &k, nids) {
 			keys = append(keys, k)
 		}
 	}
@@ -407,20 +470,22 @@ func (s *stageComparison) keysOf(p FilePair, compared *comparedPair) (keys []Key
 const newFileMark = "file"
 
 // belongsToChange reports whether the query's change has set a key. It deselects one that has changed again since.
-func (s *stageComparison) belongsToChange(p FilePair, k *KeyDifference, changes []config.Version) bool {
+func (s *stageComparison) belongsToChange(p FilePair, k *KeyDifference, nids []int64) bool {
 	if p.Target == nil || k.State == promotion.Unknown {
 		return true
 	}
-	at := slices.IndexFunc(k.Changes, func(i int) bool { return changes[i].NID == s.rows[p.Source.Key] })
+	at := slices.IndexFunc(k.Changes, func(i int) bool { return nids[i] == s.rows[p.Source.Key] })
 	if at >= 0 && at < len(k.Changes)-1 && k.Selected {
 		k.Selected, k.Caution = false, promotion.ChangedAgain
 	}
 	return at >= 0
 }
 
+// maxIncidents limits the incidents that mark changes.
+const maxIncidents = 50
+
 // incidentsIn returns the IDs of the latest incidents of a namespace by the history rows that they followed.
-func (o Stages) incidentsIn(ctx context.Context, c Caller, namespace string) (map[int64]string, error) {
-	const most = 50
+func (o Stages) incidentsIn(ctx context.Context, c Caller, namespace string, most int) (map[int64]string, error) {
 	list, _, err := Activity(o).Incidents(ctx, c, namespace, o.d.Configs.HistoryStartMs(), most)
 	ids := make(map[int64]string)
 	for _, incident := range list {

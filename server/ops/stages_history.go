@@ -3,10 +3,7 @@ package ops
 import (
 	"context"
 	"slices"
-	"strings"
-	"sync"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -117,7 +114,7 @@ func (o Stages) readHistory(ctx context.Context, now *Config, counterpart config
 	}
 	h := &fileHistory{File: promotion.File{Type: stageType(now), Words: words}}
 	all := heldVersions(now, rows)
-	most := min(maxStageVersions, max(2, maxStageBytes/(now.Content.Size()+1)))
+	most := affordableVersions(now, all)
 	if len(all) > most {
 		all = all[len(all)-most:]
 		h.cutMs = all[1].change.AtMs
@@ -127,10 +124,14 @@ func (o Stages) readHistory(ctx context.Context, now *Config, counterpart config
 	if len(rows) > 0 {
 		h.oldest = rows[len(rows)-1].NID
 	}
+	held, err := o.heldRows(ctx, all)
+	if err != nil {
+		return nil, err
+	}
 	for _, v := range all {
 		content := now.Content
 		if v.row != nil {
-			content, err = o.heldContent(ctx, v)
+			content, err = o.heldContent(ctx, v, held[v.row.NID])
 			if err != nil {
 				return nil, err
 			}
@@ -142,265 +143,46 @@ func (o Stages) readHistory(ctx context.Context, now *Config, counterpart config
 	return h, nil
 }
 
-// heldContent reads a past content. It is zero if its row has expired meanwhile.
-func (o Stages) heldContent(ctx context.Context, v heldVersion) (_ Content, err error) {
-	queries := o.d.Configs.Queries
-	// This takes one query, and HistoryRow a transaction. It misses rows of old Nacos versions, which have no type.
-	row, err := queries.HistoryNext(ctx, &config.History{NID: v.row.NID - 1, Key: v.row.Key, PublishType: v.row.PublishType})
-	if err == nil && (row == nil || row.NID != v.row.NID) {
-		row, err = queries.HistoryRow(ctx, v.row.NID)
+// affordableVersions returns how many of the newest versions are within the limits, but at least two.
+func affordableVersions(now *Config, all []heldVersion) int {
+	size := int64(now.Content.Size())
+	n := 1
+	for ; n < min(len(all), maxStageVersions); n++ {
+		size += all[len(all)-1-n].row.Size
+		if size > maxStageBytes {
+			break
+		}
 	}
-	if row == nil || err != nil {
-		return Content{}, err
+	return max(n, 2)
+}
+
+// heldRows reads the rows of past versions with their contents, by NID.
+func (o Stages) heldRows(ctx context.Context, all []heldVersion) (map[int64]*config.History, error) {
+	var nids []int64
+	for _, v := range all {
+		if v.row != nil {
+			nids = append(nids, v.row.NID)
+		}
+	}
+	rows, err := o.d.Configs.Queries.HistoryRows(ctx, nids)
+	held := make(map[int64]*config.History, len(rows))
+	for _, row := range rows {
+		held[row.NID] = row
+	}
+	return held, err
+}
+
+// heldContent returns a past content. It is zero if `row` is nil, because it has expired meanwhile.
+func (o Stages) heldContent(ctx context.Context, v heldVersion, row *config.History) (_ Content, err error) {
+	if row == nil {
+		return Content{}, nil
 	}
 	body := o.d.Configs.Versions.BodyOf(row)
 	secrets := &o.d.Configs.Secrets
 	whole := body.IsSecret()
 	if v.deleted && !whole {
-		whole, err = secrets.HidesVersion(ctx, row.Key, "", heldRevision(row))
+		whole, err = secrets.HidesVersion(ctx, row.Key, "", heldRevision(&v.row.History))
 	}
 	// Without an MD5, it doesn't displace current contents from the cache of masked texts.
 	return Content{&stored{secrets: secrets, key: row.Key, typ: body.Type, text: body.Content, whole: whole}}, err
-}
-
-// comparedPair is the result of comparing two files. It is the same for all callers, and immutable.
-type comparedPair struct {
-	stamp       pairStamp
-	differences []promotion.Difference
-	// source and target have the changes that Difference.Changes refers to.
-	source, target []config.Version
-	oldest, cutMs  int64
-}
-
-// pairStamp has all that a comparison depends on, apart from the history.
-type pairStamp struct {
-	revisions [2]uint64
-	md5s      [2]string
-	words     string
-}
-
-func (p *comparedPair) size() int {
-	size := 300 + 400*(len(p.source)+len(p.target))
-	for i := range p.differences {
-		size += p.differences[i].Size()
-	}
-	return size
-}
-
-func (p *comparedPair) use(h *fileHistory) []config.Version {
-	if p.oldest == 0 || h.oldest != 0 && h.oldest < p.oldest {
-		p.oldest = h.oldest
-	}
-	p.cutMs = max(p.cutMs, h.cutMs)
-	return h.changes
-}
-
-const (
-	// maxComparedBytes limits the memory of comparedPairs.
-	maxComparedBytes = 128 << 20
-	// comparers is how many histories one node reads at a time. Of contents above largeContent, it is only one, because
-	// parsing takes much memory.
-	comparers    = 4
-	largeContent = 256 << 10
-	// maxUnfinished limits the comparisons that wait for Stages.Run.
-	maxUnfinished = 16
-)
-
-// comparedPairs caches comparisons by source and target, because each reads and parses the history of two files.
-type comparedPairs struct {
-	turns, largeTurn chan struct{}
-	// unfinished has comparisons whose callers stopped waiting; see Stages.Run.
-	unfinished chan func(context.Context)
-
-	mu    sync.Mutex
-	pairs map[[2]config.Key]*comparedPair
-	size  int
-	// oldest and newest are the history rows at its ends when they were last seen.
-	oldest, newest int64
-}
-
-func newComparedPairs() *comparedPairs {
-	return &comparedPairs{
-		turns: make(chan struct{}, comparers), largeTurn: make(chan struct{}, 1), pairs: make(map[[2]config.Key]*comparedPair),
-		unfinished: make(chan func(context.Context), maxUnfinished),
-	}
-}
-
-// enter waits for a turn to read the histories of some files, which may be nil.
-func (c *comparedPairs) enter(ctx context.Context, files ...*Config) (leave func(), _ error) {
-	turn := c.turns
-	if slices.ContainsFunc(files, func(f *Config) bool { return f != nil && f.Content.Size() > largeContent }) {
-		turn = c.largeTurn
-	}
-	if ctx.Err() == nil {
-		select {
-		case turn <- struct{}{}:
-			return func() { <-turn }, nil
-		case <-ctx.Done():
-		}
-	}
-	return nil, fault.Wrap(fault.Unavailable, ctx.Err(), "timeout while reading the history; try again")
-}
-
-func (c *comparedPairs) get(keys [2]config.Key, stamp pairStamp) *comparedPair {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	p := c.pairs[keys]
-	if p == nil || p.stamp != stamp || p.oldest != 0 && p.oldest < c.oldest {
-		return nil
-	}
-	return p
-}
-
-func (c *comparedPairs) put(keys [2]config.Key, p *comparedPair) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.removeLocked(keys)
-	c.size += p.size()
-	for other := range c.pairs { // any one
-		if c.size <= maxComparedBytes {
-			break
-		}
-		c.removeLocked(other)
-	}
-	c.pairs[keys] = p
-}
-
-func (c *comparedPairs) removeLocked(keys [2]config.Key) {
-	if p := c.pairs[keys]; p != nil {
-		c.size -= p.size()
-		delete(c.pairs, keys)
-	}
-}
-
-// refresh drops the comparisons whose history has changed without their files: it expires, and imports add to it.
-func (c *comparedPairs) refresh(ctx context.Context, queries config.Queries) error {
-	const mostRows = 20_000
-	_, newest, err := queries.HistoryAge(ctx)
-	if err != nil {
-		return err
-	}
-	first, err := queries.HistoryAfter(ctx, 0, 1)
-	if err != nil {
-		return err
-	}
-	c.mu.Lock()
-	seen, isEmpty := c.newest, len(c.pairs) == 0
-	c.mu.Unlock()
-	dropsAll := isEmpty || newest-seen > mostRows
-	var added []*config.History
-	if newest > seen && !dropsAll {
-		added, err = queries.HistoryAfter(ctx, seen, mostRows)
-		if err != nil {
-			return err
-		}
-	}
-	changed := make(map[config.Key]bool)
-	for _, row := range added {
-		changed[row.Key] = true
-	}
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.oldest = c.newest + 1
-	if len(first) > 0 {
-		c.oldest = first[0].NID
-	}
-	c.newest = max(c.newest, newest)
-	if !dropsAll && len(changed) == 0 {
-		return nil
-	}
-	for keys := range c.pairs {
-		if dropsAll || changed[keys[0]] || changed[keys[1]] {
-			c.removeLocked(keys)
-		}
-	}
-	return nil
-}
-
-// stageWords has the words that name a source's and a target's stage.
-type stageWords struct{ source, target []string }
-
-func stampOf(p FilePair, words stageWords) pairStamp {
-	stamp := pairStamp{words: strings.Join(words.source, " ") + "/" + strings.Join(words.target, " ")}
-	for i, side := range []*Config{p.Source, p.Target} {
-		if side != nil {
-			stamp.revisions[i], stamp.md5s[i] = side.Revision, side.Content.v.md5
-		}
-	}
-	return stamp
-}
-
-// comparePair compares two files that can be read. If the target is missing, its differences have no state yet.
-func (o Stages) comparePair(ctx context.Context, p FilePair, words stageWords) (*comparedPair, error) {
-	cache := o.d.compared
-	leave, err := cache.enter(ctx, p.Source, p.Target)
-	if err != nil {
-		return nil, err
-	}
-	defer leave()
-	keys := [2]config.Key{p.Source.Key, p.TargetKey}
-	result := &comparedPair{stamp: stampOf(p, words)}
-	if known := cache.get(keys, result.stamp); known != nil { // another request came first
-		return known, nil
-	}
-	if p.Target == nil || !sameMasked(p.Source.Content.Masked(), p.Target.Content.Masked()) {
-		if err := o.compareHistories(ctx, p, words, result); err != nil {
-			return nil, err
-		}
-	}
-	cache.put(keys, result)
-	return result, nil
-}
-
-func (o Stages) compareHistories(ctx context.Context, p FilePair, words stageWords, result *comparedPair) error {
-	source, err := o.readHistory(ctx, p.Source, p.TargetKey, words.source)
-	if err != nil {
-		return err
-	}
-	result.source = result.use(source)
-	if p.Target == nil {
-		// The file may have been deleted there.
-		rows, err := o.d.Configs.Queries.Revisions(ctx, p.TargetKey, 0, 1)
-		for _, row := range rows {
-			result.target = result.use(&fileHistory{changes: []config.Version{row.Version()}, oldest: row.NID})
-		}
-		result.differences = promotion.New(&source.File)
-		return err
-	}
-	target, err := o.readHistory(ctx, p.Target, p.Source.Key, words.target)
-	if err != nil {
-		return err
-	}
-	result.target = result.use(target)
-	result.differences = promotion.Compare(&source.File, &target.File)
-	return nil
-}
-
-// finishLater has Run compare the pairs of a call that has timed out, unless too many wait already.
-func (o Stages) finishLater(pairs []FilePair, words stageWords) {
-	finish := func(ctx context.Context) {
-		for _, p := range pairs {
-			if _, err := o.comparePair(ctx, p, words); err != nil { // the next call reports it
-				return
-			}
-		}
-	}
-	select {
-	case o.d.compared.unfinished <- finish:
-	default:
-	}
-}
-
-// Run finishes the comparisons whose callers have stopped waiting, until ctx ends. The first one after a start can take
-// longer than a page waits.
-func (o Stages) Run(ctx context.Context) error {
-	for {
-		select {
-		case finish := <-o.d.compared.unfinished:
-			finish(ctx)
-		case <-ctx.Done():
-			return nil
-		}
-	}
 }

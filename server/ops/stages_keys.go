@@ -73,6 +73,9 @@ func (o Stages) Keys(ctx context.Context, c Caller, k config.Key) (*KeyTable, er
 	if err != nil {
 		return nil, err
 	}
+	if err := o.d.compared.refresh(ctx, o.d.Configs.Queries); err != nil {
+		return nil, err
+	}
 	t := &KeyTable{SinceMs: o.d.Configs.HistoryStartMs()}
 	for _, file := range files {
 		t.Columns = append(t.Columns, KeyColumn{Counterpart: file})
@@ -121,22 +124,19 @@ func (o Stages) addColumn(ctx context.Context, c Caller, t *KeyTable, rows map[s
 	if !column.hasKeys() {
 		return nil
 	}
-	leave, err := o.d.compared.enter(ctx, column.Config)
+	listed, err := o.cellsOf(ctx, column.Config)
 	if err != nil {
 		return err
 	}
-	defer leave()
-	h, err := o.readHistory(ctx, column.Config, config.Key{}, nil)
-	if err != nil {
-		return err
-	}
-	t.SinceMs = max(t.SinceMs, h.cutMs)
-	cells, ok := promotion.Cells(&h.File)
-	if !ok {
+	t.SinceMs = max(t.SinceMs, listed.cutMs)
+	if !listed.hasKeys {
 		column.Problem = ColumnWithoutKeys
 	}
-	changes := summariesOf(c, h.changes)
-	for _, cell := range cells {
+	changes := make([]Version, len(listed.source))
+	for i, v := range listed.source {
+		changes[i] = summaryOf(c, v)
+	}
+	for _, cell := range listed.cells {
 		if _, known := rows[cell.ID]; !known {
 			rows[cell.ID] = len(t.Rows)
 			t.Rows = append(t.Rows, KeyRow{ID: cell.ID, Key: cell.Key, Profile: cell.Profile, Cells: make([]KeyCell, len(t.Columns))})

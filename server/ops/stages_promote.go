@@ -124,7 +124,7 @@ func (f *PromotedFile) choose(only bool, chosen map[string]Choice) (picks []prom
 		}
 	}
 	switch {
-	case picks != nil && !(isReadable(f.Source) && isReadable(f.Target)):
+	case picks != nil && !f.isReadable():
 		return nil, fault.New(fault.Invalid, "its whole content is secret or encrypted, so it can't be promoted; edit it in the target")
 	case isWhole && whole.Value != nil && !whole.Skip:
 		return []promotion.Pick{{Difference: &promotion.Difference{}, Value: whole.Value}}, nil
@@ -297,7 +297,7 @@ func (o Stages) Origin(ctx context.Context, c Caller, of config.Origin) (*Promot
 			return nil, err
 		}
 	}
-	incidents, err := o.incidentsIn(ctx, c, of.Namespace)
+	incidents, err := o.incidentsIn(ctx, c, of.Namespace, maxIncidents)
 	v := row.Version()
 	origin.Change = &StageChange{summaryOf(c, &v), incidents[v.NID]}
 	return origin, err

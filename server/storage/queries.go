@@ -247,6 +247,22 @@ func (q Queries) HistoryRow(ctx context.Context, nid int64) (*config.History, er
 	return row, done(err)
 }
 
+// HistoryRows implements config.Queries.
+func (q Queries) HistoryRows(ctx context.Context, nids []int64) ([]*config.History, error) {
+	if len(nids) == 0 {
+		return nil, nil
+	}
+	db, done, err := q.Session(ctx, false)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := Find(db.Where("nid IN "+IDList(nids)).Order("nid"), &HistoryTable)
+	for _, h := range rows {
+		h.Key.Namespace = NamespaceOf(h.Key.Namespace)
+	}
+	return rows, done(err)
+}
+
 // HistoryNext implements config.Queries.
 func (q Queries) HistoryNext(ctx context.Context, row *config.History) (*config.History, error) {
 	return q.one(ctx, oldestRow, func(tx *gorm.DB) historyRange {

@@ -29,7 +29,8 @@ type Texts struct {
 	Overview, ViewKeys         string
 	NoticeNext, NoticePrevious string // stage
 	NoticeBack, NoticeFixed    string // stage
-	TimedOut                   string
+	TimedOut, ViewPending      string
+	TooManyFiles               string // source, target
 
 	ReviewTitle, ReviewTitleMany        string // source, and target or their number
 	ReviewLead                          string
@@ -52,6 +53,7 @@ type Texts struct {
 	PendingCell, HotFixCell, UndoneCell       string
 	CellLabel                                 string // key, stage
 	EditHint, ReviewEdits, NoEdits            string
+	DiscardEdits, EditCount                   string
 	EditsTitle                                string // data ID
 	Edited                                    string // number
 
@@ -101,6 +103,7 @@ var english = Texts{
 	Overview: "Pending changes", ViewKeys: "View keys",
 	NoticeNext: "Not yet in %s:", NoticePrevious: "Pending from %s:", NoticeBack: "Hot fix that %s lacks:",
 	NoticeFixed: "Hot fix in %s:", TimedOut: "Pending changes are not known yet.",
+	TooManyFiles: "%s → %s: too many configurations to compare here", ViewPending: "View changes",
 
 	ReviewTitle: "Promote from %s to %s", ReviewTitleMany: "Promote from %s to %s stages",
 	ReviewLead: "Only the selected keys change. All other values, comments and line ends stay as they are.",
@@ -129,6 +132,7 @@ var english = Texts{
 	PendingCell: "Pending", HotFixCell: "Hot fix", UndoneCell: "Undone",
 	CellLabel: "%s in %s",
 	EditHint:  "Edit values in place. Clear one to remove its key.", ReviewEdits: "Review changes", NoEdits: "No value was changed.",
+	DiscardEdits: "Discard", EditCount: "Changed values:",
 	EditsTitle: "Edit keys of %s", Edited: "Published %s configuration{|s}.",
 
 	OriginFrom: "Promoted from %s", OriginSince: "published there", OriginUnknown: "The change there is unknown: it has expired, or you may not view it.",
@@ -161,6 +165,7 @@ var chinese = Texts{
 	Overview: "待同步的变更", ViewKeys: "查看配置项",
 	NoticeNext: "尚未同步到 %s：", NoticePrevious: "%s 有待同步的变更：", NoticeBack: "%s 尚未包含的紧急修复：",
 	NoticeFixed: "%s 中的紧急修复：", TimedOut: "暂时无法确定待同步的变更。",
+	TooManyFiles: "%s → %s：配置过多，无法在此对比", ViewPending: "查看变更",
 
 	ReviewTitle: "从 %s 同步到 %s", ReviewTitleMany: "从 %s 同步到 %s 个环境",
 	ReviewLead: "只修改所选的配置项，其他值、注释和换行符保持不变。",
@@ -189,6 +194,7 @@ var chinese = Texts{
 	PendingCell: "待同步", HotFixCell: "紧急修复", UndoneCell: "已撤销",
 	CellLabel: "%s（%s 环境）",
 	EditHint:  "可直接修改值，清空即删除该配置项。", ReviewEdits: "预览变更", NoEdits: "没有修改任何值。",
+	DiscardEdits: "放弃修改", EditCount: "已修改的值：",
 	EditsTitle: "修改 %s 的配置项", Edited: "已发布 %s 个配置。",
 
 	OriginFrom: "同步自 %s", OriginSince: "发布于", OriginUnknown: "源环境的变更未知：历史已过期，或您无权查看。",

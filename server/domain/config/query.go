@@ -62,6 +62,8 @@ type Queries interface {
 	History(ctx context.Context, key Key, appName string, pageNo, pageSize int) (Page[*History], error)
 	// HistoryRow returns one row with content, nil if there is none.
 	HistoryRow(ctx context.Context, nid int64) (*History, error)
+	// HistoryRows returns those of some rows that exist, with contents and ordered by NID. It doesn't set Shared or Displaced.
+	HistoryRows(ctx context.Context, nids []int64) ([]*History, error)
 	// HistoryPrevious returns the newest row of the configuration with this ID, nil if there is none.
 	HistoryPrevious(ctx context.Context, configID int64) (*History, error)
 	// HistoryNext returns the next newer row with the same key, publish type and gray name as the given row, or nil
@@ -235,6 +237,12 @@ func (q *openQueries) History(ctx context.Context, key Key, appName string, page
 func (q *openQueries) HistoryRow(ctx context.Context, nid int64) (*History, error) {
 	h, err := q.Queries.HistoryRow(ctx, nid)
 	return openAll(q, h, err, h)
+}
+
+// HistoryRows implements Queries.
+func (q *openQueries) HistoryRows(ctx context.Context, nids []int64) ([]*History, error) {
+	list, err := q.Queries.HistoryRows(ctx, nids)
+	return openAll(q, list, err, list...)
 }
 
 // HistoryPrevious implements Queries.

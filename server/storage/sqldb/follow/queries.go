@@ -91,6 +91,13 @@ func (q *queries) HistoryRow(ctx context.Context, nid int64) (*config.History, e
 	})
 }
 
+// HistoryRows implements config.Queries.
+func (q *queries) HistoryRows(ctx context.Context, nids []int64) ([]*config.History, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) ([]*config.History, error) {
+		return to.HistoryRows(ctx, nids)
+	})
+}
+
 // HistoryPrevious implements config.Queries.
 func (q *queries) HistoryPrevious(ctx context.Context, configID int64) (*config.History, error) {
 	return with(ctx, q, func(ctx context.Context, to config.Queries) (*config.History, error) {

@@ -3,6 +3,7 @@ package stageview
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -39,13 +40,18 @@ func Overview(ctx context.Context, r *page.Request, namespace string) templ.Comp
 	unknown := ""
 	steps := stepsOf(r, namespace)
 	for _, to := range steps[:min(len(steps), maxSteps)] {
-		d, err := r.Ops.Stages.Compare(ctx, r.Caller(), ops.PendingQuery{From: to.Previous, To: to.Stage})
+		d, err := r.Ops.Stages.Compare(ctx, r.Caller(), ops.PendingQuery{From: to.Previous, To: to.Stage, Quick: true})
+		from := r.Ops.Stages.Name(to.Previous)
+		if errors.Is(err, ops.ErrTooManyFiles) {
+			compare := components.Tab{Text: w.ViewPending, Href: page.PendingURL(to.Previous, to.Stage)}
+			list = append(list, views.Summary{Title: i18n.Fill(w.TooManyFiles, from, to.Name), All: compare})
+			continue
+		}
 		if err != nil {
 			unknown = w.TimedOut
 			continue
 		}
 		s := Step{Request: r, From: to.Previous, To: to.Stage, MaxFiles: 1, MaxKeys: maxListed}
-		from := r.Ops.Stages.Name(s.From)
 		list = s.appendSummary(list, d, promotion.Pending, i18n.Fill(w.NotYet, from, to.Name))
 		list = s.appendSummary(list, d, promotion.HotFix, i18n.Fill(w.HotFixes, to.Name, from))
 	}

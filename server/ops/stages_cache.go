@@ -1,0 +1,367 @@
+package ops
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/promotion"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+// comparedPair is the result of comparing two files, or of listing the keys of one. It is the same for all callers, and
+// immutable.
+type comparedPair struct {
+	stamp       pairStamp
+	differences []promotion.Difference
+	cells       []promotion.Cell
+	hasKeys     bool
+	// source and target have the changes that Difference.Changes and Cell.Version refer to.
+	source, target []*config.Version
+	// nids has the history rows of the source's and the target's changes, also of those that dropUnshown has dropped.
+	nids          [2][]int64
+	oldest, cutMs int64
+}
+
+// changesOf returns the changes that Difference.Changes refers to in a state, and their history rows.
+func (p *comparedPair) changesOf(s promotion.State) ([]*config.Version, []int64) {
+	if s == promotion.HotFix || s == promotion.Undone {
+		return p.target, p.nids[1]
+	}
+	return p.source, p.nids[0]
+}
+
+// dropUnshown saves memory: it keeps only the changes that are the last of a difference.
+func (p *comparedPair) dropUnshown() {
+	shown := make(map[*config.Version]bool)
+	for _, d := range p.differences {
+		if n := len(d.Changes); n > 0 {
+			changes, _ := p.changesOf(d.State)
+			shown[changes[d.Changes[n-1]]] = true
+		}
+	}
+	for _, changes := range [][]*config.Version{p.source, p.target} {
+		for i, v := range changes {
+			if !shown[v] {
+				changes[i] = nil
+			}
+		}
+	}
+}
+
+// pairStamp has all that a comparison depends on, apart from the history.
+type pairStamp struct {
+	revisions [2]uint64
+	md5s      [2]string
+	words     string
+}
+
+// size estimates the memory that a result takes, in bytes.
+func (p *comparedPair) size() int {
+	size := 600
+	for _, v := range slices.Concat(p.source, p.target) {
+		size += 16
+		if v != nil {
+			size += 500
+		}
+	}
+	for i := range p.differences {
+		size += p.differences[i].Size()
+	}
+	for i := range p.cells {
+		size += 150 + len(p.cells[i].Key) + 2*len(p.cells[i].Text)
+	}
+	return size
+}
+
+// use records what the result takes from a history. It returns its changes and their history rows.
+func (p *comparedPair) use(h *fileHistory) (changes []*config.Version, nids []int64) {
+	if p.oldest == 0 || h.oldest != 0 && h.oldest < p.oldest {
+		p.oldest = h.oldest
+	}
+	p.cutMs = max(p.cutMs, h.cutMs)
+	for _, v := range h.changes {
+		changes = append(changes, &v)
+		nids = append(nids, v.NID)
+	}
+	return changes, nids
+}
+
+const (
+	// The memory of comparedPairs is limited to comparedBytes, and comparedBytesEach for each configuration of the server.
+	comparedBytes     = 64 << 20
+	comparedBytesEach = 8 << 10
+	// comparers is how many histories one node reads at a time. Of contents above largeContent, it is only one, because
+	// parsing takes much memory.
+	comparers    = 4
+	largeContent = 256 << 10
+	// maxUnfinished limits the comparisons that wait for Stages.Run.
+	maxUnfinished = 16
+	// Between two passes of Stages.Run lie warmInterval, and warmPause times as long as the last one took.
+	warmInterval = time.Minute
+	warmPause    = 20
+)
+
+// comparedPairs caches comparisons by source and target, because each reads and parses the history of two files.
+type comparedPairs struct {
+	turns, largeTurn chan struct{}
+	// unfinished has comparisons whose callers stopped waiting; see Stages.Run.
+	unfinished chan func(context.Context)
+
+	mu    sync.Mutex
+	pairs map[[2]config.Key]*comparedPair
+	size  int
+	// oldest and newest are the history rows at its ends when they were last seen.
+	oldest, newest int64
+}
+
+func newComparedPairs() *comparedPairs {
+	return &comparedPairs{
+		turns: make(chan struct{}, comparers), largeTurn: make(chan struct{}, 1), pairs: make(map[[2]config.Key]*comparedPair),
+		unfinished: make(chan func(context.Context), maxUnfinished),
+	}
+}
+
+// enter waits for a turn to read the histories of some files, which may be nil.
+func (c *comparedPairs) enter(ctx context.Context, files ...*Config) (leave func(), _ error) {
+	turn := c.turns
+	if slices.ContainsFunc(files, func(f *Config) bool { return f != nil && f.Content.Size() > largeContent }) {
+		turn = c.largeTurn
+	}
+	if ctx.Err() == nil {
+		select {
+		case turn <- struct{}{}:
+			return func() { <-turn }, nil
+		case <-ctx.Done():
+		}
+	}
+	return nil, fault.Wrap(fault.Unavailable, ctx.Err(), "timeout while reading the history; try again")
+}
+
+func (c *comparedPairs) get(keys [2]config.Key, stamp pairStamp) *comparedPair {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p := c.pairs[keys]
+	if p == nil || p.stamp != stamp || p.oldest != 0 && p.oldest < c.oldest {
+		return nil
+	}
+	return p
+}
+
+func (c *comparedPairs) put(keys [2]config.Key, p *comparedPair, configs int64) {
+	limit := comparedBytes + comparedBytesEach*int(configs)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.removeLocked(keys)
+	c.size += p.size()
+	for other := range c.pairs { // any one
+		if c.size <= limit {
+			break
+		}
+		c.removeLocked(other)
+	}
+	c.pairs[keys] = p
+}
+
+func (c *comparedPairs) removeLocked(keys [2]config.Key) {
+	if p := c.pairs[keys]; p != nil {
+		c.size -= p.size()
+		delete(c.pairs, keys)
+	}
+}
+
+// refresh drops the comparisons whose history has changed without their files: it expires, and imports add to it.
+func (c *comparedPairs) refresh(ctx context.Context, queries config.Queries) error {
+	const mostRows = 20_000
+	_, newest, err := queries.HistoryAge(ctx)
+	if err != nil {
+		return err
+	}
+	first, err := queries.HistoryAfter(ctx, 0, 1)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	seen, isEmpty := c.newest, len(c.pairs) == 0
+	c.mu.Unlock()
+	dropsAll := isEmpty || newest-seen > mostRows
+	var added []*config.History
+	if newest > seen && !dropsAll {
+		added, err = queries.HistoryAfter(ctx, seen, mostRows)
+		if err != nil {
+			return err
+		}
+	}
+	changed := make(map[config.Key]bool)
+	for _, row := range added {
+		changed[row.Key] = true
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.oldest = c.newest + 1
+	if len(first) > 0 {
+		c.oldest = first[0].NID
+	}
+	c.newest = max(c.newest, newest)
+	if !dropsAll && len(changed) == 0 {
+		return nil
+	}
+	for keys := range c.pairs {
+		if dropsAll || changed[keys[0]] || changed[keys[1]] {
+			c.removeLocked(keys)
+		}
+	}
+	return nil
+}
+
+// stageWords has the words that name a source's and a target's stage.
+type stageWords struct{ source, target []string }
+
+func stampOf(p FilePair, words stageWords) pairStamp {
+	stamp := pairStamp{words: strings.Join(words.source, " ") + "/" + strings.Join(words.target, " ")}
+	for i, side := range []*Config{p.Source, p.Target} {
+		if side != nil {
+			stamp.revisions[i], stamp.md5s[i] = side.Revision, side.Content.v.md5
+		}
+	}
+	return stamp
+}
+
+// comparePair compares two files that can be read. If the target is missing, its differences have no state yet.
+func (o Stages) comparePair(ctx context.Context, p FilePair, words stageWords) (*comparedPair, error) {
+	cache := o.d.compared
+	leave, err := cache.enter(ctx, p.Source, p.Target)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	keys := [2]config.Key{p.Source.Key, p.TargetKey}
+	result := &comparedPair{stamp: stampOf(p, words)}
+	if known := cache.get(keys, result.stamp); known != nil { // another request came first
+		return known, nil
+	}
+	if p.Target == nil || !sameMasked(p.Source.Content.Masked(), p.Target.Content.Masked()) {
+		if err := o.compareHistories(ctx, p, words, result); err != nil {
+			return nil, err
+		}
+	}
+	cache.put(keys, result, o.d.Configs.Stats().Configs)
+	return result, nil
+}
+
+func (o Stages) compareHistories(ctx context.Context, p FilePair, words stageWords, result *comparedPair) error {
+	source, err := o.readHistory(ctx, p.Source, p.TargetKey, words.source)
+	if err != nil {
+		return err
+	}
+	result.source, result.nids[0] = result.use(source)
+	if p.Target == nil {
+		// The file may have been deleted there.
+		rows, err := o.d.Configs.Queries.Revisions(ctx, p.TargetKey, 0, 1)
+		for _, row := range rows {
+			result.target, result.nids[1] = result.use(&fileHistory{changes: []config.Version{row.Version()}, oldest: row.NID})
+		}
+		result.differences = promotion.New(&source.File)
+		return err
+	}
+	target, err := o.readHistory(ctx, p.Target, p.Source.Key, words.target)
+	if err != nil {
+		return err
+	}
+	result.target, result.nids[1] = result.use(target)
+	result.differences = promotion.Compare(&source.File, &target.File)
+	result.dropUnshown()
+	return nil
+}
+
+// cellsOf lists the keys of a file that can be read. It needs a refreshed cache.
+func (o Stages) cellsOf(ctx context.Context, file *Config) (*comparedPair, error) {
+	cache := o.d.compared
+	keys := [2]config.Key{file.Key}
+	result := &comparedPair{stamp: stampOf(FilePair{Source: file}, stageWords{})}
+	if known := cache.get(keys, result.stamp); known != nil {
+		return known, nil
+	}
+	leave, err := cache.enter(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	h, err := o.readHistory(ctx, file, config.Key{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	result.source, _ = result.use(h)
+	result.cells, result.hasKeys = promotion.Cells(&h.File)
+	cache.put(keys, result, o.d.Configs.Stats().Configs)
+	return result, nil
+}
+
+// compareInTurn fills the cache, one pair at a time.
+func (o Stages) compareInTurn(ctx context.Context, pairs []FilePair, words stageWords) error {
+	for _, p := range pairs {
+		if p.Source == nil || !p.isReadable() {
+			continue
+		}
+		if _, err := o.comparePair(ctx, p, words); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// finishLater has Run compare the pairs of a call that doesn't wait for them, unless too many wait already.
+func (o Stages) finishLater(pairs []FilePair, words stageWords) {
+	finish := func(ctx context.Context) {
+		_ = o.compareInTurn(ctx, pairs, words) // the next call reports it
+	}
+	select {
+	case o.d.compared.unfinished <- finish:
+	default:
+	}
+}
+
+// warm compares each namespace with the stage before it.
+func (o Stages) warm(ctx context.Context) error {
+	c := Caller{d: o.d, mode: system}
+	for _, to := range o.List(c) {
+		if to.Previous.Namespace == "" {
+			continue
+		}
+		if err := o.d.compared.refresh(ctx, o.d.Configs.Queries); err != nil {
+			return err
+		}
+		if err := o.compareInTurn(ctx, o.Pairs(c, to.Previous, to.Stage), o.wordsOf(to.Previous, to.Stage)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Run compares stages before anybody asks, until ctx ends: at the start, and after changes. It also finishes the
+// comparisons whose callers didn't wait.
+func (o Stages) Run(ctx context.Context) error {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	var warmed uint64 // revision
+	for {
+		select {
+		case finish := <-o.d.compared.unfinished:
+			finish(ctx)
+		case <-timer.C:
+			start := clock.Mono()
+			revision := o.d.Configs.Revision()
+			if revision != warmed && o.warm(ctx) == nil { // a caller's own comparison reports errors
+				warmed = revision
+			}
+			timer.Reset(warmInterval + warmPause*clock.Mono().Sub(start))
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
