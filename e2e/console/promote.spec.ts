@@ -164,3 +164,42 @@ test("one change goes to several namespaces, and its request says where it came 
   await page.goto("/console/configs/compare?ns=prod&lang=zh-CN");
   await expect(page.locator("#changes-title")).toContainText("已在 berlin 变更，尚未同步到 Production");
 });
+
+test("edits of keys outlast a filter, another page and Back, in eight stages", async ({ page }) => {
+  const rings = ["dev", "test", "uat", "staging", "gray", "prod-eu", "prod-us", "prod-asia"].map((stage) => `big-${stage}`);
+  const big = (ns: string) => ({ ns, dataId: "big.properties" });
+  const keys = (ns: string) => Array.from({ length: 2000 }, (_, i) => `section${Math.floor(i / 20)}.key${i}=${i === 1999 ? ns : i}\n`).join("");
+  for (const ns of rings) {
+    await server.addNamespace(ns);
+    await server.publish(big(ns), keys(ns), { type: "properties" });
+  }
+  const cell = (key: string, ns = "big-dev") => page.getByLabel(`${key} in ${ns}`, { exact: true });
+  const count = page.locator("[data-edit-count]");
+  await page.goto(configPath(big("big-dev"), "keys"));
+  await keysBound(page);
+  await expect(page.locator(".key-table thead th")).toHaveCount(9);
+  await cell("section0.key0").fill("discarded");
+  await press(page, "Discard");
+  await expect(cell("section0.key0")).toHaveValue("0");
+  await cell("section0.key1").fill("first");
+  await page.getByRole("link", { name: "Next" }).click();
+  await keysBound(page);
+  await cell("section5.key100", "big-test").fill("second");
+  await page.getByLabel("Key or value").fill("key1500");
+  await expect(page.locator(".key-table tbody tr")).toHaveCount(1);
+  await cell("section75.key1500").fill("third");
+  await expect(count).toHaveText("3");
+  await inspect(page, "many-keys");
+  await page.getByLabel("Key or value").fill("nothing has this");
+  await expect(page.locator(".key-table")).toHaveCount(0);
+  await press(page, "Review changes");
+  await expect(page.locator("form#review")).toContainText("first");
+  await page.goBack();
+  await expect(count).toHaveText("3");
+  await press(page, "Review changes");
+  await press(page, "Publish");
+  await expect(page.locator("#toasts")).toContainText("Published 2 configurations.");
+  await expect(count).toHaveText("0");
+  expect(await server.content(big("big-dev"))).toBe(keys("big-dev").replace("key1=1\n", "key1=first\n").replace("=1500", "=third"));
+  expect(await server.content(big("big-test"))).toBe(keys("big-test").replace("=100\n", "=second\n"));
+});

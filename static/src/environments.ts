@@ -1,30 +1,75 @@
 // The keys of a promotion, and the table of keys by stage.
+import { isReturning, keep, take } from "./kept.ts";
 
 export function bindEnvironments(): void {
   document.addEventListener("input", ({ target }) => {
     if (!(target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement)) return;
     if (target.name.startsWith("value ")) selectChoice(target);
-    if (target.closest("[data-cells]")) target.classList.toggle("edited", target.value !== target.defaultValue);
     if (target instanceof HTMLInputElement && target.dataset.checksAll) checkAll(target);
   });
-  document.addEventListener("keydown", (event) => {
-    const cell = event.target;
-    if (!(cell instanceof HTMLTextAreaElement) || !cell.closest("[data-cells]") || event.isComposing) return;
-    if (event.key === "Enter" && !event.shiftKey) {
-      event.preventDefault();
-      cell.form?.requestSubmit();
-    } else if (event.key === "Escape") {
-      cell.value = cell.defaultValue;
-      cell.classList.remove("edited");
-    }
-  });
-  markEdits();
-  document.addEventListener("htmx:after:swap", markEdits);
+  const cells = document.querySelector<HTMLFormElement>("form[data-cells]");
+  if (cells) bindCells(cells);
 }
 
-/** Marks the values that the browser has restored, or that have stayed while the table was filtered. */
-function markEdits(): void {
-  for (const cell of document.querySelectorAll<HTMLTextAreaElement>("[data-cells] textarea")) cell.classList.toggle("edited", cell.value !== cell.defaultValue);
+/** The name of the field and the new value of each edited cell, by its idOf. */
+type Edits = Map<string, [string, string]>;
+
+/** Identifies a cell by its file and key. The third part of its name stands for the value that it had. */
+const idOf = (cell: HTMLTextAreaElement) => cell.name.replace(/^(\S+ \S+) \S+/, "$1");
+
+/** Keeps the edits of all cells, also while a filter hides them or they are on another page, until they are sent or discarded. */
+function bindCells(form: HTMLFormElement): void {
+  const fields = new FormData(form);
+  const name = JSON.stringify(["cells", fields.get("ns"), fields.get("group"), fields.get("dataId")]);
+  const left = take<{ edits: [string, [string, string]][]; sent: boolean }>(name);
+  const edits: Edits = new Map(left && (!left.sent || isReturning()) ? left.edits : []);
+  let sent = false;
+
+  const record = (cell: HTMLTextAreaElement) => {
+    sent = false;
+    if (cell.value === cell.defaultValue) edits.delete(idOf(cell));
+    else edits.set(idOf(cell), [cell.name, cell.value]);
+    cell.classList.toggle("edited", edits.has(idOf(cell)));
+  };
+  const count = () => {
+    form.classList.toggle("has-edits", edits.size > 0);
+    form.querySelector("[data-edit-count]")?.replaceChildren(String(edits.size));
+  };
+  const show = () => {
+    for (const cell of form.querySelectorAll("textarea")) {
+      const value = edits.get(idOf(cell))?.[1] ?? cell.defaultValue;
+      if (cell.value !== value) cell.value = value;
+      record(cell);
+    }
+    count();
+  };
+
+  form.addEventListener("input", ({ target }) => {
+    if (target instanceof HTMLTextAreaElement) record(target);
+    count();
+  });
+  form.addEventListener("keydown", (event) => {
+    const cell = event.target;
+    if (!(cell instanceof HTMLTextAreaElement) || event.isComposing) return;
+    if (event.key === "Enter" && !event.shiftKey) {
+      event.preventDefault();
+      form.requestSubmit();
+    } else if (event.key === "Escape") {
+      edits.delete(idOf(cell));
+      show();
+    }
+  });
+  form.addEventListener("reset", () => {
+    edits.clear();
+    show();
+  });
+  form.addEventListener("submit", () => (sent = true));
+  form.addEventListener("formdata", ({ formData }) => {
+    for (const [field, value] of edits.values()) formData.set(field, value);
+  });
+  addEventListener("pagehide", () => keep(name, { edits: [...edits], sent }));
+  document.addEventListener("htmx:after:swap", show);
+  show();
 }
 
 /** Selects the key whose value the user edits. */

@@ -67,7 +67,7 @@ func (v *view) keys() error {
 	}
 	for i := range table.Columns {
 		m.Columns = append(m.Columns, v.keyColumn(&table.Columns[i]))
-		m.Editable = m.Editable || v.mayEdit(&table.Columns[i])
+		m.Editable = m.Editable || len(table.Rows) > 0 && v.mayEdit(&table.Columns[i])
 	}
 	number := paging.Number(v.Ctx, "page")
 	for _, r := range paging.Rows(rows, number) {
